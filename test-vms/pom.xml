@@ -7,9 +7,14 @@
   <artifactId>test-vms</artifactId>
   <name>Braid: test-vms</name>
   <description>Guest images, VM launcher, demos</description>
+  <properties>
+    <!-- These tests wait for other programs, which need the processors. -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+  </properties>
   <dependencies>
     <!-- Run, not called: as a process on the host and as the guest's application. -->
     <dependency><groupId>braid</groupId><artifactId>cli</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>braid</groupId><artifactId>control</artifactId></dependency>
     <dependency><groupId>braid</groupId><artifactId>kit</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -2,6 +2,7 @@
 @org.jspecify.annotations.NullMarked
 module braid.vm {
   requires static transitive org.jspecify;
+  requires braid.control;
   requires transitive braid.tck;
   requires transitive tools.jackson.databind;
   requires org.slf4j;

@@ -19,20 +19,12 @@ record Contender(String name, Set<FaultKind> catches, Scene scene, int preferred
     implements AutoCloseable {
   /// Breaks path 0; returns without waiting for the effect.
   void hurt(FaultKind kind) {
-    switch (kind) {
-      case CARRIER -> scene.carrier(preferred, false);
-      case KILL -> scene.killNode(preferred);
-      case SILENT -> scene.silence(preferred, true);
-    }
+    kind.set(scene, preferred, true);
   }
 
   /// Repairs path 0; returns when it can be used again.
   void heal(FaultKind kind) {
-    switch (kind) {
-      case CARRIER -> scene.carrier(preferred, true);
-      case KILL -> scene.startNode(preferred);
-      case SILENT -> scene.silence(preferred, false);
-    }
+    kind.set(scene, preferred, false);
   }
 
   /// The path that the LAN's switch uses towards the guest: 0, 1, or -1 while it knows none.

@@ -17,6 +17,8 @@ final class Contenders {
   private static final int NODE_A = 0;
   private static final int NODE_B = 1;
   private static final Set<FaultKind> ALL = EnumSet.allOf(FaultKind.class);
+  private static final Set<FaultKind> WITHOUT_CLUSTER =
+      EnumSet.range(FaultKind.CARRIER, FaultKind.SILENT);
 
   private Contenders() {}
 
@@ -35,7 +37,7 @@ final class Contenders {
     return new Contender(name, ALL, scene, NODE_B, user);
   }
 
-  /// A bond on node A that prefers the NIC of node B, reached over the fabric, so that all three
+  /// A bond on node A that prefers the NIC of node B, reached over the fabric, so that all
   /// faults hit a path through another process on another node; node A's own NIC takes over.
   /// Defaults and an ARP target, except that the hold time does not grow, because faults are more
   /// frequent here than in practice.
@@ -50,7 +52,7 @@ final class Contenders {
   static Contender inGuest(Testbed testbed, String name) {
     FailoverRig rig = FailoverRig.start(testbed, "gb-", List.of());
     End user = GuestEnd.start(testbed, "gb-", rig.scene(), rig.vm(), 5100);
-    return new Contender(name, ALL, rig.scene(), NODE_A, user);
+    return new Contender(name, WITHOUT_CLUSTER, rig.scene(), NODE_A, user);
   }
 
   /// The kernel's bonding driver with a look at the carrier every so many milliseconds.
@@ -64,7 +66,7 @@ final class Contenders {
     String monitor =
         "echo %d > arp_interval; echo +%s > arp_ip_target; echo all > arp_validate"
             .formatted(millis, Scene.PEER);
-    return kernel(testbed, name, "kba" + millis + "-", ALL, monitor);
+    return kernel(testbed, name, "kba" + millis + "-", WITHOUT_CLUSTER, monitor);
   }
 
   /// The kernel's bonding driver, active-backup with a primary, in an emulated guest with its stock

@@ -5,6 +5,7 @@ import braid.vm.ResultFile;
 import braid.vm.Testbed;
 import braid.vm.Traffic;
 import braid.vm.UdpProbe;
+import braid.vm.demo.ClusterScene;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Method.** Each contender has nodes, namespaces and a LAN of its own, and 1,000 numbered
 /// packets a second each way. They take turns of a few faults each, the others paused meanwhile, so
-/// that disturbances of the machine affect all of them. A turn: a calm second (its longest gap is
+/// that disturbances of the machine affect all of them. A round: a calm second (its longest gap is
 /// the floor that the machine has without any fault), then for each kind that the contender can
 /// notice: mark, fault, until the LAN's switch uses the other path, a settling time, mark; then the
 /// repair and the way back, marked the same way. At the end the outages are read between the marks.
@@ -30,6 +31,11 @@ final class FailoverBench {
   private static final long SETTLE_MILLIS = 400;
   private static final long POLL_MILLIS = 50;
   private static final long PATIENCE_NANOS = 60_000_000_000L;
+
+  // Goals, ms above the floor.
+  private static final int RETURN_P50 = 1;
+  private static final int RETURN_P99 = 5;
+  private static final int SILENCE_P50 = 2;
 
   /// The results of a contender: the floor, and each kind of fault with its fail-back.
   private static final class Score {
@@ -102,10 +108,10 @@ final class FailoverBench {
     contender.resume();
     awaitPath(contender, 0);
     pause(SETTLE_MILLIS);
-    UdpProbe.Mark calm = contender.probe().mark();
-    pause(1000);
-    score.floor.add(calm, calm.atMillis(), contender.probe().mark());
     for (int i = 0; i < faults; i++) {
+      UdpProbe.Mark calm = contender.probe().mark();
+      pause(1000);
+      score.floor.add(calm, calm.atMillis(), contender.probe().mark());
       for (FaultKind kind : contender.catches()) {
         round(contender, kind, score);
       }
@@ -152,32 +158,50 @@ final class FailoverBench {
 
   private void report(Map<Contender, Score> scores) {
     out.printf("%n%-34s %s%n", "outage, worse way", Outages.header());
+    out.println("no fault (floor of the same run)");
+    scores.forEach((contender, score) -> row(contender, score.floor));
     for (FaultKind kind : FaultKind.values()) {
       out.println(kind.text);
       scores.forEach((contender, score) -> row(contender, score.faults.get(kind)));
-    }
-    out.println("no fault (floor of the same run)");
-    scores.forEach((contender, score) -> row(contender, score.floor));
-    out.println("fail-back, all kinds");
-    for (FaultKind kind : FaultKind.values()) {
-      scores.forEach(
-          (contender, score) ->
-              row(contender.name() + ", " + kind.text, score.failBacks.get(kind)));
+      out.println(kind.back);
+      scores.forEach((contender, score) -> row(contender, score.failBacks.get(kind)));
     }
     out.printf(
         "outage: nothing arrived that was sent; pause: nothing arrived, be it that nothing was sent%n"
             + "lost>: from the guest, before: of these sent before the fault, lost<: to the guest%n"
             + "a contender without a row in a kind cannot notice it; load average %s%n",
         Environment.load());
+    scores.forEach(
+        (contender, score) -> {
+          if (contender.scene() instanceof ClusterScene) {
+            goals(contender, score);
+          }
+        });
+  }
+
+  /// What a bond in a node costs beyond the floor, where nothing or little ought to be felt.
+  private void goals(Contender contender, Score score) {
+    out.printf("%n%s: ms above the same percentile of the floor%n", contender.name());
+    score.faults.forEach(
+        (kind, outages) -> {
+          if (kind.planned()) {
+            free(kind.text, outages, score.floor);
+          } else if (kind == FaultKind.SILENT) {
+            out.printf("  %-18s %s%n", kind.text, outages.above(score.floor, 50, SILENCE_P50));
+          }
+        });
+    score.failBacks.forEach((kind, outages) -> free(kind.back, outages, score.floor));
+  }
+
+  private void free(String what, Outages outages, Outages floor) {
+    out.printf(
+        "  %-18s %-32s %s%n",
+        what, outages.above(floor, 50, RETURN_P50), outages.above(floor, 99, RETURN_P99));
   }
 
   private void row(Contender contender, @Nullable Outages outages) {
-    row(contender.name(), outages);
-  }
-
-  private void row(String name, @Nullable Outages outages) {
     if (outages != null && outages.count() > 0) {
-      out.printf("  %-32s %s%n", name, outages.row());
+      out.printf("  %-32s %s%n", contender.name(), outages.row());
     }
   }
 
@@ -187,8 +211,7 @@ final class FailoverBench {
         (contender, score) -> {
           results.add(entry(contender, "none", score.floor));
           score.faults.forEach((kind, o) -> results.add(entry(contender, kind.text, o)));
-          score.failBacks.forEach(
-              (kind, o) -> results.add(entry(contender, "fail-back from " + kind.text, o)));
+          score.failBacks.forEach((kind, o) -> results.add(entry(contender, kind.back, o)));
         });
     Map<String, Object> map = new LinkedHashMap<>();
     map.put("benchmark", "failover");

@@ -1,17 +1,53 @@
 package braid.bench;
 
-/// A way to break the path in use.
+import braid.vm.demo.ClusterScene;
+import braid.vm.demo.Scene;
+
+/// A way to take the path in use away.
 enum FaultKind {
   /// The NIC in use loses its carrier.
-  CARRIER("carrier off"),
+  CARRIER("carrier off", "carrier back"),
   /// SIGKILL to the process behind the NIC in use.
-  KILL("kill -9"),
+  KILL("kill -9", "node joins again"),
   /// The switch forwards nothing for the NIC in use any more; carrier stays.
-  SILENT("silent blackhole");
+  SILENT("silent blackhole", "silence ends"),
+  /// The network between the nodes loses everything. This and the next two need a cluster.
+  CUT("fabric cut", "fabric mended"),
+  /// An operator drains the NIC in use.
+  DRAIN("drain", "drain undone"),
+  /// An operator removes the NIC in use.
+  REMOVAL("removal", "NIC added again");
 
   final String text;
 
-  FaultKind(String text) {
+  /// The name of its end.
+  final String back;
+
+  FaultKind(String text, String back) {
     this.text = text;
+    this.back = back;
+  }
+
+  /// An operator asked for it, so it ought to cost as little as a return.
+  boolean planned() {
+    return this == DRAIN || this == REMOVAL;
+  }
+
+  /// Makes it happen to a node, or ends it.
+  void set(Scene scene, int node, boolean on) {
+    switch (this) {
+      case CARRIER -> scene.carrier(node, !on);
+      case KILL -> {
+        if (on) {
+          scene.killNode(node);
+        } else {
+          scene.startNode(node);
+        }
+      }
+      case SILENT -> scene.silence(node, on);
+      case CUT -> ((ClusterScene) scene).isolate(node, on);
+      case DRAIN -> ((ClusterScene) scene).drain(node, on);
+      case REMOVAL -> ((ClusterScene) scene).remove(node, on);
+    }
   }
 }

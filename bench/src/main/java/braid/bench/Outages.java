@@ -109,6 +109,20 @@ final class Outages {
     return sorted[Math.max(0, rank - 1)];
   }
 
+  /// By how much a percentile is above the same one of `floor`, and whether that meets the goal.
+  ///
+  /// @param goal ms
+  String above(Outages floor, int percent, int goal) {
+    double more = percentile(percent) - floor.percentile(percent);
+    return String.format(
+        Locale.ROOT,
+        "p%d %+5.1f (goal %d, %s)",
+        percent,
+        more,
+        goal,
+        more <= goal ? "met" : "NOT MET");
+  }
+
   /// How many fell into each class of [#BOUNDS_MS].
   int[] histogram() {
     int[] classes = new int[BOUNDS_MS.length + 1];

@@ -47,6 +47,9 @@ class FailoverBenchRunTest {
             "DPDK net_bonding, Open vSwitch: kill -9",
             "Braid, bond below a DPDK process: carrier off",
             "Braid, bond below a DPDK process: kill -9",
-            "Braid, bond below a DPDK process: silent blackhole");
+            "Braid, bond below a DPDK process: silent blackhole",
+            "Braid, bond below a DPDK process: fabric mended",
+            "Braid, bond below a DPDK process: drain undone",
+            "Braid, bond below a DPDK process: NIC added again");
   }
 }

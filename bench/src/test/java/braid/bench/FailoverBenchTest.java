@@ -58,6 +58,12 @@ class FailoverBenchTest {
     assertThat(outages.percentile(50)).isEqualTo(15);
     assertThat(outages.percentile(90)).isEqualTo(27);
     assertThat(outages.percentile(99)).isEqualTo(30);
+
+    Outages floor = new Outages();
+    floor.add(mark(1300), 0, mark(1400));
+    floor.judge(new Traffic.Reports(report(List.of(), List.of()), report(gaps, List.of())));
+    assertThat(outages.above(floor, 50, 1)).isEqualTo("p50  +1.0 (goal 1, met)");
+    assertThat(outages.above(floor, 99, 5)).isEqualTo("p99 +16.0 (goal 5, NOT MET)");
   }
 
   @Test

@@ -103,6 +103,11 @@ public final class Testbed implements AutoCloseable {
     endsFirst = true;
   }
 
+  /// Times are measured on it: [#endsFirst] was called.
+  boolean measures() {
+    return endsFirst;
+  }
+
   /// The command that starts a guest or an end.
   ///
   /// @param command program and arguments

@@ -22,7 +22,10 @@ public final class UdpProbe {
   private static final int RATE = 1000;
 
   /// Times without a packet are recorded when they are longer than this many intervals.
-  private static final int INTERVALS = 3;
+  private static final double INTERVALS = 3;
+
+  /// The same where times are measured ([Testbed#endsFirst]): a floor below it would read as 0.
+  private static final double FINE_INTERVALS = 1.5;
 
   /// A moment in both streams.
   ///
@@ -118,7 +121,7 @@ public final class UdpProbe {
       int rate) {
     String number = Integer.toString(port);
     String pace = "rate=" + rate;
-    String gap = "gap=" + INTERVALS * 1000 / rate;
+    String gap = "gap=" + (testbed.measures() ? FINE_INTERVALS : INTERVALS) * 1000 / rate;
     Child atPeer =
         testbed.start(
             name,

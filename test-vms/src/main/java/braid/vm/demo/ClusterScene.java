@@ -1,5 +1,7 @@
 package braid.vm.demo;
 
+import braid.control.ControlClient;
+import braid.control.Json;
 import braid.vm.BraidProgram;
 import braid.vm.Child;
 import braid.vm.Deadline;
@@ -18,8 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /// A small cluster: nodes in namespaces of their own, each with one uplink to a LAN with a peer in
 /// it, and a network among themselves; an unmodified guest of user-mode Linux on node A whose one
@@ -51,13 +54,14 @@ public final class ClusterScene extends Scene {
       String prefix, int nodes, int rateMbit, String bond, boolean jgroups, boolean packet) {}
 
   private final Settings settings;
+  private final Lan fabric;
   private List<String> members;
 
   private ClusterScene(Testbed testbed, Settings settings) {
     super(testbed, settings.prefix, settings.nodes);
     this.settings = settings;
     members = IntStream.range(0, settings.nodes).mapToObj(ClusterScene::uplink).toList();
-    Lan fabric = Lan.create(testbed, prefix + "fab");
+    fabric = Lan.create(testbed, prefix + "fab");
     certificates();
     for (int i = 0; i < settings.nodes; i++) {
       fabric.attach(port(i), space(i), "fab0");
@@ -220,6 +224,33 @@ public final class ClusterScene extends Scene {
     space(other).ip("route", verb, "blackhole", fabricAddress(one) + "/32");
   }
 
+  /// The fabric's switch forwards nothing for a node any more, or does again.
+  public void isolate(int node, boolean isolated) {
+    if (isolated) {
+      fabric.silence(port(node));
+    } else {
+      fabric.restore(port(node));
+    }
+  }
+
+  /// An operator drains a node's NIC, or takes that back.
+  public void drain(int node, boolean drained) {
+    ask(node, drained ? "nic.drain" : "nic.resume", nic(node));
+  }
+
+  /// An operator removes a node's NIC without draining it, or reloads the file that still has it.
+  public void remove(int node, boolean removed) {
+    if (removed) {
+      ask(node, "nic.remove", nic(node));
+    } else {
+      ask(node, "reload");
+    }
+  }
+
+  private static ObjectNode nic(int node) {
+    return Json.object().put("name", letter(node) + "0");
+  }
+
   /// Node A's bond has these uplinks from now on; the rest of it goes on.
   ///
   /// @param uplinks as [#uplink] names them
@@ -242,14 +273,19 @@ public final class ClusterScene extends Scene {
     }
   }
 
-  private int membersUp() {
-    int count = 0;
-    for (JsonNode bond : ask(0, "bond", "show")) {
-      for (JsonNode member : bond.get("members")) {
-        count += member.path("state").stringValue("").equals("up") ? 1 : 0;
-      }
-    }
-    return count;
+  private long membersUp() {
+    return bondMembers()
+        .filter(member -> member.required("state").stringValue().equals("up"))
+        .count();
+  }
+
+  /// How often the present members of node A's bond have failed.
+  public long failures() {
+    return bondMembers().mapToLong(member -> member.required("failures").longValue()).sum();
+  }
+
+  private Stream<JsonNode> bondMembers() {
+    return ask(0, "bonds").valueStream().flatMap(bond -> bond.get("members").valueStream());
   }
 
   /// Runs an operator's command against a node.
@@ -261,10 +297,16 @@ public final class ClusterScene extends Scene {
     return Testbed.run(BraidProgram.command(command.toArray(String[]::new)));
   }
 
-  /// The same with `-o json`.
-  public JsonNode ask(int node, String... arguments) {
-    List<String> command = new ArrayList<>(List.of(arguments));
-    command.addAll(List.of("-o", "json"));
-    return JsonMapper.shared().readTree(braid(node, command.toArray(String[]::new)));
+  /// Asks a node over its control socket. Unlike a command, that takes no processor from the nodes.
+  ///
+  /// @param operation of docs/control-protocol.md, one without arguments
+  public JsonNode ask(int node, String operation) {
+    return ask(node, operation, Json.object());
+  }
+
+  private JsonNode ask(int node, String operation, ObjectNode arguments) {
+    try (ControlClient client = ControlClient.connect(control(node))) {
+      return client.ask(operation, arguments, MEMBERS);
+    }
   }
 }
