@@ -1,9 +1,10 @@
 package braid.tck.hostile;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
-/// The resident memory of a process over a long run, of samples at regular intervals.
+/// Memory of a process over a long run, of samples at regular intervals.
 ///
 /// The first quarter is the warm-up. So it grows if the median of the last quarter is above that of
 /// the second one by more than [#GROWTH_PERCENT].
@@ -17,14 +18,19 @@ public final class MemoryTrend {
   private static final String BARS = "▁▂▃▄▅▆▇█";
   private static final int COLUMNS = 60;
 
-  private final List<Vitals> samples = new ArrayList<>();
+  private final String name;
+  private final List<Long> samples = new ArrayList<>();
 
   /// No samples yet.
-  public MemoryTrend() {}
+  ///
+  /// @param name which memory: "resident"
+  public MemoryTrend(String name) {
+    this.name = name;
+  }
 
   /// The next sample, taken after a collection of garbage ([Vitals#settled]).
-  public void add(Vitals sample) {
-    samples.add(sample);
+  public void add(long kib) {
+    samples.add(kib);
   }
 
   /// It grew by too much.
@@ -35,19 +41,20 @@ public final class MemoryTrend {
   /// The medians, and a picture of all samples from the least to the most.
   public String text() {
     if (samples.size() < SAMPLES_MIN) {
-      return "too short to judge memory";
+      return "too short to judge " + name + " memory";
     }
-    long least = samples.stream().mapToLong(Vitals::rssKib).min().orElseThrow();
-    long most = samples.stream().mapToLong(Vitals::rssKib).max().orElseThrow();
-    return "resident memory after a collection, medians of four quarters: %d %d %d %d KiB%n%s from %d to %d KiB"
-        .formatted(median(0), median(1), median(2), median(3), picture(least, most), least, most);
+    long least = Collections.min(samples);
+    long most = Collections.max(samples);
+    return "%s memory after a collection, medians of four quarters: %d %d %d %d KiB%n%s from %d to %d KiB"
+        .formatted(
+            name, median(0), median(1), median(2), median(3), picture(least, most), least, most);
   }
 
   private String picture(long least, long most) {
     StringBuilder bars = new StringBuilder();
     int columns = Math.min(COLUMNS, samples.size());
     for (int i = 0; i < columns; i++) {
-      long value = samples.get(i * samples.size() / columns).rssKib();
+      long value = samples.get(i * samples.size() / columns);
       long height = (value - least) * (BARS.length() - 1) / Math.max(1, most - least);
       bars.append(BARS.charAt((int) height));
     }
@@ -57,10 +64,7 @@ public final class MemoryTrend {
   private long median(int quarter) {
     int size = samples.size() / 4;
     List<Long> part =
-        samples.subList(quarter * size, (quarter + 1) * size).stream()
-            .map(Vitals::rssKib)
-            .sorted()
-            .toList();
+        samples.subList(quarter * size, (quarter + 1) * size).stream().sorted().toList();
     return part.get(part.size() / 2);
   }
 }

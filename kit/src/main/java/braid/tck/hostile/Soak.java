@@ -104,7 +104,7 @@ public final class Soak {
   }
 
   private Result run(long seconds, java.util.function.Consumer<String> tell) throws IOException {
-    MemoryTrend memory = new MemoryTrend();
+    MemoryTrend memory = new MemoryTrend("resident");
     Vitals first;
     Vitals last;
     long sent;
@@ -129,7 +129,7 @@ public final class Soak {
         told += TELL_MILLIS;
         peak = Math.max(peak, node.vitals().rssKib());
         Vitals now = node.settledVitals();
-        memory.add(now);
+        memory.add(now.rssKib());
         tell.accept(
             "%d of %d s: %d hostile sessions, %d frames, %d lost; %s"
                 .formatted(

@@ -53,6 +53,23 @@ public record Vitals(long rssKib, long descriptors, long threads) {
     }
   }
 
+  /// What a node's JVM has allocated outside of its heap and is resident, KiB: no files, and no
+  /// memory of guests. A heap as small as a node's lies below 4 GiB, and nothing else does.
+  ///
+  /// @throws IOException when there is no such process any more
+  public static long nativeKib(ProcessHandle jvm) throws IOException {
+    long sum = 0;
+    boolean heap = false;
+    for (String line : Files.readAllLines(Path.of("/proc", Long.toString(jvm.pid()), "smaps"))) {
+      if (!Character.isUpperCase(line.charAt(0))) {
+        heap = Long.parseUnsignedLong(line, 0, line.indexOf('-'), 16) >>> Integer.SIZE == 0;
+      } else if (!heap && line.startsWith("Anonymous:")) {
+        sum += number(line);
+      }
+    }
+    return sum;
+  }
+
   private static long number(String line) {
     return Long.parseLong(line.replaceAll("[^0-9]", ""));
   }

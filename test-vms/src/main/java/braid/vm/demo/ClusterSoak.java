@@ -3,7 +3,6 @@ package braid.vm.demo;
 import braid.tck.hostile.MemoryTrend;
 import braid.tck.hostile.SoakOptions;
 import braid.tck.hostile.Vitals;
-import braid.vm.Console;
 import braid.vm.Deadline;
 import braid.vm.Environment;
 import braid.vm.Testbed;
@@ -19,8 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The soak `cluster`: random faults of a cluster of three nodes under a guest's traffic, for a
@@ -41,10 +38,6 @@ public final class ClusterSoak {
   private static final Duration LONG_CALM = Duration.ofSeconds(30);
   private static final Duration SETTLE = Duration.ofMillis(1500);
   private static final Duration SAMPLE = Duration.ofSeconds(30);
-
-  /// The guest's node says so of a member that failed.
-  private static final Predicate<String> GIVEN_UP =
-      Pattern.compile("carries nothing any more \\((?!fail back)").asPredicate();
 
   private static final String CALM = "between the faults";
   private static final String NO_FAULTS = "--no-faults";
@@ -82,7 +75,7 @@ public final class ClusterSoak {
         case SILENCE -> scene.silence(node, true);
         case KILL -> scene.killNode(node);
         case CUT -> scene.cut(0, node, true);
-        case DRAIN -> scene.braid(node, "nic", "drain", nic(node));
+        case DRAIN -> scene.drain(node, true);
       }
     }
 
@@ -92,12 +85,8 @@ public final class ClusterSoak {
         case SILENCE -> scene.silence(node, false);
         case KILL -> scene.startNode(node);
         case CUT -> scene.cut(0, node, false);
-        case DRAIN -> scene.braid(node, "nic", "drain", nic(node), "--undo");
+        case DRAIN -> scene.drain(node, false);
       }
-    }
-
-    private static String nic(int node) {
-      return Scene.letter(node) + "0";
     }
   }
 
@@ -117,9 +106,13 @@ public final class ClusterSoak {
   private final Random random;
   private final @Nullable Harm[] harms = new @Nullable Harm[NODES];
   private final List<Step> steps = new ArrayList<>();
-  private final MemoryTrend memory = new MemoryTrend();
+  private final MemoryTrend memory = new MemoryTrend("resident");
+  private final MemoryTrend nativeMemory = new MemoryTrend("native");
   private final boolean faults;
   private long falseAlarms;
+
+  /// Failures of members that are accounted for.
+  private long failures;
 
   private ClusterSoak(PrintStream out, SoakOptions options, boolean faults) {
     this.timeline = new Timeline(out);
@@ -184,6 +177,7 @@ public final class ClusterSoak {
 
   private void accidents(ClusterScene scene, UdpProbe probe) throws IOException {
     ProcessHandle node = ProcessHandle.of(scene.node(0).pid()).orElseThrow();
+    failures = scene.failures();
     Deadline end = Deadline.in(Duration.ofSeconds(options.seconds()));
     Deadline sample = Deadline.in(SAMPLE);
     while (!end.passed() || (faults && steps.size() < 2 * LEAST)) {
@@ -195,7 +189,8 @@ public final class ClusterSoak {
       if (sample.passed()) {
         sample = Deadline.in(SAMPLE);
         Vitals now = Vitals.settled(node);
-        memory.add(now);
+        memory.add(now.rssKib());
+        nativeMemory.add(Vitals.nativeKib(node));
         timeline.say(
             "soak",
             "%d %s, load %s; the guest's node: %s"
@@ -227,15 +222,17 @@ public final class ClusterSoak {
     Deadline.pause(SETTLE);
     UdpProbe.Mark settled = probe.mark();
     steps.add(new Step(harm.text + (harms[node] == null ? ", over" : ""), from, settled));
+    failures = scene.failures();
     rest(scene, probe, settled, Duration.ofMillis(random.nextInt(CALM_MILLIS)));
   }
 
   private void rest(ClusterScene scene, UdpProbe probe, UdpProbe.Mark from, Duration time) {
-    Console log = scene.node(0).console();
-    int before = log.mark();
     Deadline.pause(time);
     steps.add(new Step(CALM, from, probe.mark()));
-    falseAlarms += log.tail(log.mark() - before).stream().filter(GIVEN_UP).count();
+    long before = failures;
+    failures = scene.failures();
+    // Fewer when a dead node's NIC has left the bond.
+    falseAlarms += Math.max(0, failures - before);
   }
 
   private Harm any(int node) {
@@ -280,14 +277,14 @@ public final class ClusterSoak {
     if (!faults && falseAlarms > 0) {
       wrong.add(falseAlarms + " members given up without a fault");
     }
-    if (memory.grows()) {
+    if (memory.grows() || nativeMemory.grows()) {
       wrong.add("the memory of the guest's node grows");
     }
     String summary =
         String.format(
             Locale.ROOT,
             "%n%s%s%n%n%d packets between the faults, %d lost, %d false alarms;"
-                + " TCP: %,d bytes, SHA-256 %s%n%s",
+                + " TCP: %,d bytes, SHA-256 %s%n%s%n%s",
             table.table(),
             FaultReport.LEGEND,
             packets,
@@ -295,7 +292,8 @@ public final class ClusterSoak {
             falseAlarms,
             tcp.received().bytes(),
             tcp.equal() ? "equal" : "DIFFERENT",
-            memory.text());
+            memory.text(),
+            nativeMemory.text());
     return new Result(summary, steps.size() / 2, packets, wrong);
   }
 }
