@@ -44,6 +44,7 @@ final class KernelWitness {
   private int sent;
 
   private long calledAt;
+  private long askedAt;
 
   /// When the worker knew that the last question was sent.
   private long sentAt;
@@ -72,7 +73,8 @@ final class KernelWitness {
     int question = asked;
     boolean proven = answered == question;
     if (fresh || (proven && now - sentAt >= AGAIN_NANOS)) {
-      spent = now - sentAt >= REST_NANOS ? 1 : spent + 1;
+      spent = now - askedAt >= REST_NANOS ? 1 : spent + 1;
+      askedAt = now;
       patience = fresh && spent <= PROMPT ? least * 9 / 10 : SLOW_NANOS;
       fresh = false;
       sentAt = UNSENT;

@@ -91,6 +91,18 @@ class KernelWitnessTest {
   }
 
   @Test
+  void shortSilencesWithRestsBetweenThemDoNotAddUp() {
+    witness.kernel(kernel);
+    for (int silence = 0; silence < 20; silence++) {
+      assertThat(witness.excuse(PATIENCE, now)).isGreaterThan(now);
+      witness.look();
+      now += 300 * MS;
+    }
+    lives = false;
+    assertThat(excused(true)).isBetween(PATIENCE, 2 * PATIENCE);
+  }
+
+  @Test
   void afterManyQuestionsWithoutARestTheKernelMayTakeItsTime() {
     witness.kernel(kernel);
     for (int silence = 0; silence < 20; silence++) {
