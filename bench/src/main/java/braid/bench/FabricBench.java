@@ -42,7 +42,7 @@ final class FabricBench {
   private static final int GSO_FRAME = 65_550;
   private static final int SMALL_FRAME = 64;
   private static final int PATIENCE_SECONDS = 60;
-  private static final double WARM_SECONDS = 4;
+  private static final double WARM_SECONDS = 6;
   private static final String ADDRESS_A = "10.77.0.1";
   private static final String ADDRESS_B = "10.77.0.2";
   private static final Pattern DONE =
@@ -233,9 +233,9 @@ final class FabricBench {
         Locale.ROOT,
         """
         median of %d rounds, transport %s, load %s
-          throughput, 1514-byte frames   %6.2f Gbit/s   iperf3 %6.2f Gbit/s   ratio %.2f (aim 0.5)
-          throughput, 64 KiB GSO frames  %6.2f Gbit/s   iperf3 %6.2f Gbit/s   ratio %.2f (aim 0.5)
-          64-byte frames                 %6.2f Mpps     tunnel %6.2f Mpps     ratio %.2f (aim 2)
+          throughput, 1514-byte frames   %6.2f Gbit/s   iperf3 %6.2f Gbit/s   ratio %.2f (aim 0.8)
+          throughput, 64 KiB GSO frames  %6.2f Gbit/s   iperf3 %6.2f Gbit/s   ratio %.2f (aim 0.9)
+          64-byte frames                 %6.2f Mpps     tunnel %6.2f Mpps     ratio %.2f (aim 10)
           round trip of a small record meanwhile, the worst of the three: %.1f ms
         """,
         rounds.size(),

@@ -26,13 +26,13 @@ final class Refusal {
         return known;
       }
     }
+    if (rootOf(failure) instanceof ClosedChannelException) {
+      return new CloseReason(FabricEvent.Kind.LOST, "closed during the TLS handshake");
+    }
     for (Throwable t = failure; t != null; t = t.getCause()) {
       if (t instanceof SSLException) {
         return refused(tls(root(failure)));
       }
-    }
-    if (failure instanceof ClosedChannelException) {
-      return new CloseReason(FabricEvent.Kind.LOST, "closed during the TLS handshake");
     }
     return new CloseReason(
         FabricEvent.Kind.LOST,
@@ -92,26 +92,29 @@ final class Refusal {
             + " CA");
   }
 
-  /// The JDK has no types for these, only texts.
+  /// Neither BoringSSL nor the JDK has types for these, only texts.
   private static String tls(String text) {
     String lower = text.toLowerCase(Locale.ROOT);
     if (lower.contains("certification path") || lower.contains("signature check failed")) {
       return unknownAuthority().detail();
     }
-    if (lower.contains("certificate chain") || lower.contains("certificate_required")) {
+    if (lower.contains("certificate chain")
+        || lower.contains("did_not_return_a_certificate")
+        || lower.contains("certificate_required")) {
       return lower.contains("alert")
           ? "the peer wants a certificate of ours and got none: give this node one"
           : "the peer has no certificate of our authority: give it one with `braid certs issue`";
     }
-    if (lower.contains("received fatal alert: protocol_version")
+    if (lower.contains("protocol_version")
+        || lower.contains("unsupported_protocol")
         || lower.contains("not enabled or supported")
         || lower.contains("not accepted")
         || lower.contains("supported_versions")) {
       return "the peer does not speak TLS 1.3 (" + text + ")";
     }
-    if (lower.contains("received fatal alert")) {
+    if (lower.contains("received fatal alert") || lower.contains("_alert_")) {
       return "the peer refuses our certificate ("
-          + text.substring(lower.indexOf("alert"))
+          + lower.substring(lower.indexOf("alert"))
           + "): its log says why";
     }
     return "TLS failed: " + text;

@@ -20,20 +20,19 @@ import org.jspecify.annotations.Nullable;
 /// **Theory of operation.** All of it runs on the channel's I/O thread. Incoming bytes are copied
 /// into the ring as they are decrypted and published once per read of the socket; bytes without
 /// room there wait here, and the socket is not read meanwhile. Outgoing bytes are copied out of the
-/// ring only as long as the channel is writable, a TLS record at a time, so a slow socket fills the
+/// ring only as long as the channel is writable, a piece at a time, so a slow socket fills the
 /// ring, and a continuity check has few bytes before it.
 ///
 /// It does not read the records. **Ownership**: the connection's rings until the channel is
 /// inactive.
 final class SocketPump extends ChannelInboundHandlerAdapter {
-  /// Bytes encrypted and handed to the socket at a time: the most that the JDK puts into one record
-  /// of TLS 1.3 (2^14 less a type and a tag). Larger pieces are slower: they leave the cache, and
-  /// the other processors wait while one is sent and received.
-  static final int PIECE = 16_367;
+  /// Bytes encrypted and handed to the socket at a time: four full records of TLS, about what TCP
+  /// passes down in one piece. One record at a time carries 0.6 of that.
+  static final int PIECE = 64 << 10;
 
   /// Pieces in one go: the thread's other connections, and incoming bytes of this one, have a turn
   /// in between.
-  private static final int PIECES = 16;
+  private static final int PIECES = 4;
 
   /// How long a goodbye may take when the peer does not read.
   private static final long FAREWELL_MILLIS = 2_000;

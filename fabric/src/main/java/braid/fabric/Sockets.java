@@ -2,9 +2,11 @@ package braid.fabric;
 
 import braid.pki.NodeIdentity;
 import braid.port.Failures;
+import braid.port.Threads;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
@@ -16,6 +18,7 @@ import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.uring.IoUringChannelOption;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.lang.foreign.MemorySegment;
@@ -23,9 +26,10 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.InstantSource;
 import java.util.Set;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /// Netty's side of the fabric: listens, dials, sets up TLS, and hands connections over.
@@ -60,6 +64,11 @@ final class Sockets implements AutoCloseable {
   private static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(SocketPump.PIECE, 2 * SocketPump.PIECE);
 
+  /// Bytes asked of the socket at a time; Netty adapts between the two.
+  private static final int READ_MIN = 2 << 10;
+
+  private static final int READ_MAX = 2 * SocketPump.PIECE;
+
   /// How long a closing connection waits for its last bytes to leave.
   private static final long CLOSE_NOTIFY_MILLIS = 200;
 
@@ -73,6 +82,17 @@ final class Sockets implements AutoCloseable {
   private final @Nullable MemoryLinks links;
   private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
   private final AtomicInteger handshakes = new AtomicInteger();
+
+  /// Checks certificates, which takes milliseconds: frames of other sessions do not wait for that.
+  private final ThreadPoolExecutor judges =
+      new ThreadPoolExecutor(
+          1,
+          1,
+          0,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          Threads.factory("braid-handshake"));
+
   private volatile Tls tls;
   private @Nullable Channel listener;
 
@@ -88,6 +108,7 @@ final class Sockets implements AutoCloseable {
     this.transport = Transport.open(settings.transport(), settings.ioThreads(), settings.ioStart());
     this.memory = new RingPool(settings.window().ringBytes());
     this.links = links;
+    judges.prestartCoreThread(); // started by an I/O thread it would inherit its priority
   }
 
   TransportKind transport() {
@@ -212,10 +233,12 @@ final class Sockets implements AutoCloseable {
                 });
   }
 
-  private void set(Channel channel, SSLEngine engine, SocketPump.Owner owner) {
-    // Netty's newer default makes a new array for each record that is encrypted: a sixth of all
-    // processor time.
+  private void set(Channel channel, SslContext side, SocketPump.Owner owner) {
+    // With the JDK's TLS, Netty's newer default makes a new array for each record.
     channel.config().setAllocator(PooledByteBufAllocator.DEFAULT);
+    channel
+        .config()
+        .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(READ_MIN, READ_MIN, READ_MAX));
     channel.config().setOption(ChannelOption.TCP_NODELAY, true);
     channel.config().setOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK);
     switch (transport.kind()) {
@@ -224,9 +247,8 @@ final class Sockets implements AutoCloseable {
       case EPOLL -> channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, UNSENT_MAX);
       case NIO, AUTO -> {} // the JDK has no such option
     }
-    SslHandler handler = new SslHandler(engine);
+    SslHandler handler = side.newHandler(channel.alloc(), judges);
     handler.setWrapDataSize(SocketPump.PIECE);
-    handler.setCumulator(new HeapCumulator());
     handler.setHandshakeTimeout(settings.timing().handshake(), TimeUnit.NANOSECONDS);
     handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS);
     channel.pipeline().addLast(handler, new SocketPump(owner));
@@ -271,6 +293,7 @@ final class Sockets implements AutoCloseable {
         .group()
         .shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS)
         .awaitUninterruptibly(2 * CLOSE_SECONDS, TimeUnit.SECONDS);
+    judges.shutdown();
     memory.close();
   }
 

@@ -4,26 +4,27 @@ import braid.pki.NodeIdentity;
 import braid.pki.SubjectNames;
 import braid.pki.TlsFiles;
 import braid.port.Clock;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Set;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManager;
 
-/// TLS 1.3 with certificates on both sides, by the JDK.
+/// TLS 1.3 with certificates on both sides: by Netty's BoringSSL, or by the JDK where that does not
+/// load (docs/decisions/0016). The JDK judges the certificates for both.
 ///
 /// Names are not checked by HTTPS rules but by ours: the node's name, exactly, is a DNS SAN or the
 /// CN; only [SocketPump] and [FabricSessions] know which one to expect.
 ///
-/// Engines are made here, not by Netty's `SslContext`: that one loads all of Bouncy Castle if it is
-/// there, which takes half a second of a node's start.
-record Tls(SSLContext context) {
-  private static final String[] PROTOCOLS = {"TLSv1.3"};
-  private static final String[] CIPHERS = {"TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384"};
-
+/// @param client for connections that we make
+/// @param server for connections that were made to us: the peer must show a certificate
+record Tls(SslContext client, SslContext server) {
   /// Reads and checks the files.
   ///
   /// @param node whose certificate it must be
@@ -34,30 +35,28 @@ record Tls(SSLContext context) {
   }
 
   static Tls of(NodeIdentity identity) {
+    KeyManagerFactory keys = identity.keyManager();
     // A refusal becomes an event of the connection, reported by its owner.
-    return new Tls(identity.sslContext(_ -> {}));
+    TrustManager trust = identity.trustManager(_ -> {});
+    return new Tls(
+        context(SslContextBuilder.forClient().keyManager(keys), trust),
+        context(SslContextBuilder.forServer(keys).clientAuth(ClientAuth.REQUIRE), trust));
   }
 
-  /// For a connection that we make.
-  SSLEngine client() {
-    SSLEngine engine = engine();
-    engine.setUseClientMode(true);
-    return engine;
-  }
-
-  /// For a connection that was made to us: the peer must show a certificate.
-  SSLEngine server() {
-    SSLEngine engine = engine();
-    engine.setUseClientMode(false);
-    engine.setNeedClientAuth(true);
-    return engine;
-  }
-
-  private SSLEngine engine() {
-    SSLEngine engine = context.createSSLEngine();
-    engine.setEnabledProtocols(PROTOCOLS);
-    engine.setEnabledCipherSuites(CIPHERS);
-    return engine;
+  private static SslContext context(SslContextBuilder builder, TrustManager trust) {
+    try {
+      return builder
+          .trustManager(trust)
+          .protocols("TLSv1.3")
+          .endpointIdentificationAlgorithm(null)
+          .build();
+    } catch (SSLException e) {
+      throw new FabricException(
+          "fabric: TLS does not take this node's certificate: "
+              + Refusal.root(e)
+              + ". Issue another: braid certs issue",
+          e);
+    }
   }
 
   /// The names in the peer's certificate, none if it has none.
