@@ -6,15 +6,26 @@ import braid.kernel.sys.CFunction;
 import braid.kernel.sys.Linux;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 
-/// System calls about the calling thread itself; the conventions are those of [CFunction].
+/// System calls about threads of this process; the conventions are those of [CFunction].
 final class LinuxThread {
   /// linux/sched.h: the table of file descriptors.
   private static final int CLONE_FILES = 0x400;
 
   private static final int PRIO_PROCESS = 0;
-  private static final int SELF = 0;
+  static final int SELF = 0;
+
+  /// The call's number on x86-64: the C library has no function for it before 2.41.
+  private static final int SCHED_SETATTR = 314;
+
+  // struct sched_attr of linux/sched/types.h, first version.
+  private static final int ATTR_BYTES = 48;
+  private static final int ATTR_FLAGS = 8;
+  private static final int ATTR_NICE = 16;
+  private static final int ATTR_RUNTIME = 24;
+  private static final long KEEP_POLICY = 0x08;
 
   /// After standard input, output and error.
   private static final int FIRST = 3;
@@ -22,13 +33,29 @@ final class LinuxThread {
   private static final int NUMBERS_MAX = 4096;
 
   private static final CFunction SETPRIORITY = CFunction.of("setpriority");
+  private static final CFunction SYSCALL = CFunction.of("syscall");
   private static final CFunction UNSHARE = CFunction.of("unshare");
 
   private LinuxThread() {}
 
-  /// Sets the nice value of the calling thread alone.
-  static int nice(int value) {
-    return SETPRIORITY.asInt(PRIO_PROCESS, SELF, value);
+  /// Sets the nice value of one thread alone.
+  ///
+  /// @param thread its id, or [#SELF]
+  static int nice(int thread, int value) {
+    return SETPRIORITY.asInt(PRIO_PROCESS, thread, value);
+  }
+
+  /// Sets the nice value and the time slice of one thread, sched_setattr(2). Kernels before 6.12
+  /// ignore the slice.
+  static int schedule(int thread, int nice, long sliceNanos) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment attributes = arena.allocate(ATTR_BYTES, Long.BYTES);
+      attributes.set(ValueLayout.JAVA_INT, 0, ATTR_BYTES);
+      attributes.set(ValueLayout.JAVA_LONG, ATTR_FLAGS, KEEP_POLICY);
+      attributes.set(ValueLayout.JAVA_INT, ATTR_NICE, nice);
+      attributes.set(ValueLayout.JAVA_LONG, ATTR_RUNTIME, sliceNanos);
+      return SYSCALL.asInt(SCHED_SETATTR, thread, attributes.address(), 0, 0, 0, 0);
+    }
   }
 
   /// Gives the calling thread a table of file descriptors of its own, a copy of the process's.

@@ -1,0 +1,46 @@
+package braid.kernel.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// What the kernel says of the threads afterwards. Needs root.
+@Tag("real")
+class ThreadPriorityTest {
+  /// Field 19 of proc_pid_stat(5), counted from the end of the name.
+  private static final int NICE = 16;
+
+  private static int nice(String name) throws IOException {
+    try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
+      for (Path thread : threads.toList()) {
+        try {
+          String stat = Files.readString(thread.resolve("stat"));
+          if (stat.contains("(" + name + ")")) {
+            return Integer.parseInt(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[NICE]);
+          }
+        } catch (NoSuchFileException _) {
+          // It has just ended.
+        }
+      }
+    }
+    throw new AssertionError("no thread " + name);
+  }
+
+  @Test
+  void theCallerAndTheCollectorAreRaisedAndNoOtherThread() throws Exception {
+    int before = nice("Finalizer");
+    FutureTask<Integer> own = new FutureTask<>(() -> ThreadPriority.raise() ? nice("urgent") : 0);
+    Thread.ofPlatform().name("urgent").start(own);
+    assertThat(own.get()).isEqualTo(-20);
+    assertThat(ThreadPriority.raiseCollector()).isTrue();
+    assertThat(nice("VM Thread")).isEqualTo(-20);
+    assertThat(nice("Finalizer")).isEqualTo(before);
+  }
+}
