@@ -267,7 +267,18 @@ final class Cluster implements AutoCloseable {
     }
   }
 
-  /// Stops that, and closes the sessions.
+  /// Tells the other nodes that a NIC is about to go.
+  ///
+  /// @return false when none uses it
+  boolean leave(String nic) {
+    return threads.call(
+        () -> {
+          NicExport export = lenders.get(nic);
+          return export != null && export.leave();
+        });
+  }
+
+  /// Stops lending it, and closes the sessions.
   void withdraw(NicUnit nic, String reason) {
     Fabric open = fabric;
     if (open != null) {

@@ -43,6 +43,7 @@ final class NicExport implements SessionHandler {
   private final NicUnit nic;
   private final Supplier<List<Ownership>> owners;
   private final List<Lent> lent = new ArrayList<>();
+  private boolean leaving;
 
   /// @param owners the present owners of addresses; any thread
   NicExport(NodeThreads threads, NicUnit nic, Supplier<List<Ownership>> owners) {
@@ -86,7 +87,7 @@ final class NicExport implements SessionHandler {
   /// A NIC that is drained, or has no network, is reported as down: the bonds of other nodes take
   /// back their unacknowledged frames and use another one.
   private void tell(FabricPort session, MepPort mep, LinkState state) {
-    LinkState shown = nic.shunned() ? LinkState.DOWN : state;
+    LinkState shown = leaving || nic.shunned() ? LinkState.DOWN : state;
     session.announce(shown);
     mep.uplink(shown);
   }
@@ -96,6 +97,15 @@ final class NicExport implements SessionHandler {
     for (Lent one : lent) {
       tell(one.session, one.mep, nic.outlet().link());
     }
+  }
+
+  /// The NIC is about to go: bonds of other nodes are to use another, while this one still works.
+  ///
+  /// @return false when none is connected
+  boolean leave() {
+    leaving = true;
+    refresh();
+    return lent.stream().anyMatch(one -> one.session.connected());
   }
 
   /// The owners of addresses have changed.

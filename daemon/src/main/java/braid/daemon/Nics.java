@@ -23,6 +23,8 @@ final class Nics {
   /// After so many checks without traffic, frames that were on their way have passed.
   private static final int QUIET_LOOKS = 5;
 
+  private static final int LEAVE_LOOKS = 5;
+
   private Nics() {}
 
   /// The NIC of that name.
@@ -129,13 +131,39 @@ final class Nics {
             "It stays unused by bonds with another member; add one, or take it back with"
                 + " 'braid nic drain --undo'.");
       }
-      try {
-        Thread.sleep(LOOK_MILLIS);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
+      if (!pause()) {
         throw new RefusedException(
             Kind.FAILED, "interrupted while nic '" + name + "' was drained", "It stays unused.");
       }
+    }
+  }
+
+  /// Lets bonds of other nodes move off a NIC before it goes, so that what is on its way to their
+  /// guests still arrives. Waits until they send nothing any more, but a tenth of a second at most.
+  static void takeLeave(NodeThreads threads, Cluster cluster, String name) {
+    if (!cluster.leave(name)) {
+      return;
+    }
+    long before = -1;
+    for (int i = 0; i < LEAVE_LOOKS; i++) {
+      long received = threads.call(() -> cluster.received(name));
+      if (received == before || !pause()) {
+        return;
+      }
+      before = received;
+    }
+  }
+
+  /// Waits for the next look.
+  ///
+  /// @return false when the thread is interrupted
+  private static boolean pause() {
+    try {
+      Thread.sleep(LOOK_MILLIS);
+      return true;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
     }
   }
 

@@ -426,6 +426,7 @@ final class Wiring {
   private void closeNic(String name) {
     NicUnit unit = nics.remove(name);
     if (unit != null) {
+      Nics.takeLeave(threads, cluster, name);
       cluster.withdraw(unit, "the NIC was removed");
       discard(unit);
       LOG.info("{}: {}", name, CounterText.text(unit.counted()));
