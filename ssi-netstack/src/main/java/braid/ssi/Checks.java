@@ -169,7 +169,7 @@ final class Checks implements TargetProbe.User {
   private long silenceCounts(TargetProbe silent) {
     return path == null || mep == null
         ? Long.MIN_VALUE
-        : path.silenceCounts(silent.askedSince(), mep.beat().everyNanos(), mep.peerLateness());
+        : path.silenceCounts(silent.askedSince(), mep.beat().everyNanos());
   }
 
   /// How long the target has been silent.
@@ -190,8 +190,6 @@ final class Checks implements TargetProbe.User {
       counters.controlReceived.add(1);
       if (mep == null || !mep.heard(frame, false, now)) {
         counters.controlWrong.add(1);
-      } else if (target != null && path != null) {
-        path.spoke(target.askedSince(), now);
       }
       return true;
     }
@@ -207,6 +205,13 @@ final class Checks implements TargetProbe.User {
     return mep != null && mep.claims(frame);
   }
 
+  /// Its port was asked for frames, and has learnt which of ours are completed.
+  void received(long now) {
+    if (path != null) {
+      path.look(now);
+    }
+  }
+
   /// Frames for the host came from it.
   void data(long now) {
     if (target != null) {
@@ -218,9 +223,6 @@ final class Checks implements TargetProbe.User {
   void turned(long gap, long now) {
     if (target != null) {
       target.turned(gap, now);
-      if (path != null) {
-        path.turned(target.askedSince(), now);
-      }
       if (port.blocked()) {
         // Answers wait behind data that our own guest does not take.
         target.deaf(this, now);

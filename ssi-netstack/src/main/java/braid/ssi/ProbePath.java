@@ -3,32 +3,34 @@ package braid.ssi;
 import braid.port.Port;
 import braid.ssi.monitor.Mep;
 
-/// Follows a probe to a target beyond another node, to tell a silent target from a process on the
+/// Follows probes to a target beyond another node, to tell a silent target from a process on the
 /// way that waits for a processor.
 ///
-/// The target's silence counts only when the node spoke after the first probe without an answer had
-/// reached its NIC, and some time later: what the node sends then follows the answer, if there is
-/// one. Time is an argument; one thread.
+/// The node completes a probe when its NIC has taken it. The target's silence counts when two were
+/// completed, the second of them sent a while after the first was: the target had that time for its
+/// answer, and the node has run since, so the answer would be here. That is an order of events, and
+/// holds however late any process is. Time is an argument; one thread.
 final class ProbePath {
   /// Part of the probes' interval that the target has for its answer.
   private static final int ANSWER_SHARE = 10;
 
-  /// The same for the answer's way from the node, once that speaks again.
-  private static final int FOLLOW_SHARE = 20;
+  private static final int PROOFS = 2;
 
   private final Port port;
   private final long interval;
 
-  /// The port's count of frames with the probe, and when it was sent.
+  /// The silence that the rest is about: when its first probe was sent.
+  private long since = Long.MIN_VALUE;
+
+  /// A probe is on its way, which had this number among the port's frames.
+  private boolean follows;
+
   private long number;
 
-  private long sentAt;
+  /// How many were followed to the node's NIC, and when the last of them was there.
+  private int reached;
 
-  /// When the probe had reached the node's NIC.
   private long reachedAt;
-
-  /// When the node spoke after the answer ought to have come.
-  private long spokeAt;
 
   /// @param port     to the node
   /// @param interval between two probes
@@ -41,36 +43,34 @@ final class ProbePath {
   ///
   /// @param asked when the first one without an answer was sent, here and below
   void probed(long asked, long now) {
-    if (sentAt < asked) {
-      sentAt = now;
+    if (asked != since) {
+      since = asked;
+      follows = false;
+      reached = 0;
+    }
+    boolean proves = reached == 0 || now >= reachedAt + interval / ANSWER_SHARE;
+    if (!follows && reached < PROOFS && proves) {
+      follows = true;
       number = port.counters().txFrames.get();
     }
   }
 
-  /// A turn of the worker begins.
-  void turned(long asked, long now) {
-    if (reachedAt < asked
-        && sentAt >= asked
-        && port.counters().txFrames.get() - port.pending() >= number) {
+  /// The port has had its turn.
+  void look(long now) {
+    if (follows && port.counters().txFrames.get() - port.pending() >= number) {
+      follows = false;
+      reached++;
       reachedAt = now;
-    }
-  }
-
-  /// The node spoke.
-  void spoke(long asked, long now) {
-    if (spokeAt < asked && reachedAt >= asked && now >= reachedAt + interval / ANSWER_SHARE) {
-      spokeAt = now;
     }
   }
 
   /// From when on the target's silence counts, as far as is known now.
   ///
-  /// @param every how often the node speaks: one that speaks rarely is not waited for
-  /// @param late  by how much the node's messages lately were late: the answer may be, too
-  long silenceCounts(long asked, long every, long late) {
-    long spoke = spokeAt < asked ? Long.MAX_VALUE : spokeAt + interval / FOLLOW_SHARE + late;
+  /// @param every how often the node speaks: of one that speaks rarely the probes are the first to
+  ///              show that it hangs, so it is not waited for
+  long silenceCounts(long asked, long every) {
     // A node that passes nothing on for as long as one that hangs is as bad as a silent target.
-    long held = every > interval / 2 ? interval / 2 : Mep.HUNG_NANOS;
-    return Math.min(spoke, asked + held);
+    long latest = asked + (every > interval / 2 ? interval / 2 : Mep.HUNG_NANOS);
+    return asked == since && reached == PROOFS ? Math.min(reachedAt, latest) : latest;
   }
 }

@@ -290,6 +290,33 @@ class EarlyLossTest {
     }
   }
 
+  @Test
+  void aNodeThatWasLateBeforeDoesNotDelayTheNextJudgement() {
+    Lab lab = steady(2, OFTEN);
+    for (int i = 0; i < 200; i++) {
+      lab.nodes.getFirst().running = i >= 8;
+      lab.peerSends();
+      lab.run(MS);
+    }
+    assertThat(lab.bond.activeMember()).isEqualTo("m0");
+    lab.nodes.getFirst().blackhole(true);
+    lab.run(7 * MS);
+    assertThat(lab.bond.activeMember()).isEqualTo("m1");
+    lab.close();
+  }
+
+  @Test
+  void aDoubtThatCouldNotBeJudgedInTimeStays() {
+    data(60, MS);
+    for (int i = 0; i < 25; i++) {
+      now += MS;
+      if (earlyLoss.due(now)) {
+        earlyLoss.asked(now);
+      }
+    }
+    assertThat(earlyLoss.lost(now + MS / 2)).isTrue();
+  }
+
   /// Both are taken off the silence, but not one after the other.
   @Test
   void aStandstillWhileOurHostIsSlowDelaysNothingAfterwards() {

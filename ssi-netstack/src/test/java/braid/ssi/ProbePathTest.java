@@ -22,9 +22,13 @@ class ProbePathTest {
   private final ProbePath path = new ProbePath(port, 10 * MS);
 
   @BeforeEach
-  void probe() {
+  void firstProbe() {
+    probe(100);
+  }
+
+  private void probe(long at) {
     port.send(new Frame[] {pools.frame(new byte[60])}, 1);
-    path.probed(ASKED, ASKED);
+    path.probed(ASKED, at * MS);
   }
 
   @AfterEach
@@ -36,43 +40,47 @@ class ProbePathTest {
     Frame[] one = new Frame[1];
     assertThat(port.far().receive(one, 1)).isEqualTo(1);
     one[0].release();
-    path.turned(ASKED, at * MS);
+    path.look(at * MS);
   }
 
-  private long counts(long every, long late) {
-    return path.silenceCounts(ASKED, every, late * MS) / MS;
+  private long counts(long every) {
+    return path.silenceCounts(ASKED, every) / MS;
   }
 
   @Test
-  void silenceCountsOnceTheNodeSpokeAfterItHadPassedTheProbeOn() {
-    path.turned(ASKED, 102 * MS);
-    path.spoke(ASKED, 103 * MS);
+  void silenceCountsOnceTheNodePassedOnAProbeThatWasSentAWhileAfterItHadPassedOnAnother() {
+    probe(101);
     taken(104);
-    path.spoke(ASKED, 104 * MS);
-    assertThat(counts(OFTEN, 0)).as("it may have spoken before the answer came").isEqualTo(250);
-    path.spoke(ASKED, 106 * MS);
-    assertThat(path.silenceCounts(ASKED, OFTEN, 0)).isEqualTo(106 * MS + MS / 2);
-    assertThat(counts(OFTEN, 7)).as("its messages lately were 7 ms late").isEqualTo(113);
+    probe(104);
+    taken(105);
+    taken(105);
+    assertThat(counts(OFTEN)).as("all three may have left together").isEqualTo(250);
+    probe(105);
+    path.look(106 * MS);
+    assertThat(counts(OFTEN)).as("the answer may wait for the node").isEqualTo(250);
+    taken(107);
+    assertThat(counts(OFTEN)).isEqualTo(107);
   }
 
   @Test
   void aNodeThatPassesNothingOnIsNotWaitedForForEver() {
-    path.turned(ASKED, 130 * MS);
-    path.spoke(ASKED, 131 * MS);
-    assertThat(counts(OFTEN, 0)).isEqualTo(250);
-    assertThat(counts(OFTEN, 100)).isEqualTo(250);
+    path.look(130 * MS);
+    assertThat(counts(OFTEN)).isEqualTo(250);
   }
 
   @Test
   void oneThatSpeaksRarelyIsHardlyWaitedFor() {
-    assertThat(counts(RARELY, 0)).isEqualTo(105);
+    assertThat(counts(RARELY)).isEqualTo(105);
   }
 
   @Test
   void theNextSilenceIsJudgedAnew() {
     taken(101);
-    path.spoke(ASKED, 103 * MS);
-    assertThat(counts(OFTEN, 0)).isEqualTo(103);
-    assertThat(path.silenceCounts(200 * MS, OFTEN, 0)).isEqualTo(350 * MS);
+    probe(102);
+    taken(103);
+    assertThat(counts(OFTEN)).isEqualTo(103);
+    assertThat(path.silenceCounts(200 * MS, OFTEN)).isEqualTo(350 * MS);
+    path.probed(200 * MS, 200 * MS);
+    assertThat(path.silenceCounts(200 * MS, OFTEN)).isEqualTo(350 * MS);
   }
 }

@@ -167,10 +167,11 @@ public final class EarlyLoss {
   }
 
   /// It waits for the next frame, at most until a probe is due. After a long time without data the
-  /// sender has simply finished.
+  /// sender has simply finished; but probes that had no answer by then are still to be judged.
   private boolean looks(long now) {
+    boolean undecided = asked >= mayMiss && life < lastData + interval;
     return Integer.bitCount(history) >= STEADY
         && patience() < most
-        && now < lastData + interval + patience();
+        && (undecided || now < lastData + interval + patience());
   }
 }

@@ -189,11 +189,6 @@ public final class Mep {
     return Math.max(loss, Math.min(until, last + HUNG_NANOS));
   }
 
-  /// By how much the far end's messages lately were late, as it says; nanoseconds.
-  public long peerLateness() {
-    return peerLateness;
-  }
-
   /// How often silence was excused that would have counted as loss.
   public long excuses() {
     return excuses;
