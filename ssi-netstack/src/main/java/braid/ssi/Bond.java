@@ -363,8 +363,9 @@ public final class Bond implements Port, AutoCloseable {
       choiceDue = false;
       changeover.choose(config, now, Reason.FAIL_BACK);
     }
+    int sharers = election.sharers(config.mode());
     for (int i = 0; i < members.size(); i++) {
-      members.get(i).probe(aggregation, now);
+      members.get(i).probe(aggregation, sharers, now);
     }
     Member active = inUse.activeOrNull();
     if (active != null && now >= announcer.dueAt()) {
@@ -373,16 +374,8 @@ public final class Bond implements Port, AutoCloseable {
     wakeAt = nextTimer(now);
   }
 
-  private boolean anyUp() {
-    boolean up = false;
-    for (int i = 0; i < members.size(); i++) {
-      up |= members.get(i).state() == MemberState.UP;
-    }
-    return up;
-  }
-
   private void judge(long now) {
-    boolean company = anyUp();
+    boolean company = election.count(MemberState.UP) > 0;
     for (int i = 0; i < members.size(); i++) {
       Member member = members.get(i);
       MemberState from = member.state();

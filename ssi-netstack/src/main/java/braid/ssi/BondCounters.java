@@ -20,6 +20,7 @@ final class BondCounters {
   final Counter controlSent = port.counter("control_tx");
   final Counter controlWrong = port.counter("control_rx_wrong");
   final Counter noControlFrame = port.counter("control_no_frame");
+  final Counter loopbacks = port.counter("loopback_tx");
   final Counter announced = port.counter("announced");
   final Counter clientsTold = port.counter("clients_told");
   final Counter clientsRefused = port.counter("clients_refused");

@@ -7,6 +7,7 @@ import braid.port.Port;
 import braid.ssi.monitor.ArpTarget;
 import braid.ssi.monitor.Carrier;
 import braid.ssi.monitor.Continuity;
+import braid.ssi.monitor.LoadTrial;
 import braid.ssi.monitor.Mep;
 import braid.ssi.monitor.Monitor;
 import braid.ssi.monitor.NsTarget;
@@ -33,6 +34,9 @@ final class Checks implements TargetProbe.User {
   /// To the target; null when there is none, or no node that speaks before it.
   private @Nullable ProbePath path;
 
+  /// Of the way to another node; null for other members.
+  private @Nullable LoadTrial trial;
+
   /// @param pool where frames for probes are borrowed
   Checks(
       Port port,
@@ -52,17 +56,27 @@ final class Checks implements TargetProbe.User {
   /// Makes the configured checks; nothing has been heard yet.
   void watch(BondConfig.Health health) {
     mep = null;
+    trial = null;
     target = null;
     long idle = health.idleNanos();
     for (Monitor monitor : health.monitors()) {
       switch (monitor) {
         case Carrier _ -> {}
-        case Continuity c -> mep = config.answers() ? new Mep(c, idle) : null;
+        case Continuity c -> watch(c, idle);
         case ArpTarget t -> target = targets.use(config.name(), t, idle);
         case NsTarget t -> target = targets.use(config.name(), t, idle);
       }
     }
     path = mep == null || target == null ? null : new ProbePath(port, target.intervalNanos());
+  }
+
+  private void watch(Continuity continuity, long idle) {
+    if (config.answers()) {
+      mep = new Mep(continuity, idle);
+      if (config.distance() > 0) {
+        trial = new LoadTrial(port, probeMac, continuity, counters.port, counters.loopbacks);
+      }
+    }
   }
 
   private void unwatch(long now) {
@@ -187,6 +201,9 @@ final class Checks implements TargetProbe.User {
   /// @return false when it is data
   boolean takes(Frame frame, int type, long now) {
     if (type == Ethernet.TYPE_CFM && claims(frame)) {
+      if (trial != null && trial.heard(frame, now)) {
+        return true;
+      }
       counters.controlReceived.add(1);
       if (mep == null || !mep.heard(frame, false, now)) {
         counters.controlWrong.add(1);
@@ -272,6 +289,22 @@ final class Checks implements TargetProbe.User {
     }
   }
 
+  /// Runs or ends the [LoadTrial], if the member has one.
+  ///
+  /// @param waits the member is healthy, and waits to be used
+  void trial(boolean waits, int sharers, long now) {
+    if (trial != null && waits) {
+      trial.run(sharers, now);
+    } else if (trial != null) {
+      trial.stop();
+    }
+  }
+
+  /// How much longer than its hold time the member has to wait, as things stand.
+  long delayNanos() {
+    return trial != null && trial.lags() ? LoadTrial.PATIENCE_NANOS : 0;
+  }
+
   /// A frame for a probe, null when the device holds all.
   @Nullable Frame take() {
     Frame frame = frames.take();
@@ -292,7 +325,7 @@ final class Checks implements TargetProbe.User {
   ///
   /// @param drained otherwise waiting frames wake us, not the clock
   long deadline(boolean drained, long now) {
-    long at = Long.MAX_VALUE;
+    long at = trial == null ? Long.MAX_VALUE : trial.deadline();
     if (mep != null) {
       at = Math.min(at, mep.beat().nextSend());
       at = drained ? Math.min(at, Math.min(mep.asksAt(), mep.changesAt(now))) : at;

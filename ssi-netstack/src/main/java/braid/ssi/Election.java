@@ -36,6 +36,21 @@ final class Election {
     return aggregation.distributes(member) ? member.fitness() : Fitness.DEAD;
   }
 
+  /// How many members are in a state.
+  int count(MemberState state) {
+    int count = 0;
+    for (int i = 0; i < members.size(); i++) {
+      count += members.get(i).state() == state ? 1 : 0;
+    }
+    return count;
+  }
+
+  /// Into how many parts the traffic is divided for the trial of a member that is held down. All
+  /// trials together are never more than the traffic.
+  int sharers(BondMode mode) {
+    return count(MemberState.HOLDING) + (mode.balances() ? count(MemberState.UP) : 0);
+  }
+
   /// The member that is to be active, null when none can be. A choice that is not healthy is
   /// forgotten.
   @Nullable Member winner(BondConfig.Choice choice) {

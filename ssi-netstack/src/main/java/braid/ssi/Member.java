@@ -235,9 +235,13 @@ final class Member {
       hold = hold.newcomer();
     }
     move(healthy ? MemberState.Event.HEALTHY : MemberState.Event.UNHEALTHY, now);
-    if (state == MemberState.HOLDING && now >= heldAt) {
+    if (state == MemberState.HOLDING && now >= eligibleAt()) {
       move(MemberState.Event.HELD, now);
     }
+  }
+
+  private long eligibleAt() {
+    return heldAt + checks.delayNanos();
   }
 
   private boolean continuity(long now) {
@@ -309,7 +313,9 @@ final class Member {
   /// Sends the probes that are due.
   ///
   /// @param aggregation with the LACP frames that are due
-  void probe(Aggregation aggregation, long now) {
+  /// @param sharers     see [Election#sharers]
+  void probe(Aggregation aggregation, int sharers, long now) {
+    checks.trial(state == MemberState.HOLDING && !inUse && !draining, sharers, now);
     if (state == MemberState.DOWN) {
       return;
     }
@@ -328,7 +334,7 @@ final class Member {
     if (state == MemberState.DOWN) {
       return Long.MAX_VALUE;
     }
-    long at = state == MemberState.HOLDING ? heldAt : Long.MAX_VALUE;
+    long at = state == MemberState.HOLDING ? eligibleAt() : Long.MAX_VALUE;
     return Math.min(at, checks.deadline(drained, now));
   }
 

@@ -87,6 +87,9 @@ public final class Lab implements BondListener {
     final FaultyPort nic;
     boolean running = true;
 
+    /// Frames that it takes from the bond in a turn.
+    int pace = 64;
+
     Node(int index) {
       this.index = index;
       device = new PipePort("m" + index, "guest" + index, 256);
@@ -101,7 +104,7 @@ public final class Lab implements BondListener {
 
     void pump() {
       if (running) {
-        int count = mep.receive(batch, 64);
+        int count = mep.receive(batch, pace);
         nic.send(batch, count);
         count = nic.receive(batch, Math.min(64, mep.room()));
         mep.send(batch, count);

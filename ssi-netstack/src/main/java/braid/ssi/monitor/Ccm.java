@@ -36,11 +36,11 @@ public final class Ccm {
   /// The TLVs do not add up.
   static final int STATUS_MALFORMED = -1;
 
-  private static final long GROUP = 0x0180_c200_0030L;
-  private static final int LEVEL = 14;
-  private static final int OPCODE = 15;
+  static final long GROUP = 0x0180_c200_0030L;
+  static final int LEVEL = 14;
+  static final int OPCODE = 15;
   private static final int FLAGS = 16;
-  private static final int FIRST_TLV = 17;
+  static final int FIRST_TLV = 17;
   private static final int SEQUENCE = 18;
   private static final int MEP_ID = 22;
   private static final int MAID = 24;

@@ -94,7 +94,7 @@ public final class Mep {
 
   /// `frame`, whose EtherType is CFM, belongs to this check: it must not pass as data.
   public boolean claims(Frame frame) {
-    return Ccm.of(frame, maid, config.level());
+    return Ccm.of(frame, maid, config.level()) || Loopback.of(frame, maid, config.level());
   }
 
   /// Starts again: nothing heard.
@@ -215,8 +215,11 @@ public final class Mep {
   /// Takes a message that this check [#claims].
   ///
   /// @param follow the peer sets the interval
-  /// @return false when the message is wrong (our own number, another interval, bad TLVs)
+  /// @return false when the message is wrong (a loopback, our number, another interval, bad TLVs)
   public boolean heard(Frame frame, boolean follow, long now) {
+    if (Loopback.message(frame) || Loopback.reply(frame)) {
+      return false;
+    }
     int code = Ccm.intervalCode(frame);
     int status = Ccm.interfaceStatus(frame);
     if (Ccm.mepId(frame) == config.mepId()

@@ -18,6 +18,7 @@ import braid.ssi.wire.Macs;
 /// the state of the node's uplink in each message, and at once when that or the interval changes.
 /// When the guest falls silent it reports that (RDI). After a hundred intervals, or as soon as the
 /// guest's port has no link (the session ended, the driver was reset), it is passive again.
+/// While it speaks it returns the loopback messages of a [LoadTrial].
 ///
 /// Messages of the association never cross: those from the guest end here, and those from the
 /// uplink, where they can only be forged, are dropped. Other fault management frames are data.
@@ -97,15 +98,27 @@ public final class MepPort extends ThroughPort {
     int kept = 0;
     for (int i = 0; i < got; i++) {
       Frame frame = into[i];
-      if (Ethernet.type(frame) == Ethernet.TYPE_CFM && mep.claims(frame)) {
+      if (Ethernet.type(frame) != Ethernet.TYPE_CFM || !mep.claims(frame)) {
+        into[kept++] = frame;
+      } else if (speaking && Loopback.message(frame)) {
+        reflect(frame);
+      } else {
         hear(frame, now);
         frame.release();
-      } else {
-        into[kept++] = frame;
       }
     }
     beat(now);
     return kept;
+  }
+
+  private void reflect(Frame frame) {
+    if (room() == 0) {
+      frame.release(); // the trial is there to find that out
+      return;
+    }
+    Loopback.answer(frame, mac);
+    one[0] = frame;
+    super.send(one, 1);
   }
 
   private void hear(Frame frame, long now) {
