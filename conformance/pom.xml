@@ -23,6 +23,7 @@
     <!-- Jazzer instruments what it fuzzes. -->
     <argLine>-XX:+EnableDynamicAgentLoading</argLine>
     <fuzz.time>60s</fuzz.time>
+    <fuzz.forks>2</fuzz.forks>
   </properties>
   <build>
     <plugins>
@@ -57,7 +58,7 @@
                 <configuration>
                   <includes><include>**/*FuzzTest.java</include></includes>
                   <!-- A JVM fuzzes one target. -->
-                  <forkCount>2</forkCount>
+                  <forkCount>${fuzz.forks}</forkCount>
                   <reuseForks>false</reuseForks>
                   <argLine>@{argLine} -ea --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -Xmx512m</argLine>
                   <environmentVariables><JAZZER_FUZZ>1</JAZZER_FUZZ></environmentVariables>

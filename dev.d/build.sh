@@ -23,7 +23,10 @@ maven() {
     [ -d "$ROOT/$module/src/main" ] || rm -rf "$ROOT/$module/target/classes"
   done
   # JDK 25 warns about what Maven's own libraries do; that is not about this project.
-  MAVEN_OPTS="${MAVEN_OPTS:-} --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED" \
+  local jvm="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED"
+  # Compiling javac and Error Prone with C2 takes longer than the build.
+  jvm+=" -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -Xmn512m"
+  MAVEN_OPTS="$jvm ${MAVEN_OPTS:-}" \
     mvn -B -ntp -f "$ROOT/pom.xml" -Dbraid.commit="$COMMIT" \
     -Dproject.build.outputTimestamp="$SOURCE_DATE_EPOCH" "$@"
 }
@@ -40,7 +43,7 @@ build_jars() {
   say "build"
   rm -rf "$ROOT"/*/target/dependency
   # Each jar anew: one that is kept has the time of the commit that last changed it.
-  quiet maven package dependency:copy-dependencies -Dmaven.jar.forceCreation -DskipTests -DincludeScope="$SCOPE" -Dspotless.check.skip
+  quiet maven -T 1C package dependency:copy-dependencies -Dmaven.jar.forceCreation -DskipTests -DincludeScope="$SCOPE" -Dspotless.check.skip
 }
 
 build_app() {
