@@ -10,5 +10,5 @@
 ///
 /// **Reading order**: [PeriodicCheck] (when silence becomes loss), [Mep] and [MepPort] (both ends
 /// of the continuity check), [TargetProbe] and [TargetWatch] (a target is probed once for all
-/// bonds), [EarlyLoss].
+/// bonds), [EarlyLoss], [LoadTrial] (before traffic moves to another node).
 package braid.ssi.monitor;
