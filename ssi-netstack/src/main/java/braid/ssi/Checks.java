@@ -34,6 +34,12 @@ final class Checks implements TargetProbe.User {
   /// To the target; null when there is none, or no node that speaks before it.
   private @Nullable ProbePath path;
 
+  /// Before the target's probes; null when there is no target.
+  private @Nullable WireBacklog backlog;
+
+  /// How long the first probe without an answer had to wait there.
+  private long queued;
+
   /// Of the way to another node; null for other members.
   private @Nullable LoadTrial trial;
 
@@ -68,6 +74,7 @@ final class Checks implements TargetProbe.User {
       }
     }
     path = mep == null || target == null ? null : new ProbePath(port, target.intervalNanos());
+    backlog = target == null ? null : new WireBacklog(port, target.intervalNanos());
   }
 
   private void watch(Continuity continuity, long idle) {
@@ -181,9 +188,11 @@ final class Checks implements TargetProbe.User {
   }
 
   private long silenceCounts(TargetProbe silent) {
+    // Twice, because a full queue may have dropped the first.
+    long left = silent.askedSince() + 2 * queued;
     return path == null || mep == null
-        ? Long.MIN_VALUE
-        : path.silenceCounts(silent.askedSince(), mep.beat().everyNanos());
+        ? left
+        : Math.max(left, path.silenceCounts(silent.askedSince(), mep.beat().everyNanos()));
   }
 
   /// How long the target has been silent.
@@ -226,6 +235,9 @@ final class Checks implements TargetProbe.User {
   void received(long now) {
     if (path != null) {
       path.look(now);
+    }
+    if (backlog != null) {
+      backlog.look(now);
     }
   }
 
@@ -280,6 +292,9 @@ final class Checks implements TargetProbe.User {
       if (frame != null) {
         target.write(frame, probeMac, this, now);
         give(frame);
+        if (backlog != null && target.askedSince() == now) {
+          queued = backlog.nanos(now);
+        }
         if (path != null) {
           path.probed(target.askedSince(), now);
         }

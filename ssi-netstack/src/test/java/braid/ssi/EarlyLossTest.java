@@ -2,6 +2,7 @@ package braid.ssi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import braid.port.LinkState;
 import braid.ssi.monitor.ArpTarget;
 import braid.ssi.monitor.CcmInterval;
 import braid.ssi.monitor.Continuity;
@@ -302,6 +303,19 @@ class EarlyLossTest {
     lab.nodes.getFirst().blackhole(true);
     lab.run(7 * MS);
     assertThat(lab.bond.activeMember()).isEqualTo("m1");
+    lab.close();
+  }
+
+  @Test
+  void aProbeBehindOurOwnDataOnASlowWireGetsItsTime() {
+    Lab lab = steady(2, OFTEN);
+    lab.nodes.getFirst().device.carrier(new LinkState(true, 1));
+    lab.hostSendsUpTo(64);
+    lab.nodes.getFirst().blackhole(true);
+    lab.run(15 * MS);
+    assertThat(lab.bond.activeMember()).isEqualTo("m0");
+    lab.run(10 * MS);
+    assertThat(lab.bond.activeMember()).as("two intervals at most").isEqualTo("m1");
     lab.close();
   }
 
