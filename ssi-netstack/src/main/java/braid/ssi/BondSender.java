@@ -179,7 +179,7 @@ final class BondSender {
   }
 
   /// Takes back the frames that `dead` has not completed and sends them on other members; except
-  /// its probes, which concern only itself, and broadcast copies, which the others have already.
+  /// its probes, which concern only itself, and broadcast copies of which another member has one.
   /// Frames without room there wait, and hold back the host ([#room]).
   ResendCount resend(Member dead, long now) {
     ResendCount tally = new ResendCount();
@@ -201,10 +201,13 @@ final class BondSender {
     return tally;
   }
 
-  private void resend(Frame frame, Member dead, ResendCount tally) {
-    BroadcastCopies made = copies;
+  private void resend(Frame recalled, Member dead, ResendCount tally) {
+    Frame frame = BroadcastCopies.recalled(recalled);
+    if (frame == null) {
+      return;
+    }
     balance.unsign(frame, dead);
-    if (dead.probed(frame) || (made != null && made.owns(frame))) {
+    if (dead.probed(frame)) {
       frame.release();
     } else if (resends.insert(frame)) {
       tally.resent++;

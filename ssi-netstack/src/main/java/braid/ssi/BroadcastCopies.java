@@ -3,6 +3,7 @@ package braid.ssi;
 import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.FrameSource;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Copies of frames that go out on several members at once.
@@ -54,12 +55,17 @@ final class BroadcastCopies {
     private @Nullable Frame frame;
     private int copies;
 
+    /// Copies that were not taken back from a dead member: they have left, or still may.
+    private int chances;
+
     private void back() {
       Frame whole = frame;
-      if (--copies == 0 && whole != null) {
+      if (--copies == 0) {
         frame = null;
         freeOriginals[freeOriginalCount++] = this;
-        whole.release();
+        if (whole != null) {
+          whole.release();
+        }
       }
     }
   }
@@ -101,6 +107,7 @@ final class BroadcastCopies {
     Original original = freeOriginals[--freeOriginalCount];
     original.frame = frame;
     original.copies = count;
+    original.chances = count;
     for (int i = 0; i < count; i++) {
       Copy copy = free[--freeCount];
       copy.original = original;
@@ -116,14 +123,22 @@ final class BroadcastCopies {
     return freeCount >= count && pieces <= Frame.PIECES_MAX;
   }
 
-  /// `frame` is a copy from here.
-  boolean owns(Frame frame) {
-    for (Copy copy : all) {
-      if (copy.frame == frame) {
-        return true;
-      }
+  /// What is to be sent again for a frame that was taken back from a dead member.
+  ///
+  /// @return the frame itself if it is no copy. A copy is released: then null, or the original if
+  ///     all of its copies were taken back
+  static @Nullable Frame recalled(Frame frame) {
+    if (!(frame.source() instanceof Copy copy)) {
+      return frame;
     }
-    return false;
+    Original original = Objects.requireNonNull(copy.original);
+    Frame whole = null;
+    if (--original.chances == 0) {
+      whole = original.frame;
+      original.frame = null;
+    }
+    frame.release();
+    return whole;
   }
 
   /// Gives the memory back as soon as no device holds any of it.

@@ -203,6 +203,19 @@ class BondModesTest {
   }
 
   @Test
+  void aFrameWhoseCopiesAllLieWithDeadMembersIsResent() {
+    rig(BondMode.BROADCAST, 3);
+    rig.carrier(2, false);
+    byte[] frame = Rig.tcp(1, 0x10, 60, 0);
+    rig.send(frame);
+    rig.carrier(2, true);
+    rig.carrier(0, false);
+    rig.carrier(1, false);
+    assertThat(rig.counted("tx_resent")).isEqualTo(1);
+    assertThat(rig.sent(2)).contains(frame);
+  }
+
+  @Test
   void broadcastIsRefusedWhenThePoolIsTooSmallAndNothingChanges() {
     rig(BondMode.BALANCE_RR, 2);
     List<Frame> taken = new ArrayList<>();
