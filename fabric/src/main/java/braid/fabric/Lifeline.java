@@ -73,10 +73,17 @@ final class Lifeline {
     public void channelRead(ChannelHandlerContext ctx, Object message) {
       ByteBuf answer = (ByteBuf) message;
       if (!kept && answer.readByte() == READ) {
-        PeerSocket.of(ctx.channel()).ifPresent(kernel);
+        PeerSocket.of(ctx.channel()).ifPresent(this::prime);
       }
       kept = true;
       answer.release();
+    }
+
+    /// After greeting and answer the peer's kernel expects a dialogue, and holds back its next
+    /// acknowledgement for 40 ms, however much later that is. It must not be one that matters.
+    private void prime(PeerKernel peer) {
+      peer.ask();
+      kernel.accept(peer);
     }
 
     @Override

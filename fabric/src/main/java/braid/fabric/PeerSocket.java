@@ -2,15 +2,17 @@ package braid.fabric;
 
 import braid.kernel.net.SendQueue;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.unix.UnixChannel;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /// The peer's kernel behind a socket on which nothing else is sent. The I/O thread's.
 final class PeerSocket implements PeerKernel {
+  private static final ByteBuffer QUESTION = ByteBuffer.allocateDirect(1);
+
   private final UnixChannel channel;
-  private @Nullable ChannelFuture sent;
+  private boolean sent;
 
   private PeerSocket(UnixChannel channel) {
     this.channel = channel;
@@ -25,13 +27,19 @@ final class PeerSocket implements PeerKernel {
 
   @Override
   public void ask() {
-    sent = channel.writeAndFlush(channel.alloc().buffer(1).writeByte(0));
+    // Not through the channel: io_uring would send it when this thread has done its other tasks,
+    // and that time would count against the peer.
+    try {
+      sent = channel.isActive() && channel.fd().write(QUESTION, 0, 1) == 1;
+    } catch (IOException _) {
+      sent = false;
+    }
   }
 
   @Override
   public boolean answered() {
     // Before it is sent there is nothing to acknowledge either.
-    boolean left = sent != null && sent.isSuccess() && channel.isActive();
+    boolean left = sent && channel.isActive();
     // Not TCP_INFO's segments in flight: a byte for which there is no route is not among them.
     return left && SendQueue.empty(channel.fd().intValue());
   }

@@ -2,7 +2,10 @@ package braid.fabric;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.bootstrap.Bootstrap;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -65,6 +68,27 @@ class LifelineTest {
         .as("nobody was refused")
         .extracting(FabricEvent::kind)
         .doesNotContain(FabricEvent.Kind.REFUSED, FabricEvent.Kind.LOST, FabricEvent.Kind.HUNG);
+  }
+
+  @Test
+  void theByteWhoseAcknowledgementIsHeldBackIsSentBeforeAnySilence() throws IOException {
+    Transport transport = Transport.open(TransportKind.AUTO, 1, () -> {});
+    try (ServerSocket door = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      new Bootstrap()
+          .group(transport.group())
+          .channel(transport.socket())
+          .handler(new Lifeline.Near(4711, _ -> {}, () -> {}))
+          .connect(door.getLocalSocketAddress())
+          .syncUninterruptibly();
+      try (Socket far = door.accept()) {
+        far.setSoTimeout(30_000);
+        assertThat(far.getInputStream().readNBytes(Lifeline.BYTES)).hasSize(Lifeline.BYTES);
+        far.getOutputStream().write(2);
+        assertThat(far.getInputStream().read()).isZero();
+      }
+    } finally {
+      transport.group().shutdownGracefully();
+    }
   }
 
   @Test
