@@ -8,6 +8,7 @@ import braid.daemon.config.NodeConfig;
 import braid.daemon.config.NodeYaml;
 import braid.daemon.config.Written;
 import braid.kernel.process.Supervisor;
+import braid.kernel.process.ThreadPriority;
 import braid.port.Threads;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -127,6 +128,8 @@ final class NodeCommand implements Callable<Integer> {
                 ? Node.takeOver(settings, source, end::countDown)
                 : Node.start(settings, source, end::countDown);
         Supervision _ = Supervision.of(supervisor, node)) {
+      // Only now: a start would take the processors from the guests of this host.
+      boolean _ = ThreadPriority.raiseProcess();
       started.complete(node);
       if (!reloads) {
         LOG.info("SIGHUP is ignored (started by nohup?): reload with 'braid reload'");

@@ -87,7 +87,6 @@ final class NodeThreads implements AutoCloseable {
       each.worker().faults(fault -> faults.test(each, fault)).start();
       each.worker().submit(ThreadPriority::raise);
     }
-    boolean _ = ThreadPriority.raiseCollector();
   }
 
   IoUring ring() {

@@ -20,6 +20,11 @@ final class LinuxThread {
   /// The call's number on x86-64: the C library has no function for it before 2.41.
   private static final int SCHED_SETATTR = 314;
 
+  /// Unlike the C library's function, the call returns 1 to 40, which no error looks like.
+  private static final int GETPRIORITY = 140;
+
+  private static final int NICE_ZERO = 20;
+
   // struct sched_attr of linux/sched/types.h, first version.
   private static final int ATTR_BYTES = 48;
   private static final int ATTR_FLAGS = 8;
@@ -37,6 +42,12 @@ final class LinuxThread {
   private static final CFunction UNSHARE = CFunction.of("unshare");
 
   private LinuxThread() {}
+
+  /// The nice value of a thread, -20 to 19; 0 if the kernel does not tell.
+  static int nice(int thread) {
+    int told = SYSCALL.asInt(GETPRIORITY, PRIO_PROCESS, thread, 0, 0, 0, 0);
+    return told < 0 ? 0 : NICE_ZERO - told;
+  }
 
   /// Sets the nice value of one thread alone.
   ///

@@ -17,38 +17,58 @@ import java.nio.file.Path;
 public final class ThreadPriority {
   private static final int MOST_URGENT = -20;
   private static final long SLICE_NANOS = 200_000;
+  private static final int OTHERS = -10;
+  private static final long OTHERS_SLICE_NANOS = 400_000;
   private static final String COLLECTOR = "VM Thread";
 
   private ThreadPriority() {}
 
   /// Puts the calling thread before others (nice -20). Without the right to do so (CAP_SYS_NICE)
-  /// nothing changes.
+  /// it gets only the short slice.
   ///
   /// @return whether the kernel agreed
   public static boolean raise() {
-    return raise(LinuxThread.SELF);
+    return raise(LinuxThread.SELF, MOST_URGENT, SLICE_NANOS);
   }
 
-  /// The same for the JVM's thread that collects garbage. All other threads stand still while it
-  /// works, and so while it waits for a processor.
+  /// Shortens the waits of all threads that the process has, and of those that they start later.
   ///
-  /// @return whether there is one, and the kernel agreed
-  public static boolean raiseCollector() {
+  /// Threads of a JVM wait for each other: a collection begins when the last has stopped, and
+  /// compilers hold locks that all need. So a data path is as late as the slowest of them. They get
+  /// short time slices and a larger share, and the collector is raised like a data path.
+  ///
+  /// @return whether the kernel agreed to all of it
+  public static boolean raiseProcess() {
+    boolean agreed = true;
     try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/self/task"))) {
       for (Path thread : threads) {
-        // It is among the first, before any that may end meanwhile.
-        if (Files.readString(thread.resolve("comm")).strip().equals(COLLECTOR)) {
-          return raise(Integer.parseInt(String.valueOf(thread.getFileName())));
-        }
+        agreed &= raise(thread);
       }
-      return false;
     } catch (IOException _) {
       return false;
     }
+    return agreed;
   }
 
-  private static boolean raise(int thread) {
-    return LinuxThread.schedule(thread, MOST_URGENT, SLICE_NANOS) == 0
-        || LinuxThread.nice(thread, MOST_URGENT) == 0;
+  private static boolean raise(Path thread) {
+    int id = Integer.parseInt(String.valueOf(thread.getFileName()));
+    try {
+      return Files.readString(thread.resolve("comm")).strip().equals(COLLECTOR)
+          ? raise(id, MOST_URGENT, SLICE_NANOS)
+          : raise(id, OTHERS, OTHERS_SLICE_NANOS);
+    } catch (IOException _) {
+      return true; // it has ended
+    }
+  }
+
+  private static boolean raise(int thread, int nice, long slice) {
+    int present = LinuxThread.nice(thread);
+    if (present < nice
+        || LinuxThread.schedule(thread, nice, slice) == 0
+        || LinuxThread.nice(thread, nice) == 0) {
+      return true;
+    }
+    int _ = LinuxThread.schedule(thread, present, slice);
+    return false;
   }
 }

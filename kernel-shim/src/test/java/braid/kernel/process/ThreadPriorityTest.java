@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -34,13 +35,25 @@ class ThreadPriorityTest {
   }
 
   @Test
-  void theCallerAndTheCollectorAreRaisedAndNoOtherThread() throws Exception {
+  void theCallerIsRaisedAloneAndTheProcessLowersNobody() throws Exception {
     int before = nice("Finalizer");
-    FutureTask<Integer> own = new FutureTask<>(() -> ThreadPriority.raise() ? nice("urgent") : 0);
-    Thread.ofPlatform().name("urgent").start(own);
-    assertThat(own.get()).isEqualTo(-20);
-    assertThat(ThreadPriority.raiseCollector()).isTrue();
-    assertThat(nice("VM Thread")).isEqualTo(-20);
-    assertThat(nice("Finalizer")).isEqualTo(before);
+    FutureTask<List<Integer>> seen =
+        new FutureTask<>(
+            () -> {
+              assertThat(ThreadPriority.raise()).isTrue();
+              assertThat(nice("Finalizer")).isEqualTo(before);
+              assertThat(ThreadPriority.raiseProcess()).isTrue();
+              return List.of(nice("urgent"), nice("VM Thread"), nice("Finalizer"));
+            });
+    Thread.ofPlatform().name("urgent").start(seen);
+    try {
+      assertThat(seen.get()).containsExactly(-20, -20, -10);
+    } finally {
+      // Other tests run beside this process.
+      try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
+        threads.forEach(
+            each -> LinuxThread.schedule(Integer.parseInt("" + each.getFileName()), before, 0));
+      }
+    }
   }
 }
