@@ -188,6 +188,20 @@ class EarlyLossTest {
   }
 
   @Test
+  void probesBetweenStandstillsOfOursDoNotAddUpToLoss() {
+    data(60, MS);
+    assertThat(silent(2 * MS)).isEqualTo(1);
+    for (int i = 0; i < 3; i++) {
+      now += 5 * MS;
+      earlyLoss.turned(5 * MS, now);
+      assertThat(earlyLoss.lost(now)).isFalse();
+      earlyLoss.asked(now);
+    }
+    assertThat(silent(20 * MS)).isEqualTo(2);
+    assertThat(earlyLoss.lost(now)).isTrue();
+  }
+
+  @Test
   void withoutQuestionsThereIsNoLoss() {
     data(60, MS);
     now += 8 * MS;

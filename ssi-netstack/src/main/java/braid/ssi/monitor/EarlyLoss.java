@@ -115,6 +115,8 @@ public final class EarlyLoss {
     long extra = gap - quick;
     // Otherwise it may have slept.
     if (extra > 0 && looks(now - gap)) {
+      // A probe and its answer need some turns, which those of this doubt have not had.
+      asked = doubts(now - gap) ? 0 : asked;
       slotBegan += extra;
       lastData += extra;
       life += extra;
