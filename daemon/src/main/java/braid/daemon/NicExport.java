@@ -57,8 +57,8 @@ final class NicExport implements SessionHandler {
     String end = peer.node() + "/" + peer.user() + "@" + nic.spec().name();
     ControlFrames control = ControlFrames.of(CONTROL_FRAMES);
     MepPort mep =
-        new MepPort(
-            session, Continuity.NODE, MacAddresses.of(end), control.pool(), threads.clock());
+        new MepPort(session, Continuity.NODE, MacAddresses.of(end), control.pool(), threads.clock())
+            .reflecting();
     OwnerGuard guard = new OwnerGuard(mep, peer.node());
     guard.owners(owners.get());
     CapturePort point = new CapturePort(guard);

@@ -368,7 +368,8 @@ final class ClusterNode implements FabricEnd {
     public void opened(FabricPort session, PeerInfo peer) {
       long mac = mac(peer.node() + peer.user());
       MepPort mep =
-          new MepPort(session, Continuity.NODE.every(LargeCluster.CCM), mac, control, host.clock());
+          new MepPort(session, Continuity.NODE.every(LargeCluster.CCM), mac, control, host.clock())
+              .reflecting();
       NicWire wire = new NicWire(nicName(nic), carriers[nic]);
       Cable cable = new Cable(mep, wire);
       host.add(cable);

@@ -138,7 +138,8 @@ final class NodeProcess implements SessionHandler, FabricEnd {
     String end = peer.node() + "/" + peer.user();
     long mac = 0x0200_0000_ee00L + Plan.nodeIndex(peer.node()) * 16L + nic.index();
     MepPort mep =
-        new MepPort(session, Continuity.NODE.every(plan().interval()), mac, control, host.clock());
+        new MepPort(session, Continuity.NODE.every(plan().interval()), mac, control, host.clock())
+            .reflecting();
     Port plugged = nicSwitch.attach(end, SwitchPortConfig.OPEN.reserved(true));
     Cable cable = new Cable(mep, plugged);
     host.add(cable);

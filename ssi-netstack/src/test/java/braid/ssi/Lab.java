@@ -96,7 +96,8 @@ public final class Lab implements BondListener {
       member = new FaultyPort(device, random, pools.data);
       mep =
           new MepPort(
-              device.far(), Continuity.NODE, 0x0200_0000_0f00L + index, pools.control, clock);
+                  device.far(), Continuity.NODE, 0x0200_0000_0f00L + index, pools.control, clock)
+              .reflecting();
       uplink = new PipePort("nic" + index, "wire" + index, 1024);
       nic = new FaultyPort(uplink, random, pools.data);
       mep.uplink(LinkState.UP);

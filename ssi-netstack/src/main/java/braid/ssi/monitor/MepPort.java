@@ -18,7 +18,6 @@ import braid.ssi.wire.Macs;
 /// the state of the node's uplink in each message, and at once when that or the interval changes.
 /// When the guest falls silent it reports that (RDI). After a hundred intervals, or as soon as the
 /// guest's port has no link (the session ended, the driver was reset), it is passive again.
-/// While it speaks it returns the loopback messages of a [LoadTrial].
 ///
 /// Messages of the association never cross: those from the guest end here, and those from the
 /// uplink, where they can only be forged, are dropped. Other fault management frames are data.
@@ -38,6 +37,7 @@ public final class MepPort extends ThroughPort {
   private final Counter wrong;
   private final Counter dropForeign;
   private final Counter noFrame;
+  private boolean reflects;
   private boolean speaking;
   private boolean drained = true;
   private boolean uplinkUp;
@@ -65,6 +65,13 @@ public final class MepPort extends ThroughPort {
     this.noFrame = counters.counter("control_no_frame");
     this.lastTurn = clock.nanos();
     mep.reset(lastTurn);
+  }
+
+  /// Lets it return the loopback messages of a [LoadTrial] while it speaks, which only the bond of
+  /// another node sends. Otherwise they count as wrong.
+  public MepPort reflecting() {
+    reflects = true;
+    return this;
   }
 
   /// The node's NIC is up or down: the next flush sends this to the guest.
@@ -100,7 +107,7 @@ public final class MepPort extends ThroughPort {
       Frame frame = into[i];
       if (Ethernet.type(frame) != Ethernet.TYPE_CFM || !mep.claims(frame)) {
         into[kept++] = frame;
-      } else if (speaking && Loopback.message(frame)) {
+      } else if (reflects && speaking && Loopback.message(frame)) {
         reflect(frame);
       } else {
         hear(frame, now);

@@ -94,6 +94,20 @@ class MepPortTest {
   }
 
   @Test
+  void aGuestsLoopbackNeitherComesBackNorCrosses() {
+    guestSays(Continuity.GUEST);
+    turn(1);
+    guestHears();
+    Frame frame = pools.data.take();
+    Continuity from = Continuity.GUEST;
+    Loopback.write(frame, 200, 0x0200_0000_0001L, from.level(), new MaId(from.maid()), 1);
+    guest.send(new Frame[] {frame}, 1);
+    assertThat(turn(1)).isEmpty();
+    assertThat(guestHears()).isEmpty();
+    assertThat(port.counters().counter("control_rx_wrong").get()).isOne();
+  }
+
+  @Test
   void itFollowsTheGuestsInterval() {
     guestSays(Continuity.GUEST.every(CcmInterval.MS_100));
     turn(1);
