@@ -2,6 +2,7 @@ package braid.bench;
 
 import braid.vm.Traffic;
 import braid.vm.UdpProbe;
+import braid.vm.demo.FaultKind;
 import braid.vm.demo.Scene;
 import java.util.Set;
 

@@ -7,6 +7,7 @@ import braid.vm.Testbed;
 import braid.vm.demo.ClusterScene;
 import braid.vm.demo.FailoverRig;
 import braid.vm.demo.FailoverScene;
+import braid.vm.demo.FaultKind;
 import braid.vm.demo.Scene;
 import java.util.EnumSet;
 import java.util.List;

@@ -6,6 +6,7 @@ import braid.vm.Testbed;
 import braid.vm.Traffic;
 import braid.vm.UdpProbe;
 import braid.vm.demo.ClusterScene;
+import braid.vm.demo.FaultKind;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -161,9 +162,9 @@ final class FailoverBench {
     out.println("no fault (floor of the same run)");
     scores.forEach((contender, score) -> row(contender, score.floor));
     for (FaultKind kind : FaultKind.values()) {
-      out.println(kind.text);
+      out.println(kind.text());
       scores.forEach((contender, score) -> row(contender, score.faults.get(kind)));
-      out.println(kind.back);
+      out.println(kind.back());
       scores.forEach((contender, score) -> row(contender, score.failBacks.get(kind)));
     }
     out.printf(
@@ -185,12 +186,12 @@ final class FailoverBench {
     score.faults.forEach(
         (kind, outages) -> {
           if (kind.planned()) {
-            free(kind.text, outages, score.floor);
+            free(kind.text(), outages, score.floor);
           } else if (kind == FaultKind.SILENT) {
-            out.printf("  %-18s %s%n", kind.text, outages.above(score.floor, 50, SILENCE_P50));
+            out.printf("  %-18s %s%n", kind.text(), outages.above(score.floor, 50, SILENCE_P50));
           }
         });
-    score.failBacks.forEach((kind, outages) -> free(kind.back, outages, score.floor));
+    score.failBacks.forEach((kind, outages) -> free(kind.back(), outages, score.floor));
   }
 
   private void free(String what, Outages outages, Outages floor) {
@@ -210,8 +211,8 @@ final class FailoverBench {
     scores.forEach(
         (contender, score) -> {
           results.add(entry(contender, "none", score.floor));
-          score.faults.forEach((kind, o) -> results.add(entry(contender, kind.text, o)));
-          score.failBacks.forEach((kind, o) -> results.add(entry(contender, kind.back, o)));
+          score.faults.forEach((kind, o) -> results.add(entry(contender, kind.text(), o)));
+          score.failBacks.forEach((kind, o) -> results.add(entry(contender, kind.back(), o)));
         });
     Map<String, Object> map = new LinkedHashMap<>();
     map.put("benchmark", "failover");

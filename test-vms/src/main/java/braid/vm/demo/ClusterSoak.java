@@ -50,45 +50,8 @@ public final class ClusterSoak {
       with 2 when the arguments make no sense.\
       """;
 
-  /// A way to break one way out, and to mend it.
-  private enum Harm {
-    CARRIER("carrier off"),
-    SILENCE("silence"),
-    KILL("kill -9"),
-    CUT("fabric cut"),
-    DRAIN("drain");
-
-    private final String text;
-
-    Harm(String text) {
-      this.text = text;
-    }
-
-    /// Guests of user-mode Linux do not connect again, so their own node lives.
-    private boolean fits(int node) {
-      return node > 0 || this == CARRIER || this == SILENCE;
-    }
-
-    private void make(ClusterScene scene, int node) {
-      switch (this) {
-        case CARRIER -> scene.carrier(node, false);
-        case SILENCE -> scene.silence(node, true);
-        case KILL -> scene.killNode(node);
-        case CUT -> scene.cut(0, node, true);
-        case DRAIN -> scene.drain(node, true);
-      }
-    }
-
-    private void mend(ClusterScene scene, int node) {
-      switch (this) {
-        case CARRIER -> scene.carrier(node, true);
-        case SILENCE -> scene.silence(node, false);
-        case KILL -> scene.startNode(node);
-        case CUT -> scene.cut(0, node, false);
-        case DRAIN -> scene.drain(node, false);
-      }
-    }
-  }
+  /// What happens to the guest's own node: guests of user-mode Linux do not connect again.
+  private static final List<FaultKind> AT_HOME = List.of(FaultKind.CARRIER, FaultKind.SILENT);
 
   /// Marks around one step.
   private record Step(String name, UdpProbe.Mark from, UdpProbe.Mark to) {}
@@ -104,7 +67,7 @@ public final class ClusterSoak {
   private final Timeline timeline;
   private final SoakOptions options;
   private final Random random;
-  private final @Nullable Harm[] harms = new @Nullable Harm[NODES];
+  private final @Nullable FaultKind[] harms = new @Nullable FaultKind[NODES];
   private final List<Step> steps = new ArrayList<>();
   private final MemoryTrend memory = new MemoryTrend("resident");
   private final MemoryTrend nativeMemory = new MemoryTrend("native");
@@ -205,7 +168,7 @@ public final class ClusterSoak {
 
   /// Breaks a way out, or mends it if it is broken; then nothing happens for a while.
   private void step(ClusterScene scene, UdpProbe probe, int node) {
-    Harm harm = harms[node];
+    FaultKind harm = harms[node];
     if (harm == null && broken() == NODES - 1) {
       return;
     }
@@ -213,15 +176,15 @@ public final class ClusterSoak {
     if (harm == null) {
       harm = any(node);
       harms[node] = harm;
-      harm.make(scene, node);
+      harm.set(scene, node, true);
     } else {
       harms[node] = null;
-      harm.mend(scene, node);
+      harm.set(scene, node, false);
     }
     scene.awaitMembers(NODES - broken());
     Deadline.pause(SETTLE);
     UdpProbe.Mark settled = probe.mark();
-    steps.add(new Step(harm.text + (harms[node] == null ? ", over" : ""), from, settled));
+    steps.add(new Step(harms[node] == null ? harm.back() : harm.text(), from, settled));
     failures = scene.failures();
     rest(scene, probe, settled, Duration.ofMillis(random.nextInt(CALM_MILLIS)));
   }
@@ -235,17 +198,14 @@ public final class ClusterSoak {
     falseAlarms += Math.max(0, failures - before);
   }
 
-  private Harm any(int node) {
-    Harm harm;
-    do {
-      harm = Harm.values()[random.nextInt(Harm.values().length)];
-    } while (!harm.fits(node));
-    return harm;
+  private FaultKind any(int node) {
+    List<FaultKind> kinds = node == 0 ? AT_HOME : List.of(FaultKind.values());
+    return kinds.get(random.nextInt(kinds.size()));
   }
 
   private int broken() {
     int count = 0;
-    for (Harm harm : harms) {
+    for (FaultKind harm : harms) {
       count += harm == null ? 0 : 1;
     }
     return count;

@@ -1,10 +1,7 @@
-package braid.bench;
-
-import braid.vm.demo.ClusterScene;
-import braid.vm.demo.Scene;
+package braid.vm.demo;
 
 /// A way to take the path in use away.
-enum FaultKind {
+public enum FaultKind {
   /// The NIC in use loses its carrier.
   CARRIER("carrier off", "carrier back"),
   /// SIGKILL to the process behind the NIC in use.
@@ -18,23 +15,31 @@ enum FaultKind {
   /// An operator removes the NIC in use.
   REMOVAL("removal", "NIC added again");
 
-  final String text;
-
-  /// The name of its end.
-  final String back;
+  private final String text;
+  private final String back;
 
   FaultKind(String text, String back) {
     this.text = text;
     this.back = back;
   }
 
+  /// Its name in tables.
+  public String text() {
+    return text;
+  }
+
+  /// The name of its end.
+  public String back() {
+    return back;
+  }
+
   /// An operator asked for it, so it ought to cost as little as a return.
-  boolean planned() {
+  public boolean planned() {
     return this == DRAIN || this == REMOVAL;
   }
 
   /// Makes it happen to a node, or ends it.
-  void set(Scene scene, int node, boolean on) {
+  public void set(Scene scene, int node, boolean on) {
     switch (this) {
       case CARRIER -> scene.carrier(node, !on);
       case KILL -> {
