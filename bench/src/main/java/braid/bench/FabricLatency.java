@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -131,6 +132,7 @@ final class FabricLatency {
       }
     }
     table();
+    stages();
   }
 
   private void round(PeerProcess tcp, PeerProcess shm, PeerProcess plain, PeerProcess events) {
@@ -195,6 +197,28 @@ final class FabricLatency {
               second);
           result.put(what, List.of(first, second));
         });
+  }
+
+  /// Splits a round trip over TCP and TLS by the ways that have only some of its stages. Clocks in
+  /// the data path would cost every frame.
+  private void stages() {
+    double whole = micros("both sleep, idle, TCP+TLS");
+    double tcp = micros("both poll, idle, plain TCP");
+    Map<String, Double> stages = new LinkedHashMap<>();
+    stages.put("records and rings", micros("both poll, idle, shared memory"));
+    stages.put("the kernel's TCP", tcp);
+    stages.put("sockets wake I/O threads, twice", micros("both sleep, idle, plain TCP") - tcp);
+    stages.put(
+        "worker and I/O thread, four wake-ups", 2 * micros("both sleep, idle, two eventfds"));
+    double known = stages.values().stream().mapToDouble(Double::doubleValue).sum();
+    stages.put("the rest: Netty, io_uring, TLS", whole - known);
+    out.println("TCP+TLS, both sleep, idle, by stage, µs: estimated from the rows above");
+    stages.forEach((stage, time) -> out.printf(Locale.ROOT, "  %-40s %12.1f%n", stage, time));
+    result.put("stages", stages);
+  }
+
+  private double micros(String what) {
+    return PairStatistics.median(Objects.requireNonNull(figures.get(what)), one -> one[0]);
   }
 
   /// From the kill of the far node's process until the near one's port is down.
