@@ -3,6 +3,8 @@
 module braid.vm {
   requires static transitive org.jspecify;
   requires braid.control;
+  requires braid.host;
+  requires braid.nic;
   requires transitive braid.tck;
   requires transitive tools.jackson.databind;
   requires org.slf4j;

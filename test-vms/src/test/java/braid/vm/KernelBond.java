@@ -16,22 +16,6 @@ final class KernelBond {
   private static final Duration PASS = Duration.ofMinutes(3);
   private static final String BOND = "bond0";
 
-  /// Loads what a bond needs, in this order: the host's modprobe does not look where the modules of
-  /// user-mode Linux are. What is built in has no file. No devices are made by the way.
-  static final String MODULES =
-      """
-      set -e
-      for module in crc-ccitt ipv6 tls bonding dummy veth sch_ingress act_mirred cls_matchall; do
-        case $module in
-          bonding) none=max_bonds=0 ;;
-          dummy) none=numdummies=0 ;;
-          *) none= ;;
-        esac
-        file=$(find /usr/lib/uml/modules/$(uname -r) -name "$module.ko*" | head -n 1)
-        [ -z "$file" ] || insmod "$file" $none
-      done
-      """;
-
   private final Path shared;
   private final UmlVm vm;
 
@@ -48,7 +32,7 @@ final class KernelBond {
     vm.awaitReady(Guest.BOOT);
     // Nothing but our frames may leave: no neighbour discovery.
     vm.check(
-        MODULES
+        KernelLag.MODULES
             + """
             echo 1 >/proc/sys/net/ipv6/conf/default/disable_ipv6
             ip link add BOND type bond mode balance-xor

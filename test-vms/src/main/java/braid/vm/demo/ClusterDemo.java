@@ -97,6 +97,9 @@ public final class ClusterDemo {
   /// @param logs where the logs go
   /// @return the results, for JSON; `ok` says whether all went well
   public ObjectNode run(Path logs) {
+    if (extent.whole) {
+      aggregated(logs.resolve("lacp"));
+    }
     try (Testbed testbed = Testbed.open(logs)) {
       say("start", "three nodes, uplinks of " + RATE_MBIT + " Mbit/s each, a LAN with a peer");
       ClusterScene scene =
@@ -134,6 +137,26 @@ public final class ClusterDemo {
   }
 
   // Throughput
+
+  /// On a cluster of its own, because the uplinks end in another kind of switch.
+  private void aggregated(Path logs) {
+    try (Testbed testbed = Testbed.open(logs)) {
+      say("start", "three nodes whose uplinks are one aggregated link (LACP) of a Linux bond");
+      ClusterScene scene =
+          ClusterScene.start(
+              testbed,
+              new ClusterScene.Settings("", NODES, RATE_MBIT, LagSwitch.BOND, false, true));
+      LagSwitch _ = new LagSwitch(scene, NODES);
+      UmlVm guest = scene.guest();
+      say("warm up", "16 flows to the guest for " + extent.warmUp + " s");
+      Iperf.run(guest, LagSwitch.ADDRESS, 16, extent.warmUp, true);
+      Iperf.Result result = Iperf.run(guest, LagSwitch.ADDRESS, 16, extent.seconds, true);
+      figure(
+          "16 flows to the guest by LACP, of the line rate",
+          result.total() / RATE_MBIT,
+          0.94 * NODES);
+    }
+  }
 
   private void throughput(Testbed testbed, ClusterScene scene, UmlVm guest) {
     Iperf.serve(testbed, scene.lan().namespace());
@@ -207,7 +230,7 @@ public final class ClusterDemo {
         "measure",
         String.format(
             Locale.ROOT,
-            "%-40s %.3f%s",
+            "%-52s %.3f%s",
             name,
             value,
             figure.least == 0
@@ -312,7 +335,7 @@ public final class ClusterDemo {
     for (Figure figure : figures) {
       out.printf(
           Locale.ROOT,
-          "%-44s %6.3f%s%n",
+          "%-52s %6.3f%s%n",
           figure.name,
           figure.value,
           figure.least == 0

@@ -1,4 +1,4 @@
-package braid.vm;
+package braid.vm.demo;
 
 import braid.host.NetDevice;
 import braid.host.VhostNetDevice;

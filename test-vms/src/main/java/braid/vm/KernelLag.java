@@ -3,8 +3,24 @@ package braid.vm;
 import java.time.Duration;
 
 /// Linux's own bond in mode 802.3ad, in a user-mode Linux guest, as the other end of ours.
-final class KernelLag {
+public final class KernelLag {
   private static final Duration WAIT = Duration.ofMinutes(2);
+
+  /// Loads what a bond needs, in this order: the host's modprobe does not look where the modules of
+  /// user-mode Linux are. What is built in has no file. No devices are made by the way.
+  static final String MODULES =
+      """
+      set -e
+      for module in crc-ccitt ipv6 tls bonding dummy veth sch_ingress act_mirred cls_matchall; do
+        case $module in
+          bonding) none=max_bonds=0 ;;
+          dummy) none=numdummies=0 ;;
+          *) none= ;;
+        esac
+        file=$(find /usr/lib/uml/modules/$(uname -r) -name "$module.ko*" | head -n 1)
+        [ -z "$file" ] || insmod "$file" $none
+      done
+      """;
 
   private KernelLag() {}
 
@@ -13,9 +29,9 @@ final class KernelLag {
   /// @param rate    of LACP: slow or fast
   /// @param nics    how many
   /// @param address its own, without the prefix's length, which is 24
-  static void make(UmlVm vm, String rate, int nics, String address) {
+  public static void make(UmlVm vm, String rate, int nics, String address) {
     vm.check(
-        KernelBond.MODULES
+        MODULES
             + """
             ip link add bond0 type bond mode 802.3ad miimon 50 lacp_rate RATE \\
               xmit_hash_policy layer3+4
@@ -37,7 +53,7 @@ final class KernelLag {
   /// Waits until the kernel uses so many links and believes that we use each of them.
   ///
   /// @param state of a port at which all is well, as a pattern
-  static void awaitLinks(UmlVm vm, int links, String state) {
+  public static void awaitLinks(UmlVm vm, int links, String state) {
     String script =
         """
         proc=/proc/net/bonding/bond0
@@ -48,7 +64,8 @@ final class KernelLag {
           [ $tries -lt 600 ] || { cat $proc; exit 1; }
           sleep 0.1
         done
-        """;
-    vm.agent().check(script.formatted(links, state, 2 * links), WAIT);
+        """
+            .formatted(links, state, 2 * links);
+    vm.agent().check(script, WAIT);
   }
 }
