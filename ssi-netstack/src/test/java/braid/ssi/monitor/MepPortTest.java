@@ -104,7 +104,7 @@ class MepPortTest {
     guest.send(new Frame[] {frame}, 1);
     assertThat(turn(1)).isEmpty();
     assertThat(guestHears()).isEmpty();
-    assertThat(port.counters().counter("control_rx_wrong").get()).isOne();
+    assertThat(port.counters().all().toString()).contains("control_rx_wrong=1");
   }
 
   @Test
