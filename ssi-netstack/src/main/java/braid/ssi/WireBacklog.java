@@ -6,8 +6,9 @@ import braid.port.Port;
 /// still hold what a port has completed. Bytes enter as the port counts them, and leave at its
 /// speed; without a known speed nothing waits. Time is an argument; one thread.
 final class WireBacklog {
-  /// Nanoseconds that a byte takes at 1 Mbit/s.
-  private static final long BYTE_NANOS = 8000;
+  /// Nanoseconds that a byte takes at 1 Mbit/s, and a tenth for what the port does not count: the
+  /// headers of segments, preambles and gaps. Without it a full wire would seem to run empty.
+  private static final long BYTE_NANOS = 8800;
 
   private final Port port;
   private final long most;
