@@ -40,6 +40,9 @@ public final class ClusterSoak {
   private static final Duration SAMPLE = Duration.ofSeconds(30);
 
   private static final String CALM = "between the faults";
+  private static final String STALLED =
+      "TCP stands still, so the rest would prove nothing. See the logs of node a and of vm1:"
+          + " on a busy host the timers of user-mode Linux can stop";
   private static final String NO_FAULTS = "--no-faults";
   private static final String ABOUT =
       """
@@ -131,16 +134,18 @@ public final class ClusterSoak {
           UdpProbe.start(
               testbed, "udp", guest, scene.lan().namespace(), Scene.GUEST, Scene.PEER, UDP_PORT);
       Deadline.pause(SETTLE);
-      accidents(scene, probe);
+      accidents(scene, probe, transfer);
       boolean alive = scene.node(0).alive();
       Traffic.Reports reports = probe.finish();
       return judge(reports, transfer.end(), alive);
     }
   }
 
-  private void accidents(ClusterScene scene, UdpProbe probe) throws IOException {
+  private void accidents(ClusterScene scene, UdpProbe probe, TcpTransfer transfer)
+      throws IOException {
     ProcessHandle node = ProcessHandle.of(scene.node(0).pid()).orElseThrow();
     failures = scene.failures();
+    long progress = transfer.progress();
     Deadline end = Deadline.in(Duration.ofSeconds(options.seconds()));
     Deadline sample = Deadline.in(SAMPLE);
     while (!end.passed() || (faults && steps.size() < 2 * LEAST)) {
@@ -151,6 +156,10 @@ public final class ClusterSoak {
       }
       if (sample.passed()) {
         sample = Deadline.in(SAMPLE);
+        if (transfer.progress() == progress) {
+          throw new TestbedException(STALLED);
+        }
+        progress = transfer.progress();
         Vitals now = Vitals.settled(node);
         memory.add(now.rssKib());
         nativeMemory.add(Vitals.nativeKib(node));

@@ -34,6 +34,11 @@ record TcpTransfer(UmlVm guest, Child receive) {
     return new TcpTransfer(guest, receive);
   }
 
+  /// A number that grows each second in which bytes arrive.
+  long progress() {
+    return receive.console().lines().size();
+  }
+
   /// Both ends' reports.
   record Reports(TcpReport sent, TcpReport received) {
     /// Every byte arrived, in order.
