@@ -6,6 +6,7 @@ import braid.host.session.VhostUserEndpoint;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
 import braid.kernel.net.PacketSocket;
+import braid.kernel.process.ThreadPriority;
 import braid.kernel.uring.IoUring;
 import braid.nic.KernelPort;
 import braid.port.Cable;
@@ -64,6 +65,7 @@ final class PatchPanel {
       }
     }
     panel.worker.start();
+    panel.worker.submit(ThreadPriority::raise); // a wire waits for no processor
     panel.servers.forEach(VhostUserEndpoint::start);
     System.out.println("the panel is wired");
     while (System.in.read() >= 0) {
