@@ -1,5 +1,6 @@
 package braid.fabric;
 
+import braid.kernel.Mapping;
 import braid.port.Pump;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -37,13 +38,14 @@ public final class FabricSessions implements Pump {
     final PeerInfo peer;
     final SessionHandler handler;
     final FabricPort port;
-    private final Arena memory = Arena.ofShared();
+    private final Mapping memory;
 
     Lodging(PeerInfo peer, SessionHandler handler, SessionContext context) {
       this.peer = peer;
       this.handler = handler;
-      this.port =
-          FabricPort.answering(peer, context, memory.allocate(context.window().memoryBytes(), 64));
+      // An arena would write zeroes into every page, and frames wait meanwhile.
+      this.memory = Mapping.anonymous(context.window().memoryBytes());
+      this.port = FabricPort.answering(peer, context, memory.segment());
     }
 
     boolean of(Hello hello) {

@@ -15,12 +15,18 @@ import org.jspecify.annotations.Nullable;
 /// and, for the rest, a stretch of one ring of bytes, the store. Both are used in the order in
 /// which frames came and freed in the same order, when the frame and all before it were released:
 /// ```
-///      done taken received ─────┴─────────────────┴───────────────────┴────► index │ given out,
-///   not │ not taken │ │ all released │ yet │
+///      done                taken               received
+///   ────┴───────────────────┴───────────────────┴────► index
+///       │ given out, not    │ not taken yet     │
+///       │ all released      │                   │
 /// ```
 /// So small frames take little memory, and long ones are possible without 64 KiB for each slot.
 /// Bytes are copied once, out of the byte ring, so the ring never waits for a slow NIC and control
 /// records always get through.
+///
+/// **A window is rarely full.** The slot that was freed last is used next, and an empty store
+/// begins at its start again. A slot is made only when more frames are held than ever before, so a
+/// session that opens does not hold up the worker's other ports, and pages stay untouched.
 ///
 /// *Done* is acknowledged to the peer: the far NIC has taken these frames. The free memory is the
 /// credit.
@@ -36,7 +42,11 @@ final class Receiver {
   /// So many places may be kept free by the sender for frames that matter more than data.
   private static final int KEPT_FREE = 2;
 
+  /// By index, from `done` to `received`.
   private final Slot[] slots;
+
+  private final Slot[] spare;
+  private final long slotMemory;
   private final int mask;
   private final int windowBytes;
   private final long store;
@@ -48,6 +58,7 @@ final class Receiver {
   private final Counter dropControl;
   private final Counter controlReceived;
 
+  private int spareCount;
   private int controlFirst;
   private int controlCount;
   private long done;
@@ -58,7 +69,7 @@ final class Receiver {
   /// Bytes of frames from `done` to `received`.
   private int bytesHeld;
 
-  /// Where the next stretch of the store begins; only grows, and the remainder is the place.
+  /// Where the next stretch of the store begins; the remainder is the place.
   private long storeNext;
 
   private long bytesReceived;
@@ -75,9 +86,8 @@ final class Receiver {
     this.slots = new Slot[count];
     this.mask = count - 1;
     this.windowBytes = window.bytes();
-    for (int i = 0; i < count; i++) {
-      slots[i] = new Slot(memory.address() + (long) i * STRIDE);
-    }
+    this.spare = new Slot[count];
+    this.slotMemory = memory.address();
     long at = (long) count * STRIDE;
     long controlBytes = FramePool.bytesFor(Window.CONTROL_FRAMES, Window.SLOT_BYTES);
     this.controlPool = new FramePool(memory.asSlice(at, controlBytes), Window.SLOT_BYTES, 0);
@@ -108,7 +118,11 @@ final class Receiver {
     if (received - done == slots.length || length > windowBytes - bytesHeld) {
       return "a frame beyond its credit";
     }
-    Slot slot = slots[(int) received & mask];
+    if (received == done) {
+      storeNext = 0;
+    }
+    Slot slot = freeSlot();
+    slots[(int) received & mask] = slot;
     int head = Math.min(length, Frame.HEAD_BYTES);
     ring.copy(offset + Integer.BYTES, slot.frame.base(), Frame.HEADER_BYTES + head);
     slot.length = length;
@@ -121,6 +135,11 @@ final class Receiver {
     bytesHeld += length;
     bytesReceived += length;
     return null;
+  }
+
+  private Slot freeSlot() {
+    // Without a spare one, all slots that were ever made are held.
+    return spareCount > 0 ? spare[--spareCount] : new Slot(slotMemory + (received - done) * STRIDE);
   }
 
   private void store(ByteRing ring, int offset, int bytes) {
@@ -208,6 +227,7 @@ final class Receiver {
       }
       bytesHeld -= slot.length;
       bytesFreed += slot.length;
+      spare[spareCount++] = slot;
       done++;
     }
   }
@@ -257,7 +277,9 @@ final class Receiver {
     if (taken < received) {
       storeNext = slots[(int) taken & mask].start;
       for (; received > taken; received--) {
-        bytesHeld -= slots[(int) (received - 1) & mask].length;
+        Slot slot = slots[(int) (received - 1) & mask];
+        bytesHeld -= slot.length;
+        spare[spareCount++] = slot;
       }
     }
     while (controlCount > 0) {

@@ -31,6 +31,17 @@ class AllocationTest {
     }
   }
 
+  @Test
+  void aSessionOpensWithoutAnObjectForEachFrameOfItsWindow() {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    try (Lab lab = new Lab(1, Window.DEFAULT).up()) {
+      long before = threads.getCurrentThreadAllocatedBytes();
+      FabricPort _ = lab.dialing("another", "b0");
+      long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+      assertThat(allocated / Window.DEFAULT.frames()).as("bytes a frame").isLessThan(40);
+    }
+  }
+
   private static long rounds(Lab lab, Frame[] batch) {
     FabricPort a = lab.a;
     FabricPort b = lab.b();
