@@ -267,8 +267,8 @@ final class Sockets implements AutoCloseable {
               memory.give(outgoing);
               memory.give(incoming);
             });
-    SocketPump pump = channel.pipeline().get(SocketPump.class);
-    made.onCall(() -> channel.eventLoop().execute(pump::look));
+    Runnable look = channel.pipeline().get(SocketPump.class)::look; // not one for each call
+    made.onCall(() -> channel.eventLoop().execute(look));
     return made;
   }
 
