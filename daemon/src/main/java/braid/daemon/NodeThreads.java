@@ -54,7 +54,7 @@ final class NodeThreads implements AutoCloseable {
   static final String CONTROL = "braid-wiring";
 
   /// Memory that frames of a port that is gone may still lie in.
-  private record Retired(MemorySegment memory, BooleanSupplier back) {}
+  private record Retired(MemorySegment memory, BooleanSupplier back, Runnable free) {}
 
   private final List<NodeWorker> workers = new ArrayList<>();
   private final NodeWorker main;
@@ -254,17 +254,22 @@ final class NodeThreads implements AutoCloseable {
   ///
   /// @param back asked on the worker
   void retire(MemorySegment memory, BooleanSupplier back) {
-    retired.add(new Retired(memory, back));
+    retired.add(new Retired(memory, back, () -> {}));
+  }
+
+  /// The same for what comes and goes too often to wait for a full collection: unmaps it then.
+  void retire(Mapping memory, BooleanSupplier back) {
+    retired.add(new Retired(memory.segment(), back, memory::close));
   }
 
   /// Lets go of memory whose frames are back; control thread.
   void sweep() {
-    retired.removeIf(each -> main.call(each.back::getAsBoolean));
-  }
-
-  /// Memory areas that wait for frames.
-  int waiting() {
-    return retired.size();
+    for (Retired each : List.copyOf(retired)) {
+      if (main.call(each.back::getAsBoolean)) {
+        retired.remove(each);
+        each.free.run();
+      }
+    }
   }
 
   /// Ends the control thread: what it was doing is finished, nothing new begins.

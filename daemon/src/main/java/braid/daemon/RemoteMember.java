@@ -3,10 +3,10 @@ package braid.daemon;
 import braid.fabric.Fabric;
 import braid.fabric.FabricPort;
 import braid.fabric.RemoteNic;
+import braid.kernel.Mapping;
 import braid.port.CapturePort;
 import braid.port.Port;
 import braid.ssi.MemberConfig;
-import java.lang.foreign.MemorySegment;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,7 @@ final class RemoteMember implements MemberUnit {
   private final String bond;
   private final RemoteNic nic;
   private final MemberConfig config;
-  private final MemorySegment memory;
+  private final Mapping memory;
   private @Nullable FabricPort port;
   private @Nullable CapturePort point;
 
@@ -26,7 +26,7 @@ final class RemoteMember implements MemberUnit {
     this.bond = bond;
     this.nic = nic;
     this.config = config;
-    this.memory = NodeThreads.memory(windowBytes);
+    this.memory = Mapping.anonymous(windowBytes);
   }
 
   @Override
@@ -46,7 +46,7 @@ final class RemoteMember implements MemberUnit {
 
   @Override
   public Port plug() {
-    FabricPort made = fabric.connect(bond, nic, memory);
+    FabricPort made = fabric.connect(bond, nic, memory.segment());
     port = made;
     CapturePort watched = new CapturePort(made);
     point = watched;
@@ -99,8 +99,6 @@ final class RemoteMember implements MemberUnit {
   @Override
   public void retire(NodeThreads threads) {
     FabricPort gone = port;
-    if (gone != null) {
-      threads.retire(memory, () -> gone.outstanding() == 0);
-    }
+    threads.retire(memory, () -> gone == null || gone.outstanding() == 0);
   }
 }
