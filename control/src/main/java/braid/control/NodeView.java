@@ -292,7 +292,8 @@ public final class NodeView {
     ///
     /// @param counter a name such as `tx_drop_full`
     public static boolean loss(String counter) {
-      return counter.matches("[rt]x_drop_.*") && !ROUTINE.contains(counter.substring(8));
+      return (counter.startsWith("rx_drop_") || counter.startsWith("tx_drop_"))
+          && !ROUTINE.contains(counter.substring(8));
     }
   }
 

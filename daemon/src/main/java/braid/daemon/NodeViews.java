@@ -1,6 +1,7 @@
 package braid.daemon;
 
 import braid.control.NodeView;
+import braid.control.NodeView.PortKind;
 import braid.control.Version;
 import braid.control.health.Condition;
 import braid.control.health.Health;
@@ -14,7 +15,9 @@ import braid.directory.NicMap;
 import braid.directory.NicRecord;
 import braid.port.CapturePort;
 import braid.port.Counter;
+import braid.port.LinkState;
 import braid.port.Port;
+import braid.port.PortCounters;
 import braid.ssi.MemberStatus;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The running wiring as operators see it, copied at one moment: the worker's state is read there,
@@ -30,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeViews {
   private static final List<String> ORDINARY = List.of("rx_drop_inactive", "rx_drop_own");
   private static final String GUEST_ABSENT = "tx_drop_link_down";
+  private static final String LOOPS = "loops";
 
   /// State of the node outside the wiring.
   ///
@@ -160,68 +165,70 @@ final class NodeViews {
         status.silenceNanos() / 1_000);
   }
 
-  /// Everything that moves frames.
-  List<NodeView.Port> ports() {
-    return threads.call(this::portsOnWorker);
-  }
-
-  /// The same without routine drops: copies that a LAN floods to every member of a bond, and frames
-  /// for a guest that is not there.
+  /// All ports, with only their counters of losses. Not among them: copies that a LAN floods to
+  /// every member of a bond, and frames for a guest that is not there.
   List<NodeView.Port> troubles() {
-    return ports().stream().map(NodeViews::troubles).toList();
-  }
-
-  private static NodeView.Port troubles(NodeView.Port port) {
-    Map<String, Long> counters = new LinkedHashMap<>(port.counters());
-    counters.keySet().removeAll(ORDINARY);
-    if (port.kind() == NodeView.PortKind.GUEST) {
-      counters.remove(GUEST_ABSENT);
-    }
-    return new NodeView.Port(port.name(), port.kind(), port.up(), port.speedMbps(), counters);
+    // Asked every second, so the worker only lists the ports.
+    return threads.call(this::listPorts).stream().map(port -> port.view(port::trouble)).toList();
   }
 
   private List<NodeView.Port> portsOnWorker() {
-    List<NodeView.Port> ports = new ArrayList<>();
-    wiring.guests().forEach(one -> ports.add(port(one.point(), NodeView.PortKind.GUEST)));
-    wiring.nics().forEach(one -> ports.add(nic(one)));
+    return listPorts().stream()
+        .map(port -> port.view(_ -> true))
+        .sorted(Comparator.comparing(NodeView.Port::kind).thenComparing(NodeView.Port::name))
+        .toList();
+  }
+
+  private List<Listed> listPorts() {
+    List<Listed> ports = new ArrayList<>();
+    wiring.guests().forEach(one -> ports.add(new Listed(one.point(), PortKind.GUEST)));
     for (BondUnit bond : wiring.bonds()) {
-      ports.add(port(bond.point(), NodeView.PortKind.BOND));
-      bond.outlet()
-          .hub()
-          .ports()
-          .forEach(inside -> ports.add(port(inside, NodeView.PortKind.SWITCH)));
+      ports.add(new Listed(bond.point(), PortKind.BOND));
+      bond.outlet().hub().ports().forEach(inside -> ports.add(new Listed(inside, PortKind.SWITCH)));
       for (MemberUnit member : bond.members()) {
         CapturePort point = member.point();
         if (point != null) {
-          ports.add(port(point, NodeView.PortKind.REMOTE));
+          ports.add(new Listed(point, PortKind.REMOTE));
         }
       }
     }
     for (NicUnit nic : wiring.nics()) {
-      nic.outlet()
-          .hub()
-          .ports()
-          .forEach(inside -> ports.add(port(inside, NodeView.PortKind.SWITCH)));
+      ports.add(new Listed(nic.point(), PortKind.NIC, nic));
+      nic.outlet().hub().ports().forEach(inside -> ports.add(new Listed(inside, PortKind.SWITCH)));
     }
-    cluster.sessions().forEach(point -> ports.add(port(point, NodeView.PortKind.SESSION)));
-    ports.sort(Comparator.comparing(NodeView.Port::kind).thenComparing(NodeView.Port::name));
+    cluster.sessions().forEach(point -> ports.add(new Listed(point, PortKind.SESSION)));
     return ports;
   }
 
-  private static NodeView.Port port(Port port, NodeView.PortKind kind) {
-    Map<String, Long> counters = new LinkedHashMap<>();
-    for (Counter counter : port.counters().all()) {
-      counters.put(counter.name(), counter.get());
+  /// A port as the worker saw it; any thread may read its counters.
+  private record Listed(
+      String name, PortKind kind, LinkState link, PortCounters counters, @Nullable NicUnit nic) {
+    Listed(Port port, PortKind kind) {
+      this(port, kind, null);
     }
-    return new NodeView.Port(
-        port.name(), kind, port.link().up(), port.link().speedMbps(), counters);
-  }
 
-  private static NodeView.Port nic(NicUnit nic) {
-    NodeView.Port port = port(nic.point(), NodeView.PortKind.NIC);
-    Map<String, Long> counters = new LinkedHashMap<>(port.counters());
-    counters.put("loops", nic.loops());
-    return new NodeView.Port(port.name(), port.kind(), port.up(), port.speedMbps(), counters);
+    Listed(Port port, PortKind kind, @Nullable NicUnit nic) {
+      this(port.name(), kind, port.link(), port.counters(), nic);
+    }
+
+    boolean trouble(String counter) {
+      return NodeView.Port.loss(counter)
+          && !ORDINARY.contains(counter)
+          && !(kind == PortKind.GUEST && counter.equals(GUEST_ABSENT));
+    }
+
+    NodeView.Port view(Predicate<String> wanted) {
+      Map<String, Long> values = new LinkedHashMap<>();
+      for (Counter counter : counters.all()) {
+        if (wanted.test(counter.name())) {
+          values.put(counter.name(), counter.get());
+        }
+      }
+      if (nic != null && wanted.test(LOOPS)) {
+        values.put(LOOPS, nic.loops());
+      }
+      return new NodeView.Port(name, kind, link.up(), link.speedMbps(), values);
+    }
   }
 
   /// Where frames can be captured, by the port's name.
