@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// The resources of a process, as the kernel reports them.
@@ -58,12 +59,25 @@ public record Vitals(long rssKib, long descriptors, long threads) {
   ///
   /// @throws IOException when there is no such process any more
   public static long nativeKib(ProcessHandle jvm) throws IOException {
+    return anonymousKib(
+        jvm, area -> Long.parseUnsignedLong(area, 0, area.indexOf('-'), 16) >>> Integer.SIZE != 0);
+  }
+
+  /// The part of [#nativeKib] that is compiled code. It grows for as long as methods become warm.
+  ///
+  /// @throws IOException when there is no such process any more
+  public static long compiledKib(ProcessHandle jvm) throws IOException {
+    return anonymousKib(jvm, area -> area.contains(" rwxp "));
+  }
+
+  /// @param wanted gets the first line of each area in `smaps`
+  private static long anonymousKib(ProcessHandle jvm, Predicate<String> wanted) throws IOException {
     long sum = 0;
-    boolean heap = false;
+    boolean counts = false;
     for (String line : Files.readAllLines(Path.of("/proc", Long.toString(jvm.pid()), "smaps"))) {
       if (!Character.isUpperCase(line.charAt(0))) {
-        heap = Long.parseUnsignedLong(line, 0, line.indexOf('-'), 16) >>> Integer.SIZE == 0;
-      } else if (!heap && line.startsWith("Anonymous:")) {
+        counts = wanted.test(line);
+      } else if (counts && line.startsWith("Anonymous:")) {
         sum += number(line);
       }
     }

@@ -74,6 +74,7 @@ public final class ClusterSoak {
   private final List<Step> steps = new ArrayList<>();
   private final MemoryTrend memory = new MemoryTrend("resident");
   private final MemoryTrend nativeMemory = new MemoryTrend("native");
+  private final MemoryTrend code = new MemoryTrend("compiled code in native");
   private final boolean faults;
   private long falseAlarms;
 
@@ -163,6 +164,7 @@ public final class ClusterSoak {
         Vitals now = Vitals.settled(node);
         memory.add(now.rssKib());
         nativeMemory.add(Vitals.nativeKib(node));
+        code.add(Vitals.compiledKib(node));
         timeline.say(
             "soak",
             "%d %s, load %s; the guest's node: %s"
@@ -253,7 +255,7 @@ public final class ClusterSoak {
         String.format(
             Locale.ROOT,
             "%n%s%s%n%n%d packets between the faults, %d lost, %d false alarms;"
-                + " TCP: %,d bytes, SHA-256 %s%n%s%n%s",
+                + " TCP: %,d bytes, SHA-256 %s%n%s%n%s%n%s",
             table.table(),
             FaultReport.LEGEND,
             packets,
@@ -262,7 +264,8 @@ public final class ClusterSoak {
             tcp.received().bytes(),
             tcp.equal() ? "equal" : "DIFFERENT",
             memory.text(),
-            nativeMemory.text());
+            nativeMemory.text(),
+            code.text());
     return new Result(summary, steps.size() / 2, packets, wrong);
   }
 }
