@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// Bytes are copied once, out of the byte ring, so the ring never waits for a slow NIC and control
 /// records always get through.
 ///
-/// **A window is rarely full.** The slot that was freed last is used next, and an empty store
-/// begins at its start again. A slot is made only when more frames are held than ever before, so a
-/// session that opens does not hold up the worker's other ports, and pages stay untouched.
+/// **A window is rarely full.** Whenever no frame is held, slots and store begin at their start
+/// again. A slot is made at its first use, so a session that opens does not hold up the worker's
+/// other ports, and most pages stay untouched.
 ///
 /// *Done* is acknowledged to the peer: the far NIC has taken these frames. The free memory is the
 /// credit.
@@ -42,10 +42,7 @@ final class Receiver {
   /// So many places may be kept free by the sender for frames that matter more than data.
   private static final int KEPT_FREE = 2;
 
-  /// By index, from `done` to `received`.
-  private final Slot[] slots;
-
-  private final Slot[] spare;
+  private final @Nullable Slot[] slots;
   private final long slotMemory;
   private final int mask;
   private final int windowBytes;
@@ -58,13 +55,15 @@ final class Receiver {
   private final Counter dropControl;
   private final Counter controlReceived;
 
-  private int spareCount;
   private int controlFirst;
   private int controlCount;
   private long done;
   private long taken;
   private long received;
   private long base;
+
+  /// The index that has the first slot.
+  private long origin;
 
   /// Bytes of frames from `done` to `received`.
   private int bytesHeld;
@@ -86,7 +85,6 @@ final class Receiver {
     this.slots = new Slot[count];
     this.mask = count - 1;
     this.windowBytes = window.bytes();
-    this.spare = new Slot[count];
     this.slotMemory = memory.address();
     long at = (long) count * STRIDE;
     long controlBytes = FramePool.bytesFor(Window.CONTROL_FRAMES, Window.SLOT_BYTES);
@@ -119,10 +117,10 @@ final class Receiver {
       return "a frame beyond its credit";
     }
     if (received == done) {
+      origin = received;
       storeNext = 0;
     }
-    Slot slot = freeSlot();
-    slots[(int) received & mask] = slot;
+    Slot slot = slot(received);
     int head = Math.min(length, Frame.HEAD_BYTES);
     ring.copy(offset + Integer.BYTES, slot.frame.base(), Frame.HEADER_BYTES + head);
     slot.length = length;
@@ -137,9 +135,14 @@ final class Receiver {
     return null;
   }
 
-  private Slot freeSlot() {
-    // Without a spare one, all slots that were ever made are held.
-    return spareCount > 0 ? spare[--spareCount] : new Slot(slotMemory + (received - done) * STRIDE);
+  private Slot slot(long index) {
+    int at = (int) (index - origin) & mask;
+    Slot slot = slots[at];
+    if (slot == null) {
+      slot = new Slot(slotMemory + (long) at * STRIDE);
+      slots[at] = slot;
+    }
+    return slot;
   }
 
   private void store(ByteRing ring, int offset, int bytes) {
@@ -182,7 +185,7 @@ final class Receiver {
     long bytes = 0;
     int data = 0;
     while (taken < received && count < max) {
-      Slot slot = slots[(int) taken & mask];
+      Slot slot = slot(taken);
       taken++;
       if (open(slot)) {
         bytes += slot.length;
@@ -221,13 +224,12 @@ final class Receiver {
 
   private void advance() {
     while (done < taken) {
-      Slot slot = slots[(int) done & mask];
+      Slot slot = slot(done);
       if (!slot.released) {
         return;
       }
       bytesHeld -= slot.length;
       bytesFreed += slot.length;
-      spare[spareCount++] = slot;
       done++;
     }
   }
@@ -275,11 +277,9 @@ final class Receiver {
   /// again.
   void cut() {
     if (taken < received) {
-      storeNext = slots[(int) taken & mask].start;
+      storeNext = slot(taken).start;
       for (; received > taken; received--) {
-        Slot slot = slots[(int) (received - 1) & mask];
-        bytesHeld -= slot.length;
-        spare[spareCount++] = slot;
+        bytesHeld -= slot(received - 1).length;
       }
     }
     while (controlCount > 0) {
