@@ -16,8 +16,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +33,7 @@ class GonePageTest {
   private final Arena arena = Arena.ofAuto();
   private final Transmitter transmitter = new Transmitter(16, new PortCounters());
   private final ByteRing ring = new ByteRing(arena.allocate(1 << 18, 64));
-  private final List<Throwable> told = new ArrayList<>();
+  private final List<Throwable> told = new CopyOnWriteArrayList<>();
 
   private Frame frame(int number, long piece) {
     long base = arena.allocate(256, 64).address();
@@ -88,6 +88,7 @@ class GonePageTest {
         assertThat(last(at + record - Integer.BYTES)).isEqualTo(i == 1 ? 0 : 0x09090909);
       }
       assertThat(worker.call(transmitter::held)).isEqualTo(3);
+      TestNode.eventually(() -> !told.isEmpty()); // after the turn, which may hold all these calls
       assertThat(told).hasSize(1).first().isInstanceOf(InternalError.class);
     }
   }

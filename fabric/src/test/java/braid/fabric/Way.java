@@ -15,6 +15,7 @@ final class Way implements AutoCloseable {
   private final ServerSocket listener;
   private final InetSocketAddress to;
   private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+  private final Thread acceptor;
   private volatile boolean silent;
 
   Way(InetSocketAddress to) {
@@ -24,7 +25,7 @@ final class Way implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    Thread.ofPlatform().daemon().name("way").start(this::accept);
+    acceptor = Thread.ofPlatform().daemon().name("way").start(this::accept);
   }
 
   InetSocketAddress address() {
@@ -81,16 +82,20 @@ final class Way implements AutoCloseable {
       } catch (IOException e) {
         // was cut already
       }
+      sockets.remove(socket); // not all: the next connection may be there already
     }
-    sockets.clear();
   }
 
   @Override
   public void close() {
     try {
       listener.close();
+      // The kernel listens until accept has returned: a node that dials again would get through.
+      acceptor.join();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
     cut();
   }
