@@ -74,7 +74,20 @@ run_main() {
 
 run_tests() {
   say "mvn verify $*"
-  local started=$SECONDS
-  maven verify "$@"
+  local started=$SECONDS status=0
+  rm -rf "$ROOT"/*/target/surefire-reports
+  maven verify "$@" || status=$?
+  [ $status = 0 ] || failed_tests
   say "tests took $((SECONDS - started)) s"
+  return $status
+}
+
+# Once more at the end: modules run side by side, so Maven's own list may be thousands of lines up.
+failed_tests() {
+  local report
+  for report in "$ROOT"/*/target/surefire-reports/*.txt; do
+    grep -qsE '<<< (FAILURE|ERROR)!' "$report" || continue
+    say "failed: ${report#"$ROOT"/}"
+    awk 'NR > 4 && NF && (!/^\t+at / || /at braid\./) && shown++ < 30 { print substr($0, 1, 300) }' "$report" >&2
+  done
 }
