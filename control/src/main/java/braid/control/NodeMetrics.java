@@ -9,6 +9,7 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /// A node's state as Prometheus metrics, all of the same moment.
 ///
@@ -22,6 +23,9 @@ final class NodeMetrics {
 
   /// In bytes: Prometheus has one unit for an amount of data.
   private static final double MEGABIT = 125_000;
+
+  /// Counters of a port that have a metric of their own.
+  private static final Pattern OWN_METRIC = Pattern.compile("[rt]x_(frames|bytes|drop_.*)");
 
   private final PrometheusRegistry registry = new PrometheusRegistry();
 
@@ -186,7 +190,7 @@ final class NodeMetrics {
       port.counters()
           .forEach(
               (name, value) -> {
-                if (!name.matches("[rt]x_(frames|bytes|drop_.*)")) {
+                if (!OWN_METRIC.matcher(name).matches()) {
                   call.call(value, port.name(), NodeView.word(port.kind()), name);
                 }
               });
