@@ -16,6 +16,17 @@ COMMIT=$(git -C "$ROOT" log -1 --format='%h of %cs' 2>/dev/null || true)
 SOURCE_DATE_EPOCH=$(git -C "$ROOT" log -1 --format=%ct 2>/dev/null || echo 1)
 export SOURCE_DATE_EPOCH
 
+# A build replaces the jars that a running verb uses, so verbs of one checkout take turns. The lock
+# ends with this process, or with the program that takes its place.
+CHECKOUT_LOCK=
+lock_checkout() {
+  [ -z "$CHECKOUT_LOCK" ] || return 0
+  exec {CHECKOUT_LOCK}<"$ROOT"
+  flock -n "$CHECKOUT_LOCK" && return
+  say "wait for another ./dev in $ROOT to end (a second clone can run beside it)"
+  flock "$CHECKOUT_LOCK"
+}
+
 maven() {
   # Maven leaves the classes of a module whose sources have moved, and compiles against them.
   local module
@@ -40,6 +51,7 @@ modules() {
 SCOPE=runtime
 build_jars() {
   SCOPE=${1:-runtime}
+  lock_checkout
   say "build"
   rm -rf "$ROOT"/*/target/dependency
   # Each jar anew: one that is kept has the time of the commit that last changed it.
@@ -73,6 +85,7 @@ run_main() {
 }
 
 run_tests() {
+  lock_checkout
   say "mvn verify $*"
   local started=$SECONDS status=0
   rm -rf "$ROOT"/*/target/surefire-reports
