@@ -8,6 +8,7 @@
 #   traffic          the traffic program, static: the same one on both ends
 #   bond-choices     what the kernel's bonding driver does with each frame, static
 #   uml-xstate.so    lets user-mode Linux run on processors with a large register state
+#   uml-timer.so     keeps its timers going on a busy host
 #   uml-init, agent  first process of the user-mode Linux guest, whose root is the host's
 # shellcheck shell=bash
 
@@ -34,6 +35,7 @@ need_guests() {
   guest_program traffic sha256.h
   guest_program bond-choices
   guest_library uml-xstate
+  guest_library uml-timer
   guest_initramfs
   guest_jre
   install -m 755 "$GUEST_SOURCE"/{agent,uml-init,in-guest-root} "$GUEST/"

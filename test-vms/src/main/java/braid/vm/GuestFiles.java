@@ -46,9 +46,10 @@ public record GuestFiles(Path cache) {
     return present("guest/uml-init");
   }
 
-  /// Preloaded, it lets user-mode Linux run on processors with a large register state.
-  public Path umlXstate() {
-    return present("guest/uml-xstate.so");
+  /// LD_PRELOAD for user-mode Linux: for processors with a large register state, and for busy
+  // hosts.
+  public String umlPreload() {
+    return present("guest/uml-xstate.so") + ":" + present("guest/uml-timer.so");
   }
 
   /// User-mode Linux of Debian 13, independent of the distribution's version.

@@ -69,7 +69,7 @@ public final class UmlVm implements Guest {
     command.addAll(
         List.of(
             "/usr/bin/env",
-            "LD_PRELOAD=" + GuestFiles.here().umlXstate(),
+            "LD_PRELOAD=" + GuestFiles.here().umlPreload(),
             options.kernel().program().toString(),
             "mem=" + options.memory() + "M",
             "umid=" + options.name(),

@@ -41,8 +41,7 @@ public final class ClusterSoak {
 
   private static final String CALM = "between the faults";
   private static final String STALLED =
-      "TCP stands still, so the rest would prove nothing. See the logs of node a and of vm1:"
-          + " on a busy host the timers of user-mode Linux can stop";
+      "TCP stands still, so the rest would prove nothing. See the logs of node a and of vm1";
   private static final String NO_FAULTS = "--no-faults";
   private static final String ABOUT =
       """
