@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// It does not read the records. **Ownership**: the connection's rings until the channel is
 /// inactive.
 final class SocketPump extends ChannelInboundHandlerAdapter {
-  /// Bytes encrypted and handed to the socket at a time: four full records of TLS, about what TCP
-  /// passes down in one piece. One record at a time carries 0.6 of that.
-  static final int PIECE = 64 << 10;
+  /// Bytes encrypted and handed to the socket at a time, at most: sixteen full records of TLS. Each
+  /// write wakes the far I/O thread and its worker, which costs more than the cipher.
+  static final int PIECE = 256 << 10;
 
   /// Pieces in one go: the thread's other connections, and incoming bytes of this one, have a turn
   /// in between.

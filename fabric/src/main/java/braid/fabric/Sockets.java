@@ -61,8 +61,9 @@ final class Sockets implements AutoCloseable {
   /// waits behind them.
   private static final long UNSENT_MAX = 128 << 10;
 
+  /// Below a piece, for the same reason: after a whole one nothing is encrypted until it has left.
   private static final WriteBufferWaterMark WATER_MARK =
-      new WriteBufferWaterMark(SocketPump.PIECE, 2 * SocketPump.PIECE);
+      new WriteBufferWaterMark(64 << 10, 128 << 10);
 
   /// Bytes asked of the socket at a time; Netty adapts between the two.
   private static final int READ_MIN = 2 << 10;
