@@ -114,7 +114,7 @@ final class BondReceiver {
     // completed.
     int got = member.port().receive(batch, Math.min(batch.length, Math.max(0, most)));
     member.drained(got < most);
-    member.checks().received(now);
+    member.checks().received(got, now);
     int before = count;
     for (int i = 0; i < got; i++) {
       Frame frame = batch[i];

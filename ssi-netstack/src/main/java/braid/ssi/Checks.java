@@ -40,6 +40,11 @@ final class Checks implements TargetProbe.User {
   /// How long the first probe without an answer had to wait there.
   private long queued;
 
+  /// The worker stood still, and each turn since has brought frames: an answer may be behind them.
+  /// A port that gives fewer than were asked for need not be empty, as the queue before it is read
+  /// a batch a turn.
+  private boolean catchingUp;
+
   /// Of the way to another node; null for other members.
   private @Nullable LoadTrial trial;
 
@@ -180,7 +185,7 @@ final class Checks implements TargetProbe.User {
     if (target == null) {
       return true;
     }
-    if (drained && now >= silenceCounts(target)) {
+    if (drained && !catchingUp && now >= silenceCounts(target)) {
       target.look(this, now);
     }
     targetHeard = target.hearing();
@@ -232,7 +237,8 @@ final class Checks implements TargetProbe.User {
   }
 
   /// Its port was asked for frames, and has learnt which of ours are completed.
-  void received(long now) {
+  void received(int count, long now) {
+    catchingUp &= count > 0;
     if (path != null) {
       path.look(now);
     }
@@ -252,6 +258,7 @@ final class Checks implements TargetProbe.User {
   void turned(long gap, long now) {
     if (target != null) {
       target.turned(gap, now);
+      catchingUp |= gap > target.intervalNanos() / 2;
       if (port.blocked()) {
         // Answers wait behind data that our own guest does not take.
         target.deaf(this, now);

@@ -362,4 +362,39 @@ class EarlyLossTest {
     assertThat(lab.lastChange().reason()).isEqualTo(Reason.TARGET);
     lab.close();
   }
+
+  /// Seen on a starved machine: each slow turn counted as an interval of silence.
+  @Test
+  void anAnswerBehindABacklogIsWaitedForThroughSlowTurns() {
+    Lab lab = afterSlowTurns(false);
+    assertThat(lab.bond.members().getFirst().failures()).isZero();
+    lab.close();
+  }
+
+  @Test
+  void aTargetThatIsGoneIsLostWhenTheBacklogEnds() {
+    Lab lab = afterSlowTurns(true);
+    assertThat(lab.bond.members().getFirst().failures()).isEqualTo(1);
+    lab.close();
+  }
+
+  /// A backlog that takes eight turns, and a dozen turns that are each longer than the interval.
+  private Lab afterSlowTurns(boolean gone) {
+    Lab lab = new Lab(pools, Lab.STEADY.withMonitors(ArpTarget.of("10.0.0.1")), 2, 1);
+    lab.nodes.getFirst().reads = 8;
+    lab.hostSends();
+    lab.run(2_000 * MS);
+    lab.hostSends();
+    lab.turn();
+    for (int i = 0; i < 8 * 8; i++) {
+      lab.peerSends();
+    }
+    lab.peerAnswers = !gone;
+    for (int i = 0; i < 12; i++) {
+      lab.clock.advance(12 * MS);
+      lab.turn();
+    }
+    lab.run(2 * MS); // until now the other member's broadcast probes came with each turn
+    return lab;
+  }
 }

@@ -90,6 +90,9 @@ public final class Lab implements BondListener {
     /// Frames that it takes from the bond in a turn.
     int pace = 64;
 
+    /// Frames that it reads from its NIC in a turn.
+    int reads = 64;
+
     Node(int index) {
       this.index = index;
       device = new PipePort("m" + index, "guest" + index, 256);
@@ -107,7 +110,7 @@ public final class Lab implements BondListener {
       if (running) {
         int count = mep.receive(batch, pace);
         nic.send(batch, count);
-        count = nic.receive(batch, Math.min(64, mep.room()));
+        count = nic.receive(batch, Math.min(reads, mep.room()));
         mep.send(batch, count);
       }
     }
