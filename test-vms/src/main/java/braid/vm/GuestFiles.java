@@ -46,8 +46,7 @@ public record GuestFiles(Path cache) {
     return present("guest/uml-init");
   }
 
-  /// LD_PRELOAD for user-mode Linux: for processors with a large register state, and for busy
-  // hosts.
+  /// LD_PRELOAD for user-mode Linux: for a large register state, and for a busy host.
   public String umlPreload() {
     return present("guest/uml-xstate.so") + ":" + present("guest/uml-timer.so");
   }
