@@ -15,6 +15,8 @@
     <dependency><groupId>braid</groupId><artifactId>guest-frontend</artifactId></dependency>
     <dependency><groupId>braid</groupId><artifactId>nic</artifactId></dependency>
     <dependency><groupId>braid</groupId><artifactId>fabric</artifactId></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-io_uring</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>braid</groupId><artifactId>ssi-netstack</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><scope>test</scope></dependency>

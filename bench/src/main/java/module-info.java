@@ -9,6 +9,13 @@ module braid.bench {
   requires braid.nic;
   requires braid.port;
   requires braid.vm;
+  requires io.netty.buffer;
+  requires io.netty.codec;
+  requires io.netty.common;
+  requires io.netty.handler;
+  requires io.netty.transport;
+  requires io.netty.transport.classes.io_uring;
+  requires io.netty.transport.unix.common;
   requires jdk.management;
   requires HdrHistogram;
 }

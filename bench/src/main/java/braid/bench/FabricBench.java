@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.ToDoubleFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// | throughput, 1514-byte frames | mTLS, one connection | iperf3, one TCP connection, no TLS |
 /// | throughput, 65,550-byte GSO frames | the same | the same |
 /// | 64-byte frames per second | the same | sendmmsg/recvmmsg over UDP, 64 a call, no TLS |
+///
+/// TLS alone ([NettyPeer]) shows how much of the difference is the fabric's.
 ///
 /// Then the same through shared memory, and one frame there and back by both ([FabricLatency]).
 ///
@@ -85,7 +88,8 @@ final class FabricBench {
   }
 
   /// The figures of one round.
-  private record Round(double tcp, Sample mtu, Sample gso, double tunnel, Sample small) {
+  private record Round(
+      double tcp, double tls, Sample mtu, Sample gso, double tunnel, Sample small) {
     double roundTripMillis() {
       return Math.max(mtu.millis, Math.max(gso.millis, small.millis));
     }
@@ -127,8 +131,11 @@ final class FabricBench {
       Path tunnel = UdpTunnel.compile(testbed.directory());
       FabricLatency.Ends ends = new FabricLatency.Ends(testbed, a, b, ADDRESS_B, options.transport);
       try (PeerProcess sink = ends.start("sink", PORT, "-");
-          PeerProcess source = ends.start("source", PORT, "-")) {
+          PeerProcess source = ends.start("source", PORT, "-");
+          PeerProcess _ = ends.netty("sink", PORT + 2, true);
+          PeerProcess tls = ends.netty("source", PORT + 2, true)) {
         // Code is compiled by then.
+        Sample _ = fabric(tls, GSO_FRAME, WARM_SECONDS);
         for (int bytes : List.of(GSO_FRAME, MTU_FRAME, SMALL_FRAME)) {
           Sample _ = fabric(source, bytes, WARM_SECONDS);
         }
@@ -136,6 +143,7 @@ final class FabricBench {
           Round round =
               new Round(
                   tcp(a, b),
+                  fabric(tls, GSO_FRAME, options.seconds).gbps(GSO_FRAME),
                   fabric(source, MTU_FRAME, options.seconds),
                   fabric(source, GSO_FRAME, options.seconds),
                   tunnel(tunnel, a, b),
@@ -143,10 +151,11 @@ final class FabricBench {
           rounds.add(round);
           out.printf(
               Locale.ROOT,
-              "round %d: TCP %.1f Gbit/s, fabric %.1f (1514 B), %.1f (64 KiB GSO);"
+              "round %d: TCP %.1f Gbit/s, TLS alone %.1f, fabric %.1f (1514 B), %.1f (64 KiB GSO);"
                   + " 64 B: tunnel %.2f Mpps, fabric %.2f Mpps%n",
               i + 1,
               round.tcp,
+              round.tls,
               round.mtu.gbps(MTU_FRAME),
               round.gso.gbps(GSO_FRAME),
               round.tunnel,
@@ -219,51 +228,70 @@ final class FabricBench {
     }
   }
 
+  /// A row of the report.
+  ///
+  /// @param key in JSON
+  private record Line(
+      String name,
+      String key,
+      String unit,
+      ToDoubleFunction<Round> ours,
+      String peerName,
+      ToDoubleFunction<Round> peer,
+      String aim) {
+    static Line rate(String name, String key, ToDoubleFunction<Round> gbps, String aim) {
+      return new Line(name, key, "Gbit/s", gbps, "iperf3", Round::tcp, aim);
+    }
+  }
+
+  private static final List<Line> LINES =
+      List.of(
+          Line.rate("1514-byte frames", "fabric_1514", r -> r.mtu.gbps(MTU_FRAME), "aim 0.8"),
+          Line.rate("64 KiB GSO frames", "fabric_gso", r -> r.gso.gbps(GSO_FRAME), "aim 0.9"),
+          Line.rate("TLS alone", "tls_alone", Round::tls, "no fabric"),
+          new Line(
+              "64-byte frames",
+              "fabric_64",
+              "Mpps",
+              r -> r.small.mpps(),
+              "tunnel",
+              Round::tunnel,
+              "aim 10"));
+
   private void report(List<Round> rounds, Map<String, Object> latency) throws IOException {
-    double tcp = PairStatistics.median(rounds, Round::tcp);
-    double mtu = PairStatistics.median(rounds, r -> r.mtu.gbps(MTU_FRAME));
-    double gso = PairStatistics.median(rounds, r -> r.gso.gbps(GSO_FRAME));
-    double tunnel = PairStatistics.median(rounds, Round::tunnel);
-    double small = PairStatistics.median(rounds, r -> r.small.mpps());
-    double mtuRatio = PairStatistics.median(rounds, r -> r.mtu.gbps(MTU_FRAME) / r.tcp);
-    double gsoRatio = PairStatistics.median(rounds, r -> r.gso.gbps(GSO_FRAME) / r.tcp);
-    double smallRatio = PairStatistics.median(rounds, r -> r.small.mpps() / r.tunnel);
+    Map<String, Object> map = new LinkedHashMap<>();
+    map.put("bench", "fabric");
+    map.put("transport", options.transport);
+    map.put("rounds", rounds.size());
+    out.printf(
+        "median of %d rounds, transport %s, load %s%n",
+        rounds.size(), options.transport, Environment.load());
+    for (Line line : LINES) {
+      double ours = PairStatistics.median(rounds, line.ours);
+      double peer = PairStatistics.median(rounds, line.peer);
+      double ratio =
+          PairStatistics.median(
+              rounds, r -> line.ours.applyAsDouble(r) / line.peer.applyAsDouble(r));
+      out.printf(
+          Locale.ROOT,
+          "  %-18s %6.2f %-6s   %s %6.2f %-6s   ratio %.2f (%s)%n",
+          line.name,
+          ours,
+          line.unit,
+          line.peerName,
+          peer,
+          line.unit,
+          ratio,
+          line.aim);
+      map.put(
+          line.key, Map.of("unit", line.unit, "median", ours, line.peerName, peer, "ratio", ratio));
+    }
     double roundTrip = PairStatistics.median(rounds, Round::roundTripMillis);
     out.printf(
         Locale.ROOT,
-        """
-        median of %d rounds, transport %s, load %s
-          throughput, 1514-byte frames   %6.2f Gbit/s   iperf3 %6.2f Gbit/s   ratio %.2f (aim 0.8)
-          throughput, 64 KiB GSO frames  %6.2f Gbit/s   iperf3 %6.2f Gbit/s   ratio %.2f (aim 0.9)
-          64-byte frames                 %6.2f Mpps     tunnel %6.2f Mpps     ratio %.2f (aim 10)
-          round trip of a small record meanwhile, the worst of the three: %.1f ms
-        """,
-        rounds.size(),
-        options.transport,
-        Environment.load(),
-        mtu,
-        tcp,
-        mtuRatio,
-        gso,
-        tcp,
-        gsoRatio,
-        small,
-        tunnel,
-        smallRatio,
+        "  round trip of a small record meanwhile, the worst of the three: %.1f ms%n",
         roundTrip);
     if (options.json != null) {
-      Map<String, Object> map = new LinkedHashMap<>();
-      map.put("bench", "fabric");
-      map.put("transport", options.transport);
-      map.put("rounds", rounds.size());
-      map.put("tcp_gbps", tcp);
-      map.put("fabric_1514_gbps", mtu);
-      map.put("fabric_1514_ratio", mtuRatio);
-      map.put("fabric_gso_gbps", gso);
-      map.put("fabric_gso_ratio", gsoRatio);
-      map.put("tunnel_64_mpps", tunnel);
-      map.put("fabric_64_mpps", small);
-      map.put("fabric_64_ratio", smallRatio);
       map.put("round_trip_ms", roundTrip);
       map.put("latency", latency);
       map.put("environment", Environment.texts());

@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 /// TCP with TLS and through shared memory, beside plain TCP and two eventfds, in turn within the
 /// same run. Both ends poll, or both sleep; the line is idle, or carries other frames meanwhile.
 ///
-/// Then how many frames the memory carries, and how long after the kill of the far node the near
-/// one knows that it is gone.
+/// Then the stages of that time, how many frames the memory carries, and how long after the kill of
+/// the far node the near one knows that it is gone.
 final class FabricLatency {
   private static final int PORT = 7190;
   private static final int WARM_MILLIS = 4_000;
@@ -46,16 +46,25 @@ final class FabricLatency {
   record Ends(Testbed testbed, Namespace a, Namespace b, String address, String transport) {
     /// Starts a [FabricPeer] and waits until it is ready.
     PeerProcess start(String role, int port, String memory) {
+      return start(FabricPeer.class, role, port, transport, memory);
+    }
+
+    /// The same for a [NettyPeer].
+    PeerProcess netty(String role, int port, boolean tls) {
+      return start(NettyPeer.class, role, port, tls ? "tls" : "plain");
+    }
+
+    private PeerProcess start(Class<?> main, String role, int port, String... more) {
       List<String> line =
-          JavaProcess.line(
-              FabricPeer.class,
-              List.of("-Xmx256m"),
-              role,
-              testbed.directory().toString(),
-              address,
-              Integer.toString(port),
-              transport,
-              memory);
+          new ArrayList<>(
+              JavaProcess.line(
+                  main,
+                  List.of("-Xmx256m"),
+                  role,
+                  testbed.directory().toString(),
+                  address,
+                  Integer.toString(port)));
+      line.addAll(List.of(more));
       Namespace in = role.equals("sink") ? b : a;
       PeerProcess child = PeerProcess.start(role, in.within(line));
       child.await(READY, PATIENCE_SECONDS);
@@ -75,11 +84,13 @@ final class FabricLatency {
   /// @param load  other frames per second
   private record Row(String name, boolean polls, int load) {}
 
+  private static final Row ASLEEP = new Row("both sleep, idle", false, 0);
+
   private static final List<Row> ROWS =
       List.of(
           new Row("both poll, idle", true, 0),
           new Row("both poll, under load", true, LOAD),
-          new Row("both sleep, idle", false, 0),
+          ASLEEP,
           new Row("both sleep, under load", false, LOAD));
 
   private final Ends ends;
@@ -113,7 +124,7 @@ final class FabricLatency {
 
   @SuppressWarnings("try") // the sinks only have to be there
   private void turns(Path memory) {
-    try (PeerProcess _ = ends.start("sink", PORT, "-");
+    try (PeerProcess tcpSink = ends.start("sink", PORT, "-");
         PeerProcess tcp = ends.start("source", PORT, "-");
         PeerProcess _ = ends.start("sink", PORT + 1, memory.toString());
         PeerProcess shm = ends.start("source", PORT + 1, memory.toString());
@@ -130,9 +141,9 @@ final class FabricLatency {
       for (int i = 0; i < options.rounds(); i++) {
         round(tcp, shm, plain, events);
       }
+      table();
+      stages(plain, tcpSink, tcp);
     }
-    table();
-    stages();
   }
 
   private void round(PeerProcess tcp, PeerProcess shm, PeerProcess plain, PeerProcess events) {
@@ -199,21 +210,45 @@ final class FabricLatency {
         });
   }
 
-  /// Splits a round trip over TCP and TLS by the ways that have only some of its stages. Clocks in
-  /// the data path would cost every frame.
-  private void stages() {
-    double whole = micros("both sleep, idle, TCP+TLS");
-    double tcp = micros("both poll, idle, plain TCP");
+  /// Splits a round trip over TCP and TLS by ways of which each has one stage more than the one
+  /// before: clocks in the data path would cost every frame. All run on one processor, where times
+  /// add up; on two they overlap, and wake-ups cost what the scheduler's choice makes of them.
+  private void stages(PeerProcess plain, PeerProcess fabricSink, PeerProcess fabric) {
+    try (PeerProcess nettySink = ends.netty("sink", PORT + 4, false);
+        PeerProcess netty = ends.netty("source", PORT + 4, false);
+        PeerProcess tlsSink = ends.netty("sink", PORT + 6, true);
+        PeerProcess tls = ends.netty("source", PORT + 6, true)) {
+      for (PeerProcess cold : List.of(netty, tls)) {
+        double[] _ = ping(cold, ASLEEP, WARM_MILLIS);
+      }
+      List.of(plain, nettySink, netty, tlsSink, tls, fabricSink, fabric)
+          .forEach(process -> process.pin(0));
+      int millis = (int) (options.seconds() * 1000);
+      climb(
+          List.of(
+              new Way(
+                  "the kernel's TCP, two switches of task",
+                  () -> ask(plain, millis + " 0", millis)),
+              new Way("Netty and io_uring", () -> ping(netty, ASLEEP, millis)),
+              new Way("TLS", () -> ping(tls, ASLEEP, millis)),
+              new Way("records, rings, worker to I/O thread", () -> ping(fabric, ASLEEP, millis))));
+    }
+  }
+
+  private void climb(List<Way> ladder) {
+    for (int i = 0; i < options.rounds(); i++) {
+      ladder.forEach(way -> keep(way.name, way.times.get()));
+    }
+    out.printf(
+        Locale.ROOT, "%-42s %8s %8s%n", "TCP+TLS by stage, on one processor, µs", "adds", "so far");
     Map<String, Double> stages = new LinkedHashMap<>();
-    stages.put("records and rings", micros("both poll, idle, shared memory"));
-    stages.put("the kernel's TCP", tcp);
-    stages.put("sockets wake I/O threads, twice", micros("both sleep, idle, plain TCP") - tcp);
-    stages.put(
-        "worker and I/O thread, four wake-ups", 2 * micros("both sleep, idle, two eventfds"));
-    double known = stages.values().stream().mapToDouble(Double::doubleValue).sum();
-    stages.put("the rest: Netty, io_uring, TLS", whole - known);
-    out.println("TCP+TLS, both sleep, idle, by stage, µs: estimated from the rows above");
-    stages.forEach((stage, time) -> out.printf(Locale.ROOT, "  %-40s %12.1f%n", stage, time));
+    double below = 0;
+    for (Way way : ladder) {
+      double time = micros(way.name);
+      out.printf(Locale.ROOT, "  %-40s %8.1f %8.1f%n", way.name, time - below, time);
+      stages.put(way.name, time - below);
+      below = time;
+    }
     result.put("stages", stages);
   }
 
@@ -230,7 +265,7 @@ final class FabricLatency {
     PeerProcess sink = ends.start("sink", port, memory);
     try (PeerProcess source = ends.start("source", port, memory)) {
       for (int i = 0; i < options.kills(); i++) {
-        double[] _ = ping(source, ROWS.get(2), 500); // the lifeline is laid meanwhile
+        double[] _ = ping(source, ASLEEP, 500); // the lifeline is laid meanwhile
         source.say("down");
         long killed = System.nanoTime();
         boolean _ = ProcessHandle.of(sink.pid()).map(ProcessHandle::destroyForcibly).orElse(false);

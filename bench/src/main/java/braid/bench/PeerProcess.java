@@ -1,5 +1,6 @@
 package braid.bench;
 
+import braid.vm.Testbed;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -127,6 +128,11 @@ final class PeerProcess implements AutoCloseable {
 
   long pid() {
     return process.pid();
+  }
+
+  /// Binds all its threads to one processor.
+  void pin(int cpu) {
+    String _ = Testbed.run(List.of("taskset", "-apc", Integer.toString(cpu), Long.toString(pid())));
   }
 
   /// Binds the thread whose name (as the kernel shows it: at most 15 characters) matches to one
