@@ -2,6 +2,8 @@ package braid.vm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import braid.control.ControlClient;
+import braid.control.Json;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +17,6 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /// Linux's own tools change a NIC of `braid node`: user-mode Linux hands its control queue to the
 /// node, and the frames that arrive show what that does.
@@ -87,11 +88,10 @@ class ControlGuestTest {
   }
 
   private static long count(String guest, String counter) {
-    JsonNode status =
-        JsonMapper.shared()
-            .readTree(
-                Testbed.run(
-                    BraidProgram.command("status", "-o", "json", "--socket", file("control"))));
+    JsonNode status;
+    try (ControlClient client = ControlClient.connect(Path.of(file("control")))) {
+      status = client.ask("status", Json.object(), WAIT);
+    }
     for (JsonNode port : status.path("ports")) {
       if (port.path("name").asString().equals(guest)) {
         return port.path("counters").path(counter).longValue();
