@@ -27,6 +27,7 @@ lock_checkout() {
   flock "$CHECKOUT_LOCK"
 }
 
+MAVEN_BY=() # words before mvn
 maven() {
   # Maven leaves the classes of a module whose sources have moved, and compiles against them.
   local module
@@ -38,7 +39,7 @@ maven() {
   # Compiling javac and Error Prone with C2 takes longer than the build.
   jvm+=" -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -Xmn512m"
   MAVEN_OPTS="$jvm ${MAVEN_OPTS:-}" \
-    mvn -B -ntp -f "$ROOT/pom.xml" -Dbraid.commit="$COMMIT" \
+    "${MAVEN_BY[@]}" mvn -B -ntp -f "$ROOT/pom.xml" -Dbraid.commit="$COMMIT" \
     -Dproject.build.outputTimestamp="$SOURCE_DATE_EPOCH" "$@"
 }
 
@@ -84,14 +85,40 @@ run_main() {
     -Dbraid.app="$APP" -cp "${jars%:}" "$main" "$@"
 }
 
+# run_tests COMMAND...: runs them, then says which failed and how long it took.
 run_tests() {
   lock_checkout
-  say "mvn verify $*"
+  say "$*"
   local started=$SECONDS status=0
   rm -rf "$ROOT"/*/target/surefire-reports
-  maven verify "$@" || status=$?
+  "$@" || status=$?
   [ $status = 0 ] || failed_tests
   say "tests took $((SECONDS - started)) s"
+  return $status
+}
+
+# two_lanes OPTION...: all tests of a tree that is built. Those with guests take half of the time,
+# and mostly wait; Maven would begin them last, so they get a Maven of their own.
+two_lanes() {
+  local guests theirs status=0 options=(verify -Dspotless.check.skip "$@")
+  theirs=$(find "$ROOT"/{test-vms,bench}/src/test/java -name '*Test.java' -printf '%P,')
+  (
+    # In a session of their own their nodes, at nice -20, leave the other lane its processor.
+    MAVEN_BY=(exec setsid)
+    maven "${options[@]}" -pl test-vms,bench -am -Dtest="$theirs" \
+      -Dsurefire.failIfNoSpecifiedTests=false
+  ) &
+  guests=$!
+  # shellcheck disable=SC2064  # the number as it is now
+  trap "kill -- -$guests" EXIT # Ctrl-C does not reach that session
+  maven spotless:check || exit
+  # Two Mavens must not be in one module.
+  while [ ! -d "$ROOT/test-vms/target/surefire-reports" ] && kill -0 $guests 2>/dev/null; do
+    sleep 1
+  done
+  maven "${options[@]}" -pl '!test-vms,!bench' || status=$?
+  wait $guests || status=$?
+  trap - EXIT
   return $status
 }
 
