@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBuf;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 
-/// Copies between Netty's buffers and native memory.
+/// Copies from Netty's buffers to native memory.
 final class BufferCopies {
   private BufferCopies() {}
 
@@ -19,18 +19,6 @@ final class BufferCopies {
       from.getBytes(from.readerIndex(), view(to, count));
     }
     from.skipBytes(count);
-  }
-
-  /// Appends `count` bytes to `to`, which has room for them.
-  static void copy(long from, ByteBuf to, int count) {
-    if (to.hasArray()) {
-      Memory.read(from, to.array(), to.arrayOffset() + to.writerIndex(), count);
-    } else if (to.hasMemoryAddress()) {
-      Memory.copy(from, to.memoryAddress() + to.writerIndex(), count);
-    } else {
-      to.setBytes(to.writerIndex(), view(from, count));
-    }
-    to.writerIndex(to.writerIndex() + count);
   }
 
   /// For buffers that hide where they lie (Netty without Unsafe); allocates.

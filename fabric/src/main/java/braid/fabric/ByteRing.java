@@ -30,6 +30,7 @@ public final class ByteRing {
   private static final int READ = 64;
   private static final int COUNTERS = 80;
 
+  private final MemorySegment memory;
   private final long base;
   private final int size;
   private final int mask;
@@ -43,6 +44,7 @@ public final class ByteRing {
     if (!memory.isNative() || bytes > 1 << 30 || Long.bitCount(bytes) != 1) {
       throw new IllegalArgumentException("ring over " + memory + ": wanted native, a power of two");
     }
+    this.memory = memory;
     base = memory.address();
     size = (int) bytes;
     mask = size - 1;
@@ -51,6 +53,11 @@ public final class ByteRing {
   /// Bytes it can hold.
   public int size() {
     return size;
+  }
+
+  /// Its memory, in which [#putAddress] and [#takeAddress] lie.
+  MemorySegment memory() {
+    return memory;
   }
 
   // Putting

@@ -1,5 +1,6 @@
 package braid.fabric;
 
+import braid.port.Clock;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -19,9 +20,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Theory of operation.** All of it runs on the channel's I/O thread. Incoming bytes are copied
 /// into the ring as they are decrypted and published once per read of the socket; bytes without
-/// room there wait here, and the socket is not read meanwhile. Outgoing bytes are copied out of the
-/// ring only as long as the channel is writable, a piece at a time, so a slow socket fills the
-/// ring, and a continuity check has few bytes before it.
+/// room there wait here, and the socket is not read meanwhile. Outgoing bytes are encrypted where
+/// they lie in the ring ([RingLoan]), a piece at a time and only as long as the channel is writable
+/// ([SendQueueLimit]), so a slow socket fills the ring, and a continuity check has few bytes before
+/// it.
 ///
 /// It does not read the records. **Ownership**: the connection's rings until the channel is
 /// inactive.
@@ -53,12 +55,17 @@ final class SocketPump extends ChannelInboundHandlerAdapter {
 
   private final Owner owner;
   private final Deque<ByteBuf> backlog = new ArrayDeque<>();
+  private final SendQueueLimit limit = new SendQueueLimit(Clock.SYSTEM.nanos());
   private @Nullable Connection connection;
+  private @Nullable RingLoan loan;
   private @Nullable ChannelHandlerContext context;
   private @Nullable CloseReason reason;
   private @Nullable SharedWire wire;
   private boolean over;
   private boolean leaving;
+
+  /// There will be another look at a loan that is still out.
+  private boolean reminded;
 
   SocketPump(Owner owner) {
     this.owner = owner;
@@ -67,6 +74,7 @@ final class SocketPump extends ChannelInboundHandlerAdapter {
   @Override
   public void handlerAdded(ChannelHandlerContext ctx) {
     context = ctx;
+    ctx.channel().config().setWriteBufferWaterMark(limit.waterMark());
   }
 
   @Override
@@ -90,6 +98,7 @@ final class SocketPump extends ChannelInboundHandlerAdapter {
       return;
     }
     connection = made;
+    loan = new RingLoan(made.outgoing());
   }
 
   /// From now on the connection's bytes go through shared memory. This channel only wakes the
@@ -205,32 +214,49 @@ final class SocketPump extends ChannelInboundHandlerAdapter {
     }
   }
 
+  /// May be called again from within, by a channel that takes the bytes at once.
   private void write(ChannelHandlerContext ctx, Connection at) {
-    ByteRing ring = at.outgoing();
+    RingLoan lender = loan;
+    if (lender == null) {
+      return;
+    }
     int pieces = 0;
-    for (; pieces < PIECES && ctx.channel().isWritable(); pieces++) {
-      int bytes = Math.min(PIECE, ring.readable());
+    while (lender.settle() && pieces < PIECES && !over && ctx.channel().isWritable()) {
+      int bytes = Math.min(PIECE, at.outgoing().contiguousReadable());
       if (bytes == 0) {
         break;
       }
-      ByteBuf out = ctx.alloc().buffer(bytes);
-      for (int left = bytes; left > 0; ) {
-        int part = Math.min(left, ring.contiguousReadable());
-        BufferCopies.copy(ring.takeAddress(), out, part);
-        ring.consume(part);
-        left -= part;
+      if (limit.count(bytes, Clock.SYSTEM.nanos())) {
+        ctx.channel().config().setWriteBufferWaterMark(limit.waterMark());
       }
-      ChannelFuture _ = ctx.writeAndFlush(out, ctx.voidPromise());
+      ChannelFuture _ = ctx.writeAndFlush(lender.lend(bytes), ctx.voidPromise());
+      pieces++;
     }
-    if (pieces > 0) {
-      at.departed();
+    if (!lender.settle()) {
+      remind(ctx);
     }
+    at.departed();
     if (pieces == PIECES) {
       ctx.executor().execute(this::look);
     }
     if (at.hangingUp()) {
       leave(ctx, at);
     }
+  }
+
+  /// TLS keeps what it is given while it waits for a task of its own, and does not say when that is
+  /// over.
+  private void remind(ChannelHandlerContext ctx) {
+    if (reminded) {
+      return;
+    }
+    reminded = true;
+    Runnable again =
+        () -> {
+          reminded = false;
+          look();
+        };
+    Future<?> _ = ctx.executor().schedule(again, 1, TimeUnit.MILLISECONDS);
   }
 
   private void leave(ChannelHandlerContext ctx, Connection at) {

@@ -13,7 +13,6 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -60,10 +59,6 @@ final class Sockets implements AutoCloseable {
   /// Bytes that the kernel queues beyond what is in flight: on a slow network, a continuity check
   /// waits behind them.
   private static final long UNSENT_MAX = 128 << 10;
-
-  /// Below a piece, for the same reason: after a whole one nothing is encrypted until it has left.
-  private static final WriteBufferWaterMark WATER_MARK =
-      new WriteBufferWaterMark(64 << 10, 128 << 10);
 
   /// Bytes asked of the socket at a time; Netty adapts between the two.
   private static final int READ_MIN = 2 << 10;
@@ -241,7 +236,6 @@ final class Sockets implements AutoCloseable {
         .config()
         .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(READ_MIN, READ_MIN, READ_MAX));
     channel.config().setOption(ChannelOption.TCP_NODELAY, true);
-    channel.config().setOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK);
     switch (transport.kind()) {
       case IO_URING ->
           channel.config().setOption(IoUringChannelOption.TCP_NOTSENT_LOWAT, UNSENT_MAX);
