@@ -28,8 +28,17 @@ import org.jspecify.annotations.Nullable;
 /// the floor that the machine has without any fault), then for each kind that the contender can
 /// notice: mark, fault, until the LAN's switch uses the other path, a settling time, mark; then the
 /// repair and the way back, marked the same way. At the end the outages are read between the marks.
+///
+/// **Two floors.** A node takes seconds to join, a drain less than one, and the longest gap grows
+/// with the time watched. So where there are goals the calm lasts longer, and each row is also
+/// compared with as much calm time as it took itself.
 final class FailoverBench {
   private static final long SETTLE_MILLIS = 400;
+  private static final long FLOOR_MILLIS = 1000;
+
+  /// Longer than a return usually takes.
+  private static final long CALM_MILLIS = 5000;
+
   private static final long POLL_MILLIS = 50;
   private static final long PATIENCE_NANOS = 60_000_000_000L;
 
@@ -41,8 +50,23 @@ final class FailoverBench {
   /// The results of a contender: the floor, and each kind of fault with its fail-back.
   private static final class Score {
     final Outages floor = new Outages();
+    final Outages calm = new Outages();
     final Map<FaultKind, Outages> faults = new EnumMap<>(FaultKind.class);
     final Map<FaultKind, Outages> failBacks = new EnumMap<>(FaultKind.class);
+    final List<Goal> goals = new ArrayList<>();
+  }
+
+  /// A row where nothing or little ought to be felt.
+  ///
+  /// @param calm as much time without a fault
+  /// @param free nothing; otherwise it is silence, which takes time to notice
+  private record Goal(String what, Outages outages, Outages calm, boolean free) {
+    String above(Outages floor) {
+      return free
+          ? "%-32s %s"
+              .formatted(outages.above(floor, 50, RETURN_P50), outages.above(floor, 99, RETURN_P99))
+          : outages.above(floor, 50, SILENCE_P50);
+    }
   }
 
   private final FailoverOptions options;
@@ -78,6 +102,9 @@ final class FailoverBench {
       }
       for (Map.Entry<Contender, Score> entry : scores.entrySet()) {
         entry.getKey().resume();
+        if (hasGoals(entry.getKey())) {
+          setGoals(entry.getValue());
+        }
         judge(entry.getValue(), entry.getKey().finish());
       }
     }
@@ -111,8 +138,12 @@ final class FailoverBench {
     pause(SETTLE_MILLIS);
     for (int i = 0; i < faults; i++) {
       UdpProbe.Mark calm = contender.probe().mark();
-      pause(1000);
+      pause(FLOOR_MILLIS);
       score.floor.add(calm, calm.atMillis(), contender.probe().mark());
+      if (hasGoals(contender)) {
+        pause(CALM_MILLIS - FLOOR_MILLIS);
+        score.calm.add(calm, calm.atMillis(), contender.probe().mark());
+      }
       for (FaultKind kind : contender.catches()) {
         round(contender, kind, score);
       }
@@ -151,7 +182,24 @@ final class FailoverBench {
     }
   }
 
+  /// Its bond is in a node.
+  private static boolean hasGoals(Contender contender) {
+    return contender.scene() instanceof ClusterScene;
+  }
+
+  private static void setGoals(Score score) {
+    score.faults.forEach(
+        (kind, row) -> {
+          if (kind.planned() || kind == FaultKind.SILENT) {
+            score.goals.add(new Goal(kind.text(), row, score.calm.cutTo(row), kind.planned()));
+          }
+        });
+    score.failBacks.forEach(
+        (kind, row) -> score.goals.add(new Goal(kind.back(), row, score.calm.cutTo(row), true)));
+  }
+
   private static void judge(Score score, Traffic.Reports reports) {
+    score.goals.forEach(goal -> goal.calm.judge(reports));
     score.floor.judge(reports);
     score.faults.values().forEach(outages -> outages.judge(reports));
     score.failBacks.values().forEach(outages -> outages.judge(reports));
@@ -172,32 +220,25 @@ final class FailoverBench {
             + "lost>: from the guest, before: of these sent before the fault, lost<: to the guest%n"
             + "a contender without a row in a kind cannot notice it; load average %s%n",
         Environment.load());
-    scores.forEach(
-        (contender, score) -> {
-          if (contender.scene() instanceof ClusterScene) {
-            goals(contender, score);
-          }
-        });
+    scores.forEach(this::goals);
   }
 
-  /// What a bond in a node costs beyond the floor, where nothing or little ought to be felt.
   private void goals(Contender contender, Score score) {
+    if (score.goals.isEmpty()) {
+      return;
+    }
     out.printf("%n%s: ms above the same percentile of the floor%n", contender.name());
-    score.faults.forEach(
-        (kind, outages) -> {
-          if (kind.planned()) {
-            free(kind.text(), outages, score.floor);
-          } else if (kind == FaultKind.SILENT) {
-            out.printf("  %-18s %s%n", kind.text(), outages.above(score.floor, 50, SILENCE_P50));
-          }
-        });
-    score.failBacks.forEach((kind, outages) -> free(kind.back(), outages, score.floor));
-  }
-
-  private void free(String what, Outages outages, Outages floor) {
-    out.printf(
-        "  %-18s %-32s %s%n",
-        what, outages.above(floor, 50, RETURN_P50), outages.above(floor, 99, RETURN_P99));
+    score.goals.forEach(goal -> out.printf("  %-18s %s%n", goal.what, goal.above(score.floor)));
+    out.println("the same, above as much calm time as each took (median seconds, calm seconds)");
+    for (Goal goal : score.goals) {
+      out.printf(
+          Locale.ROOT,
+          "  %-18s %4.1f %4.1f  %s%n",
+          goal.what,
+          goal.outages.seconds(),
+          goal.calm.seconds(),
+          goal.above(goal.calm));
+    }
   }
 
   private void row(Contender contender, @Nullable Outages outages) {
@@ -213,6 +254,8 @@ final class FailoverBench {
           results.add(entry(contender, "none", score.floor));
           score.faults.forEach((kind, o) -> results.add(entry(contender, kind.text(), o)));
           score.failBacks.forEach((kind, o) -> results.add(entry(contender, kind.back(), o)));
+          score.goals.forEach(
+              goal -> results.add(entry(contender, "none, as long as " + goal.what, goal.calm)));
         });
     Map<String, Object> map = new LinkedHashMap<>();
     map.put("benchmark", "failover");

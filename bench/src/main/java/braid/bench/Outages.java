@@ -28,7 +28,21 @@ final class Outages {
   /// Two marks around one fault.
   ///
   /// @param brokenMillis when the fault was about to be made, ms since 1970
-  record Window(UdpProbe.Mark from, double brokenMillis, UdpProbe.Mark to) {}
+  record Window(UdpProbe.Mark from, double brokenMillis, UdpProbe.Mark to) {
+    double millis() {
+      return to.atMillis() - from.atMillis();
+    }
+
+    /// Its beginning, with as many packets as `other` has; all of it when it has fewer.
+    Window cutTo(Window other) {
+      UdpProbe.Mark end =
+          new UdpProbe.Mark(
+              Math.min(to.out(), from.out() + other.to.out() - other.from.out()),
+              Math.min(to.in(), from.in() + other.to.in() - other.from.in()),
+              Math.min(to.atMillis(), from.atMillis() + other.millis()));
+      return new Window(from, brokenMillis, end);
+    }
+  }
 
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneId.systemDefault());
@@ -44,6 +58,21 @@ final class Outages {
 
   void add(UdpProbe.Mark from, double brokenMillis, UdpProbe.Mark to) {
     windows.add(new Window(from, brokenMillis, to));
+  }
+
+  /// These windows, each cut to the length of the one of `other` from the same round; not judged
+  /// yet. The longer one watches, the longer is the longest gap, without any fault.
+  Outages cutTo(Outages other) {
+    Outages cut = new Outages();
+    for (int i = 0; i < Math.min(count(), other.count()); i++) {
+      cut.windows.add(windows.get(i).cutTo(other.windows.get(i)));
+    }
+    return cut;
+  }
+
+  /// The median length of the windows.
+  double seconds() {
+    return percentile(windows.stream().mapToDouble(Window::millis).sorted().toArray(), 50) / 1000;
   }
 
   /// Reads the windows from the final reports of both ends.

@@ -50,6 +50,7 @@ class FailoverBenchRunTest {
             "Braid, bond below a DPDK process: silent blackhole",
             "Braid, bond below a DPDK process: fabric mended",
             "Braid, bond below a DPDK process: drain undone",
-            "Braid, bond below a DPDK process: NIC added again");
+            "Braid, bond below a DPDK process: NIC added again",
+            "Braid, bond below a DPDK process: none, as long as node joins again");
   }
 }
