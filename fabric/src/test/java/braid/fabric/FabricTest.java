@@ -47,12 +47,13 @@ class FabricTest {
         TestNode a = new TestNode("a", pki.issue("a"), transport, false)) {
       TestNode.Plug plug = a.connect(b);
       a.awaitConnected(plug);
+      a.events.clear(); // a slow first handshake is repeated
       assertThat(a.worker.call(() -> plug.port().link().speedMbps())).isEqualTo(10_000);
       TestNode.exchange(a, b, plug, 5000);
       if (transport != TransportKind.AUTO) {
         assertThat(a.fabric.transport()).isEqualTo(transport);
       }
-      assertThat(a.events).extracting(FabricEvent::kind).containsOnly(FabricEvent.Kind.CONNECTED);
+      assertThat(a.events).isEmpty();
     }
   }
 

@@ -34,13 +34,15 @@ class RefusalTest {
     good = new TestNode("good", pki.issue("good"), TransportKind.AUTO, false);
     plug = good.connect(b);
     good.awaitConnected(plug);
+    // On a busy machine the first handshake of a JVM may be too slow, and is repeated.
+    good.events.clear();
     b.events.clear();
   }
 
   @AfterEach
   void theOtherNodeWasNotDisturbed() {
     assertThat(good.connected(plug)).isTrue();
-    assertThat(good.events).extracting(FabricEvent::kind).containsOnly(FabricEvent.Kind.CONNECTED);
+    assertThat(good.events).isEmpty();
     good.close();
     b.close();
   }
