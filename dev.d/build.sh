@@ -98,10 +98,12 @@ run_tests() {
 }
 
 # two_lanes OPTION...: all tests of a tree that is built. Those with guests take half of the time,
-# and mostly wait; Maven would begin them last, so they get a Maven of their own.
+# and mostly wait; Maven would begin them last, so they get a Maven of their own. The other lane
+# would end first, so it also makes the package and tests it.
 two_lanes() {
-  local guests theirs status=0 options=(verify -Dspotless.check.skip "$@")
-  theirs=$(find "$ROOT"/{test-vms,bench}/src/test/java -name '*Test.java' -printf '%P,')
+  local guests archive theirs status=0 options=(verify -Dspotless.check.skip "$@")
+  theirs=$(find "$ROOT"/{test-vms,bench}/src/test/java -name '*Test.java' \
+    ! -name PackageTest.java -printf '%P,')
   (
     # In a session of their own their nodes, at nice -20, leave the other lane its processor.
     MAVEN_BY=(exec setsid)
@@ -109,14 +111,19 @@ two_lanes() {
       -Dsurefire.failIfNoSpecifiedTests=false
   ) &
   guests=$!
+  package_archive &
+  archive=$!
   # shellcheck disable=SC2064  # the number as it is now
   trap "kill -- -$guests" EXIT # Ctrl-C does not reach that session
   maven spotless:check || exit
-  # Two Mavens must not be in one module.
+  # Two Mavens must not build one module at a time.
   while [ ! -d "$ROOT/test-vms/target/surefire-reports" ] && kill -0 $guests 2>/dev/null; do
     sleep 1
   done
   maven "${options[@]}" -pl '!test-vms,!bench' || status=$?
+  # Nothing is left to build there, and with a tempDir of its own the other lane keeps its files.
+  wait $archive && maven "${options[@]}" -pl test-vms -am -Dtest=PackageTest -DtempDir=surefire-package \
+    -Dsurefire.failIfNoSpecifiedTests=false || status=$?
   wait $guests || status=$?
   trap - EXIT
   return $status

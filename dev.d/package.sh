@@ -12,20 +12,31 @@ PACKAGE_MODULES=java.base,java.logging,java.management,java.naming,java.xml,jdk.
 # jar; so it is put into the runtime, and the package is 6 MB smaller.
 PACKAGE_CASTLE=org.bouncycastle.provider,org.bouncycastle.util,org.bouncycastle.pkix
 
+PACKAGE_ROOT=$ROOT/target/package
+
 build_package() {
+  package_files
+  package_archive
+}
+
+package_files() {
   need_packages "the package" binutils
   build_app
-  local root=$ROOT/target/package version deb
-  version=$(package_version)
-  deb=$ROOT/target/braid_${version}_$(dpkg --print-architecture).deb
+  say "make $PACKAGE_ROOT"
+  rm -rf "$PACKAGE_ROOT" "$ROOT"/target/braid_*.deb
+  package_program "$PACKAGE_ROOT"
+  package_documents "$PACKAGE_ROOT"
+  package_materials "$PACKAGE_ROOT"
+  package_control "$PACKAGE_ROOT" "$(package_version)"
+  find "$PACKAGE_ROOT" -newermt "@$SOURCE_DATE_EPOCH" -exec touch --no-dereference -d "@$SOURCE_DATE_EPOCH" {} +
+}
+
+# Compresses these files, which takes a minute and no Maven.
+package_archive() {
+  local deb
+  deb=$ROOT/target/braid_$(package_version)_$(dpkg --print-architecture).deb
   say "make $deb"
-  rm -rf "$root" "$ROOT"/target/braid_*.deb
-  package_program "$root"
-  package_documents "$root"
-  package_materials "$root"
-  package_control "$root" "$version"
-  find "$root" -newermt "@$SOURCE_DATE_EPOCH" -exec touch --no-dereference -d "@$SOURCE_DATE_EPOCH" {} +
-  quiet dpkg-deb -Zxz --threads-max=1 --root-owner-group --build "$root" "$deb"
+  quiet dpkg-deb -Zxz --threads-max=1 --root-owner-group --build "$PACKAGE_ROOT" "$deb"
   say "done: $deb, $(($(stat -c %s "$deb") / 1000000)) MB"
 }
 

@@ -194,6 +194,11 @@ public final class Testbed implements AutoCloseable {
   /// @return what it wrote, output and errors together
   /// @throws TestbedException if its exit status is not 0 or it takes longer than a minute
   public static String run(List<String> command) {
+    return run(command, COMMAND);
+  }
+
+  /// The same for one that may take so long.
+  static String run(List<String> command, Duration patience) {
     try {
       Path output = Files.createTempFile("braid-command", ".out");
       try {
@@ -203,7 +208,7 @@ public final class Testbed implements AutoCloseable {
                 .redirectInput(new java.io.File("/dev/null"))
                 .redirectOutput(output.toFile())
                 .start();
-        boolean ended = process.waitFor(COMMAND.toSeconds(), TimeUnit.SECONDS);
+        boolean ended = process.waitFor(patience.toSeconds(), TimeUnit.SECONDS);
         if (!ended) {
           process.destroyForcibly();
         }
@@ -213,7 +218,9 @@ public final class Testbed implements AutoCloseable {
               "'%s' %s:%n%s"
                   .formatted(
                       String.join(" ", command),
-                      ended ? "failed with " + process.exitValue() : "did not end in a minute",
+                      ended
+                          ? "failed with " + process.exitValue()
+                          : "did not end in " + patience.toSeconds() + " s",
                       said));
         }
         return said;

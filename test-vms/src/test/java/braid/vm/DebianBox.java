@@ -14,6 +14,9 @@ final class DebianBox implements AutoCloseable {
   private static final Duration BOOT = Duration.ofMinutes(1);
   private static final Duration END = Duration.ofSeconds(10);
 
+  /// An installation trains for a quarter of a minute, and only when nothing else wants to run.
+  private static final Duration COMMAND = Duration.ofMinutes(5);
+
   private final Child container;
   private final long init;
 
@@ -83,7 +86,7 @@ final class DebianBox implements AutoCloseable {
                 "PATH=/usr/sbin:/usr/bin",
                 "LANG=C.UTF-8"));
     whole.addAll(List.of(command));
-    return Testbed.run(whole);
+    return Testbed.run(whole, COMMAND);
   }
 
   /// Runs a script in it to its end.
