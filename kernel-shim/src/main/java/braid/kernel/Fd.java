@@ -165,6 +165,13 @@ public final class Fd implements AutoCloseable {
             "duplicate " + this));
   }
 
+  /// The same of a descriptor that another library owns, and keeps open meanwhile.
+  ///
+  /// @throws LinuxException when there are too many (EMFILE)
+  public static Fd duplicate(int foreign) {
+    return new Fd(foreign).duplicate();
+  }
+
   /// Makes reads and writes return EAGAIN where they would wait. This changes the open file, so
   /// also for other processes that hold it.
   ///
