@@ -35,6 +35,8 @@
             <goals><goal>test</goal></goals>
             <configuration>
               <includes><include>FabricTest</include><include>RefusalTest</include></includes>
+              <!-- Also when -Dtest names them. -->
+              <excludedGroups>boringssl</excludedGroups>
               <reportNameSuffix>jdk-tls</reportNameSuffix>
               <systemPropertyVariables><io.netty.handler.ssl.noOpenSsl>true</io.netty.handler.ssl.noOpenSsl></systemPropertyVariables>
             </configuration>

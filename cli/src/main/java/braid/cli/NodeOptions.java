@@ -66,7 +66,7 @@ final class NodeOptions {
       paramLabel = "[ADDRESS:PORT,]ca=FILE,cert=FILE,key=FILE",
       description =
           "Talks to other nodes, and lets them use our NICs at ADDRESS:PORT. Keys also:"
-              + " transport=auto|io_uring|epoll|nio, window=KIB (of received frames that a session"
+              + " transport=auto|worker|io_uring|epoll|nio, window=KIB (of received frames that a session"
               + " holds, 256-1048576, default 2048).")
   private @Nullable String fabric;
 

@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// socket and sets a flag ([#wantSpace]); the worker calls it after taking some. Outgoing bytes
 /// that the socket does not take stay in their ring.
 ///
-/// **Shared memory.** Where both nodes map the same, a [SharedWire] on the worker takes the I/O
-/// thread's part ([#share]).
+/// **Without an I/O thread.** A [Wire] on the worker may take that thread's part ([#carry]).
 ///
 /// **The end.** The I/O thread ends a connection by [#ended], after the last byte was published;
 /// the worker by [#hangUp] (published bytes go out first) or [#abort]. The memory of the rings is
@@ -163,10 +162,23 @@ public final class Connection {
   /// The worker itself carries the bytes from now on, in place of the I/O thread.
   ///
   /// @param task see [#onCall]
+  void carry(Runnable task) {
+    callCarrier = task;
+    called.set(false); // an earlier call went to the I/O thread
+    if (doubted()) {
+      call();
+    }
+  }
+
+  /// The same, through shared memory.
   void share(Runnable task) {
     shared = true;
-    callCarrier = task;
-    look(); // an earlier call went to the I/O thread
+    carry(task);
+  }
+
+  /// The peer is silent, and the carrier has not looked since the worker wondered why.
+  boolean doubted() {
+    return witness.waiting();
   }
 
   /// Looks for a reason why the peer is silent.

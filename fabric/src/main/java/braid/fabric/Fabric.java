@@ -2,8 +2,6 @@ package braid.fabric;
 
 import braid.fabric.shm.SharedMemory;
 import braid.fabric.shm.ShmException;
-import braid.kernel.uring.Futex;
-import braid.kernel.uring.IoUring;
 import braid.pki.NodeIdentity;
 import braid.port.Counter;
 import braid.port.Waiter;
@@ -21,11 +19,12 @@ import org.jspecify.annotations.Nullable;
 /// of its own ([SocketPump]); the protocol runs on the worker ([FabricSession]). Between them are
 /// two rings of bytes and a flag for each direction ([Connection]).
 ///
-/// With nodes that map the same memory, the bytes go through that ([SharedWire]).
+/// Where processors are few, Netty only makes the connections, and the worker moves their bytes
+/// ([SocketWire]). With nodes that map the same memory, the bytes go through that ([SharedWire]).
 ///
-/// Besides the copies of TLS and the kernel, bytes are copied four times from a guest's pages to a
-/// NIC: into the ring, into Netty's buffer, out of Netty's buffer into the ring, out of the ring
-/// into the frame.
+/// Besides the copies of TLS and the kernel, bytes are copied twice from a guest's pages to a NIC:
+/// into the ring, and out of the far ring into the frame. An I/O thread adds a third, out of
+/// Netty's buffer into that ring.
 public final class Fabric implements AutoCloseable {
   private final FabricSettings settings;
   private final Worker worker;
@@ -33,7 +32,7 @@ public final class Fabric implements AutoCloseable {
   private final EventLog log;
   private final FabricSessions sessions;
   private final @Nullable SharedMemory memory;
-  private final SharedWires wires = new SharedWires();
+  private final Wires wires = new Wires();
   private final Sockets sockets;
   private final List<FabricPort> dialing = new ArrayList<>();
   private boolean closed;
@@ -52,8 +51,10 @@ public final class Fabric implements AutoCloseable {
             settings.node(), settings.window(), settings.timing(), worker.clock(), random, log);
     this.sessions = new FabricSessions(environment, settings.sessions());
     this.memory = shared(settings, random);
+    WorkerSide side =
+        new WorkerSide(worker.clock(), waiter, wire -> worker.submit(() -> wires.add(wire)));
     try {
-      this.sockets = new Sockets(settings, waiter::wake, new Landing(), links(waiter));
+      this.sockets = new Sockets(settings, side, new Landing(), links(side));
     } catch (RuntimeException e) {
       if (memory != null) {
         memory.close();
@@ -73,16 +74,12 @@ public final class Fabric implements AutoCloseable {
     }
   }
 
-  private @Nullable MemoryLinks links(Waiter waiter) {
+  private @Nullable MemoryLinks links(WorkerSide side) {
     SharedMemory open = memory;
     ShmSettings shm = settings.shm();
     if (open == null || shm == null) {
       return null;
     }
-    IoUring ring = waiter instanceof IoUring uring && Futex.available() ? uring : null;
-    MemoryLinks.Side side =
-        new MemoryLinks.Side(
-            worker.clock(), waiter::wake, ring, wire -> worker.submit(() -> wires.add(wire)));
     return new MemoryLinks(open, shm, side, settings.timing().hello());
   }
 
@@ -102,9 +99,7 @@ public final class Fabric implements AutoCloseable {
       RandomGenerator random,
       FabricListener events) {
     Fabric made = new Fabric(settings, worker, waiter, random, events);
-    if (made.memory != null) {
-      worker.submit(() -> worker.add(made.wires)); // first, so that sessions see bytes at once
-    }
+    worker.submit(() -> worker.add(made.wires)); // first, so that sessions see bytes at once
     worker.submit(() -> worker.add(made.sessions));
     try {
       made.sockets.listen();
@@ -173,6 +168,11 @@ public final class Fabric implements AutoCloseable {
     return sockets.transport();
   }
 
+  /// Connections whose bytes the worker carries itself. On the worker.
+  int carried() {
+    return wires.size();
+  }
+
   /// How often each kind of event happened; each port has counters of its own. Any thread.
   public List<Counter> counters() {
     return log.counters();
@@ -192,8 +192,8 @@ public final class Fabric implements AutoCloseable {
       wires.close(); // nobody moves their bytes any more
     }
     sockets.close();
+    onWorker(this::removeWires);
     if (memory != null) {
-      onWorker(this::unshare);
       memory.close();
     }
   }
@@ -206,7 +206,7 @@ public final class Fabric implements AutoCloseable {
     }
   }
 
-  private void unshare() {
+  private void removeWires() {
     worker.remove(wires);
     wires.close();
   }

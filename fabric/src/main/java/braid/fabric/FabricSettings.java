@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param node      this node's name; its certificate must carry it
 /// @param tls       its certificate and the authority's
 /// @param listen    where to accept other nodes, null to only connect
-/// @param transport how Netty moves bytes
+/// @param transport how the bytes of TCP connections move
 /// @param ioThreads threads that encrypt and move bytes, 1 to 64; a connection stays with one
 /// @param sessions  most sessions per NIC of ours, 1 to 4096
 /// @param window    memory of a session

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// **Our own I/O thread** may be late as well: until it has looked, what the peer sent may wait in
 /// its socket, and silence means nothing.
 ///
-/// **Thread**: [#excuse] the worker's, the others the I/O thread's.
+/// **Thread**: [#excuse] the worker's, the others the I/O thread's, or a [Wire]'s.
 final class KernelWitness {
   /// A kernel acknowledges 16 bytes at once, and further ones after 40 ms, until nothing came for
   /// as long as its retransmission timeout.
@@ -93,6 +93,11 @@ final class KernelWitness {
   /// The peer's kernel can be asked from now on.
   void kernel(PeerKernel peer) {
     kernel = peer;
+  }
+
+  /// A [#look] is due.
+  boolean waiting() {
+    return looked != called;
   }
 
   /// The I/O thread was called.

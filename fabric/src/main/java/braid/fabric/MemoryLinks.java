@@ -5,7 +5,6 @@ import braid.fabric.shm.SharedMemory;
 import braid.fabric.shm.SharedMemory.Place;
 import braid.kernel.uring.Futex;
 import braid.kernel.uring.IoUring;
-import braid.port.Clock;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -27,29 +26,24 @@ final class MemoryLinks {
 
   private final SharedMemory memory;
   private final ShmSettings settings;
-  private final Side side;
+  private final WorkerSide side;
   private final long patienceNanos;
 
-  /// This node's side of every link.
-  ///
-  /// @param clock      the worker's
-  /// @param wakeWorker ends its sleep
-  /// @param ring       where it sleeps, if it can be woken there through memory
-  /// @param begin      gives a wire to it
-  record Side(
-      Clock clock, Runnable wakeWorker, @Nullable IoUring ring, Consumer<SharedWire> begin) {
-    /// Names the running kernel if the worker can be woken through memory, otherwise 0.
-    long kernel() {
-      return ring == null ? 0 : KERNEL;
-    }
-  }
+  /// Where the worker sleeps, if it can be woken there through memory.
+  private final @Nullable IoUring ring;
 
   /// @param patienceNanos how long the other end may take to answer
-  MemoryLinks(SharedMemory memory, ShmSettings settings, Side side, long patienceNanos) {
+  MemoryLinks(SharedMemory memory, ShmSettings settings, WorkerSide side, long patienceNanos) {
     this.memory = memory;
     this.settings = settings;
     this.side = side;
+    this.ring = Futex.available() ? side.ring() : null;
     this.patienceNanos = patienceNanos;
+  }
+
+  /// Names the running kernel if the worker can be woken through memory, otherwise 0.
+  private long ownKernel() {
+    return ring == null ? 0 : KERNEL;
   }
 
   /// A number that this host has until its next start.
@@ -80,7 +74,7 @@ final class MemoryLinks {
     ChannelHandlerContext pump = channel.pipeline().context(SocketPump.class);
     MemoryTalk.Asking asking =
         new MemoryTalk.Asking(
-            new MemoryTalk.Words(null, own, side.kernel()),
+            new MemoryTalk.Words(null, own, ownKernel()),
             patienceNanos,
             words -> done.accept(answered(channel, node, to, own, words)));
     channel.pipeline().addBefore(pump.name(), null, asking);
@@ -126,7 +120,7 @@ final class MemoryLinks {
       memory.close(own);
       return MemoryTalk.Words.refuse(MemoryTalk.Refusal.OTHER);
     }
-    return new MemoryTalk.Words(null, own, side.kernel());
+    return new MemoryTalk.Words(null, own, ownKernel());
   }
 
   /// Joins both lanes and gives them to the worker.
@@ -136,9 +130,8 @@ final class MemoryLinks {
     if (lanes == null || pump == null) {
       return false;
     }
-    boolean oneKernel = far.kernel() != 0 && far.kernel() == side.kernel();
+    boolean oneKernel = far.kernel() != 0 && far.kernel() == ownKernel();
     Runnable wakePeer = oneKernel ? () -> wake(lanes) : () -> ring(channel);
-    IoUring ring = side.ring();
     MemoryAlarm alarm = oneKernel && ring != null ? new MemoryAlarm(ring) : null;
     Runnable close =
         () -> {
@@ -149,7 +142,7 @@ final class MemoryLinks {
         new SharedWire(
             to,
             lanes,
-            new SharedWire.Surroundings(wakePeer, side.wakeWorker(), close, memory::gone, alarm),
+            new SharedWire.Surroundings(wakePeer, side.waiter()::wake, close, memory::gone, alarm),
             side.clock());
     pump.share(wire);
     side.begin().accept(wire);

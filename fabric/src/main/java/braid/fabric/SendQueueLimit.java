@@ -6,12 +6,12 @@ import io.netty.channel.WriteBufferWaterMark;
 /// byte queue limits do it for a NIC. A continuity check waits behind them, so they must be few on
 /// a slow network; on a fast one the cipher would then stand still after each piece.
 ///
-/// No I/O; time is an argument. **Thread**: the I/O thread's.
+/// No I/O; time is an argument. **Thread**: the one that writes to the socket.
 final class SendQueueLimit {
   /// Below a piece: after a whole one nothing is encrypted until it has left.
   static final int LEAST = SocketPump.PIECE / 2;
 
-  static final int MOST = 2 * SocketPump.PIECE;
+  private static final int MOST = 2 * SocketPump.PIECE;
 
   private static final long WAIT_NANOS = 1_000_000;
 
@@ -26,12 +26,17 @@ final class SendQueueLimit {
     since = now;
   }
 
-  /// The limit, for a channel.
+  /// The limit.
+  int bytes() {
+    return limit;
+  }
+
+  /// The same for a channel.
   WriteBufferWaterMark waterMark() {
     return new WriteBufferWaterMark(limit / 2, limit);
   }
 
-  /// Counts bytes that are handed to the channel.
+  /// Counts bytes that are handed to the socket.
   ///
   /// @return true when the limit has changed
   boolean count(int more, long now) {

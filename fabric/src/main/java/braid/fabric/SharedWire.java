@@ -21,13 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// sees them change. Whatever the peer does to the memory ends this connection at most.
 ///
 /// **Thread**: the worker's; [#over] any.
-final class SharedWire {
-  /// How long a goodbye may take when the peer does not read.
-  private static final long FAREWELL_NANOS = 2_000_000_000L;
-
-  private static final CloseReason ABORTED =
-      new CloseReason(FabricEvent.Kind.LOST, "given up by this end");
-
+final class SharedWire implements Wire {
   /// What lies beside the lanes.
   ///
   /// @param wakePeer   ends the sleep of the peer's worker
@@ -58,13 +52,13 @@ final class SharedWire {
     this.clock = clock;
   }
 
-  /// The worker takes it over: from now on calls of the session come here.
-  void begin() {
+  @Override
+  public void begin() {
     connection.share(this::called);
   }
 
-  /// The TCP connection has ended; any thread.
-  void over(CloseReason why) {
+  @Override
+  public void over(CloseReason why) {
     gone = why;
     around.wakeWorker.run();
   }
@@ -74,8 +68,8 @@ final class SharedWire {
     around.wakeWorker.run();
   }
 
-  /// It is over, and nothing here will be called again.
-  boolean ended() {
+  @Override
+  public boolean ended() {
     return ended;
   }
 
@@ -87,13 +81,11 @@ final class SharedWire {
     }
   }
 
-  /// Moves bytes both ways.
-  ///
-  /// @return true when some moved
-  boolean turn() {
+  @Override
+  public boolean turn() {
     CloseReason why = gone; // before the look at the memory: all bytes were published before
     if (connection.aborted()) {
-      end(ABORTED);
+      end(CloseReason.GIVEN_UP);
       return true;
     }
     connection.awake();
@@ -114,22 +106,12 @@ final class SharedWire {
     }
     boolean said = connection.outgoing().readable() == 0 && lanes.allTaken();
     if (said || clock.nanos() >= leaveBy) {
-      end(ABORTED);
-    }
-  }
-
-  /// An access to a guest's memory that failed before is reported here, so that what fails from now
-  /// on was ours.
-  private static void settleOthers() {
-    try {
-      Memory.settle();
-    } catch (InternalError fault) {
-      Worker.lost(fault, null);
+      end(CloseReason.GIVEN_UP);
     }
   }
 
   private boolean guarded(boolean incoming) {
-    settleOthers();
+    Worker.settle();
     try {
       if (incoming && armed) {
         armed = false;
@@ -227,11 +209,10 @@ final class SharedWire {
     return true;
   }
 
-  /// Before the worker sleeps: asks the peer to wake it.
-  ///
-  /// @return true when there is something to do after all
-  boolean arm() {
-    settleOthers();
+  /// Asks the peer to wake the worker.
+  @Override
+  public boolean arm() {
+    Worker.settle();
     try {
       armed = true;
       int news = lanes.farNews(); // before we say that we sleep
@@ -252,13 +233,13 @@ final class SharedWire {
     }
   }
 
-  /// When [#turn] must be called again even if nothing arrives.
-  long deadline() {
+  @Override
+  public long deadline() {
     return leaveBy;
   }
 
-  /// Gives the connection up; does nothing the second time.
-  void end(CloseReason why) {
+  @Override
+  public void end(CloseReason why) {
     if (!ended) {
       ended = true;
       connection.ended(why);

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// it.
 ///
 /// It does not read the records. **Ownership**: the connection's rings until the channel is
-/// inactive.
+/// inactive, or a [Wire] has them.
 final class SocketPump extends ChannelInboundHandlerAdapter {
   /// Bytes encrypted and handed to the socket at a time, at most: sixteen full records of TLS. Each
   /// write wakes the far I/O thread and its worker, which costs more than the cipher.
@@ -39,11 +39,6 @@ final class SocketPump extends ChannelInboundHandlerAdapter {
   /// How long a goodbye may take when the peer does not read.
   private static final long FAREWELL_MILLIS = 2_000;
 
-  private static final CloseReason LOST =
-      new CloseReason(
-          FabricEvent.Kind.LOST,
-          "the peer closed without a goodbye: its process ended, or was killed");
-
   /// Called for the events of a channel, on the I/O thread.
   interface Owner {
     /// TLS is up: returns its rings, or null to refuse it after logging why.
@@ -54,21 +49,27 @@ final class SocketPump extends ChannelInboundHandlerAdapter {
   }
 
   private final Owner owner;
+  private final @Nullable Handover handover;
   private final Deque<ByteBuf> backlog = new ArrayDeque<>();
   private final SendQueueLimit limit = new SendQueueLimit(Clock.SYSTEM.nanos());
   private @Nullable Connection connection;
   private @Nullable RingLoan loan;
   private @Nullable ChannelHandlerContext context;
   private @Nullable CloseReason reason;
-  private @Nullable SharedWire wire;
+  private @Nullable Wire wire;
   private boolean over;
   private boolean leaving;
+
+  /// Records have come: the peer has accepted our certificate, and does not ask for shared memory.
+  private boolean heard;
 
   /// There will be another look at a loan that is still out.
   private boolean reminded;
 
-  SocketPump(Owner owner) {
+  /// @param handover gives the connection to the worker; null when it stays here
+  SocketPump(Owner owner, @Nullable Handover handover) {
     this.owner = owner;
+    this.handover = handover;
   }
 
   @Override
@@ -147,7 +148,7 @@ final class SocketPump extends ChannelInboundHandlerAdapter {
     Connection at = connection;
     if (ctx != null && at != null && !over) {
       over = true;
-      end(at, LOST);
+      end(at, CloseReason.NO_GOODBYE);
       close(ctx);
     }
   }
@@ -160,11 +161,12 @@ final class SocketPump extends ChannelInboundHandlerAdapter {
     Connection at = connection;
     if (at == null || over || wire != null) {
       bytes.release();
-      if (wire != null) {
-        wire.rung();
+      if (wire instanceof SharedWire shared) {
+        shared.rung();
       }
       return;
     }
+    heard = true;
     backlog.add(bytes);
     if (backlog.size() == 1) {
       drainBacklog(ctx, at);
@@ -200,8 +202,22 @@ final class SocketPump extends ChannelInboundHandlerAdapter {
     Connection at = connection;
     if (at != null && !over && wire == null) {
       at.arrived();
+      if (handover != null && heard && holdsNothing(ctx.channel())) {
+        wire = handover.take(ctx.channel(), at);
+      }
     }
     ctx.fireChannelReadComplete();
+  }
+
+  /// No byte is on its way between the rings and the socket, but for those of an incomplete record.
+  private boolean holdsNothing(Channel channel) {
+    return backlog.isEmpty()
+        && loan != null
+        && loan.settle()
+        && reason == null
+        && !leaving
+        && channel.isActive()
+        && channel.bytesBeforeUnwritable() > channel.config().getWriteBufferHighWaterMark();
   }
 
   // Out
@@ -291,7 +307,7 @@ final class SocketPump extends ChannelInboundHandlerAdapter {
       return;
     }
     over = true;
-    CloseReason how = reason != null ? reason : LOST;
+    CloseReason how = reason != null ? reason : CloseReason.NO_GOODBYE;
     if (connection != null) {
       end(connection, how);
     } else {

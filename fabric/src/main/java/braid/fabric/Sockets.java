@@ -76,6 +76,7 @@ final class Sockets implements AutoCloseable {
   private final Transport transport;
   private final RingPool memory;
   private final @Nullable MemoryLinks links;
+  private final @Nullable Handover handover;
   private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
   private final AtomicInteger handshakes = new AtomicInteger();
 
@@ -96,14 +97,20 @@ final class Sockets implements AutoCloseable {
   /// @throws braid.pki.PkiException naming the file that cannot be used
   /// @throws FabricException for a transport that cannot be used
   Sockets(
-      FabricSettings settings, Runnable wakeWorker, Landing landing, @Nullable MemoryLinks links) {
+      FabricSettings settings, WorkerSide worker, Landing landing, @Nullable MemoryLinks links) {
     this.settings = settings;
-    this.wakeWorker = wakeWorker;
+    this.wakeWorker = worker.waiter()::wake;
     this.landing = landing;
     this.tls = Tls.of(settings.tls(), settings.node());
-    this.transport = Transport.open(settings.transport(), settings.ioThreads(), settings.ioStart());
+    TransportKind kind =
+        Transport.choose(
+            settings.transport(),
+            Handover.obstacle(worker),
+            Runtime.getRuntime().availableProcessors());
+    this.transport = Transport.open(kind, settings.ioThreads(), settings.ioStart());
     this.memory = new RingPool(settings.window().ringBytes());
     this.links = links;
+    this.handover = kind == TransportKind.WORKER ? new Handover(worker, memory) : null;
     judges.prestartCoreThread(); // started by an I/O thread it would inherit its priority
   }
 
@@ -239,14 +246,15 @@ final class Sockets implements AutoCloseable {
     switch (transport.kind()) {
       case IO_URING ->
           channel.config().setOption(IoUringChannelOption.TCP_NOTSENT_LOWAT, UNSENT_MAX);
-      case EPOLL -> channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, UNSENT_MAX);
+      case EPOLL, WORKER ->
+          channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, UNSENT_MAX);
       case NIO, AUTO -> {} // the JDK has no such option
     }
     SslHandler handler = side.newHandler(channel.alloc(), judges);
     handler.setWrapDataSize(SocketPump.PIECE);
     handler.setHandshakeTimeout(settings.timing().handshake(), TimeUnit.NANOSECONDS);
     handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS);
-    channel.pipeline().addLast(handler, new SocketPump(owner));
+    channel.pipeline().addLast(handler, new SocketPump(owner, handover));
   }
 
   private Connection connection(Channel channel, Set<String> names, SocketAddress address) {

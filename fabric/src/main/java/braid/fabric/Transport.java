@@ -33,6 +33,10 @@ record Transport(
     EventLoopGroup group,
     Class<? extends Channel> socket,
     Class<? extends ServerChannel> server) {
+  /// With fewer, an I/O thread takes turns with the worker and the guests, and each turn costs more
+  /// than its cipher.
+  private static final int ENOUGH_PROCESSORS = 4;
+
   static {
     // Netty would take a stack trace for one buffer in 128, on the way of the frames.
     if (System.getProperty("io.netty.leakDetection.level") == null) {
@@ -40,12 +44,29 @@ record Transport(
     }
   }
 
+  /// What `wanted` means here; never AUTO.
+  ///
+  /// @param obstacle   why the worker cannot carry bytes, null if it can
+  /// @param processors that this process may use
+  /// @throws FabricException when the worker is wanted in spite of an obstacle
+  static TransportKind choose(TransportKind wanted, @Nullable String obstacle, int processors) {
+    if (wanted == TransportKind.WORKER && obstacle != null) {
+      throw new FabricException(
+          "fabric transport worker does not work on this machine: " + obstacle + ". Use auto",
+          null);
+    }
+    if (wanted != TransportKind.AUTO) {
+      return wanted;
+    }
+    return obstacle == null && processors < ENOUGH_PROCESSORS ? TransportKind.WORKER : best();
+  }
+
   /// Starts `threads` I/O threads.
   ///
+  /// @param kind  as [#choose] gave it
   /// @param start run by each of them before anything else
-  /// @throws FabricException when the kernel lacks what `wanted` needs
-  static Transport open(TransportKind wanted, int threads, Runnable start) {
-    TransportKind kind = wanted == TransportKind.AUTO ? best() : wanted;
+  /// @throws FabricException when the kernel lacks what `kind` needs
+  static Transport open(TransportKind kind, int threads, Runnable start) {
     return switch (kind) {
       case IO_URING -> {
         require(IoUring.unavailabilityCause(), kind);
@@ -55,7 +76,7 @@ record Transport(
             IoUringSocketChannel.class,
             IoUringServerSocketChannel.class);
       }
-      case EPOLL -> {
+      case EPOLL, WORKER -> {
         require(Epoll.unavailabilityCause(), kind);
         yield new Transport(
             kind,

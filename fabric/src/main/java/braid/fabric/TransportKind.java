@@ -3,10 +3,13 @@ package braid.fabric;
 import java.util.Arrays;
 import java.util.Locale;
 
-/// How Netty asks the kernel to move bytes.
+/// How the bytes of TCP connections move: on an I/O thread of Netty, or on the worker.
 public enum TransportKind {
-  /// The first of the following that works here.
+  /// The first of the following that works here; [#WORKER] only with fewer than 4 processors.
   AUTO,
+  /// The worker encrypts, sends and receives; Netty only makes the connections, by epoll. No frame
+  /// waits for another thread, but the worker's other ports wait for the cipher. Needs BoringSSL.
+  WORKER,
   /// io_uring: fewest system calls; Linux 5.14 and later, where it is not switched off.
   IO_URING,
   /// epoll, by native code.
@@ -14,7 +17,7 @@ public enum TransportKind {
   /// The JDK's own.
   NIO;
 
-  /// As written in a configuration: `auto`, `io_uring`, `epoll`, `nio`.
+  /// As written in a configuration: `auto`, `worker`, `io_uring`, `epoll`, `nio`.
   ///
   /// @throws IllegalArgumentException for anything else
   public static TransportKind of(String text) {

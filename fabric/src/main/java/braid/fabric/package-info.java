@@ -4,11 +4,13 @@
 /// [FabricSession] with its halves [Transmitter] and [Receiver], [ByteRing] and [Connection] (the
 /// border to the I/O threads), [FabricSessions] (the end that answers). Then the sockets:
 /// [SocketPump], [Sockets], [Lifeline] with [KernelWitness], [Tls]; and [Fabric], which joins both.
-/// Nodes that share memory: [SharedWire], [MemoryTalk], [MemoryLinks], and the package `shm`.
+/// Where the worker carries the bytes itself ([Wire]): [SocketWire], [RingCipher], [Handover]; and
+/// between nodes that share memory [SharedWire], [MemoryTalk], [MemoryLinks], and the
+/// package `shm`.
 ///
 /// **Threads**: the whole protocol runs on the worker and takes its time from a clock, so a
 /// simulation runs it with rings and without sockets. [SocketPump] and [Sockets] run on I/O
-/// threads; both sides meet only in [Connection].
+/// threads; both sides meet only in [Connection]. A [Wire] runs on the worker.
 ///
 /// **The memory** of a session is fixed when it begins ([Window]), and limits how much waits for a
 /// slow or dead peer; frames without room are dropped in [Transmitter#send] and counted.
@@ -17,5 +19,5 @@
 /// socket that takes nothing, a broken protocol.
 ///
 /// **Never** in this package: a decision that waits for the directory, a lock or an allocation per
-/// frame, trust in a length or a number that a peer sent.
+/// frame (TLS has one of each per record), trust in a length or a number that a peer sent.
 package braid.fabric;

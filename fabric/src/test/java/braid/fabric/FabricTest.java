@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import braid.pki.NodeIdentity;
 import braid.pki.PkiException;
 import braid.pki.TlsFiles;
+import braid.port.Clock;
+import braid.port.ParkWaiter;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.uring.IoUring;
+import io.netty.handler.ssl.OpenSsl;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
@@ -40,8 +43,9 @@ class FabricTest {
     return new TestNode(name, pki.issue(name), TransportKind.AUTO, listens);
   }
 
+  /// The worker has tests of its own: [SocketWireTest].
   @ParameterizedTest
-  @EnumSource(TransportKind.class)
+  @EnumSource(names = "WORKER", mode = EnumSource.Mode.EXCLUDE)
   void framesCrossBothWaysOnEveryTransport(TransportKind transport) {
     try (TestNode b = new TestNode("b", pki.issue("b"), transport, true).serve();
         TestNode a = new TestNode("a", pki.issue("a"), transport, false)) {
@@ -58,12 +62,22 @@ class FabricTest {
   }
 
   @Test
-  void autoTakesTheBestThatIsThere() {
-    try (TestNode a = node("a", false)) {
-      TransportKind best = Epoll.isAvailable() ? TransportKind.EPOLL : TransportKind.NIO;
-      assertThat(a.fabric.transport())
-          .isEqualTo(IoUring.isAvailable() ? TransportKind.IO_URING : best);
-    }
+  void autoTakesTheWorkerWhereProcessorsAreFewAndElseTheBestThatIsThere() {
+    TransportKind second = Epoll.isAvailable() ? TransportKind.EPOLL : TransportKind.NIO;
+    TransportKind best = IoUring.isAvailable() ? TransportKind.IO_URING : second;
+    assertThat(Transport.choose(TransportKind.AUTO, null, 3)).isEqualTo(TransportKind.WORKER);
+    assertThat(Transport.choose(TransportKind.AUTO, null, 4)).isEqualTo(best);
+    assertThat(Transport.choose(TransportKind.AUTO, "no BoringSSL", 2)).isEqualTo(best);
+    assertThat(Transport.choose(TransportKind.WORKER, null, 64)).isEqualTo(TransportKind.WORKER);
+  }
+
+  @Test
+  void whatKeepsTheWorkerFromCarryingIsNamed() {
+    WorkerSide parked = new WorkerSide(Clock.SYSTEM, new ParkWaiter(), _ -> {});
+    assertThatThrownBy(() -> Transport.choose(TransportKind.WORKER, Handover.obstacle(parked), 2))
+        .isInstanceOf(FabricException.class)
+        .hasMessageContaining(OpenSsl.isAvailable() ? "no io_uring" : "BoringSSL does not load")
+        .hasMessageContaining("Use auto");
   }
 
   @Test
@@ -149,11 +163,7 @@ class FabricTest {
       assertThatThrownBy(
               () ->
                   Fabric.open(
-                      settings,
-                      b.worker,
-                      new braid.port.ParkWaiter(),
-                      new java.util.Random(1),
-                      e -> {}))
+                      settings, b.worker, new ParkWaiter(), new java.util.Random(1), e -> {}))
           .isInstanceOf(FabricException.class)
           .hasMessageContaining("cannot listen at")
           .hasMessageContaining(Integer.toString(b.fabric.address().getPort()));

@@ -72,7 +72,7 @@ class LifelineTest {
 
   @Test
   void theByteWhoseAcknowledgementIsHeldBackIsSentBeforeAnySilence() throws IOException {
-    Transport transport = Transport.open(TransportKind.AUTO, 1, () -> {});
+    Transport transport = Transport.open(TransportKind.EPOLL, 1, () -> {});
     try (ServerSocket door = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       new Bootstrap()
           .group(transport.group())

@@ -3,6 +3,7 @@ package braid.fabric;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import braid.kernel.uring.IoUring;
 import braid.pki.TlsFiles;
 import braid.port.Cable;
 import braid.port.Clock;
@@ -10,7 +11,6 @@ import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.LinkState;
 import braid.port.Memory;
-import braid.port.ParkWaiter;
 import braid.port.PipePort;
 import braid.port.Waiter;
 import braid.port.Worker;
@@ -61,12 +61,17 @@ final class TestNode implements AutoCloseable {
   /// @param keeper as in [FabricSettings#keeper]
   TestNode(
       String name, TlsFiles tls, TransportKind transport, boolean listens, IntPredicate keeper) {
-    this(name, tls, transport, listens, keeper, QUICK, null, new ParkWaiter());
+    this(name, tls, transport, listens, keeper, QUICK, null, new IoUring(64));
   }
 
   /// One with shared memory, or without (null).
   TestNode(String name, TlsFiles tls, boolean listens, @Nullable ShmSettings shm, Waiter waiter) {
     this(name, tls, TransportKind.AUTO, listens, _ -> false, PATIENT, shm, waiter);
+  }
+
+  /// One whose time limits are far away.
+  static TestNode patient(String name, TlsFiles tls, TransportKind transport, boolean listens) {
+    return new TestNode(name, tls, transport, listens, _ -> false, PATIENT, null, new IoUring(64));
   }
 
   private TestNode(
@@ -153,6 +158,11 @@ final class TestNode implements AutoCloseable {
 
   boolean connected(Plug plug) {
     return worker.call(() -> plug.port().connected());
+  }
+
+  /// Connections whose bytes its worker carries.
+  int carried() {
+    return worker.call(fabric::carried);
   }
 
   void awaitConnected(Plug plug) {

@@ -5,6 +5,7 @@ import braid.port.LinkState;
 import braid.port.Memory;
 import java.lang.foreign.Arena;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyFactory;
@@ -17,6 +18,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,21 @@ final class TlsSocket {
   private TlsSocket() {}
 
   static SSLSocket to(InetSocketAddress address, TlsFiles files, String protocol) throws Exception {
+    return socket(address, files.ca(), protocol, keys(files));
+  }
+
+  /// Without a certificate.
+  static SSLSocket to(InetSocketAddress address, Path ca, String protocol) throws Exception {
+    return socket(address, ca, protocol, null);
+  }
+
+  /// On a socket that is connected.
+  static SSLSocket over(Socket plain, TlsFiles files) throws Exception {
+    return (SSLSocket)
+        factory(files.ca(), keys(files)).createSocket(plain, "b", plain.getPort(), true);
+  }
+
+  private static KeyManager[] keys(TlsFiles files) throws Exception {
     KeyStore own = KeyStore.getInstance("PKCS12");
     own.load(null, null);
     String pem = Files.readString(files.key());
@@ -36,17 +53,19 @@ final class TlsSocket {
         new Certificate[] {certificate(files.certificate())});
     KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
     keys.init(own, new char[0]);
-    return socket(address, files.ca(), protocol, keys.getKeyManagers());
-  }
-
-  /// Without a certificate.
-  static SSLSocket to(InetSocketAddress address, Path ca, String protocol) throws Exception {
-    return socket(address, ca, protocol, null);
+    return keys.getKeyManagers();
   }
 
   private static SSLSocket socket(
       InetSocketAddress address, Path ca, String protocol, KeyManager @Nullable [] keys)
       throws Exception {
+    SSLSocket socket = (SSLSocket) factory(ca, keys).createSocket();
+    socket.setEnabledProtocols(new String[] {protocol});
+    socket.connect(address);
+    return socket;
+  }
+
+  private static SSLSocketFactory factory(Path ca, KeyManager @Nullable [] keys) throws Exception {
     KeyStore trusted = KeyStore.getInstance("PKCS12");
     trusted.load(null, null);
     trusted.setCertificateEntry("ca", certificate(ca));
@@ -54,10 +73,7 @@ final class TlsSocket {
     trust.init(trusted);
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(keys, trust.getTrustManagers(), null);
-    SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket();
-    socket.setEnabledProtocols(new String[] {protocol});
-    socket.connect(address);
-    return socket;
+    return context.getSocketFactory();
   }
 
   private static Certificate certificate(Path file) throws Exception {

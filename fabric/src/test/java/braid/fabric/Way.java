@@ -9,9 +9,14 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// A way between two nodes that a test can cut or make silent: passes TCP connections on.
 final class Way implements AutoCloseable {
+  /// Only reads with frames in them are so long.
+  private static final int SPOILT_AT = 1000;
+
+  private final AtomicBoolean spoil = new AtomicBoolean();
   private final ServerSocket listener;
   private final InetSocketAddress to;
   private final List<Socket> sockets = new CopyOnWriteArrayList<>();
@@ -39,20 +44,23 @@ final class Way implements AutoCloseable {
         Socket on = new Socket(to.getAddress(), to.getPort());
         sockets.add(from);
         sockets.add(on);
-        Thread.ofPlatform().daemon().start(() -> pass(from, on));
-        Thread.ofPlatform().daemon().start(() -> pass(on, from));
+        Thread.ofPlatform().daemon().start(() -> pass(from, on, true));
+        Thread.ofPlatform().daemon().start(() -> pass(on, from, false));
       } catch (IOException e) {
         // closed, or no peer there: the next attempt will show
       }
     }
   }
 
-  private void pass(Socket from, Socket on) {
+  private void pass(Socket from, Socket on, boolean there) {
     byte[] bytes = new byte[10_000];
     try (from;
         on) {
       InputStream in = from.getInputStream();
       for (int n = in.read(bytes); n >= 0; n = in.read(bytes)) {
+        if (there && n >= SPOILT_AT && spoil.getAndSet(false)) {
+          bytes[SPOILT_AT - 1] ^= 1;
+        }
         if (!silent) {
           on.getOutputStream().write(bytes, 0, n);
         }
@@ -71,6 +79,11 @@ final class Way implements AutoCloseable {
   /// Swallows all bytes from now on, as a way without a far end does.
   void silent(boolean on) {
     silent = on;
+  }
+
+  /// Changes one bit of the next frames from the side that dialled.
+  void spoil() {
+    spoil.set(true);
   }
 
   /// Ends all connections, whatever is in them.

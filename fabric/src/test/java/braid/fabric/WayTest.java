@@ -7,11 +7,19 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// What happens to the way between two nodes, over TLS: each fault under its own name.
+@Tag("boringssl")
+@ParameterizedClass
+@EnumSource(names = {"WORKER", "IO_URING"})
 class WayTest {
+  @Parameter TransportKind transport;
   @TempDir Path directory;
   private TestNode a;
   private TestNode b;
@@ -21,8 +29,8 @@ class WayTest {
   @BeforeEach
   void aSessionOverAWay() {
     Pki pki = new Pki(directory, "braid");
-    b = new TestNode("b", pki.issue("b"), TransportKind.AUTO, true).serve();
-    a = new TestNode("a", pki.issue("a"), TransportKind.AUTO, false);
+    b = new TestNode("b", pki.issue("b"), transport, true).serve();
+    a = new TestNode("a", pki.issue("a"), transport, false);
     way = new Way(b.fabric.address());
     plug = a.connect("bond0", "b", "n0", way.address());
     a.awaitConnected(plug);
@@ -83,6 +91,14 @@ class WayTest {
     assertThat(lost.user()).isEqualTo("bond0");
     assertThat(lost.nic()).isEqualTo("n0");
     a.awaitConnected(plug);
+  }
+
+  @Test
+  void aBitThatChangesOnTheWayEndsTheConnectionAndNoFrameIsLost() {
+    way.spoil();
+    TestNode.exchange(a, b, plug, 2000);
+    assertThat(b.events).extracting(FabricEvent::detail).anyMatch(it -> it.contains("TLS failed"));
+    assertThat(b.plugs).as("one session all the time").hasSize(1);
   }
 
   @Test

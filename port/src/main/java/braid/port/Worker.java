@@ -166,6 +166,16 @@ public final class Worker implements AutoCloseable {
     }
   }
 
+  /// Reports an earlier access to a peer's memory that failed ([Memory#settle], [#lost]), so that
+  /// its error cannot come in the middle of what follows.
+  public static void settle() {
+    try {
+      Memory.settle();
+    } catch (InternalError fault) {
+      lost(fault, null);
+    }
+  }
+
   /// Starts the thread. Set the fault handler before.
   public Worker start() {
     thread.start();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param ca        PEM file of the trusted authority
 /// @param cert      PEM file of this node's certificate
 /// @param key       PEM file of its private key
-/// @param transport how Netty moves bytes
+/// @param transport how the bytes of TCP connections move
 /// @param shm       memory that it shares with other nodes, null for none
 /// @param windowKib memory for received frames of a session, KiB, which limits how much waits for a
 ///                  slow NIC

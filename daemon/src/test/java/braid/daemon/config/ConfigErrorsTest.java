@@ -186,7 +186,7 @@ class ConfigErrorsTest {
             + " 10.0.0.1:7440, but there is no directory",
         "fabric: {ca: c, cert: e, key: k, peers: {b: udp}} | 'peers' of the fabric has 'udp' for b",
         "fabric: {ca: c, cert: e, key: k, transport: tcp} | 'transport' of fabric is 'tcp'. Choose"
-            + " one of auto, io_uring, epoll, nio",
+            + " one of auto, worker, io_uring, epoll, nio",
         "fabric: {ca: c, cert: e, key: k, window: 255} | 'window' of fabric is '255'. Give a whole"
             + " number from 256",
         "fabric: {ca: c, cert: e, keyy: k} | unknown key 'keyy' for fabric. Did you mean 'key'?",

@@ -4,18 +4,18 @@ import braid.port.Pump;
 import java.util.ArrayList;
 import java.util.List;
 
-/// All connections of a fabric that lead through shared memory. The worker's.
-final class SharedWires implements Pump {
+/// All connections of a fabric whose bytes the worker carries. The worker's.
+final class Wires implements Pump {
   private static final CloseReason CLOSED =
       new CloseReason(FabricEvent.Kind.LOST, "the fabric was closed");
 
-  private final List<SharedWire> wires = new ArrayList<>();
+  private final List<Wire> wires = new ArrayList<>();
   private boolean closed;
 
-  SharedWires() {}
+  Wires() {}
 
   /// From now on the worker moves its bytes.
-  void add(SharedWire wire) {
+  void add(Wire wire) {
     if (closed) {
       wire.end(CLOSED);
       return;
@@ -24,11 +24,15 @@ final class SharedWires implements Pump {
     wires.add(wire);
   }
 
+  int size() {
+    return wires.size();
+  }
+
   @Override
   public int pump() {
     int moved = 0;
     for (int i = wires.size() - 1; i >= 0; i--) {
-      SharedWire wire = wires.get(i);
+      Wire wire = wires.get(i);
       if (wire.turn()) {
         moved++;
       }
@@ -57,7 +61,7 @@ final class SharedWires implements Pump {
     return at;
   }
 
-  /// Ends all at once: the memory is about to go.
+  /// Ends all at once.
   void close() {
     closed = true;
     wires.forEach(wire -> wire.end(CLOSED));
