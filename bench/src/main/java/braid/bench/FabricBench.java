@@ -54,19 +54,25 @@ final class FabricBench {
       Pattern.compile("received frames=(\\d+) seconds=([\\d.]+)\n");
   private static final Pattern SUM = Pattern.compile("([\\d.]+) Mbits/sec +receiver");
 
+  /// The default of `braid node`.
+  private static final int NODE_SPIN_MICROS = 50;
+
   /// The options of a run.
   ///
   /// @param json      where JSON goes, null for nowhere
   /// @param rounds    how often each figure is taken, in turn
   /// @param seconds   each time
-  /// @param transport of the fabric: auto, io_uring, epoll, nio
+  /// @param transport of the fabric: auto, worker, io_uring, epoll, nio
+  /// @param spin      of both workers while rates are measured, µs
   /// @param kills     how often the far node is killed, over TCP and over shared memory
-  record Options(@Nullable Path json, int rounds, double seconds, String transport, int kills) {
+  record Options(
+      @Nullable Path json, int rounds, double seconds, String transport, int spin, int kills) {
     static Options parse(List<String> args) {
       @Nullable Path json = null;
       int rounds = 5;
       double seconds = 3;
       String transport = "auto";
+      int spin = NODE_SPIN_MICROS;
       int kills = 10;
       for (int i = 0; i < args.size(); i += 2) {
         String name = args.get(i);
@@ -79,11 +85,12 @@ final class FabricBench {
           case "--rounds" -> rounds = (int) Bench.number(name, value, 1, 100);
           case "--seconds" -> seconds = Bench.number(name, value, 1, 60);
           case "--transport" -> transport = TransportKind.of(value).toString();
+          case "--spin" -> spin = (int) Bench.number(name, value, 0, 1_000_000);
           case "--kills" -> kills = (int) Bench.number(name, value, 0, 1000);
           default -> throw new IllegalArgumentException("unknown option " + name);
         }
       }
-      return new Options(json, rounds, seconds, transport, kills);
+      return new Options(json, rounds, seconds, transport, spin, kills);
     }
   }
 
@@ -130,8 +137,8 @@ final class FabricBench {
       certificates(testbed.directory());
       Path tunnel = UdpTunnel.compile(testbed.directory());
       FabricLatency.Ends ends = new FabricLatency.Ends(testbed, a, b, ADDRESS_B, options.transport);
-      try (PeerProcess sink = ends.start("sink", PORT, "-");
-          PeerProcess source = ends.start("source", PORT, "-");
+      try (PeerProcess sink = ends.spinning("sink", PORT, options.spin);
+          PeerProcess source = ends.spinning("source", PORT, options.spin);
           PeerProcess _ = ends.netty("sink", PORT + 2, true);
           PeerProcess tls = ends.netty("source", PORT + 2, true)) {
         // Code is compiled by then.
@@ -262,10 +269,11 @@ final class FabricBench {
     Map<String, Object> map = new LinkedHashMap<>();
     map.put("bench", "fabric");
     map.put("transport", options.transport);
+    map.put("spin_us", options.spin);
     map.put("rounds", rounds.size());
     out.printf(
-        "median of %d rounds, transport %s, load %s%n",
-        rounds.size(), options.transport, Environment.load());
+        "median of %d rounds, transport %s, spin %d µs, load %s%n",
+        rounds.size(), options.transport, options.spin, Environment.load());
     for (Line line : LINES) {
       double ours = PairStatistics.median(rounds, line.ours);
       double peer = PairStatistics.median(rounds, line.peer);

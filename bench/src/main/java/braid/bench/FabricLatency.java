@@ -1,5 +1,6 @@
 package braid.bench;
 
+import braid.fabric.TransportKind;
 import braid.vm.JavaProcess;
 import braid.vm.Namespace;
 import braid.vm.Testbed;
@@ -42,11 +43,20 @@ final class FabricLatency {
   /// @param a         the user's
   /// @param b         the NIC's
   /// @param address   in b
-  /// @param transport of Netty
+  /// @param transport of the fabric
   record Ends(Testbed testbed, Namespace a, Namespace b, String address, String transport) {
-    /// Starts a [FabricPeer] and waits until it is ready.
+    /// Starts a [FabricPeer] whose worker sleeps at once, and waits until it is ready.
     PeerProcess start(String role, int port, String memory) {
-      return start(FabricPeer.class, role, port, transport, memory);
+      return start(FabricPeer.class, role, port, transport, memory, "0");
+    }
+
+    /// The same over TCP, with a worker that spins for so many µs.
+    PeerProcess spinning(String role, int port, int micros) {
+      return start(FabricPeer.class, role, port, transport, "-", Integer.toString(micros));
+    }
+
+    Ends with(TransportKind other) {
+      return new Ends(testbed, a, b, address, other.toString());
     }
 
     /// The same for a [NettyPeer].
@@ -122,9 +132,8 @@ final class FabricLatency {
     kills("shared memory", PORT + 3, memory.toString());
   }
 
-  @SuppressWarnings("try") // the sinks only have to be there
   private void turns(Path memory) {
-    try (PeerProcess tcpSink = ends.start("sink", PORT, "-");
+    try (PeerProcess _ = ends.start("sink", PORT, "-");
         PeerProcess tcp = ends.start("source", PORT, "-");
         PeerProcess _ = ends.start("sink", PORT + 1, memory.toString());
         PeerProcess shm = ends.start("source", PORT + 1, memory.toString());
@@ -142,7 +151,7 @@ final class FabricLatency {
         round(tcp, shm, plain, events);
       }
       table();
-      stages(plain, tcpSink, tcp);
+      stages(plain);
     }
   }
 
@@ -213,15 +222,21 @@ final class FabricLatency {
   /// Splits a round trip over TCP and TLS by ways of which each has one stage more than the one
   /// before: clocks in the data path would cost every frame. All run on one processor, where times
   /// add up; on two they overlap, and wake-ups cost what the scheduler's choice makes of them.
-  private void stages(PeerProcess plain, PeerProcess fabricSink, PeerProcess fabric) {
-    try (PeerProcess nettySink = ends.netty("sink", PORT + 4, false);
+  private void stages(PeerProcess plain) {
+    Ends threads = ends.with(TransportKind.IO_URING);
+    Ends worker = ends.with(TransportKind.WORKER);
+    try (PeerProcess fabricSink = threads.start("sink", PORT + 8, "-");
+        PeerProcess fabric = threads.start("source", PORT + 8, "-");
+        PeerProcess directSink = worker.start("sink", PORT + 9, "-");
+        PeerProcess direct = worker.start("source", PORT + 9, "-");
+        PeerProcess nettySink = ends.netty("sink", PORT + 4, false);
         PeerProcess netty = ends.netty("source", PORT + 4, false);
         PeerProcess tlsSink = ends.netty("sink", PORT + 6, true);
         PeerProcess tls = ends.netty("source", PORT + 6, true)) {
-      for (PeerProcess cold : List.of(netty, tls)) {
+      for (PeerProcess cold : List.of(netty, tls, fabric, direct)) {
         double[] _ = ping(cold, ASLEEP, WARM_MILLIS);
       }
-      List.of(plain, nettySink, netty, tlsSink, tls, fabricSink, fabric)
+      List.of(plain, nettySink, netty, tlsSink, tls, fabricSink, fabric, directSink, direct)
           .forEach(process -> process.pin(0));
       int millis = (int) (options.seconds() * 1000);
       climb(
@@ -231,7 +246,9 @@ final class FabricLatency {
                   () -> ask(plain, millis + " 0", millis)),
               new Way("Netty and io_uring", () -> ping(netty, ASLEEP, millis)),
               new Way("TLS", () -> ping(tls, ASLEEP, millis)),
-              new Way("records, rings, worker to I/O thread", () -> ping(fabric, ASLEEP, millis))));
+              new Way("records, rings, worker to I/O thread", () -> ping(fabric, ASLEEP, millis)),
+              new Way(
+                  "transport worker: without I/O threads", () -> ping(direct, ASLEEP, millis))));
     }
   }
 

@@ -29,15 +29,16 @@ import java.util.random.RandomGenerator;
 /// at once ([FabricSink]), or a user that sends as many as it may ([FabricSource]).
 ///
 /// ```
-///   sink   CERTIFICATES ADDRESS PORT TRANSPORT MEMORY
-///   source CERTIFICATES ADDRESS PORT TRANSPORT MEMORY    then lines on standard input:
+///   sink   CERTIFICATES ADDRESS PORT TRANSPORT MEMORY SPIN
+///   source CERTIFICATES ADDRESS PORT TRANSPORT MEMORY SPIN    then lines on standard input:
 ///          run BYTES MILLIS          as many frames as there is room for
 ///          ping MILLIS POLL LOAD     one frame there and back, again and again; POLL 1: neither
 ///                                    worker sleeps; LOAD: other frames per second meanwhile
 ///          down                      the answer comes when the connection has ended
 ///          up                        the answer comes when there is one again
 /// ```
-/// MEMORY is a file that both map, or `-` for TCP.
+/// MEMORY is a file that both map, or `-` for TCP. SPIN: µs that the worker looks for more before
+/// it sleeps.
 final class FabricPeer {
   private static final int URING_OPERATIONS = 64;
 
@@ -63,8 +64,9 @@ final class FabricPeer {
             args[5].equals("-")
                 ? null
                 : new ShmSettings(Path.of(args[5]), false, PeerTransport.SHM, Map.of()));
+    long spinNanos = Long.parseLong(args[6]) * 1000;
     IoUring ring = new IoUring(URING_OPERATIONS);
-    try (Worker worker = new Worker("fabric-" + node, Clock.SYSTEM, ring, 0);
+    try (Worker worker = new Worker("fabric-" + node, Clock.SYSTEM, ring, spinNanos);
         Fabric fabric =
             Fabric.open(settings, worker, ring, RandomGenerator.getDefault(), event -> {})) {
       if (sink) {
