@@ -77,7 +77,7 @@ public final class ByteRing {
     return (int) (counters[WRITTEN] - (long) LONG.getAcquire(counters, CONSUMED));
   }
 
-  /// Bytes taken since the beginning; for the putting thread, to see progress.
+  /// Bytes taken since the beginning, to see progress; for either thread.
   public long taken() {
     return (long) LONG.getAcquire(counters, CONSUMED);
   }

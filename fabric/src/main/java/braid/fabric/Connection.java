@@ -185,7 +185,7 @@ public final class Connection {
   ///
   /// @return as [braid.port.Port#excuse]
   long excuse(long patience, long now) {
-    long until = witness.excuse(patience, now);
+    long until = witness.excuse(patience, incoming.taken(), now);
     call();
     return until;
   }

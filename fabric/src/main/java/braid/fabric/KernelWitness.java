@@ -51,6 +51,7 @@ final class KernelWitness {
 
   private long patience;
   private long silenceAt;
+  private long receivedThen;
   private boolean fresh = true;
 
   /// Questions since the last rest.
@@ -60,10 +61,13 @@ final class KernelWitness {
 
   /// Calls the I/O thread, which must [#look], and judges what it found before.
   ///
-  /// @param least patience with the kernel; a new silence begins after as long without a call
+  /// @param least    patience with the kernel; a new silence begins after as long without a call
+  /// @param received bytes from the peer so far. Without new ones the silence is the same, and it
+  ///                 was the worker that paused
   /// @return as [Port#excuse]
-  long excuse(long least, long now) {
-    fresh |= now - silenceAt > least;
+  long excuse(long least, long received, long now) {
+    fresh |= now - silenceAt > least && received != receivedThen;
+    receivedThen = received;
     silenceAt = now;
     int call = called;
     if (looked != call) {

@@ -12,6 +12,7 @@ class KernelWitnessTest {
 
   private final KernelWitness witness = new KernelWitness();
   private long now = 1_000 * MS;
+  private long received;
   private int asked;
   private boolean lives = true;
 
@@ -34,7 +35,7 @@ class KernelWitnessTest {
   /// @return how long there was one, at most 200 ms
   private long excused(boolean runs) {
     long began = now;
-    while (now < began + 200 * MS && witness.excuse(PATIENCE, now) > now) {
+    while (now < began + 200 * MS && witness.excuse(PATIENCE, received, now) > now) {
       if (runs) {
         witness.look();
       }
@@ -61,7 +62,7 @@ class KernelWitnessTest {
   @Test
   void anAnswerThatOurOwnThreadHasNotSeenMayBeThere() {
     witness.kernel(kernel);
-    assertThat(witness.excuse(PATIENCE, now)).isGreaterThan(now);
+    assertThat(witness.excuse(PATIENCE, received, now)).isGreaterThan(now);
     witness.look();
     now += PATIENCE / 3;
     assertThat(excused(false)).isGreaterThanOrEqualTo(200 * MS);
@@ -73,7 +74,7 @@ class KernelWitnessTest {
   void oneThatDiesWhileItsProcessIsSilentIsFoundOut() {
     witness.kernel(kernel);
     for (int i = 0; i < 20; i++) {
-      assertThat(witness.excuse(PATIENCE, now)).isGreaterThan(now);
+      assertThat(witness.excuse(PATIENCE, received, now)).isGreaterThan(now);
       witness.look();
       now += PATIENCE / 3;
     }
@@ -82,20 +83,34 @@ class KernelWitnessTest {
   }
 
   @Test
+  void pausesOfTheWorkerDoNotBeginTheSilenceAnew() {
+    witness.kernel(kernel);
+    lives = false;
+    for (int call = 0; call < 3; call++) {
+      assertThat(witness.excuse(PATIENCE, received, now)).isGreaterThan(now);
+      witness.look();
+      now += 2 * PATIENCE;
+    }
+    assertThat(excused(true)).isZero();
+    assertThat(asked).isEqualTo(1);
+  }
+
+  @Test
   void withoutAWitnessOnlyOurOwnThreadIsAnExcuse() {
     assertThat(excused(false)).as("the I/O thread does not run").isGreaterThanOrEqualTo(200 * MS);
     witness.look();
     assertThat(excused(true)).isLessThanOrEqualTo(2 * PATIENCE);
     witness.look();
-    assertThat(witness.excuse(PATIENCE, now)).isEqualTo(Port.NO_EXCUSE);
+    assertThat(witness.excuse(PATIENCE, received, now)).isEqualTo(Port.NO_EXCUSE);
   }
 
   @Test
   void shortSilencesWithRestsBetweenThemDoNotAddUp() {
     witness.kernel(kernel);
     for (int silence = 0; silence < 20; silence++) {
-      assertThat(witness.excuse(PATIENCE, now)).isGreaterThan(now);
+      assertThat(witness.excuse(PATIENCE, received, now)).isGreaterThan(now);
       witness.look();
+      received++;
       now += 300 * MS;
     }
     lives = false;
@@ -106,12 +121,14 @@ class KernelWitnessTest {
   void afterManyQuestionsWithoutARestTheKernelMayTakeItsTime() {
     witness.kernel(kernel);
     for (int silence = 0; silence < 20; silence++) {
-      assertThat(witness.excuse(PATIENCE, now)).isGreaterThan(now);
+      assertThat(witness.excuse(PATIENCE, received, now)).isGreaterThan(now);
       witness.look();
+      received++;
       now += 2 * PATIENCE;
     }
     lives = false;
     assertThat(excused(true)).isBetween(60 * MS, 100 * MS);
+    received++;
     now += 300 * MS;
     assertThat(excused(true)).as("after a rest").isBetween(PATIENCE, 2 * PATIENCE);
   }
