@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// socket and sets a flag ([#wantSpace]); the worker calls it after taking some. Outgoing bytes
 /// that the socket does not take stay in their ring.
 ///
-/// **Without an I/O thread.** A [Wire] on the worker may take that thread's part ([#carry]).
+/// **Without an I/O thread.** A [WorkerWire] on the worker may take that thread's part ([#carry]).
 ///
 /// **The end.** The I/O thread ends a connection by [#ended], after the last byte was published;
 /// the worker by [#hangUp] (published bytes go out first) or [#abort]. The memory of the rings is

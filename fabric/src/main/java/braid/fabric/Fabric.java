@@ -32,7 +32,7 @@ public final class Fabric implements AutoCloseable {
   private final EventLog log;
   private final FabricSessions sessions;
   private final @Nullable SharedMemory memory;
-  private final Wires wires = new Wires();
+  private final WorkerWires wires = new WorkerWires();
   private final Sockets sockets;
   private final List<FabricPort> dialing = new ArrayList<>();
   private boolean closed;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// **Our own I/O thread** may be late as well: until it has looked, what the peer sent may wait in
 /// its socket, and silence means nothing.
 ///
-/// **Thread**: [#excuse] the worker's, the others the I/O thread's, or a [Wire]'s.
+/// **Thread**: [#excuse] the worker's, the others the I/O thread's, or a [WorkerWire]'s.
 final class KernelWitness {
   /// A kernel acknowledges 16 bytes at once, and further ones after 40 ms, until nothing came for
   /// as long as its retransmission timeout.

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// sees them change. Whatever the peer does to the memory ends this connection at most.
 ///
 /// **Thread**: the worker's; [#over] any.
-final class SharedWire implements Wire {
+final class SharedWire implements WorkerWire {
   /// What lies beside the lanes.
   ///
   /// @param wakePeer   ends the sleep of the peer's worker

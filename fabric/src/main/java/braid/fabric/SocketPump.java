@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// it.
 ///
 /// It does not read the records. **Ownership**: the connection's rings until the channel is
-/// inactive, or a [Wire] has them.
+/// inactive, or a [WorkerWire] has them.
 final class SocketPump extends ChannelInboundHandlerAdapter {
   /// Bytes encrypted and handed to the socket at a time, at most: sixteen full records of TLS. Each
   /// write wakes the far I/O thread and its worker, which costs more than the cipher.
@@ -49,14 +49,14 @@ final class SocketPump extends ChannelInboundHandlerAdapter {
   }
 
   private final Owner owner;
-  private final @Nullable Handover handover;
+  private final @Nullable SocketHandover handover;
   private final Deque<ByteBuf> backlog = new ArrayDeque<>();
   private final SendQueueLimit limit = new SendQueueLimit(Clock.SYSTEM.nanos());
   private @Nullable Connection connection;
   private @Nullable RingLoan loan;
   private @Nullable ChannelHandlerContext context;
   private @Nullable CloseReason reason;
-  private @Nullable Wire wire;
+  private @Nullable WorkerWire wire;
   private boolean over;
   private boolean leaving;
 
@@ -67,7 +67,7 @@ final class SocketPump extends ChannelInboundHandlerAdapter {
   private boolean reminded;
 
   /// @param handover gives the connection to the worker; null when it stays here
-  SocketPump(Owner owner, @Nullable Handover handover) {
+  SocketPump(Owner owner, @Nullable SocketHandover handover) {
     this.owner = owner;
     this.handover = handover;
   }

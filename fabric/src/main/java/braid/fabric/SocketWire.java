@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// the outgoing ring, and gets smaller buffers ([SendQueueLimit]); nothing is read until the last
 /// buffer is in the incoming ring.
 ///
-/// Netty has made the connection ([Handover]). **Thread**: the worker's; [#over] any.
-final class SocketWire implements Wire {
+/// Netty has made the connection ([SocketHandover]). **Thread**: the worker's; [#over] any.
+final class SocketWire implements WorkerWire {
   /// Bytes read at a time: they are still in the cache when they are decrypted.
   private static final int READ_MAX = 256 << 10;
 

@@ -76,7 +76,7 @@ final class Sockets implements AutoCloseable {
   private final Transport transport;
   private final RingPool memory;
   private final @Nullable MemoryLinks links;
-  private final @Nullable Handover handover;
+  private final @Nullable SocketHandover handover;
   private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
   private final AtomicInteger handshakes = new AtomicInteger();
 
@@ -105,12 +105,12 @@ final class Sockets implements AutoCloseable {
     TransportKind kind =
         Transport.choose(
             settings.transport(),
-            Handover.obstacle(worker),
+            SocketHandover.obstacle(worker),
             Runtime.getRuntime().availableProcessors());
     this.transport = Transport.open(kind, settings.ioThreads(), settings.ioStart());
     this.memory = new RingPool(settings.window().ringBytes());
     this.links = links;
-    this.handover = kind == TransportKind.WORKER ? new Handover(worker, memory) : null;
+    this.handover = kind == TransportKind.WORKER ? new SocketHandover(worker, memory) : null;
     judges.prestartCoreThread(); // started by an I/O thread it would inherit its priority
   }
 

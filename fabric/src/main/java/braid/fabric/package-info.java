@@ -4,13 +4,13 @@
 /// [FabricSession] with its halves [Transmitter] and [Receiver], [ByteRing] and [Connection] (the
 /// border to the I/O threads), [FabricSessions] (the end that answers). Then the sockets:
 /// [SocketPump], [Sockets], [Lifeline] with [KernelWitness], [Tls]; and [Fabric], which joins both.
-/// Where the worker carries the bytes itself ([Wire]): [SocketWire], [RingCipher], [Handover]; and
-/// between nodes that share memory [SharedWire], [MemoryTalk], [MemoryLinks], and the
-/// package `shm`.
+/// Where the worker carries the bytes itself ([WorkerWire]): [SocketWire], [RingCipher],
+/// [SocketHandover]; and between nodes that share memory [SharedWire], [MemoryTalk], [MemoryLinks],
+/// and the package `shm`.
 ///
 /// **Threads**: the whole protocol runs on the worker and takes its time from a clock, so a
 /// simulation runs it with rings and without sockets. [SocketPump] and [Sockets] run on I/O
-/// threads; both sides meet only in [Connection]. A [Wire] runs on the worker.
+/// threads; both sides meet only in [Connection]. A [WorkerWire] runs on the worker.
 ///
 /// **The memory** of a session is fixed when it begins ([Window]), and limits how much waits for a
 /// slow or dead peer; frames without room are dropped in [Transmitter#send] and counted.

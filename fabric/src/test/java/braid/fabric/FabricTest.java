@@ -74,7 +74,8 @@ class FabricTest {
   @Test
   void whatKeepsTheWorkerFromCarryingIsNamed() {
     WorkerSide parked = new WorkerSide(Clock.SYSTEM, new ParkWaiter(), _ -> {});
-    assertThatThrownBy(() -> Transport.choose(TransportKind.WORKER, Handover.obstacle(parked), 2))
+    assertThatThrownBy(
+            () -> Transport.choose(TransportKind.WORKER, SocketHandover.obstacle(parked), 2))
         .isInstanceOf(FabricException.class)
         .hasMessageContaining(OpenSsl.isAvailable() ? "no io_uring" : "BoringSSL does not load")
         .hasMessageContaining("Use auto");

@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
 /// always has a read under way that could take bytes with it.
 ///
 /// **Thread**: the I/O threads.
-final class Handover {
+final class SocketHandover {
   private final WorkerSide worker;
   private final RingPool memory;
 
   /// @param worker without an [#obstacle]
   /// @param memory gives the cipher its buffers
-  Handover(WorkerSide worker, RingPool memory) {
+  SocketHandover(WorkerSide worker, RingPool memory) {
     this.worker = worker;
     this.memory = memory;
   }
@@ -53,7 +53,7 @@ final class Handover {
   ///
   /// @param channel has nothing left to write, and nothing decrypted to deliver
   /// @return null when the process has no descriptor left: then nothing has changed
-  @Nullable Wire take(Channel channel, Connection connection) {
+  @Nullable WorkerWire take(Channel channel, Connection connection) {
     Fd socket;
     try {
       // With one of its own the worker never uses a number that an I/O thread has closed.
@@ -76,7 +76,7 @@ final class Handover {
           memory.give(received);
           ChannelFuture _ = channel.close();
         };
-    Wire wire =
+    WorkerWire wire =
         new SocketWire(
             connection,
             new RingCipher(engine, connection.outgoing(), connection.incoming(), toSend, received),

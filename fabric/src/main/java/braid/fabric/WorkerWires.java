@@ -5,17 +5,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// All connections of a fabric whose bytes the worker carries. The worker's.
-final class Wires implements Pump {
+final class WorkerWires implements Pump {
   private static final CloseReason CLOSED =
       new CloseReason(FabricEvent.Kind.LOST, "the fabric was closed");
 
-  private final List<Wire> wires = new ArrayList<>();
+  private final List<WorkerWire> wires = new ArrayList<>();
   private boolean closed;
 
-  Wires() {}
+  WorkerWires() {}
 
   /// From now on the worker moves its bytes.
-  void add(Wire wire) {
+  void add(WorkerWire wire) {
     if (closed) {
       wire.end(CLOSED);
       return;
@@ -32,7 +32,7 @@ final class Wires implements Pump {
   public int pump() {
     int moved = 0;
     for (int i = wires.size() - 1; i >= 0; i--) {
-      Wire wire = wires.get(i);
+      WorkerWire wire = wires.get(i);
       if (wire.turn()) {
         moved++;
       }

@@ -3,7 +3,7 @@ package braid.fabric;
 /// Carries the bytes of a [Connection] on the worker, in place of an I/O thread.
 ///
 /// **Thread**: the worker's; [#over] any.
-sealed interface Wire permits SharedWire, SocketWire {
+sealed interface WorkerWire permits SharedWire, SocketWire {
   /// How long a goodbye may take when the peer does not read.
   long FAREWELL_NANOS = 2_000_000_000L;
 
