@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// Exit codes: 0 done, 1 nothing valid was measured or the machine lacks something (with the
 /// remedy), 2 wrong arguments.
 final class Bench {
+  /// How long the worker of `braid node` spins by default.
+  static final int NODE_SPIN_NANOS = 50_000;
+
   private static final String USAGE =
       """
       usage: bench ring [--json FILE] [--minutes N] [--forks N] [--pairs N] [--sizes 64,256,1500]

@@ -54,9 +54,6 @@ final class FabricBench {
       Pattern.compile("received frames=(\\d+) seconds=([\\d.]+)\n");
   private static final Pattern SUM = Pattern.compile("([\\d.]+) Mbits/sec +receiver");
 
-  /// The default of `braid node`.
-  private static final int NODE_SPIN_MICROS = 50;
-
   /// The options of a run.
   ///
   /// @param json      where JSON goes, null for nowhere
@@ -72,7 +69,7 @@ final class FabricBench {
       int rounds = 5;
       double seconds = 3;
       String transport = "auto";
-      int spin = NODE_SPIN_MICROS;
+      int spin = Bench.NODE_SPIN_NANOS / 1000;
       int kills = 10;
       for (int i = 0; i < args.size(); i += 2) {
         String name = args.get(i);

@@ -24,7 +24,6 @@ import java.util.regex.Pattern;
 final class LatencyBench {
   private static final int FRAME_BYTES = 64;
   private static final int START_SECONDS = 60;
-  private static final long NODE_SPIN_NANOS = 50_000; // the default of `braid node`
 
   private final TurnOptions options;
   private final PrintStream out;
@@ -68,7 +67,7 @@ final class LatencyBench {
         new Match(tasks("sleeping", "", ""), List.of(braid(testbed, 0), eventFds)),
         new Match(
             tasks("polling for 50 µs, then sleeping", "at most 0.3", ""),
-            List.of(braid(testbed, NODE_SPIN_NANOS), eventFds)));
+            List.of(braid(testbed, Bench.NODE_SPIN_NANOS), eventFds)));
   }
 
   private static List<Task> tasks(String name, String median, String tail) {

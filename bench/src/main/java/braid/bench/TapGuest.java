@@ -26,7 +26,6 @@ final class TapGuest {
 
   private static final int TAP_FRAMES = 192;
   private static final int RING_OPERATIONS = 1024;
-  private static final int SPIN_NANOS = 50_000; // the default of a node
 
   private TapGuest() {}
 
@@ -44,7 +43,7 @@ final class TapGuest {
                 ring,
                 Clock.SYSTEM,
                 memory.take(KernelPort.memoryFor(TAP_FRAMES), 4096));
-        Worker worker = new Worker("bench-guest", Clock.SYSTEM, ring, SPIN_NANOS)) {
+        Worker worker = new Worker("bench-guest", Clock.SYSTEM, ring, Bench.NODE_SPIN_NANOS)) {
       VhostUserTransport transport =
           VhostUserTransport.connect(
               Path.of(args[0]), memory, 0, worker::submit, Duration.ofSeconds(30));

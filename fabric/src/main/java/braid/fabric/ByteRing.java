@@ -109,7 +109,12 @@ public final class ByteRing {
   /// Where the next byte goes, for a writer that fills the memory itself: [#contiguousFree] bytes
   /// from here; then [#advance].
   public long putAddress() {
-    return base + ((int) counters[WRITTEN] & mask);
+    return base + putOffset();
+  }
+
+  /// The same place, in bytes from the start of the memory.
+  int putOffset() {
+    return (int) counters[WRITTEN] & mask;
   }
 
   /// Bytes that can be put in one piece at [#putAddress].
@@ -173,7 +178,12 @@ public final class ByteRing {
   /// Where the next byte lies, for a reader that takes from the memory itself:
   /// [#contiguousReadable] bytes from here; then [#consume].
   public long takeAddress() {
-    return base + ((int) counters[READ] & mask);
+    return base + takeOffset();
+  }
+
+  /// The same place, in bytes from the start of the memory.
+  int takeOffset() {
+    return (int) counters[READ] & mask;
   }
 
   /// Bytes that can be taken in one piece at [#takeAddress].

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// the worker by [#hangUp] (published bytes go out first) or [#abort]. The memory of the rings is
 /// free when both have released it.
 public final class Connection {
+  /// How long a goodbye may take when the peer does not read.
+  static final long FAREWELL_NANOS = 2_000_000_000L;
+
   private static final int BYTES = 1;
   private static final int SPACE = 2;
 

@@ -89,7 +89,7 @@ final class RingCipher {
   }
 
   private void wrap(int bytes) throws SSLException {
-    int at = (int) (outgoing.takeAddress() - outgoing.memory().address());
+    int at = outgoing.takeOffset();
     SSLEngineResult result = engine.wrap(outgoingView.limit(at + bytes).position(at), toSend);
     outgoing.consume(result.bytesConsumed());
     boolean moved = result.bytesProduced() > 0;
@@ -131,7 +131,7 @@ final class RingCipher {
   boolean decrypt() throws SSLException {
     boolean moved = false;
     while (undecrypted && incoming.free() > 0) {
-      int at = (int) (incoming.putAddress() - incoming.memory().address());
+      int at = incoming.putOffset();
       int room = incoming.contiguousFree();
       SSLEngineResult result = engine.unwrap(received, incomingView.limit(at + room).position(at));
       int plain = result.bytesProduced();

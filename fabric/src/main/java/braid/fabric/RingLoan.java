@@ -27,7 +27,7 @@ final class RingLoan {
   ByteBuf lend(int bytes) {
     assert lent == 0 : "the last loan is not settled";
     lent = bytes;
-    return view.retainedSlice((int) (ring.takeAddress() - ring.memory().address()), bytes);
+    return view.retainedSlice(ring.takeOffset(), bytes);
   }
 
   /// Consumes the bytes of the last loan, if they have been released.

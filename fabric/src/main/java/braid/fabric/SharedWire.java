@@ -102,7 +102,7 @@ final class SharedWire implements WorkerWire {
 
   private void leave() {
     if (leaveBy == Long.MAX_VALUE) {
-      leaveBy = clock.nanos() + FAREWELL_NANOS;
+      leaveBy = clock.nanos() + Connection.FAREWELL_NANOS;
     }
     boolean said = connection.outgoing().readable() == 0 && lanes.allTaken();
     if (said || clock.nanos() >= leaveBy) {

@@ -36,9 +36,6 @@ final class SocketPump extends ChannelInboundHandlerAdapter {
   /// in between.
   private static final int PIECES = 4;
 
-  /// How long a goodbye may take when the peer does not read.
-  private static final long FAREWELL_MILLIS = 2_000;
-
   /// Called for the events of a channel, on the I/O thread.
   interface Owner {
     /// TLS is up: returns its rings, or null to refuse it after logging why.
@@ -281,7 +278,8 @@ final class SocketPump extends ChannelInboundHandlerAdapter {
     } else if (!leaving) {
       leaving = true;
       Future<?> _ =
-          ctx.executor().schedule(() -> close(ctx), FAREWELL_MILLIS, TimeUnit.MILLISECONDS);
+          ctx.executor()
+              .schedule(() -> close(ctx), Connection.FAREWELL_NANOS, TimeUnit.NANOSECONDS);
     }
   }
 

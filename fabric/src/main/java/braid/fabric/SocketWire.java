@@ -134,7 +134,7 @@ final class SocketWire implements WorkerWire {
   /// The goodbye is in the kernel, or has had its time.
   private boolean left() {
     if (leaveBy == Long.MAX_VALUE) {
-      leaveBy = around.clock.nanos() + FAREWELL_NANOS;
+      leaveBy = around.clock.nanos() + Connection.FAREWELL_NANOS;
     }
     if (!closing && !cipher.unsent()) {
       closing = true;

@@ -4,9 +4,6 @@ package braid.fabric;
 ///
 /// **Thread**: the worker's; [#over] any.
 sealed interface WorkerWire permits SharedWire, SocketWire {
-  /// How long a goodbye may take when the peer does not read.
-  long FAREWELL_NANOS = 2_000_000_000L;
-
   /// The worker takes it over: from now on calls of the session come here.
   void begin();
 
