@@ -9,6 +9,11 @@ import org.jspecify.annotations.Nullable;
 /// Applies the choice of a bond's members. After a change, other members send the frames of dead
 /// ones, and the network and the listener are notified.
 ///
+/// **Old frames.** A member that failed may still send what it had when it is back: TCP delivers it
+/// after a cut of the fabric, a node after it hung. From those frames the switches learn that the
+/// hosts are there, and a host that only receives would never correct them. So the hosts are
+/// announced again when such a member is healthy.
+///
 /// **Thread**: the bond's.
 final class Changeover {
   private final List<Member> members;
@@ -73,6 +78,19 @@ final class Changeover {
       ResendCount _ = leftBehind(now);
     }
     left.clear();
+    if (oldFramesLeft()) {
+      receiver.changed(now);
+      announcer.restart(now);
+    }
+  }
+
+  /// A member that failed with frames of the hosts is back.
+  private boolean oldFramesLeft() {
+    boolean any = false;
+    for (Member member : members) {
+      any |= member.recovered();
+    }
+    return any;
   }
 
   /// Moves the frames of dead members, and notifies the network and the listener.

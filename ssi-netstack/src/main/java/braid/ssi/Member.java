@@ -31,6 +31,7 @@ final class Member {
   private boolean draining;
   private long leaveBy;
   private boolean inUse;
+  private boolean failedInUse;
   private boolean gone;
   private @Nullable LacpPort lacp;
   private boolean local;
@@ -114,7 +115,15 @@ final class Member {
   }
 
   void inUse(boolean on) {
+    failedInUse |= inUse && !healthy();
     inUse = on;
+  }
+
+  /// It failed while it carried frames, and is healthy again; true once for each time.
+  boolean recovered() {
+    boolean back = failedInUse && healthy();
+    failedInUse &= !back;
+    return back;
   }
 
   /// A flow on it may stay until it has a gap.

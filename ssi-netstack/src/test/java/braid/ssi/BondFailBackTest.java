@@ -3,6 +3,7 @@ package braid.ssi;
 import static braid.ssi.Lab.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import braid.port.Frame;
 import braid.port.LinkState;
 import braid.ssi.monitor.ArpTarget;
 import braid.ssi.monitor.Continuity;
@@ -10,6 +11,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// When a bond goes back to a member that failed.
 class BondFailBackTest {
@@ -80,6 +83,38 @@ class BondFailBackTest {
     lab.run(2000 * MS);
     assertThat(lab.state(0)).isEqualTo(MemberState.UP);
     assertThat(lab.bond.activeMember()).isEqualTo("m1");
+  }
+
+  /// As after a cut of the fabric: TCP delivers what it held, although the bond took it back.
+  @ParameterizedTest
+  @EnumSource(names = {"ACTIVE_BACKUP", "BALANCE_XOR", "FLOWLET"})
+  void oldFramesOfAMemberThatIsBackDoNotCutASilentHostOff(BondMode mode) {
+    lab(CCM.withMode(mode).withReselect(Reselect.FAILURE), 2);
+    Lab.Node node = lab.nodes.get(0);
+    node.kill();
+    lab.run(2000 * MS);
+    node.restart();
+    node.uplink.send(new Frame[] {pools.frame(Packets.numbered(Lab.PEER, Lab.BOND, 0))}, 1);
+    lab.run(50 * MS);
+    assertThat(lab.state(0)).isEqualTo(MemberState.HOLDING);
+
+    lab.peerSends();
+    lab.run(5 * MS);
+
+    assertThat(Lab.numbers(lab.hostGot)).containsExactly(0);
+    assertThat(lab.bond.activeMember()).isEqualTo("m1");
+  }
+
+  @Test
+  void aMemberThatNeverCarriedTrafficComesBackWithoutAnAnnouncement() {
+    lab(CCM, 2).run(2000 * MS);
+    lab.peerGot.clear();
+    lab.nodes.get(1).kill();
+    lab.run(100 * MS);
+    lab.nodes.get(1).restart();
+    lab.run(2000 * MS);
+    assertThat(lab.state(1)).isEqualTo(MemberState.UP);
+    assertThat(lab.peerGot).noneMatch(f -> Packets.type(f) == 0x8035);
   }
 
   @Test
