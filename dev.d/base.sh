@@ -28,6 +28,21 @@ quiet() {
   rm -f "$log"
 }
 
+# Idle processors poll instead of halting, until this process and those that it starts have ended
+# (the kernel's PM QoS, as cyclictest uses it). In a virtual machine one that halted waits for the
+# host before it runs again, and that would be most of every time that is measured.
+keep_processors_awake() {
+  local request
+  case ${BRAID_IDLE:-poll} in
+    halt) return 0 ;;
+    poll) [ -w /dev/cpu_dma_latency ] || return 0 ;;
+    *) die "BRAID_IDLE is $BRAID_IDLE" "give poll or halt" ;;
+  esac
+  exec {request}>/dev/cpu_dma_latency
+  printf 0 >&"$request"
+  say "idle processors poll while this runs (BRAID_IDLE=halt lets them rest)"
+}
+
 has_package() {
   [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null)" = installed ]
 }

@@ -3,6 +3,7 @@ package braid.vm.demo;
 import braid.vm.Deadline;
 import braid.vm.Environment;
 import braid.vm.Iperf;
+import braid.vm.ProcessorTime;
 import braid.vm.ResultFile;
 import braid.vm.TcpReport;
 import braid.vm.Testbed;
@@ -79,6 +80,7 @@ public final class ClusterDemo {
   private final PrintStream out;
   private final Timeline timeline;
   private final Extent extent;
+  private final ProcessorTime processors = ProcessorTime.fromNow();
   private final List<Figure> figures = new ArrayList<>();
   private final List<Window> windows = new ArrayList<>();
   private final List<UdpProbe> probes = new ArrayList<>();
@@ -347,12 +349,13 @@ public final class ClusterDemo {
     out.printf(
         Locale.ROOT,
         "TCP through all of it: %,d bytes, SHA-256 %s, longest stall %.0f ms%n"
-            + "load average %s; ceiling of TCP payload at MTU 1500: %.3f of the line rate%n",
+            + "load average %s; ceiling of TCP payload at MTU 1500: %.3f of the line rate%n%s%n",
         received.bytes(),
         equal ? "equal" : "DIFFERENT",
         received.stallMillis(),
         Environment.load(),
-        CEILING);
+        CEILING,
+        processors.text());
     ObjectNode result = JsonNodeFactory.instance.objectNode().put("scenario", "cluster");
     ArrayNode measured = result.putArray("throughput");
     for (Figure figure : figures) {
