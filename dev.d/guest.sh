@@ -45,6 +45,7 @@ need_guests() {
 # The other implementations, on either end, in tests and benchmarks.
 need_bench() {
   need_packages "the comparison with DPDK" dpdk-dev iproute2 iperf3
+  need_packages "the processors' standstills" rt-tests
   need_openvswitch
 }
 

@@ -1,6 +1,8 @@
 package braid.bench;
 
+import braid.vm.Child;
 import braid.vm.Environment;
+import braid.vm.ProcessorTime;
 import braid.vm.ResultFile;
 import braid.vm.Testbed;
 import braid.vm.Traffic;
@@ -72,6 +74,7 @@ final class FailoverBench {
   private final FailoverOptions options;
   private final PrintStream out;
   private final Set<String> failed = new HashSet<>();
+  private final ProcessorTime processors = ProcessorTime.fromNow();
   private final long began = System.nanoTime();
 
   FailoverBench(FailoverOptions options, PrintStream out) {
@@ -90,6 +93,7 @@ final class FailoverBench {
         // One fault of each kind that does not count, because code is not compiled the first time.
         take(contender, new Score(), 1);
       }
+      Child watch = options.watched() ? Standstills.watch(testbed) : null;
       int turns = Math.ceilDiv(options.faults(), options.perTurn());
       for (int turn = 0; turn < turns; turn++) {
         int faults = Math.min(options.perTurn(), options.faults() - turn * options.perTurn());
@@ -100,12 +104,13 @@ final class FailoverBench {
         }
         say("turn %d of %d done, load average %s".formatted(turn + 1, turns, Environment.load()));
       }
+      Standstills seen = watch == null ? Standstills.NONE : Standstills.seenBy(watch);
       for (Map.Entry<Contender, Score> entry : scores.entrySet()) {
         entry.getKey().resume();
         if (hasGoals(entry.getKey())) {
           setGoals(entry.getValue());
         }
-        judge(entry.getValue(), entry.getKey().finish());
+        judge(entry.getValue(), entry.getKey().finish(), seen);
       }
     }
     report(scores);
@@ -198,11 +203,11 @@ final class FailoverBench {
         (kind, row) -> score.goals.add(new Goal(kind.back(), row, score.calm.cutTo(row), true)));
   }
 
-  private static void judge(Score score, Traffic.Reports reports) {
-    score.goals.forEach(goal -> goal.calm.judge(reports));
-    score.floor.judge(reports);
-    score.faults.values().forEach(outages -> outages.judge(reports));
-    score.failBacks.values().forEach(outages -> outages.judge(reports));
+  private static void judge(Score score, Traffic.Reports reports, Standstills seen) {
+    score.goals.forEach(goal -> goal.calm.judge(reports, seen));
+    score.floor.judge(reports, seen);
+    score.faults.values().forEach(outages -> outages.judge(reports, seen));
+    score.failBacks.values().forEach(outages -> outages.judge(reports, seen));
   }
 
   private void report(Map<Contender, Score> scores) {
@@ -218,8 +223,8 @@ final class FailoverBench {
     out.printf(
         "outage: nothing arrived that was sent; pause: nothing arrived, be it that nothing was sent%n"
             + "lost>: from the guest, before: of these sent before the fault, lost<: to the guest%n"
-            + "a contender without a row in a kind cannot notice it; load average %s%n",
-        Environment.load());
+            + "a contender without a row in a kind cannot notice it; load average %s%n%s%n",
+        Environment.load(), processors.text());
     scores.forEach(this::goals);
   }
 
@@ -238,6 +243,12 @@ final class FailoverBench {
           goal.outages.seconds(),
           goal.calm.seconds(),
           goal.above(goal.calm));
+    }
+    if (options.watched()) {
+      out.println("ms of the outages in which a processor ran no program (still), and the rest");
+      out.printf("  %-18s %s%n", "", Outages.STANDSTILLS);
+      out.printf("  %-18s %s%n", "no fault", score.floor.standstills());
+      score.goals.forEach(g -> out.printf("  %-18s %s%n", g.what, g.outages.standstills()));
     }
   }
 

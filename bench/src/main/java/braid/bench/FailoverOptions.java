@@ -13,11 +13,13 @@ import org.jspecify.annotations.Nullable;
 /// @param faults     of each kind and contender
 /// @param perTurn    faults of each kind before the next contender's turn
 /// @param contenders the contenders
+/// @param watched    [Standstills] are recorded
 record FailoverOptions(
-    @Nullable Path json, int faults, int perTurn, List<ContenderKind> contenders) {
+    @Nullable Path json, int faults, int perTurn, List<ContenderKind> contenders, boolean watched) {
   static final String USAGE =
       """
       usage: bench failover [--json FILE] [--faults N] [--turn N] [--contenders LIST]
+                            [--standstills]
 
         The same faults against Braid's bond below the guest, in the guest and below an application
         of DPDK, the kernel's bonding in the guest and DPDK's net_bonding over two Open vSwitch or
@@ -27,6 +29,7 @@ record FailoverOptions(
         --faults N         faults of each kind and contender, 1 to 1000 (default 30)
         --turn N           of them before the next one's turn (default 5)
         --contenders LIST  of %s (default all)
+        --standstills      also say for how much of the outages a processor ran no program at all
       """
           .formatted(
               Arrays.stream(ContenderKind.values())
@@ -38,12 +41,17 @@ record FailoverOptions(
     int faults = 30;
     int turn = 5;
     List<ContenderKind> contenders = List.of(ContenderKind.values());
-    for (int i = 0; i < args.size(); i += 2) {
+    boolean watched = false;
+    for (int i = 0; i < args.size(); i++) {
       String name = args.get(i);
-      if (i + 1 == args.size()) {
+      if (name.equals("--standstills")) {
+        watched = true;
+        continue;
+      }
+      if (++i == args.size()) {
         throw new IllegalArgumentException(name + " needs a value, or is unknown");
       }
-      String value = args.get(i + 1);
+      String value = args.get(i);
       switch (name) {
         case "--json" -> json = Path.of(value);
         case "--faults" -> faults = number(name, value);
@@ -52,7 +60,7 @@ record FailoverOptions(
         default -> throw new IllegalArgumentException("unknown option " + name);
       }
     }
-    return new FailoverOptions(json, faults, turn, contenders);
+    return new FailoverOptions(json, faults, turn, contenders, watched);
   }
 
   private static List<ContenderKind> contenders(String list) {

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /// Outages of one contender under one kind of fault: percentiles, a histogram, losses.
 ///
@@ -24,6 +25,9 @@ import java.util.Map;
 final class Outages {
   /// Upper bounds of the histogram's classes, ms; above the last one is a class of its own.
   static final int[] BOUNDS_MS = {2, 5, 10, 20, 50, 100, 200, 500, 1000};
+
+  /// The head of [#standstills].
+  static final String STANDSTILLS = "longest still in it  rest p50     max";
 
   /// Two marks around one fault.
   ///
@@ -55,6 +59,15 @@ final class Outages {
   private long lostBefore;
   private long lostIn;
   private long duplicated;
+  private Standstills standstills = Standstills.NONE;
+
+  /// Of each window's outage, the time in which a processor stood still.
+  private double[] still = {};
+
+  private double stillInLongest;
+
+  /// The outages without that time, sorted.
+  private double[] rest = {};
 
   void add(UdpProbe.Mark from, double brokenMillis, UdpProbe.Mark to) {
     windows.add(new Window(from, brokenMillis, to));
@@ -76,7 +89,9 @@ final class Outages {
   }
 
   /// Reads the windows from the final reports of both ends.
-  void judge(Traffic.Reports reports) {
+  void judge(Traffic.Reports reports, Standstills seen) {
+    standstills = seen;
+    still = new double[windows.size()];
     sorted = new double[windows.size()];
     raw = new double[windows.size()];
     for (int i = 0; i < sorted.length; i++) {
@@ -95,6 +110,17 @@ final class Outages {
           reports.peer().duplicatedWithin(from.out(), to.out())
               + reports.guest().duplicatedWithin(from.in(), to.in());
     }
+    stillInLongest =
+        IntStream.range(0, sorted.length)
+            .boxed()
+            .max(Comparator.comparingDouble(i -> sorted[i]))
+            .map(i -> still[i])
+            .orElse(0.0);
+    rest =
+        IntStream.range(0, sorted.length)
+            .mapToDouble(i -> Math.max(0, sorted[i] - still[i]))
+            .sorted()
+            .toArray();
     Arrays.sort(sorted);
     Arrays.sort(raw);
   }
@@ -105,13 +131,17 @@ final class Outages {
         .max(Comparator.comparingDouble(UdpReport.Gap::netMillis))
         .ifPresent(
             gap -> {
-              sorted[at] = Math.max(sorted[at], gap.netMillis());
-              each.add(told(gap, way, receiver));
+              double end = receiver.startMillis() + gap.endMillis();
+              double stood = standstills.within(end - gap.millis(), end);
+              if (gap.netMillis() > sorted[at]) {
+                sorted[at] = gap.netMillis();
+                still[at] = Math.min(stood, gap.netMillis());
+              }
+              each.add(told(gap, way, end));
             });
   }
 
-  private static Map<String, Object> told(UdpReport.Gap gap, String way, UdpReport report) {
-    double end = report.startMillis() + gap.endMillis();
+  private static Map<String, Object> told(UdpReport.Gap gap, String way, double end) {
     Map<String, Object> map = new LinkedHashMap<>();
     map.put("began", TIME.format(Instant.ofEpochMilli((long) (end - gap.millis()))));
     map.put("way", way);
@@ -150,6 +180,17 @@ final class Outages {
         more,
         goal,
         more <= goal ? "met" : "NOT MET");
+  }
+
+  /// The part of [Standstills] in them; the columns are those of [#STANDSTILLS].
+  String standstills() {
+    return String.format(
+        Locale.ROOT,
+        "%7.1f %11.1f %9.1f %7.1f",
+        percentile(100),
+        stillInLongest,
+        percentile(rest, 50),
+        percentile(rest, 100));
   }
 
   /// How many fell into each class of [#BOUNDS_MS].

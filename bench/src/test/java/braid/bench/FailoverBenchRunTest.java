@@ -25,7 +25,13 @@ class FailoverBenchRunTest {
         new FailoverBench(
                 FailoverOptions.parse(
                     List.of(
-                        "--faults", "1", "--contenders", "dpdk,braid-dpdk", "--json", "" + json)),
+                        "--faults",
+                        "1",
+                        "--contenders",
+                        "dpdk,braid-dpdk",
+                        "--standstills",
+                        "--json",
+                        "" + json)),
                 System.out)
             .run();
 

@@ -33,7 +33,7 @@ class FailoverBenchTest {
             List.of(gap(12, 150, 151), gap(99, 250, 251), gap(4, 310, 311)),
             List.of(new UdpReport.Range(195, 204)));
     UdpReport atGuest = report(List.of(gap(7, 150, 151), gap(33, 320, 321)), List.of());
-    outages.judge(new Traffic.Reports(atGuest, atPeer));
+    outages.judge(new Traffic.Reports(atGuest, atPeer), Standstills.NONE);
 
     assertThat(outages.percentile(50)).isEqualTo(12);
     assertThat(outages.percentile(99)).isEqualTo(33);
@@ -47,6 +47,22 @@ class FailoverBenchTest {
   }
 
   @Test
+  void standstillsAreToldBesideTheOutagesAndLeaveThemAsTheyAre() {
+    Outages outages = new Outages();
+    outages.add(mark(100), 0, mark(200));
+    outages.add(mark(300), 0, mark(400));
+    UdpReport.Gap first = new UdpReport.Gap(170, 20, 20, 1, 150, 151, 0);
+    UdpReport.Gap second = new UdpReport.Gap(357, 7, 7, 1, 350, 351, 0);
+    outages.judge(
+        new Traffic.Reports(report(List.of(first), List.of()), report(List.of(second), List.of())),
+        new Standstills(List.of(new Standstills.Standstill(1, 140, 168))));
+
+    assertThat(outages.percentile(99)).isEqualTo(20);
+    assertThat(outages.standstills().strip().split(" +"))
+        .containsExactly("20.0", "18.0", "2.0", "7.0");
+  }
+
+  @Test
   void percentilesAreNearestRanks() {
     Outages outages = new Outages();
     List<UdpReport.Gap> gaps = new java.util.ArrayList<>();
@@ -54,14 +70,18 @@ class FailoverBenchTest {
       outages.add(mark(100 * i), 0, mark(100 * i + 100));
       gaps.add(gap(i + 1, 100 * i + 50, 100 * i + 51));
     }
-    outages.judge(new Traffic.Reports(report(List.of(), List.of()), report(gaps, List.of())));
+    outages.judge(
+        new Traffic.Reports(report(List.of(), List.of()), report(gaps, List.of())),
+        Standstills.NONE);
     assertThat(outages.percentile(50)).isEqualTo(15);
     assertThat(outages.percentile(90)).isEqualTo(27);
     assertThat(outages.percentile(99)).isEqualTo(30);
 
     Outages floor = new Outages();
     floor.add(mark(1300), 0, mark(1400));
-    floor.judge(new Traffic.Reports(report(List.of(), List.of()), report(gaps, List.of())));
+    floor.judge(
+        new Traffic.Reports(report(List.of(), List.of()), report(gaps, List.of())),
+        Standstills.NONE);
     assertThat(outages.above(floor, 50, 1)).isEqualTo("p50  +1.0 (goal 1, met)");
     assertThat(outages.above(floor, 99, 5)).isEqualTo("p99 +16.0 (goal 5, NOT MET)");
   }
