@@ -99,12 +99,11 @@ run_tests() {
 
 # two_lanes OPTION...: all tests of a tree that is built. Those with guests take half of the time,
 # and mostly wait; Maven would begin them last, so they get a Maven of their own. The other lane
-# would end first, so it also makes the package, tests it, and takes some of the guests.
+# would end first, so it also makes the package and tests it.
 two_lanes() {
   local guests archive theirs status=0 options=(verify -Dspotless.check.skip "$@")
-  local ours=PackageTest,NodeGuestTest,LacpGuestTest
-  theirs=$(find "$ROOT"/{test-vms,bench}/src/test/java -name '*Test.java' -printf '%P\n' |
-    grep -vE "/(${ours//,/|})\.java$" | paste -sd,)
+  theirs=$(find "$ROOT"/{test-vms,bench}/src/test/java -name '*Test.java' \
+    ! -name PackageTest.java -printf '%P,')
   (
     # In a session of their own their nodes, at nice -20, leave the other lane its processor.
     MAVEN_BY=(exec setsid)
@@ -123,7 +122,7 @@ two_lanes() {
   done
   maven "${options[@]}" -pl '!test-vms,!bench' || status=$?
   # Nothing is left to build there, and with a tempDir of its own the other lane keeps its files.
-  wait $archive && maven "${options[@]}" -pl test-vms -am -Dtest="$ours" -DtempDir=surefire-package \
+  wait $archive && maven "${options[@]}" -pl test-vms -am -Dtest=PackageTest -DtempDir=surefire-package \
     -Dsurefire.failIfNoSpecifiedTests=false || status=$?
   wait $guests || status=$?
   trap - EXIT
