@@ -30,7 +30,9 @@ final class ScaleBench {
   private static final int SECONDS = 60;
 
   /// The heap is there as a whole from the start, or its growth would look like a guest's memory.
-  private static final String FULL_HEAP = "-Xms96m -XX:+AlwaysPreTouch";
+  /// Nor does the node give back what its start has freed, which would hide that of several.
+  private static final String FULL_HEAP =
+      "-Xms96m -XX:+AlwaysPreTouch -XX:TrimNativeHeapInterval=0";
 
   private static final Pattern ATTACHED = Pattern.compile("attached\n");
 
