@@ -115,8 +115,7 @@ class ControlGuestTest {
 
   private static void answers(String address) {
     host.run("sh", "-c", "until ping -q -c 1 -W 1 %s; do true; done".formatted(address));
-    assertThat(host.run("ping", "-q", "-c", "" + PINGS, "-i", "0.01", address))
-        .contains(PINGS + " received");
+    new Pings(PINGS, 10, address).assertAnswered(host);
   }
 
   /// Sends frames that the guest does not want.
@@ -187,7 +186,8 @@ class ControlGuestTest {
         ip address add 10.9.7.2/24 dev eth0.7
         ip link set eth0.7 up
         """);
-    assertThat(vm.check(ping)).contains(PINGS + " received");
+    Pings pings = new Pings(PINGS, 10, "10.9.7.2");
+    pings.assertAnswered(vm.check("ip netns exec far " + pings.command()));
 
     vm.check("ip link delete eth0.7");
     assertThat(vm.agent().run(ping, WAIT).text()).contains(" 0 received");

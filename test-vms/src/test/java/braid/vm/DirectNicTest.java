@@ -103,7 +103,7 @@ class DirectNicTest {
   private static void reached(UmlVm vm) {
     carrier(vm, 1);
     assertThat(vm.check("ping -c 1 -w 20 " + LAN)).contains("1 received");
-    assertThat(vm.check("ping -c 20 -i 0.05 -q " + LAN)).contains("20 received");
+    new Pings(20, 50, LAN).assertAnswered(vm);
   }
 
   /// The output of `ip` about the host, once its link-local addresses are checked.
@@ -132,8 +132,7 @@ class DirectNicTest {
     assertThat(ask("nics")).containsPattern("alpha +a0 +" + kind + " .* up");
 
     UmlVm vm = guest();
-    assertThat(vm.agent().check("ping -c 1000 -i 0.005 -q " + LAN, WAIT))
-        .contains("1000 packets transmitted, 1000 received");
+    new Pings(1000, 5, LAN).assertAnswered(vm);
     Child server =
         testbed.start("iperf3", lan.namespace(), List.of("iperf3", "-s", "--forceflush"));
     server.console().await(Pattern.compile("Server listening"), WAIT);
@@ -196,8 +195,8 @@ class DirectNicTest {
     configure("tap: brd-a0, bridge: br0, uplink: eth0");
     Child node = node();
     UmlVm vm = guest();
-    String ping = "ping -c 20 -i 0.1 -q " + LAN;
-    assertThat(vm.check(ping)).contains("20 received");
+    Pings pings = new Pings(20, 100, LAN);
+    pings.assertAnswered(vm);
     for (String nic :
         List.of(
             "packet: eth0",
@@ -212,7 +211,7 @@ class DirectNicTest {
       configure(nic);
       assertThat(ask("reload")).contains("nic a0 changed");
       assertThat(vm.check("ping -c 1 -w 20 " + LAN)).as(nic).contains("1 received");
-      assertThat(vm.check(ping)).as(nic).contains("20 received");
+      assertThat(pings.unanswered(vm.check(pings.command()))).as(nic).isEmpty();
       String links = host.ip("link");
       assertThat(links.contains("br0")).as(links).isEqualTo(nic.startsWith("tap"));
       assertThat(links.contains("brd-eth0")).as(links).isEqualTo(nic.startsWith("macvtap"));

@@ -109,7 +109,7 @@ class LacpGuestTest {
     KernelLag.awaitLinks(vm, 2, ALL_WELL);
     Child server = testbed.start("iperf3", host, List.of("iperf3", "-s", "--forceflush"));
     server.console().await(Pattern.compile("Server listening"), WAIT);
-    assertThat(vm.check("ping -c 20 -i 0.05 " + HOST)).contains("20 received");
+    new Pings(20, 50, HOST).assertAnswered(vm);
 
     long[] before = counts();
     traffic();
@@ -122,7 +122,7 @@ class LacpGuestTest {
     KernelLag.awaitLinks(vm, 1, ALL_WELL);
     before = counts();
     traffic();
-    assertThat(vm.check("ping -c 20 -i 0.05 " + HOST)).contains("20 received");
+    new Pings(20, 50, HOST).assertAnswered(vm);
     after = counts();
     assertThat(after[0]).isEqualTo(before[0]);
     assertThat(after[1]).isEqualTo(before[1]);
@@ -148,7 +148,7 @@ class LacpGuestTest {
     KernelLag.awaitLinks(vm, 2, ALL_WELL);
     vm.check("ip link set eth0 down");
     awaitOurs("(?!DISTRIBUTING|COLLECTING)\\w+", "DISTRIBUTING");
-    assertThat(vm.check("ping -c 20 -i 0.05 " + HOST)).contains("20 received");
+    new Pings(20, 50, HOST).assertAnswered(vm);
     vm.check("ip link set eth0 up");
     awaitOurs("DISTRIBUTING", "DISTRIBUTING");
     KernelLag.awaitLinks(vm, 2, ALL_WELL);

@@ -24,7 +24,8 @@ class LagAcrossNodesTest {
               testbed, new ClusterScene.Settings("", NODES, 0, LagSwitch.BOND, false, true));
       LagSwitch other = new LagSwitch(scene, NODES);
       UmlVm guest = scene.guest();
-      assertThat(pings(guest)).isEqualTo(20);
+      Pings pings = new Pings(20, 50, LagSwitch.ADDRESS);
+      pings.assertAnswered(guest);
 
       long[] before = received(scene);
       Iperf.Result inward = Iperf.run(guest, LagSwitch.ADDRESS, FLOWS, 3, true);
@@ -36,16 +37,11 @@ class LagAcrossNodesTest {
 
       scene.killNode(1);
       other.awaitLinks(NODES - 1);
-      assertThat(pings(guest)).isEqualTo(20);
+      pings.assertAnswered(guest);
       scene.startNode(1);
       other.awaitLinks(NODES);
-      assertThat(pings(guest)).isEqualTo(20);
+      pings.assertAnswered(guest);
     }
-  }
-
-  private static int pings(UmlVm guest) {
-    String said = guest.check("ping -c 20 -i 0.05 " + LagSwitch.ADDRESS);
-    return Integer.parseInt(said.replaceAll("(?s).* (\\d+) received.*", "$1"));
   }
 
   private static long[] received(ClusterScene scene) {

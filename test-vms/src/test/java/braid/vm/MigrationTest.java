@@ -51,7 +51,6 @@ class MigrationTest {
   private static void assertReached(MigrationScene scene) {
     // The LAN learns where the guest is when the guest announces itself.
     scene.lan().run("ping", "-c", "1", "-w", "20", Scene.GUEST);
-    assertThat(scene.lan().run("ping", "-c", "20", "-i", "0.01", "-q", Scene.GUEST))
-        .contains("20 received");
+    new Pings(20, 10, Scene.GUEST).assertAnswered(scene.lan());
   }
 }

@@ -62,7 +62,7 @@ class NodeBondTest {
 
     // Guest to guest stays inside: the LAN's switch forwards none of it.
     String before = counter("to-a0");
-    assertThat(one.check("ping -c 50 -i 0.01 -q 10.9.0.3")).contains("50 received");
+    new Pings(50, 10, "10.9.0.3").assertAnswered(one);
     assertThat(Long.parseLong(counter("to-a0")) - Long.parseLong(before)).isLessThan(50);
   }
 
@@ -263,10 +263,11 @@ class NodeBondTest {
             "vm1=" + file("vm1.sock") + ",bond=bond0");
     UmlVm vm = guest("vm1", "10.9.0.2");
     ping(vm, PEER);
-    Agent.Call pings = vm.agent().start("ping -c 300 -i 0.01 -q " + PEER);
+    Pings pings = new Pings(300, 10, PEER);
+    Agent.Call pinging = vm.agent().start(pings.command());
     braid("nic", "drain", "a0");
     braid("nic", "remove", "a0");
-    assertThat(pings.await(WAIT).text()).contains("300 received");
+    pings.assertAnswered(pinging.await(WAIT).text());
     assertThat(node.console().lines()).anyMatch(line -> line.contains("nic a0: removed"));
     assertThat(nodeA.ip("link")).doesNotContain("brd-a0");
   }
@@ -302,7 +303,7 @@ class NodeBondTest {
   private static void ping(UmlVm vm, String address) {
     // The first may be lost to a switch that still learns.
     vm.check("until ping -c 1 -W 1 -q " + address + " >/dev/null; do true; done");
-    assertThat(vm.check("ping -c 20 -i 0.05 -q " + address)).contains("20 received");
+    new Pings(20, 50, address).assertAnswered(vm);
   }
 
   private String counter(String port) {

@@ -253,9 +253,7 @@ class NodeGuestTest {
   }
 
   private static void pingAThousandTimes(Guest vm) {
-    String ping = vm instanceof UmlVm ? "ping" : "/bin/ping";
-    assertThat(vm.agent().check(ping + " -c 1000 -i 0.005 -q " + HOST, WAIT))
-        .contains("1000 packets transmitted, 1000 received");
+    new Pings(1000, 5, HOST).assertAnswered(vm);
   }
 
   /// A second in each direction. `./dev bench guest` measures.

@@ -87,8 +87,7 @@ class TakeOverGuestTest {
     host.address("br0", HOST + "/24");
     Guest vm = kind.start.apply(testbed, socket());
     vm.awaitReady(Guest.BOOT);
-    String ping = vm instanceof UmlVm ? "ping" : "/bin/ping";
-    assertThat(vm.check(ping + " -c 3 -i 0.2 " + HOST)).contains("3 received");
+    new Pings(3, 200, HOST).assertAnswered(vm);
     String changes = vm.check("cat /sys/class/net/eth0/carrier_changes");
     UdpProbe probe = UdpProbe.start(testbed, "udp", vm, host, GUEST, HOST, UDP_PORT);
     Deadline.pause(Duration.ofMillis(500)); // until both ends listen
