@@ -48,6 +48,9 @@ final class Outages {
     }
   }
 
+  /// @param stillMillis the part of it in which a processor stood still
+  private record Outage(double millis, double stillMillis) {}
+
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneId.systemDefault());
 
@@ -59,14 +62,11 @@ final class Outages {
   private long lostBefore;
   private long lostIn;
   private long duplicated;
-  private Standstills standstills = Standstills.NONE;
 
-  /// Of each window's outage, the time in which a processor stood still.
-  private double[] still = {};
-
+  /// Of the longest outage, the time in which a processor stood still.
   private double stillInLongest;
 
-  /// The outages without that time, sorted.
+  /// The outages without such time, sorted.
   private double[] rest = {};
 
   void add(UdpProbe.Mark from, double brokenMillis, UdpProbe.Mark to) {
@@ -90,8 +90,7 @@ final class Outages {
 
   /// Reads the windows from the final reports of both ends.
   void judge(Traffic.Reports reports, Standstills seen) {
-    standstills = seen;
-    still = new double[windows.size()];
+    double[] still = new double[windows.size()];
     sorted = new double[windows.size()];
     raw = new double[windows.size()];
     for (int i = 0; i < sorted.length; i++) {
@@ -101,8 +100,11 @@ final class Outages {
           Math.max(
               reports.peer().longestPauseWithin(from.out(), to.out()),
               reports.guest().longestPauseWithin(from.in(), to.in()));
-      longest(reports.peer(), from.out(), to.out(), "from the guest", i);
-      longest(reports.guest(), from.in(), to.in(), "to the guest", i);
+      Outage out = longest(reports.peer(), from.out(), to.out(), "from the guest", seen);
+      Outage in = longest(reports.guest(), from.in(), to.in(), "to the guest", seen);
+      Outage worse = in.millis > out.millis ? in : out;
+      sorted[i] = worse.millis;
+      still[i] = worse.stillMillis;
       lostOut += reports.peer().lostWithin(from.out(), to.out());
       lostBefore += reports.peer().lostWithin(from.out(), from.outAt(windows.get(i).brokenMillis));
       lostIn += reports.guest().lostWithin(from.in(), to.in());
@@ -125,20 +127,20 @@ final class Outages {
     Arrays.sort(raw);
   }
 
-  private void longest(UdpReport receiver, long from, long to, String way, int at) {
-    receiver
-        .gapsWithin(from, to)
-        .max(Comparator.comparingDouble(UdpReport.Gap::netMillis))
-        .ifPresent(
-            gap -> {
-              double end = receiver.startMillis() + gap.endMillis();
-              double stood = standstills.within(end - gap.millis(), end);
-              if (gap.netMillis() > sorted[at]) {
-                sorted[at] = gap.netMillis();
-                still[at] = Math.min(stood, gap.netMillis());
-              }
-              each.add(told(gap, way, end));
-            });
+  /// The longest outage of one direction, which is also noted for [#json].
+  private Outage longest(UdpReport receiver, long from, long to, String way, Standstills seen) {
+    UdpReport.Gap gap =
+        receiver
+            .gapsWithin(from, to)
+            .max(Comparator.comparingDouble(UdpReport.Gap::netMillis))
+            .orElse(null);
+    if (gap == null) {
+      return new Outage(0, 0);
+    }
+    double end = receiver.startMillis() + gap.endMillis();
+    each.add(told(gap, way, end));
+    double millis = Math.max(0, gap.netMillis());
+    return new Outage(millis, Math.min(seen.within(end - gap.millis(), end), millis));
   }
 
   private static Map<String, Object> told(UdpReport.Gap gap, String way, double end) {
