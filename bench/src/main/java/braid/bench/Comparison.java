@@ -125,8 +125,10 @@ final class Comparison {
       }
       probes[sides.size()] = probe.rttNanos();
       MachineState state = MachineState.of(probes);
+      // A difference may be negative.
       boolean good =
-          state != MachineState.MIXED && Arrays.stream(values).allMatch(side -> side[0] > 0);
+          state != MachineState.MIXED
+              && Arrays.stream(values).allMatch(side -> Math.abs(side[0]) > 0);
       for (int t = 0; t < match.tasks.size(); t++) {
         int figure = t;
         List<Double> row = Arrays.stream(values).map(side -> side[figure]).toList();

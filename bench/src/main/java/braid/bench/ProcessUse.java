@@ -1,8 +1,10 @@
 package braid.bench;
 
+import braid.vm.Testbed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /// The resources of a process, as the kernel counts them.
 ///
@@ -22,8 +24,12 @@ record ProcessUse(long pid) {
     return status("VmRSS");
   }
 
-  /// Its memory without what it shares with others, as guests' memory is: MiB.
+  /// The memory of a JVM without what it shares with others, as guests' memory is, and without what
+  /// it has freed, which would be used again unseen: MiB. A compiler's memory is freed only up to
+  /// five seconds after its work.
   double ownMebibytes() throws IOException {
+    Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+    Testbed.run(List.of(jcmd.toString(), Long.toString(pid), "System.trim_native_heap"));
     return status("RssAnon") + status("RssFile");
   }
 

@@ -30,9 +30,7 @@ final class ScaleBench {
   private static final int SECONDS = 60;
 
   /// The heap is there as a whole from the start, or its growth would look like a guest's memory.
-  /// Nor does the node give back what its start has freed, which would hide that of several.
-  private static final String FULL_HEAP =
-      "-Xms96m -XX:+AlwaysPreTouch -XX:TrimNativeHeapInterval=0";
+  private static final String FULL_HEAP = "-Xms96m -XX:+AlwaysPreTouch";
 
   private static final Pattern ATTACHED = Pattern.compile("attached\n");
 
@@ -106,6 +104,7 @@ final class ScaleBench {
 
     Crowd(Testbed testbed) throws IOException {
       busy = new Busy(testbed, "crowd", CROWDS[CROWDS.length - 1]);
+      Side.sleep(IDLE_MILLIS);
       mebibytesBefore = busy.node.use().ownMebibytes();
       guests =
           testbed.own(
