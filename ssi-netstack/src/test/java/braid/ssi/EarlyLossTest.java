@@ -63,7 +63,7 @@ class EarlyLossTest {
     long stopped = now;
     assertThat(silent(20 * MS)).isEqualTo(3);
     assertThat(earlyLoss.lost(now)).isTrue();
-    assertThat(now - stopped).isBetween(4 * MS + MS / 2, 4 * MS + 7 * MS / 10);
+    assertThat(now - stopped).isBetween(4 * MS, 4 * MS + MS / 5);
   }
 
   @Test
@@ -80,7 +80,7 @@ class EarlyLossTest {
       }
       assertThat(earlyLoss.lost(now)).isFalse();
     }
-    assertThat(asked).as("one each 2 ms until 17 ms after the last data").isBetween(7, 8);
+    assertThat(asked).as("one each 1.5 ms until 14 ms after the last data").isEqualTo(9);
     assertThat(earlyLoss.changesAt(0, now)).isEqualTo(Long.MAX_VALUE);
   }
 
@@ -128,7 +128,7 @@ class EarlyLossTest {
   void aTargetSlowToAnswerGetsTwiceThatTime(int millis) {
     slowAnswer(millis * MS);
     long stopped = now;
-    assertThat(silent(50 * MS)).as("one each ms, after 2 ms").isEqualTo(2 * millis - 1);
+    assertThat(silent(50 * MS)).as("one each ms, after 1.5 ms").isEqualTo(2 * millis - 1);
     assertThat(earlyLoss.lost(now)).isTrue();
     assertThat(now - stopped).isBetween(2 * millis * MS, 2 * millis * MS + MS + MS / 5);
   }
@@ -153,7 +153,7 @@ class EarlyLossTest {
     }
     long stopped = now;
     assertThat(silent(50 * MS)).isEqualTo(3);
-    assertThat(now - stopped).isBetween(4 * MS + MS / 2, 4 * MS + 7 * MS / 10);
+    assertThat(now - stopped).isBetween(4 * MS, 4 * MS + MS / 5);
   }
 
   @Test
@@ -179,18 +179,18 @@ class EarlyLossTest {
   @Test
   void aStandstillOfOursIsNoSilenceOfTheirs() {
     data(60, MS);
-    assertThat(silent(2 * MS)).isEqualTo(1);
+    assertThat(silent(3 * MS / 2)).isEqualTo(1);
     now += 30 * MS;
     earlyLoss.turned(30 * MS, now);
     assertThat(earlyLoss.lost(now)).isFalse();
     assertThat(silent(MS)).isPositive();
-    assertThat(earlyLoss.lost(now)).as("only 5 ms that we saw").isFalse();
+    assertThat(earlyLoss.lost(now)).as("only 4 ms that we saw").isFalse();
   }
 
   @Test
   void probesBetweenStandstillsOfOursDoNotAddUpToLoss() {
     data(60, MS);
-    assertThat(silent(2 * MS)).isEqualTo(1);
+    assertThat(silent(3 * MS / 2)).isEqualTo(1);
     for (int i = 0; i < 3; i++) {
       now += 5 * MS;
       earlyLoss.turned(5 * MS, now);
@@ -212,7 +212,7 @@ class EarlyLossTest {
   void timersAreForeseen() {
     data(60, MS);
     for (int i = 1; i <= 3; i++) {
-      assertThat(earlyLoss.changesAt(0, now)).isEqualTo(now + (i == 1 ? 2 * MS : MS));
+      assertThat(earlyLoss.changesAt(0, now)).isEqualTo(now + (i == 1 ? 3 * MS / 2 : MS));
       now = earlyLoss.changesAt(0, now);
       assertThat(earlyLoss.due(now)).isTrue();
       earlyLoss.asked(now);

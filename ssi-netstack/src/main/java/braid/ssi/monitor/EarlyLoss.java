@@ -2,8 +2,8 @@ package braid.ssi.monitor;
 
 /// Detects a dead probe target early: when steady inbound data stops, it is probed far more often.
 ///
-/// When steady data stops for a [#SHARE]th of the interval, the LAN behind a member may have
-/// failed, so the target is in doubt: it is probed at once, and again after half that time each.
+/// When steady data stops for 15 % of the interval, the LAN behind a member may have failed, so the
+/// target is in doubt: it is probed at once, and again after a [#SHARE]th of the interval each.
 /// It counts as lost when too many probes in a row have no answer and no data came either. Any
 /// frame ends the doubt. A target that answers slowly (because of a long queue, say) gets twice its
 /// recent response time. Without steady data, or when that time is not shorter than the ordinary
@@ -11,8 +11,8 @@ package braid.ssi.monitor;
 ///
 /// No I/O; time is an argument.
 public final class EarlyLoss {
-  /// The doubt begins after this part of the interval.
-  static final int SHARE = 5;
+  /// Probes in doubt are this part of the interval apart.
+  static final int SHARE = 10;
 
   /// Data is steady when it came in this many of the last [#HISTORY] intervals, so that a short
   /// pause of its sender is allowed.
@@ -51,8 +51,8 @@ public final class EarlyLoss {
   /// @param mayMiss       probes in a row without an answer that count as loss
   public EarlyLoss(long intervalNanos, int mayMiss) {
     this.interval = intervalNanos;
-    this.quick = intervalNanos / SHARE;
-    this.hurry = quick / 2;
+    this.hurry = intervalNanos / SHARE;
+    this.quick = hurry + hurry / 2;
     this.mayMiss = mayMiss;
     this.least = quick + (mayMiss - 1) * hurry + hurry / 2;
     this.most = mayMiss * interval + interval / 2;
