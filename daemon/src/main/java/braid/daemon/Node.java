@@ -126,7 +126,7 @@ public final class Node implements NodeControl, AutoCloseable {
   public static Node start(Written wanted, Source source, Runnable over) {
     NodeConfig config = wanted.config();
     Preflight.check(config, config.nothing(), wanted.places());
-    try (WarmUp warmUp = WarmUp.begin()) {
+    try (WarmUp warmUp = WarmUp.begin(config)) {
       Node node = new Node(config, source, over, false);
       return node.opened(() -> node.open(config, warmUp, null));
     }
@@ -145,7 +145,7 @@ public final class Node implements NodeControl, AutoCloseable {
       return start(wanted, source, over);
     }
     Preflight.check(config, config, wanted.places());
-    try (WarmUp warmUp = WarmUp.begin()) {
+    try (WarmUp warmUp = WarmUp.begin(config)) {
       warmUp.await();
       Rehearsal.thorough();
       Node node = new Node(config, source, over, true);
@@ -170,17 +170,7 @@ public final class Node implements NodeControl, AutoCloseable {
   }
 
   private void open(NodeConfig wanted, WarmUp warmUp, @Nullable Predecessor before) {
-    links =
-        undo.own(
-            new LinkReports(
-                wiring,
-                () ->
-                    threads.later(
-                        () -> {
-                          if (!ending) {
-                            publish();
-                          }
-                        })));
+    links = undo.own(new LinkReports(wiring, () -> threads.later(this::publishUnlessEnding)));
     undo.own(() -> threads.onControl(this::takeDown));
     List<String> failures =
         threads.onControl(
@@ -192,6 +182,10 @@ public final class Node implements NodeControl, AutoCloseable {
                   });
               List<String> wrong = changes.first(wanted, warmUp);
               links().watch();
+              if (wanted.fabric() != null) {
+                // The first look takes long; with the first tick other nodes' traffic is here.
+                List<Condition> _ = diagnosis.look(about(), Instant.now());
+              }
               publish();
               return wrong;
             });
@@ -300,6 +294,12 @@ public final class Node implements NodeControl, AutoCloseable {
 
   private LinkReports links() {
     return Objects.requireNonNull(links);
+  }
+
+  private void publishUnlessEnding() {
+    if (!ending) {
+      publish();
+    }
   }
 
   private void publish() {

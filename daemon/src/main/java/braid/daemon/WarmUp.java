@@ -1,11 +1,20 @@
 package braid.daemon;
 
+import braid.control.Json;
+import braid.control.health.Resources;
+import braid.daemon.config.FabricSpec;
+import braid.daemon.config.NodeConfig;
 import braid.port.Threads;
+import java.util.Random;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /// Runs a [Rehearsal] in parallel with the start of a node. That takes as long as reading the
 /// configuration and looking at the host together, so it is best begun before either ([#early]).
@@ -14,6 +23,9 @@ import org.slf4j.LoggerFactory;
 public final class WarmUp implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("braid.rehearsal");
   private static final AtomicReference<@Nullable WarmUp> EARLY = new AtomicReference<>();
+
+  /// This process has rehearsed for a cluster.
+  private static final AtomicBoolean CLUSTERED = new AtomicBoolean();
 
   private final CountDownLatch over = new CountDownLatch(1);
   private volatile boolean enough;
@@ -34,20 +46,45 @@ public final class WarmUp implements AutoCloseable {
   }
 
   /// Begins, unless [#early] has.
-  static WarmUp begin() {
+  ///
+  /// Other nodes use the NICs of a node with a fabric a second after it is ready. So it also does
+  /// now what it would otherwise first do under their traffic: a session begins (before this
+  /// returns), frames cross a switch into the kernel, it looks at its resources and writes JSON.
+  /// Each loads up to hundreds of classes, and no frame moves during the collections that follow.
+  static WarmUp begin(NodeConfig config) {
     WarmUp early = EARLY.getAndSet(null);
-    return early == null ? begun() : early;
+    WarmUp first = early == null ? begun() : early;
+    FabricSpec fabric = config.fabric();
+    if (fabric == null || CLUSTERED.getAndSet(true)) {
+      return first;
+    }
+    WarmUp all =
+        begun(
+            enough -> {
+              first.await();
+              if (!enough.getAsBoolean()) {
+                int _ = Rehearsal.whole();
+                JsonNode _ = Json.parse(Json.line(Json.of(Resources.judge())));
+              }
+            });
+    boolean _ = SessionRehearsal.run(fabric.settings(config.node()), new Random());
+    return all;
   }
 
   private static WarmUp begun() {
+    return begun(Rehearsal::run);
+  }
+
+  /// @param work gets what tells it to end early
+  private static WarmUp begun(Consumer<BooleanSupplier> work) {
     WarmUp begun = new WarmUp();
-    Threads.daemon("braid-warm-up", begun::work).start();
+    Threads.daemon("braid-warm-up", () -> begun.perform(work)).start();
     return begun;
   }
 
-  private void work() {
+  private void perform(Consumer<BooleanSupplier> work) {
     try {
-      Rehearsal.run(() -> enough);
+      work.accept(() -> enough);
     } finally {
       over.countDown();
     }
