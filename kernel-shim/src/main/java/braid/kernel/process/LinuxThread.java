@@ -4,10 +4,12 @@ import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.stat;
 import braid.kernel.sys.CFunction;
 import braid.kernel.sys.Linux;
+import java.io.File;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /// System calls about threads of this process; the conventions are those of [CFunction].
 final class LinuxThread {
@@ -79,14 +81,23 @@ final class LinuxThread {
   static void closeOthers(int... kept) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment status = stat.allocate(arena);
-      for (int number = FIRST; number < NUMBERS_MAX; number++) {
-        int each = number;
-        if (Arrays.stream(kept).noneMatch(one -> one == each)
+      for (int number : descriptors()) {
+        if (number >= FIRST
+            && Arrays.stream(kept).noneMatch(one -> one == number)
             && Linux.fstat(number, status.address()) == 0
             && (stat.st_mode(status) & Sys.S_IFMT()) != Sys.S_IFREG()) {
           Linux.close(number);
         }
       }
     }
+  }
+
+  /// The numbers that may be open in the calling thread's table. Trying every number takes
+  /// milliseconds, so that is done only without `/proc`.
+  private static int[] descriptors() {
+    String[] open = new File("/proc/thread-self/fd").list();
+    return open == null
+        ? IntStream.range(0, NUMBERS_MAX).toArray()
+        : Arrays.stream(open).mapToInt(Integer::parseInt).toArray();
   }
 }

@@ -51,6 +51,23 @@ class FastCloseConnectionTest {
     peer.close();
   }
 
+  /// As in a node with several hundred guests.
+  @Test
+  void itKeepsNoOtherConnectionOpenHoweverHighItsNumber() {
+    List<UnixSocket> pair = UnixSocket.pair();
+    do {
+      fds.add(pair.getFirst().fd().duplicate());
+    } while (fds.getLast().number() < 5000);
+    List<UnixSocket> other = UnixSocket.pair();
+    assertThat(FastCloseConnection.keep(pair.getLast().fd().number(), "kept-high")).isTrue();
+    other.getLast().close();
+    boolean ended = Poll.readable(other.getFirst().fd(), 10_000);
+    fds.forEach(Fd::close);
+    pair.forEach(UnixSocket::close);
+    other.getFirst().close();
+    assertThat(ended).isTrue();
+  }
+
   private static Thread keeper() {
     return Thread.getAllStackTraces().keySet().stream()
         .filter(thread -> thread.getName().equals("kept-test"))
