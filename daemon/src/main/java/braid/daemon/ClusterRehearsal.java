@@ -17,7 +17,6 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
 import java.util.logging.Level;
-import java.util.logging.Logger;
 
 /// Nodes of a cluster in one process, for a moment, on the loopback interface: each reads its file,
 /// checks it, joins the directory, opens its fabric and answers an operator, as `braid node` does.
@@ -40,15 +39,9 @@ public final class ClusterRehearsal {
   /// @throws IOException when the folder or a port of the loopback interface is not available
   public static void run() throws IOException {
     // Nodes without NICs log many warnings, which are irrelevant here.
-    Logger nodes = Logger.getLogger("braid");
-    Logger warmUp = Logger.getLogger("braid.rehearsal");
-    nodes.setLevel(Level.OFF);
-    warmUp.setLevel(Level.WARNING);
-    try {
+    try (Hush _ = Hush.of("braid", Level.OFF);
+        Hush _ = Hush.of("braid.rehearsal", Level.WARNING)) {
       perform();
-    } finally {
-      nodes.setLevel(null);
-      warmUp.setLevel(null);
     }
   }
 

@@ -48,11 +48,12 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.logging.Level;
-import java.util.logging.Logger;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A guest and a node in one process, for a moment: a session begins, frames move, the uplink's
@@ -71,7 +72,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// **Thread**: one control thread; two workers of its own, which end with it.
 public final class Rehearsal implements AutoCloseable {
-  private static final org.slf4j.Logger LOG = LoggerFactory.getLogger("braid.rehearsal");
+  private static final Logger LOG = LoggerFactory.getLogger("braid.rehearsal");
   private static final int CARRIER_LOSSES = 2;
   private static final int BATCHES = 16;
   private static final int BATCH = 16;
@@ -152,26 +153,18 @@ public final class Rehearsal implements AutoCloseable {
   }
 
   private static int run(BooleanSupplier enough, boolean whole) {
-    // Nothing else uses these parts yet, so their messages are irrelevant here. (The loggers are
-    // held in variables, because otherwise they lose their level.)
-    Logger device = Logger.getLogger("braid.host");
-    Logger driver = Logger.getLogger("braid.guest");
-    device.setLevel(Level.WARNING);
-    driver.setLevel(Level.SEVERE);
-    try {
-      try (PrivateFolder folder = PrivateFolder.open();
-          Rehearsal rehearsal = new Rehearsal(folder.socket(), enough, whole)) {
-        rehearsal.perform();
-        return rehearsal.returned;
-      }
+    // Nothing else uses these parts yet, so their messages are irrelevant here.
+    try (Hush _ = Hush.of("braid.host", Level.WARNING);
+        Hush _ = Hush.of("braid.guest", Level.SEVERE);
+        PrivateFolder folder = PrivateFolder.open();
+        Rehearsal rehearsal = new Rehearsal(folder.socket(), enough, whole)) {
+      rehearsal.perform();
+      return rehearsal.returned;
     } catch (IOException | LinuxException | TransportException | IllegalStateException failure) {
       LOG.warn(
           "the first guest will wait longer than others, this did not work: {}",
           failure instanceof IOException ? Failures.words(failure) : failure.getMessage());
       return -1;
-    } finally {
-      device.setLevel(null);
-      driver.setLevel(null);
     }
   }
 
@@ -260,6 +253,7 @@ public final class Rehearsal implements AutoCloseable {
     SwitchUsers users = new SwitchUsers(hub);
     Port outlet = users.plug("rehearsal-vm", SwitchPortConfig.guest(GUEST_MAC), _ -> {});
     users.link(LinkState.UP);
+    learn(users.plug("rehearsal-peer", SwitchPortConfig.OPEN, _ -> {}));
     Port guests =
         new SourceLock(
             mep,
@@ -272,6 +266,17 @@ public final class Rehearsal implements AutoCloseable {
     node.add(new Cable(new CapturePort(guests), outlet));
     node.add(new Cable(hub.uplink(), new CapturePort(ends.getFirst())));
     node.add(new Echo(new Mirror(ends.getLast())));
+  }
+
+  /// The first address that a switch of this JVM learns takes milliseconds. The frame is to its own
+  /// sender, so it goes no further.
+  private void learn(Port open) {
+    Frame frame = Objects.requireNonNull(frames.take());
+    frame.plainHeader();
+    frame.write(content);
+    frame.putMac(Ethernet.SOURCE, NODE_MAC);
+    frame.putMac(Ethernet.DESTINATION, NODE_MAC);
+    open.send(new Frame[] {frame}, 1);
   }
 
   /// Moves the session to another device, as between two processes.

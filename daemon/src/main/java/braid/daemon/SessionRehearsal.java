@@ -25,8 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.logging.Level;
-import java.util.logging.Logger;
 import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A node dials itself on the loopback interface, for a moment, before it opens its fabric.
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// **Thread**: the caller's; a worker of its own, which ends with it.
 final class SessionRehearsal implements SessionHandler {
-  private static final org.slf4j.Logger LOG = LoggerFactory.getLogger("braid.rehearsal");
+  private static final Logger LOG = LoggerFactory.getLogger("braid.rehearsal");
   private static final String NAME = "rehearsal";
   private static final int CONTROL_FRAMES = 16;
   private static final long NODE_MAC = 0x0200_0000_0002L;
@@ -67,21 +67,12 @@ final class SessionRehearsal implements SessionHandler {
   /// @param random   numbers the session
   /// @return whether a session came about
   static boolean run(FabricSettings settings, RandomGenerator random) {
-    // Held in variables, because otherwise they lose their level.
-    Logger fabric = Logger.getLogger("braid.fabric");
-    Logger events = Logger.getLogger("braid.event");
-    Level ofFabric = fabric.getLevel();
-    Level ofEvents = events.getLevel();
-    fabric.setLevel(Level.OFF);
-    events.setLevel(Level.OFF);
-    try {
+    try (Hush _ = Hush.of("braid.fabric", Level.OFF);
+        Hush _ = Hush.of("braid.event", Level.OFF)) {
       return new SessionRehearsal(random).perform(settings);
     } catch (FabricException | PkiException | LinuxException failure) {
       LOG.debug("the first session will take longer than others: {}", failure.getMessage());
       return false;
-    } finally {
-      fabric.setLevel(ofFabric);
-      events.setLevel(ofEvents);
     }
   }
 
