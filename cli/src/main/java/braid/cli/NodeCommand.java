@@ -128,8 +128,6 @@ final class NodeCommand implements Callable<Integer> {
                 ? Node.takeOver(settings, source, end::countDown)
                 : Node.start(settings, source, end::countDown);
         Supervision _ = Supervision.of(supervisor, node)) {
-      // Only now: a start would take the processors from the guests of this host.
-      boolean _ = ThreadPriority.raiseProcess();
       started.complete(node);
       if (!reloads) {
         LOG.info("SIGHUP is ignored (started by nohup?): reload with 'braid reload'");
@@ -138,6 +136,8 @@ final class NodeCommand implements Callable<Integer> {
         out.print(node.instructions());
         out.flush();
       }
+      // Only now: a start would take the processors from the guests of this host.
+      boolean _ = ThreadPriority.raiseProcess();
       end.await();
       return node.failed() ? 1 : 0;
     }
