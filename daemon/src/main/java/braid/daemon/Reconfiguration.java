@@ -87,9 +87,14 @@ final class Reconfiguration {
     if (diff.isEmpty()) {
       return List.of();
     }
-    Preflight.check(next, config, wanted.places());
+    // Reading all interfaces is often followed by a collection, which a leaving NIC's frames feel.
+    if (diff.needsHost()) {
+      Preflight.check(next, config, wanted.places());
+    }
     wiring.openNew(diff, next);
-    settle.run();
+    if (diff.needsHost()) {
+      settle.run();
+    }
     List<String> wrong = wiring.apply(diff, next);
     if (!wrong.isEmpty()) {
       throw new ConfigException(from, wrong.getFirst(), backFrom(next));
