@@ -23,8 +23,8 @@ import java.util.Objects;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 
-/// The application as a read-only disk for the braid guest, made of this JVM's own classes, so that
-/// a test tests what was just built.
+/// The application as a read-only disk for the braid guest, made of the built application
+/// (system property `braid.app`) as [BraidProgram] runs it, or else of this JVM's own classes.
 ///
 /// Theory of operation. The class path holds more than the guest needs (test libraries, this
 /// module). The module descriptors, followed from the root module, show which of its entries belong
@@ -93,10 +93,9 @@ public final class AppDisk {
   }
 
   /// The entries of the class path that hold the application's modules.
-  private List<Path> applicationEntries() {
+  private List<Path> applicationEntries() throws IOException {
     Path[] classPath =
-        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-            .map(Path::of)
+        classPath().stream()
             .filter(Files::exists)
             .filter(entry -> !Files.isDirectory(entry) || isModule(entry))
             .toArray(Path[]::new);
@@ -106,6 +105,19 @@ public final class AppDisk {
         .map(Path::of)
         .sorted(Comparator.comparing(AppDisk::jarName))
         .toList();
+  }
+
+  /// A benchmark's own class path lacks what Maven gives only to its tests.
+  private static List<Path> classPath() throws IOException {
+    String app = System.getProperty("braid.app");
+    if (app == null) {
+      return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+          .map(Path::of)
+          .toList();
+    }
+    try (Stream<Path> jars = Files.list(Path.of(app, "lib"))) {
+      return jars.sorted().toList();
+    }
   }
 
   /// The root module, its requirements, and the providers of services that they use. Not the JDK's
