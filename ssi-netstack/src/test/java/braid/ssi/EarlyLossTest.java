@@ -16,6 +16,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Doubt about a target when steady data stops; alone, and in a bond.
 class EarlyLossTest {
   private static final long MS = 1_000_000;
+  private static final long STEP = MS / 8;
+
+  // With an interval of 10 ms: until the first probe, between two, and until the loss.
+  private static final long QUICK = 1_250_000;
+  private static final long HURRY = 750_000;
+  private static final long LEAST = 3_125_000;
+
   private static final BondConfig CONFIG =
       Lab.STEADY.withMonitors(Continuity.GUEST, ArpTarget.of("10.0.0.1"));
 
@@ -47,8 +54,8 @@ class EarlyLossTest {
   private int silent(long nanos) {
     int asked = 0;
     for (long end = now + nanos; now < end && !earlyLoss.lost(now); ) {
-      now += MS / 10;
-      earlyLoss.turned(MS / 10, now);
+      now += STEP;
+      earlyLoss.turned(STEP, now);
       if (earlyLoss.due(now)) {
         earlyLoss.asked(now);
         asked++;
@@ -63,7 +70,7 @@ class EarlyLossTest {
     long stopped = now;
     assertThat(silent(20 * MS)).isEqualTo(3);
     assertThat(earlyLoss.lost(now)).isTrue();
-    assertThat(now - stopped).isBetween(4 * MS, 4 * MS + MS / 5);
+    assertThat(now - stopped).isBetween(LEAST, LEAST + STEP);
   }
 
   @Test
@@ -72,7 +79,7 @@ class EarlyLossTest {
     long end = now + 40 * MS;
     int asked = 0;
     while (now < end) {
-      now += MS / 10;
+      now += STEP;
       if (earlyLoss.due(now)) {
         earlyLoss.asked(now);
         earlyLoss.answered(now);
@@ -80,7 +87,7 @@ class EarlyLossTest {
       }
       assertThat(earlyLoss.lost(now)).isFalse();
     }
-    assertThat(asked).as("one each 1.5 ms until 14 ms after the last data").isEqualTo(9);
+    assertThat(asked).as("one each 1.25 ms until 13.1 ms after the last data").isEqualTo(10);
     assertThat(earlyLoss.changesAt(0, now)).isEqualTo(Long.MAX_VALUE);
   }
 
@@ -128,9 +135,9 @@ class EarlyLossTest {
   void aTargetSlowToAnswerGetsTwiceThatTime(int millis) {
     slowAnswer(millis * MS);
     long stopped = now;
-    assertThat(silent(50 * MS)).as("one each ms, after 1.5 ms").isEqualTo(2 * millis - 1);
+    assertThat(silent(50 * MS)).isEqualTo(1 + (2 * millis * MS - QUICK) / HURRY);
     assertThat(earlyLoss.lost(now)).isTrue();
-    assertThat(now - stopped).isBetween(2 * millis * MS, 2 * millis * MS + MS + MS / 5);
+    assertThat(now - stopped).isBetween(2 * millis * MS, 2 * millis * MS + HURRY);
   }
 
   @Test
@@ -153,7 +160,7 @@ class EarlyLossTest {
     }
     long stopped = now;
     assertThat(silent(50 * MS)).isEqualTo(3);
-    assertThat(now - stopped).isBetween(4 * MS, 4 * MS + MS / 5);
+    assertThat(now - stopped).isBetween(LEAST, LEAST + STEP);
   }
 
   @Test
@@ -179,18 +186,18 @@ class EarlyLossTest {
   @Test
   void aStandstillOfOursIsNoSilenceOfTheirs() {
     data(60, MS);
-    assertThat(silent(3 * MS / 2)).isEqualTo(1);
+    assertThat(silent(QUICK)).isEqualTo(1);
     now += 30 * MS;
     earlyLoss.turned(30 * MS, now);
     assertThat(earlyLoss.lost(now)).isFalse();
-    assertThat(silent(MS)).isPositive();
-    assertThat(earlyLoss.lost(now)).as("only 4 ms that we saw").isFalse();
+    assertThat(silent(MS / 2)).isPositive();
+    assertThat(earlyLoss.lost(now)).as("too little that we saw").isFalse();
   }
 
   @Test
   void probesBetweenStandstillsOfOursDoNotAddUpToLoss() {
     data(60, MS);
-    assertThat(silent(3 * MS / 2)).isEqualTo(1);
+    assertThat(silent(QUICK)).isEqualTo(1);
     for (int i = 0; i < 3; i++) {
       now += 5 * MS;
       earlyLoss.turned(5 * MS, now);
@@ -212,7 +219,7 @@ class EarlyLossTest {
   void timersAreForeseen() {
     data(60, MS);
     for (int i = 1; i <= 3; i++) {
-      assertThat(earlyLoss.changesAt(0, now)).isEqualTo(now + (i == 1 ? 3 * MS / 2 : MS));
+      assertThat(earlyLoss.changesAt(0, now)).isEqualTo(now + (i == 1 ? QUICK : HURRY));
       now = earlyLoss.changesAt(0, now);
       assertThat(earlyLoss.due(now)).isTrue();
       earlyLoss.asked(now);

@@ -2,8 +2,8 @@ package braid.ssi.monitor;
 
 /// Detects a dead probe target early: when steady inbound data stops, it is probed far more often.
 ///
-/// When steady data stops for 15 % of the interval, the LAN behind a member may have failed, so the
-/// target is in doubt: it is probed at once, and again after a [#SHARE]th of the interval each.
+/// When steady data stops for an eighth of the interval, the LAN behind a member may have failed,
+/// so the target is in doubt: it is probed at once, and again after 7.5 % of the interval each.
 /// It counts as lost when too many probes in a row have no answer and no data came either. Any
 /// frame ends the doubt. A target that answers slowly (because of a long queue, say) gets twice its
 /// recent response time. Without steady data, or when that time is not shorter than the ordinary
@@ -11,9 +11,6 @@ package braid.ssi.monitor;
 ///
 /// No I/O; time is an argument.
 public final class EarlyLoss {
-  /// Probes in doubt are this part of the interval apart.
-  static final int SHARE = 10;
-
   /// Data is steady when it came in this many of the last [#HISTORY] intervals, so that a short
   /// pause of its sender is allowed.
   static final int STEADY = 5;
@@ -28,8 +25,10 @@ public final class EarlyLoss {
   private final long quick;
 
   /// Between two probes in doubt. Not earlier: data often pauses for [#quick], and its end then
-  /// costs the target one probe, not many.
+  /// costs the target one probe, not many. And two of these times are enough for the first probe to
+  /// reach another node's NIC and be answered there, so that the third decides.
   private final long hurry;
+
   private final long least;
   private final long most;
   private final int mayMiss;
@@ -51,8 +50,8 @@ public final class EarlyLoss {
   /// @param mayMiss       probes in a row without an answer that count as loss
   public EarlyLoss(long intervalNanos, int mayMiss) {
     this.interval = intervalNanos;
-    this.hurry = intervalNanos / SHARE;
-    this.quick = hurry + hurry / 2;
+    this.quick = intervalNanos / 8;
+    this.hurry = intervalNanos * 3 / 40;
     this.mayMiss = mayMiss;
     this.least = quick + (mayMiss - 1) * hurry + hurry / 2;
     this.most = mayMiss * interval + interval / 2;
