@@ -67,7 +67,7 @@ verb_doctor() {
   for file in prometheus/promtool debian/bookworm debian/trixie; do
     if [ -e "$CACHE/$file" ]; then has "$CACHE/$file"; else lacks "$CACHE/$file" "./dev setup"; fi
   done
-  for file in vmlinux initramfs.cpio jre.squashfs traffic bond-choices uml-xstate.so uml-timer.so; do
+  for file in vmlinux initramfs.cpio jre.squashfs traffic bond-choices uml-{xstate,timer,idle}.so; do
     if [ -e "$GUEST/$file" ]; then has "guest file $file"; else lacks "guest file $file" "./dev setup"; fi
   done
   doctor_kernel

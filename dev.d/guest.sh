@@ -9,6 +9,7 @@
 #   bond-choices     what the kernel's bonding driver does with each frame, static
 #   uml-xstate.so    lets user-mode Linux run on processors with a large register state
 #   uml-timer.so     keeps its timers going on a busy host
+#   uml-idle.so      keeps it from sleeping on an interrupt
 #   uml-init, agent  first process of the user-mode Linux guest, whose root is the host's
 # shellcheck shell=bash
 
@@ -36,6 +37,7 @@ need_guests() {
   guest_program bond-choices
   guest_library uml-xstate
   guest_library uml-timer
+  guest_library uml-idle
   guest_initramfs
   guest_jre
   install -m 755 "$GUEST_SOURCE"/{agent,uml-init,in-guest-root} "$GUEST/"

@@ -2,6 +2,8 @@ package braid.vm;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Where `./dev setup` put the parts of guests: `$BRAID_CACHE`, or `~/.cache/braid`.
 ///
@@ -46,9 +48,11 @@ public record GuestFiles(Path cache) {
     return present("guest/uml-init");
   }
 
-  /// LD_PRELOAD for user-mode Linux: for a large register state, and for a busy host.
+  /// LD_PRELOAD for user-mode Linux: each library mends one of its faults.
   public String umlPreload() {
-    return present("guest/uml-xstate.so") + ":" + present("guest/uml-timer.so");
+    return Stream.of("xstate", "timer", "idle")
+        .map(name -> present("guest/uml-" + name + ".so").toString())
+        .collect(Collectors.joining(":"));
   }
 
   /// User-mode Linux of Debian 13, independent of the distribution's version.
