@@ -23,8 +23,8 @@ import java.util.Objects;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 
-/// The application as a read-only disk for the braid guest, made of the built application
-/// (system property `braid.app`) as [BraidProgram] runs it, or else of this JVM's own classes.
+/// The application as a read-only disk for the braid guest, made of the built application as
+/// [BraidProgram] runs it, or else of this JVM's own classes.
 ///
 /// Theory of operation. The class path holds more than the guest needs (test libraries, this
 /// module). The module descriptors, followed from the root module, show which of its entries belong
@@ -109,13 +109,13 @@ public final class AppDisk {
 
   /// A benchmark's own class path lacks what Maven gives only to its tests.
   private static List<Path> classPath() throws IOException {
-    String app = System.getProperty("braid.app");
+    Path app = BraidProgram.built();
     if (app == null) {
       return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
           .map(Path::of)
           .toList();
     }
-    try (Stream<Path> jars = Files.list(Path.of(app, "lib"))) {
+    try (Stream<Path> jars = Files.list(app.resolve("lib"))) {
       return jars.sorted().toList();
     }
   }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// How `braid` is started on the host: the application directory that `./dev build` made (system
 /// property `braid.app`), or this JVM's own classes, so that a test tests what was just compiled.
@@ -14,12 +15,18 @@ public final class BraidProgram {
 
   private BraidProgram() {}
 
+  /// The application directory, null when this JVM's own classes are used.
+  static @Nullable Path built() {
+    String app = System.getProperty("braid.app");
+    return app == null ? null : Path.of(app).toAbsolutePath();
+  }
+
   /// The command line of `braid ARGUMENTS`.
   public static List<String> command(String... arguments) {
     List<String> command = new ArrayList<>();
-    String app = System.getProperty("braid.app");
+    Path app = built();
     if (app != null) {
-      command.add(Path.of(app, "bin", "braid").toAbsolutePath().toString());
+      command.add(app.resolve("bin", "braid").toString());
     } else {
       command.addAll(
           List.of(
