@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread safe.
 public final class Testbed implements AutoCloseable {
+  private static final List<String> REAL_TIME = List.of("chrt", "--fifo", "1");
   private static final Duration COMMAND = Duration.ofMinutes(1);
   private static final String PREFIX = "braid-";
   private static volatile boolean interrupted;
@@ -38,6 +39,7 @@ public final class Testbed implements AutoCloseable {
   private final Thread hook;
   private boolean closed;
   private volatile boolean endsFirst;
+  private volatile boolean realTime;
 
   private Testbed(String prefix, Path directory, Path logs) {
     this.prefix = prefix;
@@ -95,12 +97,19 @@ public final class Testbed implements AutoCloseable {
     return start(name, namespace, command, line -> false);
   }
 
-  /// From now on guests and the ends of measured traffic run before everything else, except the
-  /// threads that carry frames (nice -15). In a real cluster other nodes have processors of their
-  /// own; here a restarted node keeps two processors busy for seconds. Only for measurements of
-  /// time with little traffic: a busy guest would starve the rest.
+  /// From now on guests and the ends of measured traffic run before other programs. In a real
+  /// cluster other nodes have processors of their own; here a restarted node keeps two processors
+  /// busy for seconds. Only for measurements of time with little traffic: a busy guest would starve
+  /// the rest.
   public void endsFirst() {
     endsFirst = true;
+    try {
+      String _ = run(before(REAL_TIME, List.of("true")));
+      realTime = true;
+    } catch (TestbedException e) {
+      System.err.println(
+          "no real-time class here, so guests wait for starting nodes: " + e.getMessage());
+    }
   }
 
   /// Times are measured on it: [#endsFirst] was called.
@@ -108,14 +117,23 @@ public final class Testbed implements AutoCloseable {
     return endsFirst;
   }
 
-  /// The command that starts a guest or an end.
+  /// The command that starts a program which may be busy, such as an emulated guest.
   ///
   /// @param command program and arguments
-  /// @return the same under nice(1), if [#endsFirst]
+  /// @return the same at nice -15, after the threads that carry frames, if [#endsFirst]
   List<String> ahead(List<String> command) {
-    return endsFirst
-        ? Stream.concat(Stream.of("nice", "-n", "-15"), command.stream()).toList()
-        : command;
+    return endsFirst ? before(List.of("nice", "-n", "-15"), command) : command;
+  }
+
+  /// The same for a program that sleeps between two packets: in the real-time class. A nice value
+  /// would let it wait for the kernel's next tick, and counts for nothing in a session of its own,
+  /// which user-mode Linux makes (`sched_autogroup_enabled`).
+  List<String> first(List<String> command) {
+    return realTime ? before(REAL_TIME, command) : ahead(command);
+  }
+
+  private static List<String> before(List<String> prefix, List<String> command) {
+    return Stream.concat(prefix.stream(), command.stream()).toList();
   }
 
   Child start(

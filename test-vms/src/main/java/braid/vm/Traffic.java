@@ -61,7 +61,7 @@ public final class Traffic {
         testbed.start(
             "traffic-peer-" + flow.port(),
             peer,
-            testbed.ahead(
+            testbed.first(
                 List.of(
                     program,
                     "udp",

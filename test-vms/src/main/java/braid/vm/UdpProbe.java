@@ -126,7 +126,7 @@ public final class UdpProbe {
         testbed.start(
             name,
             peer,
-            testbed.ahead(
+            testbed.first(
                 List.of(
                     GuestFiles.here().traffic().toString(),
                     "udp",
@@ -184,7 +184,7 @@ public final class UdpProbe {
       Path program = GuestFiles.here().traffic();
       child =
           testbed.start(
-              name, space, testbed.ahead(List.of((program + " " + arguments).split(" ", -1))));
+              name, space, testbed.first(List.of((program + " " + arguments).split(" ", -1))));
     }
 
     @Override

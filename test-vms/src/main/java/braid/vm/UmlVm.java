@@ -95,7 +95,7 @@ public final class UmlVm implements Guest {
         testbed.start(
             options.name(),
             null,
-            testbed.ahead(command),
+            testbed.first(command),
             line -> {
               Agent there = agent.get();
               return there != null && there.take(line);
