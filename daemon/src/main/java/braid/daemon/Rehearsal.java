@@ -57,7 +57,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A guest and a node in one process, for a moment: a session begins, frames move, the uplink's
-/// carrier goes and comes back, the session ends.
+/// carrier goes and comes back, the session ends. A shorter one before it is in QEMU's manner
+/// ([QemuRehearsal]).
 ///
 /// **Why.** A VMM and its guest stand still from connecting until they get an answer, and the first
 /// session of a JVM takes a tenth of a second, because classes have to be loaded, system calls
@@ -213,13 +214,14 @@ public final class Rehearsal implements AutoCloseable {
     node.start();
     undo.own(this::endNode);
     VhostUserEndpoint server = serve();
+    carrier(true);
+    QemuRehearsal.run(socket, memory, content);
     VirtioNetPort driver = driver();
     Bond bond = bond(driver);
     guest.add(new Cable(host, bond));
     guest.start();
     undo.own(this::endGuest);
     undo.own(() -> guest.run(driver::close));
-    carrier(true);
     await("the path", () -> bond.link().up());
     traffic();
     for (int i = 0; i < CARRIER_LOSSES && !enough.getAsBoolean(); i++) {
