@@ -54,17 +54,6 @@ class ConfigDiffTest {
   }
 
   @Test
-  void onlyNicsAndGuestsThatComeOrChangeNeedTheHost() {
-    String less =
-        "--node a --nic a0=tap:t0 --bond b=a0 --guest vm1=/1,bond=b,mac=02:00:00:00:00:01";
-    assertThat(from(BASE, less).needsHost()).isFalse();
-    assertThat(from(BASE, BASE + " --nic a2=tap:t2").needsHost()).isTrue();
-    assertThat(from(BASE, BASE + " --guest vm3=/3,nic=a1").needsHost()).isTrue();
-    assertThat(from(BASE, BASE.replace("tap:t1", "tap:t9")).needsHost()).isTrue();
-    assertThat(from(BASE, BASE.replace("vm2=/2", "vm2=/9")).needsHost()).isTrue();
-  }
-
-  @Test
   void aGuestMovesWithoutNoticingUnlessItsDeviceChanges() {
     ConfigDiff.Change<GuestSpec> moved =
         from(BASE, BASE.replace("vm2=/2,nic=a1", "vm2=/2,nic=a0,vlan=7,rate=100,anti-spoof=off"))

@@ -87,14 +87,9 @@ final class Reconfiguration {
     if (diff.isEmpty()) {
       return List.of();
     }
-    // Reading all interfaces is often followed by a collection, which a leaving NIC's frames feel.
-    if (diff.needsHost()) {
-      Preflight.check(next, config, wanted.places());
-    }
+    Preflight.check(next, config, wanted.places());
     wiring.openNew(diff, next);
-    if (diff.needsHost()) {
-      settle.run();
-    }
+    settle.run();
     List<String> wrong = wiring.apply(diff, next);
     if (!wrong.isEmpty()) {
       throw new ConfigException(from, wrong.getFirst(), backFrom(next));

@@ -30,10 +30,6 @@ public record ConfigDiff(
       return removed.isEmpty() && added.isEmpty() && changed.isEmpty();
     }
 
-    private boolean brings() {
-      return !added.isEmpty() || !changed.isEmpty();
-    }
-
     private static <T> Changes<T> between(List<T> before, List<T> after, Function<T, String> name) {
       List<T> removed = new ArrayList<>();
       List<T> added = new ArrayList<>();
@@ -100,11 +96,6 @@ public record ConfigDiff(
   /// Nothing differs.
   public boolean isEmpty() {
     return refused.isEmpty() && nics.isEmpty() && bonds.isEmpty() && guests.isEmpty();
-  }
-
-  /// A NIC or a guest is new or different, and so may need something of the host.
-  public boolean needsHost() {
-    return nics.brings() || guests.brings();
   }
 
   /// Refuses changes that need a restart.
