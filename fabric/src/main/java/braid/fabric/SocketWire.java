@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
 /// buffer at most, so that other ports wait little. The socket never blocks: when it has no more
 /// bytes, or no more room, the worker's io_uring watches it ([Readiness]).
 ///
+/// **Gathering.** A write costs as much as some dozens of small frames. So a burst waits for the
+/// next turn, and for as long as each turn brings another, until it is worth a write. Anything less
+/// than a burst leaves at once, with all that waits.
+///
 /// **Backpressure.** Nothing is encrypted until the last buffer has left, so a slow socket fills
 /// the outgoing ring, and gets smaller buffers ([SendQueueLimit]); nothing is read until the last
 /// buffer is in the incoming ring.
@@ -27,6 +31,12 @@ import org.jspecify.annotations.Nullable;
 final class SocketWire implements WorkerWire {
   /// Bytes read at a time: they are still in the cache when they are decrypted.
   private static final int READ_MAX = 256 << 10;
+
+  /// Bytes of a turn that promise more in the next.
+  private static final int BURST = 2 << 10;
+
+  /// Bytes that are worth a write.
+  private static final int GATHERED = 32 << 10;
 
   /// What lies beside the socket.
   ///
@@ -51,6 +61,9 @@ final class SocketWire implements WorkerWire {
 
   /// Nothing more will come.
   private boolean deaf;
+
+  /// Bytes that the last turn left waiting for more.
+  private int gathered;
 
   private boolean armed;
   private boolean closing;
@@ -98,7 +111,7 @@ final class SocketWire implements WorkerWire {
       boolean _ = in();
     }
     connection.look();
-    if (!connection.aborted()) {
+    if (!connection.aborted() && !gathers()) {
       boolean _ = out();
     }
     if (armed && (cipher.unsent() || due())) {
@@ -119,7 +132,7 @@ final class SocketWire implements WorkerWire {
       input.ready(true); // a goodbye may have come before
     }
     boolean came = in();
-    boolean went = out();
+    boolean went = gather() || out();
     CloseReason reason = broken != null ? broken : why;
     if (connection.hangingUp() && left()) {
       end(CloseReason.GIVEN_UP);
@@ -184,7 +197,19 @@ final class SocketWire implements WorkerWire {
     }
   }
 
+  private boolean gathers() {
+    int waiting = connection.outgoing().readable();
+    return waiting < GATHERED && waiting - gathered >= BURST && !due() && output.ready();
+  }
+
+  private boolean gather() {
+    boolean more = gathers();
+    gathered = more ? connection.outgoing().readable() : 0;
+    return more;
+  }
+
   private boolean out() {
+    gathered = 0;
     if (broken != null || !output.ready() || !cipher.unsent()) {
       return false;
     }

@@ -2,6 +2,7 @@ package braid.fabric;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import braid.port.Cable;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -157,6 +158,27 @@ class SocketWireTest {
       for (int i = 0; i < total; i++) {
         assertThat(record(peer, Records.FRAME).getInt()).isEqualTo(i);
       }
+    }
+  }
+
+  /// A read of the JDK's socket gives one record of TLS.
+  @Test
+  void burstsOfSeveralTurnsLeaveTogether() throws Exception {
+    int frames = 4 * Cable.BATCH;
+    int length = 60;
+    int each = Records.HEADER_BYTES + Records.FRAME_BYTES + length;
+    try (Socket plain = new Socket();
+        SSLSocket peer = greeted(plain)) {
+      assertThat(b.send(b.session(), 0, frames, length)).isEqualTo(frames);
+      byte[] record = new byte[16 << 10];
+      int longest = 0;
+      for (int left = frames * each; left > 0; ) {
+        int bytes = peer.getInputStream().read(record);
+        assertThat(bytes).isPositive();
+        longest = Math.max(longest, bytes);
+        left -= bytes;
+      }
+      assertThat(longest / each).isGreaterThanOrEqualTo(2 * Cable.BATCH);
     }
   }
 
