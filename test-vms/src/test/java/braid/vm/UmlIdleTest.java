@@ -10,8 +10,7 @@ import org.junit.jupiter.api.Test;
 @Tag("real")
 class UmlIdleTest {
   /// Tries another handler and puts the first back. Then it gets an interrupt just before it waits,
-  /// and waits a second time. It prints the interrupts, and the timers that it took to end each
-  // wait.
+  /// and waits a second time. It prints its interrupts, and its timers after each wait.
   private static final String IDLE =
       """
       use POSIX;
