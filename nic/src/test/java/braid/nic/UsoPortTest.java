@@ -135,12 +135,9 @@ class UsoPortTest extends KernelPortRig {
     left.exec("ip link add w0 type veth peer name w1");
     left.exec("ip link set w0 up");
     left.exec("ip link set w1 up");
+    left.awaitUp("w0", "w1");
     KernelPort[] ports = new KernelPort[2];
     for (int i = 0; i < 2; i++) {
-      // Until the kernel has noticed the carrier, it drops what is sent.
-      while (!left.exec("cat /sys/class/net/w" + i + "/operstate").startsWith("up")) {
-        Thread.sleep(10);
-      }
       Link link = link(left, "w" + i);
       PacketSocket file = left.run(() -> PacketSocket.open(link)).get(20, TimeUnit.SECONDS);
       ports[i] = last(port(file, cutsUdp));

@@ -73,6 +73,7 @@ class WirePortTest extends KernelPortRig {
     space.exec("ip link add w0 type veth peer name w1");
     space.exec("ip link set w0 up");
     space.exec("ip link set w1 up");
+    space.awaitUp("w0", "w1");
   }
 
   @ParameterizedTest
@@ -171,6 +172,10 @@ class WirePortTest extends KernelPortRig {
     assertThat(ports[0].gone()).isFalse();
     assertThat(ports[0].link()).isEqualTo(LinkState.UP);
     space.exec("ip link set w0 up");
+    space.awaitUp("w0", "w1");
+    if (kind == Kind.MACVTAP) {
+      space.awaitUp("m-w0", "m-w1");
+    }
     exchange(ports, random);
   }
 
@@ -241,6 +246,8 @@ class WirePortTest extends KernelPortRig {
     host.exec("ip link add eth0 type veth peer name lan0 netns " + lan.name());
     host.exec("ip link set eth0 up");
     lan.exec("ip link set lan0 up");
+    host.awaitUp("eth0");
+    lan.awaitUp("lan0");
     host.exec("ip addr add 10.213.1.1/24 dev eth0");
     lan.exec("ip addr add 10.213.1.2/24 dev lan0");
     KernelPort port = last(port(open(Kind.PACKET, host, "eth0"), POOL));

@@ -38,6 +38,7 @@ class XdpPortTest extends KernelPortRig {
       space.exec("ethtool -K w" + i + " rxvlan off");
       space.exec("ip link set w" + i + " up");
     }
+    space.awaitUp("w0", "w1");
   }
 
   private XdpPort open(String name) throws Exception {
@@ -215,6 +216,7 @@ class XdpPortTest extends KernelPortRig {
     }
     assertThat(drops(ports[0], "interface_down")).isEqualTo(1);
     space.exec("ip link set w0 up");
+    space.awaitUp("w0", "w1");
     byte[] bytes = ether(60, random);
     batch[0] = frame(bytes);
     send(ports[0], 1);

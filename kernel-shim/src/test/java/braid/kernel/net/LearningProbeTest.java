@@ -32,6 +32,7 @@ class LearningProbeTest {
       space.exec("ip link set e" + name + " up");
     }
     space.exec("ip link set lan up");
+    space.awaitUp("e0", "p0", "e1", "p1", "lan");
   }
 
   @AfterEach

@@ -30,6 +30,7 @@ class LoopProbeTest {
     }
     space.exec("ip link set lan up");
     space.exec("ip link set br0 up");
+    space.awaitUp("e0", "p0", "e1", "p1", "lan");
   }
 
   @AfterEach

@@ -1,12 +1,14 @@
 package braid.kernel.net;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static org.awaitility.Awaitility.await;
 
 import braid.kernel.Fd;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
@@ -37,6 +39,16 @@ public final class Namespace implements AutoCloseable {
 
   public String exec(String command) {
     return Shell.run("ip netns exec " + name + " " + command);
+  }
+
+  /// Waits until these interfaces send. `ip link set up` returns earlier: a worker of the kernel
+  /// starts the queue of an interface that got its carrier, and until then frames are dropped.
+  public void awaitUp(String... interfaces) {
+    for (String each : interfaces) {
+      await(each + " in " + name)
+          .pollDelay(Duration.ZERO)
+          .until(() -> exec("ip link show dev " + each).contains(" state UP "));
+    }
   }
 
   /// Moves an interface of ours here and sets it up.
