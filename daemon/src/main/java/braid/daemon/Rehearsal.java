@@ -57,8 +57,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A guest and a node in one process, for a moment: a session begins, frames move, the uplink's
-/// carrier goes and comes back, the session ends. A shorter one before it is in QEMU's manner
-/// ([QemuRehearsal]).
+/// carrier goes and comes back, the session ends. The first rehearsal of a process begins with a
+/// short session in QEMU's manner ([QemuRehearsal]).
 ///
 /// **Why.** A VMM and its guest stand still from connecting until they get an answer, and the first
 /// session of a JVM takes a tenth of a second, because classes have to be loaded, system calls
@@ -139,7 +139,7 @@ public final class Rehearsal implements AutoCloseable {
     int _ = run(enough, false);
   }
 
-  /// Runs it with everything that a takeover needs.
+  /// Runs it with everything that a takeover needs, after the first rehearsal.
   ///
   /// @return how many frames came back to the guest, -1 when it failed
   static int whole() {
@@ -153,7 +153,8 @@ public final class Rehearsal implements AutoCloseable {
     }
   }
 
-  private static int run(BooleanSupplier enough, boolean whole) {
+  /// Runs it, and tells how many frames came back to the guest: -1 when it failed.
+  static int run(BooleanSupplier enough, boolean whole) {
     // Nothing else uses these parts yet, so their messages are irrelevant here.
     try (Hush _ = Hush.of("braid.host", Level.WARNING);
         Hush _ = Hush.of("braid.guest", Level.SEVERE);
@@ -215,7 +216,9 @@ public final class Rehearsal implements AutoCloseable {
     undo.own(this::endNode);
     VhostUserEndpoint server = serve();
     carrier(true);
-    QemuRehearsal.run(socket, memory, content);
+    if (!whole && !enough.getAsBoolean()) {
+      QemuRehearsal.run(socket, memory, content);
+    }
     VirtioNetPort driver = driver();
     Bond bond = bond(driver);
     guest.add(new Cable(host, bond));
