@@ -20,8 +20,8 @@ class EarlyLossTest {
 
   // With an interval of 10 ms: until the first probe, between two, and until the loss.
   private static final long QUICK = 1_250_000;
-  private static final long HURRY = 750_000;
-  private static final long LEAST = 3_125_000;
+  private static final long HURRY = 500_000;
+  private static final long LEAST = 2_500_000;
 
   private static final BondConfig CONFIG =
       Lab.STEADY.withMonitors(Continuity.GUEST, ArpTarget.of("10.0.0.1"));
@@ -87,7 +87,7 @@ class EarlyLossTest {
       }
       assertThat(earlyLoss.lost(now)).isFalse();
     }
-    assertThat(asked).as("one each 1.25 ms until 13.1 ms after the last data").isEqualTo(10);
+    assertThat(asked).as("one each 1.25 ms until 12.5 ms after the last data").isEqualTo(9);
     assertThat(earlyLoss.changesAt(0, now)).isEqualTo(Long.MAX_VALUE);
   }
 
@@ -154,7 +154,7 @@ class EarlyLossTest {
   void slownessIsForgotten() {
     slowAnswer(20 * MS);
     data(60, MS);
-    for (int i = 0; i < 9; i++) {
+    for (int i = 0; i < 10; i++) {
       earlyLoss.asked(now);
       earlyLoss.answered(now);
     }

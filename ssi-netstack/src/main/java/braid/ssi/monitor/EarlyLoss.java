@@ -3,7 +3,7 @@ package braid.ssi.monitor;
 /// Detects a dead probe target early: when steady inbound data stops, it is probed far more often.
 ///
 /// When steady data stops for an eighth of the interval, the LAN behind a member may have failed,
-/// so the target is in doubt: it is probed at once, and again after 7.5 % of the interval each.
+/// so the target is in doubt: it is probed at once, and again after 5 % of the interval each.
 /// It counts as lost when too many probes in a row have no answer and no data came either. Any
 /// frame ends the doubt. A target that answers slowly (because of a long queue, say) gets twice its
 /// recent response time. Without steady data, or when that time is not shorter than the ordinary
@@ -51,7 +51,7 @@ public final class EarlyLoss {
   public EarlyLoss(long intervalNanos, int mayMiss) {
     this.interval = intervalNanos;
     this.quick = intervalNanos / 8;
-    this.hurry = intervalNanos * 3 / 40;
+    this.hurry = intervalNanos / 20;
     this.mayMiss = mayMiss;
     this.least = quick + (mayMiss - 1) * hurry + hurry / 2;
     this.most = mayMiss * interval + interval / 2;
