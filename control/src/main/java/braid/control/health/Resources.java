@@ -5,6 +5,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryUsage;
+import java.lang.management.OperatingSystemMXBean;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,15 +15,19 @@ public final class Resources {
   private static final int HARDLY = 95;
   private static final int HEAP_NEARLY = 90;
 
+  // Each lookup goes through all beans of the platform.
+  private static final OperatingSystemMXBean SYSTEM = ManagementFactory.getOperatingSystemMXBean();
+  private static final List<MemoryPoolMXBean> POOLS = ManagementFactory.getMemoryPoolMXBeans();
+
   private Resources() {}
 
   /// Files, heap and threads.
   public static List<Condition> judge() {
     List<Condition> found = new ArrayList<>();
-    if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
+    if (SYSTEM instanceof UnixOperatingSystemMXBean system) {
       files(system.getOpenFileDescriptorCount(), system.getMaxFileDescriptorCount(), found);
     }
-    for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
+    for (MemoryPoolMXBean pool : POOLS) {
       // The use after the last collection.
       MemoryUsage usage = pool.getCollectionUsage();
       if (usage != null && usage.getMax() > 0) {
