@@ -11,8 +11,9 @@ import braid.ssi.monitor.Mep;
 /// answer, and the node has run since, so the answer would be here. That is an order of events, and
 /// holds however late any process is. Time is an argument; one thread.
 final class ProbePath {
-  /// Part of the probes' interval that the target has for its answer.
-  private static final int ANSWER_SHARE = 10;
+  /// Part of the probes' interval that the target has for its answer, at least. It is the time
+  /// between two probes in doubt, so that the third is the second proof.
+  private static final int ANSWER_SHARE = 20;
 
   private static final int PROOFS = 2;
 
