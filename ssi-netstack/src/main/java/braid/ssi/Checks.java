@@ -31,7 +31,7 @@ final class Checks implements TargetProbe.User {
   private @Nullable TargetProbe target;
   private boolean targetHeard;
 
-  /// To the target; null when there is none, or no node that speaks before it.
+  /// To the target; null when there is none.
   private @Nullable ProbePath path;
 
   /// Before the target's probes; null when there is no target.
@@ -78,7 +78,7 @@ final class Checks implements TargetProbe.User {
         case NsTarget t -> target = targets.use(config.name(), t, idle);
       }
     }
-    path = mep == null || target == null ? null : new ProbePath(port, target.intervalNanos());
+    path = target == null ? null : new ProbePath(port, target.intervalNanos());
     backlog = target == null ? null : new WireBacklog(port, target.intervalNanos());
   }
 
@@ -195,9 +195,8 @@ final class Checks implements TargetProbe.User {
   private long silenceCounts(TargetProbe silent) {
     // Twice, because a full queue may have dropped the first.
     long left = silent.askedSince() + 2 * queued;
-    return path == null || mep == null
-        ? left
-        : Math.max(left, path.silenceCounts(silent.askedSince(), mep.beat().everyNanos()));
+    long every = mep == null ? Long.MAX_VALUE : mep.beat().everyNanos();
+    return path == null ? left : Math.max(left, path.silenceCounts(silent.askedSince(), every));
   }
 
   /// How long the target has been silent.

@@ -3,8 +3,8 @@ package braid.ssi;
 import braid.port.Port;
 import braid.ssi.monitor.Mep;
 
-/// Follows probes to a target beyond another node, to tell a silent target from a process on the
-/// way that waits for a processor.
+/// Follows probes to a target, to tell a silent target from a process on the way that waits for a
+/// processor: another node, or our own, whose probes need some turns to reach its NIC.
 ///
 /// The node completes a probe when its NIC has taken it. The target's silence counts when two were
 /// completed, the second of them sent a while after the first was: the target had that time for its
@@ -68,7 +68,7 @@ final class ProbePath {
   /// From when on the target's silence counts, as far as is known now.
   ///
   /// @param every how often the node speaks: of one that speaks rarely the probes are the first to
-  ///              show that it hangs, so it is not waited for
+  ///              show that it hangs, so it is hardly waited for; [Long#MAX_VALUE] for never
   long silenceCounts(long asked, long every) {
     // A node that passes nothing on for as long as one that hangs is as bad as a silent target.
     long latest = asked + (every > interval / 2 ? interval / 2 : Mep.HUNG_NANOS);

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Doubt about a target when steady data stops; alone, and in a bond.
@@ -310,6 +311,20 @@ class EarlyLossTest {
       assertThat(lab.changes).as("stopped after %s half ms", start).hasSize(changes);
       lab.close();
     }
+  }
+
+  /// A NIC of our own has no continuity check, but probes wait for it all the same.
+  @ParameterizedTest(name = "held for {0} ms")
+  @CsvSource({"4, 0", "8, 1"})
+  void probesThatOurOwnNicHasNotTakenAreWaitedForHalfAnInterval(int millis, int failures) {
+    Lab lab = steady(2, Lab.STEADY.withMonitors(ArpTarget.of("10.0.0.1")));
+    for (int i = 0; i < 100; i++) {
+      lab.nodes.getFirst().running = i >= 2 * millis;
+      lab.peerSends();
+      lab.run(MS / 2);
+    }
+    assertThat(lab.bond.members().getFirst().failures()).isEqualTo(failures);
+    lab.close();
   }
 
   @Test
