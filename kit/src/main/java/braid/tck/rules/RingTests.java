@@ -144,8 +144,11 @@ final class RingTests {
   static void theDriverAreaIsNotWritten(Subject subject, Setup setup) {
     try (NetDriver driver = NetDriver.attach(subject, setup)) {
       byte[] before = driver.tx(0).queue().own();
-      driver.send(Packet.of(new byte[60]));
-      driver.sent();
+      // A device turns to that area after it has used a buffer; by the second it has done so once.
+      for (int i = 0; i < 2; i++) {
+        driver.send(Packet.of(new byte[60]));
+        driver.sent();
+      }
       byte[] after = driver.tx(0).queue().own();
       Broken.unless(
           Arrays.equals(before, after), "the driver area as it was", Hex.difference(before, after));
