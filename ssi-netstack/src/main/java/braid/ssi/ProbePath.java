@@ -1,6 +1,7 @@
 package braid.ssi;
 
 import braid.port.Port;
+import braid.ssi.monitor.EarlyLoss;
 import braid.ssi.monitor.Mep;
 
 /// Follows probes to a target, to tell a silent target from a process on the way that waits for a
@@ -11,10 +12,6 @@ import braid.ssi.monitor.Mep;
 /// answer, and the node has run since, so the answer would be here. That is an order of events, and
 /// holds however late any process is. Time is an argument; one thread.
 final class ProbePath {
-  /// Part of the probes' interval that the target has for its answer, at least. It is the time
-  /// between two probes in doubt, so that the third is the second proof.
-  private static final int ANSWER_SHARE = 20;
-
   private static final int PROOFS = 2;
 
   private final Port port;
@@ -49,7 +46,8 @@ final class ProbePath {
       follows = false;
       reached = 0;
     }
-    boolean proves = reached == 0 || now >= reachedAt + interval / ANSWER_SHARE;
+    // The target has the time between two probes for its answer, so the third is the second proof.
+    boolean proves = reached == 0 || now >= reachedAt + EarlyLoss.hurryNanos(interval);
     if (!follows && reached < PROOFS && proves) {
       follows = true;
       number = port.counters().txFrames.get();

@@ -51,10 +51,15 @@ public final class EarlyLoss {
   public EarlyLoss(long intervalNanos, int mayMiss) {
     this.interval = intervalNanos;
     this.quick = intervalNanos / 8;
-    this.hurry = intervalNanos / 20;
+    this.hurry = hurryNanos(intervalNanos);
     this.mayMiss = mayMiss;
     this.least = quick + (mayMiss - 1) * hurry + hurry / 2;
     this.most = mayMiss * interval + interval / 2;
+  }
+
+  /// The time between two probes in doubt, of that between two without.
+  public static long hurryNanos(long intervalNanos) {
+    return intervalNanos / 20;
   }
 
   /// Starts again.
