@@ -119,7 +119,8 @@ public final class Bond implements Port, AutoCloseable {
         new ReceiveBalance(members, inUse, hosts, known, announcer, control, counters, listener);
     this.sender = new BondSender(members, inUse, known, balance, control, counters);
     this.lastTurn = clock.nanos();
-    this.receiver = new BondReceiver(members, inUse, aggregation, hosts, balance, counters);
+    this.receiver =
+        new BondReceiver(members, inUse, aggregation, hosts, balance, control, counters);
     this.changeover =
         new Changeover(
             members, inUse, election, sender, receiver, announcer, counters.switches, listener);

@@ -22,6 +22,7 @@ final class BondCounters {
   final Counter noControlFrame = port.counter("control_no_frame");
   final Counter loopbacks = port.counter("loopback_tx");
   final Counter announced = port.counter("announced");
+  final Counter repairs = port.counter("bridge_repairs");
   final Counter clientsTold = port.counter("clients_told");
   final Counter clientsRefused = port.counter("clients_refused");
   final Counter stalls = port.counter("worker_stalls");

@@ -3,6 +3,7 @@ package braid.ssi;
 import braid.port.Counter;
 import braid.port.Ethernet;
 import braid.port.Frame;
+import braid.port.FramePool;
 import braid.ssi.lacp.Lacp;
 import braid.ssi.wire.LocalAddresses;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// | frame | active member | another in use | not in use |
 /// |---|---|---|---|
-/// | from a local host, or of a probe | dropped: our own, flooded back | | |
+/// | from a local host, or of a probe | dropped: our own, flooded back ([BridgeRepair]) | | |
 /// | unicast to a local host | taken | taken, if the mode does | taken for a grace time |
 /// | the same, with receive balancing | its own MAC | the alias there | taken for a grace time |
 /// | other | taken | dropped: a copy that the network flooded | dropped |
@@ -24,6 +25,7 @@ final class BondReceiver {
   private final Aggregation aggregation;
   private final LocalAddresses hosts;
   private final ReceiveBalance balance;
+  private final BridgeRepair repair;
   private final BondCounters counters;
   private final Frame[] batch = new Frame[BondLimits.BATCH];
   private boolean onAll;
@@ -41,12 +43,14 @@ final class BondReceiver {
       Aggregation aggregation,
       LocalAddresses hosts,
       ReceiveBalance balance,
+      FramePool control,
       BondCounters counters) {
     this.members = members;
     this.inUse = inUse;
     this.aggregation = aggregation;
     this.hosts = hosts;
     this.balance = balance;
+    this.repair = new BridgeRepair(control, counters.repairs);
     this.counters = counters;
   }
 
@@ -148,6 +152,9 @@ final class BondReceiver {
     }
     if (refusal != null) {
       refusal.add(1);
+      if (sharesMacs(member) && hosts.contains(frame.mac(Ethernet.SOURCE))) {
+        repair.cameBack(frame, member, now);
+      }
       return false;
     }
     if (balance.used() && balance.heard(frame, now)) {
@@ -189,6 +196,12 @@ final class BondReceiver {
       return aggregation.collects(member);
     }
     return inUse.isActive(member) || (aggregated && member.inUse());
+  }
+
+  /// The hosts send with their own MACs through this member and others, which the switch takes for
+  /// different links.
+  private boolean sharesMacs(Member member) {
+    return onAll && member.inUse() && !lacp && !aggregated && !balance.on();
   }
 
   private boolean takesUnicast(Member member, long now) {

@@ -1,6 +1,7 @@
 package braid.vm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -105,6 +106,33 @@ class NodeBondTest {
     lan.plug("to-a0");
     node.console().awaitAfter(mark, Pattern.compile("bond0: a1 -> a0 \\(fail back\\)"), WAIT);
     ping(vm, PEER);
+  }
+
+  @Test
+  void bridgesKnowWhereAGuestIsAfterTheLanFloodedItsBroadcastBack() {
+    start(
+        "--nic",
+        "a0=tap:brd-a0,bridge=br0,uplink=eth0",
+        "--nic",
+        "a1=tap:brd-a1,bridge=br1,uplink=eth1",
+        "--bond",
+        "bond0=a0+a1,mode=balance-rr,hold=0",
+        "--guest",
+        "vm1=" + file("vm1.sock") + ",bond=bond0");
+    UmlVm vm = guest("vm1", "10.9.0.2");
+    ping(vm, PEER);
+    String mac = vm.check("cat /sys/class/net/eth0/address");
+    // Any frame of the guest after its broadcast would teach a bridge, too.
+    lan.namespace().ip("neighbour", "replace", "10.9.0.2", "lladdr", mac, "dev", "br0");
+
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .untilAsserted(
+            () -> {
+              vm.check("ping -c 4 -i 0.01 %s; ping -b -c 1 -W 1 10.9.0.255; true".formatted(PEER));
+              assertThat(nodeA.run("bridge", "fdb", "show"))
+                  .contains(mac + " dev brd-a0", mac + " dev brd-a1");
+            });
   }
 
   @Test
