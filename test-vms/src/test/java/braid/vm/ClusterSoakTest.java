@@ -16,7 +16,9 @@ class ClusterSoakTest {
   @Test
   void nothingIsLostBetweenTheFaults() throws IOException {
     Path logs = Path.of("target", "logs", "cluster-soak");
-    ClusterSoak.Result result = ClusterSoak.run(logs, System.out, new SoakOptions(20, 4), true);
+    ClusterSoak.Result result =
+        ClusterSoak.run(
+            logs, System.out, new SoakOptions(20, 4), new ClusterSoak.Setup(true, false));
     System.out.println(result.summary());
     assertThat(result.faults()).isEmpty();
     assertThat(result.steps()).isGreaterThan(2);

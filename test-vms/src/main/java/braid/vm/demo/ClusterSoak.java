@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 /// It passes if nothing is lost between the faults, TCP carries every byte through all of them, and
 /// the memory of the guest's node does not grow ([MemoryTrend]). It also counts false alarms:
 /// members given up while nothing changed. Without faults there must be none.
+///
+/// A return, a drain and a removal break no path, so they must lose nothing either. That is judged
+/// only without bridges: a kernel's bridge now and then drops a frame before a node sees it
+/// (docs/decisions/0018).
 public final class ClusterSoak {
   private static final int NODES = 3;
   private static final int UDP_PORT = 5400;
@@ -43,9 +47,12 @@ public final class ClusterSoak {
   private static final String STALLED =
       "TCP stands still, so the rest would prove nothing. See the logs of node a and of vm1";
   private static final String NO_FAULTS = "--no-faults";
+  private static final String PACKET = "--packet";
   private static final String ABOUT =
       """
         --no-faults                break nothing: counts members that are given up without a reason
+        --packet                   uplinks by packet sockets instead of bridges: then returns, drains
+                                   and removals must lose nothing either
 
       Needs root: the nodes have network namespaces of their own. Ends with 0, with 1 when frames
       were lost or, with --no-faults, members given up without a fault, or the node's memory grew,
@@ -55,8 +62,16 @@ public final class ClusterSoak {
   /// What happens to the guest's own node: guests of user-mode Linux do not connect again.
   private static final List<FaultKind> AT_HOME = List.of(FaultKind.CARRIER, FaultKind.SILENT);
 
+  /// What is tried.
+  ///
+  /// @param faults whether anything is to break
+  /// @param packet the nodes use their uplinks by packet sockets, not through bridges
+  public record Setup(boolean faults, boolean packet) {}
+
   /// Marks around one step.
-  private record Step(String name, UdpProbe.Mark from, UdpProbe.Mark to) {}
+  ///
+  /// @param breaks a path stops working in it
+  private record Step(String name, boolean breaks, UdpProbe.Mark from, UdpProbe.Mark to) {}
 
   /// What came of it.
   ///
@@ -75,31 +90,33 @@ public final class ClusterSoak {
   private final MemoryTrend nativeMemory = new MemoryTrend("native");
   private final MemoryTrend code = new MemoryTrend("compiled code in native");
   private final boolean faults;
+  private final boolean packet;
   private long falseAlarms;
 
   /// Failures of members that are accounted for.
   private long failures;
 
-  private ClusterSoak(PrintStream out, SoakOptions options, boolean faults) {
+  private ClusterSoak(PrintStream out, SoakOptions options, Setup setup) {
     this.timeline = new Timeline(out);
     this.options = options;
-    this.faults = faults;
+    this.faults = setup.faults;
+    this.packet = setup.packet;
     this.random = new Random(options.seed());
   }
 
   /// Runs it from the command line.
   public static void main(String[] args) throws IOException {
     List<String> others = new ArrayList<>(List.of(args));
-    boolean faults = !others.remove(NO_FAULTS);
+    Setup setup = new Setup(!others.remove(NO_FAULTS), others.remove(PACKET));
     SoakOptions options =
         SoakOptions.parse(
             others.toArray(String[]::new),
-            "usage: soak cluster [--minutes N | --seconds N] [--seed N] [--no-faults]",
+            "usage: soak cluster [--minutes N | --seconds N] [--seed N] [--no-faults] [--packet]",
             ABOUT,
             new Random());
     int status = 1;
     try {
-      Result result = run(Path.of("target", "soak-logs"), System.out, options, faults);
+      Result result = run(Path.of("target", "soak-logs"), System.out, options, setup);
       System.out.println(result.summary);
       result.faults.forEach(fault -> System.out.println("FAIL " + fault));
       status = result.faults.isEmpty() ? 0 : 1;
@@ -113,12 +130,11 @@ public final class ClusterSoak {
 
   /// Runs it.
   ///
-  /// @param logs   where the logs of all programs go
-  /// @param out    gets the progress
-  /// @param faults whether anything is to break
-  public static Result run(Path logs, PrintStream out, SoakOptions options, boolean faults)
+  /// @param logs where the logs of all programs go
+  /// @param out  gets the progress
+  public static Result run(Path logs, PrintStream out, SoakOptions options, Setup setup)
       throws IOException {
-    return new ClusterSoak(out, options, faults).run(logs);
+    return new ClusterSoak(out, options, setup).run(logs);
   }
 
   private Result run(Path logs) throws IOException {
@@ -126,7 +142,7 @@ public final class ClusterSoak {
       timeline.say("start", "three nodes and a guest, seed " + options.seed());
       String bond = "mode: flowlet, hold-max: 1s, arp-target: " + Scene.PEER;
       ClusterScene scene =
-          ClusterScene.start(testbed, new ClusterScene.Settings("", NODES, 0, bond, true, false));
+          ClusterScene.start(testbed, new ClusterScene.Settings("", NODES, 0, bond, true, packet));
       UmlVm guest = scene.guest();
       scene.awaitMembers(NODES);
       TcpTransfer transfer = TcpTransfer.start(testbed, scene, guest, TCP_BYTES_PER_SECOND);
@@ -194,14 +210,15 @@ public final class ClusterSoak {
     scene.awaitMembers(NODES - broken());
     Deadline.pause(SETTLE);
     UdpProbe.Mark settled = probe.mark();
-    steps.add(new Step(harms[node] == null ? harm.back() : harm.text(), from, settled));
+    boolean over = harms[node] == null;
+    steps.add(new Step(over ? harm.back() : harm.text(), !over && !harm.planned(), from, settled));
     failures = scene.failures();
     rest(scene, probe, settled, Duration.ofMillis(random.nextInt(CALM_MILLIS)));
   }
 
   private void rest(ClusterScene scene, UdpProbe probe, UdpProbe.Mark from, Duration time) {
     Deadline.pause(time);
-    steps.add(new Step(CALM, from, probe.mark()));
+    steps.add(new Step(CALM, false, from, probe.mark()));
     long before = failures;
     failures = scene.failures();
     // Fewer when a dead node's NIC has left the bond.
@@ -224,6 +241,7 @@ public final class ClusterSoak {
   private Result judge(Traffic.Reports reports, TcpTransfer.Reports tcp, boolean alive) {
     FaultReport table = new FaultReport();
     long lost = 0;
+    long lostInChanges = 0;
     long packets = 0;
     for (Step step : steps) {
       FaultReport.Way out = FaultReport.Way.of(reports.peer(), step.from.out(), step.to.out());
@@ -232,6 +250,8 @@ public final class ClusterSoak {
       if (step.name.equals(CALM)) {
         packets += out.sent() + in.sent();
         lost += out.lost() + in.lost();
+      } else if (!step.breaks) {
+        lostInChanges += out.lost() + in.lost();
       }
     }
     List<String> wrong = new ArrayList<>();
@@ -240,6 +260,9 @@ public final class ClusterSoak {
     }
     if (lost > 0) {
       wrong.add(lost + " packets lost between the faults");
+    }
+    if (packet && lostInChanges > 0) {
+      wrong.add(lostInChanges + " packets lost in returns, drains and removals");
     }
     if (!tcp.equal()) {
       wrong.add("TCP did not carry every byte: " + tcp);
@@ -254,12 +277,14 @@ public final class ClusterSoak {
         String.format(
             Locale.ROOT,
             "%n%s%s%n%n%d packets between the faults, %d lost, %d false alarms;"
+                + " %d lost in returns, drains and removals;"
                 + " TCP: %,d bytes, SHA-256 %s%n%s%n%s%n%s",
             table.table(),
             FaultReport.LEGEND,
             packets,
             lost,
             falseAlarms,
+            lostInChanges,
             tcp.received().bytes(),
             tcp.equal() ? "equal" : "DIFFERENT",
             memory.text(),
