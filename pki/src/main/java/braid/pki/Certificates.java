@@ -161,7 +161,8 @@ public final class Certificates {
           authority.name(), "is a node's certificate, not an authority", "Name the CA's folder");
     }
     Instant end = issuer.getNotAfter().toInstant();
-    if (validity.until().isAfter(end)) {
+    // A certificate holds whole seconds.
+    if (validity.until().getEpochSecond() > end.getEpochSecond()) {
       throw new PkiException(
           name,
           "its certificate (until "

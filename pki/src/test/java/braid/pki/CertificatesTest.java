@@ -49,6 +49,14 @@ class CertificatesTest {
   }
 
   @Test
+  void aNodeMayLiveExactlyAsLongAsItsAuthority() {
+    Validity both = Validity.days(NOW.plusMillis(500), 10);
+    Identity ca = Certificates.authority("lab", both, RANDOM);
+    assertThat(Certificates.issue(ca, "a", both, RANDOM).certificate().getNotAfter())
+        .isEqualTo(ca.certificate().getNotAfter());
+  }
+
+  @Test
   void aNodeSignsNobody() {
     Identity ca = Certificates.authority("lab", Validity.days(NOW, 10), RANDOM);
     Identity node = Certificates.issue(ca, "a", Validity.days(NOW, 5), RANDOM);
