@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 /// the emulated guest.
 final class GuestTraffic {
   private static final Duration MINUTE = Duration.ofMinutes(1);
+  private static final Duration STANDSTILL = Duration.ofMinutes(2);
   private static final int UDP_PORT = 5000;
   private static final int TO_GUEST_PORT = 6000;
   private static final int TO_PEER_PORT = 6001;
@@ -86,24 +87,32 @@ final class GuestTraffic {
   }
 
   /// Waits until both TCP streams have carried this many bytes.
+  ///
+  /// @throws TestbedException when the slower one stands still for two minutes
   void awaitBytes(long bytes) {
-    Duration patience = Duration.ofMinutes(10);
-    long end = System.nanoTime() + patience.toNanos();
-    while (Math.min(progress(tcpSend.console().lines()), progress(tcpReceive.console().lines()))
-        < bytes) {
-      if (System.nanoTime() > end) {
-        throw new TestbedException(
-            "TCP carried less than "
-                + bytes
-                + " bytes in "
-                + patience.toMinutes()
-                + " minutes; last: "
-                + tcpSend.console().tail(1)
-                + ", "
-                + tcpReceive.console().tail(1));
-      }
+    Deadline moves = Deadline.in(STANDSTILL);
+    long carried = carried();
+    while (carried < bytes) {
       Deadline.pause(Duration.ofMillis(200));
+      long before = carried;
+      carried = carried();
+      if (carried > before) {
+        moves = Deadline.in(STANDSTILL);
+      } else if (moves.passed()) {
+        throw new TestbedException(
+            "TCP stands still at %d of %d bytes. The peer: %s, %s. The guest:%n%s"
+                .formatted(
+                    carried,
+                    bytes,
+                    tcpSend.console().tail(1),
+                    tcpReceive.console().tail(1),
+                    vm.check("tail -n 2 /tmp/tcp-send.log /tmp/tcp-receive.log")));
+      }
     }
+  }
+
+  private long carried() {
+    return Math.min(progress(tcpSend.console().lines()), progress(tcpReceive.console().lines()));
   }
 
   private static long progress(List<String> lines) {
