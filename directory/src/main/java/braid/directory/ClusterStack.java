@@ -19,7 +19,6 @@ import org.jgroups.protocols.pbcast.NAKACK2;
 import org.jgroups.protocols.pbcast.STABLE;
 import org.jgroups.protocols.raft.FileBasedLog;
 import org.jgroups.protocols.raft.InMemoryLog;
-import org.jgroups.protocols.raft.NO_DUPES;
 import org.jgroups.protocols.raft.RAFT;
 import org.jgroups.protocols.raft.REDIRECT;
 import org.jgroups.stack.Protocol;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// | closed connections, or FD_SOCK2 | a process that died |
 /// | FD_ALL3, VERIFY_SUSPECT2 | one that hangs, or is cut off |
 /// | NAKACK2, UNICAST3, STABLE, BoundedFragments | messages that arrive, in order, up to 16 MiB |
-/// | NO_DUPES, GMS | the members: views |
+/// | UniqueNames, GMS | the members: views |
 /// | ELECTION, RAFT, REDIRECT | one log of ownership, from any node |
 ///
 /// FD_SOCK2 opens a second port, without TLS. So with certificates it is left out, and a death is
@@ -82,7 +81,7 @@ final class ClusterStack {
     stack.add(new NAKACK2().useMcastXmit(false).logDiscardMessages(false));
     stack.add(new UNICAST3());
     stack.add(new STABLE());
-    stack.add(new NO_DUPES());
+    stack.add(new UniqueNames());
     stack.add(
         new GMS()
             .setJoinTimeout(timings.join().toMillis())

@@ -148,14 +148,17 @@ public final class JGroupsDirectory implements Directory {
   /// is alive.
   private void join() {
     ClusterTimings timings = settings.timings();
-    long deadline =
-        clock.nanos() + timings.silence().plus(timings.verify()).multipliedBy(2).toNanos();
+    long patience = timings.silence().plus(timings.verify()).multipliedBy(2).toNanos();
+    long deadline = 0;
     for (int attempt = 0; ; attempt++) {
       try {
         connect(attempt);
         return;
       } catch (SecurityException e) { // GMS throws this when the group refuses
-        if (clock.nanos() - deadline > 0) {
+        if (attempt == 0) {
+          // From now: on a busy machine the first attempt alone can take as long.
+          deadline = clock.nanos() + patience;
+        } else if (clock.nanos() - deadline > 0) {
           throw new DirectoryException(
               Reason.DUPLICATE_NODE,
               "cluster '"

@@ -11,15 +11,20 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.awaitility.core.ConditionFactory;
+import org.jgroups.JChannel;
 import org.jgroups.Message;
 import org.jgroups.protocols.DISCARD;
 import org.jgroups.protocols.TP;
+import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.stack.Protocol;
 import org.jgroups.stack.ProtocolStack;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -254,6 +259,34 @@ class JGroupsDirectoryTest {
     public Object up(Message message) {
       LockSupport.parkNanos(Cluster.SHORT.join().toNanos() / 2);
       return up_prot.up(message);
+    }
+  }
+
+  @Test
+  void aNodeThatAsksTwiceToJoinIsNotItsOwnTwin() throws Exception {
+    try (Cluster cluster = new Cluster(null, null, "a")) {
+      JChannel first = Objects.requireNonNull(cluster.open("a").channel());
+      FirstWelcomeLost lost = new FirstWelcomeLost();
+      first.getProtocolStack().insertProtocol(lost, ProtocolStack.Position.BELOW, GMS.class);
+      long views = first.getView().getViewId().getId();
+
+      JGroupsDirectory second = cluster.open(cluster.settings("n", Cluster.freePort(), null));
+
+      assertThat(lost.welcomes).as("answers, the lost one among them").hasValueGreaterThan(1);
+      assertThat(second.map().members()).containsExactly("a", "n");
+      assertThat(first.getView().getViewId().getId()).as("let in once").isEqualTo(views + 1);
+    }
+  }
+
+  /// A coordinator whose first answer to a joining node does not arrive.
+  private static final class FirstWelcomeLost extends Protocol {
+    final AtomicInteger welcomes = new AtomicInteger();
+
+    @Override
+    public @Nullable Object down(Message message) {
+      GMS.GmsHeader header = message.getHeader(up_prot.getId());
+      boolean welcome = header != null && header.getType() == GMS.GmsHeader.JOIN_RSP;
+      return welcome && welcomes.getAndIncrement() == 0 ? null : down_prot.down(message);
     }
   }
 
