@@ -33,6 +33,13 @@ class ShortestTest {
     assertThat(left).hasSize(3).allMatch(each -> each % 10 == 0);
   }
 
+  /// All together were lucky; otherwise any earlier step ends the session before the fault.
+  @Test
+  void aStepIsFoundBehindOthersThatMostlyHideIt() {
+    assertThat(Shortest.of(HUNDRED, list -> list.equals(HUNDRED) || list.indexOf(70) == 0))
+        .containsExactly(70);
+  }
+
   @Test
   void aFaultThatNeedsNothingLeavesNothing() {
     assertThat(Shortest.of(HUNDRED, _ -> true)).isEmpty();

@@ -26,13 +26,14 @@ final class Mixture {
   private static final int SEND_MILLIS = 500;
   private static final long EVERY_PROTOCOL_FEATURE = 0x1_ffff & ~(1L << 14);
 
-  private final Random random = new Random();
+  private final Random random;
   private final KitGuest guest;
 
   /// Of packed rings, counted through all rounds.
   private final int[] written = new int[2];
 
-  private Mixture(KitGuest guest) {
+  private Mixture(KitGuest guest, Random random) {
+    this.random = random;
     this.guest = guest;
   }
 
@@ -52,7 +53,7 @@ final class Mixture {
     try (KitGuest guest = KitGuest.negotiated(subject, wanted, EVERY_PROTOCOL_FEATURE)) {
       guest.link().sendPatience(SEND_MILLIS);
       guest.link().send(Request.SET_BACKEND_REQ_FD, new byte[0], pair.getFirst().fd());
-      Mixture mixture = new Mixture(guest);
+      Mixture mixture = new Mixture(guest, random);
       guest.shareMemory();
       mixture.iotlb(IOTLB_UPDATE, 0, KitGuest.BYTES);
       guest.link().send(Request.SET_STATUS, new PayloadBytes().u64(0xf).done());
