@@ -242,6 +242,16 @@ final class GuestUnit {
     }
   }
 
+  /// On the worker: its frames wait in its queues, or go on. A refused guest has no cable.
+  void hold(boolean on) {
+    if (cable != null) {
+      threads.worker().remove(cable);
+      if (!on) {
+        threads.worker().add(cable);
+      }
+    }
+  }
+
   private void unplug() {
     Cable old = cable;
     cable = null;

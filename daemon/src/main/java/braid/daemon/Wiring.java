@@ -94,9 +94,11 @@ final class Wiring {
     before = from;
   }
 
-  /// The other node has stopped: the NICs are ours.
+  /// The other node has stopped, and the queues of all its guests run here. Frames have waited for
+  /// that where they came from: a switch would drop those for a guest that is late.
   void inherited() {
     before = null;
+    threads.run(() -> guests.values().forEach(guest -> guest.hold(false)));
     nics.values().forEach(nic -> nic.hold(false));
   }
 
@@ -137,6 +139,7 @@ final class Wiring {
     next.nics().forEach(nic -> attempt(problems, nic, () -> mtu(nic, next)));
     for (GuestUnit guest : fresh) {
       if (before != null) {
+        threads.run(() -> guest.hold(true));
         before.guest(guest.spec().name()).ifPresent(guest.server()::inherit);
       }
       attempt(problems, guest, guest::start);

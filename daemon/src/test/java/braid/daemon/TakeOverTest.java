@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import braid.control.NodeView;
 import braid.daemon.config.NodeYaml;
+import braid.host.session.VhostUserEndpoint;
 import braid.kernel.UnixListener;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
@@ -13,6 +14,7 @@ import braid.pki.Certificates;
 import braid.pki.Identity;
 import braid.pki.PemFiles;
 import braid.pki.Validity;
+import braid.ssi.vswitch.SwitchConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -28,6 +30,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.logging.Filter;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,6 +47,9 @@ class TakeOverTest {
   private static final Validity DAY = Validity.days(Instant.now(), 1);
   private static final long ONE = 0x0200_0000_0011L;
   private static final long OTHER = 0x0200_0000_0022L;
+
+  /// A test's guest can hold 64 frames back, and forgets further ones.
+  private static final int UNDER_WAY_MAX = 48;
 
   @TempDir Path dir;
 
@@ -127,6 +134,34 @@ class TakeOverTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void guestsStayConnectedAndNoFrameIsLost(int workers) throws Exception {
+    assertThatNoFrameIsLost(workers, () -> {});
+  }
+
+  /// The thread of the receiver's session is kept, by a line that it logs, for longer than a switch
+  /// keeps a frame.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void framesWaitForAGuestThatGoesOnLaterThanTheirSender(int workers) throws Exception {
+    Logger log = Logger.getLogger(VhostUserEndpoint.class.getName());
+    AtomicBoolean kept = new AtomicBoolean();
+    Filter slow =
+        line -> {
+          if (line.getMessage().equals("vm2: front-end connected")) {
+            kept.set(true);
+            LockSupport.parkNanos(5 * SwitchConfig.NIC.staleNanos());
+          }
+          return true;
+        };
+    try {
+      assertThatNoFrameIsLost(workers, () -> log.setFilter(slow));
+    } finally {
+      log.setFilter(null);
+    }
+    assertThat(kept).isTrue();
+  }
+
+  /// @param before runs when one guest sends to the other, just before the takeover
+  private void assertThatNoFrameIsLost(int workers, Runnable before) throws Exception {
     node.close();
     Files.writeString(file, "workers: " + workers + "\n", StandardOpenOption.APPEND);
     node = Node.start(NodeYaml.written(file), source(), over::countDown);
@@ -136,17 +171,19 @@ class TakeOverTest {
       await().until(() -> other.received(ONE) == 0);
       AtomicBoolean enough = new AtomicBoolean();
       AtomicInteger sent = new AtomicInteger();
+      AtomicInteger received = new AtomicInteger();
       Thread sender =
           Thread.ofPlatform()
               .start(
                   () -> {
                     while (!enough.get()) {
-                      one.send(ONE);
-                      sent.incrementAndGet();
-                      LockSupport.parkNanos(5_000_000); // the guest can hold 64 frames back
+                      if (sent.get() - received.get() < UNDER_WAY_MAX) {
+                        one.send(ONE);
+                        sent.incrementAndGet();
+                      }
+                      LockSupport.parkNanos(5_000_000);
                     }
                   });
-      AtomicInteger received = new AtomicInteger();
       Thread receiver =
           Thread.ofPlatform()
               .start(
@@ -155,6 +192,7 @@ class TakeOverTest {
                       received.addAndGet(other.received(ONE));
                     }
                   });
+      before.run();
       takeOver();
       enough.set(true);
       sender.join();
