@@ -26,6 +26,14 @@ public sealed interface Guest extends AutoCloseable permits QemuVm, MovableVm, U
     return agent().check(script, Duration.ofMinutes(1));
   }
 
+  /// Pings until one request is answered, which must be within a minute.
+  ///
+  /// @param address of the one that is to answer
+  default void pingUntilAnswered(String address) {
+    // With its path: the shell of QEMU's guests would take BusyBox's.
+    check("until /bin/ping -c 1 -w 1 " + address + "; do sleep 0.1; done");
+  }
+
   /// Ends the machine.
   @Override
   void close();

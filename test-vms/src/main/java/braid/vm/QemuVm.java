@@ -187,7 +187,11 @@ public final class QemuVm implements Guest {
 
     /// Sets the number of processors.
     ///
-    /// @param count of virtual processors
+    /// Several use x2APIC, which is reached by registers and not by memory. While one processor
+    /// changes the memory map, as Linux does to size a BAR, QEMU 10.0 may look another's access to
+    /// a device up in the wrong map; the guest then loses that processor's timer, or QEMU aborts.
+    ///
+    /// @param count of virtual processors; more than one needs [Version#DEBIAN_13]
     /// @return this
     public Builder processors(int count) {
       processors = count;
@@ -339,8 +343,12 @@ public final class QemuVm implements Guest {
               files.initramfs().toString(),
               "-append",
               String.join(" ", kernelWords)));
-      if (iommu != null) {
-        // Before the NICs, because QEMU translates only for later devices.
+      // Before the NICs, because QEMU translates only for later devices.
+      if (processors > 1) {
+        // Linux takes x2APIC only with remapped interrupts.
+        String unit = iommu != null ? iommu : "intel-iommu,intremap=on,dma-translation=off";
+        command.addAll(List.of("-device", unit + ",eim=on"));
+      } else if (iommu != null) {
         command.addAll(List.of("-device", iommu));
       }
       String properties =

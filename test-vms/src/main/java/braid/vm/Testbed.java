@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -84,7 +85,7 @@ public final class Testbed implements AutoCloseable {
   /// @param name unique within this testbed
   /// @return removed with the testbed
   public Namespace namespace(String name) {
-    return own(Namespace.create(prefix + "-" + name));
+    return make(() -> Namespace.create(prefix + "-" + name));
   }
 
   /// Starts a process.
@@ -141,7 +142,7 @@ public final class Testbed implements AutoCloseable {
     List<String> whole = namespace == null ? command : namespace.within(command);
     ProcessBuilder builder = new ProcessBuilder(whole);
     builder.environment().put("TMPDIR", directory.toString());
-    return own(Child.start(name, builder, logs.resolve(name + ".log"), divert, shell));
+    return make(() -> Child.start(name, builder, logs.resolve(name + ".log"), divert, shell));
   }
 
   /// A shell for short commands.
@@ -149,7 +150,18 @@ public final class Testbed implements AutoCloseable {
   /// @param namespace to run them in
   /// @return ended with the testbed
   Shell shell(Namespace namespace) {
-    return own(Shell.start(namespace.within(List.of("/bin/sh"))));
+    return make(() -> Shell.start(namespace.within(List.of("/bin/sh"))));
+  }
+
+  /// Makes something and owns it in one step. After Ctrl-C the main thread goes on beside the
+  /// clean-up, and what it made then would outlive this program.
+  private <T extends AutoCloseable> T make(Supplier<T> maker) {
+    synchronized (owned) {
+      if (closed) {
+        throw new TestbedException("the testbed is closed");
+      }
+      return own(maker.get());
+    }
   }
 
   /// Adds something to be closed with the testbed, before all earlier things.

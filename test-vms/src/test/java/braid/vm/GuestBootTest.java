@@ -70,12 +70,14 @@ class GuestBootTest {
     QemuVm vm =
         QemuVm.builder("braid")
             .braid(null)
+            .processors(2)
             .nic(new Nic.User(MAC))
             .script("echo SCRIPT ran")
             .start(testbed);
     vm.awaitReady(Guest.BOOT);
 
     assertThat(vm.check("java -version")).contains("25");
+    assertThat(vm.check("dmesg")).as("see QemuVm.Builder#processors").contains("x2apic enabled");
     assertThat(vm.check("cat /sys/bus/pci/devices/*/class")).contains("0x020000");
     assertThat(vm.check("ls /sys/class/net")).isEqualTo("lo");
     assertThat(vm.check("ls /sys/kernel/iommu_groups | wc -l")).isNotEqualTo("0");

@@ -330,7 +330,7 @@ class NodeBondTest {
 
   private static void ping(UmlVm vm, String address) {
     // The first may be lost to a switch that still learns.
-    vm.check("until ping -c 1 -W 1 -q " + address + " >/dev/null; do true; done");
+    vm.pingUntilAnswered(address);
     new Pings(20, 50, address).assertAnswered(vm);
   }
 

@@ -197,7 +197,7 @@ class NodeGuestTest {
       awaitCarrier(vm, 1);
       // What waits for the peer's address when the guest gives its search up gets an error, and so
       // does a ping: the search may have begun while the link was down.
-      vm.check("until /bin/ping -c 1 -w 1 " + HOST + "; do :; done");
+      vm.pingUntilAnswered(HOST);
       assertThat(vm.check("/bin/ping -c 20 -i 0.1 " + HOST)).contains("20 received");
     }
     marks.add(probe.mark());

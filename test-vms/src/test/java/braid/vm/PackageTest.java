@@ -138,14 +138,13 @@ class PackageTest {
               .address(GUEST + "/24")
               .start(testbed);
       vm.awaitReady(Guest.BOOT);
-      String ping = "until /bin/ping -c 1 -w 1 %s; do :; done; /bin/ping -c 5 -i 0.2 %s";
-      assertThat(vm.check(ping.formatted(PEER, PEER))).contains("5 received");
+      assertReachesPeer(vm);
       box.run("systemctl", "restart", "braid");
-      assertThat(vm.check(ping.formatted(PEER, PEER))).contains("5 received");
+      assertReachesPeer(vm);
 
       assertThat(box.run("braid", "cluster", "init")).contains("Next: systemctl restart braid");
       box.run("systemctl", "restart", "braid");
-      assertThat(vm.check(ping.formatted(PEER, PEER))).contains("5 received");
+      assertReachesPeer(vm);
       assertThat(box.run("braid", "status")).containsPattern("directory +jgroups.*fresh");
 
       String before = mainProcess(box);
@@ -207,6 +206,11 @@ class PackageTest {
             box.run("journalctl", "--unit=braid", "BRAID_EVENT=active-changed", "BRAID_FROM=left"))
         .contains("uplinks: left -> right (carrier");
     assertThat(vm.check("cat /sys/class/net/eth0/carrier_changes")).isEqualTo(changes);
+  }
+
+  private static void assertReachesPeer(Guest vm) {
+    vm.pingUntilAnswered(PEER);
+    assertThat(vm.check("/bin/ping -c 5 -i 0.2 " + PEER)).contains("5 received");
   }
 
   private static String mainProcess(DebianBox box) {

@@ -34,6 +34,17 @@ class TestbedTest {
     assertThat(Testbed.run(List.of("ip", "netns", "list"))).doesNotContain(namespace);
   }
 
+  /// After Ctrl-C the main thread may be about to start a guest.
+  @Test
+  void nothingStartsAfterClosing() {
+    Testbed testbed = Testbed.open(LOGS);
+    testbed.close();
+
+    assertThatThrownBy(() -> testbed.start("late", null, List.of("sleep", "10")))
+        .hasMessage("the testbed is closed");
+    assertThatThrownBy(() -> testbed.namespace("late")).hasMessage("the testbed is closed");
+  }
+
   @Test
   void theNextTestbedRemovesWhatAKilledOneLeft() throws Exception {
     // The id of a process that is gone.

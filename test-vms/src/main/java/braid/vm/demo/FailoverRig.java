@@ -31,9 +31,11 @@ public final class FailoverRig {
     this.stack = vm.agent().start(String.join(" ", command));
     stack.output().await(GUEST_READY, WAIT);
     vm.check("ip address add " + Scene.GUEST + "/24 dev ssi0");
+    // The interface is there before its first member is: seconds earlier, on a busy host.
+    vm.pingUntilAnswered(Scene.PEER);
   }
 
-  /// Starts all; returns when `ssi0` has its address.
+  /// Starts all; returns when `ssi0` has its address and the peer answers.
   ///
   /// @param guestOptions more options of `braid guest`
   public static FailoverRig start(Testbed testbed, List<String> guestOptions) {

@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 final class GuestTraffic {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final Duration STANDSTILL = Duration.ofMinutes(2);
+  private static final Pattern PROGRESS = Pattern.compile("^progress ");
   private static final int UDP_PORT = 5000;
   private static final int TO_GUEST_PORT = 6000;
   private static final int TO_PEER_PORT = 6001;
@@ -39,7 +40,7 @@ final class GuestTraffic {
   private final Child tcpSend;
   private final Child tcpReceive;
 
-  /// Begins.
+  /// Begins, and returns when both TCP streams carry data.
   ///
   /// @param prefix of the names of its logs
   /// @param vm     at [Scene#GUEST]
@@ -47,7 +48,6 @@ final class GuestTraffic {
   GuestTraffic(Testbed testbed, String prefix, Guest vm, Namespace lan) {
     this.vm = vm;
     String traffic = GuestFiles.here().traffic().toString();
-    udp = UdpProbe.start(testbed, prefix + "peer-udp", vm, lan, Scene.GUEST, Scene.PEER, UDP_PORT);
     tcpReceive =
         testbed.start(
             prefix + "peer-tcp-receive", lan, List.of(traffic, "tcp-receive", port(TO_PEER_PORT)));
@@ -58,6 +58,9 @@ final class GuestTraffic {
         "tcp-send %s %d 1000000000000 %d %s"
             .formatted(Scene.PEER, TO_PEER_PORT, BYTES_PER_SECOND, GUEST_SEED),
         "tcp-send");
+    // Nothing floods the guest before it has connected. A JVM that has just started under emulation
+    // may take a fifth of what is sent, and connect(2) gives up when three ARP answers are lost.
+    tcpReceive.console().await(PROGRESS, MINUTE);
     tcpSend =
         testbed.start(
             prefix + "peer-tcp-send",
@@ -70,6 +73,8 @@ final class GuestTraffic {
                 "1000000000000",
                 Long.toString(BYTES_PER_SECOND),
                 PEER_SEED));
+    tcpSend.console().await(PROGRESS, MINUTE);
+    udp = UdpProbe.start(testbed, prefix + "peer-udp", vm, lan, Scene.GUEST, Scene.PEER, UDP_PORT);
   }
 
   private static String port(int number) {
