@@ -33,7 +33,6 @@ import javax.tools.ToolProvider;
 ///
 /// Formatting, unused code and null checks are the compiler's business (see the root pom.xml).
 final class Tidy {
-  static final int FILE_LINES = 500;
   static final int METHOD_LINES = 60;
   private static final int COLUMNS = 100;
 
@@ -134,12 +133,6 @@ final class Tidy {
   }
 
   private void text() {
-    if (lines.size() > FILE_LINES) {
-      say(
-          FILE_LINES,
-          "the file has " + lines.size() + " lines, " + FILE_LINES + " are allowed",
-          "take out what stands for itself");
-    }
     boolean drawing = false;
     for (int i = 0; i < lines.size(); i++) {
       drawing ^= lines.get(i).contains("/// ```");

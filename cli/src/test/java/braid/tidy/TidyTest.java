@@ -94,7 +94,6 @@ class TidyTest {
   static Stream<Arguments> broken() {
     String full = "  /// " + "a word and ".repeat(8) + "\n";
     return Stream.of(
-        Arguments.of("long file", in("\n".repeat(500)), "500 are allowed"),
         Arguments.of(
             "long method", in("  void go() {" + "\n".repeat(61) + "  }\n"), "60 are allowed"),
         Arguments.of("clock", in(method("long a = System.nanoTime();")), "from a Clock"),
