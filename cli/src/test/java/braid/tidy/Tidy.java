@@ -24,6 +24,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.tools.JavaCompiler;
+import javax.tools.JavaFileManager;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
@@ -82,6 +84,11 @@ final class Tidy {
         Memory: is the place for it
         DescriptorWalk: reads a guest's descriptors, and virtio-spec does not know Memory
       """;
+
+  private static final JavaCompiler JAVAC = ToolProvider.getSystemJavaCompiler();
+
+  /// Shared: a new file manager opens every jar of the class path.
+  private static final JavaFileManager FILES = JAVAC.getStandardFileManager(null, null, null);
 
   private static final Set<String> EXCEPTED = exceptions();
   private static final List<String> MEASURING = List.of("bench/", "test-vms/");
@@ -174,8 +181,7 @@ final class Tidy {
         };
     JavacTask task =
         (JavacTask)
-            ToolProvider.getSystemJavaCompiler()
-                .getTask(null, null, _ -> {}, List.of("-proc:none"), null, List.of(source));
+            JAVAC.getTask(null, FILES, _ -> {}, List.of("-proc:none"), null, List.of(source));
     try {
       for (CompilationUnitTree unit : task.parse()) {
         new Rules(unit, Trees.instance(task).getSourcePositions()).scan(unit, null);
