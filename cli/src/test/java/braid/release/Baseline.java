@@ -1,0 +1,79 @@
+package braid.release;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// What a build offers, as facts about subjects: a type and its members, a command and its flags.
+/// In a file each subject is a line, and its facts are the indented lines below it.
+final class Baseline {
+  /// The root of this checkout; tests run in their module's directory.
+  static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
+
+  /// Where the baselines of the last release are kept.
+  static final Path RELEASED = CHECKOUT.resolve("cli/src/test/resources/released");
+
+  private final SortedMap<String, SortedSet<String>> facts = new TreeMap<>();
+
+  /// Reads a file of [#RELEASED].
+  static Baseline released(String name) throws IOException {
+    Baseline baseline = new Baseline();
+    String subject = "";
+    for (String line : Files.readAllLines(RELEASED.resolve(name))) {
+      if (line.startsWith(" ")) {
+        baseline.add(subject, line.strip());
+      } else {
+        subject = line;
+      }
+    }
+    return baseline;
+  }
+
+  void add(String subject, String fact) {
+    facts.computeIfAbsent(subject, _ -> new TreeSet<>()).add(fact);
+  }
+
+  boolean has(String subject) {
+    return facts.containsKey(subject);
+  }
+
+  /// The facts about a subject, sorted; empty for an unknown subject.
+  List<String> of(String subject) {
+    return List.copyOf(facts.getOrDefault(subject, new TreeSet<>()));
+  }
+
+  List<String> subjects() {
+    return List.copyOf(facts.keySet());
+  }
+
+  /// The facts that `other` lacks, each as `subject: fact`.
+  List<String> missingFrom(Baseline other) {
+    return facts.entrySet().stream()
+        .flatMap(
+            entry ->
+                entry.getValue().stream()
+                    .filter(fact -> !other.states(entry.getKey(), fact))
+                    .map(fact -> entry.getKey() + ": " + fact))
+        .toList();
+  }
+
+  private boolean states(String subject, String fact) {
+    SortedSet<String> known = facts.get(subject);
+    return known != null && known.contains(fact);
+  }
+
+  void write(Path file) throws IOException {
+    StringBuilder text = new StringBuilder();
+    facts.forEach(
+        (subject, lines) -> {
+          text.append(subject).append('\n');
+          lines.forEach(fact -> text.append(' ').append(fact).append('\n'));
+        });
+    Files.writeString(file, text);
+  }
+}
