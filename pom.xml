@@ -50,10 +50,13 @@
     <version.prometheus>1.10.0</version.prometheus>
     <version.jcstress>0.16</version.jcstress>
     <version.jmh>1.37</version.jmh>
+    <version.mockito>5.24.0</version.mockito>
+    <!-- Given at start: the JDK warns about agents that attach later, and will refuse them. -->
+    <mockito.agent>-javaagent:"${settings.localRepository}/org/mockito/mockito-core/${version.mockito}/mockito-core-${version.mockito}.jar"</mockito.agent>
     <!-- ./dev says which commit it builds, and its date. -->
     <braid.commit/>
     <argLine/>
-    <!-- Tests that start processes, namespaces or machines carry @Tag("real"); ./dev test -fast leaves them out. -->
+    <!-- JUnit tags to leave out. "real": starts processes, namespaces or machines. "long": not in the default ./dev test. -->
     <excludedGroups/>
   </properties>
 
@@ -89,6 +92,7 @@
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${version.prometheus}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>2.2.2</version></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>5.14.4</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>org.mockito</groupId><artifactId>mockito-bom</artifactId><version>${version.mockito}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>3.27.7</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.3.0</version></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><version>0.30.0</version></dependency>
@@ -101,6 +105,7 @@
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.mockito</groupId><artifactId>mockito-junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk14</artifactId><scope>test</scope></dependency>
   </dependencies>
 
@@ -163,7 +168,7 @@
         <configuration>
           <!-- Class path at run time: what the application does too (module-info is the compile-time border). -->
           <useModulePath>false</useModulePath>
-          <argLine>@{argLine} -ea --enable-native-access=ALL-UNNAMED -Xshare:auto</argLine>
+          <argLine>@{argLine} ${mockito.agent} -ea --enable-native-access=ALL-UNNAMED -Xshare:auto</argLine>
           <excludedGroups>${excludedGroups}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
