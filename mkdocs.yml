@@ -7,24 +7,35 @@ theme: {name: readthedocs, highlightjs: false}
 plugins: [search]
 nav:
   - Braid: index.md
-  - Start here: start.md
-  - How to:
-      - Configuration and clusters: configuration.md
+  - Start:
+      - Quick start: start.md
+      - Concepts: concepts.md
+      - Limits: limits.md
+  - Guides:
+      - NIC types: nics.md
+      - Bonds: bonds.md
+      - Failure detection: failure-detection.md
+      - Guests: guests.md
+      - Clusters: cluster.md
+      - Upgrades and migration: upgrades.md
       - Operating a node: operating.md
       - The live page: page.md
-      - libvirt, Proxmox VE, Prometheus: integrations.md
-      - When something is wrong: troubleshooting.md
-  - Concepts:
-      - How it works: concepts.md
-      - Architecture: architecture.md
+      - Tuning: tuning.md
+      - Integrations: integrations.md
+      - Troubleshooting: troubleshooting.md
+  - Reference:
+      - Configuration: configuration.md
+      - Commands: commands.md
+      - Control protocol: control-protocol.md
+      - Metrics and health: metrics.md
       - Glossary: glossary.md
       - Security: security.md
-  - Reference:
-      - Metrics and health: metrics.md
-      - Control protocol: control-protocol.md
+  - Evidence:
+      - Performance: numbers.md
       - Conformance: conformance.md
-  - Figures:
-      - Measured: numbers.md
       - The paper's claims: claims.md
-  - Contributing: contributing.md
-  - Changes: changelog.md
+  - Developers:
+      - Architecture: architecture.md
+      - Contributing: contributing.md
+      - Decisions: decisions/index.md
+      - Changelog: changelog.md

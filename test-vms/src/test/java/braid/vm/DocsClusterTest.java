@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The cluster of three hosts in docs/configuration.md, exactly as written there: from nothing to a
+/// The cluster of three hosts in docs/cluster.md, exactly as written there: from nothing to a
 /// guest on the NICs of all three, by its commands alone. Each host is a network namespace with a
 /// name, an /etc, a /run and a /var/lib of its own.
 @Tag("real")
@@ -35,7 +35,7 @@ class DocsClusterTest {
 
   @Test
   void threeHostsFromNothingAreOneClusterForAGuest() throws Exception {
-    Matcher section = SECTION.matcher(Files.readString(Path.of("..", "docs", "configuration.md")));
+    Matcher section = SECTION.matcher(Files.readString(Path.of("..", "docs", "cluster.md")));
     assertThat(section.find()).as("the section of the docs").isTrue();
     List<String> shell = blocks(section.group(1), "sh");
     assertThat(shell).hasSize(2);
