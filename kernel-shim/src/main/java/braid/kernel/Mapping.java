@@ -12,11 +12,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// [#segment] dies with the mapping: an access after close throws instead of crashing. Code that
 /// keeps native addresses (frames, io_uring operations) has no such guard: its owner closes the
 /// mapping only when no operation is in flight and no frame is held.
+///
+/// No mapping goes into a core dump. They hold guests' memory and frames, and dumping a shared file
+/// would allocate all of its pages.
 public final class Mapping implements AutoCloseable {
   /// A huge page of x86-64, and of most others.
   private static final long HUGE_PAGE_BYTES = 2 << 20;
 
   private static final long PAGE_BYTES = 4096;
+
+  /// asm-generic/mman-common.h.
+  private static final int MADV_DONTDUMP = 16;
 
   private final long address;
   private final long length;
@@ -28,6 +34,13 @@ public final class Mapping implements AutoCloseable {
     this.address = address;
     this.length = length;
     this.segment = MemorySegment.ofAddress(address).reinterpret(length, arena, null);
+    excludeFromDumps(address, length);
+  }
+
+  /// The flag belongs to a mapping, so whatever is mapped over a range needs it again.
+  private static void excludeFromDumps(long address, long length) {
+    // For a range that was just mapped, this fails only when the process has too many mappings.
+    Linux.madvise(address, length, MADV_DONTDUMP);
   }
 
   /// Maps a part of a file, shared with all who map it, for reading and writing.
@@ -76,6 +89,7 @@ public final class Mapping implements AutoCloseable {
             offset),
         "mmap",
         "map " + bytes + " bytes of " + fd + " at " + offset + " into a window");
+    excludeFromDumps(address + at, bytes);
   }
 
   /// Zeroed memory of our own, shared with nobody.
@@ -199,6 +213,7 @@ public final class Mapping implements AutoCloseable {
             0),
         "mmap",
         "replace " + length + " bytes");
+    excludeFromDumps(address, length);
   }
 
   /// Keeps all pages in RAM.
