@@ -125,6 +125,8 @@ final class QueueState {
         where
             .format()
             .device(opened.ring(), setup.features(), addresses, setup.base(), pool.scratch());
+    // After a crash, front-ends do not know where a packed ring stood.
+    queue.markSkipped();
     device = queue;
     if (sent != null) {
       long ring = addresses.memory().identity() * 31 + where.descriptor() | 1;

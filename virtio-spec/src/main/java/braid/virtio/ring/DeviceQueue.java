@@ -142,4 +142,8 @@ public sealed interface DeviceQueue permits SplitDeviceQueue, PackedDeviceQueue 
 
   /// The same for the next chain that will be taken.
   int position();
+
+  /// From now on the ring alone tells a device that follows this one where to go on, at the price
+  /// of writing the entries that the driver skips. A split ring always does.
+  default void markSkipped() {}
 }

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// until then the driver sees none of them: a frame in several buffers never appears by halves
 /// (2.8.9). With IN_ORDER one descriptor stands for all, if they were only read (2.8.8).
 ///
+/// After [#markSkipped] the entries that the driver skips, in such a batch or in a list of
+/// descriptors, are marked as used all the same; see [PackedRestart].
+///
 /// **Trust.** The driver may write anything at any time, into entries that we have too. What we
 /// need later of a chain we took is kept in own memory.
 public final class PackedDeviceQueue implements DeviceQueue {
@@ -75,6 +78,7 @@ public final class PackedDeviceQueue implements DeviceQueue {
   private boolean writable;
 
   private boolean held;
+  private boolean marksSkipped;
   private RingFault fault = RingFault.NONE;
 
   /// Takes over a ring.
@@ -102,6 +106,11 @@ public final class PackedDeviceQueue implements DeviceQueue {
     next = oldest;
     seen = oldest;
     calls = new PackedCalls(ring, Feature.EVENT_IDX.in(features), oldest);
+  }
+
+  @Override
+  public void markSkipped() {
+    marksSkipped = true;
   }
 
   @Override
@@ -403,9 +412,11 @@ public final class PackedDeviceQueue implements DeviceQueue {
     if (inOrder && !writable) {
       int last = after(begin, count - 1, size);
       first = used[entry(after(last, 2 * size + 1 - entries[entry(last, size)], size), size)];
-    } else if (lists || original != null) {
-      publishEach(after(begin, entries[head], size));
-    } else {
+    }
+    boolean others = marksSkipped || !inOrder || writable;
+    if (others && (lists || original != null)) {
+      publishEach(begin);
+    } else if (others) {
       int here = Math.min(count, size - head);
       publish(head + 1, head + here, PackedRing.used(begin, size));
       publish(0, count - here, PackedRing.used(after(begin, here, size), size));
@@ -432,11 +443,20 @@ public final class PackedDeviceQueue implements DeviceQueue {
     return (word & ~DONE) | lap;
   }
 
-  private void publishEach(int from) {
-    for (int at = from; at != oldest; at = after(at, entries[entry(at, size)], size)) {
-      int entry = entry(at, size);
-      publish(entry, entry + 1, PackedRing.used(at, size));
-      show(entry);
+  /// Writes the entries behind `begin`, each with the used descriptor of its chain.
+  private void publishEach(int begin) {
+    int at = begin;
+    while (at != oldest) {
+      int head = entry(at, size);
+      for (int i = 0; i < entries[head]; i++) {
+        if (at != begin && (i == 0 || marksSkipped)) {
+          int entry = entry(at, size);
+          desc.set(
+              U64, (long) entry * DESC_BYTES + 8, shown(used[head], PackedRing.used(at, size)));
+          show(entry);
+        }
+        at = after(at, 1, size);
+      }
     }
   }
 
