@@ -43,8 +43,8 @@ final class ControlCommands {
   private static final int RX_NOBCAST = 5;
 
   private static final int RX_ALLMULTI = 1;
-  private static final int CLASS_MAC = 1;
-  private static final int MAC_TABLE_SET = 0;
+  static final int CLASS_MAC = 1;
+  static final int MAC_TABLE_SET = 0;
   private static final int MAC_ADDR_SET = 1;
   static final int CLASS_VLAN = 2;
   static final int VLAN_ADD = 0;
@@ -66,7 +66,7 @@ final class ControlCommands {
   private static final int STATS_QUERY = 0;
   private static final int STATS_GET = 1;
 
-  private static final int MAC_BYTES = 6;
+  static final int MAC_BYTES = 6;
 
   private final ReceiveFilter filter;
   private final HashReport report;
@@ -79,6 +79,9 @@ final class ControlCommands {
   private final StandingOrders orders = new StandingOrders();
   private LongPredicate addresses = _ -> true;
   private long features;
+
+  /// The driver has said from which pairs it wants to receive.
+  private boolean steered;
 
   /// @param filter   set by commands about addresses and VLANs
   /// @param report   set by those about hashes
@@ -118,6 +121,7 @@ final class ControlCommands {
   /// @param mac address in the configuration space from now on
   void reset(long mac) {
     orders.clear();
+    steered = false;
     filter.reset(mac);
     listener.get().address(mac);
     report.by(null);
@@ -135,12 +139,14 @@ final class ControlCommands {
     }
   }
 
-  /// What was negotiated.
+  /// What was negotiated; at each start of the control queue, also after a mere pause.
   void features(long negotiated) {
     features = negotiated;
     // A driver that can say how many pairs it wants begins with one (5.1.6.5.5).
     boolean chooses = (negotiated & NetDevice.SEVERAL_PAIRS) != 0;
-    steering.automatic(chooses ? 1 : pairs.length);
+    if (!steered) {
+      steering.automatic(chooses ? 1 : pairs.length);
+    }
     filter.features(negotiated);
   }
 
@@ -155,7 +161,8 @@ final class ControlCommands {
 
   /// Carries out a command.
   ///
-  /// @param command class, command and data, little-endian, in memory of ours
+  /// @param command class, command and data, little-endian, in memory of ours; if it is accepted,
+  ///                its limit is where the data end
   /// @param result  gets what the command asks for, little-endian, up to its limit
   /// @return the acknowledgement
   byte execute(ByteBuffer command, ByteBuffer result) {
@@ -164,7 +171,7 @@ final class ControlCommands {
       return refuse();
     }
     all.add(1);
-    orders.accepted(command.position(start));
+    orders.accepted(command.limit(command.position()).position(start));
     return OK;
   }
 
@@ -172,7 +179,7 @@ final class ControlCommands {
   void follow(byte[] accepted) {
     ByteBuffer command = ByteBuffer.wrap(accepted).order(ByteOrder.LITTLE_ENDIAN);
     if (execute(command.get(), command.get(), command, ByteBuffer.allocate(RESULT_BYTES))) {
-      orders.accepted(command.rewind());
+      orders.accepted(command.flip());
     }
   }
 
@@ -256,9 +263,11 @@ final class ControlCommands {
     if (!skipAddresses(data)) {
       return false;
     }
+    int end = data.position();
     filter.clearAddresses();
     fill(data.position(unicast), false);
     fill(data.position(multicast), true);
+    data.position(end);
     return true;
   }
 
@@ -315,6 +324,7 @@ final class ControlCommands {
       return false;
     }
     steering.automatic(count);
+    steered = true;
     return true;
   }
 
@@ -322,6 +332,7 @@ final class ControlCommands {
     ReceiveScaling scaling = ReceiveScaling.parse(data, pairs.length);
     if (scaling != null) {
       steering.scaled(scaling);
+      steered = true;
       report.by(scaling.hash());
     }
     return scaling != null;

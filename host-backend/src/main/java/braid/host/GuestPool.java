@@ -9,6 +9,9 @@ import braid.virtio.ring.Chain;
 import braid.virtio.ring.IndirectScratch;
 import java.lang.foreign.Arena;
 import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Shared by the guests of one worker, so that a guest costs only what it uses: frames, memory to
@@ -16,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Budget.** Guests may use half of the heap: a quarter for frames, a quarter for sessions and
 /// rings. Each session and ring reserves its heap first ([#reserve]) and is refused when it does
-/// not fit, so the heap cannot run out later. Memory outside the heap has the same bounds:
+/// not fit, so the heap cannot run out later. The pools of several workers share that quarter
+/// ([#forWorkers]). Memory outside the heap has the same bounds:
 /// [GuestFrame#BYTES] a frame, and three [GatherStock]s.
 ///
 /// **Thread**: the worker's.
@@ -62,7 +66,7 @@ public final class GuestPool {
   private @Nullable FramePool announcements;
   private int[] heads = new int[PIECES];
   private int[] written = new int[PIECES];
-  private long reserved;
+  private final AtomicLong reserved;
 
   /// A pool for guests of one worker, sized by the heap of this process.
   public GuestPool() {
@@ -73,8 +77,22 @@ public final class GuestPool {
   ///
   /// @param heapBytes as [Runtime#maxMemory]
   public GuestPool(long heapBytes) {
+    this(heapBytes, 1, new AtomicLong());
+  }
+
+  /// Pools for the workers that have guests: one budget for all sessions and rings, and an equal
+  /// share of the frames each.
+  ///
+  /// @param heapBytes as [Runtime#maxMemory]
+  public static List<GuestPool> forWorkers(int count, long heapBytes) {
+    AtomicLong reserved = new AtomicLong();
+    return Stream.generate(() -> new GuestPool(heapBytes, count, reserved)).limit(count).toList();
+  }
+
+  private GuestPool(long heapBytes, int workers, AtomicLong reserved) {
+    this.reserved = reserved;
     heapMax = heapBytes / 4;
-    frames = new FrameStock((int) Math.min(FRAMES_MAX, heapBytes / 4 / GuestFrame.HEAP_BYTES));
+    frames = new FrameStock((int) Math.min(FRAMES_MAX, heapMax / workers / GuestFrame.HEAP_BYTES));
     for (int i = 0; i < CHAINS; i++) {
       transmitted[i] = new Chain(PIECES, CHAIN_BYTES);
     }
@@ -84,22 +102,22 @@ public final class GuestPool {
   ///
   /// @throws NoMemoryException when it does not fit
   void reserve(long bytes, String what) {
-    if (bytes > heapMax - reserved) {
+    long before = reserved.getAndUpdate(now -> bytes > heapMax - now ? now : now + bytes);
+    if (bytes > heapMax - before) {
       throw refused(what);
     }
-    reserved += bytes;
   }
 
   /// Gives back what [#reserve] took.
   void free(long bytes) {
-    reserved -= bytes;
+    reserved.addAndGet(-bytes);
   }
 
   NoMemoryException refused(String what) {
     return new NoMemoryException(
         what
             + " does not fit into this node's memory, of which guests have "
-            + reserved / 1024
+            + reserved.get() / 1024
             + " of "
             + heapMax / 1024
             + " KiB and "
@@ -110,7 +128,7 @@ public final class GuestPool {
 
   /// Heap reserved by sessions and rings.
   long reserved() {
-    return reserved;
+    return reserved.get();
   }
 
   FrameStock frames() {

@@ -1,5 +1,6 @@
 package braid.host;
 
+import braid.host.memory.GuestMemory;
 import braid.host.memory.Region;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -28,7 +29,7 @@ public record MemorySigns(VhostNetDevice device) {
   /// A file of the present session is shorter than what was mapped from it. Frames that are out may
   /// also lie in the memory of sessions before, for which this one does not answer.
   public boolean present() {
-    return device.space().memory().regions().stream().anyMatch(Region::shrunk);
+    return withLog(Stream.of(device.space().memory())).stream().anyMatch(Region::shrunk);
   }
 
   /// A memory file of the guest was changed since this was asked last, and the front-end could have
@@ -43,9 +44,13 @@ public record MemorySigns(VhostNetDevice device) {
 
   /// What the guest's memory is mapped from, now and under frames that are out.
   private List<Region> regions() {
-    return device.space().snapshots().stream()
-        .flatMap(memory -> memory.regions().stream())
-        .toList();
+    return withLog(device.space().snapshots().stream());
+  }
+
+  /// The worker writes to the front-end's dirty log as to the guest's memory.
+  private List<Region> withLog(Stream<GuestMemory> tables) {
+    Stream<Region> regions = tables.flatMap(memory -> memory.regions().stream());
+    return Stream.concat(regions, device.space().log().file().stream()).toList();
   }
 
   /// The front-end could make a memory file that the worker uses shorter.
@@ -55,7 +60,8 @@ public record MemorySigns(VhostNetDevice device) {
 
   /// The worker works for this guest, or holds frames of it.
   public boolean inUse() {
-    return pairs().anyMatch(pair -> pair.link().up() || pair.out().outstanding() > 0);
+    return IntStream.range(0, device.queues()).anyMatch(device::started)
+        || pairs().anyMatch(pair -> pair.link().up() || pair.out().outstanding() > 0);
   }
 
   /// A frame that is out lies in memory that cannot be read any more.

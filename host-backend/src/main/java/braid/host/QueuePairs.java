@@ -1,6 +1,8 @@
 package braid.host;
 
 import braid.port.Cable;
+import braid.port.Clock;
+import braid.port.Counter;
 import braid.port.Frame;
 import braid.port.LinkState;
 import braid.port.Port;
@@ -19,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The pairs may belong to other workers; then these are the ends of pipes to them.
 ///
-/// One pair without room holds back all, because the frames of a port stay in order; for how long
-/// is bounded (see [ReceivePath]).
+/// One pair without room holds back all, so that a guest that is a little late loses nothing. After
+/// [ReceivePath#HELD_NANOS] it is *stalled*: until it has room again, its frames are dropped and
+/// counted, and the other pairs get theirs.
 ///
 /// **Never**: allocation. **Thread**: the worker's, except [#name] and [#counters].
 final class QueuePairs implements Port {
@@ -45,9 +48,26 @@ final class QueuePairs implements Port {
   /// The pair that is asked first for frames.
   private int next;
 
+  private final Clock clock;
+  private final Counter noBuffer;
+
+  /// A bit for each pair in use that had no room when it was asked last.
+  private int full;
+
+  /// A bit for each of those that is stalled.
+  private int stalled;
+
+  /// By pair that is full: when it is stalled.
+  private final long[] stalledAt;
+
   /// @param pairs at least two, which share their name and counters
-  QueuePairs(Port[] pairs) {
+  /// @param clock of the worker that has this port
+  QueuePairs(Port[] pairs, Clock clock) {
     this.pairs = pairs;
+    this.clock = clock;
+    // The pairs count in counters of their own, so this thread is the only writer.
+    this.noBuffer = pairs[0].counters().shared("tx_drop_no_buffer");
+    this.stalledAt = new long[pairs.length];
     this.inUse = new int[pairs.length];
     this.batches = new Frame[pairs.length][Cable.BATCH];
     this.counts = new int[pairs.length];
@@ -67,6 +87,8 @@ final class QueuePairs implements Port {
     }
     if (up != links) {
       links = up;
+      full &= up;
+      stalled &= up;
       used = 0;
       for (int i = 0; i < pairs.length; i++) {
         if ((up & (1 << i)) != 0) {
@@ -120,7 +142,10 @@ final class QueuePairs implements Port {
         int pair = inUse[i];
         int some = counts[pair];
         counts[pair] = 0;
-        if (some > 0) {
+        if (some > 0 && (stalled & (1 << pair)) != 0) {
+          noBuffer.add(some);
+          Frame.release(batches[pair], 0, some);
+        } else if (some > 0) {
           pairs[pair].send(batches[pair], some);
         }
       }
@@ -149,9 +174,27 @@ final class QueuePairs implements Port {
     }
     int room = Integer.MAX_VALUE;
     for (int i = 0; i < used; i++) {
-      room = Math.min(room, pairs[inUse[i]].room());
+      room = Math.min(room, room(inUse[i]));
     }
-    return room;
+    return stalled == links ? 0 : room;
+  }
+
+  /// How many frames a pair lets through to all; any number when it is stalled.
+  private int room(int pair) {
+    int bit = 1 << pair;
+    int room = pairs[pair].room();
+    if (room > 0) {
+      full &= ~bit;
+      stalled &= ~bit;
+      return room;
+    }
+    if ((full & bit) == 0) {
+      full |= bit;
+      stalledAt[pair] = clock.nanos() + ReceivePath.HELD_NANOS;
+    } else if (clock.nanos() >= stalledAt[pair]) {
+      stalled |= bit;
+    }
+    return (stalled & bit) == 0 ? 0 : Integer.MAX_VALUE;
   }
 
   @Override
@@ -179,8 +222,11 @@ final class QueuePairs implements Port {
   @Override
   public long deadline() {
     long soonest = Long.MAX_VALUE;
-    for (Port pair : pairs) {
-      soonest = Math.min(soonest, pair.deadline());
+    for (int i = 0; i < pairs.length; i++) {
+      soonest = Math.min(soonest, pairs[i].deadline());
+      if ((full & ~stalled & (1 << i)) != 0) {
+        soonest = Math.min(soonest, stalledAt[i]);
+      }
     }
     return soonest;
   }

@@ -61,7 +61,12 @@ public final class SpreadDevice {
     }
   }
 
+  /// Most actions that a session queues for a worker before it waits for them.
+  private static final int POSTED_MAX = 256;
+
   private final List<Part> parts;
+  private final ControlPump control;
+  private final AtomicInteger posted = new AtomicInteger();
   private final ReentrantLock lock = new ReentrantLock();
 
   /// By pair: which part has it.
@@ -87,6 +92,7 @@ public final class SpreadDevice {
   public SpreadDevice(List<Part> parts, int from) {
     this.parts = List.copyOf(parts);
     this.owners = new int[first().pairs()];
+    this.control = new ControlPump(first());
     for (int i = 0; i < owners.length; i++) {
       owners[i] = (from + i) % parts.size();
     }
@@ -123,14 +129,24 @@ public final class SpreadDevice {
       ThreadPipe pipe = pipes.get(i);
       owner.run(() -> owner.add(pipe));
     }
-    if (ends.size() == 1) {
-      return ends.getFirst().port();
-    }
-    QueuePairs port = new QueuePairs(ends.stream().map(ThreadPipe::port).toArray(Port[]::new));
-    parts
-        .getFirst()
-        .run(device -> device.lead(new Rest(worker), by -> worker.submit(() -> port.scaled(by))));
-    return port;
+    Port[] ports = ends.stream().map(ThreadPipe::port).toArray(Port[]::new);
+    QueuePairs all = ports.length == 1 ? null : new QueuePairs(ports, worker.clock());
+    Consumer<@Nullable ReceiveScaling> spreading =
+        all == null ? _ -> {} : by -> worker.submit(() -> all.scaled(by));
+    Part first = parts.getFirst();
+    first.run(
+        device -> {
+          device.lead(new Rest(worker), spreading);
+          first.worker.add(control);
+        });
+    return all == null ? ports[0] : all;
+  }
+
+  /// A session begins: all parts report to it, and the first answers for its heap.
+  ///
+  /// @throws NoMemoryException when there is no memory for it
+  public void attach(PortListener session) {
+    each(device -> device.attach(session, device == first() ? GuestPool.SESSION_BYTES : 0));
   }
 
   /// The parts that follow, and the worker with the joined port: its orders are posted before
@@ -270,18 +286,21 @@ public final class SpreadDevice {
     parts.forEach(part -> part.run(action));
   }
 
-  /// Does the same with each part soon.
+  /// Does the same with each part soon. Now and then it waits for them, so that a front-end cannot
+  /// fill the heap by talking faster than a worker follows; not for a worker.
   public void post(Consumer<VhostNetDevice> action) {
-    parts.forEach(part -> part.post(action));
+    if (posted.incrementAndGet() % POSTED_MAX == 0) {
+      each(action);
+    } else {
+      parts.forEach(part -> part.post(action));
+    }
   }
 
   /// Tells the parts that do not have a queue whether it runs.
   public void runs(int queue, boolean on) {
     if (parts.size() > 1) {
-      Part owner = at(queue);
-      for (Part part : parts) {
-        part.post(device -> device.elsewhere(queue, on && !part.equals(owner)));
-      }
+      VhostNetDevice owner = at(queue).device;
+      post(device -> device.elsewhere(queue, on && device != owner));
     }
   }
 
@@ -335,6 +354,10 @@ public final class SpreadDevice {
             owner.remove(pipe);
             pipe.drainNear();
           });
+    }
+    if (!pipes.isEmpty()) {
+      Worker first = parts.getFirst().worker;
+      first.run(() -> first.remove(control));
     }
     forget();
   }

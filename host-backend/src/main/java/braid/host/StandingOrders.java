@@ -1,7 +1,10 @@
 package braid.host;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,39 +13,63 @@ import org.jspecify.annotations.Nullable;
 /// Of all commands of a guest's driver, those that still hold: another process that takes over the
 /// device repeats them. There are as many as there are settings, not as the driver has sent.
 ///
+/// **Limits**: a bit for each VLAN, and one command for each other setting, without the bytes that
+/// followed its data. The longest is a table of addresses, of 1.6 kB.
+///
 /// **Thread**: the worker's.
 final class StandingOrders {
   /// What a command sets. The last command about the same thing holds.
   ///
   /// @param kind  its class
   /// @param which setting of the class
-  /// @param of    VLAN or queue
+  /// @param of    queue
   private record Setting(int kind, int which, int of) {}
 
   private final Map<Setting, byte[]> standing = new LinkedHashMap<>();
+  private final BitSet vlans = new BitSet();
+
+  /// The first command about a VLAN switches the filter on, whatever it says.
+  private boolean filtersVlans;
 
   /// A command was carried out.
   ///
-  /// @param command class, command and data
+  /// @param command class, command and data, and nothing behind them
   void accepted(ByteBuffer command) {
     byte[] bytes = new byte[command.remaining()];
     command.duplicate().get(bytes);
-    boolean undoes = bytes[0] == ControlCommands.CLASS_VLAN && bytes[1] == ControlCommands.VLAN_DEL;
+    if (bytes[0] == ControlCommands.CLASS_VLAN) {
+      vlans.set(number(bytes), bytes[1] == ControlCommands.VLAN_ADD);
+      filtersVlans = true;
+      return;
+    }
     Setting setting = setting(bytes);
     if (setting != null) {
+      boolean table =
+          bytes[0] == ControlCommands.CLASS_MAC && bytes[1] == ControlCommands.MAC_TABLE_SET;
       // The last command goes to the end: how many pairs, and how they are chosen, are one setting.
       standing.remove(setting);
-      if (!undoes) {
-        standing.put(setting, bytes);
-      }
+      standing.put(setting, table ? shortened(bytes) : bytes);
     }
+  }
+
+  /// A table of addresses with the same effect: a list that overflows the filter does so by one.
+  private static byte[] shortened(byte[] table) {
+    ByteBuffer from = ByteBuffer.wrap(table).order(ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer to = ByteBuffer.allocate(table.length).order(ByteOrder.LITTLE_ENDIAN);
+    to.putShort(from.getShort());
+    for (int list = 0; list < 2; list++) {
+      int entries = from.getInt();
+      int kept = Math.min(entries, ReceiveFilter.ADDRESSES_MAX + 1);
+      to.putInt(kept).put(table, from.position(), kept * ControlCommands.MAC_BYTES);
+      from.position(from.position() + entries * ControlCommands.MAC_BYTES);
+    }
+    return Arrays.copyOf(to.array(), to.position());
   }
 
   private static @Nullable Setting setting(byte[] command) {
     int kind = command[0];
     int which = command[1];
     return switch (kind) {
-      case ControlCommands.CLASS_VLAN -> new Setting(kind, 0, number(command));
       case ControlCommands.CLASS_MQ ->
           new Setting(kind, which == ControlCommands.RSS_CONFIG ? 0 : which, 0);
       case ControlCommands.CLASS_NOTF_COAL ->
@@ -63,11 +90,22 @@ final class StandingOrders {
 
   /// A copy of the list.
   List<byte[]> standing() {
-    return new ArrayList<>(standing.values());
+    List<byte[]> all = new ArrayList<>(standing.values());
+    vlans.stream().forEach(id -> all.add(vlan(ControlCommands.VLAN_ADD, id)));
+    if (filtersVlans && vlans.isEmpty()) {
+      all.add(vlan(ControlCommands.VLAN_DEL, 0));
+    }
+    return all;
+  }
+
+  private static byte[] vlan(int command, int id) {
+    return new byte[] {ControlCommands.CLASS_VLAN, (byte) command, (byte) id, (byte) (id >> 8)};
   }
 
   /// The device was reset.
   void clear() {
     standing.clear();
+    vlans.clear();
+    filtersVlans = false;
   }
 }

@@ -103,7 +103,7 @@ public final class VhostNetDevice {
     for (int i = 0; i < pairs; i++) {
       this.pairs[i] = new QueuePair(name, clock, counters, this, queues[2 * i], queues[2 * i + 1]);
     }
-    this.together = pairs > 1 ? new QueuePairs(this.pairs) : null;
+    this.together = pairs > 1 ? new QueuePairs(this.pairs, clock) : null;
     this.steering =
         new PairSteering(this.pairs, this::update, together == null ? _ -> {} : together::scaled);
     this.commands =
@@ -284,9 +284,14 @@ public final class VhostNetDevice {
   ///
   /// @throws NoMemoryException when there is no memory for it
   public void attach(PortListener session) {
+    attach(session, GuestPool.SESSION_BYTES);
+  }
+
+  /// @param heapBytes what this part answers for of the session's heap
+  void attach(PortListener session, long heapBytes) {
     detach();
-    pool.reserve(GuestPool.SESSION_BYTES, "the guest");
-    reserved = GuestPool.SESSION_BYTES;
+    pool.reserve(heapBytes, "the guest");
+    reserved = heapBytes;
     listener = session;
   }
 
@@ -296,7 +301,11 @@ public final class VhostNetDevice {
     for (QueueState queue : queues) {
       stop(queue.index);
       queue.enabled = false;
+      queue.elsewhere = false;
       queue.error.fd(null);
+    }
+    for (QueuePair pair : pairs) {
+      pair.announce(0);
     }
     translated(false);
     log(null);

@@ -494,4 +494,38 @@ class ControlQueueTest {
     assertThat(command("00 00 00")).isEqualTo(OK);
     assertThat(arrives(OTHER) || arrives(OWN, 7)).isFalse();
   }
+
+  @Test
+  void whatFollowsTheDataOfACommandIsNotKept() {
+    for (String hex : List.of("00 00 00", "01 01 020000000008", "02 00 0700", "04 00 0100")) {
+      assertThat(command(Arrays.copyOf(bytes(hex), 60_000))).as(hex).isEqualTo(OK);
+      assertThat(device.commands().standing()).as(hex).contains(bytes(hex));
+    }
+  }
+
+  @Test
+  void aLongTableOfAddressesIsKeptShortAndMeansTheSame() {
+    long[] macs = new long[10_000];
+    Arrays.setAll(macs, i -> i < 2 ? OTHER + i : GROUP + i);
+    assertThat(command(table(2, macs.length - 2, macs))).isEqualTo(OK);
+    assertThat(device.commands().standing()).allMatch(each -> each.length < 2048);
+    repeatCommands();
+    assertThat(arrives(OTHER + 1) && arrives(GROUP + 20_000)).isTrue();
+    assertThat(arrives(OTHER + 2)).isFalse();
+  }
+
+  @Test
+  void aVlanFilterThatWasEmptiedStillFiltersInTheNextProcess() {
+    assertThat(command("02 00 0700")).isEqualTo(OK);
+    assertThat(command("02 01 0700")).isEqualTo(OK);
+    repeatCommands();
+    assertThat(arrives(OWN, 7)).isFalse();
+  }
+
+  /// As a takeover does.
+  private void repeatCommands() {
+    List<byte[]> standing = device.commands().standing();
+    device.newDriver(OWN);
+    standing.forEach(device.commands()::follow);
+  }
 }

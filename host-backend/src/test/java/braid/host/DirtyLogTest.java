@@ -14,8 +14,13 @@ import braid.port.Memory;
 import braid.virtio.Feature;
 import braid.virtio.ring.RingFormat;
 import braid.virtio.vhostuser.FrontendMessage.*;
+import braid.virtio.vhostuser.FrontendMessage.AddMemReg;
+import braid.virtio.vhostuser.FrontendMessage.GetVringBase;
+import braid.virtio.vhostuser.MemoryRegion;
 import braid.virtio.vhostuser.VhostUserReply;
 import java.lang.foreign.Arena;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -200,6 +205,55 @@ class DirtyLogTest {
       assertThatThrownBy(() -> frontEnd.tell(new SetFeatures(logged)))
           .as("moving without a log")
           .isInstanceOf(TestFrontEnd.Gone.class);
+    }
+  }
+
+  /// All guests share the addresses of one process.
+  @Test
+  void ofAHugeLogOnlyWhatAnyGuestCanNeedIsMapped() throws Exception {
+    try (TestFrontEnd frontEnd = start(RingFormat.SPLIT);
+        MemFd huge = MemFd.createUnsealed("huge-log", 1L << 44)) {
+      assertThat(frontEnd.tell(new SetLogBase(1L << 44, 0), huge.fd()))
+          .isEqualTo(VhostUserReply.ack(true));
+      assertThat(Files.readAllLines(Path.of("/proc/self/maps")))
+          .filteredOn(line -> line.contains("huge-log"))
+          .map(line -> line.split("[- ]", 3))
+          .map(range -> Long.parseLong(range[1], 16) - Long.parseLong(range[0], 16))
+          .containsExactly(1L << 37);
+    }
+  }
+
+  /// QEMU's `migrate`, `migrate_cancel`, `device_add pc-dimm`, and `migrate` again.
+  @Test
+  void memoryMayGrowAfterACancelledMigration() {
+    try (TestFrontEnd frontEnd = start(RingFormat.SPLIT);
+        MemFd dimm = MemFd.create("dimm", PAGE);
+        MemFd longer = MemFd.create("log", 1 << 20)) {
+      frontEnd.send(new SetLogBase(LOG_BYTES, 0), log.fd());
+      log(frontEnd, true);
+      AddMemReg high = new AddMemReg(new MemoryRegion(4L << 30, PAGE, 0x1000, 0));
+      assertThat(frontEnd.tell(high, dimm.fd()))
+          .as("while pages are logged")
+          .isNotEqualTo(VhostUserReply.ack(true));
+      log(frontEnd, false);
+      frontEnd.send(high, dimm.fd());
+      frontEnd.send(new SetLogBase(1 << 20, 0), longer.fd());
+      log(frontEnd, true);
+    }
+  }
+
+  /// QEMU starts a device during a migration with features, memory, rings, and then the log.
+  @Test
+  void aStoppedDeviceTakesMoreMemoryBeforeItsNewLog() {
+    try (TestFrontEnd frontEnd = start(RingFormat.SPLIT);
+        MemFd dimm = MemFd.create("dimm", PAGE)) {
+      frontEnd.send(new SetLogBase(LOG_BYTES, 0), log.fd());
+      log(frontEnd, true);
+      frontEnd.send(new GetVringBase(0));
+      frontEnd.send(new GetVringBase(1));
+      assertThat(
+              frontEnd.tell(new AddMemReg(new MemoryRegion(4L << 30, PAGE, 0x1000, 0)), dimm.fd()))
+          .isEqualTo(VhostUserReply.ack(true));
     }
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import braid.host.session.VhostUserEndpoint;
+import braid.kernel.MemFd;
 import braid.port.Frame;
 import braid.port.Memory;
 import braid.virtio.Feature;
@@ -224,5 +225,27 @@ class MemoryFaultsTest {
       }
       assertThat(VhostUserSessionTest.count(toServer, "sessions")).isEqualTo(1);
     }
+  }
+
+  /// Its own memory is sealed, as QEMU's is: only the log can go away.
+  @Test
+  void whoeverCutsItsDirtyLogIsEndedAndNobodyElse() {
+    VhostNetDevice device = node.loop("logger");
+    VhostUserEndpoint server = node.serve(device, false);
+    for (int i = 0; i < TIMES; i++) {
+      try (TestGuest sealed = new TestGuest(MemFd.create("sealed", TestGuest.BYTES), false);
+          MemFd log = MemFd.createUnsealed("log", 64 << 10);
+          TestFrontEnd frontEnd = new TestFrontEnd(node.socket(device), sealed)) {
+        frontEnd.likeUserModeLinux(ANY);
+        frontEnd.send(new FrontendMessage.SetProtocolFeatures(1 << 1 | 1 << 3 | 1 << 5 | 1 << 9));
+        frontEnd.send(new FrontendMessage.SetLogBase(64 << 10, 0), log.fd());
+        log.resize(0);
+        int _ = sealed.command(3, 0);
+        frontEnd.kicks[2].signal();
+        assertThat(frontEnd.gone()).isTrue();
+      }
+      passes();
+    }
+    assertThat(VhostUserSessionTest.count(server, "memory_lost")).isPositive();
   }
 }

@@ -147,4 +147,15 @@ class PostcopyTest {
                 .noneMatch(thread -> thread.getName().contains("page fetcher")));
     send(other);
   }
+
+  @Test
+  void listeningAgainAndAgainStartsNoMoreThreads() {
+    for (int i = 0; i < 50; i++) {
+      frontEnd.send(new PostcopyListen());
+    }
+    frontEnd.number(new GetFeatures());
+    assertThat(Thread.getAllStackTraces().keySet())
+        .filteredOn(thread -> thread.getName().contains("coming page fetcher"))
+        .hasSizeBetween(1, 12);
+  }
 }

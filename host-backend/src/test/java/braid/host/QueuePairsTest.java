@@ -47,6 +47,10 @@ class QueuePairsTest {
   @BeforeEach
   void start() throws Exception {
     ring.start();
+    start(true);
+  }
+
+  private void start(boolean buffers) throws Exception {
     device.attach(PortListener.NOBODY);
     Region.Place place = new Region.Place(TestGuest.GUEST, TestGuest.BYTES, TestGuest.USER, 0);
     device.memory(GuestMemory.of(List.of(Region.map(place, guest.file.fd()))));
@@ -54,7 +58,7 @@ class QueuePairsTest {
       device.start(i, new QueueSetup(guest.place(i), FEATURES, 0, null, null));
       device.enable(i, true);
     }
-    for (int queue = 0; queue < 4; queue += 2) {
+    for (int queue = 0; buffers && queue < 4; queue += 2) {
       for (int i = 0; i < FLOWS; i++) {
         guest.queue(queue).addWritable(next(), 2048, i);
       }
@@ -394,5 +398,48 @@ class QueuePairsTest {
       some = device.port().receive(batch, 64);
       Frame.release(batch, 0, some);
     } while (some > 0);
+  }
+
+  @Test
+  void aQueueWithoutBuffersHoldsBackTheOthersOnlyForAWhile() {
+    for (int i = 0; i < FLOWS; i++) {
+      batch[i] = frame(i, false);
+    }
+    device.pair(1).send(batch, FLOWS);
+    device.port().flush();
+    assertThat(arrived(1)).isEqualTo(FLOWS);
+    assertThat(device.port().room()).as("the guest may be late").isZero();
+    assertThat(device.port().deadline()).isLessThanOrEqualTo(ReceivePath.HELD_NANOS);
+
+    clock.advance(ReceivePath.HELD_NANOS);
+    assertThat(device.port().room()).isPositive();
+    answer();
+    int first = arrived(0);
+    assertThat(first).isBetween(FLOWS / 4, 3 * FLOWS / 4);
+    assertThat(VhostUserSessionTest.count(device, "tx_drop_no_buffer")).isEqualTo(FLOWS - first);
+    assertThat(pool.balanced()).as("no frame of another port is kept").isTrue();
+
+    post();
+    assertThat(device.port().room()).isPositive();
+    answer();
+    assertThat(arrived(1)).isEqualTo(FLOWS - first);
+  }
+
+  /// Rings are started again whenever the memory table changes.
+  @Test
+  void theNumberOfPairsOutlivesARestartOfTheControlQueue() throws Exception {
+    startControl();
+    assertThat(want(2)).isZero();
+    device.start(4, new QueueSetup(guest.place(4), FEATURES, device.pause(4), null, null));
+    answer();
+    assertThat(arrived(1)).isPositive();
+  }
+
+  @Test
+  void theNextGuestIsNotAnnouncedWithTheAddressOfTheLastOne() throws Exception {
+    device.pair(0).announce(0x02_00_00_00_00_01L);
+    device.detach();
+    start(false);
+    assertThat(device.port().receive(batch, FLOWS)).isZero();
   }
 }

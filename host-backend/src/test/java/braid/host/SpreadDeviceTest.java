@@ -13,8 +13,10 @@ import braid.port.Worker;
 import braid.virtio.Feature;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -106,6 +108,56 @@ class SpreadDeviceTest {
       VhostUserSessionTest.until("up", () -> port.link().up());
       assertThat(parts.get(0).device().started(1)).isTrue();
       assertThat(parts.get(1).device().started(1)).isFalse();
+    }
+  }
+
+  /// The control queue is the first part's, and the pair of queues the second's.
+  @Test
+  void aCommandHoldsOnTheWorkerThatHasTheQueues() {
+    try (TestFrontEnd frontEnd = new TestFrontEnd(directory.resolve("vm"), guest)) {
+      frontEnd.likeUserModeLinux(~Feature.ACCESS_PLATFORM.mask());
+      int _ = guest.command(new byte[] {0, 0, 0}, 1); // not promiscuous
+      frontEnd.kicks[2].signal();
+      VhostUserSessionTest.until("answered", () -> guest.queue(2).poll() == 1);
+      guest.post(1, 2048);
+      guest.transmit(new byte[60]);
+      frontEnd.kicks[1].signal();
+      VhostUserSessionTest.until(
+          "filtered", () -> port.counters().shared("filtered_unicast").get() == 1);
+    }
+  }
+
+  @Test
+  void commandsAreAllAnsweredByAWorkerThatHasNoQueuesOfTheGuest() {
+    try (TestFrontEnd frontEnd = new TestFrontEnd(directory.resolve("vm"), guest)) {
+      frontEnd.likeUserModeLinux(~Feature.ACCESS_PLATFORM.mask());
+      for (int i = 0; i < 100; i++) {
+        int _ = guest.command(99, 0);
+      }
+      frontEnd.kicks[2].signal();
+      for (int i = 0; i < 100; i++) {
+        VhostUserSessionTest.until("answered", () -> guest.queue(2).poll() == 1);
+      }
+    }
+  }
+
+  @Test
+  void aSessionCannotQueueCommandsWithoutEndForABusyWorker() throws InterruptedException {
+    Semaphore busy = new Semaphore(0);
+    parts.getFirst().worker().submit(busy::acquireUninterruptibly);
+    Thread session =
+        Thread.ofPlatform()
+            .start(
+                () -> {
+                  for (int i = 0; i < 10_000; i++) {
+                    device.post(_ -> {});
+                  }
+                });
+    try {
+      assertThat(session.join(Duration.ofMillis(500))).as("all were queued").isFalse();
+    } finally {
+      busy.release();
+      session.join();
     }
   }
 }

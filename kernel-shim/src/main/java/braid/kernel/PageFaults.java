@@ -82,6 +82,14 @@ public final class PageFaults implements AutoCloseable {
     }
   }
 
+  /// Forgets the registered ranges that are not among `mapped`: [#close] leaves them alone.
+  public void keepOnly(List<MemorySegment> mapped) {
+    // Segments are equal when they begin at the same address.
+    List<MemorySegment> kept = mapped.stream().filter(registered::contains).toList();
+    registered.clear();
+    registered.addAll(kept);
+  }
+
   /// Nobody stands still any more: pages that are missing now are zero.
   @Override
   public void close() {

@@ -3,6 +3,7 @@ package braid.host.memory;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Which pages of a guest's memory the device has written, for a front-end that copies the guest to
@@ -22,6 +23,7 @@ public final class DirtyLog {
 
   private final GuestAddresses addresses;
   private @Nullable MemorySegment words;
+  private @Nullable Region file;
 
   /// A log that is off.
   DirtyLog(GuestAddresses addresses) {
@@ -44,6 +46,20 @@ public final class DirtyLog {
   /// @param log at least [#bytesFor] the present memory; null for nowhere
   public void to(@Nullable MemorySegment log) {
     words = log;
+    file = null;
+  }
+
+  /// As [#to], for a log in a file of the front-end.
+  ///
+  /// @param log stays mapped until the next call
+  public void in(@Nullable Region log) {
+    to(log == null ? null : MemorySegment.ofAddress(log.nativeAddress()).reinterpret(log.size()));
+    file = log;
+  }
+
+  /// What [#in] was given, while writes are noted there.
+  public Optional<Region> file() {
+    return Optional.ofNullable(file);
   }
 
   /// Writes are noted.

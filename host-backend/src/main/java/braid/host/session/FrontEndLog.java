@@ -3,8 +3,8 @@ package braid.host.session;
 import braid.host.SpreadDevice;
 import braid.host.memory.DirtyLog;
 import braid.host.memory.GuestMemory;
+import braid.host.memory.Region;
 import braid.kernel.Fd;
-import braid.kernel.Mapping;
 import braid.virtio.ProtocolException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,12 +14,19 @@ import org.jspecify.annotations.Nullable;
 final class FrontEndLog {
   private static final String CLAUSE = "VHOST_USER_SET_LOG_BASE";
 
+  /// Most bytes that are mapped, since all guests share the addresses of one process: enough for
+  /// physical addresses of 52 bits.
+  private static final long BYTES_MAX = 1L << 37;
+
   private final SpreadDevice device;
-  private @Nullable Mapping place;
+  private @Nullable Region place;
   private boolean on;
 
   /// The last place that was wanted is none.
   private boolean refused;
+
+  /// The last place was given back, because the guest's memory has outgrown it.
+  private boolean outgrown;
 
   /// A log that is off and has no place.
   FrontEndLog(SpreadDevice device) {
@@ -37,7 +44,8 @@ final class FrontEndLog {
       throw new ProtocolException(CLAUSE, "a log without a file to map");
     }
     long end = files.getFirst().size();
-    if (size < DirtyLog.bytesFor(memory)
+    long used = Math.min(size, BYTES_MAX);
+    if (used < DirtyLog.bytesFor(memory)
         || size % DirtyLog.WORD_BYTES != 0
         || (offset & (GuestMemory.PAGE - 1)) != 0
         || offset < 0
@@ -47,9 +55,15 @@ final class FrontEndLog {
           "%d bytes at %d of a file of %d; this guest's memory needs %d, on a page border"
               .formatted(size, offset, end, DirtyLog.bytesFor(memory)));
     }
+    // As a region: the front-end can take its pages away like those of the guest.
+    replace(Region.map(new Region.Place(0, used, 0, offset), files.getFirst()));
     refused = false;
-    Mapping before = place;
-    place = Mapping.shared(files.getFirst(), offset, size);
+    outgrown = false;
+  }
+
+  private void replace(@Nullable Region next) {
+    Region before = place;
+    place = next;
     use();
     if (before != null) {
       before.close();
@@ -58,7 +72,12 @@ final class FrontEndLog {
 
   /// Pages are noted from now on, or not any more. Without a place that was asked for it is
   /// refused: the guest would go on elsewhere with old pages.
-  void on(boolean wanted) throws ProtocolException {
+  ///
+  /// @param running a ring runs; otherwise a place may still follow, as with QEMU
+  void on(boolean wanted, boolean running) throws ProtocolException {
+    if (wanted && outgrown && running) {
+      throw new ProtocolException("VHOST_F_LOG_ALL", "the guest's memory has outgrown the log");
+    }
     if (wanted && refused) {
       throw new ProtocolException("VHOST_F_LOG_ALL", "the log was refused before");
     }
@@ -67,16 +86,25 @@ final class FrontEndLog {
   }
 
   private void use() {
-    Mapping to = on ? place : null;
-    device.each(part -> part.log(to == null ? null : to.segment()));
+    Region to = on ? place : null;
+    device.each(part -> part.space().log().in(to));
   }
 
-  /// Refuses a table of memory for which there is no place.
-  void require(GuestMemory next) throws ProtocolException {
-    if (place != null && place.length() < DirtyLog.bytesFor(next)) {
-      throw new ProtocolException(
-          CLAUSE, "a log of " + place.length() + " bytes is too short for it");
+  /// Before a table of memory is taken. If the log is too short for it, the table is refused while
+  /// pages are being noted. Otherwise the log is left over from a migration that has ended, and is
+  /// given back: no message does that.
+  ///
+  /// @param running a ring runs
+  void require(GuestMemory next, boolean running) throws ProtocolException {
+    if (place == null || place.size() >= DirtyLog.bytesFor(next)) {
+      return;
     }
+    if (on && running) {
+      throw new ProtocolException(
+          CLAUSE, "a log of " + place.size() + " bytes is too short for it");
+    }
+    replace(null);
+    outgrown = true;
   }
 
   /// Gives the place back; the device does not use it any more.

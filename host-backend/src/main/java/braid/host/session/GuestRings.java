@@ -124,11 +124,12 @@ final class GuestRings {
   /// SET_FEATURES. Rings that run go on with what is negotiated now: the meaning of their addresses
   /// may change, so they stand still meanwhile.
   void features(long acked) throws ProtocolException {
+    boolean running = running();
     long silent = Features.of(Feature.PROTOCOL_FEATURES, Feature.LOG_ALL);
     if (((features ^ acked) & ~silent) != 0) {
       pause(Vring::running);
     }
-    log.on(Feature.LOG_ALL.in(acked));
+    log.on(Feature.LOG_ALL.in(acked), running);
     features = acked;
     boolean translated = Feature.ACCESS_PLATFORM.in(acked);
     device.each(
@@ -139,6 +140,16 @@ final class GuestRings {
           }
         });
     startReady();
+  }
+
+  private boolean running() {
+    return Arrays.stream(rings).anyMatch(Vring::running);
+  }
+
+  /// Pages are being noted for a migration. The feature alone does not say so: front-ends do not
+  /// take it back from a device that they have stopped.
+  boolean logging() {
+    return Feature.LOG_ALL.in(features) && Arrays.stream(rings).anyMatch(Vring::kicked);
   }
 
   /// SET_FEATURES only switches the log on or off.
@@ -372,7 +383,7 @@ final class GuestRings {
     if (!Feature.ACCESS_PLATFORM.in(features)) {
       requireRings(regions);
     }
-    log.require(GuestMemory.trial(regions));
+    log.require(GuestMemory.trial(regions), running());
     GuestMemory next = GuestMemory.of(regions);
     try {
       if (!grown) {

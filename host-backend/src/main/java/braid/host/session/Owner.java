@@ -11,6 +11,9 @@ interface Owner {
   /// The uplink's carrier and speed.
   LinkState link();
 
+  /// The guest's threads for post-copy migration.
+  PageFetchers fetchers();
+
   /// A request was refused, the session goes on.
   void refused(String why);
 

@@ -6,7 +6,6 @@ import braid.host.memory.Iotlb;
 import braid.host.memory.Region;
 import braid.kernel.Fd;
 import braid.kernel.PageFaults;
-import braid.port.Threads;
 import braid.virtio.Feature;
 import braid.virtio.ProtocolException;
 import braid.virtio.vhostuser.FrontendMessage;
@@ -16,8 +15,6 @@ import braid.virtio.vhostuser.MemoryRegion;
 import braid.virtio.vhostuser.VhostUserReply;
 import braid.virtio.vhostuser.VhostUserRequest;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /// A guest that runs here while its memory is still coming from another host (post-copy migration).
@@ -25,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// **Theory of operation.** A page that has not come yet is delivered by the front-end as soon as
 /// somebody touches it, and who touches it stands still until then ([PageFaults]). A worker must
 /// not: it has other guests. So the device treats each page that it does not know as a miss
-/// ([braid.host.memory.GuestAddresses#arriving]) and holds the chain; threads of this class touch
+/// ([braid.host.memory.GuestAddresses#arriving]) and holds the chain; [PageFetchers] touch
 /// the page, and then say that it is there. The pages of a ring are brought in before it starts.
 ///
 /// A guest behind an IOMMU has addresses that are translated already: its device starts when all
@@ -33,17 +30,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread**: the session's control thread; [#fetch] any.
 final class Postcopy implements AutoCloseable {
-  /// How many pages are asked for at a time.
-  private static final int THREADS = 4;
-
   /// Acknowledges that the front-end can deliver pages: the number of a memory request, and 64
   /// bits.
   private static final int ACK_BYTES = Long.BYTES;
 
-  private final String name;
   private final SpreadDevice device;
   private final GuestRings rings;
-  private final BlockingQueue<Long> wanted = new LinkedBlockingQueue<>();
+  private final PageFetchers fetchers;
   private volatile List<Region> regions = List.of();
   private volatile boolean arriving;
 
@@ -53,8 +46,8 @@ final class Postcopy implements AutoCloseable {
   private @Nullable PageFaults faults;
 
   /// For a guest that may come this way.
-  Postcopy(String name, GuestRings rings) {
-    this.name = name;
+  Postcopy(PageFetchers fetchers, GuestRings rings) {
+    this.fetchers = fetchers;
     this.device = rings.device();
     this.rings = rings;
   }
@@ -75,9 +68,7 @@ final class Postcopy implements AutoCloseable {
     fetching = arriving;
     if (fetching) {
       device.each(part -> part.space().arriving(true));
-      for (int i = 0; i < THREADS; i++) {
-        Threads.daemon(name + " page fetcher", this::fetchAll).start();
-      }
+      fetchers.start();
     }
   }
 
@@ -109,12 +100,18 @@ final class Postcopy implements AutoCloseable {
     List<Region> now = rings.regions();
     boolean one = request instanceof AddMemReg;
     List<Region> fresh = one ? List.of(now.getLast()) : now;
+    forgetUnmapped(open);
     fresh.forEach(region -> open.register(region.pages()));
     regions = now;
     return new VhostUserReply.Registered(
         one
             ? new AddMemReg(now.getLast().mapped())
             : new SetMemTable(now.stream().map(Region::mapped).toList()));
+  }
+
+  /// The addresses of a region that has left the table may be another guest's by now.
+  private void forgetUnmapped(PageFaults open) {
+    open.keepOnly(rings.regions().stream().map(Region::pages).toList());
   }
 
   /// A ring is about to start: its pages are brought in, or all when the guest is behind an IOMMU.
@@ -139,19 +136,9 @@ final class Postcopy implements AutoCloseable {
   /// @return false when what is missing there is not a page
   boolean fetch(long address) {
     if (fetching) {
-      wanted.add((address & -GuestMemory.PAGE) | 1);
+      fetchers.submit(() -> fetchOne(address & -GuestMemory.PAGE));
     }
     return fetching;
-  }
-
-  private void fetchAll() {
-    try {
-      for (long page = wanted.take(); page != 0; page = wanted.take()) {
-        fetchOne(page & -GuestMemory.PAGE);
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   private void fetchOne(long page) {
@@ -182,6 +169,7 @@ final class Postcopy implements AutoCloseable {
     PageFaults open = faults;
     faults = null;
     if (open != null) {
+      forgetUnmapped(open);
       open.close();
     }
     stopFetching();
@@ -197,10 +185,7 @@ final class Postcopy implements AutoCloseable {
             part.update(0, 0, 0, 0); // queues that hold a chain go on
           });
       fetching = false;
-      wanted.clear();
-      for (int i = 0; i < THREADS; i++) {
-        wanted.add(0L);
-      }
+      fetchers.stop();
     }
   }
 }

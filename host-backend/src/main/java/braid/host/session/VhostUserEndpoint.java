@@ -92,6 +92,7 @@ public final class VhostUserEndpoint implements AutoCloseable {
   private volatile boolean lastTookConfig;
   private int changes;
   private final FaultCount faults;
+  private final PageFetchers fetchers;
 
   /// A session that began in another process, to be served first.
   private @Nullable Inherited inherited;
@@ -125,6 +126,7 @@ public final class VhostUserEndpoint implements AutoCloseable {
     this.device = device;
     this.hangUpOnLinkDown = hangUpOnLinkDown;
     this.faults = new FaultCount(clock);
+    this.fetchers = new PageFetchers(settings.name);
     this.log = new LimitedLog(LOG, clock, settings.name + ": ");
     thread = Threads.restarting("vhost " + settings.name, this::run);
   }
@@ -138,6 +140,11 @@ public final class VhostUserEndpoint implements AutoCloseable {
     @Override
     public LinkState link() {
       return link;
+    }
+
+    @Override
+    public PageFetchers fetchers() {
+      return fetchers;
     }
 
     @Override
@@ -267,9 +274,9 @@ public final class VhostUserEndpoint implements AutoCloseable {
     sessions.add(1);
     GuestRings rings = new GuestRings(device, orders);
     try (VhostUserSession now = new VhostUserSession(settings.name, stream, rings, owner)) {
+      device.attach(now);
       device.each(
           part -> {
-            part.attach(now);
             part.newDriver(settings.device.mac());
             part.mtu(settings.device.mtu());
           });

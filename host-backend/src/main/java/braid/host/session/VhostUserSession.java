@@ -102,7 +102,7 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
     this.name = name;
     this.stream = stream;
     this.rings = rings;
-    this.postcopy = new Postcopy(name, rings);
+    this.postcopy = new Postcopy(owner.fetchers(), rings);
     this.owner = owner;
     this.inflight = new InflightBuffer(rings.device());
     this.config = new ConfigSpace(owner);
@@ -423,7 +423,7 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
   ///
   /// @return false while the guest is being migrated, which only this process can go on with
   boolean tell(Retelling to) {
-    if (Feature.LOG_ALL.in(rings.features()) || postcopy.arriving()) {
+    if (rings.logging() || postcopy.arriving()) {
       return false;
     }
     BackendChannel open = channel;
