@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// @param loadPercent   how busy it is, 0 to 100, of its line rate
 /// @param fabricAddress where other nodes can use it; null when they cannot
 /// @param users         guests and bonds of its own node that use it, sorted; a single one owns it
+/// @param addresses     all addresses of its node's fabric, if the node takes standby connections;
+///     otherwise empty. At most [NodeAddress#MAX]
 public record NicRecord(
     String node,
     String nic,
@@ -31,7 +33,8 @@ public record NicRecord(
     List<String> offloads,
     int loadPercent,
     @Nullable Endpoint fabricAddress,
-    List<String> users) {
+    List<String> users,
+    List<NodeAddress> addresses) {
 
   /// Longest name or word in a record, characters.
   public static final int TEXT_MAX = 63;
@@ -56,6 +59,53 @@ public record NicRecord(
     range("load", loadPercent, 0, 100);
     offloads = words("offloads", offloads);
     users = words("users", users);
+    range("number of addresses", addresses.size(), 0, NodeAddress.MAX);
+    addresses = List.copyOf(addresses);
+  }
+
+  /// A NIC of a node that has at most one address.
+  public NicRecord(
+      String node,
+      String nic,
+      long mac,
+      String kind,
+      int speedMbps,
+      boolean carrier,
+      int mtu,
+      List<String> offloads,
+      int loadPercent,
+      @Nullable Endpoint fabricAddress,
+      List<String> users) {
+    this(
+        node,
+        nic,
+        mac,
+        kind,
+        speedMbps,
+        carrier,
+        mtu,
+        offloads,
+        loadPercent,
+        fabricAddress,
+        users,
+        List.of());
+  }
+
+  /// The same NIC with other addresses of its node.
+  public NicRecord with(List<NodeAddress> all) {
+    return new NicRecord(
+        node,
+        nic,
+        mac,
+        kind,
+        speedMbps,
+        carrier,
+        mtu,
+        offloads,
+        loadPercent,
+        fabricAddress,
+        users,
+        all);
   }
 
   /// Its name among those of all nodes, `NODE/NIC`.
@@ -66,7 +116,18 @@ public record NicRecord(
   /// The same NIC with another load, which changes all the time and is therefore sent less often.
   NicRecord withLoad(int percent) {
     return new NicRecord(
-        node, nic, mac, kind, speedMbps, carrier, mtu, offloads, percent, fabricAddress, users);
+        node,
+        nic,
+        mac,
+        kind,
+        speedMbps,
+        carrier,
+        mtu,
+        offloads,
+        percent,
+        fabricAddress,
+        users,
+        addresses);
   }
 
   private static List<String> words(String what, List<String> words) {
@@ -89,7 +150,7 @@ public record NicRecord(
     return List.copyOf(words);
   }
 
-  private static void text(String what, String text) {
+  static void text(String what, String text) {
     boolean printable = !text.isEmpty() && text.length() <= TEXT_MAX;
     for (int i = 0; printable && i < text.length(); i++) {
       printable = text.charAt(i) > ' ' && text.charAt(i) < 0x7F;
@@ -100,7 +161,7 @@ public record NicRecord(
     }
   }
 
-  private static void range(String what, long value, long min, long max) {
+  static void range(String what, long value, long min, long max) {
     if (value < min || value > max) {
       throw new IllegalArgumentException(what + " " + value + " is not in " + min + " to " + max);
     }

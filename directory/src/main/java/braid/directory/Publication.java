@@ -91,7 +91,14 @@ record Publication(String node, long incarnation, long sequence, List<NicRecord>
         .writeStringProperty("fabric_address", address == null ? null : address.toString())
         .writeArrayPropertyStart("users");
     nic.users().forEach(json::writeString);
-    json.writeEndArray().writeEndObject();
+    json.writeEndArray();
+    if (!nic.addresses().isEmpty()) {
+      // Older nodes ignore the field, and use 'fabric_address'.
+      json.writeArrayPropertyStart("addresses");
+      nic.addresses().forEach(each -> each.write(json));
+      json.writeEndArray();
+    }
+    json.writeEndObject();
   }
 
   /// Reads the file of a node.
@@ -153,6 +160,7 @@ record Publication(String node, long incarnation, long sequence, List<NicRecord>
         lent
             ? one(values, Endpoint.parse(JsonFields.get(nic, "fabric_address", String.class)))
             : null,
-        one(values, NicRecord.sorted(JsonFields.words(nic, "users"))));
+        one(values, NicRecord.sorted(JsonFields.words(nic, "users"))),
+        one(values, NodeAddress.read(nic)));
   }
 }

@@ -9,7 +9,9 @@ import braid.port.Worker;
 import java.lang.foreign.MemorySegment;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -120,7 +122,7 @@ public final class Fabric implements AutoCloseable {
   /// @return a port that is down until the session is established; the cable that it is connected
   ///     to drives it
   public FabricPort connect(String user, RemoteNic remote, MemorySegment memory) {
-    FabricPort port = FabricPort.dialing(user, remote, environment, memory, sockets::dial);
+    FabricPort port = FabricPort.multipath(user, remote, environment, memory, sockets::dial);
     dialing.removeIf(FabricPort::closed);
     dialing.add(port);
     return port;
@@ -160,7 +162,21 @@ public final class Fabric implements AutoCloseable {
   /// Where it listens, with the port number that was chosen if 0 was asked for; null if it does
   /// not.
   public @Nullable InetSocketAddress address() {
-    return sockets.address();
+    List<InetSocketAddress> all = addresses();
+    return all.isEmpty() ? null : all.getFirst();
+  }
+
+  /// All addresses at which it listens. Any thread.
+  public List<InetSocketAddress> addresses() {
+    return sockets.listeners().addresses();
+  }
+
+  /// Listens at these addresses from now on, and at no others; established connections go on. Any
+  /// thread but the worker's: it waits for the I/O threads.
+  ///
+  /// @return those that cannot be used now, with the reason; the next call tries them again
+  public Map<InetSocketAddress, String> listenAt(Collection<InetSocketAddress> addresses) {
+    return sockets.listeners().listenAt(addresses);
   }
 
   /// The transport in use, never [TransportKind#AUTO].
@@ -223,12 +239,12 @@ public final class Fabric implements AutoCloseable {
   /// Passes the results of the I/O threads to the worker as commands.
   private final class Landing implements Sockets.Landing {
     @Override
-    public void dialed(FabricPort port, Connection connection) {
+    public void dialed(PathDialer.Outcome port, Connection connection) {
       worker.submit(() -> port.dialed(connection));
     }
 
     @Override
-    public void failed(FabricPort port, CloseReason why) {
+    public void failed(PathDialer.Outcome port, CloseReason why) {
       worker.submit(() -> port.failed(why));
     }
 

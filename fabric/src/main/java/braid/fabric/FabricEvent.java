@@ -1,5 +1,8 @@
 package braid.fabric;
 
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+
 /// An event of a connection with another node.
 ///
 /// @param kind   what happened
@@ -8,8 +11,21 @@ package braid.fabric;
 /// @param nic    the NIC, empty while unknown
 /// @param detail one line for people: the cause and, where there is one, the remedy
 /// @param shared frames go through memory that both nodes map; only known when they begin to
+/// @param address the peer's end of the path in use; null when unknown, and on the end that answers
 public record FabricEvent(
-    Kind kind, String node, String user, String nic, String detail, boolean shared) {
+    Kind kind,
+    String node,
+    String user,
+    String nic,
+    String detail,
+    boolean shared,
+    @Nullable InetSocketAddress address) {
+  /// Without the path's address.
+  public FabricEvent(
+      Kind kind, String node, String user, String nic, String detail, boolean shared) {
+    this(kind, node, user, nic, detail, shared, null);
+  }
+
   /// Not of shared memory.
   public FabricEvent(Kind kind, String node, String user, String nic, String detail) {
     this(kind, node, user, nic, detail, false);

@@ -5,6 +5,7 @@ import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.PortCounters;
 import java.lang.foreign.MemorySegment;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -25,7 +26,7 @@ import java.util.function.Function;
 ///
 /// **Thread**: the worker's, also for the methods that [Port] does not have; [#name] and
 /// [#counters] any.
-public final class FabricPort implements Port {
+public final class FabricPort implements Port, PathDialer.Outcome {
   private final String name;
   private final PortCounters counters = new PortCounters();
   private final FabricSession session;
@@ -54,6 +55,27 @@ public final class FabricPort implements Port {
             new SessionNames(remote.node(), user, remote.nic(), () -> dialer.dial(remote, port)));
   }
 
+  /// The end that dials, which can use several paths ([#paths(List)]); at first it has that of
+  /// `remote`.
+  ///
+  /// @param user   on whose behalf
+  /// @param memory for received frames, [Window#memoryBytes] long; outlives them
+  public static FabricPort multipath(
+      String user,
+      RemoteNic remote,
+      SessionContext context,
+      MemorySegment memory,
+      PathDialer dialer) {
+    Names.check("user", user);
+    PathSet paths = new PathSet(remote, context, dialer);
+    return new FabricPort(
+        remote + " (" + user + ")",
+        context,
+        memory,
+        port ->
+            new SessionNames(remote.node(), user, remote.nic(), () -> paths.dialOnly(port), paths));
+  }
+
   /// The end that answers, for [FabricSessions].
   static FabricPort answering(PeerInfo peer, SessionContext context, MemorySegment memory) {
     return new FabricPort(
@@ -68,13 +90,30 @@ public final class FabricPort implements Port {
   }
 
   /// The dialer has made a connection, which the session owns from now on.
+  @Override
   public void dialed(Connection connection) {
     session.dialed(connection);
   }
 
   /// The dialer could not make one: there will be another attempt.
+  @Override
   public void failed(CloseReason why) {
     session.failed(why);
+  }
+
+  /// Sets the paths to the other node. The session uses the best that works, keeps the others
+  /// ready, and moves between them without losing a frame and without its link going down.
+  ///
+  /// @param paths 1 to [FabricPath#MAX] with different addresses; among equal ranks the earlier is
+  ///              preferred. Several only to a node that publishes several addresses
+  /// @throws IllegalStateException unless the port is of [#multipath] or [Fabric#connect]
+  public void paths(List<FabricPath> paths) {
+    session.paths(paths);
+  }
+
+  /// The paths, best first; none on the end that answers.
+  public List<FabricPath.Status> paths() {
+    return session.paths();
   }
 
   /// Sets the state of the NIC behind this end, which is sent to the far end with the next [#flush]
@@ -96,7 +135,7 @@ public final class FabricPort implements Port {
 
   /// The session is established; the far NIC may still be without carrier.
   public boolean connected() {
-    return session.state() == SessionState.UP;
+    return session.connected();
   }
 
   /// The last measured time there and back of a small record, in nanoseconds; 0 while unknown.

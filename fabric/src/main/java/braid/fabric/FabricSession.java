@@ -7,6 +7,7 @@ import braid.port.Port;
 import braid.port.PortCounters;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -22,12 +23,17 @@ import org.jspecify.annotations.Nullable;
 /// order, however often the connection is cut. Frames held for too long without a connection are
 /// dropped and counted; before that a bond may take them back and send them another way.
 ///
+/// **A move** to another path ([PathSet]) is a cut whose next connection is there already. The link
+/// stays up meanwhile, and the old connection stays open until the peer has answered on the new
+/// one, so that the peer sees no cut at all.
+///
 /// **Thread**: the worker's. **Never**: an exception because of a peer's data.
 final class FabricSession {
   /// A connection that lasted this many initial back-offs resets the back-off.
   private static final int GOOD = 10;
 
   private final SessionNames names;
+  private final @Nullable PathSet paths;
   private final SessionContext context;
   private final Clock clock;
   private final Timing timing;
@@ -41,6 +47,15 @@ final class FabricSession {
   private SessionState state = SessionState.IDLE;
   private @Nullable Connection connection;
   private @Nullable RecordReader reader;
+
+  /// The connection that a move is leaving.
+  private @Nullable Connection left;
+
+  /// When the last move ended; its continuity checks were lost with the old connection.
+  private long movedAt = Long.MIN_VALUE;
+
+  /// How far the outgoing ring was written at the last [#flush].
+  private long flushed;
   private long id;
 
   /// The peer has answered a greeting with this id: the session can go on.
@@ -59,6 +74,7 @@ final class FabricSession {
   FabricSession(
       SessionNames names, SessionContext context, MemorySegment memory, PortCounters counters) {
     this.names = names;
+    this.paths = names.paths();
     this.context = context;
     this.clock = context.clock();
     this.timing = context.timing();
@@ -99,7 +115,13 @@ final class FabricSession {
 
   long excuse(long patience) {
     Connection at = connection;
-    return at == null ? Port.NO_EXCUSE : at.excuse(patience, clock.nanos());
+    long now = clock.nanos();
+    if (at == null) {
+      return Port.NO_EXCUSE;
+    }
+    boolean moving =
+        left != null || now < movedAt + 2 * patience || (paths != null && paths.leaving());
+    return moving ? now + patience : at.excuse(patience, now);
   }
 
   /// Writes the records that are due into the ring and calls the I/O thread, once.
@@ -110,12 +132,22 @@ final class FabricSession {
     }
     if (state == SessionState.UP) {
       transmitter.write();
-      outbox.flush(to.outgoing(), receiver, clock.nanos());
+      long now = clock.nanos();
+      outbox.flush(to.outgoing(), receiver, now);
+      if (paths != null && flushed != to.outgoing().mark()) {
+        flushed = to.outgoing().mark();
+        paths.sent(now);
+      }
     }
     to.flush();
   }
 
   boolean arm() {
+    boolean standby = paths != null && paths.arm();
+    return armConnection() || standby;
+  }
+
+  private boolean armConnection() {
     Connection at = connection;
     if (at == null || reader == null) {
       return receiver.waiting();
@@ -130,19 +162,44 @@ final class FabricSession {
   long deadline() {
     long at =
         switch (state) {
-          case IDLE -> names.dial() == null ? Long.MAX_VALUE : redialAt;
+          case IDLE -> canDial() ? redialAt : Long.MAX_VALUE;
           case DIALING, CLOSED -> Long.MAX_VALUE;
           case GREETING -> greetBy;
           case UP -> Math.min(liveness.deadline(), outbox.deadline());
         };
+    if (paths != null && paths.probing()) {
+      at = Math.min(at, paths.deadline(state == SessionState.UP));
+    }
     boolean expires = state != SessionState.UP && transmitter.held() > 0;
     return expires ? Math.min(at, downAt + timing.retain()) : at;
   }
 
+  private boolean canDial() {
+    return paths != null && paths.probing() ? paths.ready() : names.dial() != null;
+  }
+
   // State
+
+  void paths(List<FabricPath> offered) {
+    if (paths == null) {
+      throw new IllegalStateException("this end of a session has no choice of paths");
+    }
+    if (state != SessionState.CLOSED) {
+      paths.offer(offered);
+    }
+  }
+
+  List<FabricPath.Status> paths() {
+    return paths == null ? List.of() : paths.status(connected());
+  }
 
   SessionState state() {
     return state;
+  }
+
+  /// Established, or moving to another path.
+  boolean connected() {
+    return state == SessionState.UP || left != null;
   }
 
   long id() {
@@ -200,15 +257,44 @@ final class FabricSession {
       from.awake();
       read(from, reader, now);
     }
+    if (paths != null && paths.probing()) {
+      choosePath(paths, now);
+    }
     if (state != SessionState.UP || liveness.due(now)) {
       timers(now);
+    }
+  }
+
+  private void choosePath(PathSet among, long now) {
+    CloseReason fault = among.turn(now);
+    if (fault != null) {
+      event(fault.kind(), fault.detail());
+    }
+    if (state == SessionState.IDLE && now >= redialAt) {
+      Connection standby = among.take(now);
+      if (standby != null) {
+        begin(standby);
+      }
+    } else if (state == SessionState.UP) {
+      if (among.suspects(now)) {
+        outbox.ping();
+        flush();
+      }
+      Connection better = among.move(now);
+      if (better != null) {
+        left = connection;
+        transmitter.detach();
+        receiver.cut();
+        downAt = now;
+        begin(better);
+      }
     }
   }
 
   private void timers(long now) {
     switch (state) {
       case IDLE -> {
-        if (names.dial() != null && now >= redialAt) {
+        if (names.dial() != null && now >= redialAt && (paths == null || !paths.probing())) {
           state = SessionState.DIALING;
           names.dial().run();
         }
@@ -260,8 +346,12 @@ final class FabricSession {
   private void read(Connection from, RecordReader records, long now) {
     // Before the look at the ring: all bytes were published before the end.
     CloseReason reason = from.ending();
-    if (records.look() > 0) {
+    int incomplete = records.rest();
+    if (records.look() > incomplete) {
       liveness.heard(now);
+      if (paths != null) {
+        paths.heard();
+      }
     }
     for (int type = records.next(); type != RecordReader.NONE; type = records.next()) {
       String fault =
@@ -295,6 +385,9 @@ final class FabricSession {
         return receiver.frame(ring, body, length);
       }
       case Records.CONTROL -> receiver.control(ring, body, length);
+      case Records.PROBE -> {
+        return "a probe after the greeting";
+      }
       case Records.ACK -> {
         long bytes = ring.getLong(body + 8);
         if (!transmitter.answered(ring.getInt(body), ring.getInt(body + 4), bytes)) {
@@ -307,7 +400,12 @@ final class FabricSession {
         link = up ? new LinkState(true, speed) : LinkState.DOWN;
       }
       case Records.PING -> outbox.pong(ring.getLong(body));
-      case Records.PONG -> outbox.answered(ring.getLong(body), clock.nanos());
+      case Records.PONG -> {
+        outbox.answered(ring.getLong(body), clock.nanos());
+        if (paths != null) {
+          paths.measured(outbox.roundTrip());
+        }
+      }
       case Records.BYE -> {
         ring.copy(body, scratch.address(), length);
         goodbye(Goodbye.read(scratch.address(), length));
@@ -352,6 +450,10 @@ final class FabricSession {
       to.abort();
       return;
     }
+    begin(to);
+  }
+
+  private void begin(Connection to) {
     state = SessionState.GREETING;
     use(to);
     greetBy = clock.nanos() + timing.hello();
@@ -364,6 +466,9 @@ final class FabricSession {
       state = SessionState.IDLE;
       redialAt = clock.nanos() + redial.next();
       event(why.kind(), why.detail());
+      if (paths != null) {
+        paths.lost(why, clock.nanos());
+      }
     }
   }
 
@@ -402,9 +507,12 @@ final class FabricSession {
   /// owns the connection from now on.
   ///
   /// @param known the peer continues this session; otherwise it begins
+  /// @param standby the connection was a standby: the peer moves to another path, which is no fault
   /// @return false when the session cannot go on as the peer wants
-  boolean attach(Connection to, Hello hello, boolean known) {
-    if (connection != null) {
+  boolean attach(Connection to, Hello hello, boolean known, boolean standby) {
+    if (connection != null && standby) {
+      disconnect(false);
+    } else if (connection != null) {
       lose(FabricEvent.Kind.LOST, "the peer came back on a new connection", false);
     }
     if (!known) {
@@ -434,7 +542,22 @@ final class FabricSession {
     liveness.begin(now);
     outbox.ping();
     String what = known ? "the session goes on" : "a session begins";
+    if (paths != null) {
+      paths.established(at.shared());
+      if (left != null) {
+        what = "the session moved to " + paths.address();
+        movedAt = now;
+        dropLeft();
+      }
+    }
     context.events().event(names.event(FabricEvent.Kind.CONNECTED, what, at.shared()));
+  }
+
+  private void dropLeft() {
+    if (left != null) {
+      left.abort();
+      left = null;
+    }
   }
 
   private void misbehaved(String fault) {
@@ -454,6 +577,15 @@ final class FabricSession {
   ///
   /// @param keep received frames that were not taken yet stay
   private void lose(FabricEvent.Kind kind, String detail, boolean keep) {
+    disconnect(keep);
+    event(kind, detail);
+    if (paths != null && state != SessionState.CLOSED) {
+      paths.lost(new CloseReason(kind, detail), clock.nanos());
+    }
+  }
+
+  private void disconnect(boolean keep) {
+    dropLeft();
     if (connection != null) {
       connection.abort();
       connection = null;
@@ -470,11 +602,14 @@ final class FabricSession {
     link = LinkState.DOWN;
     state = SessionState.IDLE;
     redialAt = now + redial.next();
-    event(kind, detail);
   }
 
   /// Ends the session; see [FabricPort#close].
   void close(Goodbye bye) {
+    dropLeft();
+    if (paths != null) {
+      paths.close();
+    }
     Connection old = connection;
     if (old != null) {
       if (state == SessionState.UP) {

@@ -22,6 +22,9 @@ public final class FabricSessions implements Pump {
   /// Connections that may wait for their greeting; more are refused.
   private static final int STRANGERS_MAX = 64;
 
+  /// Connections that other nodes may keep ready on further paths; more are closed.
+  private static final int STANDBYS_MAX = 1024;
+
   private final SessionContext context;
   private final int sessionsMax;
   private final Map<String, SessionHandler> served = new HashMap<>();
@@ -31,6 +34,7 @@ public final class FabricSessions implements Pump {
   private final Outbox outbox = new Outbox();
   private final MemorySegment scratch = Arena.ofAuto().allocate(Records.HELLO_MAX, Long.BYTES);
 
+  private int standbys;
   private boolean closed;
 
   /// A session with its memory.
@@ -65,7 +69,20 @@ public final class FabricSessions implements Pump {
   }
 
   /// A connection without a greeting so far.
-  private record Stranger(Connection connection, RecordReader reader, long until) {}
+  private static final class Stranger {
+    final Connection connection;
+    final RecordReader reader;
+    long until;
+
+    /// It has sent a probe: it waits until its session needs another path, and may end silently.
+    boolean standby;
+
+    Stranger(Connection connection, long until) {
+      this.connection = connection;
+      this.reader = new RecordReader(connection);
+      this.until = until;
+    }
+  }
 
   /// Serves nothing yet.
   ///
@@ -126,16 +143,12 @@ public final class FabricSessions implements Pump {
       connection.abort();
       return;
     }
-    if (strangers.size() == STRANGERS_MAX) {
+    if (strangers.size() - standbys >= STRANGERS_MAX) {
       connection.abort();
       refused(connection, "", "", "too many connections without a greeting");
       return;
     }
-    strangers.add(
-        new Stranger(
-            connection,
-            new RecordReader(connection),
-            context.clock().nanos() + context.timing().hello()));
+    strangers.add(new Stranger(connection, context.clock().nanos() + context.timing().hello()));
   }
 
   @Override
@@ -143,7 +156,7 @@ public final class FabricSessions implements Pump {
     int moved = 0;
     for (int i = strangers.size() - 1; i >= 0; i--) {
       if (settled(strangers.get(i))) {
-        strangers.remove(i);
+        standbys -= strangers.remove(i).standby ? 1 : 0;
         moved++;
       }
     }
@@ -169,7 +182,18 @@ public final class FabricSessions implements Pump {
     CloseReason ending = connection.ending();
     stranger.reader.look();
     int type = stranger.reader.next();
+    for (; type == Records.PROBE; type = stranger.reader.next()) {
+      if (!keep(stranger)) {
+        connection.abort();
+        return true;
+      }
+    }
     if (type == RecordReader.NONE) {
+      stranger.reader.done();
+      if (stranger.standby && (ending != null || context.clock().nanos() >= stranger.until)) {
+        connection.abort();
+        return true;
+      }
       if (ending != null) {
         connection.abort();
         event(ending.kind(), connection, "", "", ending.detail());
@@ -193,12 +217,29 @@ public final class FabricSessions implements Pump {
     if (hello == null) {
       refuse(connection, "", "", new Goodbye(Goodbye.PROTOCOL, "a malformed greeting"));
     } else {
-      greeted(connection, hello);
+      greeted(connection, hello, stranger.standby);
     }
     return true;
   }
 
-  private void greeted(Connection connection, Hello hello) {
+  /// Answers a probe, and keeps its connection as a standby.
+  ///
+  /// @return false when there are too many
+  private boolean keep(Stranger stranger) {
+    if (!stranger.standby) {
+      if (standbys == STANDBYS_MAX) {
+        return false;
+      }
+      stranger.standby = true;
+      standbys++;
+    }
+    Timing timing = context.timing();
+    stranger.until = context.clock().nanos() + timing.hung() + timing.hello() + timing.session();
+    Probes.send(stranger.connection, stranger.reader.length() > 0);
+    return true;
+  }
+
+  private void greeted(Connection connection, Hello hello, boolean standby) {
     SessionHandler handler = served.get(hello.nic());
     Goodbye refusal = refusal(connection, hello);
     if (refusal != null || handler == null) {
@@ -209,7 +250,7 @@ public final class FabricSessions implements Pump {
     if (old != null) {
       FabricSession session = old.port.session();
       if (session.id() == hello.session() && session.over() == null) {
-        if (!session.attach(connection, hello, true)) {
+        if (!session.attach(connection, hello, true, standby)) {
           refuse(
               connection,
               hello.user(),
@@ -228,7 +269,7 @@ public final class FabricSessions implements Pump {
     if (port.closed()) {
       connection.abort(); // the handler refused it
     } else {
-      boolean _ = port.session().attach(connection, hello, false);
+      boolean _ = port.session().attach(connection, hello, false, standby);
     }
   }
 

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.unix.UnixChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.time.Instant;
@@ -156,6 +157,8 @@ final class Lifeline {
         ChannelFuture _ = ctx.close();
         return;
       }
+      // After a move from a dead path no end ever arrives, and the keeper's thread would stay.
+      channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
       ChannelFuture _ =
           ctx.writeAndFlush(Unpooled.buffer(1).writeByte(READ))
               .addListener(

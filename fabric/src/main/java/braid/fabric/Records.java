@@ -33,7 +33,12 @@ import braid.port.Frame;
 /// 6 PING     0 u64 any
 /// 7 PONG     0 u64 the same
 /// 8 BYE      0 u16 code               2 u16 0     4 reason in UTF-8, 0 to 256 bytes
+/// 10 PROBE   nothing, or 9216 bytes without a meaning
 /// ```
+///
+/// **PROBE** comes only before HELLO, and only to a node that publishes several addresses. It is
+/// answered by one of the same length. Such a connection is a standby on another path, until a
+/// HELLO moves the session to it ([PathSet]).
 ///
 /// **Numbers.** FRAMEs of one direction are numbered from 0 without gaps, modulo 2^32, across the
 /// connections of a session. *Next number wanted* is how many the receiver's user has taken;
@@ -65,6 +70,10 @@ final class Records {
   static final int PING = 6;
   static final int PONG = 7;
   static final int BYE = 8;
+  static final int PROBE = 10;
+
+  /// Body of a long PROBE: it fills a packet even of a network with jumbo frames.
+  static final int PROBE_LONG = 9216;
 
   /// Body of a HELLO before the names.
   static final int HELLO_BYTES = 44;
@@ -99,6 +108,7 @@ final class Records {
               && bytes <= Frame.HEADER_BYTES + CONTROL_MAX;
       case ACK -> bytes == ACK_BYTES;
       case STATUS -> bytes == STATUS_BYTES;
+      case PROBE -> bytes == 0 || bytes == PROBE_LONG;
       case PING, PONG -> bytes == PING_BYTES;
       case BYE -> bytes >= BYE_BYTES && bytes <= BYE_BYTES + BYE_TEXT_MAX;
       default -> false;

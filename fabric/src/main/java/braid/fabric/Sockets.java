@@ -1,7 +1,6 @@
 package braid.fabric;
 
 import braid.pki.NodeIdentity;
-import braid.port.Failures;
 import braid.port.Threads;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -24,6 +23,7 @@ import java.lang.foreign.MemorySegment;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -38,10 +38,10 @@ final class Sockets implements AutoCloseable {
   /// Gets the connections.
   interface Landing {
     /// The port's attempt succeeded.
-    void dialed(FabricPort port, Connection connection);
+    void dialed(PathDialer.Outcome port, Connection connection);
 
     /// The port's attempt failed.
-    void failed(FabricPort port, CloseReason why);
+    void failed(PathDialer.Outcome port, CloseReason why);
 
     /// A node connected, and TLS has proven its names.
     void accepted(Connection connection);
@@ -91,7 +91,7 @@ final class Sockets implements AutoCloseable {
           Threads.factory("braid-handshake"));
 
   private volatile Tls tls;
-  private @Nullable Channel listener;
+  private final Listeners listeners;
 
   /// @param links through shared memory, null when there is none
   /// @throws braid.pki.PkiException naming the file that cannot be used
@@ -111,6 +111,7 @@ final class Sockets implements AutoCloseable {
     this.memory = new RingPool(settings.window().ringBytes());
     this.links = links;
     this.handover = kind == TransportKind.WORKER ? new SocketHandover(worker, memory) : null;
+    this.listeners = new Listeners(server());
     judges.prestartCoreThread(); // started by an I/O thread it would inherit its priority
   }
 
@@ -123,41 +124,38 @@ final class Sockets implements AutoCloseable {
     tls = Tls.of(identity);
   }
 
-  @Nullable InetSocketAddress address() {
-    Channel at = listener;
-    return at == null ? null : (InetSocketAddress) at.localAddress();
+  Listeners listeners() {
+    return listeners;
   }
 
   /// Listens where the settings say.
   void listen() {
     InetSocketAddress at = settings.listen();
-    if (at == null) {
-      return;
-    }
-    ServerBootstrap bootstrap =
-        new ServerBootstrap()
-            .group(transport.group())
-            .channel(transport.server())
-            .option(ChannelOption.SO_REUSEADDR, true)
-            .option(ChannelOption.SO_BACKLOG, HANDSHAKES_MAX)
-            .childHandler(
-                new ChannelInitializer<Channel>() {
-                  @Override
-                  protected void initChannel(Channel channel) {
-                    accepted(channel);
-                  }
-                });
-    var bound = bootstrap.bind(at).awaitUninterruptibly();
-    if (!bound.isSuccess()) {
+    String failure = at == null ? null : listeners.listenAt(List.of(at)).get(at);
+    if (failure != null) {
       throw new FabricException(
           "fabric cannot listen at "
               + at
               + ": "
-              + Failures.words(bound.cause())
+              + failure
               + ". 'listen' of the fabric needs an address of this machine and a free port",
-          bound.cause());
+          null);
     }
-    listener = bound.channel();
+  }
+
+  private ServerBootstrap server() {
+    return new ServerBootstrap()
+        .group(transport.group())
+        .channel(transport.server())
+        .option(ChannelOption.SO_REUSEADDR, true)
+        .option(ChannelOption.SO_BACKLOG, HANDSHAKES_MAX)
+        .childHandler(
+            new ChannelInitializer<Channel>() {
+              @Override
+              protected void initChannel(Channel channel) {
+                accepted(channel);
+              }
+            });
   }
 
   private void accepted(Channel channel) {
@@ -180,8 +178,8 @@ final class Sockets implements AutoCloseable {
                 landing::lifeline, settings.keeper(), InstantSource.system(), guest::isLifeline));
   }
 
-  /// Begins an attempt; see [Dialer].
-  void dial(RemoteNic remote, FabricPort port) {
+  /// Begins an attempt; see [PathDialer].
+  void dial(RemoteNic remote, PathDialer.Outcome port) {
     ChannelInitializer<Channel> initializer =
         new ChannelInitializer<>() {
           @Override
@@ -277,10 +275,7 @@ final class Sockets implements AutoCloseable {
 
   @Override
   public void close() {
-    Channel at = listener;
-    if (at != null) {
-      at.close().awaitUninterruptibly();
-    }
+    listeners.close();
     for (Channel channel : channels) {
       SocketPump pump = channel.pipeline().get(SocketPump.class);
       if (pump != null) {
@@ -303,9 +298,9 @@ final class Sockets implements AutoCloseable {
   /// For connections that we make.
   private final class Host implements SocketPump.Owner {
     private final RemoteNic remote;
-    private final FabricPort port;
+    private final PathDialer.Outcome port;
 
-    Host(RemoteNic remote, FabricPort port) {
+    Host(RemoteNic remote, PathDialer.Outcome port) {
       this.remote = remote;
       this.port = port;
     }

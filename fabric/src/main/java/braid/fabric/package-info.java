@@ -2,7 +2,8 @@
 ///
 /// **Reading order**: [FabricPort] (the port), [Records] (the bytes between nodes, as a table),
 /// [FabricSession] with its halves [Transmitter] and [Receiver], [ByteRing] and [Connection] (the
-/// border to the I/O threads), [FabricSessions] (the end that answers). Then the sockets:
+/// border to the I/O threads), [FabricSessions] (the end that answers), [PathSet] (which of
+/// several paths a session uses). Then the sockets:
 /// [SocketPump], [Sockets], [Lifeline] with [KernelWitness], [Tls]; and [Fabric], which joins both.
 /// Where the worker carries the bytes itself ([WorkerWire]): [SocketWire], [RingCipher],
 /// [SocketHandover]; and between nodes that share memory [SharedWire], [MemoryTalk], [MemoryLinks],
