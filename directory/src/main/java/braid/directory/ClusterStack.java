@@ -1,7 +1,10 @@
 package braid.directory;
 
+import braid.directory.transport.MultipathTransport;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// | protocol | purpose |
 /// |---|---|
-/// | TCP, with TLS 1.3 | one port; both ends show certificates of the cluster's authority |
+/// | TCP or MultipathTransport, with TLS 1.3 | one port; both ends show certificates |
 /// | VoterSearch, MERGE3 | finding the voters, at the start and after a cut |
 /// | closed connections, or FD_SOCK2 | a process that died |
 /// | FD_ALL3, VERIFY_SUSPECT2 | one that hangs, or is cut off |
@@ -51,11 +54,13 @@ final class ClusterStack {
   ///
   /// @param logName  name of the log in memory within this process
   /// @param sockets  with certificates; null: no TLS
+  /// @param host     for a node that uses every path; null: it listens at `bind` only
   /// @param nonsense gets a node's name and what is wrong with its message
   static JChannel channel(
       ClusterSettings settings,
       String logName,
       @Nullable TlsSockets sockets,
+      @Nullable HostAddresses host,
       BiConsumer<String, String> nonsense)
       throws Exception {
     ClusterTimings timings = settings.timings();
@@ -64,7 +69,7 @@ final class ClusterStack {
       throw new IOException("'" + settings.bind().host() + "' is not known");
     }
     List<Protocol> stack = new ArrayList<>();
-    stack.add(transport(settings, bind, sockets));
+    stack.add(transport(settings, bind, sockets, host));
     stack.add(discovery(settings));
     stack.add(
         new MERGE3()
@@ -97,8 +102,20 @@ final class ClusterStack {
   }
 
   private static TCP transport(
-      ClusterSettings settings, InetAddress bind, @Nullable TlsSockets sockets) {
-    TCP tcp = new TCP();
+      ClusterSettings settings,
+      InetAddress bind,
+      @Nullable TlsSockets sockets,
+      @Nullable HostAddresses host)
+      throws IOException {
+    TCP tcp;
+    if (sockets != null && host != null && !bind.isAnyLocalAddress()) {
+      tcp = multipath(settings, bind, sockets, host);
+    } else {
+      tcp = new TCP();
+      if (sockets != null) {
+        tcp.setSocketFactory(sockets);
+      }
+    }
     tcp.setBindAddress(bind);
     tcp.setBindPort(settings.bind().port());
     tcp.setPortRange(0);
@@ -110,11 +127,23 @@ final class ClusterStack {
     // Each sender sends by itself: with one thread for all, each attempt to reach a hanging node
     // would delay the messages for the others by a second.
     tcp.setBundlerType("no-bundler");
-    if (sockets != null) {
-      tcp.setSocketFactory(sockets);
-      tcp.enableSuspectEvents(true);
-    }
+    tcp.enableSuspectEvents(sockets != null);
     return tcp;
+  }
+
+  private static TCP multipath(
+      ClusterSettings settings, InetAddress bind, TlsSockets sockets, HostAddresses host)
+      throws IOException {
+    Path log = settings.log();
+    return new MultipathTransport(
+        new MultipathTransport.Settings(
+            settings.node(),
+            new InetSocketAddress(bind, settings.bind().port()),
+            host::listening,
+            host::leadsTo,
+            sockets::context,
+            log == null ? null : log.resolve(settings.node() + ".addresses"),
+            Socket::new));
   }
 
   private static VoterSearch discovery(ClusterSettings settings) {

@@ -29,7 +29,7 @@ final class ClusterTrouble {
   private static final Pattern TOLD_ELSEWHERE =
       Pattern.compile(
           "unable to resolve the following host|javax\\.net\\.ssl\\.|java\\.net\\.\\w+Exception"
-              + "|EOFException|RejectedExecutionException");
+              + "|EOFException|Stream closed|RejectedExecutionException");
 
   private static final Pattern TWICE =
       Pattern.compile("join of (\\S+) rejected as it would create a view with duplicate members");

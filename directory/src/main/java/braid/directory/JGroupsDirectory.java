@@ -79,6 +79,7 @@ public final class JGroupsDirectory implements Directory {
   private final Counter refusals = new Counter("directory_certificates_refused");
   private final Troubles troubles;
   private final @Nullable TlsSockets sockets;
+  private @Nullable HostAddresses host;
   private final long incarnation;
   private final Map<String, Address> lives = new HashMap<>();
   private Set<String> members = Set.of();
@@ -130,8 +131,17 @@ public final class JGroupsDirectory implements Directory {
   /// @param told gets the fault and the remedy in one line, few of each kind; any thread
   public static JGroupsDirectory open(
       ClusterSettings settings, Clock clock, Consumer<String> told) {
+    return open(settings, clock, told, null);
+  }
+
+  /// The same for a node that listens at several addresses, and reaches others by any of theirs.
+  ///
+  /// @param host null for one that listens at `bind` only; not used without certificates
+  public static JGroupsDirectory open(
+      ClusterSettings settings, Clock clock, Consumer<String> told, @Nullable HostAddresses host) {
     LifeLock log = LogFolder.hold(settings);
     JGroupsDirectory directory = new JGroupsDirectory(settings, clock, log, told);
+    directory.host = host;
     JGroupsLog.install(directory.troubles::heard);
     try {
       directory.join();
@@ -203,7 +213,7 @@ public final class JGroupsDirectory implements Directory {
 
   private void connect(int attempt) throws Exception {
     String logName = settings.cluster() + "-" + settings.node() + "-" + incarnation + "-" + attempt;
-    JChannel joining = ClusterStack.channel(settings, logName, sockets, this::nonsense);
+    JChannel joining = ClusterStack.channel(settings, logName, sockets, host, this::nonsense);
     try {
       raft = new RaftHandle(joining, owners);
       joining.setDiscardOwnMessages(true).setReceiver(new FromGroup());

@@ -35,6 +35,11 @@ final class TlsSockets extends DefaultSocketFactory {
     context = identity.sslContext(refused);
   }
 
+  /// With the present certificates.
+  SSLContext context() {
+    return context;
+  }
+
   @Override
   public Socket createSocket(String service) throws IOException {
     SSLSocket made = (SSLSocket) context.getSocketFactory().createSocket();

@@ -175,7 +175,7 @@ final class FabricSession {
   }
 
   private boolean canDial() {
-    return paths != null && paths.probing() ? paths.ready() : names.dial() != null;
+    return (paths != null && paths.probing()) ? paths.ready() : names.dial() != null;
   }
 
   // State

@@ -235,7 +235,7 @@ public final class FabricSessions implements Pump {
     }
     Timing timing = context.timing();
     stranger.until = context.clock().nanos() + timing.hung() + timing.hello() + timing.session();
-    Probes.send(stranger.connection, stranger.reader.length() > 0);
+    Probes.send(stranger.connection, stranger.reader.length());
     return true;
   }
 

@@ -33,11 +33,13 @@ final class Listeners implements AutoCloseable {
   ///
   /// @return the addresses that cannot be used, with the reason
   synchronized Map<InetSocketAddress, String> listenAt(Collection<InetSocketAddress> wanted) {
-    for (InetSocketAddress at : List.copyOf(open.keySet())) {
-      if (!wanted.contains(at)) {
-        open.remove(at).close().awaitUninterruptibly();
-      }
-    }
+    open.forEach(
+        (at, channel) -> {
+          if (!wanted.contains(at)) {
+            ChannelFuture _ = channel.close().awaitUninterruptibly();
+          }
+        });
+    open.keySet().retainAll(wanted);
     Map<InetSocketAddress, String> failures = new LinkedHashMap<>();
     for (InetSocketAddress at : wanted) {
       if (!closed && !open.containsKey(at)) {

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 ///   IDLE ──time──► DIALING ──► PROVING ──answer──► STANDBY ──taken──► ACTIVE
 ///    ▲                └───────────┴──── any fault ────┴─────────────────┘
 /// ```
-/// The first probe and its answer are longer than a jumbo frame, so a path that drops full-sized
-/// packets in either direction never becomes a standby.
+/// The first probes and their answers fill packets, so a path that drops full-sized packets in
+/// either direction never becomes a standby.
 ///
 /// **Thread**: the worker's.
 final class PathState implements PathDialer.Outcome {
@@ -170,7 +170,7 @@ final class PathState implements PathDialer.Outcome {
         fail(new CloseReason(FabricEvent.Kind.REFUSED, "the peer takes no standby here"), now);
         return;
       }
-      answered(now);
+      answered(records.length(), now);
     }
     records.done();
     if (ending != null) {
@@ -178,7 +178,12 @@ final class PathState implements PathDialer.Outcome {
     }
   }
 
-  private void answered(long now) {
+  private void answered(int bytes, long now) {
+    if (bytes == Records.PROBE_LONG && connection != null) {
+      askedAt = now;
+      Probes.send(connection, Records.PROBE_PACKET);
+      return;
+    }
     measured(now - askedAt);
     askedAt = NONE;
     answeredAt = now;
@@ -197,7 +202,7 @@ final class PathState implements PathDialer.Outcome {
       askedAt = now;
       boolean padded = now >= longProbeAt;
       longProbeAt = padded ? now + LONG_EVERY_NANOS : longProbeAt;
-      Probes.send(connection, padded);
+      Probes.send(connection, padded ? Records.PROBE_LONG : 0);
     }
   }
 

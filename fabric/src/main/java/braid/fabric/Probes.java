@@ -11,6 +11,7 @@ final class Probes {
       ValueLayout.JAVA_INT.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   private static final MemorySegment SHORT = record(0);
+  private static final MemorySegment PACKET = record(Records.PROBE_PACKET);
   private static final MemorySegment LONG = record(Records.PROBE_LONG);
 
   private Probes() {}
@@ -23,8 +24,15 @@ final class Probes {
   }
 
   /// Sends a probe or its answer; nothing when the peer has stopped reading.
-  static void send(Connection to, boolean padded) {
-    MemorySegment record = padded ? LONG : SHORT;
+  ///
+  /// @param body one of the lengths that [Records] allows
+  static void send(Connection to, int body) {
+    MemorySegment record =
+        switch (body) {
+          case Records.PROBE_LONG -> LONG;
+          case Records.PROBE_PACKET -> PACKET;
+          default -> SHORT;
+        };
     int bytes = (int) record.byteSize();
     if (to.outgoing().free() >= bytes + Transmitter.RESERVE) {
       to.outgoing().put(record.address(), bytes);

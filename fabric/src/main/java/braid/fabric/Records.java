@@ -33,7 +33,7 @@ import braid.port.Frame;
 /// 6 PING     0 u64 any
 /// 7 PONG     0 u64 the same
 /// 8 BYE      0 u16 code               2 u16 0     4 reason in UTF-8, 0 to 256 bytes
-/// 10 PROBE   nothing, or 9216 bytes without a meaning
+/// 10 PROBE   0, 1390 or 9216 bytes without a meaning
 /// ```
 ///
 /// **PROBE** comes only before HELLO, and only to a node that publishes several addresses. It is
@@ -75,6 +75,10 @@ final class Records {
   /// Body of a long PROBE: it fills a packet even of a network with jumbo frames.
   static final int PROBE_LONG = 9216;
 
+  /// Body of a PROBE that nearly fills one packet of 1500 bytes. Virtual links pass a longer write
+  /// whole (GSO), whatever their MTU is.
+  static final int PROBE_PACKET = 1390;
+
   /// Body of a HELLO before the names.
   static final int HELLO_BYTES = 44;
 
@@ -108,7 +112,7 @@ final class Records {
               && bytes <= Frame.HEADER_BYTES + CONTROL_MAX;
       case ACK -> bytes == ACK_BYTES;
       case STATUS -> bytes == STATUS_BYTES;
-      case PROBE -> bytes == 0 || bytes == PROBE_LONG;
+      case PROBE -> bytes == 0 || bytes == PROBE_PACKET || bytes == PROBE_LONG;
       case PING, PONG -> bytes == PING_BYTES;
       case BYE -> bytes >= BYE_BYTES && bytes <= BYE_BYTES + BYE_TEXT_MAX;
       default -> false;

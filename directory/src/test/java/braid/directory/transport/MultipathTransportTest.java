@@ -1,0 +1,188 @@
+package braid.directory.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import braid.pki.Certificates;
+import braid.pki.Identity;
+import braid.pki.NodeIdentity;
+import braid.pki.PemFiles;
+import braid.pki.TlsFiles;
+import braid.pki.Validity;
+import java.io.FilterInputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import javax.net.ssl.SSLContext;
+import org.jgroups.JChannel;
+import org.jgroups.Message;
+import org.jgroups.Receiver;
+import org.jgroups.protocols.TCPPING;
+import org.jgroups.protocols.UNICAST3;
+import org.jgroups.protocols.pbcast.GMS;
+import org.jgroups.protocols.pbcast.NAKACK2;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Two channels with two networks on loopback, `127.0.1.x` and `127.0.2.x`, of which the first can
+/// fail.
+class MultipathTransportTest {
+  private static final Duration LONG = Duration.ofSeconds(60);
+  private static final int SMALL_MTU = 4000;
+
+  @TempDir Path folder;
+
+  private final List<JChannel> channels = new ArrayList<>();
+  private final List<Object> received = new CopyOnWriteArrayList<>();
+  private volatile boolean silent;
+  private volatile boolean narrow;
+  private Identity authority;
+  private int port;
+
+  /// On the first network it passes nothing while that is silent, and nothing
+  /// from the first long write on while it is narrow.
+  private final class FaultySocket extends Socket {
+    private volatile boolean first;
+    private volatile boolean stuck;
+
+    private boolean dead() {
+      return first && (silent || stuck);
+    }
+
+    @Override
+    public void connect(SocketAddress to, int timeout) throws IOException {
+      InetAddress address = ((InetSocketAddress) to).getAddress();
+      first = address.getAddress()[2] == 1;
+      bind(new InetSocketAddress(address, 0));
+      super.connect(to, timeout);
+    }
+
+    @Override
+    public OutputStream getOutputStream() throws IOException {
+      return new FilterOutputStream(super.getOutputStream()) {
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+          stuck |= narrow && length > SMALL_MTU;
+          if (!dead()) {
+            out.write(bytes, offset, length);
+          }
+        }
+      };
+    }
+
+    @Override
+    public InputStream getInputStream() throws IOException {
+      return new FilterInputStream(super.getInputStream()) {
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
+          int count;
+          do {
+            count = in.read(bytes, offset, length);
+          } while (dead() && count >= 0);
+          return count;
+        }
+      };
+    }
+  }
+
+  @BeforeEach
+  void authority() throws IOException {
+    authority = Certificates.authority("test", Validity.days(Instant.now(), 2), new SecureRandom());
+    PemFiles.write(folder, PemFiles.AUTHORITY, authority, false);
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      port = free.getLocalPort();
+    }
+  }
+
+  @AfterEach
+  void close() {
+    channels.reversed().forEach(JChannel::close);
+  }
+
+  private JChannel open(String node, int host) throws Exception {
+    Identity own =
+        Certificates.issue(authority, node, Validity.days(Instant.now(), 1), new SecureRandom());
+    PemFiles.write(folder, node, own, false);
+    SSLContext tls =
+        NodeIdentity.load(TlsFiles.in(folder, node), Instant.now()).sslContext(_ -> {});
+    List<InetAddress> addresses =
+        List.of(InetAddress.ofLiteral("127.0.1." + host), InetAddress.ofLiteral("127.0.2." + host));
+    MultipathTransport transport =
+        new MultipathTransport(
+            new MultipathTransport.Settings(
+                node,
+                new InetSocketAddress(addresses.getFirst(), port),
+                () -> addresses,
+                _ -> true,
+                () -> tls,
+                folder.resolve(node + ".addresses"),
+                FaultySocket::new));
+    transport.setBindAddress(addresses.getFirst()).setBindPort(port).setPortRange(0);
+    TCPPING search = new TCPPING();
+    search.setInitialHosts(List.of(new InetSocketAddress("127.0.1.1", port)));
+    JChannel channel =
+        new JChannel(
+            transport,
+            search,
+            new NAKACK2().useMcastXmit(false),
+            new UNICAST3(),
+            new GMS().setJoinTimeout(host == 1 ? 100 : LONG.toMillis()).printLocalAddress(false));
+    channels.add(channel);
+    channel
+        .setDiscardOwnMessages(true)
+        .setReceiver(
+            new Receiver() {
+              @Override
+              public void receive(Message message) {
+                received.add(message.getObject());
+              }
+            });
+    return channel.name(node).connect("test");
+  }
+
+  @Test
+  void messagesArriveInOrderWhenThePathInUseFallsSilent() throws Exception {
+    JChannel a = open("a", 1);
+    JChannel b = open("b", 2);
+    assertThat(b.getView().size()).isEqualTo(2);
+
+    for (int i = 0; i < 20; i++) {
+      silent = i >= 10;
+      a.send(b.getAddress(), i);
+    }
+
+    await().atMost(LONG).until(() -> received.size() == 20);
+    assertThat(received).isEqualTo(IntStream.range(0, 20).boxed().toList());
+  }
+
+  @Test
+  void aPathThatDropsLongPacketsIsPassedOver() throws Exception {
+    Files.writeString(
+        folder.resolve("b.addresses"), "a " + port + " 127.0.1.1 127.0.1.1 127.0.2.1\n");
+    narrow = true;
+    JChannel a = open("a", 1);
+    JChannel b = open("b", 2);
+
+    b.send(a.getAddress(), "x".repeat(5 * SMALL_MTU));
+
+    await().atMost(LONG).until(() -> received.size() == 1);
+    assertThat(b.getView().size()).isEqualTo(2);
+  }
+}
