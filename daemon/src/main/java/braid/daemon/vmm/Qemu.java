@@ -23,7 +23,7 @@ public record Qemu(int major, int minor, boolean kvm) {
   private static final int PATIENCE_SECONDS = 10;
   private static final int SAID_MAX = 4096;
 
-  /// A QEMU of any version: it gets the options that all of them take.
+  /// A QEMU whose version is not known: it gets the options of the present ones.
   public static Qemu unknown(boolean kvm) {
     return new Qemu(0, 0, kvm);
   }
@@ -73,9 +73,10 @@ public record Qemu(int major, int minor, boolean kvm) {
     return major > first || (major == first && minor >= second);
   }
 
-  /// How it is told to connect again when the node was away. The older way takes whole seconds.
+  /// How it is told to connect again when the node was away. The older way takes whole seconds,
+  /// and is gone since 10.2.
   String reconnect() {
-    return since(9, 2) ? "reconnect-ms=100" : "reconnect=1";
+    return !known() || since(9, 2) ? "reconnect-ms=100" : "reconnect=1";
   }
 
   /// The device must do without MSI-X: QEMU 7.2 crashes with it when there is no KVM. 10.0 does

@@ -53,17 +53,17 @@ public enum Vmm {
     return pieces(device, qemu, memory).stream().map(this::commented).collect(Collectors.joining());
   }
 
-  /// What `braid node` prints when it is ready: arguments that each version of QEMU takes, for each
-  /// guest.
+  /// What `braid node` prints when it is ready: for each guest, arguments for the QEMU of this
+  /// host, which is run to learn its version.
   public static String ofNode(NodeConfig config) {
-    Qemu any = Qemu.unknown(Qemu.kvmHere());
-    String all =
-        config.guests().stream()
-            .map(guest -> QEMU.text(GuestDevice.of(guest, config.node()), any, MEMORY))
-            .collect(Collectors.joining());
-    return all.isEmpty()
-        ? ""
-        : all + "# For libvirt, or for the QEMU of this host: braid guest-config GUEST\n";
+    if (config.guests().isEmpty()) {
+      return "";
+    }
+    Qemu qemu = Qemu.ask(Qemu.PROGRAM, Qemu.kvmHere());
+    return config.guests().stream()
+            .map(guest -> QEMU.text(GuestDevice.of(guest, config.node()), qemu, MEMORY))
+            .collect(Collectors.joining())
+        + "# For libvirt, or for another QEMU: braid guest-config GUEST\n";
   }
 
   private String commented(Piece piece) {
@@ -152,6 +152,9 @@ public enum Vmm {
       note.add(
           "With status=off at the virtio-net-pci a Linux guest goes on sooner after a restart of");
       note.add("the node, but never sees that its network is down.");
+      if (!qemu.known()) {
+        note.add("QEMU before 9.2 needs reconnect=1 in place of the option in milliseconds.");
+      }
     }
     if (qemu.noMsiXWithoutKvm()) {
       note.add("Without -accel kvm add vectors=0 to the virtio-net-pci, or QEMU 7.2 crashes.");
@@ -163,6 +166,8 @@ public enum Vmm {
             ? ",vectors=0"
             // One for each queue, the control queue and changes of the configuration.
             : device.queues() == 1 ? "" : ",vectors=" + (2 * device.queues() + 2);
+    // ctrl_guest_offloads: QEMU would confirm a guest's change of offloads without telling the
+    // node.
     return new Piece(
         Qemu.PROGRAM,
         note,
@@ -170,7 +175,7 @@ public enum Vmm {
         -object memory-backend-memfd,id=mem,size=%1$s,share=on -machine memory-backend=mem -m %1$s \\
         -chardev %2$s \\
         -netdev vhost-user,id=%3$s,chardev=%3$s,queues=%4$d \\
-        -device virtio-net-pci,netdev=%3$s,mac=%5$s%6$s%7$s
+        -device virtio-net-pci,netdev=%3$s,ctrl_guest_offloads=off,mac=%5$s%6$s%7$s
         """
             .formatted(
                 memory,

@@ -86,8 +86,8 @@ class VmmTest {
     "9, 1, true, reconnect=1, false",
     "9, 2, false, reconnect-ms=100, true",
     "10, 0, false, reconnect-ms=100, false",
-    "0, 0, true, reconnect=1, false",
-    "0, 0, false, reconnect=1, true",
+    "0, 0, true, reconnect-ms=100, false",
+    "0, 0, false, reconnect-ms=100, true",
   })
   void eachQemuGetsTheOptionsThatItTakes(
       int major, int minor, boolean kvm, String reconnect, boolean override) throws Exception {
@@ -113,7 +113,7 @@ class VmmTest {
     List<String> words = shell.inputReader().lines().toList();
     assertThat(words)
         .contains("socket,id=braid-vm.1,path=/run/a b,,$(c)'d/x.sock,server=on")
-        .contains("virtio-net-pci,netdev=braid-vm.1,mac=" + MAC);
+        .contains("virtio-net-pci,netdev=braid-vm.1,ctrl_guest_offloads=off,mac=" + MAC);
   }
 
   @Test
@@ -134,5 +134,13 @@ class VmmTest {
     assertThat(Qemu.ask(program.toString(), true)).isEqualTo(new Qemu(8, 2, true));
     assertThat(Qemu.ask("/bin/true", false)).isEqualTo(Qemu.unknown(false));
     assertThat(Qemu.ask(directory.resolve("none").toString(), true).known()).isFalse();
+  }
+
+  @Test
+  void theOlderOptionIsNamedWhereTheVersionIsNotKnown() {
+    GuestDevice device = device("/run/x.sock", 1, false);
+    assertThat(Vmm.QEMU.text(device, Qemu.unknown(true), "1G"))
+        .containsPattern("(?m)^# .*before 9.2.*reconnect=1");
+    assertThat(Vmm.QEMU.text(device, new Qemu(10, 2, true), "1G")).doesNotContain("reconnect=1");
   }
 }
