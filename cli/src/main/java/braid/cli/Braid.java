@@ -112,6 +112,12 @@ public final class Braid implements Runnable {
 
   /// Runs the command line and exits with its code.
   public static void main(String[] args) {
+    String processor = System.getProperty("os.arch");
+    if (!"amd64".equals(processor)) {
+      // Numbers of system calls and layouts of structures differ. With 2, systemd does not retry.
+      System.err.println("braid: runs only on x86-64, and this Java runtime is for " + processor);
+      System.exit(2);
+    }
     String first = args.length == 0 ? "" : args[0];
     Handler log = LOG.contains(first) ? logToStderr() : null;
     if (first.equals("node") && args.length > 2) {
