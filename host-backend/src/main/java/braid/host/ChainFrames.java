@@ -29,7 +29,7 @@ final class ChainFrames {
   /// goes into `buffer`.
   ///
   /// @param header bytes before the frame; those beyond [Frame#HEADER_BYTES] mean nothing and are
-  ///               copied to before the frame's own memory
+  ///               copied to before the frame's own memory; a legacy header leaves num_buffers void
   /// @param bytes  of header and frame, all that the chain has for the device to read
   static void fill(Chain chain, Frame frame, int header, int bytes, @Nullable GatherBuffer buffer) {
     int copied = Math.min(bytes, header + Frame.HEAD_BYTES);
@@ -53,7 +53,7 @@ final class ChainFrames {
         i++;
       }
     }
-    if (more > 0) {
+    if (more != 0) {
       // Both overlap.
       int last = Memory.getInt(to + 8);
       Memory.putLong(to + more, Memory.getLong(to));

@@ -55,8 +55,9 @@ final class GuestReceiveQueue {
 
   private static final int HEADER = Frame.HEADER_BYTES;
 
-  /// Bytes that a buffer should have at least without mergeable buffers (VIRTIO 5.1.6.3.1).
-  private static final int BUFFER_LEAST = 1526;
+  /// Bytes that a buffer should have behind the header without mergeable buffers (VIRTIO
+  /// 5.1.6.3.1).
+  private static final int FRAME_LEAST = 1514;
 
   /// Most segments delivered in one call.
   private static final int SEGMENTS_A_TURN = 128;
@@ -273,14 +274,14 @@ final class GuestReceiveQueue {
     int total = before + frame.length();
     if (!header.mergeable() && chain.writableBytes() < total) {
       trouble = TOO_LARGE;
-      if (chain.writableBytes() >= BUFFER_LEAST) {
+      if (chain.writableBytes() >= Math.min(before, HEADER) + FRAME_LEAST) {
         // Another frame may fit into it.
         queue.rewind(1);
         chains = 0;
       }
       return notDone();
     }
-    if (chain.length(0) >= total && report == null) {
+    if (chain.length(0) >= total && before == HEADER) {
       // Nearly always: one buffer, one piece of memory.
       frame.copyTo(chain.address(0));
       log.wrote(chain.address(0), total);
@@ -294,7 +295,7 @@ final class GuestReceiveQueue {
 
   private int scatter(Frame frame) {
     boolean fits =
-        write(frame.base(), HEADER)
+        write(frame.base(), Math.min(before, HEADER))
             && (report == null || write(report.write(frame), HashReport.BYTES))
             && write(frame.head(), frame.headLength());
     for (int i = 0; fits && i < frame.pieces(); i++) {

@@ -123,14 +123,15 @@ final class PlainDelivery {
     if (Memory.getLong(to) != first) {
       Memory.putLong(to, first);
     }
-    if (Memory.getInt(to + Long.BYTES) != last) {
+    if (before < HEADER) {
+      Memory.putShort(to + Long.BYTES, (short) last);
+    } else if (Memory.getInt(to + Long.BYTES) != last) {
       Memory.putInt(to + Long.BYTES, last);
     }
-    to += HEADER;
     if (report != null) {
-      Memory.putLong(to, report.of(frame));
-      to += HashReport.BYTES;
+      Memory.putLong(to + HEADER, report.of(frame));
     }
+    to += before;
     int own = frame.headLength();
     Memory.copy(frame.head(), to, own);
     if (own < length) {

@@ -66,9 +66,13 @@ final class VirtioHeader {
     guestUso = Feature.GUEST_USO4.in(taken) && Feature.GUEST_USO6.in(taken);
   }
 
-  /// Bytes before each frame in the guest's buffers.
+  /// Bytes before each frame in the guest's buffers. The legacy interface has num_buffers only with
+  /// mergeable buffers (5.1.6.1).
   int bytes() {
-    return Frame.HEADER_BYTES + (Feature.HASH_REPORT.in(features) ? HashReport.BYTES : 0);
+    if (Feature.HASH_REPORT.in(features)) {
+      return Frame.HEADER_BYTES + HashReport.BYTES;
+    }
+    return mergeable || Feature.VERSION_1.in(features) ? Frame.HEADER_BYTES : NetHeader.NUM_BUFFERS;
   }
 
   /// Receive buffers can be merged.

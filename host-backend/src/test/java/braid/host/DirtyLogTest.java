@@ -197,7 +197,7 @@ class DirtyLogTest {
       }
       assertThat(frontEnd.tell(new SetLogBase(needed, PAGE), log.fd()))
           .isEqualTo(VhostUserReply.ack(true));
-      assertThat(frontEnd.number(new GetQueueNum())).isEqualTo(1);
+      assertThat(frontEnd.number(new GetQueueNum())).isEqualTo(2);
 
       frontEnd.tell(new SetLogBase(needed - 8, 0), log.fd());
       long features = guest.accepted(frontEnd.number(new GetFeatures()));

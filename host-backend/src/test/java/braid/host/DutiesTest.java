@@ -37,9 +37,9 @@ class DutiesTest {
     return Stream.of(
         duty(
             Feature.VERSION_1,
-            "a ring without it is refused: the layout would be another",
-            here,
-            "aLegacyDriverIsRefused"),
+            "without it and MRG_RXBUF the header has no num_buffers",
+            LegacyDriverTest.class,
+            "framesPassBothWaysBehindTheHeaderOfTheLegacyInterface"),
         duty(
             Feature.CSUM,
             "without it a frame that wants a checksum is dropped",

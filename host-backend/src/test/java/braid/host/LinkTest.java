@@ -160,4 +160,39 @@ class LinkTest {
       }
     }
   }
+
+  /// QEMU does not start its guest before it has had a session.
+  @Test
+  void aMachineCanBootWhileTheLinkIsDown() {
+    VhostNetDevice device = node.loop("boot");
+    VhostUserEndpoint server = node.serve(device, false);
+    server.link(LinkState.DOWN);
+    try (TestFrontEnd frontEnd = new TestFrontEnd(node.socket(device), guest)) {
+      frontEnd.likeQemu(ANY);
+      server.link(LinkState.UP);
+      assertThat(frontEnd.number(new GetFeatures())).isNotZero();
+      server.link(LinkState.DOWN);
+      assertThat(frontEnd.gone()).isTrue();
+    }
+  }
+
+  @Test
+  void theSocketIsBackWhenTheFrontEndThatWasHungUpHasEnded() throws Exception {
+    VhostNetDevice device = node.loop("restart");
+    VhostUserEndpoint server = node.serve(device, false);
+    String connect =
+        "socket S, AF_UNIX, SOCK_STREAM, 0; connect S, pack_sockaddr_un $ARGV[0] or die; <STDIN>";
+    Process vmm =
+        new ProcessBuilder("perl", "-MSocket", "-e", connect, node.socket(device).toString())
+            .start();
+    try {
+      VhostUserSessionTest.until("connected", server::connected);
+      server.link(LinkState.DOWN);
+      assertThat(node.socket(device)).doesNotExist();
+    } finally {
+      vmm.destroy();
+      vmm.waitFor();
+    }
+    VhostUserSessionTest.until("listens", () -> Files.exists(node.socket(device)));
+  }
 }

@@ -49,9 +49,8 @@ class NegotiatedTest {
   }
 
   @Test
-  void aLegacyDriverIsRefused() {
+  void aRingThatStartsBeforeAnyFeaturesIsRefused() {
     try (TestFrontEnd frontEnd = connect(served())) {
-      frontEnd.send(new SetFeatures(0));
       frontEnd.send(new SetMemTable(List.of(frontEnd.region())), guest.file.fd());
       frontEnd.ring(0, 0);
       assertThat(frontEnd.gone()).isTrue();
@@ -282,7 +281,7 @@ class NegotiatedTest {
     try (TestFrontEnd frontEnd = connect(served())) {
       frontEnd.number(new GetFeatures());
       frontEnd.send(new SetProtocolFeatures(ProtocolFeature.MQ.mask()));
-      assertThat(frontEnd.number(new GetQueueNum())).isEqualTo(1);
+      assertThat(frontEnd.number(new GetQueueNum())).as("queues, not pairs").isEqualTo(2);
     }
   }
 
@@ -343,6 +342,15 @@ class NegotiatedTest {
           "used", () -> Memory.getShort(guest.at(TestGuest.used(1) + 2)) == 3);
       VhostUserSessionTest.until(
           "echoed", () -> Memory.getShort(guest.at(TestGuest.used(0) + 2)) == 3);
+    }
+  }
+
+  /// QEMU serves the feature itself, and shows it to its guest only if the back-end offers it.
+  @Test
+  void aFrontEndWithAControlQueueOfItsOwnIsStillOfferedAnnouncements() {
+    try (TestFrontEnd frontEnd = connect(served())) {
+      frontEnd.likeQemu(ANY);
+      assertThat(Feature.GUEST_ANNOUNCE.in(frontEnd.number(new GetFeatures()))).isTrue();
     }
   }
 }

@@ -110,6 +110,17 @@ public final class UnixSocket implements AutoCloseable {
   ///
   /// @return its number, -1 when the kernel does not tell
   public int peerUser() {
+    return peerCredential(1);
+  }
+
+  /// The process at the other end, or that listened there.
+  ///
+  /// @return its id; 0 or less when the kernel does not tell, as of one in another PID namespace
+  public int peerProcess() {
+    return peerCredential(0);
+  }
+
+  private int peerCredential(int index) {
     try (Arena arena = Arena.ofConfined()) {
       // struct ucred: process, user, group.
       MemorySegment peer = arena.allocate(ValueLayout.JAVA_INT, 3);
@@ -117,7 +128,7 @@ public final class UnixSocket implements AutoCloseable {
       int result =
           LinuxSocket.getsockopt(
               fd, Sys.SOL_SOCKET(), SO_PEERCRED, peer.address(), length.address());
-      return result < 0 ? -1 : peer.getAtIndex(ValueLayout.JAVA_INT, 1);
+      return result < 0 ? -1 : peer.getAtIndex(ValueLayout.JAVA_INT, index);
     }
   }
 

@@ -50,6 +50,7 @@ final class GuestRings {
   private final Vring[] rings;
   private GuestMemory memory = GuestMemory.empty();
   private long features;
+  private boolean negotiated;
   private boolean closed;
   private Supplier<List<byte[]>> orders;
   private final FrontEndLog log;
@@ -82,7 +83,9 @@ final class GuestRings {
     int index = control ? rings.length - 1 : number;
     if (index < 0 || index >= rings.length) {
       throw new ProtocolException(
-          clause, "ring " + Integer.toUnsignedString(index) + ", there are " + rings.length);
+          clause,
+          "ring %s, there are %d: the guest's 'queues' is %d, give the VMM no more pairs"
+              .formatted(Integer.toUnsignedString(index), rings.length, rings.length / 2));
     }
     return rings[index];
   }
@@ -131,6 +134,7 @@ final class GuestRings {
     }
     log.on(Feature.LOG_ALL.in(acked), running);
     features = acked;
+    negotiated = true;
     boolean translated = Feature.ACCESS_PLATFORM.in(acked);
     device.each(
         part -> {
@@ -315,9 +319,10 @@ final class GuestRings {
   }
 
   private void start(Vring ring) throws ProtocolException {
-    if (!Feature.VERSION_1.in(features)) {
+    // No features at all is a legacy driver's choice, so it is not taken for granted.
+    if (!negotiated) {
       throw new ProtocolException(
-          "VIRTIO 6.1", "ring " + ring.index() + " is started without VERSION_1: legacy driver");
+          "VHOST_USER_SET_FEATURES", "ring " + ring.index() + " is started before the features");
     }
     QueueSetup setup =
         new QueueSetup(ring.place(format()), features, ring.base(), ring.kick(), ring.call());

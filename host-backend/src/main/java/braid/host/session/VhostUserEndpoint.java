@@ -9,6 +9,7 @@ import braid.kernel.LinuxException;
 import braid.kernel.SocketAccess;
 import braid.kernel.UnixListener;
 import braid.kernel.UnixSocket;
+import braid.kernel.process.OtherProcess;
 import braid.port.Clock;
 import braid.port.Counter;
 import braid.port.LimitedLog;
@@ -23,7 +24,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,9 +39,10 @@ import org.slf4j.event.Level;
 ///
 /// **Link.** What the uplink's carrier means to a guest depends on its front-end. One that takes
 /// configuration changes is notified ([VhostUserSession#configChanged]). For the others the socket
-/// is the carrier: hanging up means link down, and the socket is closed until the link is back.
-/// Guests that learn of the link in other ways keep their session: `hangUpOnLinkDown` is asked each
-/// time.
+/// is the carrier: when the link goes we hang up, and the socket is closed until the link is back
+/// or that front-end's process has ended. One that comes while the link is down is served, because
+/// a VMM does not boot its guest without a session. Guests that learn of the link in other ways
+/// keep their session: `hangUpOnLinkDown` is asked each time.
 ///
 /// **Memory that goes away.** A front-end can make its memory file shorter. The worker's next
 /// access then throws; pass the Throwable to [MemoryFaults], which ends only the sessions that
@@ -89,7 +90,6 @@ public final class VhostUserEndpoint implements AutoCloseable {
   private volatile @Nullable VhostUserSession session;
   private @Nullable UnixListener listener;
   private SocketAccess access = SocketAccess.OWN;
-  private volatile boolean lastTookConfig;
   private int changes;
   private final FaultCount faults;
   private final PageFetchers fetchers;
@@ -100,8 +100,11 @@ public final class VhostUserEndpoint implements AutoCloseable {
   /// Another process is taking the guest over: no new front-end is wanted here.
   private volatile boolean leaving;
 
-  /// The link of an inherited session has not been seen up yet; nothing is known about it.
-  private volatile boolean settling;
+  /// The process of the present front-end, or of the last one.
+  private volatile OtherProcess frontEnd = new OtherProcess(0);
+
+  /// The front-end that was hung up when the link went; null while the link is up.
+  private volatile @Nullable OtherProcess dropped;
 
   /// A server that has not started, for a device in one piece, which belongs to `worker`.
   public VhostUserEndpoint(
@@ -181,7 +184,6 @@ public final class VhostUserEndpoint implements AutoCloseable {
   /// Sets a session that this endpoint goes on with, before [#start].
   public void inherit(Inherited session) {
     inherited = session;
-    settling = true;
   }
 
   /// Begins. As a server it listens when this returns; call it when the node is ready to answer.
@@ -201,12 +203,14 @@ public final class VhostUserEndpoint implements AutoCloseable {
         Inherited first = inherited;
         inherited = null;
         if (first != null) {
-          serve(FrontEndStream.of(settings.name, first), first.orders());
+          frontEnd = new OtherProcess(first.connection().peerProcess());
+          serve(FrontEndStream.of(settings.name, first), first);
           continue;
         }
         UnixSocket socket = settings.client ? connect() : accept();
         if (socket != null) {
-          serve(FrontEndStream.of(settings.name, socket), List::of);
+          frontEnd = new OtherProcess(socket.peerProcess());
+          serve(FrontEndStream.of(settings.name, socket), null);
         }
       } catch (LinuxException e) {
         log.line(Level.WARN, String.valueOf(e.getMessage()));
@@ -215,10 +219,10 @@ public final class VhostUserEndpoint implements AutoCloseable {
     }
   }
 
-  /// A session may be open: the link is up, or this front-end can be notified that it is down.
+  /// A session may be open, unless a front-end would take it for the link's return.
   private boolean wantsSession() {
-    return !leaving
-        && (link.up() || settling || lastTookConfig || !hangUpOnLinkDown.getAsBoolean());
+    OtherProcess waiting = dropped;
+    return !leaving && (waiting == null || waiting.ended() || !hangUpOnLinkDown.getAsBoolean());
   }
 
   private @Nullable UnixSocket connect() {
@@ -270,9 +274,10 @@ public final class VhostUserEndpoint implements AutoCloseable {
     }
   }
 
-  private void serve(FrontEndStream stream, Supplier<List<byte[]>> orders) {
+  /// @param from null for a session that begins here
+  private void serve(FrontEndStream stream, @Nullable Inherited from) {
     sessions.add(1);
-    GuestRings rings = new GuestRings(device, orders);
+    GuestRings rings = new GuestRings(device, from == null ? List::of : from.orders());
     try (VhostUserSession now = new VhostUserSession(settings.name, stream, rings, owner)) {
       device.attach(now);
       device.each(
@@ -280,7 +285,7 @@ public final class VhostUserEndpoint implements AutoCloseable {
             part.newDriver(settings.device.mac());
             part.mtu(settings.device.mtu());
           });
-      if (settling) {
+      if (from != null) {
         device.expect();
       }
       session = now;
@@ -288,12 +293,8 @@ public final class VhostUserEndpoint implements AutoCloseable {
         return;
       }
       LOG.info(settings.name + ": front-end connected");
-      try {
-        now.run();
-        LOG.info(settings.name + (leaving ? ": goes on in another process" : ": front-end gone"));
-      } finally {
-        lastTookConfig = now.takesConfig();
-      }
+      now.run();
+      LOG.info(settings.name + (leaving ? ": goes on in another process" : ": front-end gone"));
     } catch (ProtocolException e) {
       protocolErrors.add(1);
       log.line(Level.WARN, "session ended, the front-end broke the protocol: " + e.getMessage());
@@ -343,16 +344,16 @@ public final class VhostUserEndpoint implements AutoCloseable {
     if (state.equals(link)) {
       return;
     }
-    link = state;
-    settling &= !state.up();
-    VhostUserSession now = session;
-    if (now != null && now.takesConfig()) {
-      now.configChanged();
-      return;
-    }
     lock.lock();
     try {
-      if (!leaving && !wantsSession()) {
+      boolean went = link.up() && !state.up();
+      link = state;
+      dropped = state.up() ? null : dropped;
+      VhostUserSession now = session;
+      if (now != null && now.takesConfig()) {
+        now.configChanged();
+      } else if (now != null && went && !leaving && hangUpOnLinkDown.getAsBoolean()) {
+        dropped = frontEnd;
         hangUp(now);
         stopListening();
       }

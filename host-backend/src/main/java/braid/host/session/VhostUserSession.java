@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
 /// **Features.** ACCESS_PLATFORM is offered only after the front-end has accepted REPLY_ACK and
 /// BACKEND_REQ, without which there is no IOTLB: a front-end that reads the features for its guest
 /// before that does not see it. STATUS, SPEED_DUPLEX, CTRL_VQ and what depends on it are withdrawn
-/// when the front-end does not accept CONFIG.
+/// when the front-end does not accept CONFIG. GUEST_ANNOUNCE stays: QEMU serves it itself, but
+/// only if we offer it. Drivers without VERSION_1 are served too, as little-endian.
 ///
 /// **Thread**: its server's control thread; [#hangUp] and [#configChanged] any; the
 /// [PortListener] methods the worker.
@@ -203,7 +204,8 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
       case SetFeatures(long features) -> setFeatures(features);
       case GetProtocolFeatures() -> reply = new VhostUserReply.U64(PROTOCOL);
       case SetProtocolFeatures(long features) -> setProtocolFeatures(features);
-      case GetQueueNum() -> reply = new VhostUserReply.U64(owner.device().pairs());
+      // cloud-hypervisor compares it with its queues; QEMU with its pairs, which are fewer.
+      case GetQueueNum() -> reply = new VhostUserReply.U64(2L * owner.device().pairs());
       case GetMaxMemSlots() -> reply = new VhostUserReply.U64(GuestMemory.SLOTS_MAX);
       // SET_OWNER needs no action; RESET_OWNER is deprecated and best ignored.
       case SetOwner(), ResetOwner() -> {}
@@ -303,7 +305,7 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
       offer &= ~Feature.ACCESS_PLATFORM.mask();
     }
     if (protocolSet && !ProtocolFeature.CONFIG.in(protocolFeatures)) {
-      offer &= ~NetDevice.NEED_CONFIG;
+      offer &= ~NetDevice.NEED_CONFIG | Feature.GUEST_ANNOUNCE.mask();
     }
     offeredEver |= offer;
     return offer;
