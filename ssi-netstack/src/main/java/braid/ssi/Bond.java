@@ -10,7 +10,6 @@ import braid.port.PortCounters;
 import braid.ssi.announce.Announcer;
 import braid.ssi.announce.KnownHosts;
 import braid.ssi.lacp.LacpStatus;
-import braid.ssi.monitor.PeriodicCheck;
 import braid.ssi.monitor.TargetWatch;
 import braid.ssi.wire.LocalAddresses;
 import braid.ssi.wire.Macs;
@@ -21,12 +20,10 @@ import org.jspecify.annotations.Nullable;
 /// A Port made of Ports: sends on one member or on many ([BondMode]), receives on all, and moves
 /// the frames of a member that fails to others.
 ///
-/// **Theory of operation.** Everything happens in [#receive], which a cable calls each turn, room
-/// or not: first it takes frames from all members ([BondReceiver]): those of a check are consumed,
-/// the rest goes up to the host or is dropped. Then, if a timer is due or a check got news, it
-/// judges each member ([Member]), makes the choice, and sends probes and announcements. Frames come
-/// before timers, so that a late turn does not declare a working path dead; and time in which the
-/// worker itself stood still is not counted ([PeriodicCheck]).
+/// **Theory of operation.** A bond is its health ([BondHealth]), which judges the members, and one
+/// [Forwarder], which moves frames through those in use; [Changeover] leads from the first to the
+/// second. Everything happens in [#receive], which a cable calls each turn, room or not.
+/// Frames come before timers, so that a late turn does not declare a working path dead.
 ///
 /// **The choice.** The members in use ([MembersInUse]) are the fittest ones, or in mode
 /// active-backup one of them; in mode 802.3ad those that LACP lets distribute. One of them is the
@@ -57,23 +54,18 @@ public final class Bond implements Port, AutoCloseable {
   private final LocalAddresses hosts;
   private final FramePool control;
   private final Clock clock;
-  private final BondListener listener;
+
   private final BondCounters counters = new BondCounters();
   private final List<Member> members = new ArrayList<>();
   private final MembersInUse inUse = new MembersInUse();
   private final Aggregation aggregation = new Aggregation();
   private final Election election = new Election(members, inUse, aggregation);
-  private final BondSender sender;
-  private final BondReceiver receiver;
+  private final BondHealth health;
+  private final Forwarder forwarder;
   private final Announcer announcer;
   private final Changeover changeover;
   private final TargetWatch targets;
   private BondConfig config;
-  private long lastTurn;
-  private long wakeAt = Long.MIN_VALUE;
-  private boolean news = true;
-  private boolean choiceDue = true;
-  private long traffic = Long.MIN_VALUE / 2;
 
   /// A bond without members, the only one of its worker.
   public Bond(
@@ -110,22 +102,22 @@ public final class Bond implements Port, AutoCloseable {
     this.config = config;
     this.control = control;
     this.clock = clock;
-    this.listener = listener;
+
     KnownHosts known = new KnownHosts();
     this.announcer =
         new Announcer(
             hosts, config.announce(), known, control, counters.announced, counters.noControlFrame);
     ReceiveBalance balance =
         new ReceiveBalance(members, inUse, hosts, known, announcer, control, counters, listener);
-    this.sender = new BondSender(members, inUse, known, balance, control, counters);
-    this.lastTurn = clock.nanos();
-    this.receiver =
-        new BondReceiver(members, inUse, aggregation, hosts, balance, control, counters);
+    long now = clock.nanos();
+    this.health = new BondHealth(members, election, aggregation, counters, listener, now);
+    BondSender sender = new BondSender(members, inUse, known, balance, control, counters);
+    BondReceiver receiver =
+        new BondReceiver(members, inUse, aggregation, health, hosts, balance, control, counters);
+    this.forwarder = new Forwarder(members, sender, receiver);
     this.changeover =
-        new Changeover(
-            members, inUse, election, sender, receiver, announcer, counters.switches, listener);
-    sender.configure(config, lastTurn);
-    receiver.configure(config, lastTurn);
+        new Changeover(members, inUse, election, forwarder, announcer, counters.switches, listener);
+    forwarder.configure(config, now);
   }
 
   /// Adds a member. It carries traffic as soon as its checks succeed.
@@ -157,8 +149,7 @@ public final class Bond implements Port, AutoCloseable {
             control,
             targets));
     aggregation.configure(config, members, clock.nanos());
-    news = true;
-    choiceDue = true;
+    health.membersChanged();
   }
 
   /// Takes a member out; before its port is closed, so that its frames can be sent elsewhere.
@@ -174,14 +165,13 @@ public final class Bond implements Port, AutoCloseable {
     member.close(clock.nanos());
     election.unpin(member);
     aggregation.removed(member);
-    choiceDue = true;
+    health.membersChanged();
     long now = clock.nanos();
     if (carried) {
       changeover.left(member);
       changeover.choose(config, now, Reason.REMOVED);
     }
-    sender.resend(member, now);
-    sender.left(member);
+    forwarder.removed(member, now);
     return true;
   }
 
@@ -192,7 +182,7 @@ public final class Bond implements Port, AutoCloseable {
     while (!members.isEmpty()) {
       boolean _ = remove(members.getLast().name());
     }
-    sender.close();
+    forwarder.close();
   }
 
   /// The operator's choice of the active member: used as long as it is healthy, whatever its rank.
@@ -227,15 +217,15 @@ public final class Bond implements Port, AutoCloseable {
   ///     nothing has changed then
   public void reconfigure(BondConfig next) {
     long now = clock.nanos();
-    sender.configure(next, now);
+    forwarder.configure(next, now);
     config = next;
     for (Member member : members) {
       member.reconfigure(next.health(), now);
     }
     aggregation.configure(next, members, now);
-    receiver.configure(next, now);
+
     announcer.reconfigure(next.announce());
-    news = true;
+    health.wake();
     changeover.choose(config, now, Reason.RECONFIGURED);
   }
 
@@ -310,137 +300,65 @@ public final class Bond implements Port, AutoCloseable {
   @Override
   public int receive(Frame[] into, int max) {
     long now = clock.nanos();
-    stallCheck(now);
-    int count = receiver.receive(into, max, now);
-    if (receiver.unicast()) {
-      carried(now);
+    health.beginTurn(now);
+    int count = forwarder.receive(into, max, now);
+    if (health.due(now)) {
+      if (health.judge(now)) {
+        changeover.choose(config, now, Reason.FAIL_BACK);
+      }
+      health.probe(config.mode(), now);
+      Member active = inUse.activeOrNull();
+      if (active != null && now >= announcer.dueAt()) {
+        announcer.send(active.port(), now);
+      }
+      health.sleep(announcementDue(), now);
     }
-    turn(now);
-    sender.turn(now);
+    forwarder.resume(now);
     return count;
   }
 
-  /// Frames passed: after a while without any the checks are in their idle rhythm.
-  private void carried(long now) {
-    news |= now - traffic >= PeriodicCheck.BUSY_NANOS;
-    traffic = now;
-  }
-
-  private void stallCheck(long now) {
-    long gap = now - lastTurn;
-    lastTurn = now;
-    boolean late = false;
-    for (int i = 0; i < members.size(); i++) {
-      Member member = members.get(i);
-      long rhythm = member.checks().rhythmNanos();
-      if (gap > rhythm) {
-        member.stalled(gap, gap - rhythm, now);
-        news = true;
-        late |= gap > 2 * rhythm;
-      }
-      // After the above: messages that could not be received until now are not late.
-      member.checks().turned(gap, now);
-    }
-    if (late) {
-      aggregation.stalled(gap);
-    }
-    counters.stalls.add(late ? 1 : 0);
-  }
-
-  /// Judges, chooses, probes, announces; only when a check got news or a timer is due.
-  private void turn(long now) {
-    for (int i = 0; i < members.size(); i++) {
-      choiceDue |= members.get(i).linkChanged();
-      news |= members.get(i).targetChanged();
-    }
-    news |= receiver.news();
-    news |= choiceDue;
-    if (!news && now < wakeAt) {
-      return;
-    }
-    news = false;
-    judge(now);
-    if (choiceDue) {
-      choiceDue = false;
-      changeover.choose(config, now, Reason.FAIL_BACK);
-    }
-    int sharers = election.sharers(config.mode());
-    for (int i = 0; i < members.size(); i++) {
-      members.get(i).probe(aggregation, sharers, now);
-    }
-    Member active = inUse.activeOrNull();
-    if (active != null && now >= announcer.dueAt()) {
-      announcer.send(active.port(), now);
-    }
-    wakeAt = nextTimer(now);
-  }
-
-  private void judge(long now) {
-    boolean company = election.count(MemberState.UP) > 0;
-    for (int i = 0; i < members.size(); i++) {
-      Member member = members.get(i);
-      MemberState from = member.state();
-      Fitness before = member.fitness();
-      if (member.linkChanged()) {
-        aggregation.link(member, now);
-      }
-      member.judge(company, traffic, now);
-      choiceDue |= member.fitness() != before;
-      if (member.state() != from) {
-        listener.memberChanged(member.name(), from, member.state());
-      }
-    }
-    choiceDue |= aggregation.turn(now);
-  }
-
-  private long nextTimer(long now) {
-    long at = inUse.size() == 0 ? Long.MAX_VALUE : announcer.dueAt();
-    at = Math.min(at, aggregation.deadline());
-    for (int i = 0; i < members.size(); i++) {
-      at = Math.min(at, members.get(i).deadline(now));
-    }
-    return at;
+  private long announcementDue() {
+    return inUse.size() == 0 ? Long.MAX_VALUE : announcer.dueAt();
   }
 
   @Override
   public void send(Frame[] frames, int count) {
     long now = clock.nanos();
-    carried(now);
-    sender.send(frames, count, now);
+    health.carried(now);
+    forwarder.sender().send(frames, count, now);
   }
 
   /// Where `frame` would go if a host sent it now. The bond stays as it is.
   ///
   /// @param frame the caller's own
   public BondPassage ask(Frame frame) {
-    return sender.ask(frame, clock.nanos());
+    return forwarder.sender().ask(frame, clock.nanos());
   }
 
   /// Why the host would not get `frame` if it came in by this member now: the counter of the drop,
   /// empty when it would. The bond stays as it is.
   public String refusal(String memberName, Frame frame) {
     Member member = find(memberName);
-    Counter why = member == null ? null : receiver.refusal(member, frame, clock.nanos());
+    Counter why =
+        member == null ? null : forwarder.receiver().refusal(member, frame, clock.nanos());
     return why == null ? "" : why.name();
   }
 
   /// What the hosts' own frames have shown about them.
   public KnownHosts known() {
-    return sender.known();
+    return forwarder.sender().known();
   }
 
   /// The room of the member that has most, less a few slots for control frames. Frames of a flow
   /// whose own member is full are dropped and counted by its port.
   @Override
   public int room() {
-    return sender.room();
+    return forwarder.sender().room();
   }
 
   @Override
   public void flush() {
-    for (int i = 0; i < members.size(); i++) {
-      members.get(i).port().flush();
-    }
+    forwarder.flush();
   }
 
   /// Up while a member is in use; its speed is the sum of those in use, in mode broadcast the
@@ -452,31 +370,17 @@ public final class Bond implements Port, AutoCloseable {
 
   @Override
   public boolean arm() {
-    boolean waiting = false;
-    for (int i = 0; i < members.size(); i++) {
-      waiting |= members.get(i).port().arm();
-    }
-    return waiting;
+    return forwarder.arm();
   }
 
   @Override
   public long deadline() {
-    // A shared target may have to be probed sooner than was known in the last turn.
-    wakeAt = Math.min(wakeAt, nextTimer(clock.nanos()));
-    long at = Math.min(wakeAt, sender.deadline());
-    for (int i = 0; i < members.size(); i++) {
-      at = Math.min(at, members.get(i).port().deadline());
-    }
-    return at;
+    return Math.min(health.deadline(announcementDue(), clock.nanos()), forwarder.deadline());
   }
 
   @Override
   public int pending() {
-    int sum = sender.pending();
-    for (int i = 0; i < members.size(); i++) {
-      sum += members.get(i).port().pending();
-    }
-    return sum;
+    return forwarder.pending();
   }
 
   @Override

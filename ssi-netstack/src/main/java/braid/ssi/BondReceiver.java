@@ -4,7 +4,6 @@ import braid.port.Counter;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.FramePool;
-import braid.ssi.lacp.Lacp;
 import braid.ssi.wire.LocalAddresses;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +22,7 @@ final class BondReceiver {
   private final List<Member> members;
   private final MembersInUse inUse;
   private final Aggregation aggregation;
+  private final BondHealth health;
   private final LocalAddresses hosts;
   private final ReceiveBalance balance;
   private final BridgeRepair repair;
@@ -33,14 +33,14 @@ final class BondReceiver {
   private boolean lacp;
   private long graceNanos;
   private long changedAt;
-  private boolean news;
-  private boolean unicast;
+
   private int first;
 
   BondReceiver(
       List<Member> members,
       MembersInUse inUse,
       Aggregation aggregation,
+      BondHealth health,
       LocalAddresses hosts,
       ReceiveBalance balance,
       FramePool control,
@@ -48,6 +48,7 @@ final class BondReceiver {
     this.members = members;
     this.inUse = inUse;
     this.aggregation = aggregation;
+    this.health = health;
     this.hosts = hosts;
     this.balance = balance;
     this.repair = new BridgeRepair(control, counters.repairs);
@@ -67,20 +68,6 @@ final class BondReceiver {
   /// The members in use have changed; the network needs a moment to follow.
   void changed(long now) {
     changedAt = now;
-  }
-
-  /// Whether a check got news since the last call.
-  boolean news() {
-    boolean learned = news;
-    news = false;
-    return learned;
-  }
-
-  /// Whether a frame for one host came since the last call.
-  boolean unicast() {
-    boolean came = unicast;
-    unicast = false;
-    return came;
   }
 
   /// Takes up to `max` frames for the host.
@@ -117,13 +104,14 @@ final class BondReceiver {
     // With no room the port is still called, for its timers and for frames that its device has
     // completed.
     int got = member.port().receive(batch, Math.min(batch.length, Math.max(0, most)));
-    member.drained(got < most);
-    member.checks().received(got, now);
+    member.received(got, most, now);
     int before = count;
     for (int i = 0; i < got; i++) {
       Frame frame = batch[i];
       if (goesUp(member, frame, now)) {
-        unicast |= !Ethernet.group(frame.mac(Ethernet.DESTINATION));
+        if (!Ethernet.group(frame.mac(Ethernet.DESTINATION))) {
+          health.carried(now);
+        }
         into[count++] = frame;
       } else {
         frame.release();
@@ -142,8 +130,7 @@ final class BondReceiver {
       counters.dropShort.add(1);
       return false;
     }
-    if (checked(member, frame, type, now)) {
-      news = true;
+    if (health.takes(member, frame, type, lacp, now)) {
       return false;
     }
     Counter refusal = refusal(member, frame, now);
@@ -179,16 +166,6 @@ final class BondReceiver {
     }
     boolean taken = takesAll(member) || (takesUnicast(member, now) && toUs(frame));
     return taken ? null : counters.dropInactive;
-  }
-
-  private boolean checked(Member member, Frame frame, int type, long now) {
-    if (!lacp || type != Ethernet.TYPE_SLOW) {
-      return member.checks().takes(frame, type, now);
-    }
-    Lacp.Heard heard = aggregation.heard(member, frame, now);
-    counters.controlReceived.add(heard == Lacp.Heard.OTHER ? 0 : 1);
-    counters.controlWrong.add(heard == Lacp.Heard.WRONG ? 1 : 0);
-    return heard != Lacp.Heard.OTHER;
   }
 
   private boolean takesAll(Member member) {

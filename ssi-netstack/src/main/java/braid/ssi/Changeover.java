@@ -32,16 +32,15 @@ final class Changeover {
       List<Member> members,
       MembersInUse inUse,
       Election election,
-      BondSender sender,
-      BondReceiver receiver,
+      Forwarder forwarder,
       Announcer announcer,
       Counter switches,
       BondListener listener) {
     this.members = members;
     this.inUse = inUse;
     this.election = election;
-    this.sender = sender;
-    this.receiver = receiver;
+    this.sender = forwarder.sender();
+    this.receiver = forwarder.receiver();
     this.announcer = announcer;
     this.switches = switches;
     this.listener = listener;

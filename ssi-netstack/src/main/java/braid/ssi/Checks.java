@@ -15,6 +15,8 @@ import braid.ssi.monitor.PeriodicCheck;
 import braid.ssi.monitor.ProbeFrames;
 import braid.ssi.monitor.TargetProbe;
 import braid.ssi.monitor.TargetWatch;
+import braid.ssi.silence.ReceiveState;
+import braid.ssi.silence.Silence;
 import org.jspecify.annotations.Nullable;
 
 /// The checks of one member beyond its carrier: when they send, and what they found. The [Member]
@@ -40,10 +42,10 @@ final class Checks implements TargetProbe.User {
   /// How long the first probe without an answer had to wait there.
   private long queued;
 
-  /// The worker stood still, and each turn since has brought frames: an answer may be behind them.
-  /// A port that gives fewer than were asked for need not be empty, as the queue before it is read
-  /// a batch a turn.
-  private boolean catchingUp;
+  private ReceiveState reading = ReceiveState.EMPTY;
+
+  /// The last read did not fill its room. Otherwise waiting frames wake us, not the clock.
+  private boolean drained = true;
 
   /// Of the way to another node; null for other members.
   private @Nullable LoadTrial trial;
@@ -135,15 +137,13 @@ final class Checks implements TargetProbe.User {
   }
 
   /// The continuity check's conclusion.
-  ///
-  /// @param drained everything received was handled
-  Mep.Verdict continuity(boolean drained, long now) {
+  Mep.Verdict continuity(long now) {
     if (mep == null) {
       return Mep.Verdict.HEALTHY;
     }
     mep.ask(port, now);
     long excuses = mep.excuses();
-    if (drained && mep.lost(now)) {
+    if (mep.lost(drained, now)) {
       // Tells the far end at once that we do not hear it.
       mep.beat().sendAt(now);
     }
@@ -179,20 +179,21 @@ final class Checks implements TargetProbe.User {
   }
 
   /// The target answers, or there is none.
-  ///
-  /// @param drained everything received was handled
-  boolean target(boolean drained, long now) {
+  boolean target(long now) {
     if (target == null) {
       return true;
     }
-    if (drained && !catchingUp && now >= silenceCounts(target)) {
+    boolean read = reading == ReceiveState.EMPTY;
+    if (Silence.of(now, target.dueAt(now), read, transitUntil(target), Silence.NONE)
+        == Silence.SILENT) {
       target.look(this, now);
     }
     targetHeard = target.hearing();
     return targetHeard;
   }
 
-  private long silenceCounts(TargetProbe silent) {
+  /// Until when the first probe without an answer may not be on the wire.
+  private long transitUntil(TargetProbe silent) {
     // Twice, because a full queue may have dropped the first.
     long left = silent.askedSince() + 2 * queued;
     long every = mep == null ? Long.MAX_VALUE : mep.beat().everyNanos();
@@ -236,8 +237,9 @@ final class Checks implements TargetProbe.User {
   }
 
   /// Its port was asked for frames, and has learnt which of ours are completed.
-  void received(int count, long now) {
-    catchingUp &= count > 0;
+  void received(int got, int room, long now) {
+    reading = reading.read(got, room);
+    drained = got < room;
     if (path != null) {
       path.look(now);
     }
@@ -253,11 +255,17 @@ final class Checks implements TargetProbe.User {
     }
   }
 
-  /// A turn of the worker begins, `gap` after the one before.
-  void turned(long gap, long now) {
+  /// A turn begins, `gap` after the one before; `stall` of that time is not counted.
+  void beginTurn(long gap, long stall, long now) {
+    if (mep != null && stall > 0) {
+      mep.stalled(gap, stall, now);
+    }
     if (target != null) {
+      if (stall > 0) {
+        target.stalled(stall, now);
+      }
       target.turned(gap, now);
-      catchingUp |= gap > target.intervalNanos() / 2;
+      reading = gap > target.intervalNanos() / 2 ? ReceiveState.CATCHING_UP : reading;
       if (port.blocked()) {
         // Answers wait behind data that our own guest does not take.
         target.deaf(this, now);
@@ -270,16 +278,6 @@ final class Checks implements TargetProbe.User {
     long a = mep == null ? Long.MAX_VALUE : mep.beat().everyNanos();
     long b = target == null ? Long.MAX_VALUE : target.everyNanos();
     return Math.min(a, b);
-  }
-
-  /// The worker stood still: that time is not counted.
-  void stalled(long gap, long extra, long now) {
-    if (mep != null) {
-      mep.stalled(gap, extra, now);
-    }
-    if (target != null) {
-      target.stalled(extra, now);
-    }
   }
 
   /// Sends the probes that are due.
@@ -343,9 +341,7 @@ final class Checks implements TargetProbe.User {
   }
 
   /// When something is to be done with no frame coming.
-  ///
-  /// @param drained otherwise waiting frames wake us, not the clock
-  long deadline(boolean drained, long now) {
+  long deadline(long now) {
     long at = trial == null ? Long.MAX_VALUE : trial.deadline();
     if (mep != null) {
       at = Math.min(at, mep.beat().nextSend());
@@ -353,7 +349,7 @@ final class Checks implements TargetProbe.User {
     }
     if (target != null) {
       at = Math.min(at, target.nextSend(this));
-      at = drained ? Math.min(at, target.changesAt(this, silenceCounts(target), now)) : at;
+      at = drained ? Math.min(at, target.changesAt(this, transitUntil(target), now)) : at;
     }
     return at;
   }

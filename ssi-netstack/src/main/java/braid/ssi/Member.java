@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// One port of a bond and its state. The bond's worker only.
 ///
 /// Results of the checks drive [MemberState], and the choice among members goes by [#fitness].
-/// Silence is judged only after the port's queue was seen empty ([#drained]): a message may wait
-/// behind data that the host had no room for.
+/// When a missing answer counts is decided by [braid.ssi.silence.Silence].
 final class Member {
   private final MemberConfig config;
   private final int slot;
@@ -27,7 +26,7 @@ final class Member {
   private MemberState state = MemberState.DOWN;
   private HoldDown hold;
   private LinkState link = LinkState.DOWN;
-  private boolean drained = true;
+
   private boolean draining;
   private long leaveBy;
   private boolean inUse;
@@ -190,12 +189,12 @@ final class Member {
     return lastSilence;
   }
 
-  /// Whether the last receive emptied the port's queue.
-  void drained(boolean empty) {
-    drained = empty;
+  /// Its port gave `got` frames, with room for `room`.
+  void received(int got, int room, long now) {
+    checks.received(got, room, now);
     LacpPort end = lacp;
     if (end != null) {
-      end.drained(empty);
+      end.drained(got < room);
     }
   }
 
@@ -214,10 +213,10 @@ final class Member {
     return checks;
   }
 
-  /// The worker stood still: that time is not counted.
-  void stalled(long gap, long extra, long now) {
-    checks.stalled(gap, extra, now);
-    heldAt += extra;
+  /// A turn begins, `gap` after the one before; `stall` of that time is not counted.
+  void beginTurn(long gap, long stall, long now) {
+    checks.beginTurn(gap, stall, now);
+    heldAt += stall;
   }
 
   /// Judges the member and moves its state.
@@ -255,7 +254,7 @@ final class Member {
 
   private boolean continuity(long now) {
     long silence = checks.silence(now);
-    Mep.Verdict verdict = checks.continuity(drained, now);
+    Mep.Verdict verdict = checks.continuity(now);
     silent = verdict == Mep.Verdict.LOST || verdict == Mep.Verdict.REMOTE_DEFECT;
     return switch (verdict) {
       case HEALTHY -> true;
@@ -267,7 +266,7 @@ final class Member {
 
   private boolean target(long now) {
     long silence = checks.targetSilence(now);
-    return checks.target(drained, now) || (local && unhealthy(Reason.TARGET, silence));
+    return checks.target(now) || (local && unhealthy(Reason.TARGET, silence));
   }
 
   private boolean unhealthy(Reason reason, long silence) {
@@ -344,7 +343,7 @@ final class Member {
       return Long.MAX_VALUE;
     }
     long at = state == MemberState.HOLDING ? eligibleAt() : Long.MAX_VALUE;
-    return Math.min(at, checks.deadline(drained, now));
+    return Math.min(at, checks.deadline(now));
   }
 
   /// `frame`, taken back from the device, is a probe of this member, which no other should send.

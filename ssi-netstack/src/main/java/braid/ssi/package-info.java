@@ -6,7 +6,8 @@
 /// that aggregates links; `vswitch` lets many ports share one; `wire` reads headers.
 ///
 /// **Reading order**: [MemberState] (the table), [Member] and [Checks] (one port), [ActiveBackup]
-/// and [Election] (the choice), [Bond] (its effect), [BondReceiver] (frames in), [BondSender] and
+/// and [Election] (the choice), [BondHealth] and [Bond] (its effect), [Forwarder] with
+/// [BondReceiver] (frames in), [BondSender] and
 /// [Steering] (frames out: [OneMember], [RoundRobin], [HashSteering], [Flowlets] with [Load]).
 ///
 /// **Threads**: everything in this module belongs to the worker that owns the ports. **Never** in

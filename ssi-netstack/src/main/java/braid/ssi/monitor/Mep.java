@@ -2,6 +2,7 @@ package braid.ssi.monitor;
 
 import braid.port.Frame;
 import braid.port.Port;
+import braid.ssi.silence.Silence;
 
 /// One end of a continuity check (a maintenance end point). No I/O; time is an argument.
 ///
@@ -179,14 +180,18 @@ public final class Mep {
 
   /// When silence becomes loss if nothing changes, [Long#MAX_VALUE] when nothing is heard.
   long lostAt() {
-    long loss = beat.lossAt();
-    if (loss == Long.MAX_VALUE) {
-      return loss;
+    return Math.max(beat.lossAt(), lateUntil());
+  }
+
+  /// Until when the far process may only be late.
+  private long lateUntil() {
+    if (!beat.hearing()) {
+      return Silence.NONE;
     }
-    long last = loss - beat.lossNanos();
+    long last = beat.lossAt() - beat.lossNanos();
     boolean told = excusedUntil == Port.NO_EXCUSE;
     long until = told ? last + 2 * beat.everyNanos() + peerLateness : excusedUntil;
-    return Math.max(loss, Math.min(until, last + HUNG_NANOS));
+    return Math.min(until, last + HUNG_NANOS);
   }
 
   /// How often silence was excused that would have counted as loss.
@@ -198,18 +203,22 @@ public final class Mep {
   ///
   /// @return true when the peer is lost with this call
   public boolean lost(long now) {
-    if (now < lostAt()) {
-      if (!excused && now >= beat.lossAt()) {
-        excused = true;
-        excuses++;
-      }
-      return false;
-    }
-    boolean lost = beat.lost(now);
-    if (lost) {
+    return lost(true, now);
+  }
+
+  /// The same at any time.
+  ///
+  /// @param read everything received was handled
+  public boolean lost(boolean read, long now) {
+    Silence state = Silence.of(now, beat.lossAt(), read, Silence.NONE, lateUntil());
+    if (state == Silence.PEER_LATE && !excused) {
+      excused = true;
+      excuses++;
+    } else if (state == Silence.SILENT) {
+      beat.lose();
       eagerUntil = now + EAGER_NANOS;
     }
-    return lost;
+    return state == Silence.SILENT;
   }
 
   /// Takes a message that this check [#claims].

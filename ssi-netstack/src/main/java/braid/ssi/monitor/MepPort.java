@@ -9,6 +9,7 @@ import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.PortCounters;
 import braid.port.ThroughPort;
+import braid.ssi.silence.StallMeter;
 import braid.ssi.wire.Macs;
 
 /// The node's end of a guest's continuity check: wraps the guest's port.
@@ -41,7 +42,7 @@ public final class MepPort extends ThroughPort {
   private boolean speaking;
   private boolean drained = true;
   private boolean uplinkUp;
-  private long lastTurn;
+  private final StallMeter stalls;
 
   /// Wraps `guest`; the uplink counts as down until [#uplink] is called.
   ///
@@ -63,8 +64,8 @@ public final class MepPort extends ThroughPort {
     this.wrong = counters.counter("control_rx_wrong");
     this.dropForeign = counters.counter("tx_drop_control");
     this.noFrame = counters.counter("control_no_frame");
-    this.lastTurn = clock.nanos();
-    mep.reset(lastTurn);
+    this.stalls = new StallMeter(clock.nanos());
+    mep.reset(clock.nanos());
   }
 
   /// Lets it return the loopback messages of a [LoadTrial] while it speaks, which only the bond of
@@ -143,11 +144,10 @@ public final class MepPort extends ThroughPort {
   }
 
   private void stallCheck(long now) {
-    long gap = now - lastTurn;
-    lastTurn = now;
-    long rhythm = mep.beat().everyNanos();
-    if (gap > rhythm) {
-      mep.stalled(gap, gap - rhythm, now);
+    stalls.turn(now);
+    long stall = stalls.beyond(mep.beat().everyNanos());
+    if (stall > 0) {
+      mep.stalled(stalls.gap(), stall, now);
     }
   }
 
@@ -160,7 +160,7 @@ public final class MepPort extends ThroughPort {
       return;
     }
     mep.ask(inner(), now);
-    if (drained && mep.lost(now)) {
+    if (mep.lost(drained, now)) {
       mep.beat().sendAt(now);
     }
     if (mep.beat().silence(now) >= PASSIVE_INTERVALS * mep.beat().everyNanos()) {

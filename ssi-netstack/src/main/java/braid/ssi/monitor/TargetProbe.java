@@ -252,6 +252,11 @@ public final class TargetProbe {
     earlyLoss.asked(now);
   }
 
+  /// When the time for an answer is over, by interval or by doubt; [Long#MAX_VALUE] for never.
+  public long dueAt(long now) {
+    return earlyLoss.lost(now) ? now : beat.lossAt();
+  }
+
   /// Detects loss, by interval or by doubt; only after everything that the member received was
   /// handled.
   public void look(User user, long now) {
