@@ -30,7 +30,7 @@ public final class ControlClient implements AutoCloseable {
   public static final Path DEFAULT = Path.of("/run/braid/control/node.sock");
 
   /// The default socket of older versions: such a node may still run after an update.
-  private static final Path BEFORE = Path.of("/run/braid/node.sock");
+  static final Path BEFORE = Path.of("/run/braid/node.sock");
 
   /// The node itself gives up on an answer after ten seconds.
   private static final Duration PATIENCE = Protocol.ANSWER.plusSeconds(5);

@@ -154,7 +154,9 @@ class MonitoringTest {
   /// What a node offers, which promtool has nothing to say about.
   private static String offered(Namespace host, int port) {
     String get = "busybox wget -q -O - http://127.0.0.1:" + port + "/metrics";
-    String check = host.run("sh", "-c", get + " | " + PROMTOOL + " check metrics");
+    // Two deprecated names are in bits, which promtool objects to.
+    String current = get + " | grep -Ev '^(# [A-Z]+ )?braid_(port|bond)_speed_bits_per_second'";
+    String check = host.run("sh", "-c", current + " | " + PROMTOOL + " check metrics");
     assertThat(check).as("promtool check metrics").isBlank();
     return host.run("sh", "-c", get);
   }
