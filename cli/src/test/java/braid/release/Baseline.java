@@ -38,13 +38,12 @@ final class Baseline {
     facts.computeIfAbsent(subject, _ -> new TreeSet<>()).add(fact);
   }
 
-  boolean has(String subject) {
-    return facts.containsKey(subject);
+  void addAll(Baseline other) {
+    other.facts.forEach((subject, lines) -> lines.forEach(fact -> add(subject, fact)));
   }
 
-  /// The facts about a subject, sorted; empty for an unknown subject.
-  List<String> of(String subject) {
-    return List.copyOf(facts.getOrDefault(subject, new TreeSet<>()));
+  boolean has(String subject) {
+    return facts.containsKey(subject);
   }
 
   List<String> subjects() {

@@ -1,0 +1,142 @@
+package braid.release;
+
+import braid.daemon.TestGuest;
+import braid.daemon.host.HostMark;
+import braid.directory.ClusterSettings;
+import braid.directory.ClusterTimings;
+import braid.directory.Endpoint;
+import braid.directory.FileDirectory;
+import braid.directory.JGroupsDirectory;
+import braid.port.Clock;
+import braid.relay.Faults;
+import braid.relay.Relay;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import java.util.zip.ZipOutputStream;
+import org.jgroups.JChannel;
+import org.jgroups.protocols.raft.RAFT;
+
+/// One of each kind of file that Braid stores, written by the build on the class path. The keys
+/// among them were made for this archive and protect nothing.
+final class StoredFiles {
+  static final long MAC = 0x0200_0000_0000L;
+
+  /// Addresses 1 to 5 are in the snapshot; the log after it claims 6 to 8 and releases 2.
+  static final List<Integer> OWNED = List.of(1, 3, 4, 5, 6, 7, 8);
+
+  static final List<HostMark> MARKS =
+      Stream.of("MADE", "PORT", "HOST", "USED", "MTU")
+          .map(
+              did -> new HostMark(HostMark.Did.valueOf(did), 9, did.length() == 4, "k3x", 4, "a.b"))
+          .toList();
+
+  private static final Path ARCHIVE = Baseline.RELEASED.resolve("stored.zip");
+
+  private StoredFiles() {}
+
+  /// Writes the archive.
+  ///
+  /// @param braid the launcher of the same build
+  static void record(Path braid, Path scratch) throws Exception {
+    Path files = Files.createDirectories(scratch.resolve("stored"));
+    clusterInit(braid, files.resolve("etc/braid.yaml"));
+    raftLog(files.resolve("raft"));
+    try (FileDirectory directory =
+        FileDirectory.open(files.resolve("directory"), "alpha", Clock.sinceEpoch())) {
+      directory.claim(MAC).join();
+      directory.release(MAC).join();
+      directory.claim(MAC).join();
+    }
+    Files.write(files.resolve("marks.txt"), MARKS.stream().map(HostMark::text).toList());
+    Path relayed = scratch.resolve("relay.sock");
+    try (SingleNode node = new SingleNode(scratch);
+        Relay _ =
+            Relay.start(
+                relayed,
+                node.socket(),
+                new Faults(),
+                _ -> {},
+                files.resolve("relay.txt"),
+                Clock.SYSTEM)) {
+      new TestGuest(relayed).close();
+    }
+    try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(ARCHIVE));
+        Stream<Path> all = Files.walk(files)) {
+      for (Path file : all.filter(Files::isRegularFile).sorted().toList()) {
+        zip.putNextEntry(new ZipEntry(files.relativize(file).toString()));
+        Files.copy(file, zip);
+      }
+    }
+  }
+
+  /// Unpacks the archive, with keys that only their owner may read.
+  static void unpack(Path into) throws IOException {
+    try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(ARCHIVE))) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        Path file = into.resolve(entry.getName());
+        Files.createDirectories(file.getParent());
+        Files.copy(zip, file);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+      }
+    }
+  }
+
+  /// The only voter of a cluster, on loopback.
+  static JGroupsDirectory voter(Path log) throws IOException {
+    Endpoint at;
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      at = new Endpoint("127.0.0.1", free.getLocalPort());
+    }
+    return JGroupsDirectory.open(
+        new ClusterSettings(
+            "braid", "alpha", at, Map.of("alpha", at), log, null, ClusterTimings.DEFAULT),
+        Clock.sinceEpoch());
+  }
+
+  private static void raftLog(Path log) throws Exception {
+    try (JGroupsDirectory directory = voter(log)) {
+      for (int address = 1; address <= 8; address++) {
+        directory.claim(MAC + address).join();
+        if (address == 5) {
+          Method channel = JGroupsDirectory.class.getDeclaredMethod("channel");
+          channel.setAccessible(true);
+          ((JChannel) channel.invoke(directory))
+              .getProtocolStack()
+              .<RAFT>findProtocol(RAFT.class)
+              .snapshot();
+        }
+      }
+      directory.release(MAC + 2).join();
+    }
+  }
+
+  private static void clusterInit(Path braid, Path config) throws Exception {
+    String script =
+        """
+        ip link add eth0 up type veth peer name lan
+        ip link set lan up
+        ip address add 10.0.0.1/24 dev eth0
+        ip route add default via 10.0.0.254
+        exec "$0" cluster init --node alpha --config "$1"
+        """;
+    Files.createDirectories(config.getParent());
+    Process init =
+        new ProcessBuilder(
+                "unshare", "--net", "sh", "-ec", script, braid.toString(), config.toString())
+            .inheritIO()
+            .start();
+    if (init.waitFor() != 0) {
+      throw new IOException("braid cluster init failed");
+    }
+  }
+}
