@@ -32,6 +32,7 @@ nav:
       - Security: security.md
   - Evidence:
       - Performance: numbers.md
+      - Benchmarking: benchmarking.md
       - Conformance: conformance.md
       - The paper's claims: claims.md
   - Developers:
