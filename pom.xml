@@ -156,7 +156,8 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-test-sources/.* -Xep:NullAway:OFF</arg>
+                <!-- Warnings fail nothing here, so the checks that only warn are not run. -->
+                <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-test-sources/.* -Xep:NullAway:OFF</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -187,4 +188,15 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- For ./dev, which loads the compiler's plugins once for all modules (dev.d/build.sh). -->
+    <profile>
+      <id>compiler-plugins</id>
+      <dependencies>
+        <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${version.errorprone}</version></dependency>
+        <dependency><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${version.nullaway}</version></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

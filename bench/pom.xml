@@ -23,6 +23,18 @@
   </dependencies>
   <build>
     <plugins>
+      <!-- For ./dev bench pieces. -->
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-classpath</id>
+            <phase>package</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration><includeScope>test</includeScope><outputFile>${project.build.directory}/test.classpath</outputFile></configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>

@@ -27,6 +27,18 @@
   </properties>
   <build>
     <plugins>
+      <!-- For ./dev stress. -->
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-classpath</id>
+            <phase>package</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration><includeScope>test</includeScope><outputFile>${project.build.directory}/test.classpath</outputFile></configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
@@ -43,7 +55,7 @@
     </plugins>
   </build>
   <profiles>
-    <!-- Without it the tests named *FuzzTest only repeat the inputs that are kept in src/test/resources. -->
+    <!-- Only the tests named *FuzzTest, which search for new inputs. Without it they repeat those kept in src/test/resources. -->
     <profile>
       <id>fuzz</id>
       <build>
@@ -52,10 +64,9 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <executions>
               <execution>
-                <id>fuzz</id>
-                <phase>integration-test</phase>
-                <goals><goal>test</goal></goals>
+                <id>default-test</id>
                 <configuration>
+                  <reportNameSuffix>search</reportNameSuffix>
                   <includes><include>**/*FuzzTest.java</include></includes>
                   <!-- A JVM fuzzes one target. -->
                   <forkCount>${fuzz.forks}</forkCount>

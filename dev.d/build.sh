@@ -1,4 +1,4 @@
-# Maven: the application directory, the tests, running a main class. Sourced, not run.
+# Maven: the jars, the application directory, running a main class. Sourced, not run.
 # shellcheck shell=bash
 
 APP=$ROOT/target/app
@@ -27,40 +27,94 @@ lock_checkout() {
   flock "$CHECKOUT_LOCK"
 }
 
-MAVEN_BY=() # words before mvn
+MAVEN=(mvn) # what starts Maven
+# JDK 25 warns about what Maven's own libraries do; that is not about this project.
+MAVEN_JVM="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED"
+# Compiling javac and Error Prone with C2 takes longer than the build.
+MAVEN_JVM+=" -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -Xmn512m"
+MAVEN_JVM+=" ${MAVEN_OPTS:-}"
+
 maven() {
   # Maven leaves the classes of a module whose sources have moved, and compiles against them.
   local module
   for module in $(modules); do
     [ -d "$ROOT/$module/src/main" ] || rm -rf "$ROOT/$module/target/classes"
   done
-  # JDK 25 warns about what Maven's own libraries do; that is not about this project.
-  local jvm="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED"
-  # Compiling javac and Error Prone with C2 takes longer than the build.
-  jvm+=" -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -Xmn512m"
-  MAVEN_OPTS="$jvm ${MAVEN_OPTS:-}" \
-    "${MAVEN_BY[@]}" mvn -B -ntp -f "$ROOT/pom.xml" -Dbraid.commit="$COMMIT" \
+  MAVEN_OPTS=$MAVEN_JVM "${MAVEN[@]}" -B -ntp -f "$ROOT/pom.xml" -Dbraid.commit="$COMMIT" \
     -Dproject.build.outputTimestamp="$SOURCE_DATE_EPOCH" "$@"
+}
+
+# Maven with Error Prone on the JVM's own class path. javac makes a class loader for its plugins in
+# each compilation, two a module, and the JVM would load and compile Error Prone anew for each. That
+# loader asks the JVM's class path first, which the script mvn does not let anybody extend.
+compiling_maven() {
+  local plugins=$ROOT/target/compiler-plugins.classpath home
+  home=$(dirname "$(dirname "$(readlink -f "$(command -v mvn)")")")
+  if ! compgen -G "$home/boot/plexus-classworlds*.jar" >/dev/null; then
+    maven "$@" # a wrapper of some kind
+    return
+  fi
+  maven -N -Pcompiler-plugins dependency:build-classpath -DincludeScope=runtime -Dmdep.outputFile="$plugins" || return
+  # shellcheck disable=SC2206  # a list of words
+  local MAVEN=("$JAVA_HOME/bin/java" "@$ROOT/.mvn/jvm.config" $MAVEN_JVM -cp "$home/boot/*:$(cat "$plugins")"
+    -Dclassworlds.conf="$home/bin/m2.conf" -Dmaven.home="$home" -Dmaven.multiModuleProjectDirectory="$ROOT"
+    org.codehaus.plexus.classworlds.launcher.Launcher)
+  maven "$@"
 }
 
 modules() {
   sed -n 's:.*<module>\(.*\)</module>.*:\1:p' "$ROOT/pom.xml"
 }
 
-# Jars of every module, and beside each (target/dependency) the jars it needs at run time; with
-# the argument "test" those of its tests, and run_main finds the tests' classes too.
-SCOPE=runtime
+# fingerprint PRODUCT...: of all that a build reads, and of these files and directories that it wrote.
+fingerprint() {
+  (
+    cd "$ROOT"
+    echo "$ROOT $COMMIT $JAVA_HOME"
+    find pom.xml ./*/pom.xml ./*/src .mvn dev.d/{braid,build.sh} "$JAVA_HOME/release" -type f -print0 |
+      LC_ALL=C sort -z | xargs -0 sha256sum
+    find "$@" -type f -printf '%p %s %T@\n' 2>&1 | LC_ALL=C sort || true
+  ) | sha256sum
+}
+
+jars_fingerprint() {
+  fingerprint "$ROOT"/*/target/{*.jar,dependency,classes,test-classes}
+}
+
+# Jars and test classes of every module, and beside each (target/dependency) the jars it needs at
+# run time. Does nothing if they are those of the tree as it is.
 build_jars() {
-  SCOPE=${1:-runtime}
   lock_checkout
+  local stamp=$ROOT/target/jars.fingerprint sources
+  [ "$(cat "$stamp" 2>/dev/null)" != "$(jars_fingerprint)" ] || return 0
   say "build"
-  rm -rf "$ROOT"/*/target/dependency
-  # Each jar anew: one that is kept has the time of the commit that last changed it.
-  quiet maven -T 1C package dependency:copy-dependencies -Dmaven.jar.forceCreation -DskipTests -DincludeScope="$SCOPE" -Dspotless.check.skip
+  mkdir -p "$ROOT/target"
+  rm -rf "$stamp" "$ROOT"/*/target/dependency
+  compgen -G "$ROOT/*/target/*.jar" >/dev/null || echo "$SOURCE_DATE_EPOCH" >"$ROOT/target/jars.date"
+  sources=$(fingerprint /dev/null)
+  quiet compiling_maven -T 1C package dependency:copy-dependencies -DskipTests -DincludeScope=runtime
+  # A file that was saved meanwhile may not be in the jars.
+  [ "$sources" != "$(fingerprint /dev/null)" ] || jars_fingerprint >"$stamp"
+}
+
+# A jar that Maven keeps has the date of the commit that last changed it. This removes such jars, so
+# that the next build gives the same bytes as one in a fresh clone.
+remove_jars_of_other_commits() {
+  lock_checkout
+  [ "$(cat "$ROOT/target/jars.date" 2>/dev/null)" = "$SOURCE_DATE_EPOCH" ] || rm -f "$ROOT"/*/target/*.jar
+}
+
+app_fingerprint() {
+  fingerprint "$ROOT"/cli/target/{*.jar,dependency} "$APP"
 }
 
 build_app() {
   build_jars
+  local stamp=$ROOT/target/app.fingerprint
+  if [ "$(cat "$stamp" 2>/dev/null)" = "$(app_fingerprint)" ]; then
+    say "up to date: $APP/bin/braid"
+    return
+  fi
   modules | grep -qx cli || die "the module cli is not part of this checkout" "take a later version"
   say "make $APP"
   rm -rf "$APP"
@@ -69,10 +123,13 @@ build_app() {
   install -m 755 "$ROOT/dev.d/braid" "$APP/bin/braid"
   # An archive of loaded classes: starts a third faster. It is refused, not trusted, if a jar changes.
   "$APP/bin/braid" --train "$APP/braid.jsa" >/dev/null
+  app_fingerprint >"$stamp"
   say "done: $APP/bin/braid"
 }
 
 # run_main MODULE CLASS ARGUMENT...: with the class path of that module, in place of this shell.
+# With SCOPE=test it is the class path of the module's tests, which its pom has to write down.
+SCOPE=runtime
 HEAP=-Xmx256m
 run_main() {
   local module=$1 main=$2 jars
@@ -80,61 +137,7 @@ run_main() {
   modules | grep -qx "$module" || die "the module $module is not part of this checkout" "take a later version"
   local target=$ROOT/$module/target
   jars=$(printf '%s:' "$target/$module"-*.jar "$target"/dependency/*.jar)
-  [ "$SCOPE" != test ] || jars=$target/test-classes:$jars
+  [ "$SCOPE" != test ] || jars=$target/test-classes:$target/classes:$(cat "$target/test.classpath")
   exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC "$HEAP" \
     -Dbraid.app="$APP" -cp "${jars%:}" "$main" "$@"
-}
-
-# run_tests COMMAND...: runs them, then says which failed and how long it took.
-run_tests() {
-  lock_checkout
-  say "$*"
-  local started=$SECONDS status=0
-  rm -rf "$ROOT"/*/target/surefire-reports
-  "$@" || status=$?
-  [ $status = 0 ] || failed_tests
-  say "tests took $((SECONDS - started)) s"
-  return $status
-}
-
-# two_lanes OPTION...: all tests of a tree that is built. Those with guests take half of the time,
-# and mostly wait; Maven would begin them last, so they get a Maven of their own. The other lane
-# would end first, so it also makes the package and tests it.
-two_lanes() {
-  local guests archive theirs status=0 options=(verify -Dspotless.check.skip "$@")
-  theirs=$(find "$ROOT"/{test-vms,bench}/src/test/java -name '*Test.java' \
-    ! -name PackageTest.java -printf '%P,')
-  (
-    # In a session of their own their nodes, at nice -20, leave the other lane its processor.
-    MAVEN_BY=(exec setsid)
-    maven "${options[@]}" -pl test-vms,bench -am -Dtest="$theirs" \
-      -Dsurefire.failIfNoSpecifiedTests=false
-  ) &
-  guests=$!
-  package_archive &
-  archive=$!
-  # shellcheck disable=SC2064  # the number as it is now
-  trap "kill -- -$guests" EXIT # Ctrl-C does not reach that session
-  maven spotless:check || exit
-  # Two Mavens must not build one module at a time.
-  while [ ! -d "$ROOT/test-vms/target/surefire-reports" ] && kill -0 $guests 2>/dev/null; do
-    sleep 1
-  done
-  maven "${options[@]}" -pl '!test-vms,!bench' || status=$?
-  # Nothing is left to build there, and with a tempDir of its own the other lane keeps its files.
-  wait $archive && maven "${options[@]}" -pl test-vms -am -Dtest=PackageTest -DtempDir=surefire-package \
-    -Dsurefire.failIfNoSpecifiedTests=false || status=$?
-  wait $guests || status=$?
-  trap - EXIT
-  return $status
-}
-
-# Once more at the end: modules run side by side, so Maven's own list may be thousands of lines up.
-failed_tests() {
-  local report
-  for report in "$ROOT"/*/target/surefire-reports/*.txt; do
-    grep -qsE '<<< (FAILURE|ERROR)!' "$report" || continue
-    say "failed: ${report#"$ROOT"/}"
-    awk 'NR > 4 && NF && (!/^\t+at / || /at braid\./) && shown++ < 30 { print substr($0, 1, 300) }' "$report" >&2
-  done
 }

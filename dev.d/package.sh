@@ -21,6 +21,7 @@ build_package() {
 
 package_files() {
   need_packages "the package" binutils
+  remove_jars_of_other_commits
   build_app
   say "make $PACKAGE_ROOT"
   rm -rf "$PACKAGE_ROOT" "$ROOT"/target/braid_*.deb

@@ -15,6 +15,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// come through a fault of each kind that they can notice. How long it takes is the bench's
 /// business.
 @Tag("real")
+@Tag("long")
 class FailoverBenchRunTest {
   @Test
   void eachContenderComesThroughEachFaultAndIsInTheReport(@TempDir Path directory)

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// What `braid completion` prints, in the shells themselves: a person presses Tab.
 @Tag("real")
 @Timeout(120)
+@Tag("long")
 class ShellCompletionTest {
   /// Types a line and a tab at the terminal of a shell, in which `braid` only says what it was
   /// given. Arguments: the shell, what it runs first, the line.

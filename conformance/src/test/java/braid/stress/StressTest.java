@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The stress tests of this package, each for a moment; `./dev stress` takes its time.
+@Tag("long")
 class StressTest {
   /// One configuration, with the compiler told to reorder whatever it may.
   private static final String JVM =

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The driver half against DPDK's net_vhost, which sends back what it gets.
 @Tag("real")
+@Tag("long")
 class DpdkBackendTest {
   private static final long SEED = 20_260_101;
   private static final int WINDOW = 128;

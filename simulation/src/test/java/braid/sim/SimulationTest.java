@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -15,12 +16,22 @@ class SimulationTest {
   private static final int CHUNK = 50;
 
   static LongStream chunks() {
-    return LongStream.iterate(1, first -> first <= SEEDS, first -> first + CHUNK);
+    return LongStream.iterate(1 + CHUNK, first -> first <= SEEDS, first -> first + CHUNK);
+  }
+
+  @Test
+  void whatMustHoldHoldsInTheFirstSeeds() {
+    runChunk(1);
   }
 
   @ParameterizedTest(name = "seeds from {0}")
   @MethodSource("chunks")
+  @Tag("long")
   void whatMustHoldHoldsInEachSeed(long first) {
+    runChunk(first);
+  }
+
+  private static void runChunk(long first) {
     Sim.Summary summary = new Sim.Summary();
     List<String> failures = new ArrayList<>();
     long began = System.nanoTime();

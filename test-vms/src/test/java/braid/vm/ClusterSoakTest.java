@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 /// The soak `cluster` in small: enough to keep it working. Only the long one (`./dev soak cluster`)
 /// shows whether memory stays flat.
 @Tag("real")
+@Tag("long")
 class ClusterSoakTest {
   @Test
   void nothingIsLostBetweenTheFaults() throws IOException {

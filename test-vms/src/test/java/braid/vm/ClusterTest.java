@@ -13,6 +13,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// The cluster, end to end, in short: three nodes' NICs as one NIC of an unmodified guest, and each
 /// kind of fault once. How fast and how long is the demo's business, not the test's.
 @Tag("real")
+@Tag("long")
 class ClusterTest {
   @Test
   void aGuestsOneNicUsesThreeNodesNicsAndOutlivesEachFault() {

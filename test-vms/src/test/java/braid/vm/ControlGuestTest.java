@@ -26,6 +26,7 @@ import tools.jackson.databind.JsonNode;
 @Tag("real")
 @ParameterizedClass
 @ValueSource(ints = {1, 3})
+@Tag("long")
 class ControlGuestTest {
   private static final Duration WAIT = Duration.ofMinutes(2);
   private static final int PINGS = 20;

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// NICs without a bridge: a guest on an interface that the host uses too (`packet`), and on one
 /// that it has for itself (`macvtap`, `xdp`). The host is a namespace with one interface on a LAN.
 @Tag("real")
+@Tag("long")
 class DirectNicTest {
   private static final Duration WAIT = Duration.ofMinutes(2);
   private static final String LAN = "10.0.0.1";

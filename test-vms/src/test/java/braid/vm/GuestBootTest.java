@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Each kind of guest boots cold and runs a command. Nothing of Braid runs in them.
 @Tag("real")
+@Tag("long")
 class GuestBootTest {
   private static final String MAC = "02:00:00:00:00:01";
 

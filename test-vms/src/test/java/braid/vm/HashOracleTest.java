@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// The bond has 61 slaves, so that two hashes that differ nearly always mean two members.
 @Tag("real")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class HashOracleTest {
   private static final long SEED = Long.getLong("braid.seed", 1);
   private static final int FRAMES = 100_000;

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /// `./dev conformance`: our programs keep all rules, and a stranger's driver gets its column.
 @Tag("real")
+@Tag("long")
 class JudgementTest {
   @Test
   void oursKeepAllRules() {

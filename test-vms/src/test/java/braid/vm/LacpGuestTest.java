@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Our LACP and the kernel's: a user-mode Linux guest with a bond in mode 802.3ad over two NICs, at
 /// whose other ends are the members of our own bond.
 @Tag("real")
+@Tag("long")
 class LacpGuestTest {
   private static final Duration WAIT = Duration.ofMinutes(2);
   private static final String HOST = "10.9.0.1";

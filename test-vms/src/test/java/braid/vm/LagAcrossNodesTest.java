@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 /// One aggregated link to an ordinary switch, with an uplink on each of three nodes. The switch's
 /// end is Linux's own bond in mode 802.3ad, in a virtual machine.
 @Tag("real")
+@Tag("long")
 class LagAcrossNodesTest {
   private static final int NODES = 3;
   private static final int FLOWS = 24;

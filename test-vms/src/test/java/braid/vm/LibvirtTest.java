@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /// domain has the XML that `braid guest-config` prints, unchanged. QEMU is run by libvirt's own
 /// user, without KVM.
 @Tag("real")
+@Tag("long")
 class LibvirtTest {
   private static final Pattern COMMAND = Pattern.compile("(?m)^target/app/bin/braid (node .*)$");
   private static final Pattern PIECE =

@@ -15,6 +15,7 @@ import tools.jackson.databind.JsonNode;
 
 /// A running guest of QEMU moves from one node to another, and its one interface goes with it.
 @Tag("real")
+@Tag("long")
 class MigrationTest {
   private static final Path LOGS = Path.of("target", "logs");
 

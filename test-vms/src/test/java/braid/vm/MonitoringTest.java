@@ -24,6 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// The dashboard and the alerts in packaging/, with a real Prometheus that reads two real nodes:
 /// what they ask for exists, and what the nodes offer is as Prometheus wants it.
 @Tag("real")
+@Tag("long")
 class MonitoringTest {
   private static final Path PACKAGING = Path.of("..", "packaging").toAbsolutePath().normalize();
   private static final Path RULES = PACKAGING.resolve("prometheus");

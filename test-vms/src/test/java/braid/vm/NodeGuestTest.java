@@ -70,9 +70,19 @@ class NodeGuestTest {
     assertGsoWentUncut(node);
   }
 
+  @Test
+  void aStockQemuGuestPingsAThousandTimesAndMovesUncutTcp() {
+    pingAndMoveUncutTcp(QemuVm.Version.DEBIAN_13);
+  }
+
   @ParameterizedTest
-  @EnumSource
-  void aStockQemuGuestPingsAThousandTimesAndMovesUncutTcp(QemuVm.Version version) {
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "DEBIAN_13")
+  @Tag("long")
+  void aStockGuestOfAnotherQemuPingsAThousandTimesAndMovesUncutTcp(QemuVm.Version version) {
+    pingAndMoveUncutTcp(version);
+  }
+
+  private void pingAndMoveUncutTcp(QemuVm.Version version) {
     Child node = node("node", "vm1");
     QemuVm vm =
         QemuVm.builder("stock")
@@ -88,6 +98,7 @@ class NodeGuestTest {
   }
 
   @Test
+  @Tag("long")
   void aStockQemuGuestCanHavePackedRings() {
     Child node = node("node", "vm1");
     QemuVm vm =
@@ -107,6 +118,7 @@ class NodeGuestTest {
   /// The guest's kernel spreads what it sends over its processors, and the answers come back there.
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
+  @Tag("long")
   void aStockQemuGuestUsesSeveralQueues(int workers) {
     Child node = node("node", "vm1", ",queues=4", workers);
     QemuVm vm =
@@ -135,6 +147,7 @@ class NodeGuestTest {
   /// User-mode Linux has one processor and hands its control queue to the node.
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
+  @Tag("long")
   void aUserModeLinuxGuestChoosesItsQueues(int workers) {
     node("node", "vm1", ",queues=4", workers);
     UmlVm vm =
@@ -157,6 +170,7 @@ class NodeGuestTest {
   }
 
   @Test
+  @Tag("long")
   void aFrontEndThatIsKilledMakesRoomForTheNextOneAgainAndAgain() {
     Child node = node("node", "vm1");
     for (int i = 0; i < 3; i++) {
@@ -174,6 +188,7 @@ class NodeGuestTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"off", "on"})
+  @Tag("long")
   void aNodeThatIsKilledLeavesAGuestThatGoesOnWithTheNextNode(String packed) {
     Child node = node("node", "vm1");
     QemuVm vm =

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// other's opposite or part of it, so each row of 00, 01, 10 and 11 is there (Kleitman and Spencer,
 /// 1973).
 @Tag("real")
+@Tag("long")
 class OffloadMatrixTest {
   private static final int GUESTS = 7;
   private static final int MEBIBYTES = 1;

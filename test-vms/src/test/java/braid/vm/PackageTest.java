@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// edited. A guest gets its network from it, keeps it through an upgrade, and nothing is left after
 /// a purge.
 @Tag("real")
+@Tag("long")
 class PackageTest {
   private static final Duration WAIT = Duration.ofMinutes(1);
   private static final int UDP_PORT = 5000;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 /// What a cluster costs that carries nothing: three nodes with two NICs each and two bonds over all
 /// of them, which ask a host on the LAN. Counted are questions on the LAN and lines in the logs.
 @Tag("real")
+@Tag("long")
 class QuietClusterTest {
   private static final Duration WAIT = Duration.ofMinutes(2);
   private static final String PEER = "10.78.0.1";

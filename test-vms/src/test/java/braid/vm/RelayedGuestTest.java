@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 /// `braid relay` between QEMU and a node: a guest boots through it, and what QEMU said is said to
 /// another node.
 @Tag("real")
+@Tag("long")
 class RelayedGuestTest {
   private static final Duration WAIT = Duration.ofMinutes(1);
   private static final String HOST = "10.9.0.1";

@@ -12,6 +12,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 /// kernel makes one interface of both, and uses ours when the other is taken out, as QEMU does for
 /// a migration.
 @Tag("real")
+@Tag("long")
 class StandbyTest {
   private static final String MAC = "02:00:00:00:00:01";
   private static final String HOST = "10.9.0.1";

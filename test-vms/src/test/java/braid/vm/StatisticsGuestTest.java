@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 /// `ethtool -S` in a guest shows what the node has counted for each queue: Linux asks for that from
 /// 6.11 on. Its own count of kicks is the witness.
 @Tag("real")
+@Tag("long")
 class StatisticsGuestTest {
   private static final int PINGS = 50;
   private static final Pattern LINE = Pattern.compile(" *(\\w+): (\\d+)");

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -80,9 +81,19 @@ class TakeOverGuestTest {
     return testbed.directory().resolve("vm1.sock");
   }
 
+  @Test
+  void noPacketIsLostOrSentTwice() {
+    takeOverUnderTraffic(Kind.USER_MODE_LINUX);
+  }
+
   @ParameterizedTest
-  @EnumSource
-  void noPacketIsLostOrSentTwice(Kind kind) {
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "USER_MODE_LINUX")
+  @Tag("long")
+  void noPacketOfAQemuGuestIsLostOrSentTwice(Kind kind) {
+    takeOverUnderTraffic(kind);
+  }
+
+  private void takeOverUnderTraffic(Kind kind) {
     Child node = node("node");
     host.address("br0", HOST + "/24");
     Guest vm = kind.start.apply(testbed, socket());

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /// The measuring instruments measure: a guest behind QEMU's own TAP, a LAN whose cable is pulled.
 @Tag("real")
+@Tag("long")
 class TrafficTest {
   private Testbed testbed;
   private Lan lan;

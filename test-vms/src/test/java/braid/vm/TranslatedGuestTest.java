@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 ///
 /// The system property `braid.iommu.frames` sets how many frames go each way.
 @Tag("real")
+@Tag("long")
 class TranslatedGuestTest {
   private static final Duration WAIT = Duration.ofMinutes(3);
   private static final String MAC = "02:00:00:00:00:01";

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 /// The soak in small, against a node process of what was just compiled: enough to keep it working.
 /// Only the long one (`./dev soak`) shows whether memory stays flat.
 @Tag("real")
+@Tag("long")
 class SoakTest {
   @Test
   void hostileGuestsHarmNobodyElse() throws IOException {

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The fuzz mode on the kit's own device, whole and with a fault.
+@Tag("long")
 class FuzzedDeviceTest {
   private static final int PATIENCE_MILLIS = 1_000;
 

@@ -17,6 +17,7 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ class OurFaultsTest {
   }
 
   @TestFactory
+  @Tag("long")
   Stream<DynamicTest> faultsOfOurDeviceAreFound() throws IOException {
     return Mutant.read("our-device.yaml").stream()
         .map(mutant -> DynamicTest.dynamicTest(mutant.toString(), () -> isFound(mutant)));
@@ -80,6 +82,7 @@ class OurFaultsTest {
   }
 
   @TestFactory
+  @Tag("long")
   Stream<DynamicTest> faultsOfOurDriverAreFound() throws IOException {
     return Mutant.read("our-driver.yaml").stream()
         .map(mutant -> DynamicTest.dynamicTest(mutant.toString(), () -> shows(mutant)));

@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,7 @@ class ReferenceDeviceTest {
   }
 
   @TestFactory
+  @Tag("long")
   Stream<DynamicTest> itsFaultsAreFound() throws IOException {
     List<Mutant> mutants = Mutant.read("reference-device.yaml");
     complete = true;

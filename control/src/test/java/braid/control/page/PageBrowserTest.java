@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The page in a real browser. Pictures of it are left in target/page.
 @Tag("real")
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("long")
 class PageBrowserTest {
   private static final String HOSTILE = "<img src=x onerror=alert(1)>";
   private static final Path PICTURES = Path.of("target", "page");

@@ -1,0 +1,168 @@
+# The three tiers of ./dev test, and what is printed of them. Sourced, not run.
+# shellcheck shell=bash
+
+TEST_LOGS=$ROOT/target/test-logs
+
+need_default_tests() {
+  need_guests
+  need_packages "the tests of captures" tshark
+}
+
+need_all_tests() {
+  need_default_tests
+  need_bench
+  need_libvirt
+  need_prometheus
+  need_debians
+  need_browser
+  need_packages "the tests of completion" fish zsh
+  need_packages "the tests of network boot" dnsmasq-base ipxe-qemu ovmf
+}
+
+fast_tests() {
+  build_jars
+  stage format check_format
+  stage modules maven_tests -T 2 -DexcludedGroups=real,long
+}
+
+# Nodes run at nice -20, and would starve another test that waits in real time. So the guests come
+# last, and only the linters run beside them. Among the other modules those that start nodes
+# (daemon, cli, conformance) come one after the other, since each depends on the one before.
+default_tests() {
+  need_default_tests
+  build_app
+  stage modules module_tests -T 2 -DexcludedGroups=long
+  keep_processors_awake
+  in_background stage format check_format
+  stage guests guest_tests -DexcludedGroups=long
+  wait
+}
+
+# Two lanes of about the same length. The guests mostly wait, and one lane would take twice as long.
+all_tests() {
+  need_all_tests
+  need_released
+  package_files
+  in_background stage package package_archive
+  stage site build_site
+  stage format check_format
+  wait
+  keep_processors_awake
+  in_background guests_in_own_session
+  stage modules module_tests
+  # One at a time leaves the guests a processor.
+  stage fuzz fuzz_search '*FuzzTest' -Dfuzz.forks=1
+  wait
+}
+
+# fuzz_tests CLASS OPTION...
+fuzz_tests() {
+  stage fuzz fuzz_search "$@"
+}
+
+fuzz_search() {
+  local class=$1
+  shift
+  maven_tests -Pfuzz -pl conformance -am -Dtest="$class" -Dsurefire.failIfNoSpecifiedTests=false "$@"
+}
+
+check_format() {
+  maven spotless:check
+}
+
+module_tests() {
+  maven_tests -pl '!test-vms,!bench' -Dbraid.app="$APP" "$@"
+}
+
+# Their nodes start as users start them: from target/app, with its archive of classes.
+guest_tests() {
+  maven_tests -pl test-vms,bench -am -Dtest='braid/vm/**/*Test,braid/bench/**/*Test' \
+    -Dsurefire.failIfNoSpecifiedTests=false -Dbraid.app="$APP" "$@"
+}
+
+# The scheduler shares the processors equally among sessions (autogroup), whatever the nice values
+# within each. That leaves the other lane its processor.
+guests_in_own_session() {
+  # shellcheck disable=SC2016,SC2034  # for the inner shell; used by maven
+  local MAVEN=(setsid --wait sh -c 'echo $$ >"$0" && exec mvn "$@"' "$TEST_LOGS/session")
+  stage guests guest_tests
+}
+
+# Tests of a tree that is built. A module that fails does not keep the later ones from running;
+# Maven's status is then 0 all the same, so its last words count.
+maven_tests() {
+  maven test --fail-never -Dmaven.main.skip -Dmaven.test.redirectTestOutputToFile "$@" |
+    tee /dev/stderr | grep -ac '^\[INFO\] BUILD SUCCESS' >/dev/null
+}
+
+# stage NAME COMMAND...: runs it with its output in a log, and shows the progress. A failure is noted
+# for run_tests and ends nothing.
+stage() {
+  local name=$1 started=$SECONDS log=$TEST_LOGS/$1.log status
+  shift
+  say "$name: begins, log ${log#"$ROOT"/}"
+  touch "$TEST_LOGS/$name.failed" # until it has passed
+  set +e
+  (
+    set -e
+    "$@"
+  ) 2>&1 | tee "$log" | grep -aE --line-buffered '^\[ERROR\] +[^ ]|Tests run:|Running braid\.(vm|bench)\.'
+  status=${PIPESTATUS[0]}
+  set -e
+  if [ "$status" = 0 ]; then
+    rm "$TEST_LOGS/$name.failed"
+    say "$name: passed in $((SECONDS - started)) s"
+  else
+    grep -aq '^\[ERROR\]' "$log" || tail -n 100 "$log" >&2
+    say "$name: FAILED after $((SECONDS - started)) s"
+  fi
+}
+
+# A script's background jobs ignore Ctrl-C, and so would all that they start.
+in_background() {
+  (
+    trap - INT QUIT
+    "$@"
+  ) &
+}
+
+# Ctrl-C does not reach another session.
+end_test_session() {
+  [ ! -f "$TEST_LOGS/session" ] || kill -- "-$(cat "$TEST_LOGS/session")" 2>/dev/null || true
+}
+
+# run_tests COMMAND...: runs its stages, then says what was slow, what failed and how long it took.
+run_tests() {
+  lock_checkout
+  local failed
+  rm -rf "$TEST_LOGS" "$ROOT"/*/target/surefire-reports
+  mkdir -p "$TEST_LOGS"
+  trap end_test_session EXIT
+  "$@"
+  trap - EXIT
+  slowest_classes
+  failed_tests
+  failed=$(find "$TEST_LOGS" -name '*.failed' -printf '%f ' | sed 's/\.failed//g')
+  if [ -n "$failed" ]; then
+    say "FAILED after $SECONDS s: $failed(logs in ${TEST_LOGS#"$ROOT"/})"
+    return 1
+  fi
+  say "passed in $SECONDS s"
+}
+
+slowest_classes() {
+  say "the ten slowest classes:"
+  sed -n 's/.*Time elapsed: \([0-9.,]*\) s.* -- in \(.*\)/\1 \2/p' "$TEST_LOGS"/*.log | tr -d , |
+    LC_ALL=C sort -rn | awk 'NR <= 10 { printf "%8d s  %s\n", $1, $2 }' >&2
+}
+
+# Once more at the end, with the last of what each printed.
+failed_tests() {
+  local report
+  for report in "$ROOT"/*/target/surefire-reports/*.txt; do
+    grep -qsE '<<< (FAILURE|ERROR)!' "$report" || continue
+    say "failed: ${report#"$ROOT"/}"
+    awk 'NR > 4 && NF && (!/^\t+at / || /at braid\./) && shown++ < 30 { print substr($0, 1, 300) }' "$report" >&2
+    [ ! -f "${report%.txt}-output.txt" ] || tail -n 40 "${report%.txt}-output.txt" | cut -c 1-300 >&2
+  done
+}
