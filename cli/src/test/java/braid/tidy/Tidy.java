@@ -59,7 +59,7 @@ final class Tidy {
         ControlServer ControlSession: clients have a limited time
         NicLoads Nics: measure real NICs, and wait until they are drained
         BridgeWiring LoopWatch: look for loops in real bridges
-        Rehearsal VhostUserEndpoint: wait for another thread, not without end
+        GuestRehearsal VhostUserEndpoint: wait for another thread, not without end
         Sim: says how long it took
         Courier KitGuest GreedyCases: are the far end of a real socket
         Session Ends DriverJudge KickWatch RingPlaces: the same
@@ -72,7 +72,7 @@ final class Tidy {
         BackgroundHandler DropWatch Nics HostLock: look again after a while, on their own thread
       LockSupport.parkNanos
         ParkWaiter: is how a worker without io_uring waits
-        Capture ControlServer Rehearsal: look again after a while, on their own thread
+        Capture ControlServer GuestRehearsal: look again after a while, on their own thread
         VhostUserTransport VirtioPciTransport E1000Port: a device changes its registers without a word
         Courier KitGuest Session RingPump: are the far end of a real socket
         CallTests ReceiveTests RingTests StateTests: the device shall do nothing for a while

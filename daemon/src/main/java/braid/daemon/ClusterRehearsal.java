@@ -4,6 +4,8 @@ import braid.control.ControlClient;
 import braid.control.Json;
 import braid.control.NodeView;
 import braid.daemon.config.NodeYaml;
+import braid.daemon.runtime.PrivateFolder;
+import braid.daemon.warmup.Hush;
 import braid.pki.Certificates;
 import braid.pki.Identity;
 import braid.pki.PemFiles;

@@ -11,14 +11,35 @@ import braid.control.RefusedException;
 import braid.control.WayFinder;
 import braid.control.health.Condition;
 import braid.control.health.Health;
+import braid.daemon.cluster.Cluster;
+import braid.daemon.cluster.MapWatchers;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.NodeChecks;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.config.SourceLocations;
 import braid.daemon.config.Written;
+import braid.daemon.diagnosis.Diagnosis;
+import braid.daemon.diagnosis.HealthEvents;
+import braid.daemon.diagnosis.NodeViews;
+import braid.daemon.guest.GuestUnit;
 import braid.daemon.host.Preflight;
 import braid.daemon.host.SocketFiles;
+import braid.daemon.runtime.ClosingStack;
+import braid.daemon.runtime.NodeThreads;
+import braid.daemon.runtime.NodeWorker;
+import braid.daemon.takeover.Predecessor;
+import braid.daemon.takeover.Successor;
+import braid.daemon.uplink.BridgeWiring;
+import braid.daemon.uplink.NicLoads;
+import braid.daemon.uplink.NicUnit;
 import braid.daemon.vmm.Vmm;
+import braid.daemon.warmup.GuestRehearsal;
+import braid.daemon.wiring.Bonds;
+import braid.daemon.wiring.LinkReports;
+import braid.daemon.wiring.NicRecords;
+import braid.daemon.wiring.Nics;
+import braid.daemon.wiring.Reconfiguration;
+import braid.daemon.wiring.Wiring;
 import braid.host.session.MemoryFaults;
 import braid.kernel.LinuxException;
 import braid.port.CapturePort;
@@ -147,7 +168,7 @@ public final class Node implements NodeControl, AutoCloseable {
     Preflight.check(config, config, wanted.places());
     try (WarmUp warmUp = WarmUp.begin(config)) {
       warmUp.await();
-      Rehearsal.thorough();
+      GuestRehearsal.thorough();
       Node node = new Node(config, source, over, true);
       return node.opened(
           () -> {
@@ -180,7 +201,7 @@ public final class Node implements NodeControl, AutoCloseable {
                     wiring.follow();
                     watchers.tell(views::nics);
                   });
-              List<String> wrong = changes.first(wanted, warmUp);
+              List<String> wrong = changes.first(wanted, warmUp::await);
               links().watch();
               if (wanted.fabric() != null) {
                 // The first look takes long; with the first tick other nodes' traffic is here.
@@ -217,11 +238,11 @@ public final class Node implements NodeControl, AutoCloseable {
 
   @Override
   public void handOver(Path socket) {
-    int _ = Rehearsal.whole();
+    int _ = GuestRehearsal.whole();
     successor =
         threads.onControl(
             () -> {
-              Successor next = Successor.give(threads, wiring, socket);
+              Successor next = Successor.give(threads, wiring.nics(), wiring.guests(), socket);
               ending = true;
               return next;
             });

@@ -1,5 +1,6 @@
 package braid.daemon;
 
+import braid.daemon.runtime.ClosingStack;
 import braid.guest.DmaMemory;
 import braid.guest.DriverPort;
 import braid.guest.Lent;

@@ -4,6 +4,8 @@ import braid.control.Json;
 import braid.control.health.Resources;
 import braid.daemon.config.FabricSpec;
 import braid.daemon.config.NodeConfig;
+import braid.daemon.warmup.GuestRehearsal;
+import braid.daemon.warmup.SessionRehearsal;
 import braid.port.Threads;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
@@ -63,7 +65,7 @@ public final class WarmUp implements AutoCloseable {
             enough -> {
               first.await();
               if (!enough.getAsBoolean()) {
-                int _ = Rehearsal.whole();
+                int _ = GuestRehearsal.whole();
                 JsonNode _ = Json.parse(Json.line(Json.of(Resources.judge())));
               }
             });

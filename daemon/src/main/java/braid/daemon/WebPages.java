@@ -5,6 +5,7 @@ import braid.control.NodeControl;
 import braid.control.page.PageServer;
 import braid.daemon.config.HostPort;
 import braid.daemon.config.NodeConfig;
+import braid.daemon.runtime.ClosingStack;
 
 /// What a node shows over HTTP: metrics and the live page, where its configuration names them.
 final class WebPages {

@@ -1,10 +1,10 @@
 /// The running node: the other modules do not know each other, and here they are connected as
-/// ports.
+/// ports. This package holds the entry points: [Node] (start, reload, stop), [Standby], and
+/// [GuestStack] for `braid guest`.
 ///
-/// **Reading order**: [Node] (start, reload, stop), [Wiring] (the connections), [NicUnit],
-/// [BondUnit] and [GuestUnit] (the three things that a configuration names), [Cluster] (NICs of
-/// other nodes, and ours for them), [NodeThreads]. [GuestStack] is for `braid guest`: `ssi0` inside
-/// a guest.
+/// The parts are in packages that are not exported. Each uses only those before it: `runtime`,
+/// `datapath`, `vtd`, `uplink`, `guest`, `bond`, `cluster`, `takeover`, `wiring`, `diagnosis`; and
+/// beside them `warmup` and `inguest`.
 ///
-/// **Threads**: one control thread changes the wiring; one worker moves the frames.
+/// **Threads**: one control thread changes the wiring; workers move the frames.
 package braid.daemon;

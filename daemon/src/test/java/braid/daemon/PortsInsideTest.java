@@ -3,6 +3,12 @@ package braid.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.daemon.config.GuestSpec;
+import braid.daemon.datapath.OwnerGuard;
+import braid.daemon.datapath.SourceLock;
+import braid.daemon.guest.GuestUnit;
+import braid.daemon.runtime.LinkWatch;
+import braid.daemon.runtime.SwitchUsers;
+import braid.daemon.uplink.NicLoads;
 import braid.directory.Ownership;
 import braid.port.Frame;
 import braid.port.FramePool;

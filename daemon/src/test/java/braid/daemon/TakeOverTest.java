@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import braid.control.NodeView;
 import braid.daemon.config.NodeYaml;
+import braid.daemon.takeover.HandOverSocket;
 import braid.host.session.VhostUserEndpoint;
 import braid.kernel.UnixListener;
 import braid.kernel.net.Link;

@@ -1,0 +1,292 @@
+package braid.daemon.bond;
+
+import braid.control.NodeEvent;
+import braid.daemon.config.BondSpec;
+import braid.daemon.config.ConfigException;
+import braid.daemon.config.Field;
+import braid.daemon.runtime.ControlFrames;
+import braid.daemon.runtime.LinkWatch;
+import braid.daemon.runtime.NodeThreads;
+import braid.daemon.runtime.SwitchUsers;
+import braid.port.Cable;
+import braid.port.CapturePort;
+import braid.port.LinkState;
+import braid.port.Port;
+import braid.ssi.ActiveChange;
+import braid.ssi.Bond;
+import braid.ssi.BondListener;
+import braid.ssi.MemberLeft;
+import braid.ssi.MemberState;
+import braid.ssi.Reason;
+import braid.ssi.vswitch.Switch;
+import braid.ssi.vswitch.SwitchConfig;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A bond below guests in the running wiring, and the switch that its guests share.
+///
+/// ```
+///   vm1, vm2 ── ends ── Switch ── Cable ── Bond ─┬─ end of NIC a0's switch
+///                                               └─ FabricPort b/b0
+/// ```
+/// **Thread**: the control thread, except the listener's methods and those marked as the worker's.
+public final class BondUnit implements BondListener {
+  /// Eight probes for each of the 64 members that there can be, and 64 announcements.
+  private static final int CONTROL_FRAMES = 576;
+
+  private static final Logger LOG = LoggerFactory.getLogger("braid.node");
+
+  /// How long new members may need for their checks; LACP needs two seconds.
+  private static final Duration CHECKS = Duration.ofSeconds(3);
+
+  private final NodeThreads threads;
+  private final ControlFrames control = ControlFrames.of(CONTROL_FRAMES);
+  private final SwitchUsers users;
+  private final Bond bond;
+  private final CapturePort point;
+  private final Cable cable;
+  private final LinkWatch watch;
+  private final RemoteSeats seats;
+  private final Map<String, MemberUnit> members = new ConcurrentHashMap<>();
+  private volatile BondSpec spec;
+  private volatile LinkState link = LinkState.DOWN;
+  private final CountDownLatch firstLink = new CountDownLatch(1);
+
+  private BondUnit(NodeThreads threads, String node, BondSpec spec) {
+    this.threads = threads;
+    this.seats = new RemoteSeats(threads, node, spec.name());
+    this.spec = spec;
+    Switch hub = new Switch(spec.name() + "/switch", SwitchConfig.DEFAULT, threads.clock());
+    this.users = new SwitchUsers(hub);
+    this.bond =
+        new Bond(
+            spec.name(),
+            hub,
+            spec.settings(),
+            control.pool(),
+            threads.clock(),
+            this,
+            threads.targets());
+    this.point = new CapturePort(bond);
+    this.cable = new Cable(hub.uplink(), point);
+    this.watch = new LinkWatch(bond, this::linkChanged);
+  }
+
+  /// Makes a bond without members.
+  ///
+  /// @param node this node's name
+  /// @throws ConfigException when its settings are impossible
+  public static BondUnit open(NodeThreads threads, String node, BondSpec spec) {
+    try {
+      BondUnit unit = new BondUnit(threads, node, spec);
+      threads.run(
+          () -> {
+            threads.worker().add(unit.cable);
+            threads.worker().add(unit.watch);
+          });
+      return unit;
+    } catch (IllegalArgumentException e) {
+      throw impossible(spec, e);
+    }
+  }
+
+  private static ConfigException impossible(BondSpec spec, IllegalArgumentException e) {
+    return new ConfigException(
+        spec.toString(), String.valueOf(e.getMessage()), "Change its settings");
+  }
+
+  /// Its present configuration; any thread.
+  public BondSpec spec() {
+    return spec;
+  }
+
+  /// The switch for its guests; the worker's.
+  public SwitchUsers outlet() {
+    return users;
+  }
+
+  /// The bond itself; the worker's.
+  public Bond bond() {
+    return bond;
+  }
+
+  /// Where its frames can be captured.
+  public CapturePort point() {
+    return point;
+  }
+
+  /// Its link as last seen; any thread.
+  public LinkState link() {
+    return link;
+  }
+
+  /// Waits until its link was up once: not at all while no member has carrier, and for three
+  /// seconds at most.
+  public void awaitLink() {
+    if (threads.call(() -> bond.members().stream().anyMatch(member -> member.link().up()))) {
+      try {
+        boolean _ = firstLink.await(CHECKS.toMillis(), TimeUnit.MILLISECONDS);
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /// Chooses among the NICs of other nodes.
+  public RemoteSeats seats() {
+    return seats;
+  }
+
+  /// Its members; any thread.
+  public Collection<MemberUnit> members() {
+    return List.copyOf(members.values());
+  }
+
+  /// A member, or null; any thread.
+  public @Nullable MemberUnit member(String name) {
+    return members.get(name);
+  }
+
+  /// Adds a member.
+  ///
+  /// @throws ConfigException when the bond does not take it
+  public void add(MemberUnit member) {
+    try {
+      threads.run(
+          () -> {
+            Port port = member.plug();
+            try {
+              bond.add(port, member.config());
+            } catch (IllegalArgumentException e) {
+              member.unplug();
+              throw e;
+            }
+          });
+    } catch (IllegalArgumentException e) {
+      member.retire(threads);
+      throw impossible(spec, e);
+    }
+    members.put(member.name(), member);
+  }
+
+  /// Removes a member; its frames go through the others.
+  public void remove(String name) {
+    MemberUnit member = members.remove(name);
+    if (member != null) {
+      threads.run(
+          () -> {
+            bond.remove(name);
+            bond.flush();
+            member.unplug();
+          });
+      member.retire(threads);
+    }
+  }
+
+  /// Moves traffic off a member, or lets it come back.
+  public void drain(String name, boolean on) {
+    threads.run(
+        () -> {
+          boolean _ = on ? bond.drain(name) : bond.undrain(name);
+          bond.flush();
+        });
+  }
+
+  /// Changes the settings, but not the members.
+  ///
+  /// @throws ConfigException when that is impossible; nothing has changed then
+  public void change(BondSpec next) {
+    if (!next.settings().equals(spec.settings())) {
+      try {
+        threads.run(() -> bond.reconfigure(next.settings()));
+      } catch (IllegalArgumentException e) {
+        throw impossible(next, e);
+      }
+    }
+    spec = next;
+  }
+
+  /// On the worker.
+  private void linkChanged(LinkState state) {
+    link = state;
+    users.link(state);
+    if (state.up()) {
+      firstLink.countDown();
+    }
+  }
+
+  @Override
+  public void activeChanged(ActiveChange change) {
+    threads
+        .events()
+        .publish(
+            new NodeEvent.ActiveChanged(
+                spec.name(),
+                change.from(),
+                change.to(),
+                words(change.reason()),
+                change.detectionNanos() / 1_000,
+                change.resent(),
+                change.dropped()));
+  }
+
+  private static String words(Reason reason) {
+    return reason.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+
+  @Override
+  public void memberLeft(MemberLeft left) {
+    threads
+        .events()
+        .publish(
+            new NodeEvent.MemberLeft(
+                spec.name(),
+                left.member(),
+                words(left.reason()),
+                left.detectionNanos() / 1_000,
+                left.resent(),
+                left.dropped()));
+  }
+
+  @Override
+  public void memberChanged(String member, MemberState from, MemberState to) {
+    threads
+        .events()
+        .publish(
+            new NodeEvent.MemberChanged(spec.name(), member, Field.word(from), Field.word(to)));
+  }
+
+  @Override
+  public void clientsRefused(int known) {
+    LOG.warn(
+        "{}: {} hosts of the LAN already have a NIC of their own for what they send; further ones"
+            + " share one. If there are not so many, somebody floods the LAN with ARP",
+        spec,
+        known);
+  }
+
+  /// Removes it with its members; its guests were removed before.
+  public void close() {
+    members().forEach(member -> remove(member.name()));
+    threads.run(
+        () -> {
+          threads.worker().remove(cable);
+          threads.worker().remove(watch);
+        });
+    control.retire(threads);
+  }
+
+  @Override
+  public String toString() {
+    return spec.toString();
+  }
+}

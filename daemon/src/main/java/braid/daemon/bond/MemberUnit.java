@@ -1,0 +1,31 @@
+package braid.daemon.bond;
+
+import braid.daemon.runtime.NodeThreads;
+import braid.port.CapturePort;
+import braid.port.Port;
+import braid.ssi.MemberConfig;
+
+/// A NIC as a member of a bond.
+public sealed interface MemberUnit permits LocalMember, RemoteMember {
+  /// Its name in the bond.
+  String name();
+
+  /// Its rank, as it was added.
+  MemberConfig config();
+
+  /// Makes the port for the bond; the worker.
+  Port plug();
+
+  /// Releases the port of [#plug], after the bond has removed it; the worker.
+  void unplug();
+
+  /// Frames given to it that the NIC has not taken; the worker.
+  int pending();
+
+  /// Where its frames can be captured, null if another unit provides that.
+  @org.jspecify.annotations.Nullable
+  CapturePort point();
+
+  /// The control thread, after [#unplug].
+  default void retire(NodeThreads threads) {}
+}

@@ -1,0 +1,106 @@
+package braid.daemon.bond;
+
+import braid.daemon.runtime.NodeThreads;
+import braid.fabric.Fabric;
+import braid.fabric.FabricPort;
+import braid.fabric.RemoteNic;
+import braid.kernel.Mapping;
+import braid.port.CapturePort;
+import braid.port.Port;
+import braid.ssi.MemberConfig;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// A NIC of another node in a bond: a session of the fabric.
+public final class RemoteMember implements MemberUnit {
+  private final Fabric fabric;
+  private final String bond;
+  private final RemoteNic nic;
+  private final MemberConfig config;
+  private final Mapping memory;
+  private @Nullable FabricPort port;
+  private @Nullable CapturePort point;
+
+  /// @param windowBytes memory of a session
+  public RemoteMember(
+      Fabric fabric, String bond, RemoteNic nic, MemberConfig config, long windowBytes) {
+    this.fabric = fabric;
+    this.bond = bond;
+    this.nic = nic;
+    this.config = config;
+    this.memory = Mapping.anonymous(windowBytes);
+  }
+
+  @Override
+  public String name() {
+    return config.name();
+  }
+
+  @Override
+  public MemberConfig config() {
+    return config;
+  }
+
+  /// Where it is.
+  public RemoteNic nic() {
+    return nic;
+  }
+
+  @Override
+  public Port plug() {
+    FabricPort made = fabric.connect(bond, nic, memory.segment());
+    port = made;
+    CapturePort watched = new CapturePort(made);
+    point = watched;
+    return watched;
+  }
+
+  @Override
+  public void unplug() {
+    if (port != null) {
+      port.close("removed from " + bond);
+    }
+  }
+
+  @Override
+  public int pending() {
+    return port == null ? 0 : port.inFlight();
+  }
+
+  /// Its session lives; the worker.
+  public boolean connected() {
+    return port != null && port.connected();
+  }
+
+  /// The bond that it is in.
+  public String bond() {
+    return bond;
+  }
+
+  /// Asks its node for a sign of life, see [FabricPort#ping]; the worker.
+  public CompletableFuture<Long> ping() {
+    FabricPort to = port;
+    if (to == null) {
+      return new CompletableFuture<>();
+    }
+    CompletableFuture<Long> answer = to.ping();
+    to.flush();
+    return answer;
+  }
+
+  /// The last measured time to its node and back, 0 while unknown; the worker.
+  public long roundTripNanos() {
+    return port == null ? 0 : port.roundTripNanos();
+  }
+
+  @Override
+  public @Nullable CapturePort point() {
+    return point;
+  }
+
+  @Override
+  public void retire(NodeThreads threads) {
+    FabricPort gone = port;
+    threads.retire(memory, () -> gone == null || gone.outstanding() == 0);
+  }
+}

@@ -1,0 +1,80 @@
+package braid.daemon.bond;
+
+import braid.daemon.config.BondSpec;
+import braid.daemon.runtime.NodeThreads;
+import braid.directory.NicChoice;
+import braid.directory.NicMap;
+import braid.directory.NicRecord;
+import braid.port.Clock;
+import braid.ssi.MemberState;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// The NICs of other nodes that a bond uses without naming them: at most `remote-max`.
+///
+/// **Thread**: the control thread.
+public final class RemoteSeats {
+  private final NodeThreads threads;
+  private final String node;
+  private final NicChoice choice;
+  private Set<String> dropped = Set.of();
+
+  /// @param node this node's name
+  /// @param bond the bond's name
+  RemoteSeats(NodeThreads threads, String node, String bond) {
+    this.threads = threads;
+    this.node = node;
+    this.choice = new NicChoice(node + "/" + bond, Clock.SYSTEM);
+  }
+
+  /// Chooses again: those that the bond should use now.
+  public List<NicRecord> choose(BondUnit bond, NicMap map) {
+    BondSpec spec = bond.spec();
+    dropped = Set.of();
+    if (!spec.chooses()) {
+      return List.of();
+    }
+    Map<String, Boolean> used = used(bond, spec.named());
+    NicChoice.Change change =
+        choice.next(map, MemberSelection.open(spec, node), used, spec.remoteMax());
+    dropped = change.dropped();
+    List<NicRecord> chosen = new ArrayList<>(change.taken());
+    for (MemberUnit member : bond.members()) {
+      if (member instanceof RemoteMember remote
+          && used.containsKey(remote.name())
+          && !dropped.contains(remote.name())) {
+        Optional<NicRecord> listed = map.find(remote.nic().node(), remote.nic().nic());
+        listed.filter(nic -> nic.fabricAddress() != null).ifPresent(chosen::add);
+      }
+    }
+    return chosen;
+  }
+
+  /// The last choice was to use this member no longer.
+  public boolean dropped(String member) {
+    return dropped.contains(member);
+  }
+
+  /// The chosen members, and whether each can carry traffic.
+  private Map<String, Boolean> used(BondUnit bond, Set<String> named) {
+    Map<String, Boolean> used = new LinkedHashMap<>();
+    threads.run(
+        () ->
+            bond.bond()
+                .members()
+                .forEach(
+                    member -> {
+                      if (bond.member(member.name()) instanceof RemoteMember
+                          && !named.contains(member.name())) {
+                        MemberState state = member.state();
+                        used.put(
+                            member.name(), state == MemberState.UP || state == MemberState.HOLDING);
+                      }
+                    }));
+    return used;
+  }
+}

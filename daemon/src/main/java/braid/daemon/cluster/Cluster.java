@@ -1,0 +1,384 @@
+package braid.daemon.cluster;
+
+import braid.control.ClusterEvent;
+import braid.control.NodeView;
+import braid.control.health.Condition;
+import braid.control.health.Kind;
+import braid.control.health.Level;
+import braid.control.health.Nodes;
+import braid.daemon.bond.RemoteMember;
+import braid.daemon.config.DirectorySpec;
+import braid.daemon.config.FabricSpec;
+import braid.daemon.config.NodeConfig;
+import braid.daemon.guest.GuestUnit;
+import braid.daemon.runtime.NodeThreads;
+import braid.daemon.uplink.NicUnit;
+import braid.directory.Directory;
+import braid.directory.Endpoint;
+import braid.directory.FileDirectory;
+import braid.directory.JGroupsDirectory;
+import braid.directory.NicMap;
+import braid.directory.NicRecord;
+import braid.directory.Ownership;
+import braid.fabric.Fabric;
+import braid.fabric.FabricEvent;
+import braid.fabric.RemoteNic;
+import braid.fabric.Window;
+import braid.kernel.SocketFolder;
+import braid.pki.NodeIdentity;
+import braid.port.CapturePort;
+import braid.port.Clock;
+import braid.ssi.MemberConfig;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// This node's part in the cluster: the fabric, which carries frames to other nodes' NICs and lets
+/// them use ours, and the directory, which lists all NICs. Either may be absent.
+///
+/// **Thread**: the control thread, except methods marked for any.
+public final class Cluster implements AutoCloseable {
+  private final NodeThreads threads;
+  private final String node;
+  private final Peers peers;
+  private final Map<String, NicExport> lenders = new LinkedHashMap<>();
+  private final Window window;
+  private @Nullable Fabric fabric;
+  private @Nullable Directory directory;
+  private @Nullable AddressClaims claims;
+  private final Nodes nodes;
+
+  /// Names of members by their addresses.
+  private final Map<String, String> hosts = new HashMap<>();
+
+  private volatile NicMap map = NicMap.EMPTY;
+  private volatile @Nullable CertificateWatch certificates;
+  private volatile List<String> unclaimed = List.of();
+  private Consumer<NicMap> changed = now -> {};
+
+  /// A part that the node does not have until it joins: it is alone.
+  public Cluster(NodeThreads threads, NodeConfig config) {
+    this.threads = threads;
+    this.node = config.node();
+    this.peers = new Peers(threads.events(), InstantSource.system(), this::addressOf);
+    DirectorySpec directory = config.directory();
+    this.nodes = new Nodes(node, directory == null ? List.of() : directory.members().keySet());
+    if (directory != null) {
+      directory.members().forEach((name, at) -> hosts.put(at.host(), name));
+    }
+    this.window = config.fabric() == null ? Window.DEFAULT : config.fabric().window();
+  }
+
+  /// Joins the cluster as configured.
+  ///
+  /// @throws braid.fabric.FabricException when a certificate, address or transport cannot be used
+  /// @throws braid.directory.DirectoryException when the directory cannot, or the node's
+  ///     name is taken
+  public void join(NodeConfig config) {
+    FabricSpec settings = config.fabric();
+    if (settings != null) {
+      certificates =
+          new CertificateWatch(
+              settings.files(), node, InstantSource.system(), threads.events(), this::renewed);
+    }
+    DirectorySpec spec = config.directory();
+    if (spec != null) {
+      join(spec);
+    }
+    if (settings != null) {
+      fabric =
+          Fabric.open(
+              settings.settings(config.node()),
+              threads.worker(),
+              threads.ring(),
+              new Random(),
+              this::fabricEvent);
+      threads.every(CertificateWatch.LOOK_MILLIS, Objects.requireNonNull(certificates)::look);
+    }
+  }
+
+  private void join(DirectorySpec spec) {
+    Directory joined =
+        switch (spec.kind()) {
+          case FILE -> {
+            beside(spec.path());
+            yield FileDirectory.open(spec.path(), node, Clock.sinceEpoch());
+          }
+          case JGROUPS ->
+              JGroupsDirectory.open(
+                  spec.settings(node, identity()),
+                  Clock.sinceEpoch(),
+                  trouble -> threads.events().publish(new ClusterEvent.DirectoryTrouble(trouble)));
+        };
+    directory = joined;
+    claims = new AddressClaims(threads, joined);
+    var _ = joined.watch(now -> threads.later(() -> told(now)));
+  }
+
+  /// By default the folder is beside the guests' sockets, and is made first.
+  private static void beside(Path folder) {
+    try {
+      SocketFolder.open(folder);
+    } catch (IOException _) {
+      // Making the folder itself will fail for the same reason, and report it.
+    }
+  }
+
+  private NodeIdentity identity() {
+    if (certificates == null) {
+      throw new IllegalStateException("a directory of kind jgroups without certificates");
+    }
+    return certificates.identity();
+  }
+
+  /// Reads the certificate files again if they have changed.
+  ///
+  /// @return what has changed, in a line
+  /// @throws braid.control.RefusedException when the new ones cannot be used; the old ones stay
+  public Optional<String> renew() {
+    CertificateWatch own = certificates;
+    return own == null ? Optional.empty() : own.reload();
+  }
+
+  /// The certificate files in use; any thread.
+  public List<NodeView.CertificateFile> certificates() {
+    CertificateWatch own = certificates;
+    return own == null ? List.of() : own.view();
+  }
+
+  private void renewed(NodeIdentity identity) {
+    if (fabric != null) {
+      fabric.renew(identity);
+    }
+    if (directory != null) {
+      directory.renew(identity);
+    }
+  }
+
+  /// On the worker.
+  private void fabricEvent(FabricEvent event) {
+    if (event.kind() == FabricEvent.Kind.PEER_CLOSED) {
+      nodes.departed(event.node(), Instant.now());
+    }
+    peers.event(event);
+  }
+
+  /// Conditions of the other nodes and of our certificates; any thread.
+  public List<Condition> judge(Instant now) {
+    List<Condition> found = new ArrayList<>();
+    Directory asked = directory;
+    if (asked != null && map.version() > 0) {
+      nodes.absent(map.members()).stream()
+          .filter(asked::departed)
+          .forEach(one -> nodes.departed(one, now));
+      found.addAll(nodes.judge(map.members(), now, asked::missing));
+      asked
+          .stranger()
+          .ifPresent(
+              who -> found.add(Condition.of(Kind.PEER_REFUSED, "others", Level.WARNING, who)));
+    }
+    CertificateWatch own = certificates;
+    if (own != null) {
+      found.addAll(own.judge(now));
+    }
+    return found;
+  }
+
+  /// The configuration names that node; any thread.
+  public boolean expects(String other) {
+    return nodes.expects(other);
+  }
+
+  /// The member whose address the configuration gives as `host`, or `host` itself; any thread.
+  public String member(String host) {
+    return hosts.getOrDefault(host, host);
+  }
+
+  /// Guests whose address is neither granted nor refused yet; any thread.
+  public List<String> unclaimed() {
+    return unclaimed;
+  }
+
+  private void told(NicMap now) {
+    NicMap before = map;
+    map = now;
+    var staleness = now.staleness();
+    if (staleness != null && !before.stale() && before.version() > 0) {
+      threads.events().publish(new ClusterEvent.DirectoryStale(staleness.reason()));
+    } else if (!now.stale() && (before.stale() || !before.members().equals(now.members()))) {
+      threads.events().publish(new ClusterEvent.DirectoryFresh(now.version(), now.members()));
+    }
+    if (!before.owners().equals(now.owners())) {
+      threads.run(() -> lenders.values().forEach(export -> export.owners(now.owners())));
+    }
+    changed.accept(now);
+  }
+
+  /// Sets the listener for new maps, on the control thread.
+  public void onChange(Consumer<NicMap> listener) {
+    changed = listener;
+  }
+
+  /// The last map of all NICs; any thread.
+  public NicMap map() {
+    return map;
+  }
+
+  private List<Ownership> owners() {
+    return map.owners();
+  }
+
+  /// Where other nodes can use our NICs, null when they cannot; any thread.
+  public @Nullable Endpoint address() {
+    Fabric open = fabric;
+    InetSocketAddress at = open == null ? null : open.address();
+    return at == null ? null : new Endpoint(at.getHostString(), at.getPort());
+  }
+
+  /// Where a node's NICs can be used, as far as the map shows; any thread.
+  private String addressOf(String other) {
+    return map.of(other).stream()
+        .map(NicRecord::fabricAddress)
+        .filter(Objects::nonNull)
+        .map(Endpoint::toString)
+        .findFirst()
+        .orElse("an unknown address");
+  }
+
+  /// Lets other nodes use a NIC.
+  public void lend(NicUnit nic) {
+    Fabric open = fabric;
+    if (open != null && open.address() != null) {
+      NicExport export = new NicExport(threads, nic, this::owners);
+      threads.run(
+          () -> {
+            lenders.put(nic.spec().name(), export);
+            open.serve(nic.spec().name(), export);
+          });
+    }
+  }
+
+  /// Tells the other nodes that a NIC is about to go.
+  ///
+  /// @return false when none uses it
+  public boolean leave(String nic) {
+    return threads.call(
+        () -> {
+          NicExport export = lenders.get(nic);
+          return export != null && export.leave();
+        });
+  }
+
+  /// Stops lending it, and closes the sessions.
+  public void withdraw(NicUnit nic, String reason) {
+    Fabric open = fabric;
+    if (open != null) {
+      threads.run(
+          () -> {
+            boolean _ = open.withdraw(nic.spec().name(), reason);
+            lenders.remove(nic.spec().name());
+          });
+    }
+  }
+
+  /// The NIC is drained, or used again.
+  public void refresh(NicUnit nic) {
+    threads.run(
+        () -> {
+          NicExport export = lenders.get(nic.spec().name());
+          if (export != null) {
+            export.refresh();
+          }
+        });
+  }
+
+  /// Frames that other nodes have sent through a NIC of ours; the worker.
+  public long received(String nic) {
+    NicExport export = lenders.get(nic);
+    return export == null ? 0 : export.received();
+  }
+
+  /// A member on another node.
+  ///
+  /// @throws IllegalStateException without a fabric, which the configuration's check excludes
+  public RemoteMember reach(String bond, NicRecord nic, MemberConfig config) {
+    Fabric open = fabric;
+    Endpoint at = nic.fabricAddress();
+    if (open == null || at == null) {
+      throw new IllegalStateException(config.name() + " cannot be reached");
+    }
+    RemoteNic remote = new RemoteNic(nic.node(), nic.nic(), at.socketAddress());
+    return new RemoteMember(open, bond, remote, config, window.memoryBytes());
+  }
+
+  /// Publishes our NICs.
+  public void publish(Collection<NicRecord> nics) {
+    if (directory != null) {
+      directory.publish(nics);
+    }
+  }
+
+  /// A guest's driver is ready, or gone.
+  public void attached(GuestUnit guest, boolean up) {
+    if (claims != null) {
+      claims.attached(guest, up);
+    }
+  }
+
+  /// A guest was removed.
+  public void forget(GuestUnit guest) {
+    if (claims != null) {
+      claims.forget(guest);
+    }
+  }
+
+  /// Repeats the claims that the directory could not decide.
+  public void again() {
+    if (claims != null) {
+      claims.again();
+      unclaimed = claims.unclaimed();
+    }
+  }
+
+  /// The connections to other nodes; any thread.
+  public List<NodeView.Peer> peers() {
+    return peers.view();
+  }
+
+  /// Sessions' ports; the worker.
+  public List<CapturePort> sessions() {
+    List<CapturePort> points = new ArrayList<>();
+    lenders.values().forEach(export -> points.addAll(export.points()));
+    return points;
+  }
+
+  /// This node's name.
+  public String node() {
+    return node;
+  }
+
+  /// Leaves the cluster: first our NICs are withdrawn, then this node. Members on other nodes were
+  /// removed before.
+  @Override
+  public void close() {
+    if (fabric != null) {
+      fabric.close();
+    }
+    if (directory != null) {
+      directory.close();
+    }
+  }
+}

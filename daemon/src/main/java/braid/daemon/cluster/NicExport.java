@@ -1,0 +1,129 @@
+package braid.daemon.cluster;
+
+import braid.daemon.config.MacAddresses;
+import braid.daemon.datapath.OwnerGuard;
+import braid.daemon.runtime.ControlFrames;
+import braid.daemon.runtime.NodeThreads;
+import braid.daemon.uplink.NicUnit;
+import braid.directory.Ownership;
+import braid.fabric.FabricPort;
+import braid.fabric.PeerInfo;
+import braid.fabric.SessionHandler;
+import braid.port.Cable;
+import braid.port.CapturePort;
+import braid.port.LinkState;
+import braid.port.Port;
+import braid.ssi.monitor.Continuity;
+import braid.ssi.monitor.MepPort;
+import braid.ssi.vswitch.SwitchPortConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Lets bonds of other nodes use a NIC of ours: each session gets a port of the NIC's switch and
+/// answers continuity checks, so that the far bond sees carrier and silence as on a NIC of its own.
+///
+/// ```
+///   FabricPort(session) ── MepPort ── OwnerGuard ── Cable ── end of the NIC's switch
+/// ```
+/// **Thread**: the worker's.
+final class NicExport implements SessionHandler {
+  private static final Logger LOG = LoggerFactory.getLogger("braid.node");
+  private static final int CONTROL_FRAMES = 16;
+
+  /// One connected session.
+  private record Lent(
+      FabricPort session,
+      String end,
+      MepPort mep,
+      OwnerGuard guard,
+      CapturePort point,
+      Cable cable,
+      ControlFrames control) {}
+
+  private final NodeThreads threads;
+  private final NicUnit nic;
+  private final Supplier<List<Ownership>> owners;
+  private final List<Lent> lent = new ArrayList<>();
+  private boolean leaving;
+
+  /// @param owners the present owners of addresses; any thread
+  NicExport(NodeThreads threads, NicUnit nic, Supplier<List<Ownership>> owners) {
+    this.threads = threads;
+    this.nic = nic;
+    this.owners = owners;
+  }
+
+  @Override
+  public void opened(FabricPort session, PeerInfo peer) {
+    String end = peer.node() + "/" + peer.user() + "@" + nic.spec().name();
+    ControlFrames control = ControlFrames.of(CONTROL_FRAMES);
+    MepPort mep =
+        new MepPort(session, Continuity.NODE, MacAddresses.of(end), control.pool(), threads.clock())
+            .reflecting();
+    OwnerGuard guard = new OwnerGuard(mep, peer.node());
+    guard.owners(owners.get());
+    CapturePort point = new CapturePort(guard);
+    Port plugged =
+        nic.outlet()
+            .plug(end, SwitchPortConfig.OPEN.reserved(true), state -> tell(session, mep, state));
+    Cable cable = new Cable(point, plugged);
+    threads.worker().add(cable);
+    lent.add(new Lent(session, end, mep, guard, point, cable, control));
+    LOG.info("nic {}: {} uses it from {}", nic.spec().name(), peer, peer.address());
+  }
+
+  @Override
+  public void closed(FabricPort session, PeerInfo peer, String reason) {
+    for (Lent one : List.copyOf(lent)) {
+      if (one.session == session) {
+        lent.remove(one);
+        threads.worker().remove(one.cable);
+        nic.outlet().unplug(one.end);
+        threads.later(() -> one.control.retire(threads));
+        LOG.info("nic {}: {} no longer uses it ({})", nic.spec().name(), peer, reason);
+      }
+    }
+  }
+
+  /// A NIC that is drained, or has no network, is reported as down: the bonds of other nodes take
+  /// back their unacknowledged frames and use another one.
+  private void tell(FabricPort session, MepPort mep, LinkState state) {
+    LinkState shown = leaving || nic.shunned() ? LinkState.DOWN : state;
+    session.announce(shown);
+    mep.uplink(shown);
+  }
+
+  /// The NIC is drained or connected to nothing, or used again.
+  void refresh() {
+    for (Lent one : lent) {
+      tell(one.session, one.mep, nic.outlet().link());
+    }
+  }
+
+  /// The NIC is about to go: bonds of other nodes are to use another, while this one still works.
+  ///
+  /// @return false when none is connected
+  boolean leave() {
+    leaving = true;
+    refresh();
+    return lent.stream().anyMatch(one -> one.session.connected());
+  }
+
+  /// The owners of addresses have changed.
+  void owners(List<Ownership> now) {
+    lent.forEach(one -> one.guard.owners(now));
+  }
+
+  /// Where sessions' frames can be captured.
+  List<CapturePort> points() {
+    return lent.stream().map(Lent::point).toList();
+  }
+
+  /// Frames from other nodes so far.
+  long received() {
+    return lent.stream().mapToLong(one -> one.session.counters().rxFrames.get()).sum();
+  }
+}

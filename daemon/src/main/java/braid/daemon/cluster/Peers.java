@@ -1,0 +1,204 @@
+package braid.daemon.cluster;
+
+import braid.control.ClusterEvent;
+import braid.control.EventHub;
+import braid.control.NodeEvent;
+import braid.control.NodeView;
+import braid.fabric.FabricEvent;
+import braid.fabric.FabricListener;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/// The connections to other nodes, and their events: a fault that repeats with every new attempt is
+/// reported once, and a connection that is full again and again only from time to time.
+///
+/// **Thread**: any; [#event] the worker.
+public final class Peers implements FabricListener {
+  private static final Duration BLOCKED_PAUSE = Duration.ofSeconds(10);
+
+  /// A session that keeps trying causes an event every second or so. After so long without one it
+  /// is over: the NIC is no longer offered, or no longer wanted.
+  private static final Duration TRYING = Duration.ofMinutes(1);
+
+  /// A peer without a certificate may use any number of names.
+  private static final int SESSIONS_MAX = 1024;
+
+  /// The last known state of a session.
+  ///
+  /// @param event     the last change of its state
+  /// @param since     when that was
+  /// @param last      when the same happened last
+  /// @param toldFull  when it was last reported as full
+  /// @param full      it was reported as full, and not yet as free
+  private record Known(
+      FabricEvent event, Instant since, Instant last, Instant toldFull, boolean full) {
+    boolean connected() {
+      return event.kind() == FabricEvent.Kind.CONNECTED;
+    }
+  }
+
+  private final EventHub events;
+  private final InstantSource date;
+  private final UnaryOperator<String> addressOf;
+  private final LinkedHashMap<String, Known> sessions = new LinkedHashMap<>();
+
+  /// How often each event happened, by session, also after its end: a session that comes back does
+  /// not begin at 0. Guarded by `sessions`.
+  private final LinkedHashMap<String, Map<FabricEvent.Kind, Long>> counts = new LinkedHashMap<>();
+
+  /// @param addressOf returns a node's address, as far as known
+  public Peers(EventHub events, InstantSource date, UnaryOperator<String> addressOf) {
+    this.events = events;
+    this.date = date;
+    this.addressOf = addressOf;
+  }
+
+  @Override
+  public void event(FabricEvent event) {
+    count(event);
+    boolean said =
+        switch (event.kind()) {
+          case BLOCKED -> full(event, true);
+          case UNBLOCKED -> full(event, false);
+          case CONNECTED,
+              UNREACHABLE,
+              REFUSED,
+              PEER_CLOSED,
+              LOST,
+              HUNG,
+              MISBEHAVED,
+              REPLACED,
+              EXPIRED ->
+              changed(event);
+        };
+    if (said) {
+      events.publish(told(event));
+    }
+  }
+
+  private void count(FabricEvent event) {
+    synchronized (sessions) {
+      counts
+          .computeIfAbsent(session(event), _ -> new EnumMap<>(FabricEvent.Kind.class))
+          .merge(event.kind(), 1L, Long::sum);
+      if (counts.size() > SESSIONS_MAX) {
+        counts.pollFirstEntry();
+      }
+    }
+  }
+
+  private Map<String, Long> counted(FabricEvent event) {
+    Map<String, Long> named = new LinkedHashMap<>();
+    counts
+        .getOrDefault(session(event), Map.of())
+        .forEach((kind, count) -> named.put(kind.name().toLowerCase(Locale.ROOT), count));
+    return named;
+  }
+
+  private static String session(FabricEvent event) {
+    return event.node() + " " + event.user() + " " + event.nic();
+  }
+
+  private boolean changed(FabricEvent event) {
+    synchronized (sessions) {
+      Known before = sessions.get(session(event));
+      if (before != null && !before.connected() && before.event.kind() == event.kind()) {
+        // The present fault, with the time since when the session does not work.
+        sessions.put(
+            session(event), new Known(event, before.since, date.instant(), Instant.MIN, false));
+        return false;
+      }
+      Instant now = date.instant();
+      if (ended(event)) {
+        sessions.remove(session(event));
+      } else {
+        sessions.put(session(event), new Known(event, now, now, Instant.MIN, false));
+        if (sessions.size() > SESSIONS_MAX) {
+          sessions.pollFirstEntry();
+        }
+      }
+      return true;
+    }
+  }
+
+  private boolean full(FabricEvent event, boolean now) {
+    synchronized (sessions) {
+      Known known = sessions.get(session(event));
+      if (known == null || known.full == now) {
+        return false;
+      }
+      Instant time = date.instant();
+      if (now && !time.isAfter(known.toldFull.plus(BLOCKED_PAUSE))) {
+        return false;
+      }
+      Instant told = now ? time : known.toldFull;
+      sessions.put(session(event), new Known(known.event, known.since, known.last, told, now));
+      return true;
+    }
+  }
+
+  /// The session has ended for good.
+  private static boolean ended(FabricEvent event) {
+    return event.kind() == FabricEvent.Kind.REPLACED || event.kind() == FabricEvent.Kind.EXPIRED;
+  }
+
+  private static String name(FabricEvent event) {
+    String nic = event.nic().isEmpty() ? "" : "/" + event.nic();
+    return event.node() + nic + (event.user().isEmpty() ? "" : " (" + event.user() + ")");
+  }
+
+  private String where(FabricEvent event) {
+    return addressOf.apply(event.node()) + (event.shared() ? " (shm)" : "");
+  }
+
+  private NodeEvent told(FabricEvent event) {
+    String who = name(event);
+    String where = where(event);
+    return switch (event.kind()) {
+      case CONNECTED -> new ClusterEvent.FabricConnected(who, where);
+      case BLOCKED -> new ClusterEvent.FabricBlocked(who, where, true);
+      case UNBLOCKED -> new ClusterEvent.FabricBlocked(who, where, false);
+      case REFUSED, MISBEHAVED -> new ClusterEvent.FabricRefused(who, where, event.detail());
+      case UNREACHABLE, PEER_CLOSED, LOST, HUNG, REPLACED, EXPIRED ->
+          new ClusterEvent.FabricLost(who, where, event.detail());
+    };
+  }
+
+  /// All known sessions, for status.
+  List<NodeView.Peer> view() {
+    List<NodeView.Peer> peers = new ArrayList<>();
+    synchronized (sessions) {
+      Instant gone = date.instant().minus(TRYING);
+      sessions.values().removeIf(known -> !known.connected() && known.last.isBefore(gone));
+      for (Known known : sessions.values()) {
+        boolean connected = known.connected();
+        peers.add(
+            new NodeView.Peer(
+                name(known.event),
+                where(known.event),
+                state(known.event.kind()),
+                connected ? (known.full ? "it takes no more" : "") : known.event.detail(),
+                known.since,
+                counted(known.event)));
+      }
+    }
+    return peers;
+  }
+
+  private static NodeView.PeerState state(FabricEvent.Kind kind) {
+    return switch (kind) {
+      case CONNECTED, BLOCKED, UNBLOCKED -> NodeView.PeerState.CONNECTED;
+      case UNREACHABLE -> NodeView.PeerState.CONNECTING;
+      case REFUSED, MISBEHAVED -> NodeView.PeerState.REFUSED;
+      case PEER_CLOSED, LOST, HUNG, REPLACED, EXPIRED -> NodeView.PeerState.LOST;
+    };
+  }
+}

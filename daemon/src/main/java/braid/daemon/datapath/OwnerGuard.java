@@ -1,0 +1,69 @@
+package braid.daemon.datapath;
+
+import braid.directory.Ownership;
+import braid.port.Counter;
+import braid.port.Ethernet;
+import braid.port.Frame;
+import braid.port.Port;
+import braid.port.ThroughPort;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/// Keeps another node from using the address of a guest that it does not own: wraps the session of
+/// that node, and drops its frames with such a source address.
+///
+/// Addresses without an owner pass, so that guests go on when the directory cannot decide. So do
+/// new owners that this node does not know yet: while the map is not stale it is only milliseconds
+/// behind. A former owner is blocked as soon as the map shows the new one.
+///
+/// **Thread**: the worker.
+public final class OwnerGuard extends ThroughPort {
+  private static final int MACS_BYTES = 12;
+
+  private final String node;
+  private final Counter dropForeign;
+  private long[] foreign = new long[0];
+
+  /// @param inner the session
+  /// @param node  the node at its other end
+  public OwnerGuard(Port inner, String node) {
+    super(inner);
+    this.node = node;
+    this.dropForeign = inner.counters().counter("rx_drop_not_owner");
+  }
+
+  /// Sets the present owners.
+  public void owners(List<Ownership> owners) {
+    foreign = foreign(owners, node).sorted().toArray();
+  }
+
+  private static LongStream foreign(List<Ownership> owners, String node) {
+    return owners.stream().filter(owner -> !owner.node().equals(node)).mapToLong(Ownership::mac);
+  }
+
+  /// A guard with these owners drops frames of `node` with the source `mac`.
+  public static boolean refuses(List<Ownership> owners, String node, long mac) {
+    return foreign(owners, node).anyMatch(each -> each == mac);
+  }
+
+  @Override
+  public int receive(Frame[] into, int max) {
+    int got = super.receive(into, max);
+    if (foreign.length == 0) {
+      return got;
+    }
+    int kept = 0;
+    for (int i = 0; i < got; i++) {
+      Frame frame = into[i];
+      if (frame.headLength() >= MACS_BYTES
+          && Arrays.binarySearch(foreign, frame.mac(Ethernet.SOURCE)) >= 0) {
+        dropForeign.add(1);
+        frame.release();
+      } else {
+        into[kept++] = frame;
+      }
+    }
+    return kept;
+  }
+}

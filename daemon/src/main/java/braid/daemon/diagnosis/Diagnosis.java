@@ -1,0 +1,371 @@
+package braid.daemon.diagnosis;
+
+import braid.control.NodeView;
+import braid.control.health.Condition;
+import braid.control.health.Kind;
+import braid.control.health.Level;
+import braid.control.health.Repeats;
+import braid.control.health.Resources;
+import braid.daemon.bond.BondUnit;
+import braid.daemon.bond.LocalMember;
+import braid.daemon.bond.MemberUnit;
+import braid.daemon.cluster.Cluster;
+import braid.daemon.config.Field;
+import braid.daemon.config.MemberPattern;
+import braid.daemon.config.NicSpec;
+import braid.daemon.guest.GuestUnit;
+import braid.daemon.runtime.NodeThreads;
+import braid.daemon.uplink.BridgeWiring;
+import braid.daemon.uplink.NicUnit;
+import braid.daemon.wiring.Wiring;
+import braid.directory.NicMap;
+import braid.ssi.MemberState;
+import braid.ssi.MemberStatus;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Finds the conditions of the running wiring. Any thread; the worker's state is read on the
+/// worker.
+public final class Diagnosis {
+  /// State of the node outside the wiring.
+  ///
+  /// @param problems parts of the configuration that could not be applied
+  /// @param refused  why the file was refused at the last attempt, empty when it was not
+  /// @param door     why there is no control socket, empty when there is
+  /// @param failure  why the worker stopped, empty while it works
+  /// @param hangs    why the control thread is believed to hang, empty while it is not
+  public record About(
+      List<String> problems, String refused, String door, String failure, String hangs) {}
+
+  private final NodeThreads threads;
+  private final Wiring wiring;
+  private final Cluster cluster;
+  private final Repeats repeats = new Repeats();
+
+  public Diagnosis(NodeThreads threads, Wiring wiring, Cluster cluster) {
+    this.threads = threads;
+    this.wiring = wiring;
+    this.cluster = cluster;
+  }
+
+  /// The node can serve its guests at all.
+  public static boolean ready(About about) {
+    return about.failure.isEmpty() && about.hangs.isEmpty();
+  }
+
+  /// All that is wrong now.
+  public synchronized List<Condition> look(About about, Instant now) {
+    List<Condition> found = new ArrayList<>(Resources.judge());
+    own(about, found);
+    Map<BondUnit, List<MemberStatus>> bonds =
+        threads.call(
+            () -> {
+              Map<BondUnit, List<MemberStatus>> members = new LinkedHashMap<>();
+              wiring.bonds().forEach(bond -> members.put(bond, bond.bond().members()));
+              return members;
+            });
+    guests(found, now);
+    wiring.nics().forEach(nic -> nic(nic, bonds, found));
+    bonds.forEach((bond, members) -> bond(bond, members, found));
+    cluster(found, now);
+    return found;
+  }
+
+  private static void own(About about, List<Condition> found) {
+    if (!about.failure.isEmpty()) {
+      found.add(
+          Condition.of(
+              Kind.WORKER_STOPPED,
+              "worker",
+              Level.FAULT,
+              about.failure + ": no frames move any more",
+              "Start the node again, and report what its log says"));
+    }
+    if (!about.hangs.isEmpty()) {
+      found.add(
+          Condition.of(
+              Kind.THREAD,
+              NodeThreads.CONTROL,
+              Level.FAULT,
+              about.hangs,
+              "Frames still move; start the node again, and report what its log says"));
+    }
+    if (!about.door.isEmpty()) {
+      found.add(Condition.of(Kind.CONTROL_SOCKET, "control socket", Level.WARNING, about.door));
+    }
+    if (!about.refused.isEmpty()) {
+      found.add(Condition.of(Kind.CONFIG, "file", Level.WARNING, about.refused));
+    }
+    for (String problem : about.problems) {
+      int end = problem.indexOf(": ");
+      String thing = end < 0 ? "configuration" : problem.substring(0, end);
+      found.add(Condition.of(Kind.CONFIG, thing, Level.FAULT, "not in force: " + problem));
+    }
+  }
+
+  // Guests
+
+  private void guests(List<Condition> found, Instant now) {
+    Set<String> names = new HashSet<>();
+    for (GuestUnit guest : wiring.guests()) {
+      String name = guest.spec().name();
+      names.add(name);
+      if (!guest.refusal().isEmpty()) {
+        found.add(
+            Condition.of(
+                Kind.GUEST_REFUSED,
+                name,
+                Level.FAULT,
+                "guest " + name + " is kept off the network: " + guest.refusal()));
+      }
+      int ends = repeats.often(name, guest.hungUp(), now);
+      if (ends > 0) {
+        found.add(
+            Condition.of(
+                Kind.GUEST_MISBEHAVES,
+                name,
+                Level.WARNING,
+                "guest " + name + " was disconnected " + ends + " times in 10 minutes",
+                "The node's log says what its front-end or driver did wrong"));
+      }
+      if (guest.spec().drop() > 0) {
+        found.add(
+            Condition.of(
+                Kind.GUEST_DROPS,
+                name,
+                Level.WARNING,
+                "guest " + name + " loses " + guest.spec().drop() + " % of its frames on purpose",
+                "Take 'drop' out of its configuration"));
+      }
+    }
+    repeats.retain(names);
+    // Guests with sockets in one directory are one condition, checked once.
+    found.addAll(
+        wiring.guests().stream()
+            .flatMap(guest -> guest.reach().stream())
+            .distinct()
+            .flatMap(reach -> reach.closed().stream())
+            .collect(Collectors.toMap(Condition::subject, each -> each, (one, _) -> one))
+            .values());
+    for (String name : cluster.unclaimed()) {
+      found.add(
+          Condition.of(
+              Kind.GUEST_UNCLAIMED,
+              name,
+              Level.WARNING,
+              "it is not decided yet whether the address of guest " + name + " is its own",
+              "It has its network; see what keeps the directory from deciding"));
+    }
+  }
+
+  private boolean used(String name, boolean bond) {
+    return wiring.guests().stream()
+        .map(guest -> guest.spec().behind())
+        .anyMatch(behind -> behind.bond() == bond && behind.name().equals(name));
+  }
+
+  // NICs
+
+  private void nic(NicUnit unit, Map<BondUnit, List<MemberStatus>> bonds, List<Condition> found) {
+    String nic = unit.spec().name();
+    Level level = used(nic, false) ? Level.FAULT : Level.WARNING;
+    unit.loop().ifPresent(loop -> found.add(loop(unit.spec(), loop, level)));
+    if (!unit.stranded().isEmpty()) {
+      found.add(stranded(unit));
+    }
+    if (unit.incomplete()) {
+      found.add(
+          Condition.of(
+              Kind.NIC_MISSING,
+              nic,
+              level,
+              unit + ": an interface of it is not there",
+              "'ip link' shows what is missing; the node uses it again when it is back"));
+    } else if (!unit.link().up() && unit.loop().isEmpty()) {
+      String watched = unit.spec().watched();
+      found.add(
+          Condition.of(
+              Kind.NIC_DOWN,
+              nic,
+              level,
+              unit + ": no carrier at " + watched,
+              unit.spec().kind() == NicSpec.Kind.VFIO
+                  ? "See the cable"
+                  : "See the cable and 'ip link show " + watched + "'"));
+    } else if (!unit.unconnected().isEmpty()) {
+      found.add(
+          Condition.of(
+              Kind.NIC_UNCONNECTED,
+              nic,
+              onlyWay(nic, bonds) ? Level.FAULT : level,
+              unit + ": its frames reach no other host, " + unit.unconnected(),
+              "Name its uplink in the configuration, or put "
+                  + unit.spec().interfaceName()
+                  + " into a bridge with a network ('ip link set "
+                  + unit.spec().interfaceName()
+                  + " master BRIDGE')"));
+    }
+  }
+
+  private static Condition loop(NicSpec nic, BridgeWiring.Loop loop, Level level) {
+    String uplink = String.valueOf(nic.uplink());
+    return Condition.of(
+        Kind.NIC_LOOP,
+        nic.name(),
+        loop.severed() || !loop.out() ? level : Level.WARNING,
+        nic
+            + ": frames of "
+            + uplink
+            + " come back into bridge "
+            + loop.bridge()
+            + ", a loop"
+            + (loop.out() ? "; it is kept out of the bridge" : ""),
+        loop.out()
+            ? "Unplug one of the two cables, or give each uplink a bridge of its own; it is tried"
+                + " again every 30 s"
+            : "Take it out ('ip link set " + uplink + " nomaster'), the node did not put it there");
+  }
+
+  private static Condition stranded(NicUnit unit) {
+    return Condition.of(
+        Kind.HOST_ADDRESS,
+        unit.spec().name(),
+        Level.WARNING,
+        unit
+            + ": "
+            + unit.spec().uplink()
+            + " has this host's address "
+            + unit.stranded()
+            + " while it is in a bridge, and the host cannot be reached at it",
+        "Let the node move it ('addresses: move'), or give it to " + unit.spec().bridge());
+  }
+
+  /// The usable members of a guests' bond, this NIC among them, all have no network.
+  private boolean onlyWay(String nic, Map<BondUnit, List<MemberStatus>> bonds) {
+    return bonds.entrySet().stream()
+        .anyMatch(
+            entry -> {
+              BondUnit bond = entry.getKey();
+              List<MemberUnit> usable =
+                  entry.getValue().stream()
+                      .filter(member -> member.state() == MemberState.UP)
+                      .map(member -> bond.member(member.name()))
+                      .filter(Objects::nonNull)
+                      .toList();
+              return used(bond.spec().name(), true)
+                  && usable.stream().anyMatch(member -> member.name().equals(nic))
+                  && usable.stream()
+                      .allMatch(
+                          member ->
+                              member instanceof LocalMember local
+                                  && !local.nic().unconnected().isEmpty());
+            });
+  }
+
+  // Bonds
+
+  private void bond(BondUnit unit, List<MemberStatus> members, List<Condition> found) {
+    String bond = unit.spec().name();
+    if (!unit.link().up()) {
+      boolean used = used(bond, true);
+      found.add(
+          Condition.of(
+              Kind.BOND_DOWN,
+              bond,
+              used ? Level.FAULT : Level.WARNING,
+              (members.isEmpty()
+                      ? "bond " + bond + " has no member"
+                      : members.stream()
+                          .map(member -> member.name() + " is " + Field.word(member.state()))
+                          .collect(Collectors.joining(", ", "bond " + bond + " is down: ", "")))
+                  + (used ? "; its guests have no network" : ""),
+              "See 'braid bond show " + bond + "' and 'braid nics'"));
+    }
+    for (MemberStatus member : members) {
+      boolean told = unit.member(member.name()) instanceof LocalMember && !member.link().up();
+      boolean down = member.state() == MemberState.DOWN || member.state() == MemberState.PROBING;
+      if (down && !told) {
+        found.add(
+            Condition.of(
+                Kind.MEMBER_DOWN,
+                bond + " " + member.name(),
+                Level.WARNING,
+                "member " + member.name() + " of " + bond + " is down" + why(bond, member),
+                "See the network to it, and its node's log"));
+      }
+    }
+    for (MemberPattern pattern : unit.spec().members()) {
+      if (nothingFits(pattern)) {
+        found.add(
+            Condition.of(
+                Kind.PATTERN_EMPTY,
+                bond + " " + pattern,
+                Level.WARNING,
+                "bond " + bond + ": no NIC that can be reached fits '" + pattern + "'",
+                "'braid nics' lists what there is; a node lends its NICs when its fabric has"
+                    + " 'listen'"));
+      }
+    }
+  }
+
+  private String why(String bond, MemberStatus member) {
+    return cluster.peers().stream()
+        .filter(peer -> peer.node().equals(member.name() + " (" + bond + ")"))
+        .filter(peer -> !peer.reason().isEmpty())
+        .findFirst()
+        .map(peer -> ": " + peer.reason())
+        .orElse(member.link().up() ? ": no answer comes through it" : ": no carrier");
+  }
+
+  private boolean nothingFits(MemberPattern pattern) {
+    String here = cluster.node();
+    NicMap map = cluster.map();
+    return wiring.nics().stream().noneMatch(nic -> pattern.fitsOwn(here, nic.spec().name()))
+        && map.nics().stream()
+            .noneMatch(
+                nic ->
+                    !nic.node().equals(here)
+                        && nic.fabricAddress() != null
+                        && pattern.fits(nic.node(), nic.nic()));
+  }
+
+  // Cluster
+
+  private void cluster(List<Condition> found, Instant now) {
+    var staleness = cluster.map().staleness();
+    if (staleness != null) {
+      found.add(
+          Condition.of(
+              Kind.DIRECTORY_STALE,
+              "directory",
+              Level.WARNING,
+              "the map of NICs is stale: " + staleness.reason(),
+              "Traffic goes on; see the other nodes and the network to them"));
+    }
+    List<Condition> nodes = cluster.judge(now);
+    found.addAll(nodes);
+    for (NodeView.Peer peer : cluster.peers()) {
+      String node = cluster.member(peer.node().replaceFirst("[/ ].*", ""));
+      // The reason for a missing node was reported already.
+      boolean told = nodes.stream().anyMatch(each -> each.subject().equals(node));
+      if (peer.state() == NodeView.PeerState.REFUSED && !told) {
+        boolean known = cluster.map().members().contains(node) || cluster.expects(node);
+        // A peer without a certificate may use any number of names.
+        found.add(
+            Condition.of(
+                Kind.PEER_REFUSED,
+                known ? node : "others",
+                Level.WARNING,
+                "node " + peer.node() + ": " + peer.reason(),
+                "Compare certificates, names and versions of the two nodes"));
+      }
+    }
+  }
+}

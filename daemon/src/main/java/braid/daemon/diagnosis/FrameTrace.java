@@ -1,0 +1,387 @@
+package braid.daemon.diagnosis;
+
+import static braid.control.FrameWay.Outcome.DELIVERED;
+import static braid.control.FrameWay.Outcome.DROPPED;
+import static braid.control.FrameWay.Outcome.SENT;
+
+import braid.control.FrameQuestion;
+import braid.control.FrameWay;
+import braid.control.FrameWay.Place;
+import braid.control.RefusedException;
+import braid.daemon.bond.BondUnit;
+import braid.daemon.bond.LocalMember;
+import braid.daemon.bond.MemberUnit;
+import braid.daemon.bond.RemoteMember;
+import braid.daemon.cluster.Cluster;
+import braid.daemon.config.Field;
+import braid.daemon.config.GuestSpec;
+import braid.daemon.config.MacAddresses;
+import braid.daemon.datapath.OwnerGuard;
+import braid.daemon.guest.GuestUnit;
+import braid.daemon.runtime.NodeThreads;
+import braid.daemon.runtime.SwitchUsers;
+import braid.daemon.uplink.NicUnit;
+import braid.daemon.wiring.Bonds;
+import braid.daemon.wiring.Nics;
+import braid.daemon.wiring.Wiring;
+import braid.port.Ethernet;
+import braid.port.Frame;
+import braid.ssi.BondPassage;
+import braid.ssi.MemberStatus;
+import braid.ssi.SendingRule;
+import braid.ssi.vswitch.ForwardingRule;
+import braid.ssi.vswitch.Switch;
+import braid.ssi.vswitch.SwitchPassage;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Follows one frame through the running wiring without sending it: asks each switch and each bond
+/// on its way ([Switch#ask], [braid.ssi.Bond#ask]), and these answer by the methods that decide for
+/// real frames. [TraceWords] has the sentences.
+///
+/// **Thread**: the worker's, so that the whole way is of one moment. An object follows one frame.
+public final class FrameTrace {
+  /// The first port of the range from which hosts take those of their own (RFC 6335).
+  private static final int SOURCE_PORT = 49_152;
+
+  /// A station that no switch knows.
+  private static final long SOMEBODY = 0x02ff_ffff_fffeL;
+
+  private static final Set<SendingRule> BY_FLOW =
+      EnumSet.of(
+          SendingRule.HASH,
+          SendingRule.FLOW_BEGINS,
+          SendingRule.FLOW_MOVES,
+          SendingRule.FLOW_STAYS);
+
+  private final Wiring wiring;
+  private final Cluster cluster;
+  private final List<String> assumed = new ArrayList<>();
+  private final List<FrameWay.Step> steps = new ArrayList<>();
+  private final List<String> ends = new ArrayList<>();
+  private FrameWay.Outcome outcome = DROPPED;
+  private String drop = "";
+  private String about = "";
+
+  private FrameTrace(Wiring wiring, Cluster cluster) {
+    this.wiring = wiring;
+    this.cluster = cluster;
+  }
+
+  /// The way of a frame; any thread.
+  ///
+  /// @throws RefusedException when there is no such guest
+  public static FrameWay follow(
+      NodeThreads threads, Wiring wiring, Cluster cluster, FrameQuestion question) {
+    return threads.call(
+        () -> {
+          FrameTrace trace = new FrameTrace(wiring, cluster);
+          if (question.guest().isEmpty()) {
+            trace.fromLan(question);
+          } else {
+            trace.fromGuest(question);
+          }
+          return new FrameWay(
+              trace.about,
+              trace.assumed,
+              trace.steps,
+              trace.outcome,
+              trace.ends,
+              TraceWords.result(trace.outcome, trace.ends, trace.drop));
+        });
+  }
+
+  private void step(Place place, String name, String rule, String text) {
+    steps.add(new FrameWay.Step(place, name, rule, text, List.of()));
+  }
+
+  private void dropped(Place place, String name, String rule, String text) {
+    step(place, name, rule, text);
+    drop = text;
+  }
+
+  private void end(String where, FrameWay.Outcome how) {
+    if (!ends.contains(where)) {
+      ends.add(where);
+    }
+    outcome = outcome == SENT ? SENT : how;
+  }
+
+  // The frame
+
+  private GuestUnit guest(String name) {
+    List<String> known = wiring.guests().stream().map(one -> one.spec().name()).sorted().toList();
+    return wiring.guests().stream()
+        .filter(one -> one.spec().name().equals(name))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new RefusedException(
+                    RefusedException.Kind.INVALID,
+                    "there is no guest '" + name + "'",
+                    Bonds.remedy(name, known, "guest")));
+  }
+
+  private Frame write(FrameQuestion question, GuestUnit guest) {
+    FrameQuestion.End to = question.to();
+    if (to == null) {
+      throw new IllegalArgumentException("a guest's frame without a destination");
+    }
+    long source = guest.address();
+    if (source == 0) {
+      source = guest.spec().deviceMac(cluster.node());
+      assumed.add("its own MAC " + MacAddresses.text(source));
+    }
+    long destination = question.mac() == 0 ? macOf(to.address()) : question.mac();
+    AskedFrame asked =
+        new AskedFrame(
+            destination, source, question.vlan(), question.payload(), from(question, source), to);
+    about =
+        "%s to %s%s, %s"
+            .formatted(
+                MacAddresses.text(source),
+                destination == SOMEBODY ? "a host of the LAN" : MacAddresses.text(destination),
+                question.vlan() == 0 ? "" : " in VLAN " + question.vlan(),
+                asked.words());
+    return asked.frame();
+  }
+
+  private FrameQuestion.End from(FrameQuestion question, long source) {
+    FrameQuestion.End given = question.from();
+    boolean ipv6 = question.to() != null && question.to().address() instanceof Inet6Address;
+    InetAddress address = given == null ? shown(source, ipv6) : given.address();
+    if (address == null) {
+      address = InetAddress.ofLiteral(ipv6 ? "::" : "0.0.0.0");
+      assumed.add("source address " + address.getHostAddress() + " (--from)");
+    }
+    int port = given == null ? 0 : given.port();
+    if (port == 0) {
+      port = SOURCE_PORT;
+      boolean echo = question.payload() == FrameQuestion.Payload.ICMP;
+      assumed.add((echo ? "identifier " : "source port ") + port + " (--from)");
+    }
+    return new FrameQuestion.End(address, port);
+  }
+
+  /// The address that a guest has shown to a bond.
+  private @Nullable InetAddress shown(long mac, boolean ipv6) {
+    for (BondUnit bond : wiring.bonds()) {
+      InetAddress ip = bond.bond().known().addresses.ip(mac, ipv6);
+      if (ip != null) {
+        return ip;
+      }
+    }
+    return null;
+  }
+
+  private long macOf(InetAddress ip) {
+    long mac = AskedFrame.group(ip);
+    for (BondUnit bond : wiring.bonds()) {
+      mac = mac == 0 ? bond.bond().known().addresses.mac(ip) : mac;
+    }
+    if (mac == 0) {
+      assumed.add(ip.getHostAddress() + " is not behind this node (--mac)");
+      return SOMEBODY;
+    }
+    return mac;
+  }
+
+  // Outwards
+
+  private void fromGuest(FrameQuestion question) {
+    GuestUnit guest = guest(question.guest());
+    Frame frame = write(question, guest);
+    GuestSpec spec = guest.spec();
+    if (!guest.refusal().isEmpty()) {
+      String why = "it is kept off the network: " + guest.refusal();
+      dropped(Place.GUEST, spec.name(), "refused", why);
+      return;
+    }
+    GuestSpec.Behind behind = spec.behind();
+    long source = frame.mac(Ethernet.SOURCE);
+    if (behind.bond()) {
+      BondUnit bond = Bonds.require(wiring, behind.name());
+      SwitchPassage passage = bond.outlet().hub().ask(guest.endName(), frame);
+      if (enters(guest, source, passage) && leaves(behind.name(), bond.outlet(), frame, passage)) {
+        through(bond, frame);
+      }
+    } else {
+      NicUnit nic = Nics.require(wiring, behind.name());
+      SwitchPassage passage = nic.outlet().hub().ask(guest.endName(), frame);
+      if (enters(guest, source, passage) && leaves(behind.name(), nic.outlet(), frame, passage)) {
+        out(nic);
+      }
+    }
+  }
+
+  /// The guest's own port.
+  private boolean enters(GuestUnit guest, long source, SwitchPassage passage) {
+    String name = guest.spec().name();
+    if (passage.rule() == ForwardingRule.REFUSED) {
+      dropped(Place.GUEST, name, "refused", TraceWords.refusal(passage.drop(), guest.spec()));
+      return false;
+    }
+    step(Place.GUEST, name, "accepted", TraceWords.accepted(guest, source, passage.waits()));
+    return true;
+  }
+
+  /// The switch before a bond or NIC; its other ports are followed here.
+  ///
+  /// @return the frame goes on to the uplink
+  private boolean leaves(String name, SwitchUsers users, Frame frame, SwitchPassage passage) {
+    long destination = frame.mac(Ethernet.DESTINATION);
+    String mac = destination == SOMEBODY ? "that host" : MacAddresses.text(destination);
+    String text = TraceWords.forwarding(mac, passage, users.hub().name());
+    String rule = Field.word(passage.rule());
+    if (passage.to().isEmpty()) {
+      dropped(Place.SWITCH, name, rule, text);
+      return false;
+    }
+    step(Place.SWITCH, name, rule, text);
+    boolean up = false;
+    for (String port : passage.to()) {
+      if (port.equals(users.hub().name())) {
+        up = true;
+      } else {
+        arrive(port, frame);
+      }
+    }
+    return up;
+  }
+
+  private void through(BondUnit unit, Frame frame) {
+    String name = unit.spec().name();
+    BondPassage passage = unit.bond().ask(frame);
+    List<FrameWay.Choice> members =
+        unit.bond().members().stream()
+            .sorted(Comparator.comparing(MemberStatus::name))
+            .map(member -> choice(unit, member, passage))
+            .toList();
+    boolean guessed = !assumed.isEmpty() && BY_FLOW.contains(passage.rule());
+    String text = TraceWords.sending(unit.spec(), passage, guessed);
+    steps.add(new FrameWay.Step(Place.BOND, name, Field.word(passage.rule()), text, members));
+    drop = passage.members().isEmpty() ? name + ": " + text : drop;
+    for (String picked : passage.members()) {
+      switch (unit.member(picked)) {
+        case LocalMember local -> {
+          NicUnit nic = local.nic();
+          SwitchPassage next = nic.outlet().hub().ask(local.endName(), frame);
+          if (leaves(nic.spec().name(), nic.outlet(), frame, next)) {
+            out(nic);
+          }
+        }
+        case RemoteMember remote -> over(remote, frame);
+        case null -> dropped(Place.BOND, name, "gone", picked + " is being taken out");
+      }
+    }
+  }
+
+  private FrameWay.Choice choice(BondUnit unit, MemberStatus member, BondPassage passage) {
+    boolean picked = passage.members().contains(member.name());
+    String reason = TraceWords.state(unit.spec().settings().mode(), member);
+    return new FrameWay.Choice(member.name(), member.inUse(), picked, reason);
+  }
+
+  private void out(NicUnit nic) {
+    String name = nic.spec().name();
+    String text = TraceWords.nic(nic);
+    if (nic.link().up()) {
+      step(Place.NIC, name, "carrier", text);
+      end(name, SENT);
+    } else {
+      dropped(Place.NIC, name, "no-carrier", text);
+    }
+  }
+
+  /// Another node's NIC: what that node knows is not asked, except who owns the source.
+  private void over(RemoteMember member, Frame frame) {
+    String name = member.nic().node() + "/" + member.nic().nic();
+    long source = frame.mac(Ethernet.SOURCE);
+    if (!member.connected()) {
+      dropped(Place.NODE, name, "not-connected", "there is no session to it now");
+    } else if (OwnerGuard.refuses(cluster.map().owners(), cluster.node(), source)) {
+      String text = "it drops the frame: another node owns " + MacAddresses.text(source);
+      dropped(Place.NODE, name, "not-owner", text);
+    } else {
+      String text = TraceWords.remote(member, cluster.map());
+      step(Place.NODE, name, "connected", text);
+      end(name, SENT);
+    }
+  }
+
+  // Inwards
+
+  private void fromLan(FrameQuestion question) {
+    InetAddress any = InetAddress.ofLiteral("0.0.0.0");
+    FrameQuestion.End nobody = new FrameQuestion.End(any, SOURCE_PORT);
+    AskedFrame asked =
+        new AskedFrame(
+            question.mac(), SOMEBODY, question.vlan(), question.payload(), nobody, nobody);
+    String vlan = question.vlan() == 0 ? "" : " in VLAN " + question.vlan();
+    about = "a host of the LAN to " + MacAddresses.text(question.mac()) + vlan;
+    wiring.nics().stream()
+        .sorted(Comparator.comparing((NicUnit nic) -> nic.spec().name()))
+        .forEach(nic -> in(nic, asked.frame()));
+    drop = "no guest of this node gets it";
+  }
+
+  private void in(NicUnit nic, Frame frame) {
+    String name = nic.spec().name();
+    if (!nic.link().up()) {
+      dropped(Place.NIC, name, "no-carrier", "nothing comes in: " + TraceWords.nic(nic));
+      return;
+    }
+    step(Place.NIC, name, "carrier", "if it comes in here:");
+    Switch hub = nic.outlet().hub();
+    boolean _ = leaves(name, nic.outlet(), frame, hub.ask(hub.name(), frame));
+  }
+
+  /// The frame comes out of a switch's port that is not its uplink.
+  private void arrive(String port, Frame frame) {
+    for (GuestUnit guest : wiring.guests()) {
+      if (guest.endName().equals(port)) {
+        reach(guest);
+        return;
+      }
+    }
+    for (BondUnit bond : wiring.bonds()) {
+      for (MemberUnit member : bond.members()) {
+        if (member instanceof LocalMember local && local.endName().equals(port)) {
+          up(bond, member.name(), frame);
+          return;
+        }
+      }
+    }
+    String node = port.replaceFirst("/.*", "");
+    step(Place.NODE, node, "session", "its bond gets the frame, by the session " + port);
+    end(node, SENT);
+  }
+
+  private void reach(GuestUnit guest) {
+    String name = guest.spec().name();
+    if (guest.ready()) {
+      step(Place.GUEST, name, "attached", "its driver gets the frame");
+      end(name, DELIVERED);
+    } else {
+      dropped(Place.GUEST, name, "absent", "no driver is there to take the frame");
+    }
+  }
+
+  private void up(BondUnit bond, String member, Frame frame) {
+    String name = bond.spec().name();
+    String refusal = bond.bond().refusal(member, frame);
+    if (!refusal.isEmpty()) {
+      dropped(Place.BOND, name, "refused", TraceWords.inward(refusal, member));
+      return;
+    }
+    step(Place.BOND, name, "accepted", "it takes the frame from " + member);
+    Switch hub = bond.outlet().hub();
+    boolean _ = leaves(name, bond.outlet(), frame, hub.ask(hub.name(), frame));
+  }
+}

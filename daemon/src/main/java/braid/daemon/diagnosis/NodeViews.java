@@ -1,0 +1,294 @@
+package braid.daemon.diagnosis;
+
+import braid.control.NodeView;
+import braid.control.NodeView.PortKind;
+import braid.control.Version;
+import braid.control.health.Condition;
+import braid.control.health.Health;
+import braid.control.health.Level;
+import braid.daemon.bond.BondUnit;
+import braid.daemon.bond.MemberUnit;
+import braid.daemon.bond.RemoteMember;
+import braid.daemon.cluster.Cluster;
+import braid.daemon.config.DirectorySpec;
+import braid.daemon.config.Field;
+import braid.daemon.config.MacAddresses;
+import braid.daemon.config.NodeConfig;
+import braid.daemon.guest.GuestUnit;
+import braid.daemon.runtime.NodeThreads;
+import braid.daemon.uplink.NicUnit;
+import braid.daemon.wiring.NicRecords;
+import braid.daemon.wiring.Wiring;
+import braid.directory.Endpoint;
+import braid.directory.NicMap;
+import braid.directory.NicRecord;
+import braid.port.CapturePort;
+import braid.port.Counter;
+import braid.port.LinkState;
+import braid.port.Port;
+import braid.port.PortCounters;
+import braid.ssi.MemberStatus;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The running wiring as operators see it, copied at one moment: the worker's state is read there,
+/// in one go. Any thread.
+public final class NodeViews {
+  private static final List<String> ORDINARY = List.of("rx_drop_inactive", "rx_drop_own");
+  private static final String GUEST_ABSENT = "tx_drop_link_down";
+  private static final String LOOPS = "loops";
+
+  /// State of the node outside the wiring.
+  ///
+  /// @param config    in force
+  /// @param source    of it
+  /// @param startedAt when the node began
+  /// @param appliedAt when `config` came into force
+  /// @param ready      it can serve guests at all
+  /// @param conditions what is wrong
+  public record About(
+      NodeConfig config,
+      String source,
+      Instant startedAt,
+      Instant appliedAt,
+      boolean ready,
+      List<Condition> conditions) {}
+
+  private final NodeThreads threads;
+  private final Wiring wiring;
+  private final Cluster cluster;
+
+  public NodeViews(NodeThreads threads, Wiring wiring, Cluster cluster) {
+    this.threads = threads;
+    this.wiring = wiring;
+    this.cluster = cluster;
+  }
+
+  /// Everything.
+  public NodeView.Status status(About about) {
+    return threads.call(() -> onWorker(about));
+  }
+
+  private NodeView.Status onWorker(About about) {
+    return new NodeView.Status(
+        about.config.node(),
+        Version.number(),
+        ProcessHandle.current().pid(),
+        about.startedAt,
+        about.source,
+        about.appliedAt,
+        about.ready,
+        about.conditions,
+        Health.lines(about.conditions, Level.FAULT),
+        Health.lines(about.conditions, Level.WARNING),
+        directory(about.config.directory()),
+        guests(),
+        bonds(),
+        cluster.peers(),
+        portsOnWorker(),
+        cluster.certificates());
+  }
+
+  private NodeView.Directory directory(@Nullable DirectorySpec spec) {
+    NicMap map = cluster.map();
+    var staleness = map.staleness();
+    return new NodeView.Directory(
+        spec == null ? "none" : Field.word(spec.kind()),
+        staleness != null,
+        staleness == null ? "" : staleness.reason(),
+        map.version(),
+        map.members());
+  }
+
+  private List<NodeView.Guest> guests() {
+    return wiring.guests().stream()
+        .sorted(Comparator.comparing((GuestUnit guest) -> guest.spec().name()))
+        .map(
+            guest ->
+                new NodeView.Guest(
+                    guest.spec().name(),
+                    guest.spec().socket().toAbsolutePath().toString(),
+                    guest.ready(),
+                    MacAddresses.text(
+                        guest.address() == 0
+                            ? guest.spec().deviceMac(cluster.node())
+                            : guest.address()),
+                    guest.spec().mtu(),
+                    guest.spec().behind().name(),
+                    guest.refusal(),
+                    guest.spec().queues(),
+                    Field.word(guest.spec().mode())))
+        .toList();
+  }
+
+  private List<NodeView.Bond> bonds() {
+    return wiring.bonds().stream()
+        .sorted(Comparator.comparing((BondUnit bond) -> bond.spec().name()))
+        .map(this::bond)
+        .toList();
+  }
+
+  private NodeView.Bond bond(BondUnit unit) {
+    Map<String, String> options = new LinkedHashMap<>(unit.spec().texts());
+    String mode = String.valueOf(options.remove("mode"));
+    List<MemberStatus> members = unit.bond().members();
+    List<MemberStatus> active = members.stream().filter(MemberStatus::inUse).toList();
+    return new NodeView.Bond(
+        unit.spec().name(),
+        mode,
+        unit.bond().link().up(),
+        unit.bond().link().speedMbps(),
+        active.size() == 1 ? active.getFirst().name() : "",
+        options,
+        members.stream()
+            .map(member -> member(unit, member))
+            .sorted(
+                Comparator.comparingInt((NodeView.Member member) -> -member.priority())
+                    .thenComparingInt(NodeView.Member::distance)
+                    .thenComparing(NodeView.Member::name))
+            .toList());
+  }
+
+  private NodeView.Member member(BondUnit bond, MemberStatus status) {
+    MemberUnit unit = bond.member(status.name());
+    String node = unit instanceof RemoteMember remote ? remote.nic().node() : cluster.node();
+    return new NodeView.Member(
+        status.name(),
+        node,
+        Field.word(status.state()),
+        status.inUse(),
+        status.draining(),
+        status.link().up(),
+        status.link().speedMbps(),
+        status.priority(),
+        status.distance(),
+        status.failures(),
+        status.missed(),
+        status.silenceNanos() / 1_000);
+  }
+
+  /// All ports, with only their counters of losses. Not among them: copies that a LAN floods to
+  /// every member of a bond, and frames for a guest that is not there.
+  public List<NodeView.Port> troubles() {
+    // Asked every second, so the worker only lists the ports.
+    return threads.call(this::listPorts).stream().map(port -> port.view(port::trouble)).toList();
+  }
+
+  private List<NodeView.Port> portsOnWorker() {
+    return listPorts().stream()
+        .map(port -> port.view(_ -> true))
+        .sorted(Comparator.comparing(NodeView.Port::kind).thenComparing(NodeView.Port::name))
+        .toList();
+  }
+
+  private List<Listed> listPorts() {
+    List<Listed> ports = new ArrayList<>();
+    wiring.guests().forEach(one -> ports.add(new Listed(one.point(), PortKind.GUEST)));
+    for (BondUnit bond : wiring.bonds()) {
+      ports.add(new Listed(bond.point(), PortKind.BOND));
+      bond.outlet().hub().ports().forEach(inside -> ports.add(new Listed(inside, PortKind.SWITCH)));
+      for (MemberUnit member : bond.members()) {
+        CapturePort point = member.point();
+        if (point != null) {
+          ports.add(new Listed(point, PortKind.REMOTE));
+        }
+      }
+    }
+    for (NicUnit nic : wiring.nics()) {
+      ports.add(new Listed(nic.point(), PortKind.NIC, nic));
+      nic.outlet().hub().ports().forEach(inside -> ports.add(new Listed(inside, PortKind.SWITCH)));
+    }
+    cluster.sessions().forEach(point -> ports.add(new Listed(point, PortKind.SESSION)));
+    return ports;
+  }
+
+  /// A port as the worker saw it; any thread may read its counters.
+  private record Listed(
+      String name, PortKind kind, LinkState link, PortCounters counters, @Nullable NicUnit nic) {
+    Listed(Port port, PortKind kind) {
+      this(port, kind, null);
+    }
+
+    Listed(Port port, PortKind kind, @Nullable NicUnit nic) {
+      this(port.name(), kind, port.link(), port.counters(), nic);
+    }
+
+    boolean trouble(String counter) {
+      return NodeView.Port.loss(counter)
+          && !ORDINARY.contains(counter)
+          && !(kind == PortKind.GUEST && counter.equals(GUEST_ABSENT));
+    }
+
+    NodeView.Port view(Predicate<String> wanted) {
+      Map<String, Long> values = new LinkedHashMap<>();
+      for (Counter counter : counters.all()) {
+        if (wanted.test(counter.name())) {
+          values.put(counter.name(), counter.get());
+        }
+      }
+      if (nic != null && wanted.test(LOOPS)) {
+        values.put(LOOPS, nic.loops());
+      }
+      return new NodeView.Port(name, kind, link.up(), link.speedMbps(), values);
+    }
+  }
+
+  /// Where frames can be captured, by the port's name.
+  public Map<String, CapturePort> taps() {
+    return threads.call(
+        () -> {
+          Map<String, CapturePort> taps = new TreeMap<>();
+          wiring.guests().forEach(one -> taps.put(one.point().name(), one.point()));
+          wiring.nics().forEach(one -> taps.put(one.point().name(), one.point()));
+          for (BondUnit bond : wiring.bonds()) {
+            taps.put(bond.point().name(), bond.point());
+            for (MemberUnit member : bond.members()) {
+              CapturePort point = member.point();
+              if (point != null) {
+                taps.put(point.name(), point);
+              }
+            }
+          }
+          cluster.sessions().forEach(point -> taps.put(point.name(), point));
+          return taps;
+        });
+  }
+
+  /// The NICs of all nodes in the directory; without a directory, only this node's.
+  public NodeView.NicMap nics() {
+    NicMap map = cluster.map();
+    var staleness = map.staleness();
+    List<NicRecord> records =
+        map.nics().isEmpty()
+            ? List.copyOf(NicRecords.of(wiring, cluster.node(), cluster.address(), Map.of()))
+            : map.nics();
+    return new NodeView.NicMap(
+        map.version(),
+        staleness != null,
+        staleness == null ? "" : staleness.reason(),
+        staleness == null ? Instant.now() : staleness.since(),
+        records.stream().map(NodeViews::nic).toList());
+  }
+
+  private static NodeView.Nic nic(NicRecord nic) {
+    Endpoint address = nic.fabricAddress();
+    return new NodeView.Nic(
+        nic.node(),
+        nic.nic(),
+        nic.kind(),
+        MacAddresses.text(nic.mac()),
+        nic.carrier(),
+        nic.speedMbps(),
+        nic.mtu(),
+        nic.offloads(),
+        nic.loadPercent(),
+        address == null ? "" : address.toString());
+  }
+}

@@ -1,0 +1,3 @@
+/// `braid guest`: the bond inside a guest, presented to its kernel as one interface
+/// ([InGuestBond]).
+package braid.daemon.inguest;

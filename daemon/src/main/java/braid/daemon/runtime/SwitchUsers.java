@@ -1,0 +1,62 @@
+package braid.daemon.runtime;
+
+import braid.port.LinkState;
+import braid.port.Port;
+import braid.ssi.vswitch.Switch;
+import braid.ssi.vswitch.SwitchPortConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// The users of the switch before a bond or a NIC: their ports, and their listeners for its link.
+/// The worker only.
+public final class SwitchUsers {
+  private record Plugged(String name, Consumer<LinkState> told) {}
+
+  private final Switch hub;
+  private final List<Plugged> plugged = new ArrayList<>();
+  private LinkState link = LinkState.DOWN;
+
+  /// For all ports of `hub`.
+  public SwitchUsers(Switch hub) {
+    this.hub = hub;
+  }
+
+  /// Makes a port.
+  ///
+  /// @param name unique in the node
+  /// @param told gets the link: now, and whenever it changes
+  public Port plug(String name, SwitchPortConfig end, Consumer<LinkState> told) {
+    Port port = hub.attach(name, end);
+    plugged.add(new Plugged(name, told));
+    told.accept(link);
+    return port;
+  }
+
+  /// Removes a port.
+  public void unplug(String name) {
+    hub.detach(name);
+    plugged.removeIf(one -> one.name.equals(name));
+  }
+
+  /// The link of the bond or NIC has changed.
+  public void link(LinkState state) {
+    if (!state.equals(link)) {
+      link = state;
+      hub.carrier(state);
+      for (Plugged one : List.copyOf(plugged)) {
+        one.told.accept(state);
+      }
+    }
+  }
+
+  /// The link of the bond or NIC.
+  public LinkState link() {
+    return link;
+  }
+
+  /// The switch.
+  public Switch hub() {
+    return hub;
+  }
+}

@@ -1,0 +1,184 @@
+package braid.daemon.takeover;
+
+import braid.control.RefusedException;
+import braid.daemon.guest.GuestUnit;
+import braid.daemon.runtime.NodeThreads;
+import braid.daemon.uplink.NicUnit;
+import braid.host.session.Departure;
+import braid.kernel.Fd;
+import braid.kernel.LinuxException;
+import braid.kernel.UnixSocket;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The process that replaces this node: gets its NICs and guests, see [HandOverSocket].
+///
+/// Frames from the network wait in the kernel meanwhile, frames of guests in their queues, so none
+/// is lost. What the old process has changed on the host stays, because the new one has marked it
+/// as its own by then ([BridgeWiring]).
+///
+/// **Thread**: the control thread.
+public final class Successor implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("braid.node");
+  private static final int LOOKS_MAX = 10_000;
+
+  private final NodeThreads threads;
+  private final Collection<NicUnit> nics;
+  private final Collection<GuestUnit> guests;
+  private final HandOverSocket to;
+  private final List<Leaving> leaving = new ArrayList<>();
+
+  /// A guest that goes.
+  ///
+  /// @param tells where the other process hears about its session
+  private record Leaving(GuestUnit guest, Departure session, UnixSocket tells) {}
+
+  private Successor(
+      NodeThreads threads, Collection<NicUnit> nics, Collection<GuestUnit> guests, Path socket) {
+    this.threads = threads;
+    this.nics = nics;
+    this.guests = guests;
+    this.to = new HandOverSocket(ofUs(socket));
+  }
+
+  /// Whoever has a guest's memory can read it. Operators may not, so the other process has to be
+  /// one of our own user, or of root.
+  private static UnixSocket ofUs(Path socket) {
+    UnixSocket connected = UnixSocket.connect(socket);
+    int user = connected.peerUser();
+    if (user != 0 && user != ownUser()) {
+      connected.close();
+      throw new RefusedException(
+          RefusedException.Kind.INVALID,
+          "the process at " + socket + " is another user's than this node",
+          "Start it as the user of this node, or as root.");
+    }
+    return connected;
+  }
+
+  private static int ownUser() {
+    try {
+      return (Integer) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Gives NICs and guests to the process that listens at `socket`. Close the result when this
+  /// process has nothing more to do with the host.
+  ///
+  /// @throws RefusedException when something cannot be given; nothing has changed then
+  /// @throws LinuxException  when the other process is not up to it; nothing has changed then
+  public static Successor give(
+      NodeThreads threads, Collection<NicUnit> nics, Collection<GuestUnit> guests, Path socket) {
+    for (NicUnit nic : nics) {
+      if (nic.wire().isEmpty()) {
+        throw new RefusedException(
+            RefusedException.Kind.CONFLICT,
+            nic.spec() + " is of a kind that only one process can have, so it cannot be handed on",
+            "Stop this node and start the other one without --takeover.");
+      }
+    }
+    Successor next = new Successor(threads, nics, guests, socket);
+    try {
+      next.offer();
+    } catch (RuntimeException e) {
+      next.stay();
+      next.close();
+      throw e;
+    }
+    next.leave();
+    return next;
+  }
+
+  /// Everything goes on meanwhile, but front-ends wait for answers.
+  private void offer() {
+    for (NicUnit nic : nics) {
+      nic.wire()
+          .ifPresent(wire -> to.say(List.of(wire), List.of("nic", Predecessor.key(nic.spec()))));
+    }
+    for (GuestUnit guest : guests) {
+      guest.server().depart().ifPresent(session -> offer(guest, session));
+    }
+    to.say(List.of(), List.of("ready"));
+    HandOverSocket.Line _ = to.hear();
+  }
+
+  private void offer(GuestUnit guest, Departure session) {
+    Optional<UnixSocket> connection = session.connection();
+    if (connection.isEmpty()) {
+      session.stay(); // its front-end has left, or connects again when this process ends
+      return;
+    }
+    List<UnixSocket> ends = UnixSocket.pair();
+    leaving.add(new Leaving(guest, session, ends.getFirst()));
+    try (UnixSocket heard = ends.getLast()) {
+      List<Fd> both = List.of(heard.fd(), connection.get().fd());
+      to.say(both, List.of("guest", guest.spec().name()));
+      if (!session.tell(ends.getFirst())) {
+        throw new RefusedException(
+            RefusedException.Kind.CONFLICT,
+            guest.spec() + " is being migrated",
+            "Try again when it has arrived.");
+      }
+    }
+  }
+
+  private void say(Leaving one, List<byte[]> orders) {
+    List<String> line = new ArrayList<>(List.of("orders", one.guest.spec().name()));
+    orders.forEach(order -> line.add(HexFormat.of().formatHex(order)));
+    to.say(List.of(), line);
+  }
+
+  private void stay() {
+    leaving.forEach(
+        one -> {
+          one.tells.close();
+          one.session.stay();
+        });
+    guests.forEach(guest -> guest.server().stay());
+  }
+
+  /// From here on there is no way back.
+  private void leave() {
+    nics.forEach(nic -> nic.hold(true));
+    for (int i = 0; i < LOOKS_MAX && !threads.call(this::quiet); i++) {
+      Thread.onSpinWait();
+    }
+    leaving.forEach(one -> one.session.silence());
+    for (Leaving one : leaving) {
+      say(one, one.session.stop());
+    }
+    to.say(List.of(), List.of("yours"));
+    for (Leaving one : leaving) {
+      one.session.start(one.tells);
+      one.tells.close();
+      one.session.leave();
+    }
+    try {
+      // Taking things down here would cost processor time that frames need there.
+      HandOverSocket.Line _ = to.hear();
+    } catch (LinuxException | RefusedException e) {
+      LOG.warn("the other process has everything, and says nothing: {}", e.getMessage());
+    }
+  }
+
+  /// Frames that had been read have all been passed on.
+  private boolean quiet() {
+    return nics.stream().allMatch(NicUnit::quiet);
+  }
+
+  @Override
+  public void close() {
+    to.close();
+  }
+}

@@ -1,0 +1,3 @@
+/// Runs the code of a guest's session once before the first real guest connects ([GuestRehearsal]),
+/// so that its classes are loaded and its system calls are linked.
+package braid.daemon.warmup;

@@ -1,0 +1,62 @@
+package braid.daemon.wiring;
+
+import braid.daemon.bond.LocalMember;
+import braid.daemon.config.Field;
+import braid.daemon.config.GuestSpec;
+import braid.daemon.config.MacAddresses;
+import braid.daemon.config.NicSpec;
+import braid.daemon.guest.GuestUnit;
+import braid.directory.Endpoint;
+import braid.directory.NicRecord;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The records that this node publishes for its NICs.
+public final class NicRecords {
+  /// What the kernel or the driver does, but for AF_XDP.
+  private static final List<String> OFFLOADS = List.of("csum", "ecn", "tso4", "tso6", "uso");
+
+  private NicRecords() {}
+
+  /// A record of each NIC. One that is drained, or has no network, is published without carrier.
+  ///
+  /// @param address where other nodes can use them, null when they cannot
+  /// @param loads   name to percent
+  public static Collection<NicRecord> of(
+      Wiring wiring, String node, @Nullable Endpoint address, Map<String, Integer> loads) {
+    return wiring.nics().stream()
+        .map(
+            nic ->
+                new NicRecord(
+                    node,
+                    nic.spec().name(),
+                    nic.spec().mac() == 0
+                        ? MacAddresses.of(node + "/" + nic.spec().name())
+                        : nic.spec().mac(),
+                    Field.word(nic.spec().kind()),
+                    nic.link().speedMbps(),
+                    nic.link().up() && !nic.shunned(),
+                    nic.mtu(),
+                    nic.spec().kind() == NicSpec.Kind.XDP ? List.of() : OFFLOADS,
+                    loads.getOrDefault(nic.spec().name(), 0),
+                    address,
+                    users(wiring, nic.spec().name())))
+        .toList();
+  }
+
+  private static List<String> users(Wiring wiring, String nic) {
+    Stream<String> bonds =
+        wiring.bonds().stream()
+            .filter(bond -> bond.member(nic) instanceof LocalMember)
+            .map(bond -> bond.spec().name());
+    Stream<String> guests =
+        wiring.guests().stream()
+            .map(GuestUnit::spec)
+            .filter(guest -> !guest.behind().bond() && guest.behind().name().equals(nic))
+            .map(GuestSpec::name);
+    return Stream.concat(bonds, guests).limit(NicRecord.LIST_MAX).toList();
+  }
+}

@@ -1,0 +1,473 @@
+package braid.daemon.wiring;
+
+import braid.daemon.bond.BondUnit;
+import braid.daemon.bond.LocalMember;
+import braid.daemon.bond.MemberSelection;
+import braid.daemon.bond.MemberUnit;
+import braid.daemon.bond.RemoteMember;
+import braid.daemon.cluster.Cluster;
+import braid.daemon.config.BondSpec;
+import braid.daemon.config.ConfigDiff;
+import braid.daemon.config.ConfigException;
+import braid.daemon.config.GuestSpec;
+import braid.daemon.config.MacAddresses;
+import braid.daemon.config.NicSpec;
+import braid.daemon.config.NodeConfig;
+import braid.daemon.guest.GuestUnit;
+import braid.daemon.guest.PairBalance;
+import braid.daemon.host.Neighbours;
+import braid.daemon.runtime.CounterText;
+import braid.daemon.runtime.NodeThreads;
+import braid.daemon.runtime.SwitchUsers;
+import braid.daemon.takeover.Predecessor;
+import braid.daemon.uplink.BridgeWiring;
+import braid.daemon.uplink.NicUnit;
+import braid.daemon.vtd.Lending;
+import braid.daemon.vtd.VfioUplink;
+import braid.directory.NicMap;
+import braid.directory.NicRecord;
+import braid.host.memory.Region;
+import braid.kernel.LinuxException;
+import braid.kernel.net.FrameFile;
+import braid.kernel.net.Link;
+import braid.ssi.MemberConfig;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The NICs, bonds and guests of a running node and their connections, and the change from one
+/// configuration to the next without disturbing what stays.
+///
+/// **Order of a change**: first new things are opened while everything old still works ([#openNew]:
+/// after a failure here nothing has changed). Then [#apply] removes old things, guests first, NICs
+/// last; then it changes the remaining ones; and the new guests' sockets answer at the very end.
+/// Failures there are reported, and undone by the reverse change.
+///
+/// **Thread**: the control thread; [#linkEvent], [#nics], [#bonds] and [#guests] any.
+public final class Wiring {
+  private static final Logger LOG = LoggerFactory.getLogger("braid.node");
+
+  private final NodeThreads threads;
+  private final BridgeWiring bridges;
+  private final Cluster cluster;
+  private final Neighbours neighbours = new Neighbours();
+  private final Map<String, NicUnit> nics = new ConcurrentHashMap<>();
+  private final Map<String, BondUnit> bonds = new ConcurrentHashMap<>();
+  private final Map<String, GuestUnit> guests = new ConcurrentHashMap<>();
+  private final PairBalance balance = new PairBalance();
+  private final Lending lending = new Lending();
+
+  /// The node that this one replaces, while it starts.
+  private @Nullable Predecessor before;
+
+  public Wiring(NodeThreads threads, BridgeWiring bridges, Cluster cluster) {
+    this.threads = threads;
+    this.bridges = bridges;
+    this.cluster = cluster;
+  }
+
+  public Collection<NicUnit> nics() {
+    return nics.values();
+  }
+
+  @Nullable NicUnit nic(String name) {
+    return nics.get(name);
+  }
+
+  public Collection<BondUnit> bonds() {
+    return bonds.values();
+  }
+
+  @Nullable BondUnit bond(String name) {
+    return bonds.get(name);
+  }
+
+  public Collection<GuestUnit> guests() {
+    return guests.values();
+  }
+
+  /// The guests and where they are, in a line; any thread.
+  public String describe() {
+    return guests.values().stream().map(GuestUnit::describe).collect(Collectors.joining(", "));
+  }
+
+  /// An interface changed; the link monitor's thread.
+  void linkEvent(Link link, boolean present) {
+    neighbours.link(link, present);
+    bridges.changed(link);
+    nics.values().forEach(nic -> nic.linkEvent(link, present));
+  }
+
+  /// NICs and guests of another node go on here, as far as the first configuration has them.
+  public void inherit(Predecessor from) {
+    before = from;
+  }
+
+  /// The other node has stopped, and the queues of all its guests run here. Frames have waited for
+  /// that where they came from: a switch would drop those for a guest that is late.
+  public void inherited() {
+    before = null;
+    threads.run(() -> guests.values().forEach(guest -> guest.hold(false)));
+    nics.values().forEach(nic -> nic.hold(false));
+  }
+
+  /// The cluster was joined only now: it gets what is here.
+  public void joined() {
+    nics.values().forEach(cluster::lend);
+    guests.values().stream()
+        .filter(guest -> guest.address() != 0 && threads.call(guest::ready))
+        .forEach(guest -> cluster.attached(guest, true));
+  }
+
+  /// Changes the running wiring to `next`, after [#openNew].
+  ///
+  /// @param diff between what runs and `next`
+  /// @return the failures, a line each: those things are unchanged, or removed
+  List<String> apply(ConfigDiff diff, NodeConfig next) {
+    List<String> problems = new ArrayList<>();
+    diff.guests().removed().forEach(guest -> close(guest.name()));
+    for (ConfigDiff.Change<GuestSpec> change : diff.guests().changed()) {
+      if (!change.before().sameDevice(change.after())) {
+        close(change.after().name());
+      }
+    }
+    for (ConfigDiff.Change<NicSpec> change : diff.nics().changed()) {
+      attempt(problems, change.after(), () -> change(change.after(), next));
+    }
+    ready(problems, diff);
+    diff.guests().changed().forEach(change -> move(problems, change.after()));
+    diff.bonds().removed().forEach(bond -> closeBond(bond.name()));
+    bonds.values().forEach(bond -> reseat(problems, bond, diff.nics().removed()));
+    diff.nics().removed().forEach(nic -> closeNic(nic.name()));
+    List<GuestUnit> fresh = new ArrayList<>();
+    for (GuestSpec guest : next.guests()) {
+      if (!guests.containsKey(guest.name())) {
+        attempt(problems, guest, () -> fresh.add(open(guest)));
+      }
+    }
+    next.nics().forEach(nic -> attempt(problems, nic, () -> mtu(nic, next)));
+    for (GuestUnit guest : fresh) {
+      if (before != null) {
+        threads.run(() -> guest.hold(true));
+        before.guest(guest.spec().name()).ifPresent(guest.server()::inherit);
+      }
+      attempt(problems, guest, guest::start);
+    }
+    return problems;
+  }
+
+  /// New NICs and bonds, and new settings of old bonds: all of them, or none.
+  ///
+  /// @param diff between what runs and `next`
+  /// @throws ConfigException when it cannot be; nothing has changed then
+  /// @throws LinuxException  when the kernel refuses a new thing; nothing has changed then
+  void openNew(ConfigDiff diff, NodeConfig next) {
+    List<NicUnit> opened = new ArrayList<>();
+    List<BondUnit> made = new ArrayList<>();
+    List<ConfigDiff.Change<BondSpec>> changed = new ArrayList<>();
+    try {
+      for (NicSpec nic : diff.nics().added()) {
+        if (!nics.containsKey(nic.name())) {
+          Optional<FrameFile> had = before == null ? Optional.empty() : before.wire(nic);
+          opened.add(NicUnit.open(threads, bridges, nic, next.mtuOf(nic), had));
+        }
+      }
+      for (BondSpec bond : diff.bonds().added()) {
+        if (!bonds.containsKey(bond.name())) {
+          made.add(BondUnit.open(threads, cluster.node(), bond));
+        }
+      }
+      for (ConfigDiff.Change<BondSpec> change : diff.bonds().changed()) {
+        unit(bonds, change.after().name()).change(change.after());
+        changed.add(change);
+      }
+    } catch (RuntimeException e) {
+      changed.forEach(change -> unit(bonds, change.before().name()).change(change.before()));
+      made.forEach(BondUnit::close);
+      opened.forEach(nic -> discard(nic));
+      throw e;
+    }
+    for (NicUnit nic : opened) {
+      nics.put(nic.spec().name(), nic);
+      cluster.lend(nic);
+    }
+    made.forEach(bond -> bonds.put(bond.spec().name(), bond));
+  }
+
+  private static <T> T unit(Map<String, T> units, String name) {
+    T unit = units.get(name);
+    if (unit == null) {
+      throw new IllegalStateException("nothing is named " + name);
+    }
+    return unit;
+  }
+
+  private static void attempt(List<String> problems, Object thing, Runnable change) {
+    try {
+      change.run();
+    } catch (ConfigException | LinuxException e) {
+      problems.add(thing + ": " + e.getMessage());
+    } catch (RuntimeException e) {
+      LOG.error("{}: a fault of Braid itself; please report it", thing, e);
+      problems.add(thing + ": a fault of Braid itself, which the log shows; please report it");
+    }
+  }
+
+  private void change(NicSpec nic, NodeConfig next) {
+    unit(nics, nic.name()).change(nic, next.mtuOf(nic));
+  }
+
+  private void mtu(NicSpec nic, NodeConfig next) {
+    unit(nics, nic.name()).mtu(next.mtuOf(nic));
+  }
+
+  // Guests
+
+  private SwitchUsers outlet(GuestSpec.Behind behind) {
+    return behind.bond() ? unit(bonds, behind.name()).outlet() : unit(nics, behind.name()).outlet();
+  }
+
+  private GuestUnit open(GuestSpec guest) {
+    GuestUnit unit =
+        GuestUnit.open(
+            threads, home(), cluster.node(), guest, outlet(guest.behind()), cluster::attached);
+    guests.put(guest.name(), unit);
+    return unit;
+  }
+
+  /// The worker with the fewest pairs of queues, by its index.
+  private int home() {
+    int[] count = new int[threads.guestWorkers().size()];
+    pairs().forEach(pair -> count[pair.worker()]++);
+    int fewest = 0;
+    for (int i = 1; i < count.length; i++) {
+      fewest = count[i] < count[fewest] ? i : fewest;
+    }
+    return fewest;
+  }
+
+  private List<PairBalance.Pair> pairs() {
+    List<PairBalance.Pair> all = new ArrayList<>();
+    for (GuestUnit guest : guests.values()) {
+      long[] work = guest.device().work();
+      for (int i = 0; i < work.length; i++) {
+        all.add(new PairBalance.Pair(guest.spec().name(), i, guest.device().owner(i), work[i]));
+      }
+    }
+    return all;
+  }
+
+  /// Once a second: evens out what the guests' workers have to do.
+  public void balance() {
+    balance
+        .next(pairs(), threads.guestWorkers().size())
+        .ifPresent(
+            move -> {
+              boolean moved = unit(guests, move.guest()).server().move(move.index(), move.to());
+              LOG.debug("{}: {}", move, moved ? "done" : "its session is busy");
+            });
+  }
+
+  /// Once a second: devices that we drive ourselves read the present memory of all guests in place.
+  /// Guests on other workers are left out, because their frames are copied on the way here.
+  public void lend() {
+    List<VfioUplink> devices =
+        nics.values().stream().flatMap(nic -> nic.device().stream()).toList();
+    if (!devices.isEmpty() && threads.guestWorkers().size() == 1) {
+      List<Region> memory = new ArrayList<>();
+      guests
+          .values()
+          .forEach(
+              guest -> memory.addAll(threads.call(() -> guest.device().first().space().use())));
+      lending.follow(devices, memory);
+    }
+  }
+
+  /// New bonds that guests move to get their members first: otherwise these guests would see their
+  /// link go, and QEMU's lose their session.
+  private void ready(List<String> problems, ConfigDiff diff) {
+    List<BondUnit> ahead =
+        diff.bonds().added().stream()
+            .map(bond -> new GuestSpec.Behind(true, bond.name()))
+            .filter(
+                bond ->
+                    diff.guests().changed().stream()
+                        .anyMatch(guest -> guest.after().behind().equals(bond)))
+            .map(bond -> unit(bonds, bond.name()))
+            .toList();
+    ahead.forEach(bond -> reseat(problems, bond, diff.nics().removed()));
+    ahead.forEach(BondUnit::awaitLink);
+  }
+
+  private void move(List<String> problems, GuestSpec guest) {
+    GuestUnit unit = guests.get(guest.name());
+    if (unit != null) {
+      attempt(problems, guest, () -> unit.rewire(guest, outlet(guest.behind())));
+    }
+  }
+
+  private void close(String guest) {
+    GuestUnit unit = guests.remove(guest);
+    if (unit != null) {
+      cluster.forget(unit);
+      unit.close();
+      LOG.info("{}: {}", unit, unit.counted());
+    }
+  }
+
+  // Bonds
+
+  private void closeBond(String name) {
+    BondUnit unit = bonds.remove(name);
+    if (unit != null) {
+      unit.close();
+      LOG.info("{}: {}", unit, CounterText.text(unit.bond()));
+    }
+  }
+
+  /// The map of NICs changed, or a session may have died: members come and go.
+  public void follow() {
+    for (NicUnit nic : nics.values()) {
+      if (nic.unconnected(neighbours.missing(nic.spec()))) {
+        cluster.refresh(nic);
+      }
+    }
+    List<String> problems = new ArrayList<>();
+    bonds.values().forEach(bond -> reseat(problems, bond, List.of()));
+    problems.forEach(LOG::warn);
+  }
+
+  /// Adds and removes members as the patterns of a bond require now.
+  private void reseat(List<String> problems, BondUnit bond, List<NicSpec> leaving) {
+    NicMap map = cluster.map();
+    List<String> own =
+        nics.values().stream()
+            .filter(nic -> nic.unconnected().isEmpty() || named(bond, nic.spec().name()))
+            .map(nic -> nic.spec())
+            .filter(nic -> !leaving.contains(nic))
+            .map(NicSpec::name)
+            .sorted()
+            .toList();
+    Map<String, MemberSelection.Seat> wanted =
+        MemberSelection.wanted(
+            bond.spec(), cluster.node(), own, map, bond.seats().choose(bond, map));
+    // New ones first, so that they can take over the frames of the leaving ones.
+    for (MemberSelection.Seat seat : wanted.values()) {
+      MemberUnit sitting = bond.member(seat.name());
+      if (sitting != null && stale(sitting, seat, bond)) {
+        bond.remove(seat.name());
+        sitting = null;
+      }
+      if (sitting == null) {
+        attempt(problems, bond, () -> seat(bond, seat));
+      }
+    }
+    for (MemberUnit member : bond.members()) {
+      boolean goes =
+          switch (member) {
+            case LocalMember local -> !wanted.containsKey(local.name());
+            case RemoteMember remote ->
+                !wanted.containsKey(remote.name())
+                    && (bond.seats().dropped(remote.name())
+                        || MemberSelection.mayGo(
+                            map, fits(bond.spec(), remote), threads.call(remote::connected)));
+          };
+      if (goes) {
+        bond.remove(member.name());
+      }
+    }
+  }
+
+  /// The operator named this NIC; `*` matches only those with a network.
+  private boolean named(BondUnit bond, String nic) {
+    return bond.spec().members().stream()
+        .anyMatch(pattern -> !pattern.open() && pattern.fitsOwn(cluster.node(), nic));
+  }
+
+  private static boolean fits(BondSpec spec, RemoteMember member) {
+    return spec.members().stream()
+        .anyMatch(pattern -> pattern.fits(member.nic().node(), member.nic().nic()));
+  }
+
+  /// A member must be replaced, because its rank or its node's address has changed.
+  private boolean stale(MemberUnit sitting, MemberSelection.Seat seat, BondUnit bond) {
+    if (!sitting.config().equals(configOf(bond.spec(), seat))) {
+      return true;
+    }
+    NicRecord record = seat.remote();
+    return sitting instanceof RemoteMember remote
+        && record != null
+        && record.fabricAddress() != null
+        && !record.fabricAddress().socketAddress().equals(remote.nic().address())
+        && !threads.call(remote::connected);
+  }
+
+  private MemberConfig configOf(BondSpec bond, MemberSelection.Seat seat) {
+    boolean remote = seat.remote() != null;
+    long mac = MacAddresses.of(cluster.node() + " " + bond.name() + " " + seat.name());
+    return new MemberConfig(seat.name(), mac, bond.priority(seat.name()), remote ? 1 : 0, remote);
+  }
+
+  private void seat(BondUnit bond, MemberSelection.Seat seat) {
+    MemberConfig config = configOf(bond.spec(), seat);
+    NicRecord record = seat.remote();
+    if (record != null) {
+      bond.add(cluster.reach(bond.spec().name(), record, config));
+      return;
+    }
+    NicUnit nic = unit(nics, seat.name());
+    bond.add(new LocalMember(bond.spec().name(), nic, config));
+    if (nic.draining()) {
+      bond.drain(seat.name(), true);
+    }
+  }
+
+  // NICs
+
+  /// Moves traffic off a NIC, or lets it come back.
+  public void drain(NicUnit nic, boolean on) {
+    nic.draining(on);
+    for (BondUnit bond : bonds.values()) {
+      if (bond.member(nic.spec().name()) instanceof LocalMember) {
+        bond.drain(nic.spec().name(), on);
+      }
+    }
+    cluster.refresh(nic);
+  }
+
+  private void closeNic(String name) {
+    NicUnit unit = nics.remove(name);
+    if (unit != null) {
+      Nics.takeLeave(threads, cluster, name);
+      cluster.withdraw(unit, "the NIC was removed");
+      discard(unit);
+      LOG.info("{}: {}", name, CounterText.text(unit.counted()));
+    }
+  }
+
+  private void discard(NicUnit nic) {
+    nic.close();
+    bridges.out(nic.spec());
+  }
+
+  /// Interfaces may be missing or back.
+  public void restore() {
+    nics.values().forEach(NicUnit::restore);
+    nics.values().forEach(NicUnit::look);
+    bridges.addresses();
+  }
+
+  /// Removes everything, guests first.
+  public void close() {
+    List.copyOf(guests.keySet()).forEach(this::close);
+    List.copyOf(bonds.keySet()).forEach(this::closeBond);
+    List.copyOf(nics.keySet()).forEach(this::closeNic);
+  }
+}

@@ -1,0 +1,79 @@
+package braid.daemon.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.entry;
+
+import braid.control.EventHub;
+import braid.control.NodeView;
+import braid.fabric.FabricEvent;
+import java.time.Instant;
+import java.time.InstantSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// What an operator sees of other nodes for as long as it is so, and no longer.
+class PeersTest {
+  private static final Instant START = Instant.parse("2026-01-02T03:04:05Z");
+
+  private Instant now = START;
+  private final EventHub events = new EventHub(InstantSource.system());
+  private final Peers peers = new Peers(events, () -> now, _ -> "10.0.0.2:7440");
+
+  @AfterEach
+  void close() {
+    events.close();
+  }
+
+  private void event(FabricEvent.Kind kind, String detail) {
+    peers.event(new FabricEvent(kind, "b", "all", "b0", detail));
+  }
+
+  @Test
+  void aRefusalThatGoesOnIsShownAndOneThatIsOverIsNot() {
+    for (int second = 0; second < 3600; second++) {
+      now = START.plusSeconds(second);
+      event(FabricEvent.Kind.REFUSED, "its certificate is of another CA");
+    }
+    assertThat(peers.view())
+        .singleElement()
+        .satisfies(
+            peer -> {
+              assertThat(peer.state()).isEqualTo(NodeView.PeerState.REFUSED);
+              assertThat(peer.since()).isEqualTo(START);
+              assertThat(peer.reason()).isEqualTo("its certificate is of another CA");
+            });
+    now = now.plusSeconds(61);
+    assertThat(peers.view()).isEmpty();
+  }
+
+  @Test
+  void aConnectionThatStandsMakesNoNewsAndStays() {
+    event(FabricEvent.Kind.CONNECTED, "");
+    now = now.plusSeconds(100_000);
+    assertThat(peers.view()).singleElement().extracting(NodeView.Peer::reason).isEqualTo("");
+  }
+
+  @Test
+  void aSessionThroughSharedMemoryIsShownAsSuch() {
+    peers.event(new FabricEvent(FabricEvent.Kind.CONNECTED, "b", "all", "b0", "", true));
+    assertThat(peers.view())
+        .singleElement()
+        .extracting(NodeView.Peer::address)
+        .isEqualTo("10.0.0.2:7440 (shm)");
+  }
+
+  @Test
+  void eventsAreCountedAcrossTheEndsOfASession() {
+    event(FabricEvent.Kind.CONNECTED, "");
+    event(FabricEvent.Kind.LOST, "cut");
+    event(FabricEvent.Kind.EXPIRED, "its user did not come back");
+    assertThat(peers.view()).isEmpty();
+    event(FabricEvent.Kind.CONNECTED, "");
+    assertThat(peers.view())
+        .singleElement()
+        .satisfies(
+            peer ->
+                assertThat(peer.counters())
+                    .containsOnly(entry("connected", 2L), entry("lost", 1L), entry("expired", 1L)));
+  }
+}
