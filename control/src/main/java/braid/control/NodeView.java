@@ -277,6 +277,7 @@ public final class NodeView {
             "inactive",
             "own",
             "same_end",
+            "not_flooded",
             "reserved_group",
             "link_down",
             "interface_down",

@@ -88,6 +88,76 @@ class DocsClusterTest {
     }
   }
 
+  /// With one NIC on each host, the fabric runs over the very NICs that are lent.
+  @Test
+  void anIdleClusterWithOneNicOnEachHostDoesNotFloodTheLan() throws Exception {
+    try (Testbed opened = Testbed.open(Path.of("target", "logs", "idle-cluster"))) {
+      testbed = opened;
+      bin = braid(testbed.directory());
+      Lan lan = Lan.create(testbed, "lan");
+      List<Child> hosts = new ArrayList<>();
+      for (String name : HOSTS) {
+        Namespace space = testbed.namespace(name);
+        lan.attach("to-" + name, space, "eth0");
+        hosts.add(host(name, space));
+        space.address("eth0", "10.0.0." + hosts.size() + "/24");
+      }
+      Child alpha = hosts.getFirst();
+      run(alpha, "braid cluster init");
+      for (Child host : hosts.subList(1, hosts.size())) {
+        Child token = start("token-" + host.name(), alpha, "braid cluster token");
+        run(host, token.console().await(JOIN, WAIT).group(1));
+        assertThat(token.awaitExit(WAIT)).isZero();
+      }
+      List<Child> nodes = new ArrayList<>();
+      for (Child host : hosts) {
+        nodes.add(start("node-" + host.name(), host, "braid node --config /etc/braid/braid.yaml"));
+      }
+      for (Child node : nodes) {
+        for (String other : HOSTS) {
+          if (!node.name().endsWith(other)) {
+            node.console().await(Pattern.compile(other + ".* uses it from"), WAIT);
+          }
+        }
+      }
+      assertSendsLessThan(100_000, hosts);
+
+      // A switch that forgets every address at once shows each host the others' fabric.
+      for (String name : HOSTS) {
+        lan.namespace().run("bridge", "link", "set", "dev", "to-" + name, "learning", "off");
+        lan.namespace().ip("link", "set", "to-" + name, "type", "bridge_slave", "fdb_flush");
+      }
+      // Bonds take the flooded directory for traffic, and check their members at the full rate.
+      assertSendsLessThan(2_000_000, hosts);
+      for (Child node : nodes) {
+        assertThat(node.console().lines()).noneMatch(line -> line.contains("rx_drop_flood_limit"));
+      }
+    }
+  }
+
+  /// Over five seconds, by a ceiling that grows with the time that really passed.
+  private static void assertSendsLessThan(long bytesPerSecond, List<Child> hosts)
+      throws IOException {
+    long before = sentIntoTheLan(hosts);
+    long start = System.nanoTime();
+    await().pollDelay(Duration.ofSeconds(5)).atMost(WAIT).until(() -> true);
+    long sent = sentIntoTheLan(hosts) - before;
+    assertThat(sent)
+        .isPositive()
+        .isLessThan(bytesPerSecond * (System.nanoTime() - start) / 1_000_000_000);
+  }
+
+  private static long sentIntoTheLan(List<Child> hosts) throws IOException {
+    long bytes = 0;
+    for (Child host : hosts) {
+      String table = Files.readString(Path.of("/proc/" + host.pid() + "/net/dev"));
+      Matcher sent = Pattern.compile("eth0:(?:\\s*\\d+\\s){8}\\s*(\\d+)").matcher(table);
+      assertThat(sent.find()).as(table).isTrue();
+      bytes += Long.parseLong(sent.group(1));
+    }
+    return bytes;
+  }
+
   /// A guest of alpha reaches the LAN, also when only gamma's NIC is left.
   private void carries(Lan lan, Child alpha) {
     UmlVm vm =

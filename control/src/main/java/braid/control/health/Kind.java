@@ -54,7 +54,9 @@ public enum Kind {
   /// Subject: `files`. Nearly as many are open as allowed.
   FILES,
   /// Subject: `heap`. Nearly all is used.
-  MEMORY;
+  MEMORY,
+  /// Subject: the NIC. More unknown unicast arrives than is passed on to other nodes.
+  UNKNOWN_UNICAST;
 
   /// Its name in JSON and metrics.
   public String text() {

@@ -4,6 +4,7 @@ import braid.control.NodeEvent;
 import braid.daemon.config.BondSpec;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.Field;
+import braid.daemon.datapath.LagNotice;
 import braid.daemon.runtime.ControlFrames;
 import braid.daemon.runtime.LinkWatch;
 import braid.daemon.runtime.NodeThreads;
@@ -14,7 +15,9 @@ import braid.port.LinkState;
 import braid.port.Port;
 import braid.ssi.ActiveChange;
 import braid.ssi.Bond;
+import braid.ssi.BondConfig;
 import braid.ssi.BondListener;
+import braid.ssi.BondMode;
 import braid.ssi.MemberLeft;
 import braid.ssi.MemberState;
 import braid.ssi.Reason;
@@ -163,7 +166,7 @@ public final class BondUnit implements BondListener {
     try {
       threads.run(
           () -> {
-            Port port = member.plug();
+            Port port = plug(member);
             try {
               bond.add(port, member.config());
             } catch (IllegalArgumentException e) {
@@ -176,6 +179,19 @@ public final class BondUnit implements BondListener {
       throw impossible(spec, e);
     }
     members.put(member.name(), member);
+  }
+
+  private Port plug(MemberUnit member) {
+    Port port = member.plug();
+    return member instanceof RemoteMember
+        ? new LagNotice.Sender(
+            port, member.config().mac(), this::aggregated, control.pool(), threads.clock())
+        : port;
+  }
+
+  private boolean aggregated() {
+    BondConfig settings = spec.settings();
+    return settings.mode() == BondMode.LACP || settings.balance().lag();
   }
 
   /// Removes a member; its frames go through the others.

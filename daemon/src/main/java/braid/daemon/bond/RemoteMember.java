@@ -1,5 +1,7 @@
 package braid.daemon.bond;
 
+import braid.daemon.datapath.FabricEndpoints;
+import braid.daemon.datapath.FabricLoopGuard;
 import braid.daemon.runtime.NodeThreads;
 import braid.fabric.Fabric;
 import braid.fabric.FabricPort;
@@ -18,12 +20,19 @@ public final class RemoteMember implements MemberUnit {
   private final RemoteNic nic;
   private final MemberConfig config;
   private final Mapping memory;
+  private final FabricEndpoints endpoints;
   private @Nullable FabricPort port;
   private @Nullable CapturePort point;
 
   /// @param windowBytes memory of a session
   public RemoteMember(
-      Fabric fabric, String bond, RemoteNic nic, MemberConfig config, long windowBytes) {
+      Fabric fabric,
+      String bond,
+      RemoteNic nic,
+      MemberConfig config,
+      long windowBytes,
+      FabricEndpoints endpoints) {
+    this.endpoints = endpoints;
     this.fabric = fabric;
     this.bond = bond;
     this.nic = nic;
@@ -50,7 +59,7 @@ public final class RemoteMember implements MemberUnit {
   public Port plug() {
     FabricPort made = fabric.connect(bond, nic, memory.segment());
     port = made;
-    CapturePort watched = new CapturePort(made);
+    CapturePort watched = new CapturePort(new FabricLoopGuard(made, endpoints));
     point = watched;
     return watched;
   }

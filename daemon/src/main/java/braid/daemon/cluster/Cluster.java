@@ -10,6 +10,7 @@ import braid.daemon.bond.RemoteMember;
 import braid.daemon.config.DirectorySpec;
 import braid.daemon.config.FabricSpec;
 import braid.daemon.config.NodeConfig;
+import braid.daemon.datapath.FabricEndpoints;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.uplink.NicUnit;
@@ -43,7 +44,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// This node's part in the cluster: the fabric, which carries frames to other nodes' NICs and lets
@@ -56,6 +59,7 @@ public final class Cluster implements AutoCloseable {
   private final Peers peers;
   private final Map<String, NicExport> lenders = new LinkedHashMap<>();
   private final Window window;
+  private final FabricEndpoints endpoints = new FabricEndpoints();
   private @Nullable Fabric fabric;
   private @Nullable Directory directory;
   private @Nullable AddressClaims claims;
@@ -215,6 +219,10 @@ public final class Cluster implements AutoCloseable {
   private void told(NicMap now) {
     NicMap before = map;
     map = now;
+    Set<Endpoint> listening = listening(now);
+    if (!listening.equals(listening(before))) {
+      endpoints.set(listening.stream().map(Endpoint::socketAddress).toList());
+    }
     var staleness = now.staleness();
     if (staleness != null && !before.stale() && before.version() > 0) {
       threads.events().publish(new ClusterEvent.DirectoryStale(staleness.reason()));
@@ -225,6 +233,13 @@ public final class Cluster implements AutoCloseable {
       threads.run(() -> lenders.values().forEach(export -> export.owners(now.owners())));
     }
     changed.accept(now);
+  }
+
+  private static Set<Endpoint> listening(NicMap map) {
+    return map.nics().stream()
+        .map(NicRecord::fabricAddress)
+        .filter(Objects::nonNull)
+        .collect(Collectors.toSet());
   }
 
   /// Sets the listener for new maps, on the control thread.
@@ -262,9 +277,11 @@ public final class Cluster implements AutoCloseable {
   public void lend(NicUnit nic) {
     Fabric open = fabric;
     if (open != null && open.address() != null) {
-      NicExport export = new NicExport(threads, nic, this::owners);
+      NicExport export = new NicExport(threads, nic, this::owners, endpoints);
       threads.run(
           () -> {
+            // A bond would take flooded fabric segments for traffic, and check its members faster.
+            nic.outlet().hub().excludeFromFlooding(endpoints::matches);
             lenders.put(nic.spec().name(), export);
             open.serve(nic.spec().name(), export);
           });
@@ -311,6 +328,14 @@ public final class Cluster implements AutoCloseable {
     return export == null ? 0 : export.received();
   }
 
+  /// The NICs whose unknown unicast recently exceeded a session's limit; the worker.
+  public List<String> flooded() {
+    return lenders.entrySet().stream()
+        .filter(lender -> lender.getValue().flooded())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
   /// A member on another node.
   ///
   /// @throws IllegalStateException without a fabric, which the configuration's check excludes
@@ -321,7 +346,7 @@ public final class Cluster implements AutoCloseable {
       throw new IllegalStateException(config.name() + " cannot be reached");
     }
     RemoteNic remote = new RemoteNic(nic.node(), nic.nic(), at.socketAddress());
-    return new RemoteMember(open, bond, remote, config, window.memoryBytes());
+    return new RemoteMember(open, bond, remote, config, window.memoryBytes(), endpoints);
   }
 
   /// Publishes our NICs.

@@ -1,6 +1,9 @@
 package braid.daemon.cluster;
 
 import braid.daemon.config.MacAddresses;
+import braid.daemon.datapath.FabricEndpoints;
+import braid.daemon.datapath.FabricLoopGuard;
+import braid.daemon.datapath.LagNotice;
 import braid.daemon.datapath.OwnerGuard;
 import braid.daemon.runtime.ControlFrames;
 import braid.daemon.runtime.NodeThreads;
@@ -15,6 +18,7 @@ import braid.port.LinkState;
 import braid.port.Port;
 import braid.ssi.monitor.Continuity;
 import braid.ssi.monitor.MepPort;
+import braid.ssi.vswitch.FloodLimit;
 import braid.ssi.vswitch.SwitchPortConfig;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// answers continuity checks, so that the far bond sees carrier and silence as on a NIC of its own.
 ///
 /// ```
-///   FabricPort(session) ── MepPort ── OwnerGuard ── Cable ── end of the NIC's switch
+///   FabricPort ── FabricLoopGuard ── LagNotice ── MepPort ── OwnerGuard ── Cable ── NIC's switch
 /// ```
 /// **Thread**: the worker's.
 final class NicExport implements SessionHandler {
@@ -39,6 +43,7 @@ final class NicExport implements SessionHandler {
       String end,
       MepPort mep,
       OwnerGuard guard,
+      FloodLimit flooding,
       CapturePort point,
       Cable cable,
       ControlFrames control) {}
@@ -46,11 +51,17 @@ final class NicExport implements SessionHandler {
   private final NodeThreads threads;
   private final NicUnit nic;
   private final Supplier<List<Ownership>> owners;
+  private final FabricEndpoints endpoints;
   private final List<Lent> lent = new ArrayList<>();
   private boolean leaving;
 
   /// @param owners the present owners of addresses; any thread
-  NicExport(NodeThreads threads, NicUnit nic, Supplier<List<Ownership>> owners) {
+  NicExport(
+      NodeThreads threads,
+      NicUnit nic,
+      Supplier<List<Ownership>> owners,
+      FabricEndpoints endpoints) {
+    this.endpoints = endpoints;
     this.threads = threads;
     this.nic = nic;
     this.owners = owners;
@@ -60,8 +71,9 @@ final class NicExport implements SessionHandler {
   public void opened(FabricPort session, PeerInfo peer) {
     String end = peer.node() + "/" + peer.user() + "@" + nic.spec().name();
     ControlFrames control = ControlFrames.of(CONTROL_FRAMES);
+    var lag = new LagNotice.Listener(new FabricLoopGuard(session, endpoints), threads.clock());
     MepPort mep =
-        new MepPort(session, Continuity.NODE, MacAddresses.of(end), control.pool(), threads.clock())
+        new MepPort(lag, Continuity.NODE, MacAddresses.of(end), control.pool(), threads.clock())
             .reflecting();
     OwnerGuard guard = new OwnerGuard(mep, peer.node());
     guard.owners(owners.get());
@@ -69,9 +81,15 @@ final class NicExport implements SessionHandler {
     Port plugged =
         nic.outlet()
             .plug(end, SwitchPortConfig.OPEN.reserved(true), state -> tell(session, mep, state));
+    FloodLimit flooding =
+        new FloodLimit(
+            FloodLimit.DEFAULT,
+            mac -> guard.owns(mac) || lag.aggregated(),
+            threads.clock().nanos());
+    nic.outlet().hub().limitFlooding(end, flooding);
     Cable cable = new Cable(point, plugged);
     threads.worker().add(cable);
-    lent.add(new Lent(session, end, mep, guard, point, cable, control));
+    lent.add(new Lent(session, end, mep, guard, flooding, point, cable, control));
     LOG.info("nic {}: {} uses it from {}", nic.spec().name(), peer, peer.address());
   }
 
@@ -120,6 +138,12 @@ final class NicExport implements SessionHandler {
   /// Where sessions' frames can be captured.
   List<CapturePort> points() {
     return lent.stream().map(Lent::point).toList();
+  }
+
+  /// A session recently lost unknown unicast to its limit.
+  boolean flooded() {
+    long now = threads.clock().nanos();
+    return lent.stream().anyMatch(one -> one.flooding.exceeded(now));
   }
 
   /// Frames from other nodes so far.

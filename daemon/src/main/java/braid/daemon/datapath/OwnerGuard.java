@@ -24,6 +24,7 @@ public final class OwnerGuard extends ThroughPort {
   private final String node;
   private final Counter dropForeign;
   private long[] foreign = new long[0];
+  private long[] own = new long[0];
 
   /// @param inner the session
   /// @param node  the node at its other end
@@ -36,6 +37,17 @@ public final class OwnerGuard extends ThroughPort {
   /// Sets the present owners.
   public void owners(List<Ownership> owners) {
     foreign = foreign(owners, node).sorted().toArray();
+    own =
+        owners.stream()
+            .filter(owner -> owner.node().equals(node))
+            .mapToLong(Ownership::mac)
+            .sorted()
+            .toArray();
+  }
+
+  /// The node at the other end has a guest with this address.
+  public boolean owns(long mac) {
+    return Arrays.binarySearch(own, mac) >= 0;
   }
 
   private static LongStream foreign(List<Ownership> owners, String node) {

@@ -73,6 +73,7 @@ public final class Diagnosis {
             });
     guests(found, now);
     wiring.nics().forEach(nic -> nic(nic, bonds, found));
+    threads.call(cluster::flooded).forEach(nic -> found.add(flooded(nic)));
     bonds.forEach((bond, members) -> bond(bond, members, found));
     cluster(found, now);
     return found;
@@ -231,6 +232,15 @@ public final class Diagnosis {
             ? "Unplug one of the two cables, or give each uplink a bridge of its own; it is tried"
                 + " again every 30 s"
             : "Take it out ('ip link set " + uplink + " nomaster'), the node did not put it there");
+  }
+
+  private static Condition flooded(String nic) {
+    return Condition.of(
+        Kind.UNKNOWN_UNICAST,
+        nic,
+        Level.WARNING,
+        "nic " + nic + ": more unknown unicast arrives than is passed on to other nodes",
+        "Find out why the switch floods it; 'braid capture " + nic + "' shows the frames");
   }
 
   private static Condition stranded(NicUnit unit) {

@@ -27,6 +27,7 @@ import braid.ssi.vswitch.SwitchConfig;
 import java.lang.foreign.MemorySegment;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,6 +66,12 @@ public final class NicUnit {
   private volatile boolean draining;
   private volatile String unconnected = "";
   private int mtu;
+
+  /// The packet socket whose filter leaves out the host's unicast, if there is one.
+  private @Nullable PacketSocket filtered;
+
+  /// The address of the watched interface.
+  private volatile long hostMac;
 
   private NicUnit(
       NodeThreads threads,
@@ -128,6 +135,7 @@ public final class NicUnit {
     try {
       bridges.in(spec, mtu);
       unit.state = unit.stateNow();
+      unit.filterHostUnicast();
     } catch (RuntimeException e) {
       threads.run(unit.port::close);
       unit.port.giveBack();
@@ -275,6 +283,7 @@ public final class NicUnit {
   }
 
   private LinkState stateOf(Link link, boolean present) {
+    hostMac = link.mac();
     if (!present
         || !link.carrier()
         || bridges.loop(spec).filter(BridgeWiring.Loop::severed).isPresent()) {
@@ -338,8 +347,21 @@ public final class NicUnit {
   public void look() {
     try {
       bridges.look(spec, mtu);
+      filterHostUnicast();
     } catch (LinuxException | ConfigException e) {
       LOG.warn("{}: {}", this, e.getMessage());
+    }
+  }
+
+  /// A `packet` NIC shares its interface with the host, whose traffic includes the fabric. The
+  /// kernel leaves that out, unless a station behind the NIC's switch uses the host's address.
+  private void filterHostUnicast() {
+    if (port instanceof KernelPort kernel && kernel.file() instanceof PacketSocket socket) {
+      boolean wanted = threads.call(() -> users.hub().contains(hostMac));
+      if (wanted == socket.equals(filtered)) {
+        socket.receiveHostUnicast(wanted);
+        filtered = wanted ? null : socket;
+      }
     }
   }
 
@@ -351,6 +373,7 @@ public final class NicUnit {
             stays.attach(file);
             tell(state);
           });
+      filterHostUnicast();
       return;
     }
     threads.retire(memory, () -> before.outstanding() == 0);
@@ -365,6 +388,7 @@ public final class NicUnit {
           next.begin();
         });
     before.giveBack();
+    filterHostUnicast();
   }
 
   private Wire successor(NicSpec next, int nextMtu) {

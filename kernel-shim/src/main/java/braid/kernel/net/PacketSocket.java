@@ -113,6 +113,17 @@ public final class PacketSocket implements FrameFile {
     }
   }
 
+  /// Chooses whether unicast for the interface's own address, the host's traffic, is received. A
+  /// new socket receives it; when it does not, the kernel drops it before any copy. Any thread.
+  ///
+  /// @throws LinuxException when the kernel refuses
+  public void receiveHostUnicast(boolean receive) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment program = HostUnicastFilter.program(arena, receive);
+      set(fd, Sys.SOL_SOCKET(), HostUnicastFilter.ATTACH, program, "filter frames of " + name);
+    }
+  }
+
   /// Takes over a socket that [#open] made in another process.
   ///
   /// @param name of the interface

@@ -17,6 +17,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Joins many ports to one uplink: guests to the bond they share, or this node's bond and other
@@ -88,6 +89,7 @@ public final class Switch implements LocalAddresses {
   private final Counter copied = new Counter("copies");
   private final List<Counter> counters = List.of(learned, moves, forgotten, flooded, copied);
   private LinkState link = LinkState.DOWN;
+  private Predicate<Frame> notFlooded = _ -> false;
 
   /// A switch with an uplink and no other port. Its link is down until [#carrier] is called.
   ///
@@ -178,6 +180,24 @@ public final class Switch implements LocalAddresses {
     macs.forget(port);
     other.macs().forEach(mac -> macs.give(mac, port));
     return true;
+  }
+
+  /// Unknown unicast that `which` accepts is flooded to no port; it counts at the uplink as
+  /// `tx_drop_not_flooded`. Frames for known addresses are not tested.
+  public void excludeFromFlooding(Predicate<Frame> which) {
+    notFlooded = which;
+  }
+
+  /// Limits the unknown unicast that is flooded to a port; the excess counts there as
+  /// `rx_drop_flood_limit`.
+  ///
+  /// @throws IllegalArgumentException when there is no such port
+  public void limitFlooding(String portName, FloodLimit limit) {
+    SwitchPort port = find(portName);
+    if (port == null) {
+      throw new IllegalArgumentException("switch " + name + " has no port '" + portName + "'");
+    }
+    port.limitFlooding(limit);
   }
 
   private @Nullable SwitchPort find(String portName) {
@@ -376,10 +396,14 @@ public final class Switch implements LocalAddresses {
   /// The frame itself goes to the uplink, or from there to the last port that takes it; copies go
   /// to the others.
   private boolean flood(ForwardingRule rule, SwitchPort from, Frame frame, long now) {
+    if (rule == ForwardingRule.UNKNOWN && notFlooded.test(frame)) {
+      return drop(frame, from.drops.notFlooded);
+    }
     SwitchPort keeper = from == top ? null : top;
     for (int i = 0; i < ports.size(); i++) {
       SwitchPort port = ports.get(i);
-      if (!among(port, from, rule)) {
+      if (!among(port, from, rule)
+          || (rule == ForwardingRule.UNKNOWN && !port.admitsUnknown(frame, now))) {
         continue;
       }
       if (keeper == null) {

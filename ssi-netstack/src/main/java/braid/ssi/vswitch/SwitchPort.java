@@ -31,6 +31,7 @@ final class SwitchPort implements Port {
   private final Counter dropDetached = counters.counter("rx_drop_detached");
   private final Counter dropDown = counters.counter("rx_drop_link_down");
   private final Counter recalled = counters.counter("recalled");
+  private final Counter dropFlood = counters.counter("rx_drop_flood_limit");
   final Drops drops = new Drops(counters);
   private final @Nullable Frame[] queue;
   private final @Nullable SwitchPort[] from;
@@ -39,6 +40,7 @@ final class SwitchPort implements Port {
   private long[] macs;
   private TokenBucket sending;
   private TokenBucket receiving;
+  private @Nullable FloodLimit floodLimit;
   private int head;
   private int waiting;
 
@@ -65,6 +67,7 @@ final class SwitchPort implements Port {
     final Counter reserved;
     final Counter sameEnd;
     final Counter unknown;
+    final Counter notFlooded;
     final Counter header;
     final Counter detached;
     final Counter noCopy;
@@ -82,6 +85,7 @@ final class SwitchPort implements Port {
       reserved = counters.counter("tx_drop_reserved_group");
       sameEnd = counters.counter("tx_drop_same_end");
       unknown = counters.counter("tx_drop_unknown");
+      notFlooded = counters.counter("tx_drop_not_flooded");
       header = counters.counter("tx_drop_header_invalid");
       detached = counters.counter("tx_drop_detached");
       noCopy = counters.counter("rx_drop_no_copy");
@@ -126,6 +130,20 @@ final class SwitchPort implements Port {
 
   SwitchPortConfig config() {
     return config;
+  }
+
+  void limitFlooding(FloodLimit limit) {
+    floodLimit = limit;
+  }
+
+  /// Unknown unicast may be flooded to this port; otherwise counts a drop.
+  boolean admitsUnknown(Frame frame, long now) {
+    if (floodLimit == null
+        || floodLimit.admits(frame.mac(Ethernet.DESTINATION), frame.length(), now)) {
+      return true;
+    }
+    dropFlood.add(1);
+    return false;
   }
 
   /// The addresses of a guarded port.
