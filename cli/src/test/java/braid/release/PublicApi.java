@@ -7,6 +7,7 @@ import com.sun.source.tree.DirectiveTree;
 import com.sun.source.tree.ExportsTree;
 import com.sun.source.tree.ModuleTree;
 import com.sun.source.util.JavacTask;
+import com.sun.source.util.Trees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,10 +44,12 @@ final class PublicApi {
   private final Baseline api = new Baseline();
   private final Elements elements;
   private final Types types;
+  private final Trees trees;
 
   private PublicApi(JavacTask task) {
     elements = task.getElements();
     types = task.getTypes();
+    trees = Trees.instance(task);
   }
 
   static Baseline of(Path checkout) throws IOException {
@@ -112,7 +115,10 @@ final class PublicApi {
         api.add("module " + module.getName(), EXPORTS + name);
         PackageElement exported = elements.getPackageElement(name);
         if (exported != null) {
-          ElementFilter.typesIn(exported.getEnclosedElements()).forEach(this::type);
+          // The class path has tests in the same packages; only the sources count.
+          ElementFilter.typesIn(exported.getEnclosedElements()).stream()
+              .filter(type -> trees.getTree(type) != null)
+              .forEach(this::type);
         }
       }
     }
