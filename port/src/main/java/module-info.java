@@ -1,10 +1,13 @@
 /// See the package documentation of {@code braid.port}.
 @org.jspecify.annotations.NullMarked
+@SuppressWarnings("module") // the daemon is compiled later
 module braid.port {
   requires static transitive org.jspecify;
   requires transitive org.slf4j;
 
   exports braid.port;
   exports braid.port.flow;
+  exports braid.port.loopback to
+      braid.daemon;
   exports braid.port.offload;
 }

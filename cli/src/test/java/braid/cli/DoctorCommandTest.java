@@ -14,11 +14,10 @@ import braid.pki.Certificates;
 import braid.pki.Identity;
 import braid.pki.PemFiles;
 import braid.pki.Validity;
+import braid.port.loopback.LoopbackPorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -102,10 +101,7 @@ class DoctorCommandTest {
     PemFiles.write(folder, PemFiles.AUTHORITY, authority, false);
     PemFiles.write(
         folder, "a", Certificates.issue(authority, "a", Validity.days(now, 9), random), true);
-    int nobody;
-    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
-      nobody = taken.getLocalPort();
-    }
+    int nobody = LoopbackPorts.reserve();
     Files.writeString(
         config,
         """

@@ -361,7 +361,7 @@ class ControlServerTest {
       await().until(() -> impatient.clients() == 1);
       // As many answers as fill the socket's buffers; the node then waits for a reader.
       deaf.write(ByteBuffer.wrap(requests.getBytes(StandardCharsets.UTF_8)));
-      await().atMost(Duration.ofSeconds(20)).until(() -> impatient.clients() == 0);
+      await().until(() -> impatient.clients() == 0);
     }
     try (Raw raw = new Raw()) {
       raw.assertAlive();

@@ -10,9 +10,8 @@ import braid.pki.Certificates;
 import braid.pki.Identity;
 import braid.pki.PemFiles;
 import braid.pki.Validity;
+import braid.port.loopback.LoopbackPorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -55,8 +54,8 @@ public final class ClusterRehearsal {
           ControlClient operator = ControlClient.connect(folder.path().resolve("a.control"))) {
         NodeView.Status _ = Json.read(NodeView.Status.class, operator.ask("status", Json.object()));
       }
-      int first = freePort();
-      int second = freePort();
+      int first = LoopbackPorts.reserve();
+      int second = LoopbackPorts.reserve();
       String directory =
           "{kind: jgroups, raft: log-%s, bind: \"127.0.0.1:%d\", members:"
               + (" {a: \"127.0.0.1:" + first + "\", b: \"127.0.0.1:" + second + "\"}}");
@@ -65,12 +64,6 @@ public final class ClusterRehearsal {
         NodeView.Status _ = a.status();
         NodeView.NicMap _ = b.nics();
       }
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket any = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return any.getLocalPort();
     }
   }
 

@@ -7,6 +7,7 @@ import braid.control.health.Level;
 import braid.daemon.host.PathMtu;
 import braid.directory.Endpoint;
 import braid.fabric.PeerClock;
+import braid.port.loopback.LoopbackPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -26,7 +27,8 @@ class PeerChecksTest {
   @Test
   void aPortWhereNobodyListensAndOneOfAnotherProgramAreToldApart() throws IOException {
     Endpoint at;
-    try (ServerSocket other = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+    try (ServerSocket other =
+        new ServerSocket(LoopbackPorts.reserve(), 1, InetAddress.ofLiteral("127.0.0.1"))) {
       at = new Endpoint("127.0.0.1", other.getLocalPort());
       // The kernel accepts, and the program says nothing.
       assertThat(PeerChecks.fabric(PeerClock.SYSTEM, "beta", at))

@@ -15,10 +15,9 @@ import braid.pki.Certificates;
 import braid.pki.Identity;
 import braid.pki.PemFiles;
 import braid.pki.Validity;
+import braid.port.loopback.LoopbackPorts;
 import braid.ssi.vswitch.SwitchConfig;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -266,19 +265,13 @@ class TakeOverTest {
         fabric: {listen: "127.0.0.1:PORT", ca: ca.pem, cert: alpha.pem, key: alpha.key}
         directory: {kind: file, path: map}
         """
-            .replace("PORT", Integer.toString(freePort())),
+            .replace("PORT", Integer.toString(LoopbackPorts.reserve())),
         StandardOpenOption.APPEND);
     node = Node.start(NodeYaml.written(file), source(), over::countDown);
     await().until(() -> node.nics().nics().size() == 1);
     String before = node.nics().nics().toString();
     takeOver();
     await().until(() -> node.nics().nics().toString().equals(before));
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket any = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return any.getLocalPort();
-    }
   }
 
   @Test

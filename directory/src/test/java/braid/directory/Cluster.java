@@ -9,9 +9,8 @@ import braid.pki.PemFiles;
 import braid.pki.TlsFiles;
 import braid.pki.Validity;
 import braid.port.Clock;
+import braid.port.loopback.LoopbackPorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -74,10 +73,8 @@ final class Cluster implements AutoCloseable {
         false);
   }
 
-  static Endpoint freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return new Endpoint("127.0.0.1", socket.getLocalPort());
-    }
+  static Endpoint freePort() {
+    return new Endpoint("127.0.0.1", LoopbackPorts.reserve());
   }
 
   Endpoint voter(String node) {
@@ -127,7 +124,6 @@ final class Cluster implements AutoCloseable {
     }
     for (JGroupsDirectory member : members.values()) {
       await()
-          .atMost(Duration.ofSeconds(30))
           .pollInterval(Duration.ofMillis(5))
           .until(() -> member.map().members().size() == names.size());
     }

@@ -9,7 +9,6 @@ import braid.directory.DirectoryException.Reason;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
@@ -368,7 +367,7 @@ class JGroupsDirectoryTest {
   }
 
   private static ConditionFactory soon() {
-    return await().atMost(Duration.ofSeconds(30)).pollInterval(5, TimeUnit.MILLISECONDS);
+    return await().pollInterval(5, TimeUnit.MILLISECONDS);
   }
 
   private static void report(String what, long since) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -48,9 +47,7 @@ class SeedsTest {
   }
 
   private static void sees(JGroupsDirectory node, String... names) {
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .untilAsserted(() -> assertThat(node.map().members()).containsExactly(names));
+    await().untilAsserted(() -> assertThat(node.map().members()).containsExactly(names));
   }
 
   @Test
@@ -74,7 +71,6 @@ class SeedsTest {
       assertThat(f.map().stale()).isTrue();
       // By the second address it has found the group, but no member called b.
       await()
-          .atMost(Duration.ofSeconds(30))
           .until(
               () ->
                   f.missing("b")

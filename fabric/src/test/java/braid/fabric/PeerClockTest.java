@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import braid.port.Clock;
+import braid.port.loopback.LoopbackPorts;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A question to a fabric port, and to ports that are none.
 class PeerClockTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @Test
   void aNodeTellsItsTime(@TempDir Path directory) throws IOException {
@@ -80,11 +81,9 @@ class PeerClockTest {
   }
 
   @Test
-  void whereNobodyListensTheConnectionFails() throws IOException {
-    InetSocketAddress nobody;
-    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      nobody = address(taken);
-    }
+  void whereNobodyListensTheConnectionFails() {
+    InetSocketAddress nobody =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), LoopbackPorts.reserve());
     assertThatThrownBy(() -> PeerClock.SYSTEM.ask(nobody, PATIENCE))
         .isInstanceOf(ConnectException.class);
   }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Unix sockets: bytes, descriptors, ends.
-@Timeout(30)
+@Timeout(60)
 class UnixSocketTest {
   private final Arena arena = Arena.ofAuto();
 

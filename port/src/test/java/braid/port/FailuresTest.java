@@ -3,6 +3,7 @@ package braid.port;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import braid.port.loopback.LoopbackPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -102,10 +103,7 @@ class FailuresTest {
     UnixDomainSocketAddress at = UnixDomainSocketAddress.of(path);
     ServerSocketChannel.open(java.net.StandardProtocolFamily.UNIX).bind(at).close();
     assertThat(words(() -> SocketChannel.open(at).close())).contains("nobody answers there");
-    int port;
-    try (ServerSocket gone = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = gone.getLocalPort();
-    }
+    int port = LoopbackPorts.reserve();
     assertThat(words(() -> new Socket(InetAddress.getLoopbackAddress(), port).close()))
         .contains("nobody answers there");
   }

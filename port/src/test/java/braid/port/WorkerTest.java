@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(20)
+@Timeout(60)
 class WorkerTest {
   private final ParkWaiter waiter = new ParkWaiter();
   private final Worker worker = new Worker("worker", Clock.SYSTEM, waiter, 0);

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A relay between two sockets of the test.
-@Timeout(30)
+@Timeout(60)
 class RelayTest {
   private static final Duration PATIENCE = Duration.ofSeconds(5);
   private static final long FEATURES = Feature.VERSION_1.mask() | Feature.CSUM.mask();

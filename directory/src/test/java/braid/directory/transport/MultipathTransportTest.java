@@ -9,6 +9,7 @@ import braid.pki.NodeIdentity;
 import braid.pki.PemFiles;
 import braid.pki.TlsFiles;
 import braid.pki.Validity;
+import braid.port.loopback.LoopbackPorts;
 import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.nio.file.Files;
@@ -106,9 +106,7 @@ class MultipathTransportTest {
   void authority() throws IOException {
     authority = Certificates.authority("test", Validity.days(Instant.now(), 2), new SecureRandom());
     PemFiles.write(folder, PemFiles.AUTHORITY, authority, false);
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    port = LoopbackPorts.reserve();
   }
 
   @AfterEach

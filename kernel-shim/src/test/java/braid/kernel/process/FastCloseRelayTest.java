@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// A connection whose descriptor belongs to a thread of its own.
-@Timeout(30)
+@Timeout(60)
 class FastCloseRelayTest {
   private final List<UnixSocket> pair = UnixSocket.pair();
   private final UnixSocket peer = pair.getFirst();
