@@ -6,6 +6,7 @@ TEST_LOGS=$ROOT/target/test-logs
 need_default_tests() {
   need_guests
   need_packages "the tests of captures" tshark
+  need_linters
 }
 
 need_all_tests() {
@@ -26,11 +27,12 @@ fast_tests() {
 }
 
 # Nodes run at nice -20, and would starve another test that waits in real time. So the guests come
-# last, and only the linters run beside them. Among the other modules those that start nodes
+# last, and only the format check runs beside them. Among the other modules those that start nodes
 # (daemon, cli, conformance) come one after the other, since each depends on the one before.
 default_tests() {
   need_default_tests
   build_app
+  stage lint lint_scripts
   stage modules module_tests -T 2 -DexcludedGroups=long
   keep_processors_awake
   in_background stage format check_format
@@ -45,6 +47,7 @@ all_tests() {
   package_files
   in_background stage package package_archive
   stage site build_site
+  stage lint lint_scripts
   stage format check_format
   wait
   keep_processors_awake
