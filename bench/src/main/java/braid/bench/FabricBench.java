@@ -250,8 +250,8 @@ final class FabricBench {
 
   private static final List<Line> LINES =
       List.of(
-          Line.rate("1514-byte frames", "fabric_1514", r -> r.mtu.gbps(MTU_FRAME), "aim 0.8"),
-          Line.rate("64 KiB GSO frames", "fabric_gso", r -> r.gso.gbps(GSO_FRAME), "aim 0.9"),
+          Line.rate("1514-byte frames", "fabric_1514", r -> r.mtu.gbps(MTU_FRAME), ""),
+          Line.rate("64 KiB GSO frames", "fabric_gso", r -> r.gso.gbps(GSO_FRAME), ""),
           Line.rate("TLS alone", "tls_alone", Round::tls, "no fabric"),
           new Line(
               "64-byte frames",

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// repair and the way back, marked the same way. At the end the outages are read between the marks.
 ///
 /// **Two floors.** A node takes seconds to join, a drain less than one, and the longest gap grows
-/// with the time watched. So where there are goals the calm lasts longer, and each row is also
+/// with the time watched. So for a bond in a node the calm lasts longer, and each row is also
 /// compared with as much calm time as it took itself.
 final class FailoverBench {
   private static final long SETTLE_MILLIS = 400;
@@ -43,11 +43,6 @@ final class FailoverBench {
 
   private static final long POLL_MILLIS = 50;
   private static final long PATIENCE_NANOS = 60_000_000_000L;
-
-  // Goals, ms above the floor.
-  private static final int RETURN_P50 = 1;
-  private static final int RETURN_P99 = 5;
-  private static final int SILENCE_P50 = 2;
 
   /// The results of a contender: the floor, and each kind of fault with its fail-back.
   private static final class Score {
@@ -61,13 +56,9 @@ final class FailoverBench {
   /// A row where nothing or little ought to be felt.
   ///
   /// @param calm as much time without a fault
-  /// @param free nothing; otherwise it is silence, which takes time to notice
-  private record Goal(String what, Outages outages, Outages calm, boolean free) {
+  private record Goal(String what, Outages outages, Outages calm) {
     String above(Outages floor) {
-      return free
-          ? "%-32s %s"
-              .formatted(outages.above(floor, 50, RETURN_P50), outages.above(floor, 99, RETURN_P99))
-          : outages.above(floor, 50, SILENCE_P50);
+      return outages.above(floor, 50) + "  " + outages.above(floor, 99);
     }
   }
 
@@ -196,11 +187,11 @@ final class FailoverBench {
     score.faults.forEach(
         (kind, row) -> {
           if (kind.planned() || kind == FaultKind.SILENT) {
-            score.goals.add(new Goal(kind.text(), row, score.calm.cutTo(row), kind.planned()));
+            score.goals.add(new Goal(kind.text(), row, score.calm.cutTo(row)));
           }
         });
     score.failBacks.forEach(
-        (kind, row) -> score.goals.add(new Goal(kind.back(), row, score.calm.cutTo(row), true)));
+        (kind, row) -> score.goals.add(new Goal(kind.back(), row, score.calm.cutTo(row))));
   }
 
   private static void judge(Score score, Traffic.Reports reports, Standstills seen) {

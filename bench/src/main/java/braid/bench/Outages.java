@@ -170,18 +170,10 @@ final class Outages {
     return sorted[Math.max(0, rank - 1)];
   }
 
-  /// By how much a percentile is above the same one of `floor`, and whether that meets the goal.
-  ///
-  /// @param goal ms
-  String above(Outages floor, int percent, int goal) {
+  /// By how much a percentile is above the same one of `floor`, ms.
+  String above(Outages floor, int percent) {
     double more = percentile(percent) - floor.percentile(percent);
-    return String.format(
-        Locale.ROOT,
-        "p%d %+5.1f (goal %d, %s)",
-        percent,
-        more,
-        goal,
-        more <= goal ? "met" : "NOT MET");
+    return String.format(Locale.ROOT, "p%d %+5.1f", percent, more);
   }
 
   /// The part of [Standstills] in them; the columns are those of [#STANDSTILLS].

@@ -59,7 +59,7 @@ final class ScaleBench {
       String name = guests == 1 ? "1 idle guest" : guests + " idle guests";
       all.add(
           new Match(
-              List.of(new Task("a busy guest beside " + name, "Mpps", "at least 0.95")),
+              List.of(new Task("a busy guest beside " + name, "Mpps", "")),
               List.of(
                   Entrant.of("beside them", () -> crowd.of(guests).busy.rate(options.seconds())),
                   Entrant.of("alone", () -> alone.rate(options.seconds())))));

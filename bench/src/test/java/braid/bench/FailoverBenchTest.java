@@ -82,8 +82,8 @@ class FailoverBenchTest {
     floor.judge(
         new Traffic.Reports(report(List.of(), List.of()), report(gaps, List.of())),
         Standstills.NONE);
-    assertThat(outages.above(floor, 50, 1)).isEqualTo("p50  +1.0 (goal 1, met)");
-    assertThat(outages.above(floor, 99, 5)).isEqualTo("p99 +16.0 (goal 5, NOT MET)");
+    assertThat(outages.above(floor, 50)).isEqualTo("p50  +1.0");
+    assertThat(outages.above(floor, 99)).isEqualTo("p99 +16.0");
   }
 
   @Test

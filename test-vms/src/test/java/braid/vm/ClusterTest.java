@@ -41,6 +41,7 @@ class ClusterTest {
             "b and c join again",
             "drain of b/b0",
             "removal of b/b0");
+    FaultAssertions.assertTrafficRecovers(result.path("faults"));
     assertThat(faults)
         .allSatisfy(
             fault -> {

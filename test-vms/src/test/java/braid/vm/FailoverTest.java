@@ -34,6 +34,7 @@ class FailoverTest {
             "fail-back from kill -9",
             "silent blackhole",
             "fail-back from silent blackhole");
+    FaultAssertions.assertTrafficRecovers(result.path("faults"));
     assertThat(faults)
         .allSatisfy(
             fault -> {

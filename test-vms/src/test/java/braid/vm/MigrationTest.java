@@ -27,6 +27,7 @@ class MigrationTest {
         new MigrationDemo(System.out).run(LOGS.resolve("migration-" + version), version, there);
     assertThat(result.path("ok").booleanValue(false)).as("TCP streams are equal").isTrue();
     assertThat(result.path("faults")).as("two of each kind").hasSize(4);
+    FaultAssertions.assertTrafficRecovers(result.path("faults"));
     for (JsonNode move : result.path("faults")) {
       assertThat(move.path("sent").longValue()).isPositive();
       assertThat(move.path("lost").longValue()).isLessThan(move.path("sent").longValue() / 2);

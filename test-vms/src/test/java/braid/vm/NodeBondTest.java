@@ -126,7 +126,6 @@ class NodeBondTest {
     lan.namespace().ip("neighbour", "replace", "10.9.0.2", "lladdr", mac, "dev", "br0");
 
     await()
-        .atMost(Duration.ofSeconds(30))
         .untilAsserted(
             () -> {
               vm.check("ping -c 4 -i 0.01 %s; ping -b -c 1 -W 1 10.9.0.255; true".formatted(PEER));

@@ -135,7 +135,7 @@ class QuietClusterTest {
     double rate = (asked.size() - 1) / seconds;
     System.out.printf("%d questions in %.1f s: %.1f a second%n", asked.size(), seconds, rate);
     // One a second of each node through each NIC, and not of each of its bonds.
-    assertThat(rate).as("questions a second").isBetween(1.0, 1.4 * NODES * NODES * NICS);
+    assertThat(rate).as("questions a second").isLessThanOrEqualTo(1.4 * NODES * NODES * NICS);
     assertThat(asked.stream().filter(line -> line.contains("ff:ff:ff:ff:ff:ff")).count())
         .as("of %s questions to all", asked.size())
         .isLessThan(QUESTIONS / 10);

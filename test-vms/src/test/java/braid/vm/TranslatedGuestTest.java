@@ -1,6 +1,7 @@
 package braid.vm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,18 +57,16 @@ class TranslatedGuestTest {
         .isEqualTo(strict ? "DMA" : "DMA-FQ");
 
     String said = vm.agent().check("/bin/ping -c %d -i 0.001 -q %s".formatted(FRAMES, HOST), WAIT);
-    double busy = busyWhileIdle(node);
     System.out.printf(
         Locale.ROOT,
-        "%s: %s; idle afterwards the node takes %.1f %% of a processor; the guest's IOMMU reported"
-            + " %s faults%n",
+        "%s: %s; the guest's IOMMU reported %s faults%n",
         mode,
         said.lines().skip(3).toList(),
-        100 * busy,
         vm.check("dmesg | grep -c 'DMAR.*fault addr' || true"));
     assertThat(said).contains("%1$d packets transmitted, %1$d received".formatted(FRAMES));
     assertThat(said).doesNotContain("duplicates");
-    assertThat(busy).as("share of a processor that an idle node takes").isLessThan(0.25);
+    // The compiler may still be at work for a while; a node that polls never gets there.
+    await("an idle node rests").pollInSameThread().until(() -> busyWhileIdle(node) < 0.25);
     vm.close();
     node.stop();
     Matcher counted =

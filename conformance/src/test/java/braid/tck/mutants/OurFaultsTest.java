@@ -29,7 +29,7 @@ class OurFaultsTest {
   private static final int SHORT_MILLIS = 500;
   private static final int REACH_MILLIS = 3_000;
   private static final int GUEST = 0x0a09_0902;
-  private static final int TRIES = 3;
+  private static final int TRIES = 10;
 
   @TempDir Path folder;
 
@@ -63,16 +63,16 @@ class OurFaultsTest {
     }
   }
 
-  private DriverJudge judge(boolean packed) {
+  private DriverJudge judge(boolean packed, int patience) {
     return new DriverJudge(
         new DriverJudge.Options(
-            folder.resolve("near"), false, GUEST, packed, !packed, false, SHORT_MILLIS));
+            folder.resolve("near"), false, GUEST, packed, !packed, false, patience));
   }
 
   @Test
   void ourDriverKeepsAllRules() throws Exception {
     for (boolean packed : new boolean[] {false, true}) {
-      try (DriverJudge judge = judge(packed);
+      try (DriverJudge judge = judge(packed, PATIENCE_MILLIS);
           AutoCloseable _ = new OurDriver().apply(folder.resolve("near"), folder)) {
         assertThat(judge.reaches(PATIENCE_MILLIS)).as("%s", judge.refusals()).isTrue();
         judge.judge(_ -> {});
@@ -111,7 +111,7 @@ class OurFaultsTest {
 
   private Set<String> broken(Mutant mutant) throws Exception {
     var target = mutant.in(OurDriver.class, "braid.guest", "braid.virtio");
-    try (DriverJudge judge = judge(mutant.packed())) {
+    try (DriverJudge judge = judge(mutant.packed(), SHORT_MILLIS)) {
       judge(target, judge);
       return judge.findings().verdicts().stream()
           .filter(verdict -> !verdict.passed())

@@ -7,10 +7,10 @@ import java.util.List;
 /// Memory of a process over a long run, of samples at regular intervals.
 ///
 /// The first quarter is the warm-up. So it grows if the median of the last quarter is above that of
-/// the second one by more than [#GROWTH_PERCENT].
+/// the second one by more than [#GROWTH_KIB].
 public final class MemoryTrend {
-  /// How much it may grow.
-  static final int GROWTH_PERCENT = 5;
+  /// How much it may grow. Absolute, since what the JIT compiler adds does not depend on the rest.
+  static final int GROWTH_KIB = 16 * 1024;
 
   /// Below six minutes of a sample each 30 s a node is still warming up.
   private static final int SAMPLES_MIN = 12;
@@ -35,7 +35,7 @@ public final class MemoryTrend {
 
   /// It grew by too much.
   public boolean grows() {
-    return samples.size() >= SAMPLES_MIN && median(3) * 100 > median(1) * (100 + GROWTH_PERCENT);
+    return samples.size() >= SAMPLES_MIN && median(3) - median(1) > GROWTH_KIB;
   }
 
   /// The medians, and a picture of all samples from the least to the most.

@@ -30,6 +30,8 @@ public final class Soak {
   private static final long TELL_MILLIS = 30_000;
   private static final long FIRST_MILLIS = 4_000;
   private static final long SETTLE_MILLIS = 20_000;
+  private static final long LEAST_FRAMES = 10_000;
+  private static final long OVERTIME_MILLIS = 60_000;
   private static final int HOSTILE = 2;
 
   /// Files that a JVM opens late (a jar of the class path). Losing a descriptor with each session,
@@ -120,7 +122,7 @@ public final class Soak {
     tell.accept("at first: " + first);
     long started = System.currentTimeMillis();
     long told = started;
-    while (System.currentTimeMillis() - started < seconds * 1000 && node.alive()) {
+    while (goesOn(System.currentTimeMillis() - started - seconds * 1000, courier)) {
       SoakNode.pause(LOOK_MILLIS);
       if (!node.alive() || courier.failure() != null) {
         break;
@@ -160,6 +162,14 @@ public final class Soak {
                 memory.text(),
                 peak);
     return new Result(sessions.get(), sent, courier.lost(), courier.wrong(), summary, faults);
+  }
+
+  /// A short soak on a slow machine runs longer, until it has tried enough to show something.
+  ///
+  /// @param overtime ms since the time that was asked for ran out, negative before
+  private boolean goesOn(long overtime, Courier courier) {
+    boolean enough = courier.sent() > LEAST_FRAMES && sessions.get() > WARM_UP_SESSIONS;
+    return node.alive() && overtime < (enough ? 0 : OVERTIME_MILLIS);
   }
 
   private List<Thread> hostileGuests() {

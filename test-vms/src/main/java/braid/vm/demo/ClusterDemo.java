@@ -75,7 +75,8 @@ public final class ClusterDemo {
   }
 
   /// Marks around one fault.
-  private record Window(String name, List<UdpProbe.Mark> from, List<UdpProbe.Mark> to) {}
+  private record Window(
+      String name, List<UdpProbe.Mark> from, List<UdpProbe.Mark> to, Recovery after) {}
 
   private final PrintStream out;
   private final Timeline timeline;
@@ -316,7 +317,7 @@ public final class ClusterDemo {
     say("fault", name);
     List<UdpProbe.Mark> from = marks();
     what.run();
-    windows.add(new Window(name, from, marks()));
+    windows.add(new Window(name, from, marks(), Recovery.await(this::marks)));
   }
 
   private List<UdpProbe.Mark> marks() {
@@ -381,7 +382,8 @@ public final class ClusterDemo {
       up = up.and(FaultReport.Way.of(reports.get(i).peer(), from.out(), to.out()));
       down = down.and(FaultReport.Way.of(reports.get(i).guest(), from.in(), to.in()));
     }
-    return new FaultReport.Fault(window.name, FaultReport.NO_DETECTION, up, down);
+    return new FaultReport.Fault(
+        window.name, FaultReport.NO_DETECTION, up, down, window.after.in(reports));
   }
 
   private void say(String who, String what) {

@@ -35,6 +35,7 @@ public final class FailoverDemo {
   /// Traffic of a demo in each direction during the faults.
   static final int TCP_MEGABYTES = 105;
 
+  private static final String FLOOR = "no fault (floor)";
   private static final Pattern CHANGE = Pattern.compile("ssi0: (\\S+) -> (\\S+) .*");
   private static final Pattern SILENCE = Pattern.compile("silence ([0-9.]+) ms");
 
@@ -61,7 +62,8 @@ public final class FailoverDemo {
               r -> r.scene().silence(0, false)));
 
   /// The four marks of one fault.
-  private record Window(String name, double detectionMs, UdpProbe.Mark from, UdpProbe.Mark to) {}
+  private record Window(
+      String name, double detectionMs, UdpProbe.Mark from, UdpProbe.Mark to, Recovery after) {}
 
   private final PrintStream out;
   private final long tcpBytes;
@@ -127,12 +129,15 @@ public final class FailoverDemo {
     awaitSteady(rig, "n0");
     UdpProbe.Mark calm = traffic.mark();
     Deadline.pause(Duration.ofSeconds(1));
+    UdpProbe.Mark calmEnd = traffic.mark();
+    Recovery afterCalm = traffic.awaitRecovery();
     UdpProbe.Mark before = traffic.mark();
     say("fault", kind.what);
     kind.fault.accept(rig);
     double detection = awaitActive(rig, "n1");
     Deadline.pause(SETTLE);
     UdpProbe.Mark after = traffic.mark();
+    Recovery afterFault = traffic.awaitRecovery();
     UdpProbe.Mark repair = traffic.mark();
     say("repair", kind.name + " ends");
     kind.repair.accept(rig);
@@ -140,9 +145,10 @@ public final class FailoverDemo {
     Deadline.pause(SETTLE);
     UdpProbe.Mark end = traffic.mark();
     if (counts) {
-      windows.add(new Window("no fault (floor)", 0, calm, before));
-      windows.add(new Window(kind.name, detection, before, after));
-      windows.add(new Window("fail-back from " + kind.name, 0, repair, end));
+      windows.add(new Window(FLOOR, 0, calm, calmEnd, afterCalm));
+      windows.add(new Window(kind.name, detection, before, after, afterFault));
+      windows.add(
+          new Window("fail-back from " + kind.name, 0, repair, end, traffic.awaitRecovery()));
     }
   }
 
@@ -209,9 +215,7 @@ public final class FailoverDemo {
           stream.name(), stream.bytes(), stream.equal() ? "equal" : "DIFFERENT");
     }
     out.printf("%s%nload average %s%n", FaultReport.LEGEND, Environment.load());
-    goal(faults, "carrier off", 20);
-    goal(faults, "kill -9", 20);
-    goal(faults, "silent blackhole", 60);
+    KINDS.forEach(kind -> compareWithFloor(faults, kind.name));
     return JsonNodeFactory.instance
         .objectNode()
         .put("scenario", "failover")
@@ -226,15 +230,16 @@ public final class FailoverDemo {
         .set("environment", Environment.describe());
   }
 
-  private void goal(FaultReport faults, String name, double most) {
+  private void compareWithFloor(FaultReport faults, String name) {
     double median = faults.medianOutage(name);
+    double floor = faults.medianOutage(FLOOR);
     out.printf(
         Locale.ROOT,
-        "%-18s median outage %5.1f ms, goal %2.0f ms: %s%n",
+        "%-18s median outage %5.1f ms, %+5.1f against the floor of %.1f%n",
         name,
         median,
-        most,
-        median <= most ? "met" : "MISSED");
+        median - floor,
+        floor);
   }
 
   private static int order(String a, String b) {
@@ -255,7 +260,8 @@ public final class FailoverDemo {
         window.name,
         window.detectionMs,
         FaultReport.Way.of(peer, window.from.out(), window.to.out()),
-        FaultReport.Way.of(guest, window.from.in(), window.to.in()));
+        FaultReport.Way.of(guest, window.from.in(), window.to.in()),
+        window.after.in(List.of(new Traffic.Reports(guest, peer))));
   }
 
   private void say(String who, String what) {

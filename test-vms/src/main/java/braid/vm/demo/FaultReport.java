@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -50,7 +51,12 @@ final class FaultReport {
   ///                    [#NO_DETECTION]: not measured
   /// @param out         guest to LAN
   /// @param in          LAN to guest
-  record Fault(String name, double detectionMs, Way out, Way in) {
+  /// @param after       the traffic that followed, null if not looked at
+  record Fault(String name, double detectionMs, Way out, Way in, Recovery.@Nullable Result after) {
+    Fault(String name, double detectionMs, Way out, Way in) {
+      this(name, detectionMs, out, in, null);
+    }
+
     double outageMs() {
       return Math.max(out.outageMs, in.outageMs);
     }
@@ -171,6 +177,13 @@ final class FaultReport {
           .put("duplicated", fault.out.duplicated + fault.in.duplicated);
       write(fault.out, one.putObject("guest_to_lan"));
       write(fault.in, one.putObject("lan_to_guest"));
+      Recovery.Result after = fault.after;
+      if (after != null) {
+        one.putObject("after")
+            .put("sent", after.sent())
+            .put("lost", after.lost())
+            .put("unbroken", after.unbroken());
+      }
     }
     return list;
   }

@@ -91,6 +91,11 @@ final class GuestTraffic {
     return udp.mark();
   }
 
+  /// Waits for the packets that show whether the UDP streams have recovered.
+  Recovery awaitRecovery() {
+    return Recovery.await(() -> List.of(mark()));
+  }
+
   /// Waits until both TCP streams have carried this many bytes.
   ///
   /// @throws TestbedException when the slower one stands still for two minutes

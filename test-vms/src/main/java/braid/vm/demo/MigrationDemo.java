@@ -39,7 +39,7 @@ public final class MigrationDemo {
   }
 
   /// A move, and the numbers that it lies between.
-  private record Window(String name, UdpProbe.Mark from, UdpProbe.Mark to) {}
+  private record Window(String name, UdpProbe.Mark from, UdpProbe.Mark to, Recovery after) {}
 
   private final PrintStream out;
   private final Timeline timeline;
@@ -111,7 +111,9 @@ public final class MigrationDemo {
       UdpProbe.Mark from = traffic.mark();
       int stood = vm.moveTo(scene.host(i % 2), postcopy);
       Deadline.pause(SETTLE);
-      windows.add(new Window(backend + (postcopy ? LATER : ""), from, traffic.mark()));
+      windows.add(
+          new Window(
+              backend + (postcopy ? LATER : ""), from, traffic.mark(), traffic.awaitRecovery()));
       timeline.say("moved", "to host " + (i % 2 + 1) + ", stood still for " + stood + " ms");
     }
     traffic.endTcp().stream()
@@ -126,7 +128,8 @@ public final class MigrationDemo {
               window.name,
               FaultReport.NO_DETECTION,
               FaultReport.Way.of(seen.peer(), window.from.out(), window.to.out()),
-              FaultReport.Way.of(seen.guest(), window.from.in(), window.to.in())));
+              FaultReport.Way.of(seen.guest(), window.from.in(), window.to.in()),
+              window.after.in(List.of(seen))));
     }
   }
 }
