@@ -146,7 +146,7 @@ final class BondKeys {
         field.number("frames-per-member", 0, 65_535, basis.framesPerMember()),
         field.duration("flowlet-gap", MS / 100, 10_000 * MS, basis.flowletGapNanos()),
         field.flag("local-first", basis.localFirst()),
-        field.number("local-full", 1, 100, basis.localFull()),
+        field.percent("local-full", 1, basis.localFull()),
         lag,
         receive);
   }
@@ -189,7 +189,7 @@ final class BondKeys {
   }
 
   private List<Monitor> monitors() {
-    List<String> named = field.items("monitors");
+    List<String> named = field.items("monitors").stream().map(Spelling::key).toList();
     for (String monitor : named) {
       if (monitor.equals("none")) {
         throw field.wrong(

@@ -133,12 +133,18 @@ public record BondSpec(
   /// removes the key. All of them are one change.
   ///
   /// @throws ConfigException when that is impossible
-  public BondSpec with(Map<String, String> changes) {
+  public BondSpec with(Map<String, String> typed) {
+    Map<String, String> changes = new LinkedHashMap<>();
+    typed.forEach(
+        (key, text) ->
+            changes.put(BondKeys.ALL.contains(Spelling.key(key)) ? Spelling.key(key) : key, text));
     Map<String, String> texts = sparse();
-    String mode = changes.get("mode");
-    if (mode != null && BondMode.texts().contains(mode)) {
-      // Keys that apply only in the old mode are removed.
-      texts.keySet().removeAll(BondKeys.unusedIn(BondMode.of(mode)));
+    String mode = LinuxBonding.value("mode", changes.getOrDefault("mode", ""));
+    for (BondMode next : BondMode.values()) {
+      if (Spelling.same(next.text(), mode)) {
+        // Keys that apply only in the old mode are removed.
+        texts.keySet().removeAll(BondKeys.unusedIn(next));
+      }
     }
     changes.forEach(
         (key, text) -> {

@@ -11,7 +11,13 @@ public final class ConfigException extends RuntimeException {
   /// @param problem what is wrong with which key
   /// @param remedy  what to write instead
   public ConfigException(String where, String problem, String remedy) {
-    this(where, problem + ". " + remedy);
+    this(
+        where,
+        problem
+            + ". "
+            + Spelling.invisible(problem)
+                .map(odd -> "It has " + odd + "; type it again. " + remedy)
+                .orElse(remedy));
   }
 
   /// An error whose message has problem and remedy.

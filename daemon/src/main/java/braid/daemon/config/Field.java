@@ -6,10 +6,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,11 +35,8 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
   private static final int NAME_MAX = 63;
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]*");
   private static final Pattern INTERFACE = Pattern.compile("[^\\s/:,=+%]+");
-  private static final Pattern MAC = Pattern.compile("[0-9a-fA-F]{2}(:[0-9a-fA-F]{2}){5}");
   private static final Pattern PCI =
       Pattern.compile("([0-9a-f]{4,}:)?[0-9a-f]{2}:[0-1][0-9a-f]\\.[0-7]");
-  private static final Pattern DURATION =
-      Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,6})?)(us|ms|s)?");
 
   /// Values whose relative paths start from the working directory.
   public Field(String what, String where, Map<String, Value> values) {
@@ -54,29 +54,46 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
 
   /// Refuses keys that are not among `known`, with the nearest known one.
   Field only(List<String> known) {
-    for (String key : values.keySet()) {
-      if (!known.contains(key)) {
-        throw wrong(
-            key, "unknown key '" + key + "' for " + what, DidYouMean.didYouMean(key, known));
-      }
-    }
+    Set<String> seen = new HashSet<>();
+    values.forEach(
+        (key, value) -> {
+          if (!known.contains(Spelling.key(key))) {
+            throw new ConfigException(
+                value.where(),
+                "unknown key '" + key + "' for " + what,
+                LinuxBonding.remedy(key, known).orElseGet(() -> DidYouMean.didYouMean(key, known)));
+          }
+          if (!seen.add(Spelling.key(key))) {
+            throw new ConfigException(
+                value.where(), "key '" + key + "' is given twice", "Keep one");
+          }
+        });
     return this;
+  }
+
+  /// The value of `key`, however that is spelt.
+  private @Nullable Value value(String key) {
+    return values.entrySet().stream()
+        .filter(entry -> Spelling.key(entry.getKey()).equals(Spelling.key(key)))
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .orElse(null);
   }
 
   /// `key` is given.
   boolean has(String key) {
-    return values.containsKey(key);
+    return value(key) != null;
   }
 
   /// The place of `key`.
   String at(String key) {
-    Value value = values.get(key);
+    Value value = value(key);
     return value == null ? where : value.where();
   }
 
   /// The text of `key`, or null when it is not given.
   @Nullable String text(String key) {
-    Value value = values.get(key);
+    Value value = value(key);
     return switch (value) {
       case null -> null;
       case Value.Text text -> {
@@ -118,27 +135,57 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
     return value == null ? otherwise : wholeNumber(key, value, min, max);
   }
 
+  /// The same, with or without '%'.
+  int percent(String key, int min, int otherwise) {
+    String value = text(key);
+    return value == null ? otherwise : wholeNumber(key, value.replaceFirst(" *%$", ""), min, 100);
+  }
+
+  /// A bit rate in Mbit/s from 1 on, or `otherwise`.
+  int megabits(String key, int max, int otherwise) {
+    String value = text(key);
+    return value == null
+        ? otherwise
+        : whole(Spelling.megabits(value), 1, max)
+            .orElseThrow(
+                () -> bad(key, value, range(1, max) + " in Mbit/s, or with a unit as in 2.5Gbit"));
+  }
+
+  /// A time in whole microseconds, which is also the unit of a number alone; or `otherwise`.
+  int micros(String key, int max, int otherwise) {
+    String value = text(key);
+    return value == null
+        ? otherwise
+        : whole(Spelling.nanos(value, 1_000).map(nanos -> nanos.movePointLeft(3)), 0, max)
+            .orElseThrow(() -> bad(key, value, range(0, max)));
+  }
+
   private int wholeNumber(String key, String value, int min, int max) {
-    try {
-      int number = Integer.parseInt(value);
-      if (number >= min && number <= max) {
-        return number;
-      }
-    } catch (NumberFormatException e) {
-      // Said below, with the range.
-    }
-    throw bad(key, value, "Give a whole number from " + min + " to " + max);
+    return whole(Spelling.number(value.strip()), min, max)
+        .orElseThrow(() -> bad(key, value, range(min, max)));
+  }
+
+  private static Optional<Integer> whole(Optional<BigDecimal> number, int min, int max) {
+    return number
+        .filter(one -> one.stripTrailingZeros().scale() <= 0 && within(one, min, max))
+        .map(BigDecimal::intValueExact);
+  }
+
+  private static boolean within(BigDecimal number, long min, long max) {
+    return number.compareTo(BigDecimal.valueOf(min)) >= 0
+        && number.compareTo(BigDecimal.valueOf(max)) <= 0;
+  }
+
+  private static String range(int min, int max) {
+    return "Give a whole number from " + min + " to " + max;
   }
 
   /// Yes or no, or `otherwise`.
   boolean flag(String key, boolean otherwise) {
     String value = text(key);
-    return switch (value) {
-      case null -> otherwise;
-      case "true", "on", "yes" -> true;
-      case "false", "off", "no" -> false;
-      default -> throw bad(key, value, "Give on or off");
-    };
+    return value == null
+        ? otherwise
+        : Spelling.flag(value).orElseThrow(() -> bad(key, value, "Give on or off"));
   }
 
   /// A duration in nanoseconds, or `otherwise`. Without a unit it is milliseconds.
@@ -147,19 +194,12 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
     if (value == null) {
       return otherwise;
     }
-    Matcher parts = DURATION.matcher(value);
-    if (parts.matches()) {
-      String unit = parts.group(2);
-      long nanos =
-          new BigDecimal(parts.group(1))
-              .multiply(
-                  BigDecimal.valueOf(
-                      "us".equals(unit) ? 1_000 : "s".equals(unit) ? 1_000_000_000 : 1_000_000))
-              .setScale(0, RoundingMode.HALF_UP)
-              .longValueExact();
-      if (nanos >= minNanos && nanos <= maxNanos) {
-        return nanos;
-      }
+    Optional<BigDecimal> nanos =
+        Spelling.nanos(value, 1_000_000)
+            .map(exact -> exact.setScale(0, RoundingMode.HALF_UP))
+            .filter(one -> within(one, minNanos, maxNanos));
+    if (nanos.isPresent()) {
+      return nanos.get().longValueExact();
     }
     throw bad(
         key,
@@ -192,7 +232,7 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
       return otherwise;
     }
     for (E constant : constants) {
-      if (name.apply(constant).equals(value)) {
+      if (Spelling.same(name.apply(constant), LinuxBonding.value(key, value))) {
         return constant;
       }
     }
@@ -205,15 +245,15 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /// A list: YAML's, a single value, or an option's words with '+' between them. Empty when it is
+  /// A list: YAML's, a single value, or words with '+', ',' or ' ' between them. Empty when it is
   /// not given.
   public List<String> items(String key) {
-    Value value = values.get(key);
+    Value value = value(key);
     List<String> items =
         switch (value) {
           case null -> List.of();
           case Value.Items list -> list.items().stream().map(Value.Text::text).toList();
-          case Value.Text _ -> List.of(text(key, "").split("\\+", -1));
+          case Value.Text _ -> Spelling.list(text(key, ""));
           case Value.Pairs _ ->
               throw wrong(key, key + " should be a list", "Write " + key + ": [ONE, TWO, ...]");
         };
@@ -240,13 +280,14 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
   /// Names with a text each: YAML's mapping, or a list of `NAME` `between` `TEXT`.
   Map<String, String> texts(String key, char between) {
     Map<String, String> texts = new LinkedHashMap<>();
-    if (values.get(key) instanceof Value.Pairs map) {
+    if (value(key) instanceof Value.Pairs map) {
       map.pairs().forEach((name, text) -> texts.put(name, text.text()));
       return texts;
     }
     for (String pair : items(key)) {
       int at = pair.indexOf(between);
-      if (at <= 0 || texts.put(pair.substring(0, at), pair.substring(at + 1)) != null) {
+      if (at <= 0
+          || texts.put(pair.substring(0, at).strip(), pair.substring(at + 1).strip()) != null) {
         throw wrong(
             key,
             "'" + pair + "' in '" + key + "' of " + what + " is not NAME" + between + "VALUE",
@@ -268,13 +309,9 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
   }
 
   private long macOf(String key, String value) {
-    if (MAC.matcher(value).matches()) {
-      long mac = Long.parseLong(value.replace(":", ""), 16);
-      if (mac != 0 && (mac >> 40 & 1) == 0) {
-        return mac;
-      }
-    }
-    throw bad(key, value, "Give a unicast MAC address such as 02:00:00:00:00:01");
+    return Spelling.mac(value)
+        .filter(mac -> mac != 0 && (mac >> 40 & 1) == 0)
+        .orElseThrow(() -> bad(key, value, "Give a unicast MAC address such as 02:00:00:00:00:01"));
   }
 
   /// A host and a port, or null.

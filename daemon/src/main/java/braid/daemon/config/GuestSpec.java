@@ -97,11 +97,11 @@ public record GuestSpec(
         field.number("mtu", 68, 65_535, 1500),
         field.number("queues", 1, QUEUES_MAX, 1),
         field.number("vlan", 1, 4094, 0),
-        field.number("rate", 1, RATE_MAX, 0),
+        field.megabits("rate", RATE_MAX, 0),
         field.flag("anti-spoof", true),
         field.macs("allow"),
         field.path("pcap"),
-        field.number("drop", 0, 100, 0));
+        field.percent("drop", 0, 0));
   }
 
   private static SocketSpec access(Field field, Mode mode) {

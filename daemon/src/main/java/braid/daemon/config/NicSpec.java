@@ -95,7 +95,7 @@ public record NicSpec(
         interfaceName(name, kind, field),
         field.optionalInterface("bridge"),
         field.optionalInterface("uplink"),
-        field.number("speed", 1, SPEED_MAX, 0),
+        field.megabits("speed", SPEED_MAX, 0),
         field.mac("mac", 0),
         field.number("mtu", 68, 65_535, 0),
         field.choice("addresses", Addresses.class, Addresses.KEEP));

@@ -4,6 +4,7 @@ import braid.port.Failures;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,11 +12,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.composer.Composer;
+import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
@@ -59,14 +62,19 @@ public final class NodeYaml {
   private static final List<String> SCALARS = List.of("node", "workers", "spin");
 
   private static final int SIZE_MAX = 1 << 20;
+  private static final int ALIASES_MAX = 10_000;
   private static final String BYTE_ORDER_MARK = "\ufeff";
 
   private final Path file;
+  private final String text;
+  private final YamlMappings mappings;
   private final SourceLocations places;
   private final Map<String, Node> top = new LinkedHashMap<>();
 
-  private NodeYaml(Path file, SourceLocations places) {
+  private NodeYaml(Path file, String text, SourceLocations places) {
     this.file = file;
+    this.text = text;
+    this.mappings = new YamlMappings(file);
     this.places = places;
   }
 
@@ -79,9 +87,45 @@ public final class NodeYaml {
 
   /// The same, with the places for later checks.
   public static Written written(Path file) {
+    String text = textOf(file);
+    try {
+      return written(file, text);
+    } catch (ConfigException wrong) {
+      throw cause(file, text, wrong);
+    }
+  }
+
+  private static Written written(Path file, String text) {
     SourceLocations places = new SourceLocations(file.toString());
-    NodeConfig config = new NodeYaml(file, places).parse(textOf(file));
+    NodeConfig config = new NodeYaml(file, text, places).parse();
     return new Written(NodeChecks.checked(config, places), places);
+  }
+
+  /// A no-break space is no indentation, and shows as any error on any line. It is the cause if the
+  /// error goes with it.
+  private static ConfigException cause(Path file, String text, ConfigException wrong) {
+    List<String> lines = text.lines().map(line -> line.replaceFirst("(^| )#.*", "")).toList();
+    for (int i = 0; i < lines.size(); i++) {
+      Optional<String> odd = Spelling.invisible(lines.get(i));
+      if (odd.isPresent()) {
+        return fails(file, Spelling.INVISIBLE.matcher(text).replaceAll(" "), wrong)
+            ? wrong
+            : new ConfigException(
+                file + ":" + (i + 1),
+                "this line has " + odd.get(),
+                "Replace each by a plain space, or remove it");
+      }
+    }
+    return wrong;
+  }
+
+  private static boolean fails(Path file, String text, ConfigException wrong) {
+    try {
+      Written _ = written(file, text);
+      return false;
+    } catch (ConfigException other) {
+      return Objects.equals(other.getMessage(), wrong.getMessage());
+    }
   }
 
   /// The whole text, without a byte order mark.
@@ -95,7 +139,10 @@ public final class NodeYaml {
             "is longer than " + (SIZE_MAX >> 10) + " KiB, so it is not the configuration of a node",
             "Give the right file");
       }
-      String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+      // The byte order mark of UTF-16, as Windows PowerShell writes files.
+      boolean wide = bytes.length > 1 && (bytes[0] & 0xfe) == 0xfe && (bytes[0] ^ bytes[1]) == 1;
+      Charset charset = wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+      String text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
       return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
     } catch (IOException e) {
       throw new ConfigException(
@@ -105,8 +152,8 @@ public final class NodeYaml {
     }
   }
 
-  private NodeConfig parse(String text) {
-    Field scalars = topLevel(root(text));
+  private NodeConfig parse() {
+    Field scalars = topLevel(root());
     FabricSpec fabric = one("fabric", "", FabricSpec::read);
     DirectorySpec directory = one("directory", "", DirectorySpec::read);
     return new NodeConfig(
@@ -122,7 +169,7 @@ public final class NodeYaml {
         one("metrics", "listen", field -> listen(field, "127.0.0.1:9440")),
         one("ui", "listen", field -> listen(field, "127.0.0.1:9441")),
         scalars.number("workers", 1, NodeConfig.WORKERS_MAX, 1),
-        scalars.number("spin", 0, NodeConfig.SPIN_MAX_MICROS, NodeConfig.SPIN_DEFAULT_MICROS));
+        scalars.micros("spin", NodeConfig.SPIN_MAX_MICROS, NodeConfig.SPIN_DEFAULT_MICROS));
   }
 
   private static Path control(Field field) {
@@ -135,8 +182,12 @@ public final class NodeYaml {
     return field.hostPort("listen");
   }
 
-  private Node root(String text) {
-    LoadSettings settings = LoadSettings.builder().setLabel(file.toString()).build();
+  private Node root() {
+    LoadSettings settings =
+        LoadSettings.builder()
+            .setLabel(file.toString())
+            .setMaxAliasesForCollections(ALIASES_MAX)
+            .build();
     try {
       Optional<Node> composed =
           new Composer(settings, new ParserImpl(settings, new StreamReader(settings, text)))
@@ -174,18 +225,21 @@ public final class NodeYaml {
   /// @return those with a single value, and the unknown ones
   private Field topLevel(Node root) {
     Map<String, Value> scalars = new LinkedHashMap<>();
-    for (NodeTuple entry : mapping(root, "the file").getValue()) {
-      String key = scalar(entry.getKeyNode(), "a key").text();
+    for (NodeTuple entry : mappings.entries(root, "the file")) {
+      String typed = scalar(entry.getKeyNode(), "a key").text();
+      String key = Spelling.key(typed);
       if (top.put(key, entry.getValueNode()) != null) {
         throw new ConfigException(
-            at(entry.getKeyNode()), "key '" + key + "' is given twice", "Keep one");
+            at(entry.getKeyNode()), "key '" + typed + "' is given twice", "Keep one");
       }
-      if (!TOP.contains(key)) {
-        scalars.put(key, new Value.Text("", at(entry.getKeyNode())));
-      } else if (SCALARS.contains(key)) {
+      if (SCALARS.contains(key)) {
         scalars.put(key, scalar(entry.getValueNode(), key));
+      } else if (!TOP.contains(key) && !isTemplate(key, entry.getValueNode())) {
+        scalars.put(typed, new Value.Text("", at(entry.getKeyNode())));
       }
     }
+    // A section whose lines are all commented out.
+    top.values().removeIf(node -> node instanceof ScalarNode one && valueOf(one).isEmpty());
     return new Field("the file", file.toString(), scalars, folder()).only(TOP);
   }
 
@@ -216,7 +270,7 @@ public final class NodeYaml {
       return List.of();
     }
     List<T> things = new ArrayList<>();
-    for (NodeTuple entry : mapping(node, key).getValue()) {
+    for (NodeTuple entry : mappings.entries(node, key)) {
       String name = scalar(entry.getKeyNode(), "the name of a " + what).text();
       String thing = what + " " + name;
       places.put(thing, at(entry.getKeyNode()));
@@ -227,14 +281,32 @@ public final class NodeYaml {
 
   private Field field(String what, Node node, String where) {
     Map<String, Value> values = new LinkedHashMap<>();
-    for (NodeTuple pair : mapping(node, what).getValue()) {
+    String last = "";
+    for (NodeTuple pair : mappings.entries(node, what)) {
       String key = scalar(pair.getKeyNode(), "a key of " + what).text();
+      if (Spelling.isList(last) && isWord(pair) && values.get(last) instanceof Value.Text list) {
+        values.put(last, new Value.Text(list.text() + "," + key, list.where()));
+        continue;
+      }
       if (values.put(key, value(key, pair)) != null) {
         throw new ConfigException(
             at(pair.getKeyNode()), "key '" + key + "' is given twice", "Keep one");
       }
+      last = key;
     }
     return new Field(what, where, values, folder());
+  }
+
+  /// No colon follows: to YAML, `{members: left, right}` has a key `right`.
+  private boolean isWord(NodeTuple pair) {
+    int end = pair.getKeyNode().getEndMark().map(Mark::getIndex).orElse(0);
+    return !text.substring(text.offsetByCodePoints(0, end)).stripLeading().startsWith(":");
+  }
+
+  /// A key at the top that is only there to be merged elsewhere.
+  private boolean isTemplate(String key, Node value) {
+    return key.startsWith("x-")
+        || value.getAnchor().filter(anchor -> text.contains("*" + anchor.getValue())).isPresent();
   }
 
   /// The folder for relative paths in the file; null: the working directory, as for the file
@@ -254,7 +326,7 @@ public final class NodeYaml {
               where);
       case MappingNode map -> {
         Map<String, Value.Text> pairs = new LinkedHashMap<>();
-        for (NodeTuple entry : map.getValue()) {
+        for (NodeTuple entry : mappings.entries(map, key)) {
           String name = scalar(entry.getKeyNode(), "a name in " + key).text();
           if (pairs.put(name, scalar(entry.getValueNode(), name + " in " + key)) != null) {
             throw new ConfigException(
@@ -265,14 +337,6 @@ public final class NodeYaml {
       }
       default -> throw new ConfigException(where, key + " is an alias", "Write it out");
     };
-  }
-
-  private MappingNode mapping(Node node, String what) {
-    if (node instanceof MappingNode mapping) {
-      return mapping;
-    }
-    throw new ConfigException(
-        at(node), what + " should be a mapping", "Write NAME: {KEY: VALUE, ...}");
   }
 
   private Value.Text scalar(Node node, String what) {
@@ -290,6 +354,6 @@ public final class NodeYaml {
   }
 
   private String at(Node node) {
-    return file + ":" + node.getStartMark().map(m -> m.getLine() + 1).orElse(1);
+    return mappings.at(node);
   }
 }

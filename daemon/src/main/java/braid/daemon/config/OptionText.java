@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 /// @param name  the configured thing's name, empty where it has none
 /// @param field its keys
 record OptionText(String name, Field field) {
-  private static final Pattern KEY = Pattern.compile("[a-z][a-z-]*");
+  private static final Pattern KEY = Pattern.compile(" *[A-Za-z][A-Za-z_-]* *");
 
   /// An option that names a thing: `--nic a0=tap:brd-a0,bridge=br0`.
   ///
@@ -38,29 +38,37 @@ record OptionText(String name, Field field) {
   }
 
   private static Map<String, Value> pairs(String where, String text, List<String> first) {
-    Map<String, Value> values = new LinkedHashMap<>();
-    boolean beginning = true;
+    Map<String, String> texts = new LinkedHashMap<>();
+    String key = "";
     for (String part : text.split(",", -1)) {
       int equals = part.indexOf('=');
-      boolean bare = beginning && (equals < 0 || !KEY.matcher(part.substring(0, equals)).matches());
-      if (!bare && equals <= 0) {
+      String value;
+      if (texts.isEmpty() && (equals < 0 || !KEY.matcher(part.substring(0, equals)).matches())) {
+        key = keyOf(part, first);
+        value = begins(part, key) ? part.substring(key.length() + 1) : part;
+      } else if (equals > 0) {
+        key = part.substring(0, equals).strip();
+        value = part.substring(equals + 1).strip();
+      } else if (equals < 0 && Spelling.isList(key)) {
+        value = texts.remove(key) + "," + part;
+      } else {
         throw new ConfigException(
             where, "'" + part + "' is not KEY=VALUE", "Separate pairs by commas");
       }
-      String key = bare ? keyOf(part, first) : part.substring(0, equals);
-      String value = bare && !part.startsWith(key + ":") ? part : part.substring(key.length() + 1);
-      if (values.put(key, new Value.Text(value, where)) != null) {
+      if (texts.put(key, value) != null) {
         throw new ConfigException(where, "key '" + key + "' is given twice", "Keep one");
       }
-      beginning = false;
     }
+    Map<String, Value> values = new LinkedHashMap<>();
+    texts.forEach((name, value) -> values.put(name, new Value.Text(value, where)));
     return values;
   }
 
+  private static boolean begins(String part, String key) {
+    return part.regionMatches(true, 0, key + ":", 0, key.length() + 1);
+  }
+
   private static String keyOf(String part, List<String> first) {
-    return first.stream()
-        .filter(key -> part.startsWith(key + ":"))
-        .findFirst()
-        .orElse(first.getFirst());
+    return first.stream().filter(key -> begins(part, key)).findFirst().orElse(first.getFirst());
   }
 }

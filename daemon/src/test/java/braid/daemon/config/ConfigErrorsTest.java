@@ -282,7 +282,7 @@ class ConfigErrorsTest {
     unreadable(file, "not YAML");
     Files.writeString(file, "a: " + "[".repeat(200_000));
     unreadable(file, "");
-    Files.writeString(file, "a: &a [x]\nb: [" + "*a, ".repeat(200) + "*a]\n");
+    Files.writeString(file, "a: &a [x]\nb: [" + "*a, ".repeat(10_000) + "*a]\n");
     unreadable(file, "not YAML");
     Files.writeString(file, "nics: &n {a0: *n}\nguests: {}\n");
     unreadable(file, "should be a single value");
@@ -326,7 +326,7 @@ class ConfigErrorsTest {
             + " file can have",
         "nics: {a0: {tap: t, mtu: 99999999999}};guests: {vm1: {socket: /s, nic: a0}} | Give a whole"
             + " number from 68",
-        "nics: {a0: {tap: t, speed: 10G}};guests: {vm1: {socket: /s, nic: a0}} | Give a whole"
+        "nics: {a0: {tap: t, speed: 10GB}};guests: {vm1: {socket: /s, nic: a0}} | Give a whole"
             + " number from 1",
         "nics: {a0: {tap: t, bridge: t}};guests: {vm1: {socket: /s, nic: a0}} | the bridge of nic"
             + " 'a0' is t, which is the TAP of nic 'a0'",
