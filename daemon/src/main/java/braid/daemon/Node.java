@@ -22,6 +22,7 @@ import braid.daemon.diagnosis.Diagnosis;
 import braid.daemon.diagnosis.HealthEvents;
 import braid.daemon.diagnosis.NodeViews;
 import braid.daemon.guest.GuestUnit;
+import braid.daemon.guest.VhostAttachment;
 import braid.daemon.host.Preflight;
 import braid.daemon.host.SocketFiles;
 import braid.daemon.runtime.ClosingStack;
@@ -272,9 +273,9 @@ public final class Node implements NodeControl, AutoCloseable {
     boolean handled =
         MemoryFaults.handle(
             fault,
-            wiring.guests().stream()
+            wiring.vhosts().stream()
                 .filter(guest -> guest.device().has(on.worker()))
-                .map(GuestUnit::server)
+                .map(VhostAttachment::server)
                 .toList());
     if (!handled) {
       threads.fail();

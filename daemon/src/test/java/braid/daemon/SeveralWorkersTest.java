@@ -129,6 +129,8 @@ class SeveralWorkersTest {
         .filter(each -> each.spec().name().equals(guest))
         .findFirst()
         .orElseThrow()
+        .vhost()
+        .orElseThrow()
         .device()
         .owner(0);
   }

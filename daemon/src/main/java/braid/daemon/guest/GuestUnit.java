@@ -13,16 +13,9 @@ import braid.daemon.runtime.CounterText;
 import braid.daemon.runtime.LinkWatch;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.SwitchUsers;
-import braid.host.NetDevice;
-import braid.host.SentLedger;
-import braid.host.SpreadDevice;
-import braid.host.session.VhostUserEndpoint;
-import braid.kernel.SocketAccess;
-import braid.kernel.SocketFolder;
 import braid.nic.KernelPort;
 import braid.port.Cable;
 import braid.port.CapturePort;
-import braid.port.Clock;
 import braid.port.Counter;
 import braid.port.Failures;
 import braid.port.FaultyPort;
@@ -45,14 +38,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A guest in the running wiring: its device, and the way to the bond or NIC behind it.
+/// A guest in the running wiring: its [Attachment], and the way to the bond or NIC behind it.
 ///
 /// ```
-///   VMM ── vhost-user ── QueuePair ── MepPort ── SourceLock ── CapturePort ── Cable ── SwitchPort
-///                           (ThreadPipe)  (FaultyPort)
+///   Attachment ── MepPort ── (FaultyPort) ── SourceLock ── CapturePort ── Cable ── SwitchPort
 /// ```
-/// Its queues may have other workers than the switch ([SpreadDevice]); a [braid.port.ThreadPipe] is
-/// between them then.
 ///
 /// **Thread**: the control thread, except methods marked as the worker's.
 public final class GuestUnit {
@@ -61,24 +51,20 @@ public final class GuestUnit {
   private static final int COPY_FRAMES = 64;
 
   private static final long MEGABIT = 1_000_000;
-  private static final List<String> HANG_UPS = List.of("protocol_errors", "memory_lost");
 
   private final NodeThreads threads;
   private final String node;
   private final ClosingStack undo = new ClosingStack(LOG);
-  private final SpreadDevice device;
-  private final Port port;
+  private final Attachment attachment;
   private final MepPort mep;
   private final SourceLock lock;
   private final CapturePort point;
-  private final VhostUserEndpoint server;
   private final LinkWatch watch;
   private final BiConsumer<GuestUnit, Boolean> attached;
   private volatile GuestSpec spec;
-  private volatile SocketAccess access;
   private volatile String refusal = "";
 
-  /// The session in which it was refused.
+  /// The connection in which it was refused.
   private long refusedIn;
 
   /// The guest's address, configured or learned; 0 while unknown.
@@ -97,14 +83,13 @@ public final class GuestUnit {
     this.threads = threads;
     this.node = node;
     this.spec = spec;
-    this.access = spec.access().resolve(spec, spec.toString());
     this.users = users;
     this.attached = attached;
     this.address = spec.learns() ? 0 : spec.deviceMac(node);
-    this.device = threads.device(spec.name(), spec.queues(), from);
-    device.parts().forEach(part -> part.device().addresses(this::mayTake));
-    this.port = threads.port(device);
-    undo.own(device::close);
+    this.attachment =
+        new VhostAttachment(
+            threads, from, spec, spec.deviceMac(node), this::mayTake, this::hangsUpOnLinkDown);
+    Port port = attachment.port();
     ControlFrames control = ControlFrames.of(CONTROL_FRAMES);
     undo.own(() -> control.retire(threads));
     this.mep =
@@ -114,21 +99,15 @@ public final class GuestUnit {
             MacAddresses.of(node + "/" + spec.name() + "@" + spec.behind()),
             control.pool(),
             threads.clock());
-    this.server =
-        new VhostUserEndpoint(
-            new VhostUserEndpoint.Settings(
-                spec.name(),
-                spec.socket(),
-                spec.mode() == GuestSpec.Mode.CLIENT,
-                NetDevice.of(spec.deviceMac(node), spec.mtu(), spec.queues())),
-            device,
-            Clock.SYSTEM,
-            // A guest with a continuity check learns it from that, sooner than from a closed
-            // socket. A refused guest would reconnect at once and be refused again.
-            () -> !refused() && !threads.call(mep::speaking));
     this.lock = new SourceLock(wrapped(mep), mep::speaking, this::learned, this::released);
     this.point = new CapturePort(lock);
     this.watch = new LinkWatch(port, this::deviceChanged);
+  }
+
+  /// A guest with a continuity check learns of the link from that, sooner than from a closed
+  /// socket. A refused guest would reconnect at once and be refused again.
+  private boolean hangsUpOnLinkDown() {
+    return !refused() && !threads.call(mep::speaking);
   }
 
   /// On a worker: the guest's driver may change its address to that.
@@ -156,6 +135,7 @@ public final class GuestUnit {
       unit.plugIn();
       threads.run(() -> threads.worker().add(unit.watch));
     } catch (RuntimeException e) {
+      unit.attachment.close();
       unit.undo.close();
       throw e;
     }
@@ -164,35 +144,14 @@ public final class GuestUnit {
 
   /// From now on front-ends can connect.
   public void start() {
-    directoryOf(spec.socket());
-    SentLedger.beside(spec.socket(), spec.queues())
-        .ifPresent(
-            ledger -> {
-              undo.own(ledger);
-              device.ledger(ledger);
-            });
-    server.access(access);
-    server.link(linkToShow(threads.call(users::link)));
-    server.start();
+    attachment.link(linkToShow(threads.call(users::link)));
+    attachment.start();
   }
 
   /// Whether the users who may connect can reach its socket. Empty when a front-end has connected,
   /// or when the front-end makes the socket.
   public Optional<SocketReach> reach() {
-    return spec.mode() == GuestSpec.Mode.CLIENT || server.connected()
-        ? Optional.empty()
-        : Optional.of(SocketReach.of(spec.socket(), spec.access(), access));
-  }
-
-  private static void directoryOf(Path socket) {
-    try {
-      SocketFolder.open(socket);
-    } catch (IOException e) {
-      throw new ConfigException(
-          "socket " + socket,
-          "its directory cannot be made: " + Failures.words(e),
-          "Choose another place");
-    }
+    return vhost().flatMap(VhostAttachment::reach);
   }
 
   /// Adds the configured debugging ports between guest and switch.
@@ -325,7 +284,7 @@ public final class GuestUnit {
   private void linkChanged(LinkState state) {
     // The guest's own continuity check first, because it is the fastest way.
     mep.uplink(state);
-    threads.later(() -> server.link(linkToShow(state)));
+    threads.later(() -> attachment.link(linkToShow(state)));
   }
 
   private LinkState linkToShow(LinkState state) {
@@ -369,7 +328,7 @@ public final class GuestUnit {
   /// Ends the refusal of a guest whose front-end is gone; also called periodically, because the
   /// front-end may go long after the driver.
   public void settle() {
-    if (refused() && (server.sessions() != refusedIn || !server.connected())) {
+    if (refused() && (refusedIn == 0 || attachment.connection() != refusedIn)) {
       left();
     }
   }
@@ -377,14 +336,10 @@ public final class GuestUnit {
   /// Applies the next configuration while the guest goes on: only parts outside the device may
   /// differ ([GuestSpec#sameDevice]).
   public void rewire(GuestSpec next, SwitchUsers other) {
-    if (!next.access().equals(spec.access())) {
-      SocketAccess given = next.access().resolve(next, next.toString());
-      server.access(given);
-      access = given;
-      if (next.access(spec.access()).equals(spec)) {
-        spec = next;
-        return;
-      }
+    attachment.reconfigure(next);
+    if (!next.equals(spec) && next.access(spec.access()).equals(spec)) {
+      spec = next;
+      return;
     }
     unplug();
     spec = next;
@@ -404,7 +359,7 @@ public final class GuestUnit {
     }
     boolean before = refused();
     refusal = why;
-    refusedIn = server.sessions();
+    refusedIn = attachment.connection();
     if (!why.isEmpty()) {
       threads.events().publish(new NodeEvent.GuestRefused(spec.name(), why));
     }
@@ -413,16 +368,16 @@ public final class GuestUnit {
     }
     if (refused()) {
       unplug();
-      server.link(LinkState.DOWN);
+      attachment.link(LinkState.DOWN);
     } else {
-      device.forget();
+      attachment.discard();
       plugIn();
       LinkState behind = threads.call(users::link);
       if (!behind.up()) {
         // A refused guest was not notified of link changes, so the server must see this as a
         // change.
-        server.link(LinkState.UP);
-        server.link(behind);
+        attachment.link(LinkState.UP);
+        attachment.link(behind);
       }
       LOG.info("{}: is allowed on the network", spec);
     }
@@ -452,9 +407,9 @@ public final class GuestUnit {
     return point.link().up();
   }
 
-  /// Its device, which the guests' workers share.
-  public SpreadDevice device() {
-    return device;
+  /// Its attachment, if that is a vhost-user socket; any thread.
+  public Optional<VhostAttachment> vhost() {
+    return attachment instanceof VhostAttachment vhost ? Optional.of(vhost) : Optional.empty();
   }
 
   /// Where its frames can be captured.
@@ -462,42 +417,29 @@ public final class GuestUnit {
     return point;
   }
 
-  /// The endpoint for its front-end.
-  public VhostUserEndpoint server() {
-    return server;
-  }
-
   /// How often its session ended because of the front-end's faults; any thread.
   public long hungUp() {
-    return server.counters().stream()
-        .filter(counter -> HANG_UPS.contains(counter.name()))
-        .mapToLong(Counter::get)
-        .sum();
+    return vhost().map(VhostAttachment::hungUp).orElse(0L);
   }
 
-  /// The device and its server's counters, for the log.
+  /// Its attachment's counters, for the log.
   public String counted() {
-    List<Counter> all = new ArrayList<>(port.counters().all());
-    all.addAll(server.counters());
+    List<Counter> all = new ArrayList<>(attachment.port().counters().all());
+    all.addAll(attachment.counters());
     return CounterText.text(all);
   }
 
   /// Ends its session and removes it.
   public void close() {
-    server.close();
     unplug();
+    attachment.close();
     threads.run(() -> threads.worker().remove(watch));
     undo.close();
   }
 
   /// Its line at the start.
   public String describe() {
-    return "guest " + spec.name() + " at " + spec.socket() + " on " + spec.behind();
-  }
-
-  /// The device as a port, for status.
-  List<Port> ports() {
-    return List.of(port);
+    return "guest " + spec.name() + " at " + attachment.location() + " on " + spec.behind();
   }
 
   @Override

@@ -5,6 +5,7 @@ import braid.control.Json;
 import braid.control.RefusedException;
 import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
+import braid.daemon.guest.GuestUnit;
 import braid.daemon.runtime.PrivateFolder;
 import braid.host.session.Inherited;
 import braid.kernel.Fd;
@@ -137,8 +138,12 @@ public final class Predecessor implements AutoCloseable {
             : Tap.of(fd, String.valueOf(spec.made())));
   }
 
-  /// The session of a guest, if it is connected. Once.
-  public Optional<Inherited> guest(String name) {
+  /// Gives a guest that has not started its session, if it is connected. Once.
+  public void resume(GuestUnit unit) {
+    unit.vhost().ifPresent(vhost -> guest(unit.spec().name()).ifPresent(vhost.server()::inherit));
+  }
+
+  private Optional<Inherited> guest(String name) {
     Guest guest = guests.get(name);
     if (guest == null) {
       return Optional.empty();

@@ -107,7 +107,10 @@ public final class Successor implements AutoCloseable {
           .ifPresent(wire -> to.say(List.of(wire), List.of("nic", Predecessor.key(nic.spec()))));
     }
     for (GuestUnit guest : guests) {
-      guest.server().depart().ifPresent(session -> offer(guest, session));
+      guest
+          .vhost()
+          .flatMap(vhost -> vhost.server().depart())
+          .ifPresent(session -> offer(guest, session));
     }
     to.say(List.of(), List.of("ready"));
     HandOverSocket.Line _ = to.hear();
@@ -145,7 +148,7 @@ public final class Successor implements AutoCloseable {
           one.tells.close();
           one.session.stay();
         });
-    guests.forEach(guest -> guest.server().stay());
+    guests.forEach(guest -> guest.vhost().ifPresent(vhost -> vhost.server().stay()));
   }
 
   /// From here on there is no way back.

@@ -15,6 +15,7 @@ import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.guest.PairBalance;
+import braid.daemon.guest.VhostAttachment;
 import braid.daemon.host.Neighbours;
 import braid.daemon.runtime.CounterText;
 import braid.daemon.runtime.NodeThreads;
@@ -26,6 +27,7 @@ import braid.daemon.vtd.Lending;
 import braid.daemon.vtd.VfioUplink;
 import braid.directory.NicMap;
 import braid.directory.NicRecord;
+import braid.host.SpreadDevice;
 import braid.host.memory.Region;
 import braid.kernel.LinuxException;
 import braid.kernel.net.FrameFile;
@@ -93,6 +95,11 @@ public final class Wiring {
     return guests.values();
   }
 
+  /// The guests on vhost-user sockets; any thread.
+  public List<VhostAttachment> vhosts() {
+    return guests.values().stream().flatMap(guest -> guest.vhost().stream()).toList();
+  }
+
   /// The guests and where they are, in a line; any thread.
   public String describe() {
     return guests.values().stream().map(GuestUnit::describe).collect(Collectors.joining(", "));
@@ -156,7 +163,7 @@ public final class Wiring {
     for (GuestUnit guest : fresh) {
       if (before != null) {
         threads.run(() -> guest.hold(true));
-        before.guest(guest.spec().name()).ifPresent(guest.server()::inherit);
+        before.resume(guest);
       }
       attempt(problems, guest, guest::start);
     }
@@ -256,12 +263,16 @@ public final class Wiring {
   private List<PairBalance.Pair> pairs() {
     List<PairBalance.Pair> all = new ArrayList<>();
     for (GuestUnit guest : guests.values()) {
-      long[] work = guest.device().work();
-      for (int i = 0; i < work.length; i++) {
-        all.add(new PairBalance.Pair(guest.spec().name(), i, guest.device().owner(i), work[i]));
-      }
+      guest.vhost().ifPresent(vhost -> addPairs(all, guest.spec().name(), vhost.device()));
     }
     return all;
+  }
+
+  private static void addPairs(List<PairBalance.Pair> all, String guest, SpreadDevice device) {
+    long[] work = device.work();
+    for (int i = 0; i < work.length; i++) {
+      all.add(new PairBalance.Pair(guest, i, device.owner(i), work[i]));
+    }
   }
 
   /// Once a second: evens out what the guests' workers have to do.
@@ -270,7 +281,8 @@ public final class Wiring {
         .next(pairs(), threads.guestWorkers().size())
         .ifPresent(
             move -> {
-              boolean moved = unit(guests, move.guest()).server().move(move.index(), move.to());
+              VhostAttachment vhost = unit(guests, move.guest()).vhost().orElseThrow();
+              boolean moved = vhost.server().move(move.index(), move.to());
               LOG.debug("{}: {}", move, moved ? "done" : "its session is busy");
             });
   }
@@ -282,10 +294,9 @@ public final class Wiring {
         nics.values().stream().flatMap(nic -> nic.device().stream()).toList();
     if (!devices.isEmpty() && threads.guestWorkers().size() == 1) {
       List<Region> memory = new ArrayList<>();
-      guests
-          .values()
-          .forEach(
-              guest -> memory.addAll(threads.call(() -> guest.device().first().space().use())));
+      for (VhostAttachment vhost : vhosts()) {
+        memory.addAll(threads.call(() -> vhost.device().first().space().use()));
+      }
       lending.follow(devices, memory);
     }
   }
