@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param users         guests and bonds of its own node that use it, sorted; a single one owns it
 /// @param addresses     all addresses of its node's fabric, if the node takes standby connections;
 ///     otherwise empty. At most [NodeAddress#MAX]
+/// @param lan           what its node knows of the LAN behind it
 public record NicRecord(
     String node,
     String nic,
@@ -34,7 +35,8 @@ public record NicRecord(
     int loadPercent,
     @Nullable Endpoint fabricAddress,
     List<String> users,
-    List<NodeAddress> addresses) {
+    List<NodeAddress> addresses,
+    NicLan lan) {
 
   /// Longest name or word in a record, characters.
   public static final int TEXT_MAX = 63;
@@ -43,7 +45,7 @@ public record NicRecord(
   public static final int LIST_MAX = 64;
 
   /// Highest MAC address.
-  private static final long MAC_MAX = 0xFFFF_FFFF_FFFFL;
+  static final long MAC_MAX = 0xFFFF_FFFF_FFFFL;
 
   private static final int MTU_MIN = 68; // RFC 791: every IPv4 link takes this
   private static final int MTU_MAX = 0xFFFF;
@@ -88,7 +90,8 @@ public record NicRecord(
         loadPercent,
         fabricAddress,
         users,
-        List.of());
+        List.of(),
+        NicLan.UNKNOWN);
   }
 
   /// The same NIC with other addresses of its node.
@@ -105,7 +108,26 @@ public record NicRecord(
         loadPercent,
         fabricAddress,
         users,
-        all);
+        all,
+        lan);
+  }
+
+  /// The same NIC with other knowledge of its LAN.
+  public NicRecord with(NicLan known) {
+    return new NicRecord(
+        node,
+        nic,
+        mac,
+        kind,
+        speedMbps,
+        carrier,
+        mtu,
+        offloads,
+        loadPercent,
+        fabricAddress,
+        users,
+        addresses,
+        known);
   }
 
   /// Its name among those of all nodes, `NODE/NIC`.
@@ -127,7 +149,8 @@ public record NicRecord(
         percent,
         fabricAddress,
         users,
-        addresses);
+        addresses,
+        lan);
   }
 
   private static List<String> words(String what, List<String> words) {

@@ -98,6 +98,9 @@ record Publication(String node, long incarnation, long sequence, List<NicRecord>
       nic.addresses().forEach(each -> each.write(json));
       json.writeEndArray();
     }
+    if (!nic.lan().equals(NicLan.UNKNOWN)) {
+      nic.lan().write(json);
+    }
     json.writeEndObject();
   }
 
@@ -161,6 +164,7 @@ record Publication(String node, long incarnation, long sequence, List<NicRecord>
             ? one(values, Endpoint.parse(JsonFields.get(nic, "fabric_address", String.class)))
             : null,
         one(values, NicRecord.sorted(JsonFields.words(nic, "users"))),
-        one(values, NodeAddress.read(nic)));
+        one(values, NodeAddress.read(nic)),
+        NicLan.read(nic));
   }
 }

@@ -1,0 +1,137 @@
+package braid.directory;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+
+/// What a node knows of the LAN behind one of its NICs, and how other NICs send it beacons.
+///
+/// @param network      the operator's name for the LAN, empty for none
+/// @param segment      a number shared by NICs that exchange beacons; 0 when it has heard none
+/// @param state        whether the LAN answers through it
+/// @param mtu          the largest payload that its interface and its switch port carry, bytes; 0
+///                     when unknown
+/// @param gateway      IPv4 address of the default gateway behind it, network order; 0 for none
+/// @param vlans        VLANs that its node's guests use, at most [#VLANS_MAX]
+/// @param missingVlans VLANs in use on its segment that it does not carry, at most [#VLANS_MAX]
+/// @param beacon       where it takes beacons; null when they are off
+public record NicLan(
+    String network,
+    int segment,
+    State state,
+    int mtu,
+    int gateway,
+    List<Integer> vlans,
+    List<Integer> missingVlans,
+    @Nullable Address beacon) {
+  /// Most VLANs in one list.
+  public static final int VLANS_MAX = 64;
+
+  /// Of a NIC whose node publishes none of this.
+  public static final NicLan UNKNOWN =
+      new NicLan("", 0, State.UNCONFIRMED, 0, 0, List.of(), List.of(), null);
+
+  private static final int VLAN_ID_MAX = 4094;
+
+  /// Whether the LAN answers through a NIC.
+  public enum State {
+    /// There is no evidence either way.
+    UNCONFIRMED,
+    /// Another NIC or a host of the LAN answers.
+    CONFIRMED,
+    /// Those that should answer do not.
+    SILENT
+  }
+
+  /// Where a NIC takes beacons.
+  ///
+  /// @param mac of its interface, 48 bits
+  /// @param key authenticates beacons to it and their replies; a secret of the cluster
+  public record Address(long mac, UUID key) {
+    /// Checks the address.
+    public Address {
+      NicRecord.range("beacon address", mac, 1, NicRecord.MAC_MAX);
+    }
+
+    @Override
+    public String toString() {
+      return Ownership.text(mac);
+    }
+  }
+
+  /// Checks all limits.
+  public NicLan {
+    if (!network.isEmpty()) {
+      NicRecord.text("network", network);
+    }
+    NicRecord.range("mtu", mtu, 0, Integer.MAX_VALUE);
+    vlans = checked(vlans);
+    missingVlans = checked(missingVlans);
+  }
+
+  private static List<Integer> checked(List<Integer> ids) {
+    NicRecord.range("number of VLANs", ids.size(), 0, VLANS_MAX);
+    ids.forEach(id -> NicRecord.range("VLAN", id, 1, VLAN_ID_MAX));
+    return List.copyOf(ids);
+  }
+
+  /// Its LAN for people: the operator's name, or else the segment; empty when it has neither.
+  public String name() {
+    return !network.isEmpty() || segment == 0 ? network : "%08x".formatted(segment);
+  }
+
+  void write(JsonGenerator json) {
+    json.writeObjectPropertyStart("lan")
+        .writeStringProperty("network", network)
+        .writeNumberProperty("segment", segment)
+        .writeStringProperty("state", state.name())
+        .writeNumberProperty("mtu", mtu)
+        .writeNumberProperty("gateway", gateway);
+    write(json, "vlans", vlans);
+    write(json, "missing_vlans", missingVlans);
+    if (beacon != null) {
+      json.writeNumberProperty("mac", beacon.mac).writeStringProperty("key", beacon.key.toString());
+    }
+    json.writeEndObject();
+  }
+
+  private static void write(JsonGenerator json, String name, List<Integer> ids) {
+    json.writeArrayPropertyStart(name);
+    ids.forEach(json::writeNumber);
+    json.writeEndArray();
+  }
+
+  /// The field `lan` of a NIC, which older nodes do not write. A state that only a newer node knows
+  /// is no evidence.
+  static NicLan read(Map<?, ?> nic) {
+    if (!nic.containsKey("lan")) {
+      return UNKNOWN;
+    }
+    Map<?, ?> lan = JsonFields.get(nic, "lan", Map.class);
+    String state = JsonFields.get(lan, "state", String.class);
+    return new NicLan(
+        JsonFields.get(lan, "network", String.class),
+        JsonFields.integer(lan, "segment"),
+        Arrays.stream(State.values())
+            .filter(each -> each.name().equals(state))
+            .findFirst()
+            .orElse(State.UNCONFIRMED),
+        JsonFields.integer(lan, "mtu"),
+        JsonFields.integer(lan, "gateway"),
+        ids(lan, "vlans"),
+        ids(lan, "missing_vlans"),
+        lan.containsKey("key")
+            ? new Address(
+                JsonFields.get(lan, "mac", Long.class),
+                UUID.fromString(JsonFields.get(lan, "key", String.class)))
+            : null);
+  }
+
+  private static List<Integer> ids(Map<?, ?> lan, String name) {
+    List<?> list = JsonFields.get(lan, name, List.class);
+    return list.stream().map(id -> JsonFields.integer(Map.of(name, id), name)).toList();
+  }
+}
