@@ -1,0 +1,209 @@
+package braid.vm.wiring;
+
+import braid.control.Json;
+import braid.vm.Child;
+import braid.vm.Deadline;
+import braid.vm.Guest;
+import braid.vm.Lan;
+import braid.vm.Testbed;
+import braid.vm.TestbedException;
+import braid.vm.UmlVm;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+
+/// A running cluster that was given no option and no edit: the packaged configuration, `braid
+/// cluster init`, and `braid join` with a token. It ends with its testbed.
+///
+/// One thread. A wait that takes too long is a [TestbedException] with the nodes' status.
+public final class DefaultCluster {
+  private static final Pattern JOIN = Pattern.compile("^(braid join \\S+)$");
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  private final Testbed testbed;
+  private final Topology topology;
+  private final Lan lan;
+  private final List<Machine> hosts;
+
+  private DefaultCluster(Testbed testbed, Topology topology) {
+    this.testbed = testbed;
+    this.topology = topology;
+    lan = Lan.create(testbed, "lan");
+    lan.address(Topology.GATEWAY + "/24");
+    hosts = topology.wire(testbed, lan);
+  }
+
+  /// Wires the hosts, forms the cluster, and waits until each bond can use each host's NIC.
+  ///
+  /// @param checkout the root of the source tree, which has the packaged configuration
+  public static DefaultCluster start(Testbed testbed, Topology topology, Path checkout) {
+    DefaultCluster cluster = new DefaultCluster(testbed, topology);
+    cluster.hosts.forEach(host -> host.install(checkout.resolve("packaging/debian/braid.yaml")));
+    cluster.form();
+    cluster.hosts.forEach(Machine::startNode);
+    cluster.hosts.forEach(Machine::awaitNode);
+    cluster.awaitAllMembers();
+    return cluster;
+  }
+
+  private void form() {
+    String _ = alpha().run("braid cluster init");
+    for (Machine host : hosts.subList(1, hosts.size())) {
+      Child token = alpha().start("token-" + host.name(), "braid cluster token");
+      String _ = host.run(token.console().await(JOIN, Machine.PATIENCE).group(1));
+      token.awaitExit(Machine.PATIENCE);
+    }
+  }
+
+  /// How it is wired.
+  public Topology topology() {
+    return topology;
+  }
+
+  /// The LAN's switch; its namespace is the gateway.
+  public Lan lan() {
+    return lan;
+  }
+
+  /// All hosts, [#alpha] first.
+  public List<Machine> hosts() {
+    return hosts;
+  }
+
+  /// The host on which the cluster was made.
+  public Machine alpha() {
+    return hosts.getFirst();
+  }
+
+  /// The second host.
+  public Machine beta() {
+    return hosts.get(1);
+  }
+
+  /// Boots a stock guest at a host's packaged socket.
+  ///
+  /// @param address on the LAN, without a prefix length
+  public UmlVm boot(Machine host, String address) {
+    UmlVm guest =
+        UmlVm.start(
+            testbed,
+            new UmlVm.Options(
+                "vm-" + host.name(),
+                256,
+                List.of(host.file("/run/braid/vm1.sock")),
+                address + "/24"));
+    guest.awaitReady(Guest.BOOT);
+    return guest;
+  }
+
+  /// The only bond of a host's node, as the operation `bonds` describes it.
+  public static JsonNode bond(Machine host) {
+    return host.ask("bonds").required(0);
+  }
+
+  /// Waits until each bond has a working member on each host.
+  public void awaitAllMembers() {
+    Set<String> all = hosts.stream().map(Machine::name).collect(Collectors.toSet());
+    await(
+        "a working member on each host",
+        () ->
+            hosts.stream()
+                .allMatch(
+                    host ->
+                        workingMembers(host).stream()
+                            .map(member -> owner(member, host))
+                            .collect(Collectors.toSet())
+                            .equals(all)));
+  }
+
+  /// Makes alpha's bond use a host's NIC for as long as that works, as `braid bond set-active`.
+  public void use(Machine lender) {
+    setActive(
+        workingMembers(alpha()).stream()
+            .filter(member -> owner(member, alpha()).equals(lender.name()))
+            .findFirst()
+            .orElseThrow(() -> failure("no working member on " + lender.name())));
+    awaitLender(lender);
+  }
+
+  /// Lets alpha's bond choose again, and waits until it uses its own NIC.
+  public void useOwnNic() {
+    setActive("");
+    awaitLender(alpha());
+  }
+
+  private void setActive(String member) {
+    String bond = bond(alpha()).required("name").stringValue();
+    JsonNode _ =
+        alpha().ask("bond.set-active", Json.object().put("bond", bond).put("member", member));
+  }
+
+  private void awaitLender(Machine host) {
+    await("alpha's bond on the NIC of " + host.name(), () -> lender().equals(host.name()));
+  }
+
+  /// The name of the host whose NIC alpha's bond uses; empty if it uses none.
+  public String lender() {
+    String active = bond(alpha()).path("active").stringValue("");
+    return active.isEmpty() ? "" : owner(active, alpha());
+  }
+
+  private static List<String> workingMembers(Machine host) {
+    return bond(host)
+        .required("members")
+        .valueStream()
+        .filter(member -> member.required("state").stringValue().equals("up"))
+        .map(member -> member.required("name").stringValue())
+        .toList();
+  }
+
+  /// A member is `NODE/NIC`, or `NIC` on the bond's own host.
+  private static String owner(String member, Machine own) {
+    int slash = member.indexOf('/');
+    return slash < 0 ? own.name() : member.substring(0, slash);
+  }
+
+  /// What all hosts together send into the LAN, in bytes a second, over the next `time`.
+  public long measureLanLoad(Duration time) {
+    long start = System.nanoTime();
+    long before = sentIntoLan();
+    Deadline.pause(time);
+    return (sentIntoLan() - before) * 1_000_000_000 / (System.nanoTime() - start);
+  }
+
+  private long sentIntoLan() {
+    return hosts.stream().mapToLong(host -> host.sentBytes(topology.lanNic())).sum();
+  }
+
+  /// Waits for a state.
+  ///
+  /// @param what is expected, for the error
+  public void await(String what, BooleanSupplier reached) {
+    Deadline deadline = Deadline.in(Machine.PATIENCE);
+    while (!reached.getAsBoolean()) {
+      if (deadline.passed()) {
+        throw failure("expected " + what);
+      }
+      Deadline.pause(POLL);
+    }
+  }
+
+  /// An error that shows the status of each node that runs.
+  public TestbedException failure(String problem) {
+    return new TestbedException(
+        hosts.stream()
+            .filter(host -> host.node().alive())
+            .map(host -> host.start("status-" + host.name(), "braid status"))
+            .map(
+                status -> {
+                  status.awaitExit(Machine.PATIENCE);
+                  return String.join("\n", status.console().lines());
+                })
+            .collect(Collectors.joining("\n\n", topology.label() + ": " + problem + "\n", "")));
+  }
+}

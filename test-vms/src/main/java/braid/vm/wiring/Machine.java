@@ -1,0 +1,172 @@
+package braid.vm.wiring;
+
+import braid.control.ControlClient;
+import braid.control.Json;
+import braid.vm.BraidProgram;
+import braid.vm.Child;
+import braid.vm.Namespace;
+import braid.vm.Testbed;
+import braid.vm.TestbedException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// A machine with its own name, network, /etc, /run and /var/lib, and `braid` on its PATH, so that
+/// commands run with their default paths. It ends with its testbed.
+///
+/// One thread. A command that fails or takes too long is a [TestbedException].
+public final class Machine {
+  /// Where the package puts the configuration.
+  public static final String CONFIGURATION = "/etc/braid/braid.yaml";
+
+  static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  private static final Pattern MOUNTED = Pattern.compile("^mounted$");
+  private static final Pattern READY = Pattern.compile("node is ready");
+  private static final String SET_UP =
+      """
+      hostname "$1"
+      cp -a /etc/. "$2"
+      rm -rf "$2/braid"
+      mount --bind "$2" /etc
+      mount -t tmpfs tmpfs /run
+      mount -t tmpfs tmpfs /var/lib
+      echo mounted
+      exec sleep infinity
+      """;
+
+  private final Testbed testbed;
+  private final String name;
+  private final Namespace network;
+  private final Path bin;
+
+  /// Keeps the mount and UTS namespaces.
+  private final Child init;
+
+  private @Nullable Child node;
+  private int starts;
+
+  /// Makes a host with a loopback interface and no configuration.
+  public Machine(Testbed testbed, String name) {
+    this.testbed = testbed;
+    this.name = name;
+    this.network = testbed.namespace(name);
+    Path etc = testbed.directory().resolve("etc-" + name);
+    this.bin = testbed.directory().resolve("bin-" + name);
+    try {
+      Files.createDirectory(etc);
+      Path braid = Files.createDirectory(bin).resolve("braid");
+      Files.writeString(
+          braid, "#!/bin/sh\nexec " + String.join(" ", BraidProgram.command()) + " \"$@\"\n");
+      Testbed.run(List.of("chmod", "+x", braid.toString()));
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot make the files of " + name, e);
+    }
+    this.init =
+        testbed.start(
+            name,
+            network,
+            List.of("unshare", "-m", "-u", "sh", "-ec", SET_UP, "-", name, etc.toString()));
+    init.console().await(MOUNTED, PATIENCE);
+  }
+
+  /// Its host name, which is also its node's.
+  public String name() {
+    return name;
+  }
+
+  /// Its interfaces.
+  public Namespace network() {
+    return network;
+  }
+
+  /// One of its files, as other processes reach it.
+  ///
+  /// @param path absolute, as the host sees it
+  public Path file(String path) {
+    return Path.of("/proc/" + init.pid() + "/root" + path);
+  }
+
+  /// Copies a file to [#CONFIGURATION].
+  public void install(Path configuration) {
+    String _ = run("install -D -m 644 " + configuration.toAbsolutePath() + " " + CONFIGURATION);
+  }
+
+  /// Runs a command to its end.
+  ///
+  /// @param command words between single spaces; no shell reads it
+  /// @return what it printed
+  public String run(String command) {
+    return Testbed.run(inside(command));
+  }
+
+  /// Starts a command as [#run] does, without waiting.
+  ///
+  /// @param log the name of its log file
+  public Child start(String log, String command) {
+    return testbed.start(log, null, inside(command));
+  }
+
+  private List<String> inside(String command) {
+    List<String> whole =
+        new ArrayList<>(List.of("nsenter", "-t", Long.toString(init.pid()), "-m", "-u", "-n"));
+    whole.addAll(List.of("env", "PATH=" + bin + ":" + System.getenv("PATH")));
+    whole.addAll(List.of(command.split(" ", -1)));
+    return whole;
+  }
+
+  /// Starts the node as the packaged unit does, without waiting for it.
+  public void startNode() {
+    starts++;
+    node = start("node-" + name + "-" + starts, "braid node --config " + CONFIGURATION);
+  }
+
+  /// Waits until the node serves.
+  public void awaitNode() {
+    node().console().await(READY, PATIENCE);
+  }
+
+  /// The process of the last [#startNode].
+  public Child node() {
+    if (node == null) {
+      throw new TestbedException("the node of " + name + " was not started");
+    }
+    return node;
+  }
+
+  /// Asks the node over its control socket, which unlike a command starts no process.
+  ///
+  /// @param operation of docs/control-protocol.md
+  public JsonNode ask(String operation) {
+    return ask(operation, Json.object());
+  }
+
+  /// The same for an operation with arguments.
+  public JsonNode ask(String operation, ObjectNode arguments) {
+    try (ControlClient client = ControlClient.connect(file("/run/braid/control/node.sock"))) {
+      return client.ask(operation, arguments, PATIENCE);
+    }
+  }
+
+  /// Bytes that an interface has sent since it was made.
+  public long sentBytes(String interfaceName) {
+    String table = run("cat /proc/net/dev");
+    Matcher sent =
+        Pattern.compile(
+                "(?m)^\\s*" + Pattern.quote(interfaceName) + ":(?:\\s*\\d+\\s){8}\\s*(\\d+)")
+            .matcher(table);
+    if (!sent.find()) {
+      throw new TestbedException(name + " has no " + interfaceName + ":\n" + table);
+    }
+    return Long.parseLong(sent.group(1));
+  }
+}
