@@ -19,5 +19,7 @@ module braid.daemon {
   exports braid.daemon;
   exports braid.daemon.config;
   exports braid.daemon.host;
+  exports braid.daemon.path to
+      braid.cli;
   exports braid.daemon.vmm;
 }

@@ -89,7 +89,7 @@ public final class ClusterCommand implements Runnable {
             "a CA is there already",
             "Move it away, or choose another folder with --config");
       }
-      HostPort fabric = host.address(OwnAddress::find);
+      HostPort fabric = host.address(null);
       host.check(fabric);
       Instant now = Instant.now();
       SecureRandom random = new SecureRandom();

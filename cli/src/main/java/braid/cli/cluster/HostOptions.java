@@ -1,6 +1,7 @@
 package braid.cli.cluster;
 
 import braid.daemon.config.ConfigException;
+import braid.daemon.config.FabricSpec;
 import braid.daemon.config.Field;
 import braid.daemon.config.HostPort;
 import braid.daemon.config.Value;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -37,16 +39,24 @@ final class HostOptions {
       names = ADDRESS,
       paramLabel = "IP[:PORT]",
       description =
-          "Where other nodes reach this one, at TCP port PORT (default 7440) and the next one. The"
-              + " address is found by itself if it is the only one, or the one towards the others.")
+          "Where other nodes reach this one, at TCP port PORT (default 7440) and the next one."
+              + " Default: at every private address that is not on a container or NAT bridge.")
   private @Nullable String address;
+
+  @Option(
+      names = "--also-listen",
+      paramLabel = "IFNAME|IP|auto",
+      description =
+          "A further place to listen, such as a public address; may be given several times. With"
+              + " --address, auto adds the default ones.")
+  private List<String> alsoListen = new ArrayList<>();
 
   @Option(
       names = "--nic",
       paramLabel = "NAME=KIND:IFNAME[,KEY=VALUE...]",
       description =
-          "A NIC of this node, as for 'braid node'; may be given several times. Default: the first"
-              + " interface with a link, by packet, which changes nothing on this host.")
+          "A NIC of this node, as for 'braid node'; may be given several times. Default: the"
+              + " interface of the default route, by packet, which changes nothing on this host.")
   private List<String> nics = new ArrayList<>();
 
   Path config() {
@@ -59,6 +69,20 @@ final class HostOptions {
 
   List<String> nics() {
     return nics;
+  }
+
+  /// The value of `also-listen`.
+  List<String> alsoListen() {
+    for (String entry : alsoListen) {
+      if (!FabricSpec.canListen(entry)) {
+        throw new ConfigException(
+            "--also-listen " + entry,
+            "other nodes cannot connect to that",
+            "Give an interface, an IP address without a port, or auto");
+      }
+    }
+    Stream<String> implied = address == null ? Stream.of(FabricSpec.AUTO) : Stream.empty();
+    return Stream.concat(implied, alsoListen.stream()).distinct().toList();
   }
 
   /// The given address and port; null when it is to be found.

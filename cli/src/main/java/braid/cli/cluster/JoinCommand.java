@@ -62,7 +62,7 @@ public final class JoinCommand implements Callable<Integer> {
     InstantSource time = InstantSource.system();
     SecureRandom random = new SecureRandom();
     try (JoinCall call = JoinCall.open(read, there, time)) {
-      HostPort fabric = host.address(call::localAddress);
+      HostPort fabric = host.address(call.localAddress());
       host.check(fabric);
       SigningRequest own = SigningRequest.make(host.node(), random);
       Welcome welcome = call.ask(new Request(read.secret(), host.node(), own.request()));

@@ -8,6 +8,7 @@ import braid.daemon.config.HostName;
 import braid.daemon.config.HostPort;
 import braid.daemon.config.NicSpec;
 import braid.daemon.host.UplinkWays;
+import braid.daemon.path.HostNetwork;
 import braid.pki.Certificates;
 import braid.pki.Identity;
 import braid.pki.NodeIdentity;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// This host on its way into a cluster: its name and NICs, and the files that make it a node.
@@ -44,6 +44,11 @@ final class NewHost {
   private final String node;
   private final List<String> nics;
   private final @Nullable HostPort address;
+  private final List<String> alsoListen;
+  private final HostNetwork network = HostNetwork.now();
+
+  /// About a NIC that was guessed; empty otherwise.
+  private String nicDoubt = "";
 
   private NewHost(HostOptions options) {
     this.config = options.config();
@@ -51,6 +56,7 @@ final class NewHost {
     this.file = ClusterFile.open(config);
     this.node = named(options.node());
     this.address = options.address();
+    this.alsoListen = options.alsoListen();
     this.nics = file.blank() ? nics(options.nics()) : none(options.nics());
   }
 
@@ -82,11 +88,15 @@ final class NewHost {
 
   /// Where others reach this node.
   ///
-  /// @param found finds its address, unless the operator gave one
-  HostPort address(Supplier<InetAddress> found) {
-    return address == null
-        ? new HostPort(found.get().getHostAddress().replaceAll("%.*", ""), HostOptions.FABRIC_PORT)
-        : address;
+  /// @param towards this host's end of a connection to the cluster; null for its first node
+  /// @throws ConfigException when it has to be given
+  HostPort address(@Nullable InetAddress towards) {
+    if (address != null) {
+      return address;
+    }
+    OwnAddress own = new OwnAddress(network, alsoListen);
+    InetAddress found = towards == null ? own.first() : own.towards(towards);
+    return new HostPort(HostNetwork.text(found), HostOptions.FABRIC_PORT);
   }
 
   private static HostPort directory(HostPort fabric) {
@@ -159,11 +169,28 @@ final class NewHost {
   }
 
   private Place place(HostPort fabric, String cluster, Map<String, HostPort> members) {
-    return new Place(node, fabric, directory(fabric), cluster, members);
+    return new Place(node, fabric, directory(fabric), cluster, members, alsoListen(fabric));
+  }
+
+  /// A node that joined on the loopback interface stays on this host.
+  private List<String> alsoListen(HostPort fabric) {
+    boolean local = address == null && InetAddress.ofLiteral(fabric.host()).isLoopbackAddress();
+    return local ? List.of() : alsoListen;
   }
 
   /// What was written and what comes next.
   String summary(HostPort fabric) {
+    List<String> lines =
+        new ArrayList<>(
+            new OwnAddress(network, alsoListen(fabric))
+                .describe(InetAddress.ofLiteral(fabric.host())));
+    lines.add(
+        nics.isEmpty()
+            ? "its NICs, bonds and guests are what they were"
+            : "its NICs: " + String.join(" ", nics) + "   (--nic; 'braid doctor' shows others)");
+    if (!nicDoubt.isEmpty()) {
+      lines.add(nicDoubt);
+    }
     return """
         Wrote %s, and the certificate beside it.
           others reach this node at %s, TCP ports %d and %d   (--address)
@@ -175,9 +202,7 @@ final class NewHost {
             fabric.host(),
             fabric.port(),
             fabric.port() + 1,
-            nics.isEmpty()
-                ? "its NICs, bonds and guests are what they were"
-                : "its NICs: " + String.join(" ", nics) + "   (--nic; 'braid doctor' shows others)",
+            String.join("\n  ", lines),
             config.equals(HostOptions.CONFIG) && Files.exists(SERVICE)
                 ? "systemctl restart braid"
                 : "braid node --config " + config);
@@ -220,23 +245,16 @@ final class NewHost {
     return given;
   }
 
-  private static List<String> nics(List<String> given) {
+  private List<String> nics(List<String> given) {
     for (String nic : given) {
       NicSpec _ = NicSpec.option(nic);
     }
-    return given.isEmpty()
-        ? UplinkWays.all().stream()
-            .filter(UplinkWays.Uplink::carrier)
-            .flatMap(uplink -> uplink.ways().stream())
-            .filter(way -> way.kind() == NicSpec.Kind.PACKET && way.possible())
-            .findFirst()
-            .map(way -> List.of(way.option()))
-            .orElseThrow(
-                () ->
-                    new ConfigException(
-                        "--nic",
-                        "no interface of this host has a link and can be a NIC",
-                        "Give one, such as --nic a0=packet:eth0; 'braid doctor' shows what can be"))
-        : List.copyOf(given);
+    if (!given.isEmpty()) {
+      return List.copyOf(given);
+    }
+    InetAddress own = address == null ? null : InetAddress.ofLiteral(address.host());
+    DefaultNic chosen = DefaultNic.of(network, UplinkWays.all(), own);
+    nicDoubt = chosen.doubt();
+    return List.of(chosen.option());
   }
 }

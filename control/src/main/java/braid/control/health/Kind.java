@@ -35,6 +35,8 @@ public enum Kind {
   MEMBER_DOWN,
   /// Subject: the bond's pattern, `bond0 beta/*`. No NIC fits it.
   PATTERN_EMPTY,
+  /// Subject: the address. The node should listen there, and cannot now.
+  LISTEN_ADDRESS,
   /// Subject: the node. Configured, and never seen.
   NODE_UNSEEN,
   /// Subject: the node. It was there and went without a goodbye.

@@ -4,12 +4,14 @@ import braid.daemon.datapath.FabricEndpoints;
 import braid.daemon.datapath.FabricLoopGuard;
 import braid.daemon.runtime.NodeThreads;
 import braid.fabric.Fabric;
+import braid.fabric.FabricPath;
 import braid.fabric.FabricPort;
 import braid.fabric.RemoteNic;
 import braid.kernel.Mapping;
 import braid.port.CapturePort;
 import braid.port.Port;
 import braid.ssi.MemberConfig;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,11 @@ public final class RemoteMember implements MemberUnit {
   private final FabricEndpoints endpoints;
   private @Nullable FabricPort port;
   private @Nullable CapturePort point;
+
+  /// Written by the control thread, which waits whenever the worker reads it.
+  private List<FabricPath> offered = List.of();
+
+  private boolean retired;
 
   /// @param windowBytes memory of a session
   public RemoteMember(
@@ -59,9 +66,28 @@ public final class RemoteMember implements MemberUnit {
   public Port plug() {
     FabricPort made = fabric.connect(bond, nic, memory.segment());
     port = made;
+    if (!offered.isEmpty()) {
+      made.paths(offered);
+    }
     CapturePort watched = new CapturePort(new FabricLoopGuard(made, endpoints));
     point = watched;
     return watched;
+  }
+
+  /// Sets the paths that its session may use, see [FabricPort#paths(List)]; the control thread.
+  public void offer(List<FabricPath> paths, NodeThreads threads) {
+    if (!paths.equals(offered)) {
+      offered = paths;
+      FabricPort plugged = port;
+      if (plugged != null) {
+        threads.run(() -> plugged.paths(paths));
+      }
+    }
+  }
+
+  /// It has left its bond for good; the control thread.
+  public boolean retired() {
+    return retired;
   }
 
   @Override
@@ -109,6 +135,7 @@ public final class RemoteMember implements MemberUnit {
 
   @Override
   public void retire(NodeThreads threads) {
+    retired = true;
     FabricPort gone = port;
     threads.retire(memory, () -> gone == null || gone.outstanding() == 0);
   }

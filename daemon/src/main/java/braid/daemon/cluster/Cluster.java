@@ -12,6 +12,7 @@ import braid.daemon.config.FabricSpec;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.datapath.FabricEndpoints;
 import braid.daemon.guest.GuestUnit;
+import braid.daemon.path.NodePaths;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.uplink.NicUnit;
 import braid.directory.Directory;
@@ -31,7 +32,6 @@ import braid.port.CapturePort;
 import braid.port.Clock;
 import braid.ssi.MemberConfig;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -44,9 +44,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// This node's part in the cluster: the fabric, which carries frames to other nodes' NICs and lets
@@ -54,12 +52,17 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread**: the control thread, except methods marked for any.
 public final class Cluster implements AutoCloseable {
+  private static final long ADDRESSES_MILLIS = 1_000;
+
   private final NodeThreads threads;
   private final String node;
   private final Peers peers;
   private final Map<String, NicExport> lenders = new LinkedHashMap<>();
   private final Window window;
   private final FabricEndpoints endpoints = new FabricEndpoints();
+  private final NodePaths addresses;
+  private final ClusterPaths paths;
+  private final boolean lends;
   private @Nullable Fabric fabric;
   private @Nullable Directory directory;
   private @Nullable AddressClaims claims;
@@ -84,6 +87,9 @@ public final class Cluster implements AutoCloseable {
       directory.members().forEach((name, at) -> hosts.put(at.host(), name));
     }
     this.window = config.fabric() == null ? Window.DEFAULT : config.fabric().window();
+    this.addresses = new NodePaths(config);
+    this.paths = new ClusterPaths(threads, addresses);
+    this.lends = config.fabricListen() != null;
   }
 
   /// Joins the cluster as configured.
@@ -103,15 +109,24 @@ public final class Cluster implements AutoCloseable {
       join(spec);
     }
     if (settings != null) {
-      fabric =
+      Fabric opened =
           Fabric.open(
-              settings.settings(config.node()),
+              settings.settings(config.node(), addresses.mainIfPresent()),
               threads.worker(),
               threads.ring(),
               new Random(),
               this::fabricEvent);
+      fabric = opened;
+      addresses.listen(opened);
+      threads.every(ADDRESSES_MILLIS, () -> followAddresses(opened));
       threads.every(CertificateWatch.LOOK_MILLIS, Objects.requireNonNull(certificates)::look);
     }
+  }
+
+  private void followAddresses(Fabric open) {
+    addresses.refresh();
+    addresses.listen(open);
+    paths.follow(map);
   }
 
   private void join(DirectorySpec spec) {
@@ -125,7 +140,8 @@ public final class Cluster implements AutoCloseable {
               JGroupsDirectory.open(
                   spec.settings(node, identity()),
                   Clock.sinceEpoch(),
-                  trouble -> threads.events().publish(new ClusterEvent.DirectoryTrouble(trouble)));
+                  trouble -> threads.events().publish(new ClusterEvent.DirectoryTrouble(trouble)),
+                  addresses);
         };
     directory = joined;
     claims = new AddressClaims(threads, joined);
@@ -182,7 +198,7 @@ public final class Cluster implements AutoCloseable {
 
   /// Conditions of the other nodes and of our certificates; any thread.
   public List<Condition> judge(Instant now) {
-    List<Condition> found = new ArrayList<>();
+    List<Condition> found = new ArrayList<>(addresses.conditions());
     Directory asked = directory;
     if (asked != null && map.version() > 0) {
       nodes.absent(map.members()).stream()
@@ -219,8 +235,8 @@ public final class Cluster implements AutoCloseable {
   private void told(NicMap now) {
     NicMap before = map;
     map = now;
-    Set<Endpoint> listening = listening(now);
-    if (!listening.equals(listening(before))) {
+    List<Endpoint> listening = ClusterPaths.endpoints(now);
+    if (!listening.equals(ClusterPaths.endpoints(before))) {
       endpoints.set(listening.stream().map(Endpoint::socketAddress).toList());
     }
     var staleness = now.staleness();
@@ -232,14 +248,8 @@ public final class Cluster implements AutoCloseable {
     if (!before.owners().equals(now.owners())) {
       threads.run(() -> lenders.values().forEach(export -> export.owners(now.owners())));
     }
+    paths.follow(now);
     changed.accept(now);
-  }
-
-  private static Set<Endpoint> listening(NicMap map) {
-    return map.nics().stream()
-        .map(NicRecord::fabricAddress)
-        .filter(Objects::nonNull)
-        .collect(Collectors.toSet());
   }
 
   /// Sets the listener for new maps, on the control thread.
@@ -258,9 +268,7 @@ public final class Cluster implements AutoCloseable {
 
   /// Where other nodes can use our NICs, null when they cannot; any thread.
   public @Nullable Endpoint address() {
-    Fabric open = fabric;
-    InetSocketAddress at = open == null ? null : open.address();
-    return at == null ? null : new Endpoint(at.getHostString(), at.getPort());
+    return fabric == null ? null : addresses.mainAddress();
   }
 
   /// Where a node's NICs can be used, as far as the map shows; any thread.
@@ -275,8 +283,9 @@ public final class Cluster implements AutoCloseable {
 
   /// Lets other nodes use a NIC.
   public void lend(NicUnit nic) {
+    paths.add(nic);
     Fabric open = fabric;
-    if (open != null && open.address() != null) {
+    if (open != null && lends) {
       NicExport export = new NicExport(threads, nic, this::owners, endpoints);
       threads.run(
           () -> {
@@ -301,6 +310,7 @@ public final class Cluster implements AutoCloseable {
 
   /// Stops lending it, and closes the sessions.
   public void withdraw(NicUnit nic, String reason) {
+    paths.remove(nic);
     Fabric open = fabric;
     if (open != null) {
       threads.run(
@@ -346,13 +356,16 @@ public final class Cluster implements AutoCloseable {
       throw new IllegalStateException(config.name() + " cannot be reached");
     }
     RemoteNic remote = new RemoteNic(nic.node(), nic.nic(), at.socketAddress());
-    return new RemoteMember(open, bond, remote, config, window.memoryBytes(), endpoints);
+    RemoteMember member =
+        new RemoteMember(open, bond, remote, config, window.memoryBytes(), endpoints);
+    paths.add(member, nic);
+    return member;
   }
 
   /// Publishes our NICs.
   public void publish(Collection<NicRecord> nics) {
     if (directory != null) {
-      directory.publish(nics);
+      directory.publish(nics.stream().map(paths::withAddresses).toList());
     }
   }
 

@@ -4,8 +4,10 @@ import braid.control.ClusterEvent;
 import braid.control.EventHub;
 import braid.control.NodeEvent;
 import braid.control.NodeView;
+import braid.daemon.path.NodePaths;
 import braid.fabric.FabricEvent;
 import braid.fabric.FabricListener;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -156,7 +158,9 @@ public final class Peers implements FabricListener {
   }
 
   private String where(FabricEvent event) {
-    return addressOf.apply(event.node()) + (event.shared() ? " (shm)" : "");
+    InetSocketAddress path = event.address();
+    String at = path == null ? addressOf.apply(event.node()) : NodePaths.endpoint(path).toString();
+    return at + (event.shared() ? " (shm)" : "");
   }
 
   private NodeEvent told(FabricEvent event) {

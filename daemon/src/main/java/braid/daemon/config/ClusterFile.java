@@ -30,12 +30,24 @@ public final class ClusterFile {
   /// @param directory where its directory listens
   /// @param cluster   the cluster's name
   /// @param members   of the directory
+  /// @param alsoListen further addresses, as in [FabricSpec#alsoListen]
   public record Place(
       String node,
       HostPort fabric,
       HostPort directory,
       String cluster,
-      Map<String, HostPort> members) {}
+      Map<String, HostPort> members,
+      List<String> alsoListen) {
+    /// Of a node with one address.
+    public Place(
+        String node,
+        HostPort fabric,
+        HostPort directory,
+        String cluster,
+        Map<String, HostPort> members) {
+      this(node, fabric, directory, cluster, members, List.of());
+    }
+  }
 
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]*");
   private static final Pattern KEY = Pattern.compile("(?m)^[^#\\s-]");
@@ -172,8 +184,8 @@ public final class ClusterFile {
       more.append("guests:\n  vm1: {socket: /run/braid/vm1.sock, bond: " + BOND + "}\n");
     }
     more.append(
-        "fabric: {listen: \"%s\", ca: ca.pem, cert: %s.pem, key: %s.key}\n"
-            .formatted(place.fabric, place.node, place.node));
+        "fabric: {listen: \"%s\", %sca: ca.pem, cert: %s.pem, key: %s.key}\n"
+            .formatted(place.fabric, alsoListen(place), place.node, place.node));
     more.append("directory:\n  kind: jgroups\n");
     if (!place.cluster.equals(DirectorySpec.CLUSTER_DEFAULT)) {
       more.append("  cluster: ").append(quoted(place.cluster)).append('\n');
@@ -185,6 +197,14 @@ public final class ClusterFile {
             .sorted()
             .collect(Collectors.joining(", ", "  members: {", "}\n")));
     return more.toString();
+  }
+
+  private static String alsoListen(Place place) {
+    return place.alsoListen.isEmpty()
+        ? ""
+        : place.alsoListen.stream()
+            .map(ClusterFile::quoted)
+            .collect(Collectors.joining(", ", "also-listen: [", "], "));
   }
 
   /// `a0=packet:eth0` as `a0: {packet: eth0}`.

@@ -9,6 +9,8 @@ import braid.fabric.Window;
 import braid.kernel.process.FastCloseConnection;
 import braid.kernel.process.ThreadPriority;
 import braid.pki.TlsFiles;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// @param shm       memory that it shares with other nodes, null for none
 /// @param windowKib memory for received frames of a session, KiB, which limits how much waits for a
 ///                  slow NIC
+/// @param alsoListen further addresses for the fabric and the directory: [#AUTO], names of
+///                  interfaces and IP addresses; empty for none
 public record FabricSpec(
     @Nullable HostPort listen,
     Path ca,
@@ -34,9 +38,25 @@ public record FabricSpec(
     Path key,
     TransportKind transport,
     @Nullable ShmSettings shm,
-    int windowKib) {
+    int windowKib,
+    List<String> alsoListen) {
+  /// In `also-listen`: every private address that is not on a container or NAT bridge.
+  public static final String AUTO = "auto";
+
+  private static final String ALSO_LISTEN = "also-listen";
+  private static final int ALSO_LISTEN_MAX = 16;
   static final List<String> KEYS =
-      List.of("listen", "ca", "cert", "key", "transport", "shm", "coherent", "peers", "window");
+      List.of(
+          "listen",
+          ALSO_LISTEN,
+          "ca",
+          "cert",
+          "key",
+          "transport",
+          "shm",
+          "coherent",
+          "peers",
+          "window");
   static final int WINDOW_DEFAULT = Window.DEFAULT.bytes() >> 10;
   private static final int IO_THREADS = 1;
   private static final int SESSIONS_MAX = 64;
@@ -48,6 +68,23 @@ public record FabricSpec(
 
   private static final Path SHM_DEFAULT = Path.of("/dev/shm/braid");
   private static final List<String> EVERYWHERE = List.of("", "0.0.0.0", "::");
+
+  /// Copies the list.
+  public FabricSpec {
+    alsoListen = List.copyOf(alsoListen);
+  }
+
+  /// One that listens at `listen` only.
+  public FabricSpec(
+      @Nullable HostPort listen,
+      Path ca,
+      Path cert,
+      Path key,
+      TransportKind transport,
+      @Nullable ShmSettings shm,
+      int windowKib) {
+    this(listen, ca, cert, key, transport, shm, windowKib, List.of());
+  }
 
   /// `--fabric [ADDRESS:PORT,]ca=FILE,cert=FILE,key=FILE`.
   public static FabricSpec option(String text) {
@@ -71,7 +108,57 @@ public record FabricSpec(
         field.path("key", "/etc/braid/node.key"),
         only ? TransportKind.AUTO : TransportKind.of(transport),
         shm(field, only ? PeerTransport.SHM : PeerTransport.AUTO),
-        field.number("window", WINDOW_MIN, WINDOW_MAX, WINDOW_DEFAULT));
+        field.number("window", WINDOW_MIN, WINDOW_MAX, WINDOW_DEFAULT),
+        alsoListen(field));
+  }
+
+  private static List<String> alsoListen(Field field) {
+    List<String> entries = field.items(ALSO_LISTEN);
+    HostPort listen = listen(field);
+    if (!entries.isEmpty() && (listen == null || listen.port() == 0)) {
+      throw field.wrong(
+          ALSO_LISTEN,
+          "'also-listen' of the fabric needs 'listen' with a port",
+          "Add the node's main address, such as listen: 10.0.0.1:7440");
+    }
+    if (entries.size() > ALSO_LISTEN_MAX) {
+      throw field.wrong(
+          ALSO_LISTEN,
+          "'also-listen' of the fabric has "
+              + entries.size()
+              + " entries, at most "
+              + ALSO_LISTEN_MAX,
+          "Write auto for all private addresses");
+    }
+    for (String entry : entries) {
+      if (!canListen(entry)) {
+        throw field.wrong(
+            ALSO_LISTEN,
+            "'also-listen' of the fabric has '" + entry + "'",
+            "Give auto, an interface, or an IP address without a port that other hosts can reach");
+      }
+    }
+    return entries;
+  }
+
+  /// It can be an entry of `also-listen`.
+  public static boolean canListen(String entry) {
+    InetAddress address = literal(entry);
+    return address == null
+        ? entry.matches("[^\\s/:]{1,15}") && !entry.matches("[0-9.]+")
+        : !(address.isAnyLocalAddress()
+            || address.isLoopbackAddress()
+            || address.isLinkLocalAddress()
+            || address.isMulticastAddress());
+  }
+
+  /// The IP address that an entry of `also-listen` is; null when it is a name.
+  public static @Nullable InetAddress literal(String entry) {
+    try {
+      return InetAddress.ofLiteral(entry);
+    } catch (IllegalArgumentException _) {
+      return null;
+    }
   }
 
   private static @Nullable ShmSettings shm(Field field, PeerTransport transport) {
@@ -116,10 +203,15 @@ public record FabricSpec(
 
   /// The settings for the fabric.
   public FabricSettings settings(String node) {
+    return settings(node, listen == null ? null : listen.resolve());
+  }
+
+  /// The same with another address to listen at from the start; null for none.
+  public FabricSettings settings(String node, @Nullable InetSocketAddress at) {
     return new FabricSettings(
         node,
         files(),
-        listen == null ? null : listen.resolve(),
+        at,
         transport,
         IO_THREADS,
         SESSIONS_MAX,

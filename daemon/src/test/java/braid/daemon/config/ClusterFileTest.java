@@ -21,7 +21,8 @@ class ClusterFileTest {
           new HostPort("10.0.0.2", 7440),
           new HostPort("10.0.0.2", 7441),
           "braid",
-          Map.of("alpha", new HostPort("10.0.0.1", 7441)));
+          Map.of("alpha", new HostPort("10.0.0.1", 7441)),
+          List.of("auto", "eth2", "2001:db8::2"));
 
   private static final String OLD =
       """
@@ -58,6 +59,7 @@ class ClusterFileTest {
     assertThat(config.guests()).singleElement().extracting(GuestSpec::name).isEqualTo("vm1");
     assertThat(config.bond("all")).isPresent();
     assertThat(config.fabricListen()).isEqualTo(BETA.fabric());
+    assertThat(config.fabric().alsoListen()).isEqualTo(BETA.alsoListen());
     assertThat(config.fabric().files().certificate()).isEqualTo(file.resolveSibling("beta.pem"));
     assertThat(config.directoryBind()).isEqualTo(BETA.directory());
     assertThat(config.directory().members()).isEqualTo(BETA.members());

@@ -1,0 +1,91 @@
+package braid.daemon.path;
+
+import braid.directory.NodeAddress;
+import braid.fabric.FabricPath;
+import braid.kernel.net.Link;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Ranks the paths to a NIC of another node. Pure.
+///
+/// | a path is worse when | because |
+/// |---|---|
+/// | it ends on that NIC | each frame would cross that cable twice |
+/// | more so when it begins on a NIC of this node | it is needed just when that NIC has failed |
+/// | more so when either end has an MTU below 1500 | it is a tunnel, or set up wrongly |
+/// | most when the node does not publish it | it may not have that address now |
+final class PathPlan {
+  /// Smallest MTU of a path that is not ranked behind the others, bytes.
+  static final int FULL_MTU = 1500;
+
+  private static final int ENDS_ON_NIC = 1;
+  private static final int BEGINS_ON_NIC = 2;
+  private static final int SMALL_MTU = 4;
+  private static final int UNPUBLISHED = 8;
+  private static final String UNKNOWN = "?";
+
+  private PathPlan() {}
+
+  /// The paths to try, best first; 1 to [FabricPath#MAX].
+  ///
+  /// @param main      the node's main address, which is tried whatever the routes are
+  /// @param published all of its addresses; none from a node that knows only the main one
+  /// @param nicLinks  the physical interfaces of this node's own NICs
+  static List<FabricPath> to(
+      InetSocketAddress main, List<NodeAddress> published, HostNetwork host, Set<String> nicLinks) {
+    Map<InetSocketAddress, FabricPath> paths = new LinkedHashMap<>();
+    for (NodeAddress far : published) {
+      InetSocketAddress at = far.socketAddress();
+      if (at.equals(main)) {
+        // As configured: that may have a name, or a scope.
+        paths.putIfAbsent(main, path(main, far, host, nicLinks));
+      } else if (host.leadsTo(at.getAddress())) {
+        paths.putIfAbsent(at, path(at, far, host, nicLinks));
+      }
+    }
+    paths.computeIfAbsent(main, _ -> path(main, null, host, nicLinks));
+    Comparator<FabricPath> byRank = Comparator.comparingInt(FabricPath::rank);
+    List<FabricPath> ranked = paths.values().stream().sorted(byRank).toList();
+    return limited(ranked, FabricPath::links, FabricPath.MAX).stream().sorted(byRank).toList();
+  }
+
+  /// At most `most` of them. The first of each link comes before all second ones, so that a link
+  /// with many addresses does not crowd out another.
+  static <T> List<T> limited(List<T> all, Function<T, String> link, int most) {
+    List<T> first = new ArrayList<>();
+    List<T> further = new ArrayList<>();
+    Set<String> seen = new HashSet<>();
+    all.forEach(each -> (seen.add(link.apply(each)) ? first : further).add(each));
+    return Stream.concat(first.stream(), further.stream()).limit(most).toList();
+  }
+
+  private static FabricPath path(
+      InetSocketAddress at, @Nullable NodeAddress far, HostNetwork host, Set<String> nicLinks) {
+    // With a source address on lo or a dummy, only a routing daemon knows the interface.
+    Optional<Link> link =
+        Optional.ofNullable(at.getAddress())
+            .flatMap(host::route)
+            .map(HostNetwork.Route::link)
+            .filter(own -> !own.name().equals("lo") && !own.kind().equals("dummy"));
+    String own = link.map(Link::name).map(host::physical).orElse(UNKNOWN);
+    if (far == null) {
+      return new FabricPath(at, own + " " + UNKNOWN, UNPUBLISHED);
+    }
+    boolean small = Math.min(far.mtu(), link.map(Link::mtu).orElse(FULL_MTU)) < FULL_MTU;
+    int rank =
+        (far.onNic() ? ENDS_ON_NIC : 0)
+            + (nicLinks.contains(own) ? BEGINS_ON_NIC : 0)
+            + (small ? SMALL_MTU : 0);
+    return new FabricPath(at, own + " " + far.link(), rank);
+  }
+}
