@@ -43,7 +43,6 @@
     <version.picocli>4.7.7</version.picocli>
     <version.snakeyaml>3.2</version.snakeyaml>
     <version.jackson>3.3.1</version.jackson>
-    <version.caffeine>3.3.1</version.caffeine>
     <version.netty>4.2.18.Final</version.netty>
     <version.jgroups-raft>1.1.4.Final</version.jgroups-raft>
     <version.bouncycastle>1.84</version.bouncycastle>
@@ -84,7 +83,6 @@
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${version.picocli}</version></dependency>
       <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${version.snakeyaml}</version></dependency>
       <dependency><groupId>tools.jackson</groupId><artifactId>jackson-bom</artifactId><version>${version.jackson}</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${version.caffeine}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${version.netty}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.jgroups</groupId><artifactId>jgroups-raft</artifactId><version>${version.jgroups-raft}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${version.bouncycastle}</version></dependency>

@@ -9,6 +9,5 @@
   <description>The single system image: bond, monitors, announcements</description>
   <dependencies>
     <dependency><groupId>braid</groupId><artifactId>port</artifactId></dependency>
-    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
   </dependencies>
 </project>

@@ -3,7 +3,6 @@
 module braid.ssi {
   requires static transitive org.jspecify;
   requires transitive braid.port;
-  requires com.github.benmanes.caffeine;
 
   exports braid.ssi;
   exports braid.ssi.announce;

@@ -1,7 +1,8 @@
 package braid.ssi;
 
+import braid.port.Port;
 import braid.ssi.announce.AnnounceConfig;
-import braid.ssi.announce.Announcer;
+import braid.ssi.station.AnnounceTarget;
 import braid.ssi.wire.LocalAddresses;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,25 +35,18 @@ final class Aliases {
   /// Members that were taken out, and whose aliases some stations may still use.
   private static final int REMOVED_MAX = 8;
 
-  private static final long STRAY_NANOS = 1_000_000_000;
-  private static final long RETRY_NANOS = 1_000_000;
-
   /// The aliases on one member.
-  static final class Alias {
+  static final class Alias implements AnnounceTarget {
     private final long key;
 
     /// Null for the hosts' own MACs.
     private @Nullable Member member;
 
     private @Nullable Member place;
-    private int rounds;
-    private long nextAt;
-    private long strayedAt;
 
-    private Alias(long key, @Nullable Member member, long now) {
+    private Alias(long key, @Nullable Member member) {
       this.key = key;
       this.member = member;
-      this.strayedAt = now - STRAY_NANOS;
     }
 
     /// Frames for it are to come in here.
@@ -70,20 +64,31 @@ final class Aliases {
       return member == other;
     }
 
-    private long mac(long host) {
+    @Override
+    public @Nullable Port member() {
+      return place == null ? null : place.port();
+    }
+
+    @Override
+    public long source(long host) {
       return key == 0 ? host : alias(host, key);
+    }
+
+    @Override
+    public long querier() {
+      return 0;
     }
   }
 
   private final LocalAddresses hosts;
-  private final Announcer announcer;
+  private final BondStations stations;
   private final List<Alias> all = new ArrayList<>();
   private AnnounceConfig config = AnnounceConfig.DEFAULT;
   private long host;
 
-  Aliases(LocalAddresses hosts, Announcer announcer) {
+  Aliases(LocalAddresses hosts, BondStations stations) {
     this.hosts = hosts;
-    this.announcer = announcer;
+    this.stations = stations;
   }
 
   /// Stations of the LAN may know some.
@@ -93,7 +98,15 @@ final class Aliases {
 
   /// No station uses any.
   void forget() {
-    all.clear();
+    while (!all.isEmpty()) {
+      remove(all.size() - 1);
+    }
+  }
+
+  private void remove(int index) {
+    Alias alias = all.remove(index);
+    alias.place = null;
+    stations.aliases.remove(alias);
   }
 
   void configure(AnnounceConfig next) {
@@ -164,11 +177,11 @@ final class Aliases {
   /// @param spread each alias has its place at its member; otherwise all are at the active one
   void changed(List<Member> members, @Nullable Member active, boolean spread, long now) {
     if (all.isEmpty()) {
-      all.add(new Alias(0, null, now));
+      all.add(new Alias(0, null));
     }
     for (Member member : members) {
       if (member.inUse()) {
-        seat(member, now);
+        seat(member);
       }
     }
     int removed = 0;
@@ -177,7 +190,7 @@ final class Aliases {
       Member member = alias.member;
       removed += member == null || members.contains(member) ? 0 : 1;
       if (removed > REMOVED_MAX) {
-        all.remove(i);
+        remove(i);
         removed--;
       } else {
         boolean own = spread && member != null && member.inUse();
@@ -186,7 +199,7 @@ final class Aliases {
     }
   }
 
-  private void seat(Member member, long now) {
+  private void seat(Member member) {
     long key = key(member);
     for (int i = 1; i < all.size(); i++) {
       if (all.get(i).key == key) {
@@ -194,7 +207,8 @@ final class Aliases {
         return;
       }
     }
-    all.add(new Alias(key, member, now));
+    all.add(new Alias(key, member));
+    stations.aliases.add(all.getLast());
   }
 
   private void place(Alias alias, @Nullable Member next, long now) {
@@ -203,39 +217,11 @@ final class Aliases {
       return;
     }
     alias.place = next;
-    if (before == null && next == alias.member) {
-      return; // no station knows it yet
+    if (alias.own() || (before == null && next == alias.member)) {
+      return; // every bond announces the hosts' own MACs; no station knows a new alias yet
     }
     // What a healthy member still gets is taken; its clients are told first, and spread.
     boolean late = alias.member != null && before == alias.member && before.healthy();
-    alias.rounds = config.count();
-    alias.nextAt = late ? now + config.intervalNanos() : now;
-  }
-
-  /// A frame for it came in at another place.
-  void strayed(Alias alias, long now) {
-    if (now - alias.strayedAt >= STRAY_NANOS) {
-      alias.strayedAt = now;
-      alias.rounds = Math.max(1, alias.rounds);
-      alias.nextAt = now;
-    }
-  }
-
-  /// Sends the announcements that are due.
-  ///
-  /// @return when the next is, [Long#MAX_VALUE] for none
-  long announce(long now) {
-    long next = Long.MAX_VALUE;
-    for (int i = 0; i < all.size(); i++) {
-      Alias alias = all.get(i);
-      Member place = alias.place;
-      if (alias.rounds > 0 && now >= alias.nextAt && place != null) {
-        boolean done = announcer.stations(place.port(), alias::mac);
-        alias.rounds -= done ? 1 : 0;
-        alias.nextAt = now + (done ? config.intervalNanos() : RETRY_NANOS);
-      }
-      next = alias.rounds > 0 ? Math.min(next, alias.nextAt) : next;
-    }
-    return next;
+    stations.announcer.announce(alias, late ? now + config.intervalNanos() : now, now);
   }
 }

@@ -7,14 +7,16 @@ import braid.port.FramePool;
 import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.PortCounters;
-import braid.ssi.announce.Announcer;
 import braid.ssi.announce.KnownHosts;
 import braid.ssi.lacp.LacpStatus;
 import braid.ssi.monitor.TargetWatch;
+import braid.ssi.station.StationAddress;
 import braid.ssi.wire.LocalAddresses;
 import braid.ssi.wire.Macs;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A Port made of Ports: sends on one member or on many ([BondMode]), receives on all, and moves
@@ -62,7 +64,7 @@ public final class Bond implements Port, AutoCloseable {
   private final Election election = new Election(members, inUse, aggregation);
   private final BondHealth health;
   private final Forwarder forwarder;
-  private final Announcer announcer;
+  private final BondStations stations;
   private final Changeover changeover;
   private final TargetWatch targets;
   private BondConfig config;
@@ -83,7 +85,7 @@ public final class Bond implements Port, AutoCloseable {
   /// @param name     for logs and metrics
   /// @param hosts    the addresses of the hosts behind it
   /// @param config   how it behaves
-  /// @param control  frames for probes (8 for each member), announcements (up to 160 at once) and,
+  /// @param control  frames for probes (8 for each member), announcements (160) and,
   ///                 in mode broadcast, copies (128); at least 136 bytes each
   /// @param clock    the worker's time
   /// @param listener called for changes, on the worker
@@ -103,20 +105,18 @@ public final class Bond implements Port, AutoCloseable {
     this.control = control;
     this.clock = clock;
 
-    KnownHosts known = new KnownHosts();
-    this.announcer =
-        new Announcer(
-            hosts, config.announce(), known, control, counters.announced, counters.noControlFrame);
-    ReceiveBalance balance =
-        new ReceiveBalance(members, inUse, hosts, known, announcer, control, counters, listener);
     long now = clock.nanos();
+    this.stations = new BondStations(hosts, inUse, control, counters, now);
+    ReceiveBalance balance =
+        new ReceiveBalance(members, inUse, hosts, stations, control, counters, listener);
     this.health = new BondHealth(members, election, aggregation, counters, listener, now);
-    BondSender sender = new BondSender(members, inUse, known, balance, control, counters);
+    BondSender sender = new BondSender(members, inUse, stations, balance, control, counters);
     BondReceiver receiver =
-        new BondReceiver(members, inUse, aggregation, health, hosts, balance, control, counters);
+        new BondReceiver(
+            members, inUse, aggregation, health, hosts, stations, balance, control, counters);
     this.forwarder = new Forwarder(members, sender, receiver);
     this.changeover =
-        new Changeover(members, inUse, election, forwarder, announcer, counters.switches, listener);
+        new Changeover(members, inUse, election, forwarder, stations, counters.switches, listener);
     forwarder.configure(config, now);
   }
 
@@ -183,6 +183,7 @@ public final class Bond implements Port, AutoCloseable {
       boolean _ = remove(members.getLast().name());
     }
     forwarder.close();
+    stations.close();
   }
 
   /// The operator's choice of the active member: used as long as it is healthy, whatever its rank.
@@ -223,8 +224,6 @@ public final class Bond implements Port, AutoCloseable {
       member.reconfigure(next.health(), now);
     }
     aggregation.configure(next, members, now);
-
-    announcer.reconfigure(next.announce());
     health.wake();
     changeover.choose(config, now, Reason.RECONFIGURED);
   }
@@ -307,18 +306,11 @@ public final class Bond implements Port, AutoCloseable {
         changeover.choose(config, now, Reason.FAIL_BACK);
       }
       health.probe(config.mode(), now);
-      Member active = inUse.activeOrNull();
-      if (active != null && now >= announcer.dueAt()) {
-        announcer.send(active.port(), now);
-      }
-      health.sleep(announcementDue(), now);
+      health.sleep(stations.dueAt(), now);
     }
+    stations.turn(now);
     forwarder.resume(now);
-    return count;
-  }
-
-  private long announcementDue() {
-    return inUse.size() == 0 ? Long.MAX_VALUE : announcer.dueAt();
+    return stations.takeQueries(into, count, max);
   }
 
   @Override
@@ -344,9 +336,25 @@ public final class Bond implements Port, AutoCloseable {
     return why == null ? "" : why.name();
   }
 
-  /// What the hosts' own frames have shown about them.
+  /// The IP addresses that the hosts have stated in ARP and neighbour discovery, and nobody else
+  /// since, each with the MAC of its host. Allocates.
+  public List<Map.Entry<InetAddress, Long>> addresses() {
+    return stations.snooper.addresses(clock.nanos()).stream()
+        .map(address -> Map.entry(address.ip(), address.mac()))
+        .toList();
+  }
+
+  /// A copy of some of the hosts' IP addresses, as they are known now; it has no groups.
+  ///
+  /// @deprecated use [#addresses], which has them all
+  @Deprecated
   public KnownHosts known() {
-    return forwarder.sender().known();
+    KnownHosts copy = new KnownHosts();
+    for (StationAddress address : stations.snooper.addresses(clock.nanos())) {
+      copy.addresses.add(
+          address.mac(), address.segment() == 0 ? -1 : address.segment(), address.ip());
+    }
+    return copy;
   }
 
   /// The room of the member that has most, less a few slots for control frames. Frames of a flow
@@ -375,7 +383,7 @@ public final class Bond implements Port, AutoCloseable {
 
   @Override
   public long deadline() {
-    return Math.min(health.deadline(announcementDue(), clock.nanos()), forwarder.deadline());
+    return Math.min(health.deadline(stations.dueAt(), clock.nanos()), forwarder.deadline());
   }
 
   @Override

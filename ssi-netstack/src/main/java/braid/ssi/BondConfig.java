@@ -281,11 +281,12 @@ public record BondConfig(
 
   /// The same with another number of announcements and time between them ([AnnounceConfig]).
   public BondConfig withAnnouncements(int count, long intervalNanos) {
-    return with(new AnnounceConfig(count, intervalNanos, announce.graceNanos()));
+    return with(new AnnounceConfig(count, intervalNanos, announce.graceNanos(), announce.rate()));
   }
 
   /// The same with another [AnnounceConfig#graceNanos].
   public BondConfig withGrace(long nanos) {
-    return with(new AnnounceConfig(announce.count(), announce.intervalNanos(), nanos));
+    return with(
+        new AnnounceConfig(announce.count(), announce.intervalNanos(), nanos, announce.rate()));
   }
 }

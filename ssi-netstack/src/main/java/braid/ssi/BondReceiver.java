@@ -18,12 +18,19 @@ import org.jspecify.annotations.Nullable;
 /// | the same, with receive balancing | its own MAC | the alias there | taken for a grace time |
 /// | other | taken | dropped: a copy that the network flooded | dropped |
 /// | any, if the switch treats the members as one link | taken | taken | dropped |
+///
+/// A frame from a learned station's address is taken if it cannot be one of our own: the station
+/// has moved to the LAN, and the switch above forgets it.
 final class BondReceiver {
+  /// How long after it was sent a frame may still come back from the LAN.
+  private static final long ECHO_NANOS = 1_000_000_000;
+
   private final List<Member> members;
   private final MembersInUse inUse;
   private final Aggregation aggregation;
   private final BondHealth health;
   private final LocalAddresses hosts;
+  private final BondStations stations;
   private final ReceiveBalance balance;
   private final BridgeRepair repair;
   private final BondCounters counters;
@@ -31,6 +38,7 @@ final class BondReceiver {
   private boolean onAll;
   private boolean aggregated;
   private boolean lacp;
+  private boolean tlb;
   private long graceNanos;
   private long changedAt;
 
@@ -42,6 +50,7 @@ final class BondReceiver {
       Aggregation aggregation,
       BondHealth health,
       LocalAddresses hosts,
+      BondStations stations,
       ReceiveBalance balance,
       FramePool control,
       BondCounters counters) {
@@ -50,6 +59,7 @@ final class BondReceiver {
     this.aggregation = aggregation;
     this.health = health;
     this.hosts = hosts;
+    this.stations = stations;
     this.balance = balance;
     this.repair = new BridgeRepair(control, counters.repairs);
     this.counters = counters;
@@ -60,6 +70,7 @@ final class BondReceiver {
     BondMode mode = config.mode();
     onAll = mode.receivesOnAll();
     lacp = mode == BondMode.LACP;
+    tlb = mode == BondMode.BALANCE_TLB;
     aggregated = onAll && config.balance().lag();
     graceNanos = config.announce().graceNanos();
     changedAt = now;
@@ -139,11 +150,16 @@ final class BondReceiver {
     }
     if (refusal != null) {
       refusal.add(1);
-      if (sharesMacs(member) && hosts.contains(frame.mac(Ethernet.SOURCE))) {
+      if (refusal != counters.dropOwn) {
+        if (tlb && toUs(frame)) {
+          stations.strayed(stations, frame, now);
+        }
+      } else if (sharesMacs(member) && hosts.contains(frame.mac(Ethernet.SOURCE))) {
         repair.cameBack(frame, member, now);
       }
       return false;
     }
+    stations.snooper.received(frame);
     if (balance.used() && balance.heard(frame, now)) {
       counters.controlReceived.add(1);
       return false;
@@ -153,7 +169,7 @@ final class BondReceiver {
 
   /// The counter of the reason why data that came by `member` is not for the host, null when it is.
   @Nullable Counter refusal(Member member, Frame frame, long now) {
-    if (foreign(frame)) {
+    if (foreign(frame, member, now)) {
       return counters.dropOwn;
     }
     boolean restored = balance.used() && balance.restore(frame, member);
@@ -193,11 +209,19 @@ final class BondReceiver {
     return hosts.contains(frame.mac(Ethernet.DESTINATION));
   }
 
+  /// A switch returns no frame on the link that it came from. So nothing comes back by a member if
+  /// the stations' addresses have lately left by no other link.
+  private long echoNanos(Member member, long now) {
+    boolean oneLink = inUse.size() == 1 || tlb || balance.on();
+    boolean onlyWay = lacp || (oneLink && inUse.isActive(member));
+    return onlyWay && now - changedAt >= ECHO_NANOS ? 0 : ECHO_NANOS;
+  }
+
   /// From an address of ours, or for one that only probes use: flooded back, never for the host.
-  private boolean foreign(Frame frame) {
+  private boolean foreign(Frame frame, Member member, long now) {
     long source = frame.mac(Ethernet.SOURCE);
     long destination = frame.mac(Ethernet.DESTINATION);
-    if (hosts.contains(source)) {
+    if (hosts.contains(source) && stations.echo(frame, echoNanos(member, now), now)) {
       return true;
     }
     for (int i = 0; i < members.size(); i++) {

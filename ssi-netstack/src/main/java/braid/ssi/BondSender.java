@@ -3,7 +3,6 @@ package braid.ssi;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.FramePool;
-import braid.ssi.announce.KnownHosts;
 import braid.ssi.monitor.ProbeFrames;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +15,7 @@ final class BondSender {
   private final MembersInUse inUse;
   private final BondCounters counters;
   private final FramePool control;
-  private final KnownHosts known;
+  private final BondStations stations;
   private final Frame[] batch = new Frame[BondLimits.BATCH];
   private final ReceiveBalance balance;
   private BondMode mode = BondMode.ACTIVE_BACKUP;
@@ -27,13 +26,13 @@ final class BondSender {
   BondSender(
       List<Member> members,
       MembersInUse inUse,
-      KnownHosts known,
+      BondStations stations,
       ReceiveBalance balance,
       FramePool control,
       BondCounters counters) {
     this.members = members;
     this.inUse = inUse;
-    this.known = known;
+    this.stations = stations;
     this.balance = balance;
     this.control = control;
     this.counters = counters;
@@ -50,6 +49,7 @@ final class BondSender {
       copies = new BroadcastCopies(control, BondLimits.COPIES);
     }
     mode = config.mode();
+    stations.configure(config);
     balance.configure(config, now);
     if (!same || !steering.reconfigure(config.balance())) {
       steering = steering(config.balance());
@@ -102,7 +102,9 @@ final class BondSender {
         frame.release();
         continue;
       }
-      known.from(frame, type);
+      if (type != 0) {
+        stations.sent(frame, now);
+      }
       if (inUse.size() == 0) {
         counters.dropNoMember.add(1);
         frame.release();
@@ -148,11 +150,6 @@ final class BondSender {
     Pick pick = steering.ask(frame, inUse, now);
     boolean waits = resends.size() > 0 || pick.member().out().spare() <= 0;
     return new BondPassage(pick.rule(), List.of(pick.member().name()), waits);
-  }
-
-  /// What the hosts' own frames have shown.
-  KnownHosts known() {
-    return known;
   }
 
   private void route(Frame frame, long now) {

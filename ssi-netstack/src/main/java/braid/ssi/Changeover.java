@@ -1,7 +1,6 @@
 package braid.ssi;
 
 import braid.port.Counter;
-import braid.ssi.announce.Announcer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +20,7 @@ final class Changeover {
   private final Election election;
   private final BondSender sender;
   private final BondReceiver receiver;
-  private final Announcer announcer;
+  private final BondStations stations;
   private final Counter switches;
   private final BondListener listener;
 
@@ -33,7 +32,7 @@ final class Changeover {
       MembersInUse inUse,
       Election election,
       Forwarder forwarder,
-      Announcer announcer,
+      BondStations stations,
       Counter switches,
       BondListener listener) {
     this.members = members;
@@ -41,7 +40,7 @@ final class Changeover {
     this.election = election;
     this.sender = forwarder.sender();
     this.receiver = forwarder.receiver();
-    this.announcer = announcer;
+    this.stations = stations;
     this.switches = switches;
     this.listener = listener;
   }
@@ -79,7 +78,7 @@ final class Changeover {
     left.clear();
     if (oldFramesLeft()) {
       receiver.changed(now);
-      announcer.restart(now);
+      stations.announce(now);
     }
   }
 
@@ -116,7 +115,7 @@ final class Changeover {
     if (next != null) {
       all.add(leftBehind(now));
       if (next != old || !left.isEmpty()) {
-        announcer.restart(now);
+        stations.announce(now);
       }
     }
     if (next != old) {

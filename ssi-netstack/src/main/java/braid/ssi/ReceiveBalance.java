@@ -3,11 +3,10 @@ package braid.ssi;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.FramePool;
-import braid.ssi.announce.Announcer;
-import braid.ssi.announce.KnownHosts;
 import braid.ssi.clients.Client;
 import braid.ssi.clients.ClientTable;
 import braid.ssi.clients.Statement;
+import braid.ssi.station.Segments;
 import braid.ssi.wire.LocalAddresses;
 import java.util.Arrays;
 import java.util.List;
@@ -50,8 +49,7 @@ final class ReceiveBalance {
   private final List<Member> members;
   private final MembersInUse inUse;
   private final LocalAddresses hosts;
-  private final KnownHosts known;
-  private final Announcer announcer;
+  private final BondStations stations;
   private final FramePool control;
   private final BondCounters counters;
   private final BondListener listener;
@@ -75,20 +73,18 @@ final class ReceiveBalance {
       List<Member> members,
       MembersInUse inUse,
       LocalAddresses hosts,
-      KnownHosts known,
-      Announcer announcer,
+      BondStations stations,
       FramePool control,
       BondCounters counters,
       BondListener listener) {
     this.members = members;
     this.inUse = inUse;
     this.hosts = hosts;
-    this.known = known;
-    this.announcer = announcer;
+    this.stations = stations;
     this.control = control;
     this.counters = counters;
     this.listener = listener;
-    this.aliases = new Aliases(hosts, announcer);
+    this.aliases = new Aliases(hosts, stations);
   }
 
   /// Changes the settings. Switched off, it tells clients the hosts' own MACs, and still takes
@@ -97,7 +93,6 @@ final class ReceiveBalance {
     boolean was = on;
     on = config.balancesReceive();
     aliases.configure(config.announce());
-    announcer.groupsOnly(on);
     if (on != was) {
       forgetAt = now + FORGET_NANOS;
       changed(now);
@@ -217,9 +212,10 @@ final class ReceiveBalance {
     return reached != null && reached.at(member);
   }
 
-  /// The frame is one of our own, flooded back.
+  /// The frame is one that we sent from an alias, flooded back.
   boolean own(Frame frame, Member member) {
-    return aliases.find(frame.mac(Ethernet.SOURCE), member) != null;
+    Aliases.Alias source = aliases.find(frame.mac(Ethernet.SOURCE), member);
+    return source != null && !source.own();
   }
 
   /// A frame that [#restore] has looked at came in by `member`. If that is the wrong place, the
@@ -232,13 +228,12 @@ final class ReceiveBalance {
       boolean stranger =
           clients.size() < CLIENTS
               && said.readPacket(frame)
-              && said.isOf(host, known.addresses)
+              && stations.snooper.holds(Segments.of(frame), host, said.hostHigh(), said.hostLow())
               && clients.find(said) == null;
       boolean _ = stranger && welcome(host, now) != null;
     }
     if (reached != null && !reached.at(member)) {
-      aliases.strayed(reached, now);
-      dueAt = now;
+      stations.strayed(reached, frame, now);
     }
   }
 
@@ -370,12 +365,12 @@ final class ReceiveBalance {
     dueAt = now;
   }
 
-  /// Announces aliases and asks clients, as far as that is due.
+  /// Asks clients, as far as that is due.
   void turn(long now) {
     if (now < dueAt) {
       return;
     }
-    dueAt = aliases.announce(now);
+    dueAt = Long.MAX_VALUE;
     int asked = 0;
     int before = clients.size();
     for (int i = clients.size() - 1; i >= 0 && inUse.size() > 0; i--) {

@@ -45,7 +45,7 @@ class BondChangeTest {
 
   private long announcements() {
     return lab.peerGot.stream()
-        .filter(f -> Packets.type(f) == 0x0806 && Packets.int32(f, 28) == Lab.HOST_IP)
+        .filter(f -> Packets.type(f) == 0x8035 && Packets.mac(f, 6) == Lab.BOND)
         .count();
   }
 
@@ -186,7 +186,7 @@ class BondChangeTest {
     assertThat(lab.bond.setActive("m1")).isTrue();
     lab.run(10 * MS);
     assertThat(lab.peerGot)
-        .filteredOn(f -> Packets.type(f) == 0x0806)
+        .filteredOn(f -> Packets.type(f) == 0x8035)
         .isNotEmpty()
         .extracting(f -> Packets.mac(f, 6))
         .containsOnly(Lab.BOND);

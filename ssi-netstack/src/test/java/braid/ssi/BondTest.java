@@ -221,7 +221,7 @@ class BondTest {
   }
 
   @Test
-  void afterASwitchTheLearnedAddressIsAnnouncedAsOftenAsConfigured() {
+  void afterASwitchTheMacIsAnnouncedAsOftenAsConfiguredAndNoIpAddress() {
     lab(CCM, 2);
     lab.hostSends(Packets.arp(Ethernet.BROADCAST, 1, Lab.BOND, Lab.HOST_IP, 0, Lab.PEER_IP));
     lab.run(500 * MS);
@@ -231,11 +231,12 @@ class BondTest {
     assertThat(announcements()).isEqualTo(1);
     lab.run(500 * MS);
     assertThat(announcements()).isEqualTo(3);
+    assertThat(lab.peerGot).noneMatch(f -> Packets.type(f) == 0x0806);
   }
 
   private long announcements() {
     return lab.peerGot.stream()
-        .filter(f -> Packets.type(f) == 0x0806 && Packets.int32(f, 28) == Lab.HOST_IP)
+        .filter(f -> Packets.type(f) == 0x8035 && Packets.mac(f, 6) == Lab.BOND)
         .count();
   }
 

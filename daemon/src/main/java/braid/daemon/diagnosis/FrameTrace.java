@@ -38,7 +38,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Follows one frame through the running wiring without sending it: asks each switch and each bond
@@ -171,19 +173,26 @@ public final class FrameTrace {
 
   /// The address that a guest has shown to a bond.
   private @Nullable InetAddress shown(long mac, boolean ipv6) {
-    for (BondUnit bond : wiring.bonds()) {
-      InetAddress ip = bond.bond().known().addresses.ip(mac, ipv6);
-      if (ip != null) {
-        return ip;
-      }
-    }
-    return null;
+    return shown()
+        .filter(each -> each.getValue() == mac && each.getKey() instanceof Inet6Address == ipv6)
+        .map(Map.Entry::getKey)
+        .findFirst()
+        .orElse(null);
+  }
+
+  private Stream<Map.Entry<InetAddress, Long>> shown() {
+    return wiring.bonds().stream().flatMap(bond -> bond.bond().addresses().stream());
   }
 
   private long macOf(InetAddress ip) {
     long mac = AskedFrame.group(ip);
-    for (BondUnit bond : wiring.bonds()) {
-      mac = mac == 0 ? bond.bond().known().addresses.mac(ip) : mac;
+    if (mac == 0) {
+      mac =
+          shown()
+              .filter(each -> each.getKey().equals(ip))
+              .mapToLong(Map.Entry::getValue)
+              .findFirst()
+              .orElse(0);
     }
     if (mac == 0) {
       assumed.add(ip.getHostAddress() + " is not behind this node (--mac)");

@@ -77,7 +77,8 @@ final class TraceWords {
           case KNOWN -> mac + " is behind " + copies;
           case SAME_PORT -> mac + " is behind the port that the frame comes from";
           case UPLINK -> "no port has " + mac + ", so to the uplink";
-          case UNKNOWN -> "no port is known to have " + mac + ", so to " + copies;
+          case UNKNOWN ->
+              "no port is known to have " + mac + (copies.isEmpty() ? "" : ", so to " + copies);
           case NOWHERE -> "no port has " + mac;
           case GROUP ->
               "for many, so to the uplink" + (copies.isEmpty() ? "" : " and to " + copies);

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// does not: a host that routes forwards packets of others.
 ///
 /// The table has a fixed size; when it is full, the oldest entry is replaced.
+///
+/// @deprecated a bond announces from its table of stations and does not use this class
+@Deprecated
 public final class AddressTable {
   /// One address of the host. Reused.
   static final class Entry {
@@ -120,6 +123,18 @@ public final class AddressTable {
       return InetAddress.getByAddress(bytes.array());
     } catch (UnknownHostException e) {
       throw new AssertionError(e); // only for another length
+    }
+  }
+
+  /// Notes that a host has shown an address.
+  ///
+  /// @param vlan identifier, -1 for untagged
+  public void add(long mac, int vlan, InetAddress ip) {
+    ByteBuffer bytes = ByteBuffer.wrap(ip.getAddress());
+    if (bytes.remaining() == Integer.BYTES) {
+      put(mac, vlan, false, 0, Integer.toUnsignedLong(bytes.getInt()));
+    } else {
+      put(mac, vlan, true, bytes.getLong(), bytes.getLong());
     }
   }
 

@@ -9,10 +9,12 @@ import braid.ssi.wire.Range;
 ///                      at once
 /// @param graceNanos    how long after a change unicast frames for a local address are still
 ///                      taken from members not in use, 0 to 60 s, default 1 s
-public record AnnounceConfig(int count, long intervalNanos, long graceNanos) {
+/// @param rate          most announcements in a second, 10 to 1,000,000, default 1,000
+public record AnnounceConfig(int count, long intervalNanos, long graceNanos, int rate) {
   private static final long MS = 1_000_000;
+  private static final int RATE = 1_000;
 
-  /// 3 times, 100 ms, 1 s.
+  /// 3 times, 100 ms, 1 s, 1,000 a second.
   public static final AnnounceConfig DEFAULT = new AnnounceConfig(3, 100 * MS, 1_000 * MS);
 
   /// Checks the ranges.
@@ -20,5 +22,11 @@ public record AnnounceConfig(int count, long intervalNanos, long graceNanos) {
     Range.check("announce-count", count, 0, 10);
     Range.check("announce-interval", intervalNanos, MS, 10_000 * MS);
     Range.check("grace", graceNanos, 0, 60_000 * MS);
+    Range.check("announce-rate", rate, 10, 1_000_000);
+  }
+
+  /// At the default rate.
+  public AnnounceConfig(int count, long intervalNanos, long graceNanos) {
+    this(count, intervalNanos, graceNanos, RATE);
   }
 }

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// A host that is no longer behind the bond is not announced: it may be behind another. A bond that
 /// balances what it receives announces only MACs, at the member of each ([#stations]): an IP
 /// address that is announced to all would bring all their traffic to one member.
+///
+/// @deprecated a bond announces from its table of stations and does not use this class
+@Deprecated
 public final class Announcer {
   private static final long ALL_NODES_MAC = 0x3333_0000_0001L;
   private static final LongUnaryOperator IDENTITY = LongUnaryOperator.identity();

@@ -11,6 +11,9 @@ import braid.port.Frame;
 /// A group joined for some sources only has an entry for each; one joined for all but some sources
 /// is taken as joined for all, which the host itself corrects at the next query. The table has a
 /// fixed size; when it is full, the oldest entry is replaced.
+///
+/// @deprecated a bond announces from its table of stations and does not use this class
+@Deprecated
 public final class GroupTable {
   static final int IGMP = 2;
   static final int IGMP_V1_REPORT = 0x12;

@@ -2,6 +2,7 @@ package braid.ssi.announce;
 
 /// Source MACs of frames sent through the bond: its hosts, and at worst addresses that they forged.
 /// A fixed size; when it is full, the oldest is replaced.
+@SuppressWarnings("deprecation") // serves only the deprecated classes
 final class HostTable {
   private final long[] macs = new long[KnownHosts.ADDRESSES];
   private int size;

@@ -4,6 +4,9 @@ import braid.port.Ethernet;
 import braid.port.Frame;
 
 /// What the hosts' own frames show about them, for announcements after a change of member.
+///
+/// @deprecated a bond announces from its table of stations and does not use this class
+@Deprecated
 public final class KnownHosts {
 
   /// Addresses remembered for announcements.

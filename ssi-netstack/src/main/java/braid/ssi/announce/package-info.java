@@ -1,4 +1,3 @@
-/// Announcements to the network after a bond has changed its member: gratuitous ARP, unsolicited
-/// neighbour advertisements, RARP, IGMP and MLD reports ([Announcer]), for the hosts, addresses and
-/// groups that were seen in their own frames ([KnownHosts]).
+/// The settings of a bond's announcements ([AnnounceConfig]). The other classes are deprecated:
+/// bonds announce by [braid.ssi.station].
 package braid.ssi.announce;

@@ -2,7 +2,6 @@ package braid.ssi.clients;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
-import braid.ssi.announce.AddressTable;
 import braid.ssi.wire.NeighbourDiscovery;
 
 /// What a frame of ARP or IPv6 neighbour discovery states: the MAC that belongs to an IP address of
@@ -188,10 +187,24 @@ public final class Statement {
     return -1;
   }
 
-  /// The IP address that was read is known as one of the host `owner`: it may also route packets
-  /// for others.
-  public boolean isOf(long owner, AddressTable known) {
-    return known.has(owner, vlan, !arp, hostHigh, arp ? hostLow & ~IPV4 : hostLow);
+  /// The first half of the sender's IP address, in a frame that was not read as a host's.
+  public long speakerHigh() {
+    return high;
+  }
+
+  /// Its second half.
+  public long speakerLow() {
+    return low;
+  }
+
+  /// The first half of the IP address that such a frame is sent to.
+  public long hostHigh() {
+    return hostHigh;
+  }
+
+  /// Its second half.
+  public long hostLow() {
+    return hostLow;
   }
 
   /// The MAC that it states.

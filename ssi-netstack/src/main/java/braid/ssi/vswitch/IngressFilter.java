@@ -3,6 +3,8 @@ package braid.ssi.vswitch;
 import braid.port.Counter;
 import braid.port.Ethernet;
 import braid.port.Frame;
+import braid.ssi.station.Segments;
+import braid.ssi.station.StationTable;
 import braid.ssi.wire.Macs;
 import org.jspecify.annotations.Nullable;
 
@@ -14,17 +16,23 @@ final class IngressFilter {
 
   private static final int TYPE_OLD_SERVICE_TAG = 0x9100;
 
-  private final Fdb macs;
+  private final StationTable stations;
   private int vlan;
+  private int segment;
   private boolean tagged;
 
-  IngressFilter(Fdb macs) {
-    this.macs = macs;
+  IngressFilter(StationTable stations) {
+    this.stations = stations;
   }
 
   /// VLAN of the last accepted frame: 0 for frames that are untagged at the uplink.
   int vlan() {
     return vlan;
+  }
+
+  /// Where the addresses of that frame are learned and looked up ([Segments]).
+  int segment() {
+    return segment;
   }
 
   /// That frame has a tag in it.
@@ -37,37 +45,32 @@ final class IngressFilter {
   /// @param up it comes from the uplink
   /// @return why it is refused, null when it is not; then [#vlan] and [#tagged] are about it
   @Nullable Counter judge(SwitchPort from, boolean up, Frame frame, long now) {
-    Counter wrong = enter(from, frame);
-    if (wrong != null || from.config().guarded()) {
+    Counter wrong = ask(from, up, frame);
+    if (wrong != null) {
       return wrong;
     }
-    long source = frame.mac(Ethernet.SOURCE);
-    Fdb.Entry entry = macs.find(vlan, source, now);
-    if (entry != null && entry.given()) {
-      return stolen(from, up);
-    }
-    if (!up) {
-      macs.seen(entry, vlan, source, from, now);
-    } else if (entry != null) {
-      macs.left(entry);
+    if (up) {
+      stations.seenOnLan(segment, frame.mac(Ethernet.SOURCE), now);
+    } else {
+      stations.seen(from.stations, segment, frame.mac(Ethernet.SOURCE), now);
     }
     return null;
   }
 
   /// What [#judge] would return. Learns nothing.
-  @Nullable Counter ask(SwitchPort from, boolean up, Frame frame, long now) {
+  @Nullable Counter ask(SwitchPort from, boolean up, Frame frame) {
     Counter wrong = enter(from, frame);
-    if (wrong != null || from.config().guarded()) {
+    if (wrong != null) {
       return wrong;
     }
-    Fdb.Entry entry = macs.peek(vlan, frame.mac(Ethernet.SOURCE), now);
-    return entry != null && entry.given() ? stolen(from, up) : null;
-  }
-
-  /// The source address was given to a port, and this one is open. At the uplink that may be right:
-  /// a guest with a bond of its own over two nodes receives its own probes there, and needs them.
-  private static @Nullable Counter stolen(SwitchPort from, boolean up) {
-    return up ? null : from.drops.spoofed;
+    segment = vlan == VLAN_SERVICE ? Segments.of(frame) : vlan;
+    // At the uplink a guarded port's address may be right: a guest with a bond of its own over two
+    // nodes receives its own probes there, and needs them.
+    boolean stolen =
+        !up
+            && !from.config().guarded()
+            && stations.guardedIn(segment, frame.mac(Ethernet.SOURCE)) != null;
+    return stolen ? from.drops.spoofed : null;
   }
 
   /// Checks all but the address table.

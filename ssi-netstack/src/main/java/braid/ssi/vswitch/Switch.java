@@ -11,13 +11,18 @@ import braid.port.Memory;
 import braid.port.Port;
 import braid.port.VlanTag;
 import braid.port.Worker;
+import braid.ssi.station.PortStations;
+import braid.ssi.station.StationSnapshot;
+import braid.ssi.station.StationTable;
 import braid.ssi.wire.LocalAddresses;
 import braid.ssi.wire.Macs;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Joins many ports to one uplink: guests to the bond they share, or this node's bond and other
@@ -38,9 +43,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A frame never returns to the port it came from. An address that was given to a port stays there,
 /// whatever comes from the uplink; a learned one that shows up at the uplink has moved there, and
-/// is forgotten here ([Fdb]). So let unknown unicast be flooded behind a bond that spreads one host
-/// over several NICs: when a broadcast returns through another NIC, that host's address is
-/// forgotten for a moment.
+/// is forgotten here ([StationTable]).
 ///
 /// **VLANs.** At the uplink and at trunks frames are tagged, at access ports they are not; a tag is
 /// inserted or stripped ([VlanTag]) only on the way between the two kinds. Frames with a service
@@ -68,7 +71,7 @@ import org.jspecify.annotations.Nullable;
 /// have as many as it leaves for others; a copy that cannot be made is counted at the port that
 /// misses it. **Counters** are those of each port, and [#counters].
 ///
-/// **Thread**: the worker's. No allocation per frame, except for learning an address.
+/// **Thread**: the worker's. No allocation per frame.
 public final class Switch implements LocalAddresses {
   /// Most ports of one switch, the uplink not counted.
   public static final int PORTS_MAX = 1024;
@@ -78,18 +81,16 @@ public final class Switch implements LocalAddresses {
   private final Clock clock;
 
   private final FramePool copies;
-  private final Fdb macs;
+  private final StationTable stations;
   private final IngressFilter filter;
   private final SwitchPort top;
   private final List<SwitchPort> ports = new ArrayList<>();
-  private final Counter learned = new Counter("addresses_learned");
-  private final Counter moves = new Counter("addresses_moved");
-  private final Counter forgotten = new Counter("addresses_forgotten");
   private final Counter flooded = new Counter("unknown_flooded");
   private final Counter copied = new Counter("copies");
-  private final List<Counter> counters = List.of(learned, moves, forgotten, flooded, copied);
+  private final List<Counter> counters;
   private LinkState link = LinkState.DOWN;
   private Predicate<Frame> notFlooded = _ -> false;
+  private ObjLongConsumer<PortStations> restored = (_, _) -> {};
 
   /// A switch with an uplink and no other port. Its link is down until [#carrier] is called.
   ///
@@ -104,8 +105,10 @@ public final class Switch implements LocalAddresses {
     MemorySegment memory =
         Arena.ofAuto().allocate(FramePool.bytesFor(config.copyFrames(), bytes), 64);
     this.copies = new FramePool(memory, bytes, 0);
-    this.macs = new Fdb(config, clock, learned, moves, forgotten);
-    this.filter = new IngressFilter(macs);
+    this.stations = new StationTable(config.addresses(), config.ageNanos(), clock.nanos());
+    this.counters =
+        Stream.concat(stations.counters().stream(), Stream.of(flooded, copied)).toList();
+    this.filter = new IngressFilter(stations);
     this.top =
         new SwitchPort(name, this, config.queueFrames(), SwitchPortConfig.OPEN, clock.nanos());
   }
@@ -136,17 +139,17 @@ public final class Switch implements LocalAddresses {
     checkFree(portName, settings);
     SwitchPort made = new SwitchPort(portName, this, config.queueFrames(), settings, clock.nanos());
     ports.add(made);
-    settings.macs().forEach(mac -> macs.give(mac, made));
+    stations.configure(made.stations, made.macs(), settings.vlan(), clock.nanos());
     return made;
   }
 
   private void checkFree(String portName, SwitchPortConfig settings) {
     for (long mac : settings.macs()) {
-      Fdb.Entry entry = macs.given(mac);
-      if (entry != null && !entry.port().name().equals(portName)) {
+      PortStations owner = stations.guardedBy(mac);
+      if (owner != null && !portOf(owner).name().equals(portName)) {
         throw new IllegalArgumentException(
             "%s and %s have the same address %s: give one of them another"
-                .formatted(entry.port().name(), portName, Macs.text(mac)));
+                .formatted(portOf(owner).name(), portName, Macs.text(mac)));
       }
     }
   }
@@ -161,12 +164,13 @@ public final class Switch implements LocalAddresses {
       return false;
     }
     ports.remove(port);
-    macs.forget(port);
+    stations.remove(port.stations);
     port.detach();
     return true;
   }
 
-  /// Changes the settings of a port; frames that wait there stay.
+  /// Changes the settings of a port. Frames that wait there stay, and so do the stations that the
+  /// new settings allow.
   ///
   /// @return false when there is none of this name
   /// @throws IllegalArgumentException when an address is another port's; nothing has changed then
@@ -177,9 +181,53 @@ public final class Switch implements LocalAddresses {
     }
     checkFree(portName, other);
     port.configure(other, clock.nanos());
-    macs.forget(port);
-    other.macs().forEach(mac -> macs.give(mac, port));
+    stations.configure(port.stations, port.macs(), other.vlan(), clock.nanos());
     return true;
+  }
+
+  /// Tells whether a guest is behind a port, as it is at first. Without one the port's stations are
+  /// forgotten, and frames for its own addresses go to the uplink: the guest may have migrated.
+  /// Does nothing when there is no such port.
+  public void occupied(String portName, boolean occupied) {
+    SwitchPort port = find(portName);
+    if (port != null) {
+      stations.attached(port.stations, occupied, clock.nanos());
+    }
+  }
+
+  /// What is known of the stations behind a port, for [#restoreStations] of any switch.
+  ///
+  /// @throws IllegalArgumentException when there is no such port
+  public byte[] saveStations(String portName) {
+    return StationSnapshot.save(stations, require(portName).stations, clock.nanos());
+  }
+
+  /// Adds saved stations to a port, as far as its settings allow them; the bond behind this switch
+  /// announces them.
+  ///
+  /// @throws IllegalArgumentException when there is no such port, or the bytes end too early
+  public void restoreStations(String portName, byte[] saved) {
+    PortStations port = require(portName).stations;
+    StationSnapshot.restore(stations, port, saved, clock.nanos());
+    restored.accept(port, clock.nanos());
+  }
+
+  /// The names of the ports at which a station found no room in the table in the last minute.
+  public List<String> overflowing() {
+    long now = clock.nanos();
+    return ports.stream().filter(p -> p.stations.overflowed(now)).map(SwitchPort::name).toList();
+  }
+
+  /// For the bond behind this switch.
+  @SuppressWarnings("exports")
+  public StationTable stations() {
+    return stations;
+  }
+
+  /// For the bond behind this switch: `listener` gets the port of [#restoreStations], and the time.
+  @SuppressWarnings("exports")
+  public void onStationsRestored(ObjLongConsumer<PortStations> listener) {
+    restored = listener;
   }
 
   /// Unknown unicast that `which` accepts is flooded to no port; it counts at the uplink as
@@ -193,11 +241,15 @@ public final class Switch implements LocalAddresses {
   ///
   /// @throws IllegalArgumentException when there is no such port
   public void limitFlooding(String portName, FloodLimit limit) {
+    require(portName).limitFlooding(limit);
+  }
+
+  private SwitchPort require(String portName) {
     SwitchPort port = find(portName);
     if (port == null) {
       throw new IllegalArgumentException("switch " + name + " has no port '" + portName + "'");
     }
-    port.limitFlooding(limit);
+    return port;
   }
 
   private @Nullable SwitchPort find(String portName) {
@@ -214,22 +266,17 @@ public final class Switch implements LocalAddresses {
     link = state;
   }
 
-  /// An address of a guarded port, or one learned at a port and not yet forgotten.
+  /// An address of a guarded port that is [#occupied], or one learned at a port and not yet
+  // forgotten.
   @Override
   public boolean contains(long mac) {
-    return macs.knows(mac);
+    return stations.contains(mac);
   }
 
-  /// The first address of the first guarded port, 0 when there is none.
+  /// The first address of the first guarded port that is [#occupied], 0 when there is none.
   @Override
   public long first() {
-    for (int i = 0; i < ports.size(); i++) {
-      long[] given = ports.get(i).macs();
-      if (given.length > 0) {
-        return given[0];
-      }
-    }
-    return 0;
+    return stations.first();
   }
 
   /// What would happen to `frame` if it were sent into a port now. The switch stays as it is.
@@ -239,11 +286,8 @@ public final class Switch implements LocalAddresses {
   ///                 the first port of the answer wants, or loses it
   /// @throws IllegalArgumentException when there is no such port
   public SwitchPassage ask(String portName, Frame frame) {
-    SwitchPort from = portName.equals(name) ? top : find(portName);
-    if (from == null) {
-      throw new IllegalArgumentException("switch " + name + " has no port '" + portName + "'");
-    }
-    return new SwitchQuestion(this, filter, macs).ask(from, frame, clock.nanos());
+    SwitchPort from = portName.equals(name) ? top : require(portName);
+    return new SwitchQuestion(this, filter, stations).ask(from, frame, clock.nanos());
   }
 
   /// The ports as they were attached, the uplink not among them.
@@ -253,7 +297,7 @@ public final class Switch implements LocalAddresses {
 
   /// How many learned addresses are known.
   public long addresses() {
-    return macs.size();
+    return stations.learned();
   }
 
   /// Counters of the switch as a whole; any thread.
@@ -303,7 +347,7 @@ public final class Switch implements LocalAddresses {
   /// The turn of a port: that of the uplink also does rare maintenance.
   void turn(SwitchPort port, long now) {
     if (port == top) {
-      macs.clean(now);
+      stations.expire(now);
     }
   }
 
@@ -363,15 +407,26 @@ public final class Switch implements LocalAddresses {
       return drop(frame, refused);
     }
     long destination = frame.mac(Ethernet.DESTINATION);
-    Fdb.Entry entry =
-        Ethernet.group(destination) ? null : macs.find(filter.vlan(), destination, now);
-    SwitchPort to = entry == null ? top : entry.port();
+    SwitchPort to =
+        Ethernet.group(destination)
+            ? top
+            : portOf(stations.destination(filter.segment(), destination, now));
     ForwardingRule rule = from.rule(destination, to);
     return switch (rule) {
       case KNOWN, UPLINK -> deliver(to, from, frame, now);
       case GROUP, RESERVED, UNKNOWN -> flood(rule, from, frame, now);
       case REFUSED, SAME_PORT, NOWHERE, RESERVED_REFUSED -> drop(frame, from.drops.of(rule));
     };
+  }
+
+  /// The port of these stations; the uplink for none.
+  SwitchPort portOf(@Nullable PortStations behind) {
+    return behind == null ? top : (SwitchPort) behind.port();
+  }
+
+  /// The frame goes to no port, because of [#excludeFromFlooding].
+  boolean excluded(ForwardingRule rule, Frame frame) {
+    return rule == ForwardingRule.UNKNOWN && notFlooded.test(frame);
   }
 
   /// Frames from the uplink for an unknown address are flooded.
@@ -396,7 +451,7 @@ public final class Switch implements LocalAddresses {
   /// The frame itself goes to the uplink, or from there to the last port that takes it; copies go
   /// to the others.
   private boolean flood(ForwardingRule rule, SwitchPort from, Frame frame, long now) {
-    if (rule == ForwardingRule.UNKNOWN && notFlooded.test(frame)) {
+    if (excluded(rule, frame)) {
       return drop(frame, from.drops.notFlooded);
     }
     SwitchPort keeper = from == top ? null : top;

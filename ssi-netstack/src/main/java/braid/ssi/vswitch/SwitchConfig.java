@@ -5,7 +5,8 @@ import braid.port.Frame;
 /// The configuration of a [Switch], validated as a whole.
 ///
 /// @param queueFrames how many frames wait for each port, 8 to 65536
-/// @param addresses   how many learned addresses are kept, 16 to 1048576
+/// @param addresses   how many stations are kept, 16 to 1048576; one port may have 16,384 of them,
+///                    but at least a quarter and at most three quarters
 /// @param ageNanos    after how long without a frame from it a learned address is forgotten, 10 s
 ///                    to 1,000,000 s
 /// @param unknown     treatment of unicast from the uplink for an unknown address
@@ -36,10 +37,10 @@ public record SwitchConfig(
   private static final long MS = 1_000_000;
   private static final long SECOND = 1_000 * MS;
 
-  /// Queues of 256; 4,096 addresses for 300 s (the default of 802.1Q-2018, table 8-6); unknown
+  /// Queues of 256; 65,536 addresses for 300 s (the default of 802.1Q-2018, table 8-6); unknown
   /// unicast is flooded; 256 copies of up to 2,048 bytes; 100 ms in a queue, and for the carrier.
   public static final SwitchConfig DEFAULT =
-      new SwitchConfig(256, 4096, 300 * SECOND, Unknown.FLOOD, 256, 2048, 100 * MS, 100 * MS);
+      new SwitchConfig(256, 65_536, 300 * SECOND, Unknown.FLOOD, 256, 2048, 100 * MS, 100 * MS);
 
   /// For a NIC that bonds share, of this node and of others: as [#DEFAULT], but frames wait 1 s for
   /// the carrier. A bond takes its frames back when it learns of the loss, which a busy node or the

@@ -6,6 +6,8 @@ import braid.port.Frame;
 import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.PortCounters;
+import braid.ssi.station.PortStations;
+import braid.ssi.station.StationPort;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// switch forwards frames that are sent into it.
 ///
 /// It needs no wake-ups: the same worker pumps both sides.
-final class SwitchPort implements Port {
+final class SwitchPort implements Port, StationPort {
   /// Expected size of a frame before any was seen.
   private static final int FRAME_BYTES_EXPECTED = 1514;
 
@@ -33,6 +35,7 @@ final class SwitchPort implements Port {
   private final Counter recalled = counters.counter("recalled");
   private final Counter dropFlood = counters.counter("rx_drop_flood_limit");
   final Drops drops = new Drops(counters);
+  final PortStations stations;
   private final @Nullable Frame[] queue;
   private final @Nullable SwitchPort[] from;
   private final long[] since;
@@ -114,6 +117,7 @@ final class SwitchPort implements Port {
     this.macs = macs(config);
     this.sending = new TokenBucket(config.sending(), now);
     this.receiving = new TokenBucket(config.receiving(), now);
+    this.stations = hub.stations().add(this);
   }
 
   private static long[] macs(SwitchPortConfig config) {
@@ -152,7 +156,8 @@ final class SwitchPort implements Port {
   }
 
   /// Frames of this VLAN may come out here.
-  boolean carries(int vlan) {
+  @Override
+  public boolean carries(int vlan) {
     if (config.trunk()) {
       // Untagged frames of the uplink would look like those of this port's own VLAN.
       return vlan != 0 || config.vlan() == 0;
@@ -280,6 +285,16 @@ final class SwitchPort implements Port {
       sender.inUplink++;
     } else {
       copies += hub.isCopy(frame) ? 1 : 0;
+    }
+  }
+
+  /// Queues a copy, so that a guest that takes no frames holds none of the bond's.
+  @Override
+  public void deliver(Frame frame, long now) {
+    Frame copy = takesOne() && mayCopy() ? hub.copyOf(frame, this) : null;
+    frame.release();
+    if (copy != null) {
+      put(copy, hub.top(), now);
     }
   }
 

@@ -4,6 +4,7 @@ import braid.port.Counter;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.VlanTag;
+import braid.ssi.station.StationTable;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -12,22 +13,25 @@ import java.util.stream.Stream;
 final class SwitchQuestion {
   private final Switch hub;
   private final IngressFilter filter;
-  private final Fdb macs;
+  private final StationTable stations;
 
-  SwitchQuestion(Switch hub, IngressFilter filter, Fdb macs) {
+  SwitchQuestion(Switch hub, IngressFilter filter, StationTable stations) {
     this.hub = hub;
     this.filter = filter;
-    this.macs = macs;
+    this.stations = stations;
   }
 
   /// @param frame the asker's own, with a plain header; gets the tag that its way needs
   SwitchPassage ask(SwitchPort from, Frame frame, long now) {
-    Counter refused = filter.ask(from, from == hub.top(), frame, now);
+    Counter refused = filter.ask(from, from == hub.top(), frame);
     if (refused != null) {
       return dropped(ForwardingRule.REFUSED, refused);
     }
     SwitchPort to = behind(from, frame, now);
     ForwardingRule rule = from.rule(frame.mac(Ethernet.DESTINATION), to);
+    if (hub.excluded(rule, frame)) {
+      return dropped(rule, from.drops.notFlooded);
+    }
     List<SwitchPort> takers =
         switch (rule) {
           case KNOWN, UPLINK -> List.of(to);
@@ -54,11 +58,11 @@ final class SwitchQuestion {
   /// The port that has the frame's address, the uplink when none is known.
   private SwitchPort behind(SwitchPort from, Frame frame, long now) {
     long destination = frame.mac(Ethernet.DESTINATION);
-    Fdb.Entry entry = macs.peek(filter.vlan(), destination, now);
-    if (destination == frame.mac(Ethernet.SOURCE) && (entry == null || !entry.given())) {
+    if (destination == frame.mac(Ethernet.SOURCE)
+        && stations.guardedIn(filter.segment(), destination) == null) {
       return from; // where a real frame would have been learned before it is looked up
     }
-    return entry == null ? hub.top() : entry.port();
+    return hub.portOf(stations.peek(filter.segment(), destination, now));
   }
 
   private List<SwitchPort> takers(SwitchPort from, ForwardingRule rule) {

@@ -2,5 +2,6 @@
 /// share a NIC.
 ///
 /// **Reading order**: [Switch], [SwitchPort] (one port of it, with queue and limits),
-/// [IngressFilter] and [SourceGuard] (what may come in), [Fdb] (which address is where).
+/// [IngressFilter] and [SourceGuard] (what may come in), and [braid.ssi.station] (which
+/// address is where).
 package braid.ssi.vswitch;

@@ -10,6 +10,7 @@ import static braid.ssi.vswitch.SwitchRig.counted;
 import static braid.ssi.vswitch.SwitchRig.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import braid.port.Frame;
 import braid.port.Port;
 import braid.ssi.Pools;
 import org.junit.jupiter.api.AfterEach;
@@ -62,6 +63,16 @@ class FloodLimitTest {
     assertThat(rig.count(local)).isZero();
     assertThat(counted(rig.net, "tx_drop_not_flooded")).isEqualTo(20);
     assertThat(passed(A)).isEqualTo(20);
+  }
+
+  @Test
+  void aQuestionKnowsWhatIsExcludedFromFlooding() {
+    rig.hub.excludeFromFlooding(_ -> true);
+    Frame frame = pools.frame(frame(C, FAR, 0));
+    SwitchPassage passage = rig.hub.ask("sw", frame);
+    frame.release();
+    assertThat(passage.drop()).isEqualTo("tx_drop_not_flooded");
+    assertThat(passage.to()).isEmpty();
   }
 
   @Test

@@ -1,0 +1,339 @@
+package braid.ssi.station;
+
+import braid.port.Counter;
+import braid.port.Ethernet;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Which MAC address is behind which port, per segment ([Segments]). A switch forwards by it, and
+/// the bond behind that switch announces from it. Addresses on the LAN are not stored.
+///
+/// | | guarded station | learned station |
+/// |---|---|---|
+/// | comes from | the port's configuration | a frame that the port sent |
+/// | reachable in | every segment that the port carries | the segment of that frame |
+/// | after an age without a frame from it | stays | is forgotten |
+/// | when it shows up elsewhere | stays | moves to that port, or is forgotten for the LAN |
+/// | when the guest leaves ([#attached]) | stays reserved, but is not here | is forgotten |
+///
+/// **Limits.** Each port has a quota, and keeps a small part of it even when other ports have
+/// filled the table. A new station over the limit replaces a short-lived one of its own port, or is
+/// not stored; never one of another port. Its frames are forwarded all the same.
+///
+/// **Thread**: the worker's. Times are nanoseconds on its clock. Allocates only while it grows.
+public final class StationTable {
+  /// Most stations of one port, unless the table is very small or very large.
+  public static final int PORT_QUOTA = 16_384;
+
+  private static final long SWEEP_GAP_NANOS = 1_000_000_000;
+
+  final IpBindings bindings;
+  final List<PortStations> ports = new ArrayList<>();
+
+  private final int capacity;
+  private final int quota;
+  private final int guaranteed;
+  private final long ageNanos;
+  private final LongMap<Station> byKey;
+  private final LongMap<Station> learnedByMac;
+  private final LongMap<PortStations> guardedByMac;
+  private final Counter learnings = new Counter("addresses_learned");
+  private final Counter moves = new Counter("addresses_moved");
+  private final Counter forgotten = new Counter("addresses_forgotten");
+  private @Nullable Station unused;
+  private int size;
+  private int learned;
+  private long sweepAt = Long.MAX_VALUE;
+
+  /// An empty table.
+  ///
+  /// @param capacity most stations, besides the 1/1024 of it that each port can always have
+  /// @param ageNanos how long a learned station stays after its last frame
+  /// @param seed     for the hash; unknown to guests
+  public StationTable(int capacity, long ageNanos, long seed) {
+    this.capacity = capacity;
+    this.quota = Math.clamp(PORT_QUOTA, capacity / 4, capacity - capacity / 4);
+    this.guaranteed = capacity / 1024;
+    this.ageNanos = ageNanos;
+    this.byKey = new LongMap<>(seed);
+    this.learnedByMac = new LongMap<>(seed);
+    this.guardedByMac = new LongMap<>(seed);
+    this.bindings = new IpBindings(seed);
+  }
+
+  // Ports
+
+  /// Adds a port that is attached and learns its stations.
+  public PortStations add(StationPort port) {
+    PortStations made = new PortStations(port);
+    ports.add(made);
+    return made;
+  }
+
+  /// Removes a port with its stations and its guarded addresses.
+  public void remove(PortStations port) {
+    clear(port);
+    guard(port, new long[0]);
+    port.attached = false;
+    ports.remove(port);
+  }
+
+  /// Changes a port's settings; its stations stay as far as these allow them.
+  ///
+  /// @param guarded  its configured MACs, which no other port has; none to learn them
+  /// @param untagged the segment of the frames that are untagged at the port
+  public void configure(PortStations port, long[] guarded, int untagged, long now) {
+    byte[] saved = StationSnapshot.save(this, port, now);
+    clear(port);
+    port.untagged = untagged;
+    guard(port, guarded);
+    addGuarded(port, now);
+    StationSnapshot.restore(this, port, saved, now);
+  }
+
+  /// The guest of a port has come or gone. Its stations go with it; the segments to query for
+  /// groups stay, because a guest that was only paused does not report them again.
+  public void attached(PortStations port, boolean attached, long now) {
+    if (port.attached && !attached) {
+      clear(port);
+      addGuarded(port, now);
+    }
+    port.attached = attached;
+  }
+
+  private void guard(PortStations port, long[] macs) {
+    for (long mac : port.guarded) {
+      guardedByMac.remove(mac);
+    }
+    port.guarded = macs.clone();
+    for (long mac : macs) {
+      guardedByMac.put(mac, port);
+      for (Station other = learnedByMac.get(mac); other != null; other = learnedByMac.get(mac)) {
+        forget(other);
+      }
+    }
+  }
+
+  /// Guarded addresses are announced in the port's own segment even if they have sent nothing.
+  private void addGuarded(PortStations port, long now) {
+    for (long mac : port.guarded) {
+      Station _ = insert(port, Station.key(port.untagged, mac), now);
+    }
+  }
+
+  private void clear(PortStations port) {
+    while (!port.stations.isEmpty()) {
+      forget(port.stations.getLast());
+    }
+    bindings.clear(port);
+  }
+
+  // Look-ups
+
+  /// The port for a frame to `mac`, null when it is behind none. Counts as activity of the station.
+  public @Nullable PortStations destination(int segment, long mac, long now) {
+    Station station = station(Station.key(segment, mac), now);
+    if (station != null) {
+      station.count(now);
+    }
+    return portOf(station, segment, mac);
+  }
+
+  /// What [#destination] would return; changes nothing.
+  public @Nullable PortStations peek(int segment, long mac, long now) {
+    return portOf(station(Station.key(segment, mac), now), segment, mac);
+  }
+
+  private @Nullable PortStations portOf(@Nullable Station station, int segment, long mac) {
+    if (station != null && !station.guarded) {
+      return station.port;
+    }
+    PortStations port = station == null ? guardedIn(segment, mac) : station.port;
+    return port != null && port.attached ? port : null;
+  }
+
+  /// The port for which `mac` is configured, attached or not; null when there is none.
+  public @Nullable PortStations guardedBy(long mac) {
+    return guardedByMac.get(mac);
+  }
+
+  /// As [#guardedBy], if that port carries the segment.
+  public @Nullable PortStations guardedIn(int segment, long mac) {
+    PortStations port = guardedByMac.get(mac);
+    return port != null && port.port().carries(segment) ? port : null;
+  }
+
+  /// Whether `mac` is behind a port, in any segment.
+  public boolean contains(long mac) {
+    PortStations port = guardedByMac.get(mac);
+    return (port != null && port.attached) || learnedByMac.get(mac) != null;
+  }
+
+  /// The first address of the first guarded port that is attached, 0 when there is none.
+  public long first() {
+    for (int i = 0; i < ports.size(); i++) {
+      PortStations port = ports.get(i);
+      if (port.attached && port.guarded.length > 0) {
+        return port.guarded[0];
+      }
+    }
+    return 0;
+  }
+
+  /// Whether a frame from the LAN with this source is one of our own that came back. Otherwise its
+  /// sender is on the LAN: it has moved there, or is another station in another segment.
+  ///
+  /// @param withinNanos how long after it was sent a frame can come back; 0 when none can
+  public boolean echo(int segment, long mac, long withinNanos, long now) {
+    Station station = station(Station.key(segment, mac), now);
+    if (station == null || station.guarded) {
+      return portOf(station, segment, mac) != null;
+    }
+    return now - Math.max(station.seenAt, station.announcedAt) < withinNanos;
+  }
+
+  @Nullable Station station(long key, long now) {
+    Station station = byKey.get(key);
+    return station == null || expired(station, now) ? null : station;
+  }
+
+  boolean expired(Station station, long now) {
+    return !station.guarded && now - station.seenAt >= ageNanos;
+  }
+
+  // Learning
+
+  /// A frame from `mac` came in by `port`, which may use that address.
+  public void seen(PortStations port, int segment, long mac, long now) {
+    long key = Station.key(segment, mac);
+    Station station = port.last;
+    if (station == null || station.key != key || expired(station, now)) {
+      station = learn(port, key, now);
+      port.last = station;
+    }
+    if (station != null) {
+      station.seenAt = now;
+      station.count(now);
+    }
+  }
+
+  /// A frame from `mac` came from the LAN: a learned station with that address has moved there.
+  public void seenOnLan(int segment, long mac, long now) {
+    Station station = learned == 0 ? null : station(Station.key(segment, mac), now);
+    if (station != null && !station.guarded) {
+      moves.add(1);
+      forget(station);
+    }
+  }
+
+  /// The station with this key, now behind `port`; null when there is no room for it.
+  @Nullable Station learn(PortStations port, long key, long now) {
+    Station known = byKey.get(key);
+    if (known != null) {
+      boolean expired = expired(known, now);
+      if (known.port == port && !expired) {
+        return known;
+      }
+      moves.add(expired ? 0 : 1);
+      forget(known);
+    }
+    int own = port.stations.size();
+    if (own >= quota || (size >= capacity && own >= guaranteed)) {
+      port.overflow(now);
+      Station replaced = port.replaceable();
+      if (replaced == null) {
+        return null;
+      }
+      forget(replaced);
+    }
+    return insert(port, key, now);
+  }
+
+  private Station insert(PortStations port, long key, long now) {
+    Station station = unused == null ? new Station() : unused;
+    unused = station.next;
+    station.begin(key, port.guarded.length > 0, now);
+    port.add(station);
+    byKey.put(key, station);
+    size++;
+    if (!station.guarded) {
+      Station sibling = learnedByMac.get(key & Ethernet.BROADCAST);
+      if (sibling != null) {
+        sibling.previous = station;
+        station.next = sibling;
+      }
+      learnedByMac.put(station.mac(), station);
+      learned++;
+      learnings.add(1);
+      sweepAt = Math.min(sweepAt, now + ageNanos);
+    }
+    return station;
+  }
+
+  private void forget(Station station) {
+    if (!station.guarded) {
+      unlink(station);
+      learned--;
+      forgotten.add(1);
+    }
+    byKey.remove(station.key);
+    size--;
+    if (station.port != null) {
+      station.port.remove(station);
+    }
+    station.next = unused;
+    unused = station;
+  }
+
+  private void unlink(Station station) {
+    Station next = station.next;
+    if (next != null) {
+      next.previous = station.previous;
+    }
+    if (station.previous != null) {
+      station.previous.next = next;
+    } else if (next != null) {
+      learnedByMac.put(station.mac(), next);
+    } else {
+      learnedByMac.remove(station.mac());
+    }
+  }
+
+  /// Removes the stations that have aged out. Cheap while none is due.
+  public void expire(long now) {
+    if (now < sweepAt) {
+      return;
+    }
+    long next = Long.MAX_VALUE;
+    for (int p = 0; p < ports.size(); p++) {
+      List<Station> stations = ports.get(p).stations;
+      for (int i = stations.size() - 1; i >= 0; i--) {
+        Station station = stations.get(i);
+        if (expired(station, now)) {
+          forget(station);
+        } else if (!station.guarded) {
+          next = Math.min(next, station.seenAt + ageNanos);
+        }
+      }
+    }
+    sweepAt = Math.max(next, now + SWEEP_GAP_NANOS);
+  }
+
+  /// The time of a station's last frame was set back.
+  void backdate(Station station, long seenAt) {
+    station.seenAt = seenAt;
+    station.learnedAt = Math.min(station.learnedAt, seenAt);
+    sweepAt = Math.min(sweepAt, seenAt + ageNanos);
+  }
+
+  /// How many learned stations there are.
+  public int learned() {
+    return learned;
+  }
+
+  /// Of learned stations: how many came, moved and went. Any thread.
+  public List<Counter> counters() {
+    return List.of(learnings, moves, forgotten);
+  }
+}
