@@ -1,5 +1,6 @@
 /// See the package documentation of {@code braid.ssi}.
 @org.jspecify.annotations.NullMarked
+@SuppressWarnings("module") // the daemon is compiled later
 module braid.ssi {
   requires static transitive org.jspecify;
   requires transitive braid.port;
@@ -8,6 +9,8 @@ module braid.ssi {
   exports braid.ssi.announce;
   exports braid.ssi.lacp;
   exports braid.ssi.monitor;
+  exports braid.ssi.station to
+      braid.daemon;
   exports braid.ssi.vswitch;
   exports braid.ssi.wire;
 }

@@ -180,8 +180,11 @@ class FrameTraceTest {
     assertThat(way.ends()).as("through the LAN, a0 knows no vm3").isEqualTo(List.of("a0"));
     node.setActive("bond0", "a2");
     way = trace("vm1", 0x0200_0000_0003L, 0);
-    assertThat(way.steps().getLast().rule()).isEqualTo("absent");
-    assertThat(way.result()).isEqualTo("dropped: no driver is there to take the frame");
+    assertThat(way.ends()).as("vm3 is absent, and may have migrated").isEqualTo(List.of("a2"));
+    assertThat(trace("vm1", 0xffff_ffff_ffffL, 0).steps())
+        .filteredOn(step -> step.rule().equals("absent"))
+        .extracting(FrameWay.Step::text)
+        .containsExactly("no driver is there to take the frame");
     // Now a2's switch learns where vm1 is.
     long before = sent().get("a2");
     guest.send(guest.offered());

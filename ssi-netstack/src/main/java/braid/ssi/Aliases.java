@@ -194,7 +194,7 @@ final class Aliases {
         removed--;
       } else {
         boolean own = spread && member != null && member.inUse();
-        place(alias, own ? member : active, now);
+        place(alias, own ? member : active, spread, now);
       }
     }
   }
@@ -211,7 +211,7 @@ final class Aliases {
     stations.aliases.add(all.getLast());
   }
 
-  private void place(Alias alias, @Nullable Member next, long now) {
+  private void place(Alias alias, @Nullable Member next, boolean spread, long now) {
     Member before = alias.place;
     if (next == null || next == before) {
       return;
@@ -221,7 +221,7 @@ final class Aliases {
       return; // every bond announces the hosts' own MACs; no station knows a new alias yet
     }
     // What a healthy member still gets is taken; its clients are told first, and spread.
-    boolean late = alias.member != null && before == alias.member && before.healthy();
+    boolean late = spread && alias.member != null && before == alias.member && before.healthy();
     stations.announcer.announce(alias, late ? now + config.intervalNanos() : now, now);
   }
 }

@@ -65,7 +65,7 @@ final class BondStations implements AnnounceTarget, StationPort {
     if (hosts instanceof Switch hub) {
       this.table = hub.stations();
       this.own = null;
-      hub.onStationsRestored(this::restored);
+      hub.onUnannounced(this::announcePort);
     } else {
       this.table = new StationTable(4 * StationTable.PORT_QUOTA, NEVER_NANOS, now);
       this.own = table.add(this);
@@ -107,7 +107,7 @@ final class BondStations implements AnnounceTarget, StationPort {
   }
 
   /// The stations may have been behind another member or bond until now.
-  private void restored(PortStations port, long now) {
+  private void announcePort(PortStations port, long now) {
     announcer.announce(this, port, now);
   }
 

@@ -200,6 +200,7 @@ public final class GuestUnit {
           () -> {
             SwitchPortConfig end = endOf(spec, address);
             Cable made = new Cable(point, into.plug(endName(), end, this::linkChanged));
+            into.hub().occupied(endName(), ready());
             threads.worker().add(made);
             cable = made;
           });
@@ -294,6 +295,7 @@ public final class GuestUnit {
   /// On the worker: its driver came or went.
   private void deviceChanged(LinkState state) {
     boolean up = state.up();
+    users.hub().occupied(endName(), up);
     if (!up && spec.learns()) {
       // Another guest may follow.
       lock.open();
@@ -341,12 +343,33 @@ public final class GuestUnit {
       spec = next;
       return;
     }
+    Optional<byte[]> stations = saveStations();
     unplug();
     spec = next;
     users = other;
     if (!refused()) {
       plugIn();
+      stations.ifPresent(this::restoreStations);
     }
+  }
+
+  /// What its switch knows of the stations behind it; empty while it is kept off the network.
+  public Optional<byte[]> saveStations() {
+    return cable == null
+        ? Optional.empty()
+        : Optional.of(threads.call(() -> users.hub().saveStations(endName())));
+  }
+
+  /// Adds stations of [#saveStations] to its switch, and has them announced.
+  ///
+  /// @throws IllegalArgumentException when the bytes end too early
+  public void restoreStations(byte[] saved) {
+    threads.run(
+        () -> {
+          if (cable != null) {
+            users.hub().restoreStations(endName(), saved);
+          }
+        });
   }
 
   /// Keeps the guest off the network, or allows it again. Its session stays: the refusal ends with

@@ -27,6 +27,9 @@ public final class PortStations {
 
   boolean attached = true;
 
+  /// It was not attached when it should have been announced.
+  boolean missed;
+
   /// The source of its last frame, which saves most look-ups.
   @Nullable Station last;
 

@@ -32,8 +32,11 @@ final class Station {
   long seenAt;
   long announcedAt;
 
-  /// When it was last announced because the LAN flooded a frame for it.
+  /// When the current second of [StationAnnouncer#repair] began, and a bit for each of its source
+  /// addresses that was announced in it.
   long repairedAt;
+
+  long repaired;
 
   private int frames;
   private int period;

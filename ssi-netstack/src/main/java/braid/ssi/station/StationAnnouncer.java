@@ -107,11 +107,7 @@ public final class StationAnnouncer {
   ///
   /// @param at when to begin
   public void announce(AnnounceTarget target, long at, long now) {
-    for (int i = running.size() - 1; i >= 0; i--) {
-      if (running.get(i).target == target) {
-        running.remove(i);
-      }
-    }
+    cancel(target, null);
     for (PortStations port : table.ports) {
       begin(new Series(target, port, Long.MIN_VALUE, now), config.count(), at);
     }
@@ -119,16 +115,27 @@ public final class StationAnnouncer {
     turn = 0;
   }
 
-  /// Announces the stations of one port.
+  /// The same for the stations of one port, at once.
   public void announce(AnnounceTarget target, PortStations port, long now) {
+    cancel(target, port);
     begin(new Series(target, port, Long.MIN_VALUE, now), config.count(), now);
+  }
+
+  /// @param port null for all
+  private void cancel(AnnounceTarget target, @Nullable PortStations port) {
+    for (int i = running.size() - 1; i >= 0; i--) {
+      Series series = running.get(i);
+      if (series.target.equals(target) && (port == null || series.port == port)) {
+        running.remove(i);
+      }
+    }
   }
 
   /// Announces once, and without queries, the stations that have sent a frame since `since`; unless
   /// announcements are running at `target`.
   public void refresh(AnnounceTarget target, long since, long now) {
     for (Series series : running) {
-      if (series.target == target) {
+      if (series.target.equals(target)) {
         return;
       }
     }
@@ -148,16 +155,20 @@ public final class StationAnnouncer {
   }
 
   /// A switch has forgotten a station, or has it at another member: announces it now, if the rate
-  /// allows it, and at most once a second.
+  /// allows it, and at most once a second at each target.
   public void repair(AnnounceTarget target, int segment, long mac, long now) {
     Station station = table.station(Station.key(segment, mac), now);
     Port member = target.member();
-    if (station != null
-        && member != null
-        && now - station.repairedAt >= SECOND
-        && now >= usedUntil - burstNanos
-        && rarp(station, target, member, now)) {
+    if (station == null || member == null || now < usedUntil - burstNanos) {
+      return;
+    }
+    if (now - station.repairedAt >= SECOND) {
       station.repairedAt = now;
+      station.repaired = 0;
+    }
+    long bit = 1L << (LongMap.mix(target.source(mac)) >>> 58);
+    if ((station.repaired & bit) == 0 && rarp(station, target, member, now)) {
+      station.repaired |= bit;
     }
   }
 
@@ -193,6 +204,7 @@ public final class StationAnnouncer {
 
   /// Sends the next frame of a series, or ends its round.
   private void step(Series series, Port member, long now) {
+    series.port.missed |= !series.port.attached;
     Station station = nextStation(series, now);
     int query = station == null || series.nextStation >= BEFORE_QUERIES ? nextQuery(series) : -1;
     boolean done = true;

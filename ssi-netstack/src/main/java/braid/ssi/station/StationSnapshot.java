@@ -102,10 +102,14 @@ public final class StationSnapshot {
     }
   }
 
-  /// What to restore for a guest of which nothing was saved: it is queried for its groups, and its
-  /// answers show its MAC address too.
-  public static byte[] unknown() {
-    return ByteBuffer.allocate(3 * Integer.BYTES + 1)
+  /// What to restore for a guest of which nothing was saved: its address, and queries for its
+  /// groups, both untagged.
+  ///
+  /// @param mac 0 when not known
+  public static byte[] assumed(long mac) {
+    return ByteBuffer.allocate(3 * Integer.BYTES + STATION_BYTES + 1)
+        .putInt(1)
+        .putLong(mac)
         .putInt(0)
         .putInt(0)
         .putInt(1)

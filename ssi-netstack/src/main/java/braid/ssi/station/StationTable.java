@@ -88,18 +88,29 @@ public final class StationTable {
     clear(port);
     port.untagged = untagged;
     guard(port, guarded);
-    addGuarded(port, now);
+    // Guarded addresses are announced in the port's own segment even if they have sent nothing.
+    for (long mac : guarded) {
+      Station _ = insert(port, Station.key(untagged, mac), now);
+    }
     StationSnapshot.restore(this, port, saved, now);
   }
 
-  /// The guest of a port has come or gone. Its stations go with it; the segments to query for
-  /// groups stay, because a guest that was only paused does not report them again.
-  public void attached(PortStations port, boolean attached, long now) {
+  /// The guest of a port has come or gone. Its learned stations and IP addresses go with it. The
+  /// segments of its guarded addresses and of its groups stay, because a guest that was only paused
+  /// does not show them again.
+  ///
+  /// @return whether it has come and has missed announcements
+  public boolean attached(PortStations port, boolean attached) {
     if (port.attached && !attached) {
-      clear(port);
-      addGuarded(port, now);
+      bindings.clear(port);
+      if (port.guarded.length == 0) {
+        clear(port);
+      }
     }
     port.attached = attached;
+    boolean due = attached && port.missed;
+    port.missed &= !attached;
+    return due;
   }
 
   private void guard(PortStations port, long[] macs) {
@@ -112,13 +123,6 @@ public final class StationTable {
       for (Station other = learnedByMac.get(mac); other != null; other = learnedByMac.get(mac)) {
         forget(other);
       }
-    }
-  }
-
-  /// Guarded addresses are announced in the port's own segment even if they have sent nothing.
-  private void addGuarded(PortStations port, long now) {
-    for (long mac : port.guarded) {
-      Station _ = insert(port, Station.key(port.untagged, mac), now);
     }
   }
 

@@ -90,7 +90,7 @@ public final class Switch implements LocalAddresses {
   private final List<Counter> counters;
   private LinkState link = LinkState.DOWN;
   private Predicate<Frame> notFlooded = _ -> false;
-  private ObjLongConsumer<PortStations> restored = (_, _) -> {};
+  private ObjLongConsumer<PortStations> unannounced = (_, _) -> {};
 
   /// A switch with an uplink and no other port. Its link is down until [#carrier] is called.
   ///
@@ -185,13 +185,14 @@ public final class Switch implements LocalAddresses {
     return true;
   }
 
-  /// Tells whether a guest is behind a port, as it is at first. Without one the port's stations are
-  /// forgotten, and frames for its own addresses go to the uplink: the guest may have migrated.
-  /// Does nothing when there is no such port.
+  /// Tells whether a guest is behind a port, as it is at first. Without one the port's learned
+  /// stations are forgotten, and frames for its own addresses go to the uplink: the guest may have
+  /// migrated. A guest that has missed a failover is announced when it is back. Does nothing when
+  /// there is no such port.
   public void occupied(String portName, boolean occupied) {
     SwitchPort port = find(portName);
-    if (port != null) {
-      stations.attached(port.stations, occupied, clock.nanos());
+    if (port != null && stations.attached(port.stations, occupied)) {
+      unannounced.accept(port.stations, clock.nanos());
     }
   }
 
@@ -209,7 +210,7 @@ public final class Switch implements LocalAddresses {
   public void restoreStations(String portName, byte[] saved) {
     PortStations port = require(portName).stations;
     StationSnapshot.restore(stations, port, saved, clock.nanos());
-    restored.accept(port, clock.nanos());
+    unannounced.accept(port, clock.nanos());
   }
 
   /// The names of the ports at which a station found no room in the table in the last minute.
@@ -224,10 +225,10 @@ public final class Switch implements LocalAddresses {
     return stations;
   }
 
-  /// For the bond behind this switch: `listener` gets the port of [#restoreStations], and the time.
+  /// For the bond behind this switch: `listener` gets a port to be announced, and the time.
   @SuppressWarnings("exports")
-  public void onStationsRestored(ObjLongConsumer<PortStations> listener) {
-    restored = listener;
+  public void onUnannounced(ObjLongConsumer<PortStations> listener) {
+    unannounced = listener;
   }
 
   /// Unknown unicast that `which` accepts is flooded to no port; it counts at the uplink as
@@ -267,7 +268,7 @@ public final class Switch implements LocalAddresses {
   }
 
   /// An address of a guarded port that is [#occupied], or one learned at a port and not yet
-  // forgotten.
+  /// forgotten.
   @Override
   public boolean contains(long mac) {
     return stations.contains(mac);

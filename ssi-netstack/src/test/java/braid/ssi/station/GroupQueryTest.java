@@ -123,7 +123,7 @@ class GroupQueryTest {
     Port restored = lab.guest("restored");
     Port unknown = lab.guest("unknown");
     lab.hub.restoreStations("restored", lab.hub.saveStations("old"));
-    lab.hub.restoreStations("unknown", StationSnapshot.unknown());
+    lab.hub.restoreStations("unknown", StationSnapshot.assumed(0));
     lab.pass(MS);
     assertThat(lab.received(restored)).extracting(StationLab::vlan).containsExactly(7);
     assertThat(lab.received(unknown))

@@ -169,9 +169,23 @@ class StationFailoverTest {
     lab.failOver();
     assertThat(announced()).containsOnly(B);
 
+    lab.pass(SECOND);
+    lab.sent.clear();
     lab.hub.occupied("moves", true);
+    lab.pass(MS);
+    assertThat(announced()).as("it has missed the failover").containsExactly(A);
     lab.send(stays, numbered(A, B, 3));
     assertThat(lab.received(moves)).hasSize(1);
+  }
+
+  @Test
+  void learnedStationsGoWithTheirGuest() {
+    stations(lab.guest("vm"), 10, 2);
+    lab.hub.occupied("vm", false);
+    lab.hub.occupied("vm", true);
+    lab.failOver();
+    assertThat(lab.sent).isEmpty();
+    assertThat(lab.hub.addresses()).isZero();
   }
 
   /// As the virtual MAC of VRRP does: the old master sends until it hears the new one.
