@@ -44,7 +44,8 @@ final class Contenders {
   /// frequent here than in practice.
   private static ClusterScene cluster(Testbed testbed, String prefix) {
     String primary = ClusterScene.uplink(NODE_B);
-    String bond = "primary: " + primary + ", hold-max: 500ms, arp-target: " + Scene.PEER;
+    String bond =
+        "primary: " + primary + ", hold-max: 500ms, arp-interval: 10ms, arp-target: " + Scene.PEER;
     return ClusterScene.start(testbed, new ClusterScene.Settings(prefix, 2, 0, bond, false, false));
   }
 

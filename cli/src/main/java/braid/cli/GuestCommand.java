@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -81,16 +82,17 @@ final class GuestCommand implements Callable<Integer> {
       names = "--arp-target",
       paramLabel = "IPV4",
       description =
-          "Host on the LAN, such as the gateway, that must answer ARP through each member.")
+          "Host on the LAN, such as the gateway, that must answer ARP through each member. Of"
+              + " several, separated by commas, one must.")
   private @Nullable String arpTarget;
 
   @Option(
       names = "--arp-interval",
       paramLabel = "MS",
       description =
-          "Milliseconds between two ARP probes, 1-60000; default 10. A path is dead after 3.5 of"
-              + " them.")
-  private int arpInterval = 10;
+          "Milliseconds between two ARP probes, 1-60000. A path is dead after 3.5 of them."
+              + " Default: at most 10 probes a second.")
+  private @Nullable Integer arpInterval;
 
   @Option(
       names = "--hold",
@@ -135,7 +137,9 @@ final class GuestCommand implements Callable<Integer> {
     range("--spin", spin, 0, 1_000_000);
     range("--hold", hold, 0, 3_600_000);
     range("--hold-max", holdMax, 0, 3_600_000);
-    range("--arp-interval", arpInterval, 1, 60_000);
+    if (arpInterval != null) {
+      range("--arp-interval", arpInterval, 1, 60_000);
+    }
     List<Monitor> monitors = new ArrayList<>();
     if (!ccm.equals("off")) {
       monitors.add(Continuity.GUEST.every(interval()));
@@ -181,7 +185,9 @@ final class GuestCommand implements Callable<Integer> {
 
   private ArpTarget target(String text) {
     try {
-      return new ArpTarget(ArpTarget.parse(text), arpInterval * 1_000_000L, 3);
+      ArpTarget target =
+          ArpTarget.limited(Stream.of(text.split(",", -1)).map(ArpTarget::parse).toList(), 3);
+      return arpInterval == null ? target : target.every(arpInterval * 1_000_000L);
     } catch (IllegalArgumentException e) {
       throw new ConfigException(
           "--arp-target " + text, String.valueOf(e.getMessage()), "Give a host such as 10.0.0.1");

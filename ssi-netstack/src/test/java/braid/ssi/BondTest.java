@@ -179,7 +179,7 @@ class BondTest {
     lab(CCM_ARP, 2);
     lab.run(200 * MS);
     assertThat(lab.peerGot)
-        .filteredOn(f -> Packets.type(f) == 0x0806 && Packets.int32(f, 28) == 0)
+        .filteredOn(f -> Packets.type(f) == 0x0806 && Packets.int32(f, 38) == Lab.PEER_IP)
         .isNotEmpty()
         .noneMatch(f -> Packets.mac(f, 6) == Lab.BOND);
   }

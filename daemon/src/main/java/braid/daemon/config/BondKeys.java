@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The keys for a bond's settings, with their ranges and defaults.
@@ -70,6 +71,7 @@ final class BondKeys {
   private static final String CCM = "ccm";
   private static final String ARP = "arp";
   private static final String NS = "ns";
+  private static final String AUTO = "auto";
   private static final List<String> MONITORS = List.of(CARRIER, CCM, ARP, NS);
   private static final int MISSED_DEFAULT = 3;
   private static final int MIN_LINKS_MAX = 64;
@@ -258,29 +260,32 @@ final class BondKeys {
   }
 
   private @Nullable Monitor target() {
-    String arp = field.text("arp-target");
-    String ns = field.text("ns-target");
-    if (arp != null && ns != null) {
+    boolean arp = field.has("arp-target");
+    boolean ns = field.has("ns-target");
+    if (arp && ns) {
       throw field.wrong(
           "ns-target",
           field.what() + " has both 'arp-target' and 'ns-target'",
-          "Keep one: a bond probes one host");
+          "Keep one: a bond probes hosts of one kind");
     }
     onlyWith("arp-interval", "arp-target");
     onlyWith("arp-missed", "arp-target");
     onlyWith("ns-interval", "ns-target");
     onlyWith("ns-missed", "ns-target");
     try {
-      if (arp != null) {
-        return new ArpTarget(ArpTarget.parse(arp), interval("arp"), missed("arp"));
+      if (arp) {
+        List<Integer> hosts = hosts(ARP).stream().map(ArpTarget::parse).toList();
+        ArpTarget target = ArpTarget.limited(hosts, missed(ARP));
+        return automatic(ARP) ? target : target.every(interval(ARP));
       }
-      if (ns != null) {
-        NsTarget host = NsTarget.of(ns);
-        return new NsTarget(host.high(), host.low(), interval("ns"), missed("ns"));
+      if (ns) {
+        List<NsTarget> hosts = hosts(NS).stream().map(NsTarget::of).toList();
+        NsTarget target = NsTarget.limited(hosts, missed(NS));
+        return automatic(NS) ? target : target.every(interval(NS));
       }
       return null;
     } catch (IllegalArgumentException e) {
-      String key = arp != null ? "arp-target" : "ns-target";
+      String key = arp ? "arp-target" : "ns-target";
       throw field.wrong(
           key,
           "'" + key + "' of " + field.what() + ": " + e.getMessage(),
@@ -295,6 +300,18 @@ final class BondKeys {
           "'" + key + "' of " + field.what() + " is given without '" + other + "'",
           "Add '" + other + "' or remove '" + key + "'");
     }
+  }
+
+  private List<String> hosts(String kind) {
+    List<String> hosts = field.items(kind + "-target");
+    if (hosts.isEmpty()) {
+      throw new IllegalArgumentException("the list is empty");
+    }
+    return hosts;
+  }
+
+  private boolean automatic(String kind) {
+    return Spelling.same(AUTO, field.text(kind + "-interval", AUTO));
   }
 
   private long interval(String kind) {
@@ -356,14 +373,18 @@ final class BondKeys {
         }
         case ArpTarget target -> {
           names.add(ARP);
-          texts.put("arp-target", v4(target.address()));
-          texts.put("arp-interval", Field.span(target.intervalNanos()));
+          texts.put(
+              "arp-target",
+              target.hosts().stream().map(BondKeys::v4).collect(Collectors.joining("+")));
+          texts.put("arp-interval", target.limited() ? AUTO : Field.span(target.intervalNanos()));
           texts.put("arp-missed", Integer.toString(target.missedMax()));
         }
         case NsTarget target -> {
           names.add(NS);
-          texts.put("ns-target", v6(target.high(), target.low()));
-          texts.put("ns-interval", Field.span(target.intervalNanos()));
+          texts.put(
+              "ns-target",
+              target.hosts().stream().map(BondKeys::v6).collect(Collectors.joining("+")));
+          texts.put("ns-interval", target.limited() ? AUTO : Field.span(target.intervalNanos()));
           texts.put("ns-missed", Integer.toString(target.missedMax()));
         }
       }
@@ -375,8 +396,8 @@ final class BondKeys {
     return address(ByteBuffer.allocate(4).putInt(address).array());
   }
 
-  private static String v6(long high, long low) {
-    return address(ByteBuffer.allocate(16).putLong(high).putLong(low).array());
+  private static String v6(NsTarget host) {
+    return address(ByteBuffer.allocate(16).putLong(host.high()).putLong(host.low()).array());
   }
 
   private static String address(byte[] bytes) {

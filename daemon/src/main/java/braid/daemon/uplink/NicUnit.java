@@ -4,6 +4,7 @@ import braid.control.NodeEvent;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.NicSpec;
 import braid.daemon.host.Speeds;
+import braid.daemon.runtime.ControlFrames;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.SwitchUsers;
 import braid.daemon.vtd.VfioUplink;
@@ -22,6 +23,7 @@ import braid.port.Cable;
 import braid.port.CapturePort;
 import braid.port.LinkState;
 import braid.port.Port;
+import braid.ssi.monitor.ArpLimiter;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchConfig;
 import java.lang.foreign.MemorySegment;
@@ -49,12 +51,14 @@ import org.slf4j.LoggerFactory;
 public final class NicUnit {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
   private static final int TAP_FRAMES = 128;
+  private static final int ARP_ANSWERS = 64;
 
   private final NodeThreads threads;
   private final BridgeWiring bridges;
   private final SwitchUsers users;
   private final CapturePort point;
   private final Cable cable;
+  private final ControlFrames arpAnswers = ControlFrames.of(ARP_ANSWERS);
   private volatile UplinkPort port;
 
   /// Of the frames that [#port] receives.
@@ -89,7 +93,7 @@ public final class NicUnit {
     this.point = new CapturePort(port);
     Switch hub = new Switch(spec.name() + "/switch", SwitchConfig.NIC, threads.clock());
     this.users = new SwitchUsers(hub);
-    this.cable = new Cable(hub.uplink(), point);
+    this.cable = new Cable(hub.uplink(), new ArpLimiter(point, arpAnswers.pool(), threads.clock()));
   }
 
   private static MemorySegment memoryOf(Wire wire) {
@@ -138,6 +142,7 @@ public final class NicUnit {
       unit.filterHostUnicast();
     } catch (RuntimeException e) {
       threads.run(unit.port::close);
+      unit.arpAnswers.retire(threads);
       unit.port.giveBack();
       bridges.out(spec);
       throw e;
@@ -450,6 +455,7 @@ public final class NicUnit {
         });
     UplinkPort closed = port;
     threads.retire(memory, () -> closed.outstanding() == 0);
+    arpAnswers.retire(threads);
     closed.giveBack();
   }
 

@@ -1,14 +1,18 @@
 package braid.daemon.config;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import braid.ssi.BondConfig;
 import braid.ssi.BondMode;
+import braid.ssi.monitor.ArpTarget;
 import braid.ssi.monitor.Carrier;
 import braid.ssi.monitor.CcmInterval;
 import braid.ssi.monitor.Continuity;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +32,8 @@ class BondSpecTest {
         "b=*,ccm=10ms,arp-target=10.0.0.1,arp-interval=20ms,arp-missed=5",
         "b=*+b/b0,remote-max=3",
         "b=a0,ns-target=fd00::1,monitors=ns",
+        "b=a0,ns-target=fd00::1+fd00::2,ns-interval=100ms",
+        "b=a0,arp-target=10.0.0.1+10.0.0.2,arp-missed=2",
         "b=a0,monitors=carrier",
         "b=a0,mode=balance-rr,frames-per-member=0,lag=on",
         "b=a0,mode=balance-xor,hash=encap3+4",
@@ -41,6 +47,19 @@ class BondSpecTest {
   void itsKeysSayWhatItIs(String option) {
     BondSpec bond = BondSpec.option(option);
     assertThat(bond.with(Map.of())).isEqualTo(bond);
+  }
+
+  @Test
+  void targetsAreLimitedUnlessAnIntervalIsGiven() {
+    BondSpec bond = BondSpec.option("b=a0,monitors=arp,arp-target=10.0.0.1+10.0.0.2");
+    assertThat(bond.settings().health().monitors())
+        .containsExactly(ArpTarget.limited(List.of(0x0a00_0001, 0x0a00_0002), 3));
+    assertThat(bond.texts()).containsEntry("arp-interval", "auto");
+    BondSpec fast = bond.with(Map.of("arp-target", "10.0.0.1", "arp-interval", "10ms"));
+    assertThat(fast.settings().health().monitors()).containsExactly(ArpTarget.of("10.0.0.1"));
+    String many = IntStream.rangeClosed(1, 17).mapToObj(i -> "10.0.0." + i).collect(joining("+"));
+    assertThatThrownBy(() -> bond.with(Map.of("arp-target", many)))
+        .hasMessageContaining("at most 16 targets");
   }
 
   @Test

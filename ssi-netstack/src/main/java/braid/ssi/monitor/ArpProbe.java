@@ -6,7 +6,8 @@ import braid.port.Frame;
 /// Asks one IPv4 host for its MAC.
 ///
 /// ARP on Ethernet (RFC 826), offsets in the frame: 14 hardware type 1, 16 protocol 0x0800, 18
-/// lengths 6 and 4, 20 operation, 22 sender MAC, 28 sender IP, 32 target MAC, 38 target IP.
+/// lengths 6 and 4, 20 operation, 22 sender MAC, 28 sender IP, 32 target MAC, 38 target IP. A
+/// VLAN tag moves them all.
 public final class ArpProbe implements TargetProbe.Question {
   static final int OPERATION = 20;
   public static final int SENDER_MAC = 22;
@@ -17,34 +18,112 @@ public final class ArpProbe implements TargetProbe.Question {
   public static final int REQUEST = 1;
   static final int REPLY = 2;
 
-  private final ArpTarget target;
+  /// 169.254.255.0/24, from which no host may choose its address (RFC 3927, 2.1).
+  private static final int LINK_LOCAL = 0xa9fe_ff00;
 
+  /// In the padding of a probe that [ArpLimiter] counts: "BRDL".
+  private static final int LIMITED = 0x4252_444c;
+
+  private final int address;
+
+  /// Asks the first host of `target`.
   ArpProbe(ArpTarget target) {
-    this.target = target;
+    this(target.address());
+  }
+
+  ArpProbe(int address) {
+    this.address = address;
+  }
+
+  private static int shift(Frame frame) {
+    return VlanTag.payload(frame) - Ethernet.HEADER_BYTES;
+  }
+
+  /// The ARP operation, 0 for any other frame. The other fields may be read only if there is one.
+  static int operation(Frame frame) {
+    boolean arp =
+        VlanTag.type(frame) == Ethernet.TYPE_ARP && frame.headLength() >= BYTES + shift(frame);
+    return arp ? frame.u16(OPERATION + shift(frame)) : 0;
+  }
+
+  static long senderMac(Frame frame) {
+    return frame.mac(SENDER_MAC + shift(frame));
+  }
+
+  static int senderIp(Frame frame) {
+    return frame.i32(SENDER_IP + shift(frame));
+  }
+
+  static int targetIp(Frame frame) {
+    return frame.i32(TARGET_IP + shift(frame));
+  }
+
+  /// `ip` is one that [#linkLocalSender] gives.
+  static boolean linkLocal(int ip) {
+    return (ip & ~0xff) == LINK_LOCAL;
+  }
+
+  /// Gives an untagged probe a sender address. It differs among most members, so that the target's
+  /// ARP entry for it does not keep moving.
+  static void linkLocalSender(Frame probe, long probeMac) {
+    probe.put32(SENDER_IP, LINK_LOCAL | (int) (1 + probeMac % 254));
+  }
+
+  /// Marks an untagged probe for [#limited].
+  static void markLimited(Frame probe) {
+    probe.put32(BYTES, LIMITED);
+  }
+
+  /// `frame` is a probe that counts against its port's budget.
+  static boolean limited(Frame frame) {
+    return operation(frame) == REQUEST
+        && frame.headLength() >= BYTES + shift(frame) + Integer.BYTES
+        && frame.i32(BYTES + shift(frame)) == LIMITED;
+  }
+
+  /// Writes a host's answer to a probe, untagged.
+  static void reply(Frame frame, long hostMac, int hostIp, long probeMac, int probeIp) {
+    Ethernet.write(frame, Ethernet.SHORTEST_BYTES, probeMac, hostMac, Ethernet.TYPE_ARP);
+    Ethernet.arp(frame, Ethernet.HEADER_BYTES, REPLY);
+    frame.putMac(SENDER_MAC, hostMac);
+    frame.put32(SENDER_IP, hostIp);
+    frame.putMac(TARGET_MAC, probeMac);
+    frame.put32(TARGET_IP, probeIp);
+  }
+
+  /// `frame` asks whether the host's address is free (RFC 5227, 2.1.1).
+  boolean checksAddress(Frame frame) {
+    return operation(frame) == REQUEST
+        && senderIp(frame) == 0
+        && targetIp(frame) == address
+        && !limited(frame);
+  }
+
+  @Override
+  public boolean fromHost(Frame frame) {
+    return operation(frame) != 0 && senderIp(frame) == address;
   }
 
   @Override
   public boolean answers(Frame frame, int type, long probeMac) {
-    return type == Ethernet.TYPE_ARP
-        && frame.headLength() >= BYTES
-        && frame.u16(OPERATION) == REPLY
-        && frame.i32(SENDER_IP) == target.address()
-        && frame.mac(TARGET_MAC) == probeMac
+    return operation(frame) == REPLY
+        && senderIp(frame) == address
+        && frame.mac(TARGET_MAC + shift(frame)) == probeMac
         && frame.mac(Ethernet.DESTINATION) == probeMac;
   }
 
   @Override
   public long host(Frame frame) {
-    return frame.mac(SENDER_MAC);
+    return senderMac(frame);
   }
 
-  /// Sender address 0.0.0.0, so that no ARP table changes (RFC 5227).
+  /// Untagged, and with the sender address 0.0.0.0; see [ArpSender] for when that is safe.
   @Override
   public void write(Frame frame, long probeMac, long to) {
     long destination = to == 0 ? Ethernet.BROADCAST : to;
     Ethernet.write(frame, Ethernet.SHORTEST_BYTES, destination, probeMac, Ethernet.TYPE_ARP);
     Ethernet.arp(frame, Ethernet.HEADER_BYTES, REQUEST);
     frame.putMac(SENDER_MAC, probeMac);
-    frame.put32(TARGET_IP, target.address());
+    frame.put32(TARGET_IP, address);
   }
 }

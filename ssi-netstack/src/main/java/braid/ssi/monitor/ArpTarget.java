@@ -1,8 +1,10 @@
 package braid.ssi.monitor;
 
-/// An IPv4 host beyond the members that must answer ARP on each of them. The probe names no sender
-/// address (0.0.0.0, RFC 5227 2.1.1), so it fills no ARP table; the answer comes to the member's
-/// probe MAC.
+import java.util.List;
+import java.util.stream.Stream;
+
+/// An IPv4 host beyond the members that must answer ARP on each of them. The probe claims no host's
+/// address ([ArpSender]) and finds the target's VLAN; the answer comes to the member's probe MAC.
 ///
 /// A target that answers on no member at all tells nothing about them: then only their other checks
 /// count.
@@ -10,18 +12,55 @@ package braid.ssi.monitor;
 /// @param address       the host, network order in an int: 10.0.0.1 is 0x0a000001
 /// @param intervalNanos between two probes; 1 ms to 60 s
 /// @param missedMax     probes in a row without an answer that count as loss, 1 to 100
-public record ArpTarget(int address, long intervalNanos, int missedMax) implements Monitor {
+/// @param others        up to 15 more hosts; an answer from any host is enough, and each of them
+///                      adds one probe to `missedMax`
+/// @param limited       at most 10 probes in any second: one in five intervals while they are
+///                      answered, and a burst when data stops
+public record ArpTarget(
+    int address, long intervalNanos, int missedMax, List<Integer> others, boolean limited)
+    implements Monitor {
   /// Checks the ranges.
   public ArpTarget {
-    if (address == 0 || address >>> 28 >= 0xe) {
-      throw new IllegalArgumentException("arp target is a host's address, not " + text(address));
-    }
+    others = List.copyOf(others);
+    checkHost(address);
+    others.forEach(ArpTarget::checkHost);
+    TargetProbe.checkCount(1 + others.size());
     if (intervalNanos < 1_000_000 || intervalNanos > 60_000_000_000L) {
       throw new IllegalArgumentException(
           "arp interval is 1 ms to 60 s, not " + intervalNanos + " ns");
     }
     if (missedMax < 1 || missedMax > 100) {
       throw new IllegalArgumentException("arp missed-max is 1 to 100, not " + missedMax);
+    }
+  }
+
+  /// One host, probed at a fixed interval.
+  public ArpTarget(int address, long intervalNanos, int missedMax) {
+    this(address, intervalNanos, missedMax, List.of(), false);
+  }
+
+  /// Hosts probed at a rate that is safe on any switch port.
+  ///
+  /// @param hosts 1 to 16 addresses in network order
+  public static ArpTarget limited(List<Integer> hosts, int missedMax) {
+    List<Integer> others = hosts.subList(1, hosts.size());
+    return new ArpTarget(
+        hosts.getFirst(), TargetProbe.LIMITED_INTERVAL_NANOS, missedMax, others, true);
+  }
+
+  /// The same hosts, probed at a fixed interval in nanoseconds.
+  public ArpTarget every(long nanos) {
+    return new ArpTarget(address, nanos, missedMax, others, false);
+  }
+
+  /// All its hosts.
+  public List<Integer> hosts() {
+    return Stream.concat(Stream.of(address), others.stream()).toList();
+  }
+
+  private static void checkHost(int address) {
+    if (address == 0 || address >>> 28 >= 0xe) {
+      throw new IllegalArgumentException("arp target is a host's address, not " + text(address));
     }
   }
 

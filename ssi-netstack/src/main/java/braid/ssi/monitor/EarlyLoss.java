@@ -102,6 +102,12 @@ public final class EarlyLoss {
     alive(now);
   }
 
+  /// It answered after a loss, whose length is not its response time.
+  void found(long now) {
+    open = false;
+    alive(now);
+  }
+
   /// Its longest recent response time.
   long slowest() {
     return slowest;
@@ -136,6 +142,11 @@ public final class EarlyLoss {
   /// There is a doubt.
   boolean doubts(long now) {
     return looks(now) && now >= life + quick;
+  }
+
+  /// Enough probes for a verdict were sent since the last sign of life.
+  boolean askedEnough() {
+    return asked >= mayMiss;
   }
 
   /// An additional probe is due.

@@ -24,13 +24,20 @@ final class NsProbe implements TargetProbe.Question {
 
   @Override
   public boolean answers(Frame frame, int type, long probeMac) {
-    return type == Ethernet.TYPE_IPV6
-        && NeighbourDiscovery.type(frame, AT) == NeighbourDiscovery.ADVERTISEMENT
-        && frame.u8(AT + NeighbourDiscovery.HOP_LIMIT) == 255
-        && (frame.u8(AT + NeighbourDiscovery.FLAGS) & NeighbourDiscovery.FLAG_SOLICITED) != 0
-        && NeighbourDiscovery.isAt(
-            frame, AT + NeighbourDiscovery.TARGET, target.high(), target.low())
+    int flags = VlanTag.payload(frame) + NeighbourDiscovery.FLAGS;
+    return fromHost(frame)
+        && (frame.u8(flags) & NeighbourDiscovery.FLAG_SOLICITED) != 0
         && frame.mac(Ethernet.DESTINATION) == probeMac;
+  }
+
+  @Override
+  public boolean fromHost(Frame frame) {
+    int at = VlanTag.payload(frame);
+    return VlanTag.type(frame) == Ethernet.TYPE_IPV6
+        && NeighbourDiscovery.type(frame, at) == NeighbourDiscovery.ADVERTISEMENT
+        && frame.u8(at + NeighbourDiscovery.HOP_LIMIT) == 255
+        && NeighbourDiscovery.isAt(
+            frame, at + NeighbourDiscovery.TARGET, target.high(), target.low());
   }
 
   @Override

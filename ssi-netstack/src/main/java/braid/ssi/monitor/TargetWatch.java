@@ -1,6 +1,7 @@
 package braid.ssi.monitor;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,7 @@ public final class TargetWatch {
   }
 
   private final Map<Key, Shared> probes = new HashMap<>();
+  private final Map<Monitor, List<TargetEvidence>> evidence = new HashMap<>();
 
   /// Without targets so far.
   public TargetWatch() {}
@@ -30,8 +32,8 @@ public final class TargetWatch {
   public @Nullable TargetProbe use(String nic, Monitor target, long idle) {
     TargetProbe fresh =
         switch (target) {
-          case ArpTarget arp -> TargetProbe.of(arp, idle);
-          case NsTarget ns -> TargetProbe.of(ns, idle);
+          case ArpTarget arp -> TargetProbe.of(arp, evidence(arp, arp.hosts()), idle);
+          case NsTarget ns -> TargetProbe.of(ns, evidence(ns, ns.hosts()), idle);
           case Carrier _, Continuity _ -> null;
         };
     if (fresh == null) {
@@ -42,8 +44,14 @@ public final class TargetWatch {
     return shared.probe;
   }
 
+  private List<TargetEvidence> evidence(Monitor target, List<?> hosts) {
+    return evidence.computeIfAbsent(
+        target, _ -> hosts.stream().map(_ -> new TargetEvidence()).toList());
+  }
+
   /// A user no longer needs its probe.
   public void release(TargetProbe probe) {
     probes.values().removeIf(shared -> shared.probe == probe && --shared.uses == 0);
+    evidence.keySet().retainAll(probes.keySet().stream().map(Key::target).toList());
   }
 }

@@ -10,5 +10,6 @@
 ///
 /// **Reading order**: [PeriodicCheck] (when silence becomes loss), [Mep] and [MepPort] (both ends
 /// of the continuity check), [TargetProbe] and [TargetWatch] (a target is probed once for all
-/// bonds), [EarlyLoss], [LoadTrial] (before traffic moves to another node).
+/// bonds), [EarlyLoss], [ProbedHost] and [ArpSender] (a probe's VLAN and sender address),
+/// [ArpLimiter] (the rate on a NIC), [LoadTrial] (before traffic moves to another node).
 package braid.ssi.monitor;

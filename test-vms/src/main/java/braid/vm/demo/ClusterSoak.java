@@ -140,7 +140,7 @@ public final class ClusterSoak {
   private Result run(Path logs) throws IOException {
     try (Testbed testbed = Testbed.open(logs)) {
       timeline.say("start", "three nodes and a guest, seed " + options.seed());
-      String bond = "mode: flowlet, hold-max: 1s, arp-target: " + Scene.PEER;
+      String bond = "mode: flowlet, hold-max: 1s, arp-interval: 10ms, arp-target: " + Scene.PEER;
       ClusterScene scene =
           ClusterScene.start(testbed, new ClusterScene.Settings("", NODES, 0, bond, true, packet));
       UmlVm guest = scene.guest();

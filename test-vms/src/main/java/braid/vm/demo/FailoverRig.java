@@ -26,7 +26,16 @@ public final class FailoverRig {
     // Faults are more frequent here than in practice: without a limit the hold time would double
     // each time.
     List<String> command =
-        new ArrayList<>(List.of("braid", "guest", "--arp-target", Scene.PEER, "--hold-max", "500"));
+        new ArrayList<>(
+            List.of(
+                "braid",
+                "guest",
+                "--arp-target",
+                Scene.PEER,
+                "--arp-interval",
+                "10",
+                "--hold-max",
+                "500"));
     command.addAll(guestOptions);
     this.stack = vm.agent().start(String.join(" ", command));
     stack.output().await(GUEST_READY, WAIT);
