@@ -149,7 +149,9 @@ public final class ArpLimiter extends ThroughPort {
 
   /// A target may answer one kind of sender and ignore the other ([ArpSender]).
   private static long key(int targetIp, int senderIp, Frame frame) {
-    return (long) targetIp << 32 | VlanTag.vlan(frame) << 1 | (ArpProbe.linkLocal(senderIp) ? 1 : 0);
+    return (long) targetIp << 32
+        | ProbeVlan.vlan(frame) << 1
+        | (ArpProbe.linkLocal(senderIp) ? 1 : 0);
   }
 
   private @Nullable Target find(long key) {
@@ -247,7 +249,7 @@ public final class ArpLimiter extends ThroughPort {
         Frame frame = now - waiter.since < FRESH_NANOS ? pool.take() : null;
         if (frame != null) {
           ArpProbe.reply(frame, target.mac, (int) (waiter.key >>> 32), waiter.mac, waiter.ip);
-          VlanTag.insert(frame, (int) waiter.key >>> 1);
+          ProbeVlan.insert(frame, (int) waiter.key >>> 1);
           into[count++] = frame;
         }
         remove(i);

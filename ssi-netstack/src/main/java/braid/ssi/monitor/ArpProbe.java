@@ -36,13 +36,13 @@ public final class ArpProbe implements TargetProbe.Question {
   }
 
   private static int shift(Frame frame) {
-    return VlanTag.payload(frame) - Ethernet.HEADER_BYTES;
+    return ProbeVlan.payload(frame) - Ethernet.HEADER_BYTES;
   }
 
   /// The ARP operation, 0 for any other frame. The other fields may be read only if there is one.
   static int operation(Frame frame) {
     boolean arp =
-        VlanTag.type(frame) == Ethernet.TYPE_ARP && frame.headLength() >= BYTES + shift(frame);
+        ProbeVlan.type(frame) == Ethernet.TYPE_ARP && frame.headLength() >= BYTES + shift(frame);
     return arp ? frame.u16(OPERATION + shift(frame)) : 0;
   }
 

@@ -44,14 +44,14 @@ final class ProbedHost {
   boolean answers(Frame frame, int type, long probeMac, boolean hearing, long now) {
     boolean answer = question.answers(frame, type, probeMac);
     if (answer || (!hearing && question.fromHost(frame))) {
-      vlan = VlanTag.vlan(frame);
+      vlan = ProbeVlan.vlan(frame);
       searchesNext = false;
     }
     if (answer) {
       evidence.vlan = vlan;
     }
     // The same address in another VLAN is another host.
-    if (sender != null && (vlan == UNKNOWN || vlan == VlanTag.vlan(frame))) {
+    if (sender != null && (vlan == UNKNOWN || vlan == ProbeVlan.vlan(frame))) {
       sender.heard(frame, answer, now);
     }
     return answer;
@@ -88,13 +88,13 @@ final class ProbedHost {
         ArpProbe.markLimited(frame);
       }
     }
-    VlanTag.insert(frame, chosen);
+    ProbeVlan.insert(frame, chosen);
   }
 
   private int search(BitSet vlans) {
     vlans.set(evidence.vlan);
     int next = vlans.nextSetBit(searched + 1);
-    searched = next < 0 || next == Ethernet.VLAN_MASK ? VlanTag.NONE : next;
+    searched = next < 0 || next == Ethernet.VLAN_MASK ? ProbeVlan.NONE : next;
     return searched;
   }
 }

@@ -5,7 +5,7 @@ final class TargetEvidence {
   static final long NEVER = Long.MIN_VALUE / 2;
 
   /// Where it last answered a probe.
-  int vlan = VlanTag.NONE;
+  int vlan = ProbeVlan.NONE;
 
   /// Its address on the LAN, 0 until it is heard.
   long mac;

@@ -227,7 +227,7 @@ public final class TargetProbe {
   public boolean answered(Frame frame, int type, long probeMac, long now) {
     int inner = type == Ethernet.TYPE_VLAN ? Ethernet.innerType(frame) : type;
     if (type == Ethernet.TYPE_VLAN && !Ethernet.group(frame.mac(Ethernet.DESTINATION))) {
-      vlans.set(VlanTag.vlan(frame));
+      vlans.set(ProbeVlan.vlan(frame));
     }
     if (inner != Ethernet.TYPE_ARP && inner != Ethernet.TYPE_IPV6) {
       return false;
@@ -344,7 +344,8 @@ public final class TargetProbe {
   /// Writes the next probe.
   public void write(Frame frame, long probeMac, User user, long now) {
     boolean silent = unanswered >= unicastMisses && now - askedSince > 2 * earlyLoss.slowest();
-    int index = (current + Math.max(0, unanswered + 1 - unicastMisses) % hosts.length) % hosts.length;
+    int index =
+        (current + Math.max(0, unanswered + 1 - unicastMisses) % hosts.length) % hosts.length;
     long to = silent || index != current ? ALL : host;
     hosts[index].write(frame, probeMac, to, beat.hearing(), vlans, limited, now);
     asked(user, now);
@@ -433,6 +434,7 @@ public final class TargetProbe {
     }
     // The worker stays awake until the verdict, because a long sleep would count as a stall.
     boolean judges = beat.hearing() && unanswered > 0 && earlyLoss.doubts(now);
-    return Math.min(earlyAt(now), judges ? now + EarlyLoss.hurryNanos(interval) / 2 : Long.MAX_VALUE);
+    return Math.min(
+        earlyAt(now), judges ? now + EarlyLoss.hurryNanos(interval) / 2 : Long.MAX_VALUE);
   }
 }

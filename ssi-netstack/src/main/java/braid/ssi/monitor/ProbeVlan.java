@@ -2,13 +2,14 @@ package braid.ssi.monitor;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
+import braid.port.VlanTag;
 
 /// The one 802.1Q tag that a probe or its answer may have.
-final class VlanTag {
+final class ProbeVlan {
   /// The VLAN of a frame without a tag.
   static final int NONE = 0;
 
-  private VlanTag() {}
+  private ProbeVlan() {}
 
   /// Offset of what follows the Ethernet header and the tag.
   static int payload(Frame frame) {
@@ -29,17 +30,10 @@ final class VlanTag {
         && frame.u16(Ethernet.TYPE) == Ethernet.TYPE_VLAN;
   }
 
-  /// Tags a frame that lies in its head, unless `vlan` is [#NONE].
+  /// Tags a frame that was just made, unless `vlan` is [#NONE].
   static void insert(Frame frame, int vlan) {
-    if (vlan == NONE) {
-      return;
+    if (vlan != NONE) {
+      VlanTag.tag(frame, vlan);
     }
-    int bytes = frame.headLength();
-    for (int i = bytes - 1; i >= Ethernet.TYPE; i--) {
-      frame.put8(i + Ethernet.TAG_BYTES, frame.u8(i));
-    }
-    frame.headLength(bytes + Ethernet.TAG_BYTES);
-    frame.put16(Ethernet.TYPE, Ethernet.TYPE_VLAN);
-    frame.put16(Ethernet.HEADER_BYTES, vlan);
   }
 }
