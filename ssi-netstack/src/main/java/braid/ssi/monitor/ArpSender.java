@@ -11,8 +11,8 @@ import braid.port.Frame;
 ///
 /// | the target | sender |
 /// |---|---|
-/// | recently answered a link-local sender on any NIC, or was heard checking its address |
-// link-local |
+/// | recently answered a link-local sender on any NIC | link-local |
+/// | was recently heard checking its address | link-local |
 /// | is answering | the one that it answered |
 /// | is silent, but has just sent ARP from its address | link-local, then 0.0.0.0 once |
 /// | was never heard, after 3 s of listening | 0.0.0.0 once, on one NIC |
