@@ -148,10 +148,8 @@ public final class ArpLimiter extends ThroughPort {
   }
 
   /// A target may answer one kind of sender and ignore the other ([ArpSender]).
-  private static long key(int targetIp, int senderIp, Frame frame) {
-    return (long) targetIp << 32
-        | ProbeVlan.vlan(frame) << 1
-        | (ArpProbe.linkLocal(senderIp) ? 1 : 0);
+  private static long key(int host, int asker, Frame frame) {
+    return (long) host << 32 | ProbeVlan.vlan(frame) << 1 | (ArpProbe.linkLocal(asker) ? 1 : 0);
   }
 
   private @Nullable Target find(long key) {
