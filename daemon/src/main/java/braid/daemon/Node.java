@@ -244,6 +244,7 @@ public final class Node implements NodeControl, AutoCloseable {
         threads.onControl(
             () -> {
               Successor next = Successor.give(threads, wiring.nics(), wiring.guests(), socket);
+              cluster.handedOver();
               ending = true;
               return next;
             });

@@ -9,7 +9,9 @@ import braid.daemon.guest.GuestUnit;
 import braid.daemon.runtime.LinkWatch;
 import braid.daemon.runtime.SwitchUsers;
 import braid.daemon.uplink.NicLoads;
+import braid.directory.NicMap;
 import braid.directory.Ownership;
+import braid.directory.Staleness;
 import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.LinkState;
@@ -20,6 +22,7 @@ import braid.ssi.vswitch.SwitchConfig;
 import braid.ssi.vswitch.SwitchPortConfig;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -63,6 +66,26 @@ class PortsInsideTest {
       frames[i].release();
     }
     return sources;
+  }
+
+  @Test
+  void anOwnerThatIsAbsentOrInAStaleMapBlocksNobody() {
+    List<Ownership> owners = List.of(new Ownership(OURS, "a", 7));
+    List<String> both = List.of("a", "b");
+    Staleness stale = new Staleness("no majority", Instant.EPOCH);
+    OwnerGuard guard = new OwnerGuard(pipe, "b");
+    Frame[] frames = new Frame[32];
+    for (NicMap map :
+        List.of(
+            new NicMap(1, List.of("b"), 1, List.of(), owners, null),
+            new NicMap(2, both, 1, List.of(), owners, stale))) {
+      guard.follow(map);
+      arrives(OURS);
+      assertThat(sources(frames, guard.receive(frames, 32))).containsExactly(OURS);
+    }
+    guard.follow(new NicMap(3, both, 1, List.of(), owners, null));
+    arrives(OURS);
+    assertThat(guard.receive(frames, 32)).isZero();
   }
 
   @Test

@@ -6,11 +6,13 @@ import braid.directory.OwnershipTable.Outcome;
 import braid.port.Clock;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -22,12 +24,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The directory's thread.
 final class Claims {
-  /// Sends a command to the log; fails at once when there is no leader.
-  @FunctionalInterface
-  interface Log {
-    CompletableFuture<byte[]> send(byte[] command) throws Exception;
-  }
-
   private static final Duration RETRY = Duration.ofMillis(50);
   private static final Duration ANSWER = Duration.ofSeconds(1);
 
@@ -35,38 +31,38 @@ final class Claims {
   private final long incarnation;
   private final ClusterTimings timings;
   private final Clock clock;
-  private final DirectoryThread thread;
   private final Presence presence;
   private final SharedOwners owners;
-  private final Log log;
-  private final Set<Attempt> attempts = new HashSet<>();
+  private final Holders holders;
+  private final AddressRegistry.Environment environment;
+  private final Set<Attempt> attempts = new LinkedHashSet<>();
   private @Nullable String noMajority = "no majority: the directory is starting";
 
   /// Nothing asked yet.
   ///
   /// @param owners called for each grant
-  /// @param log    where commands go
   Claims(
-      ClusterSettings settings,
+      String node,
+      ClusterTimings timings,
       Clock clock,
-      DirectoryThread thread,
-      Presence presence,
       SharedOwners owners,
-      Log log) {
+      Holders holders,
+      AddressRegistry.Environment environment) {
     this.owners = owners;
-    this.node = settings.node();
+    this.node = node;
     this.incarnation = clock.nanos();
-    this.timings = settings.timings();
+    this.timings = timings;
     this.clock = clock;
-    this.thread = thread;
-    this.presence = presence;
-    this.log = log;
+    this.presence = new Presence(clock);
+    this.holders = holders;
+    this.environment = environment;
   }
 
   /// The membership changed.
   ///
   /// @param reason why there is no majority; null when there is one
-  void majority(@Nullable String reason) {
+  void members(Collection<String> seen, @Nullable String reason) {
+    presence.members(seen, reason == null);
     noMajority = reason;
     if (reason != null) {
       List.copyOf(attempts).forEach(attempt -> attempt.fail(Reason.NO_MAJORITY, reason));
@@ -89,7 +85,7 @@ final class Claims {
     attempt.send(new Command.Claim(mac, node, incarnation));
   }
 
-  /// Gives back an address that this node owns with `token`.
+  /// Gives back an address, if it is still owned with that token.
   void release(Ownership owned, CompletableFuture<Long> result) {
     Attempt attempt =
         new Attempt(
@@ -98,7 +94,7 @@ final class Claims {
                     && result.complete(owned.mac()),
             result,
             timings.claim());
-    attempt.send(new Command.Release(owned.mac(), node, owned.token()));
+    attempt.send(new Command.Release(owned.mac(), owned.node(), owned.token()));
   }
 
   /// One command on its way.
@@ -114,13 +110,16 @@ final class Claims {
       this.deadline = clock.nanos() + patience.toNanos();
     }
 
-    void send(Command command) {
+    /// Fails the attempt if there is no point in going on.
+    private boolean over(Command command) {
       String reason = noMajority;
-      if (reason != null) {
+      Optional<String> rival =
+          command instanceof Command.Release ? Optional.empty() : holders.rival(command.mac());
+      if (rival.isPresent()) {
+        refuse(command.mac(), rival.get());
+      } else if (reason != null) {
         fail(Reason.NO_MAJORITY, reason);
-        return;
-      }
-      if (result.isDone() || clock.nanos() - deadline > 0) {
+      } else if (result.isDone() || clock.nanos() - deadline > 0) {
         fail(
             Reason.NO_MAJORITY,
             "the directory gave no answer in "
@@ -128,15 +127,22 @@ final class Claims {
                 + " s: "
                 + obstacle
                 + ". It may still be granted: ask again");
+      }
+      return result.isDone();
+    }
+
+    void send(Command command) {
+      if (over(command)) {
         return;
       }
       attempts.add(this);
       try {
+        CompletableFuture<byte[]> sent = environment.append(OwnershipCodec.encode(command));
+        environment.after(ANSWER, () -> sent.completeExceptionally(new TimeoutException()));
         var _ =
-            log.send(OwnershipCodec.encode(command))
-                .orTimeout(ANSWER.toNanos(), TimeUnit.NANOSECONDS)
-                .whenComplete(
-                    (answer, failure) -> thread.execute(() -> on(command, answer, failure)));
+            sent.whenComplete(
+                (answer, failure) ->
+                    environment.after(Duration.ZERO, () -> on(command, answer, failure)));
       } catch (Exception e) {
         again(command, e);
       }
@@ -174,47 +180,48 @@ final class Claims {
       }
     }
 
-    /// Another node has it: an error if that node is there; if not, it may still come back for a
-    /// while.
+    /// The log names another node. If that has a guest with the address, ours is refused; if it
+    /// has none, it is about to release it; if it is absent, it may still come back for a while.
+    ///
+    /// The wait sends nothing: Raft's leader brings a node up to date only while it is idle.
     private void held(Ownership by) {
-      if (!presence.majority()) {
-        fail(Reason.NO_MAJORITY, String.valueOf(noMajority));
+      Command claim = new Command.Claim(by.mac(), node, incarnation);
+      obstacle = "node " + by.node() + " has not given it up yet";
+      if (over(claim)) {
         return;
       }
-      if (presence.seen(by.node())) {
-        fail(
-            Reason.HELD,
-            "MAC address "
-                + Ownership.text(by.mac())
-                + " belongs to a guest of node "
-                + by.node()
-                + ". Give one of the two guests another address, or end it");
-        return;
+      if (owners.superseded(by)) {
+        send(claim);
+      } else if (holders.silent(by.node())) {
+        refuse(by.mac(), by.node());
+      } else if (presence.seen(by.node())
+          || presence.untilGone(by.node(), timings.grace()).isPositive()) {
+        environment.after(RETRY, () -> held(by));
+      } else {
+        send(new Command.TakeOver(by.mac(), node, incarnation, by.token()));
       }
-      Duration wait = presence.untilGone(by.node(), timings.grace());
-      obstacle = "node " + by.node() + " has it and was seen not long ago";
-      Command next =
-          wait.isPositive()
-              ? new Command.Claim(by.mac(), node, incarnation)
-              : new Command.TakeOver(by.mac(), node, incarnation, by.token());
-      thread.once(
-          wait.isPositive() ? min(wait, RETRY.multipliedBy(4)) : Duration.ZERO, () -> send(next));
+    }
+
+    private void refuse(long mac, String holder) {
+      fail(
+          Reason.HELD,
+          "MAC address "
+              + Ownership.text(mac)
+              + " belongs to a guest of node "
+              + holder
+              + ". Give one of the two guests another address, or end it");
     }
 
     private void again(Command command, @Nullable Throwable failure) {
       if (failure != null) {
         obstacle = failure.getMessage() == null ? failure.toString() : failure.getMessage();
       }
-      thread.once(RETRY, () -> send(command));
+      environment.after(RETRY, () -> send(command));
     }
 
     private void fail(Reason reason, String message) {
       attempts.remove(this);
       result.completeExceptionally(new DirectoryException(reason, message));
     }
-  }
-
-  private static Duration min(Duration one, Duration other) {
-    return one.compareTo(other) < 0 ? one : other;
   }
 }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import org.jgroups.Address;
 import org.jgroups.JChannel;
 import org.jgroups.protocols.FD_ALL3;
 import org.jgroups.protocols.FD_SOCK2;
@@ -25,6 +26,7 @@ import org.jgroups.protocols.raft.InMemoryLog;
 import org.jgroups.protocols.raft.RAFT;
 import org.jgroups.protocols.raft.REDIRECT;
 import org.jgroups.stack.Protocol;
+import org.jgroups.util.ExtendedUUID;
 import org.jspecify.annotations.Nullable;
 
 /// The JGroups protocol stack of a directory, bottom up, in code instead of XML, so that the
@@ -47,6 +49,9 @@ final class ClusterStack {
   private static final int CONNECT_MILLIS = 500;
   private static final int JOIN_ATTEMPTS = 3;
   private static final int RESEND_MILLIS = 200;
+
+  /// A key in a member's address.
+  private static final String SHARES_STATE = "braid-state";
 
   private ClusterStack() {}
 
@@ -98,7 +103,14 @@ final class ClusterStack {
     stack.add(new VoterElection());
     stack.add(raft(settings, logName));
     stack.add(new REDIRECT());
-    return new JChannel(stack).name(settings.node());
+    JChannel channel = new JChannel(stack).name(settings.node());
+    channel.addAddressGenerator(() -> ExtendedUUID.randomUUID().put(SHARES_STATE, new byte[] {1}));
+    return channel;
+  }
+
+  /// The member reads messages other than [NicNews]. Older versions would log each as an error.
+  static boolean sharesState(Address member) {
+    return member instanceof ExtendedUUID extended && extended.keyExists(SHARES_STATE);
   }
 
   private static TCP transport(

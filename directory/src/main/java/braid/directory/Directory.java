@@ -3,6 +3,7 @@ package braid.directory;
 import braid.pki.NodeIdentity;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -61,6 +62,22 @@ public interface Directory extends AutoCloseable {
   /// @param mac 48 bits
   /// @return done when others can see it; fails as [#claim] does
   CompletableFuture<Void> release(long mac);
+
+  /// Tells which addresses this node's guests have now, refused ones included. To be called at each
+  /// change, before [#claim], and about once a second.
+  ///
+  /// From the first call on, the node gives back each other address that it owns, also those of its
+  /// earlier processes. Other nodes' claims fail with `HELD` only for an address that is in this
+  /// set, and for these also without a majority.
+  ///
+  /// @param macs 48 bits each
+  default void attached(Set<Long> macs) {}
+
+  /// A grant no longer holds, as after a partition in which another node took the address over. The
+  /// address has to be claimed again.
+  default boolean revoked(Ownership granted) {
+    return false;
+  }
 
   /// The owner of an address, as far as this node knows now.
   Optional<Ownership> owner(long mac);

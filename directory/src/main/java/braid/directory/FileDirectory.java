@@ -19,9 +19,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -191,17 +193,24 @@ public final class FileDirectory implements Directory {
 
   @Override
   public CompletableFuture<Void> release(long mac) {
-    return thread
-        .call(
-            () -> {
-              LifeLock claim = claims.remove(mac);
-              if (claim != null) {
-                claim.close();
-                scan();
-              }
-              return mac;
-            })
-        .thenAccept(_ -> {});
+    return thread.call(() -> giveBack(each -> each == mac)).thenAccept(_ -> {});
+  }
+
+  @Override
+  public void attached(Set<Long> macs) {
+    Set<Long> copy = Set.copyOf(macs);
+    thread.execute(() -> giveBack(mac -> !copy.contains(mac)));
+  }
+
+  /// @return whether there was such an address
+  private boolean giveBack(Predicate<Long> which) {
+    List<Long> macs = claims.keySet().stream().filter(which).toList();
+    if (macs.isEmpty()) {
+      return false;
+    }
+    macs.stream().map(claims::remove).forEach(LifeLock::close);
+    scan();
+    return true;
   }
 
   @Override

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// **Theory of operation**. The group's views list the present nodes. Each node tells the others
 /// its own NICs ([NicExchange]); they forget them when it leaves the view. All nodes must agree on
-/// the owner of a guest's address: each claim goes through Raft's log ([OwnershipTable], [Claims]),
+/// the owner of a guest's address: each claim goes through Raft's log ([AddressRegistry]),
 /// which needs a majority of the voters.
 ///
 /// Without a majority the map is marked as stale and keeps the NICs of missing nodes, publications
@@ -72,9 +72,7 @@ public final class JGroupsDirectory implements Directory {
   private final PublishLimiter limiter;
   private final NicTable table;
   private final NicExchange exchange;
-  private final Presence presence;
-  private final SharedOwners owners;
-  private final Claims claims;
+  private final AddressRegistry addresses;
   private final Counter rejected = new Counter("directory_messages_rejected");
   private final Counter refusals = new Counter("directory_certificates_refused");
   private final Troubles troubles;
@@ -99,16 +97,7 @@ public final class JGroupsDirectory implements Directory {
     this.limiter = new PublishLimiter(clock, DirectoryThread.LOAD_GAP.toNanos());
     this.table = new NicTable(settings.voters().size());
     this.exchange = new NicExchange(settings.node(), incarnation, table, new Others());
-    this.presence = new Presence(clock);
-    this.owners =
-        new SharedOwners(
-            () ->
-                thread.execute(
-                    () -> {
-                      owned = true;
-                      show();
-                    }));
-    this.claims = new Claims(settings, clock, thread, presence, owners, this::send);
+    this.addresses = new AddressRegistry(settings.node(), settings.timings(), clock, new Others());
     this.troubles = new Troubles(settings, Clock.SYSTEM, told);
     NodeIdentity identity = settings.identity();
     this.sockets = identity == null ? null : new TlsSockets(identity, this::refused);
@@ -215,7 +204,7 @@ public final class JGroupsDirectory implements Directory {
     String logName = settings.cluster() + "-" + settings.node() + "-" + incarnation + "-" + attempt;
     JChannel joining = ClusterStack.channel(settings, logName, sockets, host, this::nonsense);
     try {
-      raft = new RaftHandle(joining, owners);
+      raft = new RaftHandle(joining, addresses.stateMachine());
       joining.setDiscardOwnMessages(true).setReceiver(new FromGroup());
       channel = joining;
       joining.connect(settings.cluster());
@@ -264,29 +253,31 @@ public final class JGroupsDirectory implements Directory {
   @Override
   public CompletableFuture<Ownership> claim(long mac) {
     CompletableFuture<Ownership> result = thread.pending();
-    thread.execute(() -> claims.claim(mac, result));
+    thread.execute(() -> addresses.claim(mac, result));
     return result;
   }
 
   @Override
   public CompletableFuture<Void> release(long mac) {
     CompletableFuture<Long> result = thread.pending();
-    thread.execute(
-        () -> {
-          Optional<Ownership> owned =
-              owners.owner(mac).filter(owner -> owner.node().equals(settings.node()));
-          if (owned.isPresent()) {
-            claims.release(owned.get(), result);
-          } else {
-            result.complete(mac);
-          }
-        });
+    thread.execute(() -> addresses.release(mac, result));
     return result.thenAccept(_ -> {});
   }
 
   @Override
   public Optional<Ownership> owner(long mac) {
-    return owners.owner(mac);
+    return addresses.owner(mac);
+  }
+
+  @Override
+  public void attached(Set<Long> macs) {
+    Set<Long> copy = Set.copyOf(macs);
+    thread.execute(() -> addresses.attached(copy));
+  }
+
+  @Override
+  public boolean revoked(Ownership granted) {
+    return addresses.revoked(granted);
   }
 
   @Override
@@ -339,14 +330,6 @@ public final class JGroupsDirectory implements Directory {
     troubles.refused(peer);
   }
 
-  private CompletableFuture<byte[]> send(byte[] command) throws Exception {
-    RaftHandle log = raft;
-    if (log == null) {
-      throw new IOException("the directory is starting");
-    }
-    return log.setAsync(command, 0, command.length);
-  }
-
   /// The group has changed; on the directory's thread.
   private void entered(View view) {
     Map<String, Address> now = new HashMap<>();
@@ -380,9 +363,8 @@ public final class JGroupsDirectory implements Directory {
       lives.keySet().retainAll(now.keySet()); // the table forgets the others too
     }
     members = now.keySet();
-    presence.members(now.keySet(), reason == null);
     table.members(now.keySet(), reason, Instant.EPOCH.plusNanos(clock.nanos()));
-    claims.majority(reason);
+    addresses.members(members, strangers, reason);
     troubles.members(members);
     thread.once(Troubles.SETTLING, troubles::ask);
     exchange.members(members, strangers);
@@ -427,14 +409,18 @@ public final class JGroupsDirectory implements Directory {
     showing = false;
     if (owned) {
       owned = false;
-      table.owners(owners.owners());
+      table.owners(addresses.owners());
     }
     publisher.show(table.map());
   }
 
   private void heard(@Nullable String sender, byte[] bytes) {
     try {
-      exchange.heard(sender, NicNews.parse(bytes));
+      if (sender != null && bytes.length > 0 && bytes[0] == Holders.KIND) {
+        addresses.heard(sender, bytes);
+      } else {
+        exchange.heard(sender, NicNews.parse(bytes));
+      }
       show();
     } catch (IllegalArgumentException e) {
       nonsense(String.valueOf(sender), String.valueOf(e.getMessage()));
@@ -452,7 +438,7 @@ public final class JGroupsDirectory implements Directory {
   }
 
   /// The other nodes of the group; on the directory's thread.
-  private final class Others implements NicExchange.Group {
+  private final class Others implements NicExchange.Group, AddressRegistry.Environment {
     @Override
     public void tellAll(byte[] message) {
       send(null, message);
@@ -464,6 +450,34 @@ public final class JGroupsDirectory implements Directory {
       if (to != null) {
         send(to, message);
       }
+    }
+
+    @Override
+    public void report(String node, byte[] message) {
+      Address to = lives.get(node);
+      if (to != null && ClusterStack.sharesState(to)) {
+        send(to, message);
+      }
+    }
+
+    @Override
+    public CompletableFuture<byte[]> append(byte[] command) throws Exception {
+      RaftHandle log = raft;
+      if (log == null) {
+        throw new IOException("the directory is starting");
+      }
+      return log.setAsync(command, 0, command.length);
+    }
+
+    @Override
+    public void after(Duration delay, Runnable task) {
+      thread.once(delay, task);
+    }
+
+    @Override
+    public void ownersChanged() {
+      owned = true;
+      show();
     }
 
     private void send(@Nullable Address to, byte[] message) {

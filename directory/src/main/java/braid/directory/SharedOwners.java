@@ -72,6 +72,12 @@ final class SharedOwners implements StateMachine {
     return ownership == null ? table.owner(mac) : Optional.of(ownership);
   }
 
+  /// This copy of the log has come past the end of that ownership.
+  synchronized boolean superseded(Ownership ownership) {
+    return table.lastToken() >= ownership.token()
+        && !table.owner(ownership.mac()).equals(Optional.of(ownership));
+  }
+
   /// This node was granted an address, which it learns before its own copy of the log is updated.
   void granted(Ownership ownership) {
     synchronized (this) {

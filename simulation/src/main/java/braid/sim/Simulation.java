@@ -108,6 +108,7 @@ public final class Simulation {
       converge();
       quiet();
       world.close();
+      OwnershipRun.run(stream(seed, 40));
     } catch (RuntimeException | AssertionError e) {
       throw new Failure(
           "seed %d: %s%n%s%n%s".formatted(seed, e.getMessage(), plan, world.story()), e);

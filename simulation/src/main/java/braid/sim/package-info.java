@@ -5,6 +5,9 @@
 /// **Reading order**: [Simulation] (one run of one seed), [Plan] (made from a seed), [World],
 /// [FaultInjector], [Ledgers] and [PathOracle] (the checks), [Sim] (the command line).
 ///
+/// **Ownership** of guests' addresses has a run of its own in each seed, in seconds instead of
+/// milliseconds: [OwnershipRun] (the faults and the rules), [OwnerNode], [OwnerGroup].
+///
 /// **Large clusters**: [LargeClusterRun] (the faults and the rules), [LargeCluster], [ClusterNode].
 /// The directory's map, its messages and the choice of members are real too. The group
 /// communication is not, because the threads of JGroups cannot run in virtual time: [SimGroup]

@@ -7,37 +7,52 @@ import braid.daemon.runtime.NodeThreads;
 import braid.directory.Directory;
 import braid.directory.DirectoryException;
 import braid.directory.Ownership;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Claims the addresses of our guests in the directory, as they come and go.
 ///
-/// A guest's network works from the start, without waiting for the answer; only when another node
-/// owns the address is the guest refused, until the address is free. While the directory cannot
-/// decide, claims are repeated and guests go on.
+/// A guest's network works from the start, without waiting for the answer; only while a guest of
+/// another node has the address is it refused. While the directory cannot decide, claims are
+/// repeated and guests go on. A grant that is revoked later is claimed again.
 ///
 /// **Thread**: the control thread.
 final class AddressClaims {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
 
+  /// The state of an attached guest's address.
+  private static final class Claim {
+    final long mac;
+    @Nullable CompletableFuture<Ownership> pending;
+    @Nullable Ownership granted;
+
+    /// The directory refused it; a guest may also be refused for other reasons.
+    boolean refused;
+
+    Claim(long mac) {
+      this.mac = mac;
+    }
+
+    /// Ends the attempt under way, so that it does not take the address from another node.
+    void cancel() {
+      if (pending != null) {
+        pending.cancel(false);
+      }
+    }
+  }
+
   private final NodeThreads threads;
   private final Directory directory;
-
-  /// The addresses granted to guests.
-  private final Map<GuestUnit, Long> granted = new HashMap<>();
-
-  /// Guests whose address is not granted.
-  private final Set<GuestUnit> open = new HashSet<>();
-
-  private final Set<GuestUnit> asked = new HashSet<>();
+  private final Map<GuestUnit, Claim> claims = new LinkedHashMap<>();
   private boolean undecided;
+  private boolean handedOver;
 
   AddressClaims(NodeThreads threads, Directory directory) {
     this.threads = threads;
@@ -46,53 +61,70 @@ final class AddressClaims {
 
   /// A guest's driver is ready, or gone.
   void attached(GuestUnit guest, boolean up) {
-    if (up) {
-      open.add(guest);
-      ask(guest);
-    } else {
+    long mac = guest.address();
+    Claim before = claims.get(guest);
+    if (!up) {
       forget(guest);
+    } else if (mac != 0 && (before == null || before.mac != mac)) {
+      Claim next = new Claim(mac);
+      if (before != null) {
+        before.cancel();
+        next.refused = before.refused;
+      }
+      claims.put(guest, next);
+      // After a takeover all guests come in one task: an address left out would be given back.
+      threads.later(this::again);
     }
   }
 
   /// A guest is gone.
   void forget(GuestUnit guest) {
-    open.remove(guest);
     guest.refuse("");
-    giveBack(granted.remove(guest), 0);
-  }
-
-  /// Releases a guest's old address, unless the guest was refused or another one of ours has the
-  /// address too.
-  ///
-  /// @param had what it owned until now, null for nothing
-  /// @param has what it owns now
-  private void giveBack(@Nullable Long had, long has) {
-    if (had != null && had != has && !granted.containsValue(had)) {
-      var _ = directory.release(had).exceptionally(failure -> null);
+    Claim claim = claims.remove(guest);
+    if (claim != null) {
+      claim.cancel();
+      report();
     }
   }
 
-  /// Repeats the claims that were not granted.
+  /// The guests go on in another process of this node, so their addresses are not given back.
+  void handedOver() {
+    handedOver = true;
+  }
+
+  /// Reconciles the directory with the attached guests.
   void again() {
-    Set.copyOf(open).forEach(this::ask);
+    report();
+    claims.forEach(
+        (guest, claim) -> {
+          if (claim.granted != null && directory.revoked(claim.granted)) {
+            claim.granted = null;
+          }
+          if (claim.granted == null && claim.pending == null) {
+            ask(guest, claim);
+          }
+        });
   }
 
-  private void ask(GuestUnit guest) {
-    if (asked.add(guest)) {
-      var _ =
-          directory
-              .claim(guest.address())
-              .whenComplete(
-                  (granted, failure) -> threads.later(() -> answer(guest, granted, failure)));
+  private void report() {
+    if (!handedOver) {
+      directory.attached(claims.values().stream().map(one -> one.mac).collect(Collectors.toSet()));
     }
+  }
+
+  private void ask(GuestUnit guest, Claim claim) {
+    claim.pending = directory.claim(claim.mac);
+    var _ =
+        claim.pending.whenComplete(
+            (granted, failure) -> threads.later(() -> answer(guest, claim, granted, failure)));
   }
 
   /// Guests whose address is neither granted nor refused.
   List<String> unclaimed() {
     return undecided
-        ? open.stream()
-            .filter(guest -> guest.refusal().isEmpty())
-            .map(guest -> guest.spec().name())
+        ? claims.entrySet().stream()
+            .filter(one -> one.getValue().granted == null && one.getKey().refusal().isEmpty())
+            .map(one -> one.getKey().spec().name())
             .toList()
         : List.of();
   }
@@ -101,27 +133,31 @@ final class AddressClaims {
     return cause == null ? "no answer" : String.valueOf(cause.getMessage());
   }
 
-  private void answer(GuestUnit guest, @Nullable Ownership granted, @Nullable Throwable failure) {
-    asked.remove(guest);
-    if (!open.contains(guest)) {
-      return;
-    }
-    if (granted != null) {
-      open.remove(guest);
-      undecided = false;
-      giveBack(this.granted.put(guest, granted.mac()), granted.mac());
-      guest.refuse("");
-      threads
-          .events()
-          .publish(
-              new ClusterEvent.OwnerChanged(
-                  MacAddresses.text(granted.mac()), granted.node(), granted.token()));
+  private void answer(
+      GuestUnit guest, Claim claim, @Nullable Ownership granted, @Nullable Throwable failure) {
+    claim.pending = null;
+    if (!claim.equals(claims.get(guest))) {
       return;
     }
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause instanceof DirectoryException refused
         && refused.reason() == DirectoryException.Reason.HELD) {
+      claim.refused = true;
       guest.refuse(String.valueOf(refused.getMessage()));
+      return;
+    }
+    if (granted != null || claim.refused) {
+      claim.refused = false;
+      guest.refuse("");
+    }
+    if (granted != null) {
+      claim.granted = granted;
+      undecided = false;
+      threads
+          .events()
+          .publish(
+              new ClusterEvent.OwnerChanged(
+                  MacAddresses.text(granted.mac()), granted.node(), granted.token()));
     } else if (!undecided) {
       undecided = true;
       LOG.warn("{}: its address is not claimed yet: {}", guest, words(cause));

@@ -21,7 +21,6 @@ import braid.directory.FileDirectory;
 import braid.directory.JGroupsDirectory;
 import braid.directory.NicMap;
 import braid.directory.NicRecord;
-import braid.directory.Ownership;
 import braid.fabric.Fabric;
 import braid.fabric.FabricEvent;
 import braid.fabric.RemoteNic;
@@ -145,6 +144,7 @@ public final class Cluster implements AutoCloseable {
         };
     directory = joined;
     claims = new AddressClaims(threads, joined);
+    threads.later(this::again); // the others wait for this node's addresses, if only none
     var _ = joined.watch(now -> threads.later(() -> told(now)));
   }
 
@@ -245,8 +245,11 @@ public final class Cluster implements AutoCloseable {
     } else if (!now.stale() && (before.stale() || !before.members().equals(now.members()))) {
       threads.events().publish(new ClusterEvent.DirectoryFresh(now.version(), now.members()));
     }
-    if (!before.owners().equals(now.owners())) {
-      threads.run(() -> lenders.values().forEach(export -> export.owners(now.owners())));
+    if (!before.owners().equals(now.owners())
+        || !before.members().equals(now.members())
+        || before.stale() != now.stale()) {
+      threads.run(() -> lenders.values().forEach(export -> export.owners(now)));
+      again();
     }
     paths.follow(now);
     changed.accept(now);
@@ -260,10 +263,6 @@ public final class Cluster implements AutoCloseable {
   /// The last map of all NICs; any thread.
   public NicMap map() {
     return map;
-  }
-
-  private List<Ownership> owners() {
-    return map.owners();
   }
 
   /// Where other nodes can use our NICs, null when they cannot; any thread.
@@ -286,7 +285,7 @@ public final class Cluster implements AutoCloseable {
     paths.add(nic);
     Fabric open = fabric;
     if (open != null && lends) {
-      NicExport export = new NicExport(threads, nic, this::owners, endpoints);
+      NicExport export = new NicExport(threads, nic, this::map, endpoints);
       threads.run(
           () -> {
             // A bond would take flooded fabric segments for traffic, and check its members faster.
@@ -383,7 +382,14 @@ public final class Cluster implements AutoCloseable {
     }
   }
 
-  /// Repeats the claims that the directory could not decide.
+  /// The guests go on in another process of this node, and keep their addresses.
+  public void handedOver() {
+    if (claims != null) {
+      claims.handedOver();
+    }
+  }
+
+  /// Reconciles the directory with the attached guests.
   public void again() {
     if (claims != null) {
       claims.again();

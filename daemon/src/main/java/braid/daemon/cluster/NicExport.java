@@ -8,7 +8,7 @@ import braid.daemon.datapath.OwnerGuard;
 import braid.daemon.runtime.ControlFrames;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.uplink.NicUnit;
-import braid.directory.Ownership;
+import braid.directory.NicMap;
 import braid.fabric.FabricPort;
 import braid.fabric.PeerInfo;
 import braid.fabric.SessionHandler;
@@ -50,21 +50,17 @@ final class NicExport implements SessionHandler {
 
   private final NodeThreads threads;
   private final NicUnit nic;
-  private final Supplier<List<Ownership>> owners;
+  private final Supplier<NicMap> map;
   private final FabricEndpoints endpoints;
   private final List<Lent> lent = new ArrayList<>();
   private boolean leaving;
 
-  /// @param owners the present owners of addresses; any thread
-  NicExport(
-      NodeThreads threads,
-      NicUnit nic,
-      Supplier<List<Ownership>> owners,
-      FabricEndpoints endpoints) {
+  /// @param map the present map, with the owners of addresses; any thread
+  NicExport(NodeThreads threads, NicUnit nic, Supplier<NicMap> map, FabricEndpoints endpoints) {
     this.endpoints = endpoints;
     this.threads = threads;
     this.nic = nic;
-    this.owners = owners;
+    this.map = map;
   }
 
   @Override
@@ -76,7 +72,7 @@ final class NicExport implements SessionHandler {
         new MepPort(lag, Continuity.NODE, MacAddresses.of(end), control.pool(), threads.clock())
             .reflecting();
     OwnerGuard guard = new OwnerGuard(mep, peer.node());
-    guard.owners(owners.get());
+    guard.follow(map.get());
     CapturePort point = new CapturePort(guard);
     Port plugged =
         nic.outlet()
@@ -130,9 +126,9 @@ final class NicExport implements SessionHandler {
     return lent.stream().anyMatch(one -> one.session.connected());
   }
 
-  /// The owners of addresses have changed.
-  void owners(List<Ownership> now) {
-    lent.forEach(one -> one.guard.owners(now));
+  /// The owners of addresses, or their presence, have changed.
+  void owners(NicMap now) {
+    lent.forEach(one -> one.guard.follow(now));
   }
 
   /// Where sessions' frames can be captured.

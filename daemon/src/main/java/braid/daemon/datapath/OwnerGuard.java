@@ -1,5 +1,6 @@
 package braid.daemon.datapath;
 
+import braid.directory.NicMap;
 import braid.directory.Ownership;
 import braid.port.Counter;
 import braid.port.Ethernet;
@@ -8,6 +9,7 @@ import braid.port.Port;
 import braid.port.ThroughPort;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.LongStream;
 
 /// Keeps another node from using the address of a guest that it does not own: wraps the session of
@@ -15,7 +17,7 @@ import java.util.stream.LongStream;
 ///
 /// Addresses without an owner pass, so that guests go on when the directory cannot decide. So do
 /// new owners that this node does not know yet: while the map is not stale it is only milliseconds
-/// behind. A former owner is blocked as soon as the map shows the new one.
+/// behind. A former owner is blocked as soon as the map shows the new one. See also [#inForce].
 ///
 /// **Thread**: the worker.
 public final class OwnerGuard extends ThroughPort {
@@ -32,6 +34,20 @@ public final class OwnerGuard extends ThroughPort {
     super(inner);
     this.node = node;
     this.dropForeign = inner.counters().counter("rx_drop_not_owner");
+  }
+
+  /// The owners that apply to a session of `node`. Another node's ownership does not while that
+  /// node is absent or the map is stale: its guest may have been started on `node` since.
+  private static List<Ownership> inForce(NicMap map, String node) {
+    Set<String> present = map.stale() ? Set.of() : Set.copyOf(map.members());
+    return map.owners().stream()
+        .filter(owner -> owner.node().equals(node) || present.contains(owner.node()))
+        .toList();
+  }
+
+  /// Applies the owners of a new map.
+  public void follow(NicMap map) {
+    owners(inForce(map, node));
   }
 
   /// Sets the present owners.

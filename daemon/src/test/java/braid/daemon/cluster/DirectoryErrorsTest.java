@@ -9,6 +9,7 @@ import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
@@ -18,6 +19,7 @@ import braid.directory.Directory;
 import braid.directory.DirectoryException;
 import braid.directory.DirectoryException.Reason;
 import braid.directory.Ownership;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -61,5 +63,37 @@ class DirectoryErrorsTest {
     verify(guest).refuse("why");
     claims.again();
     verify(guest).refuse("");
+  }
+
+  @Test
+  void aRefusalEndsWhenTheOtherGuestIsGoneAndNobodyCanGrantTheAddress() {
+    AddressClaims claims = attach(Reason.HELD);
+    when(directory.claim(MAC))
+        .thenReturn(failedFuture(new DirectoryException(Reason.NO_MAJORITY, "alone")));
+    claims.again();
+    verify(guest).refuse("");
+    assertThat(claims.unclaimed()).containsExactly("vm1");
+  }
+
+  @Test
+  void aGuestWhoseAddressWasTakenOverMeanwhileIsRefused() {
+    AddressClaims claims = attach(Reason.NO_MAJORITY);
+    claims.again();
+    when(directory.revoked(any())).thenReturn(true);
+    when(directory.claim(MAC))
+        .thenReturn(failedFuture(new DirectoryException(Reason.HELD, "taken")));
+    claims.again();
+    verify(guest).refuse("taken");
+  }
+
+  @Test
+  void anAddressIsGivenBackWithItsGuestButNotAtAHandover() {
+    AddressClaims claims = attach(Reason.NO_MAJORITY);
+    claims.forget(guest);
+    claims.attached(guest, true);
+    claims.handedOver();
+    claims.forget(guest);
+    verify(directory, times(2)).attached(Set.of(MAC));
+    verify(directory).attached(Set.of());
   }
 }
