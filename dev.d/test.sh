@@ -18,6 +18,7 @@ need_all_tests() {
   need_browser
   need_packages "the tests of completion" fish zsh
   need_packages "the tests of network boot" dnsmasq-base ipxe-qemu ovmf
+  need_packages "the tests with network daemons" keepalived dnsmasq-base radvd
 }
 
 fast_tests() {

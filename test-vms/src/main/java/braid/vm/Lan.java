@@ -7,7 +7,7 @@ import java.util.List;
 /// The bridge has a fixed MAC: otherwise it takes the lowest of its ports, and changes it when that
 /// port leaves, which would look like another network failure.
 public final class Lan {
-  private static final String BRIDGE = "br0";
+  static final String BRIDGE = "br0";
 
   private final Namespace namespace;
 

@@ -37,6 +37,7 @@ final class StationLab {
   private static final int OUTSIDE = 2;
 
   /// A frame that the bond sent to the LAN.
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   record Sent(long at, int member, byte[] bytes) {
     long source() {
       return mac(bytes, Ethernet.SOURCE);
