@@ -7,6 +7,9 @@ module braid.ssi {
 
   exports braid.ssi;
   exports braid.ssi.announce;
+  exports braid.ssi.beacon to
+      braid.daemon,
+      braid.sim;
   exports braid.ssi.lacp;
   exports braid.ssi.monitor;
   exports braid.ssi.station to

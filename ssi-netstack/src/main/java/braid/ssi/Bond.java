@@ -256,6 +256,19 @@ public final class Bond implements Port, AutoCloseable {
     return true;
   }
 
+  /// Sets what is known of the LAN behind a member, from the next turn on; a new member is
+  /// [Standing#NORMAL]. No standing makes a member unusable.
+  ///
+  /// @return false when there is none of this name
+  public boolean standing(String memberName, Standing standing) {
+    Member member = find(memberName);
+    if (member != null) {
+      member.standing(standing);
+      health.membersChanged();
+    }
+    return member != null;
+  }
+
   /// A member under [#drain] carries nothing, no flow will come back to it, and its device holds
   /// none of our frames: it can be taken away without loss.
   public boolean drained(String memberName) {

@@ -6,6 +6,8 @@ public enum Fitness {
   UP,
   /// Healthy, still held down.
   HOLDING,
+  /// Healthy, but it may lead to another LAN, or lacks an MTU or a VLAN ([Standing#LAST]).
+  LAST,
   /// Healthy, but an operator drains it. Better than a path that may lose frames.
   DRAINING,
   /// The path to the node is healthy, the target beyond is silent.
@@ -20,6 +22,6 @@ public enum Fitness {
 
   /// Every check succeeds.
   boolean healthy() {
-    return compareTo(HOLDING) <= 0;
+    return compareTo(LAST) <= 0;
   }
 }

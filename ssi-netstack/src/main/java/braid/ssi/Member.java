@@ -27,6 +27,7 @@ final class Member {
   private HoldDown hold;
   private LinkState link = LinkState.DOWN;
 
+  private Standing standing = Standing.NORMAL;
   private boolean draining;
   private long leaveBy;
   private boolean inUse;
@@ -70,6 +71,10 @@ final class Member {
     if (!sameChecks) {
       checks.rewatch(next, state != MemberState.DOWN, healthy(), now);
     }
+  }
+
+  void standing(Standing next) {
+    standing = next;
   }
 
   /// An operator drains it.
@@ -238,7 +243,7 @@ final class Member {
     }
     local = continuity(now);
     checks.pace(local, traffic, now);
-    boolean healthy = target(now) && local;
+    boolean healthy = target(now) && local && beacons();
     if (state == MemberState.PROBING && company) {
       hold = hold.newcomer();
     }
@@ -267,6 +272,10 @@ final class Member {
   private boolean target(long now) {
     long silence = checks.targetSilence(now);
     return checks.target(now) || (local && unhealthy(Reason.TARGET, silence));
+  }
+
+  private boolean beacons() {
+    return standing != Standing.SILENT || unhealthy(Reason.BEACONS, 0);
   }
 
   private boolean unhealthy(Reason reason, long silence) {
@@ -300,7 +309,7 @@ final class Member {
   Fitness fitness() {
     Fitness judged = judged();
     if (!draining) {
-      return judged;
+      return standing == Standing.LAST && judged.healthy() ? Fitness.LAST : judged;
     }
     return switch (judged) {
       case UP, HOLDING -> Fitness.DRAINING;

@@ -23,5 +23,7 @@ public enum Reason {
   /// The operator chose.
   MANUAL,
   /// The bond's configuration changed.
-  RECONFIGURED
+  RECONFIGURED,
+  /// Beacons are no longer answered through it.
+  BEACONS
 }

@@ -145,6 +145,7 @@ final class TraceWords {
           case REMOTE_DEFECT -> "its node does not hear us";
           case UPLINK_DOWN -> "its node reports the NIC as down";
           case TARGET -> "the target does not answer through it";
+          case BEACONS -> "its beacons get no reply";
           case FIRST, CARRIER, DRAINED, REMOVED, FAIL_BACK, MANUAL, RECONFIGURED ->
               "no answer came through it yet";
         };

@@ -38,6 +38,13 @@ public final class PacketSocket implements FrameFile {
 
   private static final int RECEIVE_BYTES = 8 << 20;
 
+  private static final int EXPERIMENTAL = 0x88b5;
+
+  /// `SO_PRIORITY` of asm-generic/socket.h, and `TC_PRIO_CONTROL` of linux/pkt_sched.h.
+  private static final int PRIORITY = 12;
+
+  private static final int PRIORITY_CONTROL = 7;
+
   /// Nothing but the version tells. A vendor may have put USO into an older kernel; there it is not
   /// used, which only costs time.
   private static final boolean CUTS_UDP = since(6, 2);
@@ -91,7 +98,35 @@ public final class PacketSocket implements FrameFile {
   ///     is gone
   public static PacketSocket open(Link link) {
     String tried = "exchange frames with interface " + link.name();
-    Fd fd = promiscuous(link, tried);
+    return bind(promiscuous(link, tried), link, tried);
+  }
+
+  /// Opens a socket for a node's own probes on `link`. It receives only ARP and Local Experimental
+  /// EtherType 1 for the interface's own address, and leaves the interface as it is. Its frames
+  /// have the priority of network control, which most queueing disciplines send first.
+  ///
+  /// @throws LinuxException as [#open]
+  public static PacketSocket openForProbes(Link link) {
+    String tried = "send probes on interface " + link.name();
+    Fd fd = unbound(tried);
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment program = HostUnicastFilter.only(arena, Ethernet.TYPE_ARP, EXPERIMENTAL);
+      set(fd, Sys.SOL_SOCKET(), HostUnicastFilter.ATTACH, program, tried);
+      set(fd, Sys.SOL_SOCKET(), PRIORITY, PRIORITY_CONTROL, tried);
+    } catch (RuntimeException e) {
+      fd.close();
+      throw e;
+    }
+    return bind(fd, link, tried);
+  }
+
+  private static Fd unbound(String tried) {
+    int type = Sys.SOCK_RAW() | Sys.SOCK_CLOEXEC();
+    return new Fd(Linux.check(LinuxSocket.socket(Sys.AF_PACKET(), type, 0), "socket", tried));
+  }
+
+  /// Closes `fd` when it fails.
+  private static PacketSocket bind(Fd fd, Link link, String tried) {
     try (Arena arena = Arena.ofConfined()) {
       set(fd, Sys.SOL_SOCKET(), Sys.SO_SNDBUFFORCE(), SEND_BYTES, tried);
       set(fd, Sys.SOL_SOCKET(), Sys.SO_RCVBUFFORCE(), RECEIVE_BYTES, tried);
@@ -151,8 +186,7 @@ public final class PacketSocket implements FrameFile {
   ///
   /// @throws LinuxException as [#open]
   static Fd promiscuous(Link link, String tried) {
-    int type = Sys.SOCK_RAW() | Sys.SOCK_CLOEXEC();
-    Fd fd = new Fd(Linux.check(LinuxSocket.socket(Sys.AF_PACKET(), type, 0), "socket", tried));
+    Fd fd = unbound(tried);
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment member = packet_mreq.allocate(arena);
       packet_mreq.mr_ifindex(member, link.index());

@@ -95,6 +95,11 @@ public final class ArpLimiter extends ThroughPort {
     }
   }
 
+  /// The budget of this port, for probes that reach the wire by another way.
+  public ProbeBudget budget() {
+    return budget;
+  }
+
   @Override
   public void send(Frame[] frames, int count) {
     int kept = 0;

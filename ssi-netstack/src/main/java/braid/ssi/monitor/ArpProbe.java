@@ -16,7 +16,7 @@ public final class ArpProbe implements TargetProbe.Question {
   static final int TARGET_IP = 38;
   static final int BYTES = 42;
   public static final int REQUEST = 1;
-  static final int REPLY = 2;
+  public static final int REPLY = 2;
 
   /// 169.254.255.0/24, from which no host may choose its address (RFC 3927, 2.1).
   private static final int LINK_LOCAL = 0xa9fe_ff00;
@@ -40,17 +40,19 @@ public final class ArpProbe implements TargetProbe.Question {
   }
 
   /// The ARP operation, 0 for any other frame. The other fields may be read only if there is one.
-  static int operation(Frame frame) {
+  public static int operation(Frame frame) {
     boolean arp =
         ProbeVlan.type(frame) == Ethernet.TYPE_ARP && frame.headLength() >= BYTES + shift(frame);
     return arp ? frame.u16(OPERATION + shift(frame)) : 0;
   }
 
-  static long senderMac(Frame frame) {
+  /// The MAC that a frame with an [#operation] names as its sender.
+  public static long senderMac(Frame frame) {
     return frame.mac(SENDER_MAC + shift(frame));
   }
 
-  static int senderIp(Frame frame) {
+  /// The address that it names as its sender.
+  public static int senderIp(Frame frame) {
     return frame.i32(SENDER_IP + shift(frame));
   }
 
@@ -59,14 +61,19 @@ public final class ArpProbe implements TargetProbe.Question {
   }
 
   /// `ip` is one that [#linkLocalSender] gives.
-  static boolean linkLocal(int ip) {
+  public static boolean linkLocal(int ip) {
     return (ip & ~0xff) == LINK_LOCAL;
   }
 
-  /// Gives an untagged probe a sender address. It differs among most members, so that the target's
-  /// ARP entry for it does not keep moving.
+  /// A sender address for probes. It differs among most members, so that the target's ARP entry for
+  /// it does not keep moving.
+  public static int linkLocalSender(long probeMac) {
+    return LINK_LOCAL | (int) (1 + probeMac % 254);
+  }
+
+  /// Gives an untagged probe that sender address.
   static void linkLocalSender(Frame probe, long probeMac) {
-    probe.put32(SENDER_IP, LINK_LOCAL | (int) (1 + probeMac % 254));
+    probe.put32(SENDER_IP, linkLocalSender(probeMac));
   }
 
   /// Marks an untagged probe for [#limited].
@@ -120,10 +127,18 @@ public final class ArpProbe implements TargetProbe.Question {
   /// Untagged, and with the sender address 0.0.0.0; see [ArpSender] for when that is safe.
   @Override
   public void write(Frame frame, long probeMac, long to) {
+    request(frame, probeMac, 0, to, address);
+  }
+
+  /// Writes an untagged request for `address`.
+  ///
+  /// @param to the host's MAC, 0 to broadcast
+  public static void request(Frame frame, long probeMac, int senderIp, long to, int address) {
     long destination = to == 0 ? Ethernet.BROADCAST : to;
     Ethernet.write(frame, Ethernet.SHORTEST_BYTES, destination, probeMac, Ethernet.TYPE_ARP);
     Ethernet.arp(frame, Ethernet.HEADER_BYTES, REQUEST);
     frame.putMac(SENDER_MAC, probeMac);
+    frame.put32(SENDER_IP, senderIp);
     frame.put32(TARGET_IP, address);
   }
 }

@@ -1,0 +1,11 @@
+package braid.ssi;
+
+/// What is known of the LAN behind a member from outside its bond ([Bond#standing]).
+public enum Standing {
+  /// Nothing speaks against it.
+  NORMAL,
+  /// It works, but may lead to another LAN, or lacks an MTU or a VLAN: it is used last.
+  LAST,
+  /// The LAN does not answer through it: a failed check.
+  SILENT
+}

@@ -1,0 +1,51 @@
+package braid.ssi.beacon;
+
+import braid.port.Counter;
+import braid.port.Frame;
+import braid.port.FramePool;
+import braid.port.Port;
+import braid.ssi.monitor.ArpProbe;
+import java.util.UUID;
+
+/// Puts a monitor's frames on the wire. Without a free frame nothing is sent, which the monitor
+/// sees as a missing reply.
+final class BeaconSender {
+  private final Port wire;
+  private final FramePool pool;
+  private final UUID key;
+  private final Counter sent;
+  private final Frame[] one = new Frame[1];
+
+  BeaconSender(Port wire, FramePool pool, UUID key, Counter sent) {
+    this.wire = wire;
+    this.pool = pool;
+    this.key = key;
+    this.sent = sent;
+  }
+
+  void beacon(Beacon beacon, BeaconSettings from, BeaconPeer to) {
+    Frame frame = pool.take();
+    if (frame != null) {
+      beacon.write(frame, from.mac(), key, to);
+      send(frame);
+    }
+  }
+
+  /// The request is one that the host itself might send, if it has an address in that subnet.
+  ///
+  /// @param mac of the host, 0 to broadcast
+  void arp(int address, long mac, BeaconSettings from) {
+    Frame frame = pool.take();
+    if (frame != null) {
+      int sender = from.inSubnet(address) ? from.address() : ArpProbe.linkLocalSender(from.mac());
+      ArpProbe.request(frame, from.mac(), sender, mac, address);
+      send(frame);
+    }
+  }
+
+  private void send(Frame frame) {
+    one[0] = frame;
+    wire.send(one, 1);
+    sent.add(1);
+  }
+}

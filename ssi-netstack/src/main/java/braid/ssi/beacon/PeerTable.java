@@ -1,0 +1,218 @@
+package braid.ssi.beacon;
+
+import static braid.ssi.beacon.Schedule.MS;
+import static braid.ssi.beacon.Schedule.NEVER;
+import static braid.ssi.beacon.Schedule.SECOND;
+
+import braid.port.Frame;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// The other NICs of the cluster as one NIC sees them, and when to probe which.
+///
+/// At most [#WITNESSES] that replied are probed in turn: each once a second, or one every 10 ms
+/// while the NIC is busy. The others are tried one at a time, the less often the more there are, so
+/// that unanswered probes, which switches flood, stay below 16 a second in the whole cluster.
+final class PeerTable {
+  static final int WITNESSES = 4;
+
+  private static final long BUSY_NANOS = 10 * MS;
+  private static final long LOST_NANOS = 250 * MS;
+  private static final int SEARCHES_PER_SECOND = 16;
+
+  /// After a change, so many are tried in quick succession.
+  private static final int BURST = 16;
+
+  private static final long BURST_NANOS = 20 * MS;
+
+  /// Sends a probe.
+  interface Prober {
+    /// Sends a plain probe, or a check.
+    ///
+    /// @param size see [Beacon#size]
+    /// @param vlan see [Beacon#vlan]
+    void probe(Peer peer, int size, int vlan);
+  }
+
+  /// One other NIC.
+  static final class Peer {
+    final Witness witness = new Witness(false);
+    BeaconPeer record;
+
+    /// Of its interface, 0 until it has replied.
+    int mtu;
+
+    /// The time in its last probe.
+    long probedAt = Long.MIN_VALUE;
+
+    Peer(BeaconPeer record) {
+      this.record = record;
+    }
+  }
+
+  private final Prober prober;
+  private final RandomGenerator random;
+  private final List<Peer> witnesses = new ArrayList<>(WITNESSES);
+
+  /// Sorted by address, which NICs on one bridge or on VLANs of one interface share.
+  private Peer[] all = {};
+
+  private long[] macs = {};
+  private @Nullable Peer caller;
+  private int next;
+  private long roundAt = NEVER;
+  private int cursor;
+  private int burst;
+  private long searchedAt = NEVER;
+
+  PeerTable(Prober prober, RandomGenerator random) {
+    this.prober = prober;
+    this.random = random;
+  }
+
+  /// Replaces the list. A witness that is gone or has lost its carrier is one no longer.
+  void set(List<BeaconPeer> records) {
+    Map<UUID, Peer> before = new HashMap<>();
+    Arrays.stream(all).forEach(peer -> before.put(peer.record.key(), peer));
+    List<Peer> peers = new ArrayList<>();
+    boolean news = false;
+    for (BeaconPeer record : records) {
+      Peer old = before.remove(record.key());
+      Peer peer = old == null ? new Peer(record) : old;
+      news |= record.up() && (old == null || !old.record.up());
+      if (peer.record.up() && !record.up()) {
+        witnesses.remove(peer);
+      }
+      peer.record = record;
+      peers.add(peer);
+    }
+    before.values().forEach(witnesses::remove);
+    peers.sort(Comparator.comparingLong(peer -> peer.record.mac()));
+    if (peers.size() != all.length) {
+      cursor = random.nextInt(peers.size() + 1);
+    }
+    all = peers.toArray(Peer[]::new);
+    macs = peers.stream().mapToLong(peer -> peer.record.mac()).toArray();
+    if (news && witnesses.size() < WITNESSES) {
+      search();
+    }
+  }
+
+  /// Tries the others in quick succession.
+  void search() {
+    burst = Math.min(BURST, 2 * all.length);
+  }
+
+  /// The cluster has no other NIC that takes beacons.
+  boolean none() {
+    return all.length == 0;
+  }
+
+  /// By how much the intervals of what all NICs send to all, or to one host, are stretched.
+  int scale() {
+    return Math.ceilDiv(all.length, SEARCHES_PER_SECOND);
+  }
+
+  boolean has(long mac) {
+    return Arrays.binarySearch(macs, mac) >= 0;
+  }
+
+  /// Reads `frame` into `beacon`.
+  ///
+  /// @return the peer that signed it for the NIC with `key`, null when none did
+  @Nullable Peer sender(Frame frame, long source, UUID key, Beacon beacon) {
+    int at = Arrays.binarySearch(macs, source);
+    while (at > 0 && macs[at - 1] == source) {
+      at--;
+    }
+    for (; at >= 0 && at < all.length && macs[at] == source; at++) {
+      if (beacon.read(frame, all[at].record.key(), key)) {
+        return all[at];
+      }
+    }
+    return null;
+  }
+
+  /// The witnesses; the caller may remove some.
+  List<Peer> witnesses() {
+    return witnesses;
+  }
+
+  /// A peer has replied, and becomes a witness if there is room.
+  ///
+  /// @param force it takes the place of the oldest otherwise
+  void enlist(Peer peer, boolean force) {
+    if (!witnesses.contains(peer)) {
+      if (force && witnesses.size() == WITNESSES) {
+        witnesses.removeFirst();
+      }
+      if (witnesses.size() < WITNESSES) {
+        witnesses.add(peer);
+      }
+    }
+  }
+
+  /// A peer has sent a probe; it is the next to be tried if it is of interest.
+  void called(Peer peer, boolean otherSegment) {
+    if (otherSegment || (witnesses.size() < WITNESSES && !witnesses.contains(peer))) {
+      caller = peer;
+    }
+  }
+
+  /// Sends the probes that are due.
+  ///
+  /// @param suspectedAt witnesses that have not replied since are probed at once
+  void probe(Schedule turn, boolean busy, long suspectedAt, int segment) {
+    int count = witnesses.size();
+    for (int i = 0; i < count; i++) {
+      Witness witness = witnesses.get(i).witness;
+      if (witness.open()
+          ? turn.due(witness.retryAt(LOST_NANOS))
+          : witness.confirmedAt() < suspectedAt && turn.due(NEVER)) {
+        ask(witnesses.get(i), turn.now());
+      }
+    }
+    if (count > 0 && turn.due(roundAt + (busy ? BUSY_NANOS : SECOND / count))) {
+      roundAt = turn.now();
+      next = (next + 1) % count;
+      if (!witnesses.get(next).witness.open()) {
+        ask(witnesses.get(next), roundAt);
+      }
+    }
+    long pause = burst > 0 || caller != null ? BURST_NANOS : SECOND * scale();
+    if (turn.due(searchedAt + pause)) {
+      searchedAt = turn.now();
+      Peer peer = caller == null ? candidate(segment) : caller;
+      burst = peer == null ? 0 : caller == null ? Math.max(0, burst - 1) : burst;
+      caller = null;
+      if (peer != null) {
+        prober.probe(peer, 0, 0);
+      }
+    }
+  }
+
+  private void ask(Peer peer, long now) {
+    peer.witness.asked(now);
+    prober.probe(peer, 0, 0);
+  }
+
+  /// The next that could become a witness, or join two segments.
+  private @Nullable Peer candidate(int segment) {
+    for (int i = 0; i < all.length; i++) {
+      cursor = (cursor + 1) % all.length;
+      Peer peer = all[cursor];
+      boolean wanted = witnesses.size() < WITNESSES || peer.record.segment() != segment;
+      if (wanted && peer.record.up() && !witnesses.contains(peer)) {
+        return peer;
+      }
+    }
+    return null;
+  }
+}
