@@ -6,7 +6,6 @@ import braid.kernel.jextract.ifaddrmsg;
 import braid.kernel.jextract.rtmsg;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Moves IP addresses (with their lifetimes, flags and labels) and routes from one interface to
@@ -55,8 +54,7 @@ public final class AddressMove {
             .filter(body -> IpAddress.told(body).reachable())
             .filter(body -> (flags(body) & Sys.IFA_F_TEMPORARY()) == 0 || !version6(body))
             .toList();
-    List<MemorySegment> routes = new ArrayList<>(netlink.toldRoutes());
-    routes.removeIf(body -> IpRoute.told(body).noneMatch(route -> route.link() == from.index()));
+    List<MemorySegment> routes = netlink.toldRoutes(from.index());
     addresses.forEach(this::give);
     // The kernel looks up gateways in the routes to their networks, so those come first.
     routes.stream().filter(body -> !beyond(body)).forEach(this::lead);

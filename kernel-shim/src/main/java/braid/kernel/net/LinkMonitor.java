@@ -83,6 +83,9 @@ public final class LinkMonitor implements AutoCloseable {
 
   private boolean again;
 
+  /// The present list may lack interfaces that exist.
+  private boolean incomplete;
+
   private final Thread thread;
   private volatile boolean running = true;
   private volatile Set<String> watched = Set.of();
@@ -220,15 +223,21 @@ public final class LinkMonitor implements AutoCloseable {
       listing.add(one);
     }
     listed.clear();
+    incomplete = false;
     socket.send(
         NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_DUMP(), 0).finish(1), "list interfaces");
   }
 
   private void message(MemorySegment header, MemorySegment body) {
     int type = nlmsghdr.nlmsg_type(header) & 0xffff;
+    incomplete |= NetlinkMessage.interrupted(header);
     if (type == Sys.NLMSG_DONE()) {
-      forgetUnlisted();
       asked = false;
+      if (incomplete) {
+        list();
+        return;
+      }
+      forgetUnlisted();
       listing.forEach(CountDownLatch::countDown);
       listing.clear();
       if (again) {

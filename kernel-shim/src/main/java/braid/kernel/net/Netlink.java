@@ -13,8 +13,12 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// Lists and changes network interfaces by rtnetlink, in the network namespace of the thread that
 /// opened it.
@@ -26,6 +30,8 @@ public final class Netlink implements AutoCloseable {
   private static final int DATAGRAMS_MAX = 100_000;
 
   private static final int ANSWER_MILLISECONDS_MAX = 10_000;
+  private static final int DUMPS_MAX = 20;
+  private static final List<Integer> FAMILIES = List.of(Sys.AF_INET(), Sys.AF_INET6());
 
   private final NetlinkSocket socket = new NetlinkSocket(0);
   private int sequence;
@@ -37,12 +43,11 @@ public final class Netlink implements AutoCloseable {
 
   /// All interfaces.
   public List<Link> links() {
-    List<Link> links = new ArrayList<>();
-    request(
+    return list(
         NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_DUMP(), 0),
         "list interfaces",
-        (_, body) -> links.add(NetlinkMessage.parseLink(body)));
-    return links;
+        ArrayList<Link>::new,
+        (links, body) -> links.add(NetlinkMessage.parseLink(body)));
   }
 
   /// The interface with that name.
@@ -155,31 +160,76 @@ public final class Netlink implements AutoCloseable {
         .toList();
   }
 
-  /// Routes through an interface, without those to this host itself.
+  /// Routes through an interface, without those to this host itself. Routes that differ only in
+  /// their destination are equal, and listed once: a router has millions.
   public List<IpRoute> routes() {
-    return toldRoutes().stream().flatMap(IpRoute::told).toList();
+    List<IpRoute> all = new ArrayList<>();
+    for (int family : FAMILIES) {
+      all.addAll(
+          list(
+              all(Sys.RTM_GETROUTE(), rtmsg.sizeof(), family),
+              "list routes",
+              LinkedHashSet<IpRoute>::new,
+              (routes, body) -> {
+                if (IpRoute.leadsOut(body)) {
+                  IpRoute.told(body).forEach(routes::add);
+                }
+              }));
+    }
+    return List.copyOf(all);
   }
 
-  /// Routes to other hosts, as the kernel sends them.
-  List<MemorySegment> toldRoutes() {
-    return dump(Sys.RTM_GETROUTE(), rtmsg.sizeof(), "list routes").stream()
-        .filter(IpRoute::leadsOut)
-        .toList();
+  /// Routes to other hosts through one interface, as the kernel sends them.
+  List<MemorySegment> toldRoutes(int link) {
+    return dump(
+        Sys.RTM_GETROUTE(),
+        rtmsg.sizeof(),
+        "list routes",
+        body -> IpRoute.leadsOut(body) && IpRoute.told(body).anyMatch(one -> one.link() == link));
   }
 
   /// All objects of a type, of IPv4 and IPv6, each as the body of its message.
   List<MemorySegment> dump(int type, long bodyBytes, String tried) {
+    return dump(type, bodyBytes, tried, _ -> true);
+  }
+
+  private List<MemorySegment> dump(
+      int type, long bodyBytes, String tried, Predicate<MemorySegment> wanted) {
     List<MemorySegment> told = new ArrayList<>();
-    for (int family : new int[] {Sys.AF_INET(), Sys.AF_INET6()}) {
-      NetlinkMessage message = new NetlinkMessage(type, Sys.NLM_F_DUMP());
-      // The family is the first byte of all of them.
-      message.body(bodyBytes).set(ValueLayout.JAVA_BYTE, 0, (byte) family);
-      request(
-          message,
-          tried,
-          (_, body) -> told.add(Arena.ofAuto().allocate(body.byteSize(), 8).copyFrom(body)));
+    for (int family : FAMILIES) {
+      told.addAll(
+          list(
+              all(type, bodyBytes, family),
+              tried,
+              ArrayList<MemorySegment>::new,
+              (bodies, body) -> {
+                if (wanted.test(body)) {
+                  bodies.add(Arena.ofAuto().allocate(body.byteSize(), 8).copyFrom(body));
+                }
+              }));
     }
     return told;
+  }
+
+  private static NetlinkMessage all(int type, long bodyBytes, int family) {
+    NetlinkMessage message = new NetlinkMessage(type, Sys.NLM_F_DUMP());
+    // The family is the first byte of all of them.
+    message.body(bodyBytes).set(ValueLayout.JAVA_BYTE, 0, (byte) family);
+    return message;
+  }
+
+  /// Collects a dump, and repeats it if a change interrupted it. On a host that never stops
+  // changing
+  /// the last one counts.
+  <C> C list(
+      NetlinkMessage message, String tried, Supplier<C> empty, BiConsumer<C, MemorySegment> add) {
+    for (int attempt = 1; ; attempt++) {
+      C found = empty.get();
+      Answer answer = request(message, tried, (_, body) -> add.accept(found, body));
+      if (!answer.interrupted || attempt == DUMPS_MAX) {
+        return found;
+      }
+    }
   }
 
   /// Gives an interface an additional name (altname).
@@ -287,7 +337,7 @@ public final class Netlink implements AutoCloseable {
     request(message, tried, (_, _) -> {});
   }
 
-  private synchronized void request(
+  private synchronized Answer request(
       NetlinkMessage message, String tried, NetlinkSocket.Receiver things) {
     int mine = ++sequence;
     socket.send(message.finish(mine), tried);
@@ -302,6 +352,7 @@ public final class Netlink implements AutoCloseable {
       throw new LinuxException(
           "rtnetlink", answer.error, answer.words.isEmpty() ? tried : tried + answer.words);
     }
+    return answer;
   }
 
   /// Collects messages until the acknowledgement or the end of the list.
@@ -310,6 +361,7 @@ public final class Netlink implements AutoCloseable {
     private final String tried;
     private final NetlinkSocket.Receiver things;
     private boolean complete;
+    private boolean interrupted;
     private int error;
     private String words = "";
 
@@ -324,6 +376,7 @@ public final class Netlink implements AutoCloseable {
       if (nlmsghdr.nlmsg_seq(header) != sequence) {
         return;
       }
+      interrupted |= NetlinkMessage.interrupted(header);
       int type = nlmsghdr.nlmsg_type(header) & 0xffff;
       if (type == Sys.NLMSG_DONE()) {
         complete = true;

@@ -24,6 +24,9 @@ final class NetlinkMessage {
   /// Flag of an attribute that holds attributes; some requests need it.
   static final int NESTED = 0x8000;
 
+  /// `NLM_F_DUMP_INTR` of linux/netlink.h.
+  static final int DUMP_INTERRUPTED = 0x10;
+
   private final MemorySegment memory = Arena.ofAuto().allocate(BYTES_MAX, 8);
   private int length = (int) nlmsghdr.sizeof();
 
@@ -100,6 +103,11 @@ final class NetlinkMessage {
     nlmsghdr.nlmsg_seq(memory, sequence);
     nlmsghdr.nlmsg_len(memory, length);
     return memory.asSlice(0, length);
+  }
+
+  /// The objects changed during the dump that this message is part of, so it may lack some.
+  static boolean interrupted(MemorySegment header) {
+    return (nlmsghdr.nlmsg_flags(header) & DUMP_INTERRUPTED) != 0;
   }
 
   /// Takes one attribute.

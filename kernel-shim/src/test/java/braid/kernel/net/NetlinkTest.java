@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import braid.kernel.LinuxException;
+import braid.kernel.jextract.Sys;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -188,6 +190,32 @@ class NetlinkTest {
         .join();
     assertThat(events).allMatch(Event::present);
     assertThat(events.stream().map(event -> event.link().name()).distinct()).hasSize(82);
+  }
+
+  @Test
+  void aListThatAChangeInterruptsIsAskedForAgain() throws Exception {
+    for (int i = 0; i < 80; i++) {
+      space.exec("ip link add many" + i + " type bridge");
+    }
+    List<String> names = space.run(NetlinkTest::namesWithAChangeHalfWay).join();
+    assertThat(names).hasSize(81).doesNotContain("many0");
+  }
+
+  private static List<String> namesWithAChangeHalfWay() {
+    try (Netlink reader = new Netlink();
+        Netlink writer = new Netlink()) {
+      return reader.list(
+          NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_DUMP(), 0),
+          "list interfaces",
+          ArrayList<String>::new,
+          (names, body) -> {
+            Link link = NetlinkMessage.parseLink(body);
+            names.add(link.name());
+            if (link.name().equals("many0")) {
+              writer.delete(link.index());
+            }
+          });
+    }
   }
 
   private static Event awaitEvent(BlockingQueue<Event> events, Predicate<Event> wanted)
