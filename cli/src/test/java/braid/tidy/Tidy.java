@@ -71,6 +71,7 @@ final class Tidy {
         Threads: a thread that threw begins again after a pause
         BackgroundHandler DropWatch Nics HostLock: look again after a while, on their own thread
       LockSupport.parkNanos
+        Tap: waits for udev, not without end
         ParkWaiter: is how a worker without io_uring waits
         Capture ControlServer GuestRehearsal: look again after a while, on their own thread
         VhostUserTransport VirtioPciTransport E1000Port: a device changes its registers without a word

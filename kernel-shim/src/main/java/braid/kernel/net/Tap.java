@@ -10,6 +10,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.locks.LockSupport;
 
 /// A TAP: an Ethernet interface of the kernel whose other end is a file descriptor.
 ///
@@ -30,6 +31,10 @@ public final class Tap implements FrameFile {
 
   /// IFF_MULTI_QUEUE, which has to be as it was when a persistent TAP was made.
   private static final int IFF_MULTI_QUEUE = 0x100;
+
+  private static final int EACCES = 13;
+  private static final int UDEV_WAITS = 150;
+  private static final long UDEV_WAIT_NANOS = 20_000_000;
 
   private final Fd fd;
   private final String name;
@@ -83,12 +88,13 @@ public final class Tap implements FrameFile {
   /// Opens the other end of a macvtap, which stays when this is closed; full offload is on.
   ///
   /// When the interface is down or was deleted, it takes frames and drops them without an error.
+  /// Waits up to 3 s for the permission to open its device file.
   ///
   /// @throws LinuxException ENOENT when /dev does not show it, EBUSY when too many hold it
   public static Tap of(Link macvtap) {
     String device = "/dev/tap" + macvtap.index();
     String tried = "open macvtap " + macvtap.name();
-    int result = Linux.open(device, Sys.O_RDWR() | Sys.O_CLOEXEC());
+    int result = openWhenAllowed(device);
     if (result == -Sys.ENOENT()) {
       throw LinuxException.because(
           "open",
@@ -106,6 +112,17 @@ public final class Tap implements FrameFile {
       fd.close();
       throw e;
     }
+  }
+
+  /// The kernel makes the device file for root only; udev gives it its group a moment later.
+  private static int openWhenAllowed(String device) {
+    int flags = Sys.O_RDWR() | Sys.O_CLOEXEC();
+    int result = Linux.open(device, flags);
+    for (int i = 0; i < UDEV_WAITS && result == -EACCES; i++) {
+      LockSupport.parkNanos(UDEV_WAIT_NANOS);
+      result = Linux.open(device, flags);
+    }
+    return result;
   }
 
   /// Takes over a descriptor of a TAP or macvtap that another process made.
