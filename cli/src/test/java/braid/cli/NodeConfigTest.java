@@ -117,7 +117,7 @@ class NodeConfigTest {
         "--nic a0=tap:x --guest vm1=/s,nic=a0 --guest vm2=/s,nic=a0 | use the socket",
         "--nic a0=tap:x --guest vm1=/s,nic=a0,mac=02:00:00:00:00:01 --guest"
             + " vm2=/t,nic=a0,mac=02:00:00:00:00:01 | same MAC 02:00:00:00:00:01",
-        "--nic a0=tap:x | no guest"
+        "--node a | no guest and no NIC"
       })
   void nothingIsUsedTwice(String options, String message) {
     assertThatThrownBy(() -> options(options)).hasMessageContaining(message);

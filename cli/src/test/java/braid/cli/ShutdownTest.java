@@ -46,7 +46,7 @@ class ShutdownTest {
     Path config =
         Files.writeString(
             temporary.resolve("braid.yaml"),
-            "nics: {a0: {tap: brd-none, bridge: br-none, uplink: no-such-nic}}\n"
+            "nics: {a0: {tap: brd-none, uplink: no-such-nic}}\n"
                 + "guests: {g: {socket: g.sock, nic: a0}}\n");
     Path log = temporary.resolve("log");
     Process node = start(config, log);

@@ -50,11 +50,11 @@ class StartTest {
 
   @Test
   void aWrongConfigurationIsFoundBeforeAnythingSlowIsLoaded() throws Exception {
-    Process node = start(List.of(), "{a0: {tap: brd-none, bridge: br-none, uplink: no-such-nic}}");
+    Process node = start(List.of(), "{a0: {tap: brd-none, uplink: no-such-nic}}");
     assertThat(node.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
     assertThat(log).content().contains("no-such-nic").doesNotContain("\tat ");
     assertThat(node.exitValue()).isEqualTo(2);
-    assertThat(loaded("braid.daemon.host.Preflight")).isNotEmpty();
+    assertThat(loaded("braid.daemon.config.NodeChecks")).isNotEmpty();
     assertThat(SLOW).allSatisfy(slow -> assertThat(loaded(slow)).isEmpty());
   }
 

@@ -11,6 +11,7 @@ import braid.control.RefusedException;
 import braid.control.WayFinder;
 import braid.control.health.Condition;
 import braid.control.health.Health;
+import braid.control.health.Level;
 import braid.daemon.cluster.Cluster;
 import braid.daemon.cluster.MapWatchers;
 import braid.daemon.config.ConfigException;
@@ -28,6 +29,8 @@ import braid.daemon.host.SocketFiles;
 import braid.daemon.runtime.ClosingStack;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.NodeWorker;
+import braid.daemon.start.WaitingGuests;
+import braid.daemon.start.WaitingParts;
 import braid.daemon.takeover.Predecessor;
 import braid.daemon.takeover.Successor;
 import braid.daemon.uplink.BridgeWiring;
@@ -53,6 +56,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -70,7 +74,8 @@ import org.slf4j.LoggerFactory;
 /// ```
 /// **Start**: first the checks ([Preflight]), then the worker, the cluster, and everything that the
 /// configuration names, in the same way as a later change. The guests' sockets come last, after the
-/// parallel [WarmUp], because QEMU stands still from connecting until it gets an answer. **End**:
+/// parallel [WarmUp], because QEMU stands still from connecting until it gets an answer. What the
+/// host is not ready for waits, as a health condition ([WaitingParts], [NicUnit]). **End**:
 /// the reverse; the node removes everything that it made.
 ///
 /// **Threads**: see [NodeThreads]. Methods of [NodeControl] are for any thread: they run on the
@@ -78,6 +83,7 @@ import org.slf4j.LoggerFactory;
 public final class Node implements NodeControl, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
   private static final long TICK_MILLIS = 1_000;
+  private static final String CLUSTER = "cluster";
   private static final long HANG_SECONDS = 15;
 
   private final Source source;
@@ -96,6 +102,8 @@ public final class Node implements NodeControl, AutoCloseable {
   /// The node is closing; the control thread.
   private boolean ending;
   private final Reconfiguration changes;
+  private final WaitingParts waiting = new WaitingParts();
+  private final WaitingGuests waitingGuests;
   private final Health health = new Health(InstantSource.system(), new HealthEvents(events));
   private final Diagnosis diagnosis;
   private volatile String refused = "";
@@ -134,6 +142,7 @@ public final class Node implements NodeControl, AutoCloseable {
     this.changes =
         new Reconfiguration(
             config.empty(), startedAt, wiring, events, this::publish, () -> links().settle());
+    this.waitingGuests = new WaitingGuests(changes, waiting, source.name);
     this.views = new NodeViews(threads, wiring, cluster);
     this.diagnosis = new Diagnosis(threads, wiring, cluster);
   }
@@ -144,13 +153,25 @@ public final class Node implements NodeControl, AutoCloseable {
   /// @param source where the configuration is from
   /// @param over   called when the node can no longer work, or another process has taken over
   /// @throws LinuxException  when the kernel refuses
-  /// @throws ConfigException when something named in the configuration is not there or taken
+  /// @throws ConfigException when another process holds its sockets or TAPs
   public static Node start(Written wanted, Source source, Runnable over) {
     NodeConfig config = wanted.config();
-    Preflight.check(config, config.nothing(), wanted.places());
-    try (WarmUp warmUp = WarmUp.begin(config)) {
-      Node node = new Node(config, source, over, false);
-      return node.opened(() -> node.open(config, warmUp, null));
+    Preflight.checkStart(config, wanted.places());
+    Optional<ConfigException> alone = clusterObstacle(wanted);
+    try (WarmUp warmUp = WarmUp.begin(alone.isEmpty() ? config : config.nothing())) {
+      Node node = new Node(config, source, over, alone.isPresent());
+      alone.ifPresent(
+          why -> node.waiting.postpone(CLUSTER, Level.FAULT, why, () -> node.join(wanted)));
+      return node.opened(() -> node.open(wanted, warmUp, null));
+    }
+  }
+
+  private static Optional<ConfigException> clusterObstacle(Written wanted) {
+    try {
+      Preflight.checkCluster(wanted.config(), wanted.places());
+      return Optional.empty();
+    } catch (ConfigException e) {
+      return Optional.of(e);
     }
   }
 
@@ -166,7 +187,6 @@ public final class Node implements NodeControl, AutoCloseable {
       LOG.info("no node runs at {}, so there is none to take over from", control);
       return start(wanted, source, over);
     }
-    Preflight.check(config, config, wanted.places());
     try (WarmUp warmUp = WarmUp.begin(config)) {
       warmUp.await();
       GuestRehearsal.thorough();
@@ -175,7 +195,7 @@ public final class Node implements NodeControl, AutoCloseable {
           () -> {
             try (Predecessor before = Predecessor.ask(control)) {
               node.wiring.inherit(before);
-              node.open(config, warmUp, before);
+              node.open(wanted, warmUp, before);
             }
           });
     }
@@ -191,7 +211,9 @@ public final class Node implements NodeControl, AutoCloseable {
     }
   }
 
-  private void open(NodeConfig wanted, WarmUp warmUp, @Nullable Predecessor before) {
+  private void open(Written written, WarmUp warmUp, @Nullable Predecessor before) {
+    NodeConfig wanted =
+        waitingGuests.startable(written, guest -> before != null && before.connected(guest));
     links = undo.own(new LinkReports(wiring, () -> threads.later(this::publishUnlessEnding)));
     undo.own(() -> threads.onControl(this::takeDown));
     List<String> failures =
@@ -215,7 +237,7 @@ public final class Node implements NodeControl, AutoCloseable {
       throw new ConfigException(source.name, failures.getFirst(), "Fix it and start again");
     }
     if (before != null) {
-      replace(before, wanted);
+      replace(before, written);
     }
     threads.every(TICK_MILLIS, this::tick);
     serve(wanted);
@@ -223,18 +245,24 @@ public final class Node implements NodeControl, AutoCloseable {
     events.publish(new NodeEvent.NodeChanged(wanted.node(), "ready", ""));
   }
 
-  private void replace(Predecessor before, NodeConfig wanted) {
-    events.publish(new NodeEvent.NodeChanged(wanted.node(), "taking over", ""));
+  private void replace(Predecessor before, Written wanted) {
+    events.publish(new NodeEvent.NodeChanged(wanted.config().node(), "taking over", ""));
     before.go();
     wiring.inherited();
     before.awaitEnd();
     threads.onControl(
         () -> {
-          cluster.join(wanted);
-          wiring.joined();
-          publish();
+          waiting.open(CLUSTER, Level.FAULT, () -> join(wanted));
           return true;
         });
+  }
+
+  /// Joins the cluster after the wiring was opened; the control thread.
+  private void join(Written wanted) {
+    Preflight.checkCluster(wanted.config(), wanted.places());
+    cluster.join(wanted.config());
+    wiring.joined();
+    publish();
   }
 
   @Override
@@ -243,7 +271,8 @@ public final class Node implements NodeControl, AutoCloseable {
     successor =
         threads.onControl(
             () -> {
-              Successor next = Successor.give(threads, wiring.nics(), wiring.guests(), socket);
+              List<NicUnit> open = wiring.nics().stream().filter(nic -> !nic.waiting()).toList();
+              Successor next = Successor.give(threads, open, wiring.guests(), socket);
               cluster.handedOver();
               ending = true;
               return next;
@@ -264,7 +293,7 @@ public final class Node implements NodeControl, AutoCloseable {
       }
       door = "no command reaches this node: " + e.getMessage() + " Name one by 'control'";
     }
-    WebPages.open(wanted, this, undo);
+    undo.own(new WebPages()).open(wanted, this, waiting);
     undo.own(DropWatch.start(views::troubles, events));
   }
 
@@ -289,6 +318,7 @@ public final class Node implements NodeControl, AutoCloseable {
     if (ending) {
       return;
     }
+    waiting.retry();
     links().watch();
     wiring.guests().forEach(GuestUnit::settle);
     cluster.again();
@@ -303,7 +333,9 @@ public final class Node implements NodeControl, AutoCloseable {
   }
 
   private List<Condition> conditions(Diagnosis.About about) {
-    return health.update(diagnosis.look(about, Instant.now()));
+    List<Condition> found = new ArrayList<>(diagnosis.look(about, Instant.now()));
+    found.addAll(waiting.conditions());
+    return health.update(found);
   }
 
   private Diagnosis.About about() {
@@ -362,7 +394,7 @@ public final class Node implements NodeControl, AutoCloseable {
     return threads.onControl(
         () -> {
           try {
-            List<String> changed = new ArrayList<>(changes.apply(again.get(), source.name));
+            List<String> changed = new ArrayList<>(waitingGuests.reload(again.get()));
             refused = "";
             cluster.renew().ifPresent(changed::add);
             return changed;

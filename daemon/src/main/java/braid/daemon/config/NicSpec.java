@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// @param mac           the NIC's own address in the directory; 0 for one made of its name
 /// @param mtu           bytes of payload; 0 for the largest of the guests behind it
 /// @param addresses     treatment of this host's addresses on the uplink
+/// @param auto          it follows the default route (`packet: auto`); `interfaceName` is that
+///                      route's interface when this was read, or [#AUTO] when there was none
 public record NicSpec(
     String name,
     Kind kind,
@@ -27,7 +29,22 @@ public record NicSpec(
     int speedMbps,
     long mac,
     int mtu,
-    Addresses addresses) {
+    Addresses addresses,
+    boolean auto) {
+  /// A NIC on an interface that is named.
+  public NicSpec(
+      String name,
+      Kind kind,
+      String interfaceName,
+      @Nullable String bridge,
+      @Nullable String uplink,
+      int speedMbps,
+      long mac,
+      int mtu,
+      Addresses addresses) {
+    this(name, kind, interfaceName, bridge, uplink, speedMbps, mac, mtu, addresses, false);
+  }
+
   /// How frames get to the wire.
   public enum Kind {
     /// By a TAP, alone or in a bridge with a physical interface.
@@ -69,7 +86,7 @@ public record NicSpec(
   private static final int SPEED_MAX = 10_000_000;
 
   /// Instead of a name: the interface of the default route.
-  private static final String AUTO = "auto";
+  public static final String AUTO = "auto";
 
   private static final String MADE = "brd-";
   private static final int INTERFACE_NAME_MAX = 15;
@@ -89,16 +106,20 @@ public record NicSpec(
   public static NicSpec read(String name, Field field) {
     field.only(KEYS);
     Kind kind = kind(field);
+    String checked = field.name(name);
+    String given = interfaceName(name, kind, field);
+    boolean auto = kind == Kind.PACKET && given.equals(AUTO);
     return new NicSpec(
-        field.name(name),
+        checked,
         kind,
-        interfaceName(name, kind, field),
+        auto ? DefaultRoute.interfaceName(_ -> true).orElse(AUTO) : given,
         field.optionalInterface("bridge"),
         field.optionalInterface("uplink"),
         field.megabits("speed", SPEED_MAX, 0),
         field.mac("mac", 0),
         field.number("mtu", 68, 65_535, 0),
-        field.choice("addresses", Addresses.class, Addresses.KEEP));
+        field.choice("addresses", Addresses.class, Addresses.KEEP),
+        auto);
   }
 
   private static String interfaceName(String name, Kind kind, Field field) {
@@ -106,10 +127,7 @@ public record NicSpec(
     if (kind == Kind.VFIO) {
       return field.pciAddress(key);
     }
-    String given = field.interfaceName(key, field.required(key, "brd-" + name));
-    return kind == Kind.PACKET && given.equals(AUTO)
-        ? DefaultRoute.interfaceName(field, key)
-        : given;
+    return field.interfaceName(key, field.required(key, "brd-" + name));
   }
 
   private static List<String> words(List<Kind> kinds) {
@@ -154,13 +172,34 @@ public record NicSpec(
     return switch (kind) {
       case TAP -> interfaceName;
       case PACKET, XDP, VFIO -> null;
-      case MACVTAP -> {
-        String plain = MADE + interfaceName;
-        yield plain.getBytes(StandardCharsets.UTF_8).length <= INTERFACE_NAME_MAX
-            ? plain
-            : MADE + Integer.toHexString(interfaceName.hashCode());
-      }
+      case MACVTAP -> madeFor(interfaceName);
     };
+  }
+
+  private static String madeFor(String name) {
+    String plain = MADE + name;
+    return plain.getBytes(StandardCharsets.UTF_8).length <= INTERFACE_NAME_MAX
+        ? plain
+        : MADE + Integer.toHexString(name.hashCode());
+  }
+
+  /// The interface as the configuration names it.
+  String written() {
+    return auto ? AUTO : interfaceName;
+  }
+
+  /// What `packet: auto` is when the default route is on the interface `link`.
+  public NicSpec onInterface(String link) {
+    return new NicSpec(name, Kind.PACKET, link, null, null, speedMbps, mac, mtu, addresses, auto);
+  }
+
+  /// What `packet: auto` is when the default route is on a bridge: a TAP in it.
+  ///
+  /// @param port   the bridge's port to the LAN, whose carrier counts; null for none
+  /// @param tapMtu bytes of payload
+  public NicSpec onBridge(String hostBridge, @Nullable String port, int tapMtu) {
+    return new NicSpec(
+        name, Kind.TAP, madeFor(name), hostBridge, port, speedMbps, mac, tapMtu, addresses, auto);
   }
 
   @Override

@@ -46,13 +46,12 @@ public final class NodeChecks {
   }
 
   private void something() {
-    boolean serves = config.fabric() != null && config.fabric().listen() != null;
-    if (config.guests().isEmpty() && !(serves && !config.nics().isEmpty())) {
+    if (config.guests().isEmpty() && config.nics().isEmpty() && config.directory() == null) {
       throw new ConfigException(
           places.whole(),
-          "no guest",
-          "Give --guest NAME=SOCKET,nic=NIC, or guests: in the file; a node that only lends its"
-              + " NICs to others needs nics: and fabric: with listen:");
+          "no guest and no NIC",
+          "Give --nic NAME=packet:auto and --guest NAME=SOCKET,nic=NIC, or nics: and guests: in"
+              + " the file");
     }
   }
 
@@ -64,12 +63,10 @@ public final class NodeChecks {
       if (!names.add(nic.name())) {
         throw wrong(nic, "two NICs are named '" + nic.name() + "'", "Rename one");
       }
-      NicSpec other = interfaces.put(nic.interfaceName(), nic);
+      NicSpec other = interfaces.put(nic.written(), nic);
       if (other != null) {
         throw wrong(
-            nic,
-            "two NICs use the " + what(nic) + " '" + nic.interfaceName() + "'",
-            "Give each its own");
+            nic, "two NICs use the " + what(nic) + " '" + nic.written() + "'", "Give each its own");
       }
       bridge(nic);
       if (nic.uplink() != null && nic.bridge() == null) {
@@ -135,7 +132,7 @@ public final class NodeChecks {
       return;
     }
     for (NicSpec other : config.nics()) {
-      if (bridge.equals(other.interfaceName()) || bridge.equals(other.uplink())) {
+      if (bridge.equals(other.written()) || bridge.equals(other.uplink())) {
         throw wrong(
             nic,
             "the bridge of nic '"
@@ -143,7 +140,7 @@ public final class NodeChecks {
                 + "' is "
                 + bridge
                 + ", which is "
-                + (bridge.equals(other.interfaceName()) ? "the " + what(other) : "the uplink")
+                + (bridge.equals(other.written()) ? "the " + what(other) : "the uplink")
                 + " of nic '"
                 + other.name()
                 + "'",

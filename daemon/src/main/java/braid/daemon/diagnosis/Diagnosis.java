@@ -181,7 +181,10 @@ public final class Diagnosis {
     if (!unit.stranded().isEmpty()) {
       found.add(stranded(unit));
     }
-    if (unit.incomplete()) {
+    String obstacle = unit.obstacle();
+    if (!obstacle.isEmpty()) {
+      found.add(Condition.of(Kind.NIC_MISSING, nic, level, obstacle));
+    } else if (unit.incomplete()) {
       found.add(
           Condition.of(
               Kind.NIC_MISSING,

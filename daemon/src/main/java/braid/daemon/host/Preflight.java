@@ -1,5 +1,6 @@
 package braid.daemon.host;
 
+import braid.daemon.config.BondSpec;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.DidYouMean;
 import braid.daemon.config.DirectorySpec;
@@ -18,6 +19,7 @@ import braid.kernel.vfio.PciFunction;
 import braid.pki.NodeIdentity;
 import braid.pki.PkiException;
 import braid.port.Failures;
+import braid.ssi.BondMode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -39,9 +41,10 @@ import org.jspecify.annotations.Nullable;
 /// files, certificates, addresses and interfaces. It opens things only for the check, and makes
 /// nothing.
 ///
-/// It runs before every start, reload and change by an operator, and for `braid config check`.
-/// Parts that a running node has already are not checked again: a NIC that was pulled must not
-/// prevent another change.
+/// [#check] runs before every reload and change by an operator, and for `braid config check`. Parts
+/// that a running node has already are not checked again: a NIC that was pulled must not prevent
+/// another change. A node that starts is refused only by [#checkStart]; it checks each part by
+/// itself, and runs without those that fail until they pass.
 ///
 /// **Thread**: any; reads from the kernel and the file system.
 public final class Preflight {
@@ -61,15 +64,22 @@ public final class Preflight {
   /// The running configuration; null when a node runs whose configuration is unknown.
   private final @Nullable NodeConfig running;
 
-  /// Without the leftovers of dead nodes, which are removed before anything else.
-  private final HostView host;
+  /// Read at its first use, since that takes long on a host with many routes.
+  private @Nullable HostView view;
 
   private Preflight(NodeConfig next, @Nullable NodeConfig running, SourceLocations places) {
     this.next = next;
     this.running = running;
     this.places = places;
-    HostView now = HostView.now();
-    this.host = now.without(Leftovers.find(now.links(), (_, mark) -> HostView.living(mark)));
+  }
+
+  /// Without the leftovers of dead nodes, which are removed before anything else.
+  private HostView host() {
+    if (view == null) {
+      HostView now = HostView.now();
+      view = now.without(Leftovers.find(now.links(), (_, mark) -> HostView.living(mark)));
+    }
+    return view;
   }
 
   /// Checks what is in `next` and not in `running`.
@@ -87,21 +97,64 @@ public final class Preflight {
     new Preflight(next, null, places).all();
   }
 
+  /// Checks what stops a start: a control socket that cannot be made, missing rights, and sockets
+  /// or TAPs that another process holds, which is probably this node running already.
+  ///
+  /// @throws ConfigException with place and remedy
+  /// @throws LinuxException when this process lacks the rights
+  public static void checkStart(NodeConfig config, SourceLocations places) {
+    Preflight checks = new Preflight(config, config.nothing(), places);
+    checks.control();
+    config.nics().stream().filter(nic -> nic.kind() == NicSpec.Kind.TAP).forEach(checks::tapIsFree);
+    config.guests().stream()
+        .filter(guest -> guest.mode() == GuestSpec.Mode.SERVER)
+        .forEach(guest -> checks.socketIsFree(guest, guest.socket()));
+  }
+
+  /// Checks the certificates, folders and addresses of fabric and directory.
+  ///
+  /// @throws ConfigException with place and remedy
+  public static void checkCluster(NodeConfig config, SourceLocations places) {
+    new Preflight(config, config.nothing(), places).cluster();
+  }
+
+  /// Checks a NIC of `config` that is not open yet.
+  ///
+  /// @param nic as [AutoUplink] has resolved it
+  /// @throws ConfigException with the remedy
+  /// @throws LinuxException when this process lacks the rights
+  public static void checkNic(NodeConfig config, NicSpec nic) {
+    new Preflight(config, config.nothing(), new SourceLocations(nic.toString())).nic(nic);
+  }
+
+  /// Checks the files and users that a guest of `config` needs.
+  ///
+  /// @throws ConfigException with place and remedy
+  public static void checkGuest(NodeConfig config, GuestSpec guest, SourceLocations places) {
+    new Preflight(config, null, places).guest(guest);
+  }
+
   private void all() {
-    certificates();
-    directory();
-    FabricSpec fabric = next.fabric();
-    address("fabric", fabric == null ? null : fabric.listen(), NodeConfig::fabricListen);
+    cluster();
     address("metrics", next.metrics(), NodeConfig::metrics);
     address("ui", next.ui(), NodeConfig::ui);
-    DirectorySpec directory = next.directory();
-    address("directory", directory == null ? null : directory.bind(), NodeConfig::directoryBind);
+    control();
+    next.nics().forEach(this::configured);
+    next.guests().forEach(this::guest);
+  }
+
+  private void cluster() {
+    certificates();
+    directory();
+    address("fabric", next.fabricListen(), NodeConfig::fabricListen);
+    address("directory", next.directoryBind(), NodeConfig::directoryBind);
+  }
+
+  private void control() {
     Path control = next.control();
     if (control != null && (running == null || !control.equals(running.control()))) {
       socket("control", control, true);
     }
-    next.nics().forEach(this::nic);
-    next.guests().forEach(this::guest);
   }
 
   private ConfigException wrong(Object thing, String problem, String remedy) {
@@ -170,8 +223,12 @@ public final class Preflight {
     }
   }
 
+  private static String socketOf(Object thing) {
+    return thing.equals("control") ? "the control socket" : "the socket of " + thing;
+  }
+
   private void socket(Object thing, Path path, boolean listens) {
-    String what = thing.equals("control") ? "the control socket" : "the socket of " + thing;
+    String what = socketOf(thing);
     Path parent = path.toAbsolutePath().normalize().getParent();
     if (parent != null) {
       folder(thing, "the directory of " + what, parent);
@@ -185,10 +242,16 @@ public final class Preflight {
           what + " is " + path + ", where a file is that is not a socket",
           "Remove it, or choose another path");
     }
-    if (listens && running != null && SocketFiles.taken(path)) {
+    if (listens && running != null) {
+      socketIsFree(thing, path);
+    }
+  }
+
+  private void socketIsFree(Object thing, Path path) {
+    if (SocketFiles.isSocket(path) && SocketFiles.taken(path)) {
       throw wrong(
           thing,
-          what + " is " + path + ", where another process answers",
+          socketOf(thing) + " is " + path + ", where another process answers",
           "End that one (another node?), or choose another path");
     }
   }
@@ -229,8 +292,63 @@ public final class Preflight {
 
   // Interfaces
 
+  private @Nullable NicSpec had(NicSpec nic) {
+    return running == null ? null : running.nic(nic.name()).orElse(null);
+  }
+
+  private void configured(NicSpec nic) {
+    NicSpec had = had(nic);
+    if (nic.auto() && had != null && had.auto()) {
+      aggregation(nic); // the running node follows the route by itself
+    } else {
+      nic(new AutoUplink().resolve(nic, next, host().links(), places.of(nic.toString())));
+    }
+  }
+
+  /// A switch spreads the host's frames over all links of the group, and the host gets only those
+  /// that arrive on its own interface.
+  private void aggregation(NicSpec nic) {
+    Optional<BondSpec> bond = aggregating(next, nic);
+    NicSpec had = had(nic);
+    boolean same =
+        had != null
+            && running != null
+            && had.watched().equals(nic.watched())
+            && aggregating(running, had).isPresent();
+    if (bond.isEmpty() || same) {
+      return;
+    }
+    String reached =
+        nic.auto()
+            ? "default route"
+            : host().link(nic.interfaceName()).map(host()::reached).orElse("");
+    if (!reached.isEmpty()) {
+      throw wrong(
+          nic,
+          bond.get()
+              + " aggregates "
+              + nic
+              + ", whose interface has this host's "
+              + reached
+              + ": the switch would send the host's frames to the other links",
+          "Aggregate only interfaces without an address, or choose a mode without a LAG");
+    }
+  }
+
+  private static Optional<BondSpec> aggregating(NodeConfig config, NicSpec nic) {
+    if (nic.kind() != NicSpec.Kind.PACKET && !nic.auto()) {
+      return Optional.empty();
+    }
+    return config.bonds().stream()
+        .filter(bond -> bond.settings().mode() == BondMode.LACP || bond.settings().balance().lag())
+        .filter(
+            bond -> bond.members().stream().anyMatch(one -> one.fitsOwn(config.node(), nic.name())))
+        .findFirst();
+  }
+
   private void nic(NicSpec nic) {
-    NicSpec had = running == null ? null : running.nic(nic.name()).orElse(null);
+    aggregation(nic);
+    NicSpec had = had(nic);
     if (had == null
         || had.kind() != nic.kind()
         || !had.interfaceName().equals(nic.interfaceName())) {
@@ -241,8 +359,9 @@ public final class Preflight {
       }
     }
     String bridge = nic.bridge();
-    Link there = bridge == null ? null : host.link(bridge).orElse(null);
-    if (there != null && !there.kind().equals("bridge")) {
+    Link there = bridge == null ? null : host().link(bridge).orElse(null);
+    boolean sameBridge = had != null && Objects.equals(bridge, had.bridge());
+    if (!sameBridge && there != null && !there.kind().equals("bridge")) {
       throw wrong(
           nic,
           "the bridge of nic '"
@@ -255,23 +374,16 @@ public final class Preflight {
     boolean same =
         had != null
             && Objects.equals(nic.uplink(), had.uplink())
-            && Objects.equals(nic.bridge(), had.bridge())
+            && sameBridge
             && nic.move() == had.move();
-    if (nic.uplink() != null && !same) {
+    if (nic.uplink() != null && !same && !nic.auto()) {
       uplink(nic, nic.uplink());
     }
   }
 
   private void tap(NicSpec nic) {
-    Link there = host.link(nic.interfaceName()).orElse(null);
-    if (there == null) {
-      // A user who only checks may have fewer rights than the node.
-      if (running != null && !mayMakeInterfaces()) {
-        throw new LinuxException("ioctl TUNSETIFF", EPERM, "make TAP " + nic.interfaceName());
-      }
-      return;
-    }
-    if (!there.kind().equals("tun")) {
+    tapIsFree(nic);
+    if (host().link(nic.interfaceName()).filter(there -> !there.kind().equals("tun")).isPresent()) {
       throw wrong(
           nic,
           "the TAP of nic '"
@@ -280,6 +392,16 @@ public final class Preflight {
               + nic.interfaceName()
               + ", an interface that is not a TAP",
           "Choose a name that no interface has: the node makes its TAP itself");
+    }
+  }
+
+  private void tapIsFree(NicSpec nic) {
+    if (host().link(nic.interfaceName()).isEmpty()) {
+      // A user who only checks may have fewer rights than the node.
+      if (running != null && !mayMakeInterfaces()) {
+        throw new LinuxException("ioctl TUNSETIFF", EPERM, "make TAP " + nic.interfaceName());
+      }
+      return;
     }
     boolean ours =
         running == null
@@ -301,8 +423,9 @@ public final class Preflight {
       PciFunction function = PciFunction.at(PciFunction.SYSFS_PCI, nic.interfaceName());
       function.iommuGroup();
       for (String eth : function.interfaces()) {
-        host.link(eth)
-            .flatMap(link -> UplinkCheck.check(host, nic, link, false))
+        host()
+            .link(eth)
+            .flatMap(link -> UplinkCheck.check(host(), nic, link, false))
             .ifPresent(
                 no -> {
                   throw wrong(
@@ -316,7 +439,8 @@ public final class Preflight {
     }
   }
 
-  private static boolean mayMakeInterfaces() {
+  /// This process has CAP_NET_ADMIN, as far as is known.
+  public static boolean mayMakeInterfaces() {
     try (Stream<String> lines = Files.lines(Path.of("/proc/self/status"))) {
       return lines
           .filter(line -> line.startsWith(CAPABILITIES))
@@ -339,9 +463,9 @@ public final class Preflight {
 
   private void uplink(NicSpec nic, String uplink) {
     String what = "the uplink of nic '" + nic.name() + "' is " + uplink + ", ";
-    Link there = host.link(uplink).orElse(null);
+    Link there = host().link(uplink).orElse(null);
     if (there == null) {
-      List<String> others = new ArrayList<>(host.names());
+      List<String> others = new ArrayList<>(host().names());
       others.removeIf(name -> next.nics().stream().anyMatch(one -> name.equals(one.made())));
       others.remove(LOOPBACK);
       throw wrong(
@@ -377,7 +501,7 @@ public final class Preflight {
         !users.isEmpty()
             || (running == null
                 && HostMark.of(there).stream().anyMatch(mark -> mark.node().equals(next.node())));
-    UplinkCheck.check(host, first, there, ours)
+    UplinkCheck.check(host(), first, there, ours)
         .ifPresent(
             objection -> {
               throw wrong(nic, what + objection.problem(), objection.remedy());
@@ -388,8 +512,8 @@ public final class Preflight {
   private Optional<Link> moved(Link uplink) {
     return HostMark.of(uplink).stream()
         .filter(mark -> mark.did() == HostMark.Did.HOST && mark.node().equals(next.node()))
-        .flatMap(mark -> host.link(mark.detail()).stream())
-        .filter(bridge -> !host.reached(bridge).isEmpty())
+        .flatMap(mark -> host().link(mark.detail()).stream())
+        .filter(bridge -> !host().reached(bridge).isEmpty())
         .findFirst();
   }
 

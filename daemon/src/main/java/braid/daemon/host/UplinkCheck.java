@@ -45,6 +45,12 @@ final class UplinkCheck {
               "Name an Ethernet interface; a bridge is named by "
                   + (bridged() ? "'bridge'" : "'bridge' beside 'tap'")));
     }
+    if (!uplink.ethernet()) {
+      return Optional.of(
+          new Objection(
+              "which is not an Ethernet interface",
+              "Name one that 'ip link' shows with 'link/ether'"));
+    }
     Optional<Link> master = host.link(uplink.master());
     if (master.isPresent() && !ours) {
       return master.get().name().equals(nic.bridge())

@@ -138,6 +138,11 @@ public final class Predecessor implements AutoCloseable {
             : Tap.of(fd, String.valueOf(spec.made())));
   }
 
+  /// The old node has a session with the guest of that name.
+  public boolean connected(String guest) {
+    return guests.containsKey(guest);
+  }
+
   /// Gives a guest that has not started its session, if it is connected. Once.
   public void resume(GuestUnit unit) {
     unit.vhost().ifPresent(vhost -> guest(unit.spec().name()).ifPresent(vhost.server()::inherit));

@@ -114,6 +114,16 @@ public final class BridgeWiring implements AutoCloseable {
     return netlink.requireLink(networkDevice);
   }
 
+  /// All interfaces of the host.
+  List<Link> links() {
+    return netlink.links();
+  }
+
+  /// The interface with that name.
+  Optional<Link> find(String networkDevice) {
+    return netlink.link(networkDevice);
+  }
+
   /// There is an interface of that name.
   boolean present(String networkDevice) {
     return netlink.link(networkDevice).isPresent();
@@ -193,14 +203,14 @@ public final class BridgeWiring implements AutoCloseable {
   }
 
   private void connect(NicSpec nic, Link tap, String name) {
-    String uplink = nic.uplink();
+    String uplink = managedUplink(nic);
     if (uplink != null && netlink.link(uplink).isEmpty()) {
       throw new ConfigException(
           nic.toString(),
           "there is no interface '" + uplink + "' to be its uplink",
           DidYouMean.didYouMean(uplink, netlink.links().stream().map(Link::name).toList()));
     }
-    boolean fresh = netlink.createBridge(name);
+    boolean fresh = !nic.auto() && netlink.createBridge(name);
     Link bridge = netlink.requireLink(name);
     mark(bridge, fresh ? HostMark.Did.MADE : HostMark.Did.USED, 0);
     netlink.setUp(bridge.index(), true);
@@ -210,6 +220,11 @@ public final class BridgeWiring implements AutoCloseable {
     if (uplink != null) {
       join(nic, netlink.requireLink(uplink), bridge, fresh);
     }
+  }
+
+  /// The bridge that `auto` has found is the host's: only the TAP is ours to put into it.
+  private static @Nullable String managedUplink(NicSpec nic) {
+    return nic.auto() ? null : nic.uplink();
   }
 
   /// Takes a port out of another bridge than `bridge`, if we had put it there.
@@ -355,7 +370,7 @@ public final class BridgeWiring implements AutoCloseable {
     List<Link> links = netlink.links();
     loops.watch(
         nics.values().stream()
-            .map(NicSpec::uplink)
+            .map(BridgeWiring::managedUplink)
             .filter(Objects::nonNull)
             .distinct()
             .flatMap(name -> links.stream().filter(link -> HostView.named(link, name)))

@@ -3,6 +3,9 @@ package braid.daemon.uplink;
 import braid.control.NodeEvent;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.NicSpec;
+import braid.daemon.config.NodeConfig;
+import braid.daemon.host.AutoUplink;
+import braid.daemon.host.Preflight;
 import braid.daemon.host.Speeds;
 import braid.daemon.runtime.ControlFrames;
 import braid.daemon.runtime.NodeThreads;
@@ -21,14 +24,17 @@ import braid.nic.UplinkPort;
 import braid.nic.XdpPort;
 import braid.port.Cable;
 import braid.port.CapturePort;
+import braid.port.Clock;
 import braid.port.LinkState;
 import braid.port.Port;
 import braid.ssi.monitor.ArpLimiter;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchConfig;
 import java.lang.foreign.MemorySegment;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,13 +51,18 @@ import org.slf4j.LoggerFactory;
 /// ```
 /// **A NIC that vanishes** (USB pulled, interface deleted) loses its carrier and stays: bonds use
 /// their other members. When the interface is back it is put into its bridge again; a deleted TAP
-/// is made again, and so is the socket of one that was deleted.
+/// is made again, and so is the socket of one that was deleted. **A NIC that cannot be opened**
+/// when the node starts waits in the same way, with an [AbsentPort].
 ///
 /// **Thread**: the control thread, except [#linkEvent] and methods marked as the worker's.
 public final class NicUnit {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
   private static final int TAP_FRAMES = 128;
   private static final int ARP_ANSWERS = 64;
+  private static final int EPERM = 1;
+
+  /// An attempt that fails sets interfaces up and down, so it is not repeated at once.
+  private static final long RETRY_NANOS = 10_000_000_000L;
 
   private final NodeThreads threads;
   private final BridgeWiring bridges;
@@ -62,9 +73,22 @@ public final class NicUnit {
   private volatile UplinkPort port;
 
   /// Of the frames that [#port] receives.
-  private MemorySegment memory;
+  private MemorySegment memory = MemorySegment.NULL;
 
+  private final AutoUplink auto = new AutoUplink();
+  private NodeConfig config;
+
+  /// As in [#config].
+  private NicSpec configured;
+
+  /// With the interfaces in use, which differ from the configured ones only for `auto`.
   private volatile NicSpec spec;
+
+  private volatile boolean waiting = true;
+  private volatile String obstacle = "";
+  private long retryAt = Clock.SYSTEM.nanos();
+  private volatile boolean held;
+  private boolean closed;
   private volatile LinkState state = LinkState.DOWN;
   private volatile boolean incomplete;
   private volatile boolean draining;
@@ -77,19 +101,14 @@ public final class NicUnit {
   /// The address of the watched interface.
   private volatile long hostMac;
 
-  private NicUnit(
-      NodeThreads threads,
-      BridgeWiring bridges,
-      NicSpec spec,
-      int mtu,
-      Optional<FrameFile> inherited) {
+  private NicUnit(NodeThreads threads, BridgeWiring bridges, NicSpec spec, NodeConfig config) {
     this.threads = threads;
     this.bridges = bridges;
+    this.config = config;
+    this.configured = spec;
     this.spec = spec;
-    this.mtu = mtu;
-    Wire wire = inherited.isPresent() ? inherited.get() : wire(spec, mtu);
-    this.memory = memoryOf(wire);
-    this.port = port(wire);
+    this.mtu = config.mtuOf(spec);
+    this.port = new AbsentPort(spec.name());
     this.point = new CapturePort(port);
     Switch hub = new Switch(spec.name() + "/switch", SwitchConfig.NIC, threads.clock());
     this.users = new SwitchUsers(hub);
@@ -106,11 +125,11 @@ public final class NicUnit {
     };
   }
 
-  private UplinkPort port(Wire wire) {
+  private UplinkPort port(Wire wire, MemorySegment frames) {
     String name = spec.name();
     // not sealed: VfioUplink is no class of the kernel's module
     return switch (wire) {
-      case FrameFile file -> new KernelPort(name, file, threads.ring(), threads.clock(), memory);
+      case FrameFile file -> new KernelPort(name, file, threads.ring(), threads.clock(), frames);
       case XdpSocket socket -> {
         LOG.info("{}: {}", spec, socket); // says whether frames are copied
         yield new XdpPort(name, socket, threads.ring(), threads.clock());
@@ -122,38 +141,103 @@ public final class NicUnit {
 
   /// Connects it with the host's interfaces, and with a switch that has no user yet.
   ///
-  /// @param mtu       of a TAP, bytes
-  /// @param inherited from the node that this one replaces; its frames wait until [#hold] ends
+  /// @param spec one of `config`, which [Preflight] has checked
   /// @throws LinuxException  when the kernel refuses; nothing is left then
   /// @throws ConfigException when the uplink is not there; nothing is left then
   public static NicUnit open(
+      NodeThreads threads, BridgeWiring bridges, NicSpec spec, NodeConfig config) {
+    NicUnit unit = new NicUnit(threads, bridges, spec, config);
+    try {
+      unit.resolve();
+      unit.connect(Optional.empty());
+    } catch (RuntimeException e) {
+      unit.arpAnswers.retire(threads);
+      throw e;
+    }
+    threads.run(() -> threads.worker().add(unit.cable));
+    return unit;
+  }
+
+  /// The same for a node that starts: a NIC that cannot be opened waits until it can.
+  ///
+  /// @param inherited from the node that this one replaces; its frames wait until [#hold] ends
+  /// @throws LinuxException when this process lacks the rights; nothing is left then
+  public static NicUnit openOrWait(
       NodeThreads threads,
       BridgeWiring bridges,
       NicSpec spec,
-      int mtu,
-      Optional<FrameFile> inherited) {
-    NicUnit unit = new NicUnit(threads, bridges, spec, mtu, inherited);
-    if (inherited.isPresent()) {
-      unit.hold(true);
-    }
+      NodeConfig config,
+      Function<NicSpec, Optional<FrameFile>> inherited) {
+    NicUnit unit = new NicUnit(threads, bridges, spec, config);
     try {
-      bridges.in(spec, mtu);
-      unit.state = unit.stateNow();
-      unit.filterHostUnicast();
+      unit.resolve();
+      Optional<FrameFile> wire = inherited.apply(unit.spec);
+      unit.held = wire.isPresent();
+      if (wire.isEmpty()) {
+        Preflight.checkNic(config, unit.spec);
+      }
+      unit.connect(wire);
+    } catch (LinuxException | ConfigException e) {
+      // With the capability, EPERM is about one device, and the other NICs may work.
+      if (e instanceof LinuxException refusal
+          && refusal.errno() == EPERM
+          && !Preflight.mayMakeInterfaces()) {
+        throw e;
+      }
+      unit.note(e);
+    }
+    threads.run(() -> threads.worker().add(unit.cable));
+    return unit;
+  }
+
+  private NicSpec resolved(NicSpec nic, NodeConfig in) {
+    return nic.auto() ? auto.resolve(nic, in, bridges.links(), nic.toString()) : nic;
+  }
+
+  private void resolve() {
+    spec = resolved(configured, config);
+    mtu = config.mtuOf(spec);
+  }
+
+  /// Ends the waiting; after a failure nothing is left on the host.
+  private void connect(Optional<FrameFile> inherited) {
+    try {
+      Wire wire = inherited.isPresent() ? inherited.get() : wire(spec, mtu);
+      try {
+        bridges.in(spec, mtu);
+      } catch (RuntimeException e) {
+        wire.close();
+        throw e;
+      }
+      attach(wire);
     } catch (RuntimeException e) {
-      threads.run(unit.port::close);
-      unit.arpAnswers.retire(threads);
-      unit.port.giveBack();
-      bridges.out(spec);
+      retryAt = Clock.SYSTEM.nanos() + RETRY_NANOS;
+      disconnect();
       throw e;
     }
-    threads.run(
-        () -> {
-          unit.tell(unit.state);
-          threads.worker().add(unit.cable);
-          unit.port.begin();
-        });
-    return unit;
+    waiting = false;
+    incomplete = false;
+    obstacle = "";
+    readLink();
+  }
+
+  /// Gives its interfaces back, and waits.
+  private void disconnect() {
+    synchronized (this) {
+      waiting = true;
+      state = LinkState.DOWN;
+    }
+    replace(new AbsentPort(spec.name()), MemorySegment.NULL);
+    bridges.out(spec);
+  }
+
+  private void note(RuntimeException why) {
+    String message = String.valueOf(why.getMessage());
+    String text = message.startsWith(spec + ": ") ? message : spec + ": " + message;
+    if (!text.equals(obstacle)) {
+      obstacle = text;
+      LOG.warn("{}", text);
+    }
   }
 
   /// Opens what the frames go through. A TAP is there afterwards, and is still to be connected.
@@ -176,7 +260,7 @@ public final class NicUnit {
     }
   }
 
-  /// Its present configuration.
+  /// Its present configuration, with the interfaces that `auto` has found.
   public NicSpec spec() {
     return spec;
   }
@@ -203,7 +287,29 @@ public final class NicUnit {
 
   /// Its interface, its bridge or its uplink is missing; any thread.
   public boolean incomplete() {
-    return incomplete;
+    return incomplete || waiting;
+  }
+
+  /// It has no interface open, so there is nothing to hand over; any thread.
+  public boolean waiting() {
+    return waiting;
+  }
+
+  /// Why it cannot be used, with the remedy; empty when nothing is known against it. Any thread.
+  public String obstacle() {
+    NicSpec now = spec;
+    return obstacle.isEmpty() && withoutLanPort(now)
+        ? now
+            + ": the bridge of the default route, "
+            + now.bridge()
+            + ", has no port to the LAN. See 'ip link show master "
+            + now.bridge()
+            + "'"
+        : obstacle;
+  }
+
+  private static boolean withoutLanPort(NicSpec nic) {
+    return nic.auto() && nic.bridge() != null && nic.uplink() == null;
   }
 
   /// Why its frames reach no other host, empty when they may; any thread.
@@ -245,33 +351,48 @@ public final class NicUnit {
   public void linkEvent(Link link, boolean present) {
     NicSpec now = spec;
     String changed = link.name();
-    if (changed.equals(now.watched())) {
-      LinkState next = stateOf(link, present);
-      boolean news = next.up() != state.up();
-      state = next;
-      // Also when nothing changed, so that this code is warm when it matters.
-      threads.worker().submit(() -> tell(next));
-      if (news) {
-        threads
-            .events()
-            .publish(new NodeEvent.LinkChanged(now.name(), changed, next.up(), present));
-      }
+    boolean news = changed.equals(now.watched()) && carrier(link, present);
+    if (news) {
+      threads.events().publish(new NodeEvent.LinkChanged(now.name(), changed, state.up(), present));
     }
     boolean ours =
         changed.equals(now.interfaceName())
             || changed.equals(now.made())
             || changed.equals(now.uplink())
             || changed.equals(now.bridge());
-    if (ours && (!present || incomplete)) {
+    if (ours && !present) {
       incomplete = true;
+    }
+    if (ours && (incomplete() || (news && now.auto()))) {
       threads.later(this::restore);
     }
   }
 
-  private LinkState stateNow() {
-    return spec.kind() == NicSpec.Kind.VFIO
-        ? port.link()
-        : stateOf(bridges.require(spec.watched()), true);
+  /// Tells the worker the state of the watched interface.
+  ///
+  /// @return whether the link went up or down
+  private synchronized boolean carrier(Link link, boolean present) {
+    LinkState next = waiting ? LinkState.DOWN : stateOf(link, present);
+    boolean news = next.up() != state.up();
+    state = next;
+    // Also when nothing changed, so that this code is warm when it matters.
+    threads.worker().submit(() -> tell(next));
+    return news;
+  }
+
+  /// Takes the link of a port that was just opened. The lock keeps a newer report of the link
+  /// monitor from being overwritten.
+  private void readLink() {
+    synchronized (this) {
+      state =
+          spec.kind() == NicSpec.Kind.VFIO
+              ? port.link()
+              : bridges
+                  .find(spec.watched())
+                  .map(link -> stateOf(link, true))
+                  .orElse(LinkState.DOWN);
+    }
+    threads.run(() -> tell(state));
   }
 
   /// The link of a device that we drive ourselves changed; the worker.
@@ -291,6 +412,7 @@ public final class NicUnit {
     hostMac = link.mac();
     if (!present
         || !link.carrier()
+        || withoutLanPort(spec)
         || bridges.loop(spec).filter(BridgeWiring.Loop::severed).isPresent()) {
       return LinkState.DOWN;
     }
@@ -306,31 +428,74 @@ public final class NicUnit {
     users.link(next);
   }
 
-  /// Restores the TAP, the bridge and the uplink, as far as they exist. Called when an interface
-  /// comes or goes, and periodically while something is missing.
+  /// Opens a NIC that waits, follows the default route for `auto`, and restores the TAP, the bridge
+  /// and the uplink, as far as they exist. Called when an interface comes or goes, and
+  // periodically.
   public void restore() {
-    if (!incomplete) {
+    if (closed) {
       return;
     }
     try {
-      String made = spec.made();
-      if (spec.kind() != NicSpec.Kind.VFIO
-          && !spec.watched().equals(made)
-          && !bridges.present(spec.watched())) {
+      if (waiting) {
+        retry();
         return;
       }
-      if (made == null || !bridges.present(made) || threads.call(port::gone)) {
-        if (spec.kind() == NicSpec.Kind.XDP) {
-          threads.run(port::close); // an interface has one AF_XDP socket
-        }
-        attach(wire(spec, mtu));
+      if (configured.auto()) {
+        followRoute();
       }
-      bridges.in(spec, mtu);
-      incomplete = false;
-      LOG.info("nic {}: {} is in its place again", spec.name(), spec.watched());
+      if (incomplete) {
+        repair();
+      }
     } catch (LinuxException | ConfigException e) {
-      LOG.warn("nic {} is not complete yet: {}", spec.name(), e.getMessage());
+      note(e);
     }
+  }
+
+  private void retry() {
+    if (Clock.SYSTEM.nanos() - retryAt < 0) {
+      return;
+    }
+    resolve();
+    Preflight.checkNic(config, spec);
+    held = false;
+    connect(Optional.empty());
+    LOG.info("{}: uses {} now", spec, spec.watched());
+  }
+
+  private void followRoute() {
+    try {
+      List<Link> links = bridges.links();
+      NicSpec next = auto.resolve(configured, config, links, spec.toString());
+      if (!next.equals(spec)) {
+        move(next, config.mtuOf(next));
+        LOG.info("{}: uses {} now", spec, spec.watched());
+      } else if (links.stream()
+          .anyMatch(link -> link.name().equals(next.made()) && link.master() == 0)) {
+        incomplete = true; // the host's network manager has taken the TAP out of the bridge
+      }
+    } catch (LinuxException | ConfigException e) {
+      disconnect();
+      throw e;
+    }
+  }
+
+  private void repair() {
+    String made = spec.made();
+    if (spec.kind() != NicSpec.Kind.VFIO
+        && !spec.watched().equals(made)
+        && !bridges.present(spec.watched())) {
+      return;
+    }
+    if (made == null || !bridges.present(made) || threads.call(port::gone)) {
+      if (spec.kind() == NicSpec.Kind.XDP) {
+        threads.run(port::close); // an interface has one AF_XDP socket
+      }
+      attach(wire(spec, mtu));
+    }
+    bridges.in(spec, mtu);
+    incomplete = false;
+    obstacle = "";
+    LOG.info("nic {}: {} is in its place again", spec.name(), spec.watched());
   }
 
   /// Why its uplink is kept out of the bridge, if it is; any thread.
@@ -381,10 +546,17 @@ public final class NicUnit {
       filterHostUnicast();
       return;
     }
+    MemorySegment frames = memoryOf(wire);
+    replace(port(wire, frames), frames);
+    filterHostUnicast();
+  }
+
+  private void replace(UplinkPort next, MemorySegment frames) {
+    UplinkPort before = port;
     threads.retire(memory, () -> before.outstanding() == 0);
-    memory = memoryOf(wire);
-    UplinkPort next = port(wire);
+    memory = frames;
     port = next;
+    hold(held);
     threads.run(
         () -> {
           before.close();
@@ -393,7 +565,6 @@ public final class NicUnit {
           next.begin();
         });
     before.giveBack();
-    filterHostUnicast();
   }
 
   private Wire successor(NicSpec next, int nextMtu) {
@@ -407,9 +578,26 @@ public final class NicUnit {
 
   /// Applies the next configuration while its users stay connected.
   ///
+  /// @param next one of `nextConfig`
   /// @throws LinuxException  when the kernel refuses
   /// @throws ConfigException when the new uplink is not there
-  public void change(NicSpec next, int nextMtu) {
+  public void change(NicSpec next, NodeConfig nextConfig) {
+    if (next.auto() && !next.interfaceName().equals(configured.interfaceName())) {
+      auto.prefer(next.interfaceName());
+    }
+    if (waiting) {
+      spec = next;
+      retryAt = Clock.SYSTEM.nanos();
+    } else if (!next.auto() || !configured.auto()) {
+      NicSpec found = resolved(next, nextConfig);
+      move(found, nextConfig.mtuOf(found));
+    }
+    configured = next;
+    config = nextConfig;
+    restore();
+  }
+
+  private void move(NicSpec next, int nextMtu) {
     NicSpec before = spec;
     boolean other =
         next.kind() != before.kind() || !next.interfaceName().equals(before.interfaceName());
@@ -430,15 +618,17 @@ public final class NicUnit {
       bridges.mtu(next, nextMtu);
     }
     if (next.kind() != NicSpec.Kind.VFIO) {
-      linkEvent(bridges.require(next.watched()), true);
+      bridges.find(next.watched()).ifPresent(link -> linkEvent(link, true));
     }
   }
 
-  /// Another MTU, since other guests are behind it now.
-  public void mtu(int bytes) {
+  /// The rest of the configuration has changed: other guests may be behind it, with another MTU.
+  public void within(NodeConfig nextConfig) {
+    config = nextConfig;
+    int bytes = nextConfig.mtuOf(spec);
     if (bytes != mtu) {
       mtu = bytes;
-      if (!incomplete) {
+      if (!incomplete()) {
         bridges.mtu(spec, bytes);
       }
     }
@@ -446,6 +636,7 @@ public final class NicUnit {
 
   /// Removes it; its users were removed before.
   public void close() {
+    closed = true;
     threads.run(
         () -> {
           threads.worker().remove(cable);
@@ -453,10 +644,10 @@ public final class NicUnit {
           cable.pump();
           port.close();
         });
-    UplinkPort closed = port;
-    threads.retire(memory, () -> closed.outstanding() == 0);
+    UplinkPort last = port;
+    threads.retire(memory, () -> last.outstanding() == 0);
     arpAnswers.retire(threads);
-    closed.giveBack();
+    last.giveBack();
   }
 
   /// The device, if it is one that we drive ourselves; any thread.
@@ -471,6 +662,7 @@ public final class NicUnit {
 
   /// Lets frames from the network wait in the kernel, or takes them again.
   public void hold(boolean on) {
+    held = on;
     if (port instanceof KernelPort kernel) {
       threads.run(() -> kernel.hold(on));
     }

@@ -67,7 +67,7 @@ public final class Reconfiguration {
   /// @return what failed
   public List<String> first(NodeConfig wanted, Runnable awaitWarmUp) {
     ConfigDiff all = ConfigDiff.between(config, wanted);
-    wiring.openNew(all, wanted);
+    wiring.openFirst(all, wanted);
     // After this the guests' sockets answer.
     awaitWarmUp.run();
     settle.run();

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -176,14 +177,26 @@ public final class Wiring {
   /// @throws ConfigException when it cannot be; nothing has changed then
   /// @throws LinuxException  when the kernel refuses a new thing; nothing has changed then
   void openNew(ConfigDiff diff, NodeConfig next) {
+    openWith(diff, nic -> NicUnit.open(threads, bridges, nic, next));
+  }
+
+  /// The same when the node starts: NICs that cannot be opened wait.
+  void openFirst(ConfigDiff all, NodeConfig first) {
+    openWith(all, nic -> NicUnit.openOrWait(threads, bridges, nic, first, this::inheritedWire));
+  }
+
+  private Optional<FrameFile> inheritedWire(NicSpec nic) {
+    return before == null ? Optional.empty() : before.wire(nic);
+  }
+
+  private void openWith(ConfigDiff diff, Function<NicSpec, NicUnit> open) {
     List<NicUnit> opened = new ArrayList<>();
     List<BondUnit> made = new ArrayList<>();
     List<ConfigDiff.Change<BondSpec>> changed = new ArrayList<>();
     try {
       for (NicSpec nic : diff.nics().added()) {
         if (!nics.containsKey(nic.name())) {
-          Optional<FrameFile> had = before == null ? Optional.empty() : before.wire(nic);
-          opened.add(NicUnit.open(threads, bridges, nic, next.mtuOf(nic), had));
+          opened.add(open.apply(nic));
         }
       }
       for (BondSpec bond : diff.bonds().added()) {
@@ -228,11 +241,11 @@ public final class Wiring {
   }
 
   private void change(NicSpec nic, NodeConfig next) {
-    unit(nics, nic.name()).change(nic, next.mtuOf(nic));
+    unit(nics, nic.name()).change(nic, next);
   }
 
   private void mtu(NicSpec nic, NodeConfig next) {
-    unit(nics, nic.name()).mtu(next.mtuOf(nic));
+    unit(nics, nic.name()).within(next);
   }
 
   // Guests
@@ -361,9 +374,8 @@ public final class Wiring {
     List<String> own =
         nics.values().stream()
             .filter(nic -> nic.unconnected().isEmpty() || named(bond, nic.spec().name()))
-            .map(nic -> nic.spec())
-            .filter(nic -> !leaving.contains(nic))
-            .map(NicSpec::name)
+            .map(nic -> nic.spec().name())
+            .filter(name -> leaving.stream().noneMatch(nic -> nic.name().equals(name)))
             .sorted()
             .toList();
     Map<String, MemberSelection.Seat> wanted =

@@ -255,8 +255,10 @@ class ConfigErrorsTest {
   }
 
   @Test
-  void aNodeWithoutGuestsLendsItsNicsOrIsNothing() throws IOException {
-    refused("nics: {a0: {tap: t}}", "no guest");
+  void aNodeNeedsNoGuests() throws IOException {
+    refused("node: a", "no guest and no NIC");
+    Path idle = Files.writeString(dir.resolve("idle.yaml"), "nics: {a0: {tap: t}}\nguests:\n");
+    assertThat(NodeYaml.read(idle).guests()).isEmpty();
     Path file =
         Files.writeString(
             dir.resolve("lender.yaml"),

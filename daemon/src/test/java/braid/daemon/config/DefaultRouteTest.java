@@ -17,9 +17,10 @@ class DefaultRouteTest {
                     HEAD,
                     "wlan0\t00000000\t0100A8C0\t0003\t0\t0\t600\t00000000\t0\t0\t0",
                     "eth0\t00000000\t0100000A\t0003\t0\t0\t100\t00000000\t0\t0\t0",
-                    "eth1\t0000000A\t00000000\t0001\t0\t0\t0\t00FFFFFF\t0\t0\t0")))
+                    "eth1\t0000000A\t00000000\t0001\t0\t0\t0\t00FFFFFF\t0\t0\t0"),
+                _ -> true))
         .contains("eth0");
-    assertThat(DefaultRoute.ipv4(List.of(HEAD))).isEmpty();
+    assertThat(DefaultRoute.ipv4(List.of(HEAD), _ -> true)).isEmpty();
   }
 
   /// 0.0.0.0/1 is half of the world, not all of it.
@@ -27,7 +28,8 @@ class DefaultRouteTest {
   void theDestinationZeroAloneIsNoDefaultRoute() {
     assertThat(
             DefaultRoute.ipv4(
-                List.of(HEAD, "tun0\t00000000\t0100000A\t0003\t0\t0\t0\t00000080\t0\t0\t0")))
+                List.of(HEAD, "tun0\t00000000\t0100000A\t0003\t0\t0\t0\t00000080\t0\t0\t0"),
+                _ -> true))
         .isEmpty();
   }
 
@@ -55,7 +57,8 @@ class DefaultRouteTest {
                         + zero
                         + " 00 "
                         + zero
-                        + " ffffffff 00000001 00000000 00200200       lo")))
+                        + " ffffffff 00000001 00000000 00200200       lo"),
+                _ -> true))
         .contains("eth0");
   }
 }

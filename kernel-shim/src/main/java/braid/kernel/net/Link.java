@@ -41,6 +41,11 @@ public record Link(
     this(index, name, flags, mac, mtu, master, kind, carrier, 0, List.of());
   }
 
+  /// It has an Ethernet address; loopback, layer-3 tunnels and InfiniBand have none.
+  public boolean ethernet() {
+    return mac != 0;
+  }
+
   /// It is set up (`ip link set up`).
   public boolean up() {
     return (flags & Sys.IFF_UP()) != 0;

@@ -1,0 +1,141 @@
+package braid.daemon.host;
+
+import braid.daemon.config.ConfigException;
+import braid.daemon.config.DefaultRoute;
+import braid.daemon.config.NicSpec;
+import braid.daemon.config.NodeConfig;
+import braid.kernel.net.Link;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/// Decides what `packet: auto` is on this host now: a packet socket on the interface of the default
+/// route, or a TAP if that interface is a bridge.
+///
+/// The choice follows the route, except when the route moves while the chosen interface has no
+/// carrier. That is the host's own failover, perhaps to another network; guests fail over by their
+/// bond. Without a default route the choice stays.
+///
+/// **Thread**: one at a time.
+public final class AutoUplink {
+  /// Kinds of bridge ports that end at a physical NIC.
+  private static final Set<String> PHYSICAL = Set.of("", "bond", "team", "vlan", "dsa");
+
+  private final Function<Predicate<String>, Optional<String>> defaultRoute;
+  private String chosen = "";
+
+  /// Where the route went while [#chosen] had no carrier.
+  private String fallback = "";
+
+  /// For this host's routes.
+  public AutoUplink() {
+    this(DefaultRoute::interfaceName);
+  }
+
+  /// @param defaultRoute as [DefaultRoute#interfaceName]
+  AutoUplink(Function<Predicate<String>, Optional<String>> defaultRoute) {
+    this.defaultRoute = defaultRoute;
+  }
+
+  /// Takes this interface from now on, if it is usable: a reload has found the route there.
+  public void prefer(String interfaceName) {
+    if (!interfaceName.equals(NicSpec.AUTO)) {
+      chosen = interfaceName;
+    }
+  }
+
+  /// The NIC with the interfaces that it is to use.
+  ///
+  /// @param nic   one of `config`; returned unchanged unless it is [NicSpec#auto]
+  /// @param links all interfaces of the host
+  /// @param where for the message
+  /// @throws ConfigException when no interface qualifies
+  public NicSpec resolve(NicSpec nic, NodeConfig config, List<Link> links, String where) {
+    if (!nic.auto()) {
+      return nic;
+    }
+    HostView host = new HostView(links, List.of(), List.of());
+    Predicate<String> usable = name -> obstacle(host, config, name).isEmpty();
+    Optional<String> routed = defaultRoute.apply(usable);
+    if (!usable.test(chosen)) {
+      chosen = routed.orElseThrow(() -> none(nic, host, config, where));
+      fallback = "";
+    } else if (routed.isPresent()) {
+      follow(host, routed.get());
+    }
+    Link link = host.link(chosen).orElseThrow();
+    if (!isBridge(link)) {
+      return nic.onInterface(chosen);
+    }
+    Optional<Link> port = lanPort(host, link);
+    // A bridge takes the smallest MTU of its ports: the TAP must not lower the host's.
+    int mtu = Math.max(link.mtu(), port.map(Link::mtu).orElse(0));
+    return nic.onBridge(chosen, port.map(Link::name).orElse(null), mtu);
+  }
+
+  private void follow(HostView host, String routed) {
+    if (routed.equals(chosen)) {
+      fallback = "";
+    } else if (!hasCarrier(host, host.link(chosen).orElseThrow())) {
+      fallback = routed;
+    } else if (!routed.equals(fallback)) {
+      chosen = routed;
+      fallback = "";
+    }
+  }
+
+  private static boolean isBridge(Link link) {
+    return link.kind().equals("bridge");
+  }
+
+  private static boolean hasCarrier(HostView host, Link link) {
+    return isBridge(link) ? lanPort(host, link).filter(Link::carrier).isPresent() : link.carrier();
+  }
+
+  /// A physical port, one with carrier first. Without any, as in a container, the oldest port that
+  /// is not a TAP: those of other guests come later.
+  private static Optional<Link> lanPort(HostView host, Link bridge) {
+    List<Link> ports =
+        host.links().stream()
+            .filter(port -> port.master() == bridge.index() && !port.kind().equals("tun"))
+            .sorted(Comparator.comparingInt(Link::index))
+            .toList();
+    List<Link> physical = ports.stream().filter(port -> PHYSICAL.contains(port.kind())).toList();
+    return physical.stream()
+        .filter(Link::carrier)
+        .findFirst()
+        .or(() -> (physical.isEmpty() ? ports : physical).stream().findFirst());
+  }
+
+  /// Why an interface cannot be chosen, empty when it can.
+  private static String obstacle(HostView host, NodeConfig config, String name) {
+    Link link = host.link(name).orElse(null);
+    if (link == null || !link.ethernet()) {
+      return "which is not an Ethernet interface";
+    }
+    if (link.master() != 0) {
+      return "which is a port of another interface";
+    }
+    return config.nics().stream()
+        .filter(other -> !other.auto())
+        .filter(other -> name.equals(other.interfaceName()) || name.equals(other.uplink()))
+        .map(other -> "which " + other + " uses")
+        .findFirst()
+        .orElse("");
+  }
+
+  private ConfigException none(NicSpec nic, HostView host, NodeConfig config, String where) {
+    String found =
+        defaultRoute
+            .apply(name -> host.link(name).isPresent())
+            .map(name -> "that is " + name + ", " + obstacle(host, config, name))
+            .orElse("there is none");
+    return new ConfigException(
+        where,
+        "'packet: auto' of " + nic + " means the interface of the default route, and " + found,
+        "Add the route, or name an interface that 'ip link' shows");
+  }
+}
