@@ -147,5 +147,8 @@ class WaitingStartTest {
       await().until(() -> conditions(node, "config").isEmpty());
       await().until(() -> Files.exists(dir.resolve("map")));
     }
+    try (Node node = start(yaml.replace("127.0.0.1:0", "192.0.2.1:7440"))) {
+      assertThat(conditions(node, "config")).as("an absent address keeps nothing closed").isEmpty();
+    }
   }
 }

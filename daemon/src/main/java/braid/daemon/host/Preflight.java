@@ -23,6 +23,7 @@ import braid.ssi.BondMode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -111,11 +113,25 @@ public final class Preflight {
         .forEach(guest -> checks.socketIsFree(guest, guest.socket()));
   }
 
-  /// Checks the certificates, folders and addresses of fabric and directory.
+  /// Checks the certificates, folders and ports of fabric and directory. An address that this host
+  /// does not have now passes: they use its other addresses, and listen there when it is back.
   ///
   /// @throws ConfigException with place and remedy
   public static void checkCluster(NodeConfig config, SourceLocations places) {
-    new Preflight(config, config.nothing(), places).cluster();
+    new Preflight(config, config.nothing(), places).cluster(Preflight::unlessAbsent);
+  }
+
+  private static @Nullable HostPort unlessAbsent(@Nullable HostPort at) {
+    InetAddress address = at == null ? null : at.resolve().getAddress();
+    if (address == null) {
+      return at;
+    }
+    try (ServerSocket probe = new ServerSocket()) {
+      probe.bind(new InetSocketAddress(address, 0));
+      return at;
+    } catch (IOException _) {
+      return null;
+    }
   }
 
   /// Checks a NIC of `config` that is not open yet.
@@ -135,7 +151,7 @@ public final class Preflight {
   }
 
   private void all() {
-    cluster();
+    cluster(at -> at);
     address("metrics", next.metrics(), NodeConfig::metrics);
     address("ui", next.ui(), NodeConfig::ui);
     control();
@@ -143,11 +159,12 @@ public final class Preflight {
     next.guests().forEach(this::guest);
   }
 
-  private void cluster() {
+  /// @param checked gives the address to check for a configured one, null for none
+  private void cluster(UnaryOperator<@Nullable HostPort> checked) {
     certificates();
     directory();
-    address("fabric", next.fabricListen(), NodeConfig::fabricListen);
-    address("directory", next.directoryBind(), NodeConfig::directoryBind);
+    address("fabric", checked.apply(next.fabricListen()), NodeConfig::fabricListen);
+    address("directory", checked.apply(next.directoryBind()), NodeConfig::directoryBind);
   }
 
   private void control() {

@@ -430,7 +430,7 @@ public final class NicUnit {
 
   /// Opens a NIC that waits, follows the default route for `auto`, and restores the TAP, the bridge
   /// and the uplink, as far as they exist. Called when an interface comes or goes, and
-  // periodically.
+  /// periodically.
   public void restore() {
     if (closed) {
       return;

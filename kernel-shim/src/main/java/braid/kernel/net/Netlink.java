@@ -219,8 +219,7 @@ public final class Netlink implements AutoCloseable {
   }
 
   /// Collects a dump, and repeats it if a change interrupted it. On a host that never stops
-  // changing
-  /// the last one counts.
+  /// changing the last one counts.
   <C> C list(
       NetlinkMessage message, String tried, Supplier<C> empty, BiConsumer<C, MemorySegment> add) {
     for (int attempt = 1; ; attempt++) {
