@@ -14,7 +14,6 @@ import java.util.concurrent.ThreadLocalRandom;
 /// 0 next header u8   1 reserved u8   2 offset / 8, 3 bits flags u16   4 identification u32
 /// ```
 final class FragmentHeaders implements PartHeaders {
-  private static final int UDP_CHECKSUM = 6;
   private static final int V6_FRAGMENT = 44;
   private static final int V6_FRAGMENT_BYTES = 8;
   private static final int V4_MORE = 0x2000;

@@ -9,7 +9,7 @@ import braid.port.VlanTag;
 /// allocates nothing.
 final class IpHeader {
   /// Bytes of the shortest header of IPv4.
-  private static final int V4_BYTES = 20;
+  static final int V4_BYTES = 20;
 
   private static final int V6_BYTES = 40;
 
@@ -17,6 +17,7 @@ final class IpHeader {
   private int at;
   private int end;
   private int next;
+  private int protocol;
 
   /// Finds it.
   ///
@@ -24,29 +25,44 @@ final class IpHeader {
   /// @param protocol what has to follow
   /// @return false when something else does
   boolean find(Frame seen, int protocol) {
+    return find(seen) && this.protocol == protocol;
+  }
+
+  /// Finds the one behind the Ethernet header, whatever follows it.
+  boolean find(Frame seen) {
     if (seen.headLength() < Ethernet.HEADER_BYTES + V4_BYTES) {
       return false;
     }
     int tags = VlanTag.bytes(seen);
     int type = seen.u16(Ethernet.TYPE + tags);
-    at = Ethernet.HEADER_BYTES + tags;
-    version6 = type == Ethernet.TYPE_IPV6;
+    return (type == Ethernet.TYPE_IPV4 || type == Ethernet.TYPE_IPV6)
+        && read(seen, Ethernet.HEADER_BYTES + tags, type == Ethernet.TYPE_IPV6);
+  }
+
+  /// Reads one at `offset`, if the byte there has a version of IP.
+  boolean findAt(Frame seen, int offset) {
+    int version = seen.u8(offset) >> 4;
+    return (version == 4 || version == 6) && read(seen, offset, version == 6);
+  }
+
+  private boolean read(Frame seen, int offset, boolean six) {
+    at = offset;
+    version6 = six;
     if (at + (version6 ? V6_BYTES : V4_BYTES) > seen.headLength()) {
       return false;
     }
-    return version6
-        ? findEnd6(seen, protocol)
-        : type == Ethernet.TYPE_IPV4 && findEnd4(seen, protocol);
+    return version6 ? findEnd6(seen) : findEnd4(seen);
   }
 
-  private boolean findEnd4(Frame seen, int protocol) {
+  private boolean findEnd4(Frame seen) {
     int bytes = (seen.u8(at) & 0x0f) * 4;
     boolean fragment = (seen.u16(at + 6) & 0x3fff) != 0;
     end = at + bytes;
-    return bytes >= V4_BYTES && !fragment && seen.u8(at + 9) == protocol;
+    protocol = seen.u8(at + 9);
+    return bytes >= V4_BYTES && !fragment;
   }
 
-  private boolean findEnd6(Frame seen, int protocol) {
+  private boolean findEnd6(Frame seen) {
     next = at + 6;
     end = at + V6_BYTES;
     int follows = seen.u8(next);
@@ -59,7 +75,19 @@ final class IpHeader {
       follows = seen.u8(next);
       end += (seen.u8(next + 1) + 1) * 8;
     }
-    return follows == protocol;
+    protocol = follows;
+    return true;
+  }
+
+  /// What follows it.
+  int protocol() {
+    return protocol;
+  }
+
+  /// Its length is that of the rest of a frame of so many bytes, or cannot state so much.
+  boolean reaches(Frame seen, int frameBytes) {
+    int length = frameBytes - at - (version6 ? V6_BYTES : 0);
+    return length > 0xffff || seen.u16(at + (version6 ? 4 : 2)) == length;
   }
 
   /// It is IPv6's.
@@ -91,6 +119,15 @@ final class IpHeader {
       put16(part + at + 4, end - at - V6_BYTES + payload);
     } else {
       put16(part + at + 2, end - at + payload);
+    }
+  }
+
+  /// Makes it the header of segment number `index`; the other arguments are those of [#length].
+  void segment(long part, int index, int payload) {
+    length(part, payload);
+    if (!version6) {
+      put16(part + at + 4, get16(part + at + 4) + index);
+      checksum(part);
     }
   }
 

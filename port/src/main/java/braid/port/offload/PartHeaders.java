@@ -6,11 +6,14 @@ import braid.port.Frame;
 /// allocates nothing.
 interface PartHeaders {
   /// The headers of a frame end before this: IPv4 and TCP with all options they can have, or IPv6
-  /// with extension headers.
-  int BYTES_MAX = 256;
+  /// with extension headers, behind a tunnel's.
+  int BYTES_MAX = 512;
 
+  int TCP = 6;
   int UDP = 17;
   int UDP_BYTES = 8;
+  int UDP_LENGTH = 4;
+  int UDP_CHECKSUM = 6;
 
   /// Finds them.
   ///

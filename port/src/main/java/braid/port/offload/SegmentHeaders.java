@@ -7,19 +7,19 @@ import braid.port.Memory;
 ///
 /// IPv4: length, identification and checksum; IPv6: payload length; TCP: sequence number, flags and
 /// checksum; UDP: length and checksum. FIN and PSH stay on the last segment only, CWR on the first
-/// only (RFC 3168).
+/// only (RFC 3168). The headers of a [Tunnel] around them are corrected too.
 final class SegmentHeaders implements PartHeaders {
-  private static final int TCP = 6;
   private static final int TCP_BYTES = 20;
   private static final int TCP_CHECKSUM = 16;
   private static final int TCP_FLAGS = 13;
   private static final int TCP_FIN_PSH = 0x09;
   private static final int TCP_CWR = 0x80;
-  private static final int UDP_LENGTH = 4;
-  private static final int UDP_CHECKSUM = 6;
 
   private final boolean udp;
-  private final IpHeader ip = new IpHeader();
+  private final IpHeader plain = new IpHeader();
+  private final Tunnel tunnel = new Tunnel();
+  private IpHeader ip = plain;
+  private boolean tunnelled;
   private int bytes;
 
   /// @param udp it is UDP that is to be cut, otherwise TCP
@@ -30,7 +30,9 @@ final class SegmentHeaders implements PartHeaders {
   @Override
   public boolean find(Frame seen, Frame whole) {
     int least = udp ? UDP_BYTES : TCP_BYTES;
-    if (!ip.find(seen, udp ? UDP : TCP) || ip.end() + least > seen.headLength()) {
+    tunnelled = tunnel.find(seen, whole);
+    ip = tunnelled ? tunnel.inner() : plain;
+    if (!(tunnelled || ip.find(seen, udp ? UDP : TCP)) || ip.end() + least > seen.headLength()) {
       return false;
     }
     int header = udp ? UDP_BYTES : (seen.u8(ip.end() + 12) >> 4) * 4;
@@ -62,16 +64,14 @@ final class SegmentHeaders implements PartHeaders {
     } else {
       correctTcp(transport, index, done, last);
     }
-    ip.length(to, length);
-    if (!ip.version6()) {
-      long identification = to + ip.start() + 4;
-      IpHeader.put16(identification, IpHeader.get16(identification) + index);
-      ip.checksum(to);
-    }
+    ip.segment(to, index, length);
     long pseudo = ip.pseudo(to, length, udp ? UDP : TCP);
     long checksum = transport + (udp ? UDP_CHECKSUM : TCP_CHECKSUM);
     Memory.putShort(checksum, (short) 0);
     Memory.putShort(checksum, Checksum.finish(pseudo + Checksum.sum(transport, length)));
+    if (tunnelled) {
+      tunnel.correct(to, index, bytes + payload);
+    }
   }
 
   private static void correctTcp(long tcp, int index, int done, boolean last) {

@@ -23,7 +23,7 @@ public final class Segmenter {
   /// gso_type of UDP fragmentation, and of UDP segmentation.
   private static final int GSO_UDP = 3;
 
-  private static final int GSO_UDP_L4 = 5;
+  static final int GSO_UDP_L4 = 5;
 
   private final Frame scratch;
   private final PartHeaders tcp = new SegmentHeaders(false);
