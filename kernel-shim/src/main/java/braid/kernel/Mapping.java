@@ -24,6 +24,8 @@ public final class Mapping implements AutoCloseable {
   /// asm-generic/mman-common.h.
   private static final int MADV_DONTDUMP = 16;
 
+  private static final int MADV_NOHUGEPAGE = 15;
+
   private final long address;
   private final long length;
   private final Arena arena = Arena.ofShared();
@@ -98,6 +100,14 @@ public final class Mapping implements AutoCloseable {
   /// @throws LinuxException when the kernel refuses
   public static Mapping anonymous(long length) {
     return ofNoFile(0, length, "get " + length + " bytes of memory");
+  }
+
+  /// Keeps transparent huge pages out of anonymous memory of which only scattered parts are used,
+  /// so that the rest takes no room. Without such pages in the kernel it does nothing.
+  ///
+  /// @param memory begins on a page border
+  public static void keepSparse(MemorySegment memory) {
+    Linux.madvise(memory.address(), memory.byteSize(), MADV_NOHUGEPAGE);
   }
 
   /// As [#anonymous], from the pool of huge pages.

@@ -5,6 +5,7 @@ import braid.kernel.net.FrameFile;
 import braid.kernel.sys.Linux;
 import braid.kernel.uring.IoUring;
 import braid.port.Counter;
+import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.PortCounters;
@@ -22,7 +23,8 @@ import org.slf4j.LoggerFactory;
 /// them one that does. The worker hands them over in the system call that it makes anyway. A batch
 /// is twice as long as the last one if that found a frame with each read, otherwise as long as what
 /// it found. It begins when all frames of the last one have been received, which keeps them in
-/// order.
+/// order. A frame that must be cut ([ReadSegments]) is received segment by segment, as the pool has
+/// frames for them.
 ///
 /// **Thread**: the worker's of the ring.
 final class FrameReads {
@@ -33,11 +35,14 @@ final class FrameReads {
 
   private final IoUring ring;
   private final FramePool pool;
+  private final int frameBytes;
+  private final ReadSegments segments = new ReadSegments();
   private final PortCounters counters;
   private final Counter starved;
   private final Counter full;
   private final Counter header;
   private final Counter tooLong;
+  private final Counter segmented;
   private final Read[] reads = new Read[FrameFile.READS_MAX];
   private FrameFile file;
 
@@ -63,16 +68,23 @@ final class FrameReads {
   /// Frames are to wait in the kernel.
   private boolean held;
 
-  /// @param memory for the frames, see [FramePool]
-  FrameReads(FrameFile file, IoUring ring, MemorySegment memory, PortCounters counters) {
+  /// The frame of the next read is being cut.
+  private boolean cutting;
+
+  /// @param memory     for the frames, see [FramePool]
+  /// @param frameBytes of each, at least [#FRAME_BYTES]
+  FrameReads(
+      FrameFile file, IoUring ring, MemorySegment memory, int frameBytes, PortCounters counters) {
     this.file = file;
     this.ring = ring;
-    this.pool = new FramePool(memory, FRAME_BYTES, 0);
+    this.pool = new FramePool(memory, frameBytes, 0);
+    this.frameBytes = frameBytes;
     this.counters = counters;
     this.starved = counters.counter("rx_starved");
     this.full = counters.counter("rx_drop_full");
     this.header = counters.counter("rx_drop_header_invalid");
     this.tooLong = counters.counter("rx_drop_too_long");
+    this.segmented = counters.counter("rx_segmented");
     for (int i = 0; i < reads.length; i++) {
       reads[i] = new Read(i);
     }
@@ -81,17 +93,45 @@ final class FrameReads {
   /// Gives frames that have arrived; they are the caller's.
   int receive(Frame[] into, int max) {
     int count = 0;
-    while (count < max && ready()) {
-      Frame frame = reads[received++].give();
-      counters.rxFrames.add(1);
-      counters.rxBytes.add(frame.length());
-      into[count++] = frame;
+    while (count < max && ready() && !waitsForFrame()) {
+      Frame frame = reads[received].merged ? segment(reads[received]) : reads[received++].give();
+      if (frame != null) {
+        counters.rxFrames.add(1);
+        counters.rxBytes.add(frame.length());
+        into[count++] = frame;
+      }
     }
     if (received == begun) {
       begin();
       starved.add(starved() ? 1 : 0);
     }
     return count;
+  }
+
+  /// The next segment of a read's frame; null when that frame is dropped.
+  private @Nullable Frame segment(Read read) {
+    if (!cutting) {
+      cutting = segments.start(Objects.requireNonNull(read.frame));
+      (cutting ? segmented : header).add(1);
+    }
+    Frame segment = cutting ? pool.take() : null;
+    if (segment != null) {
+      segments.next(segment);
+      boolean _ = read.tagged(segment);
+    } else if (cutting) {
+      full.add(1);
+    }
+    if (segment == null || !segments.more()) {
+      cutting = false;
+      received++;
+      read.give().release();
+    }
+    return segment;
+  }
+
+  /// The next frame is to be cut, and a frame for its segment will come back to the pool.
+  private boolean waitsForFrame() {
+    return ready() && reads[received].merged && pool.available() == 0 && outstanding() > 0;
   }
 
   /// The next read that found a frame is done.
@@ -107,12 +147,12 @@ final class FrameReads {
     if (!ready() && received == begun) {
       begin();
     }
-    return ready() || (received == begun && !gone && !held && !starved());
+    return (ready() && !waitsForFrame()) || (received == begun && !gone && !held && !starved());
   }
 
   /// There may be frames, and none of the pool to read them into.
   boolean starved() {
-    return received == begun && !gone && pool.available() == 0;
+    return (received == begun && !gone && pool.available() == 0) || waitsForFrame();
   }
 
   /// The interface was deleted, or [#stop] was called.
@@ -181,6 +221,7 @@ final class FrameReads {
 
   /// Drops what nobody received, when none is [#inFlight] after [#stop].
   void close() {
+    cutting = false;
     while (ready()) {
       reads[received++].give().release();
     }
@@ -193,6 +234,11 @@ final class FrameReads {
     private boolean waits;
     private boolean done;
 
+    /// Its frame must be cut.
+    private boolean merged;
+
+    private int tag;
+
     Read(int index) {
       this.index = index;
     }
@@ -204,8 +250,8 @@ final class FrameReads {
       done = false;
       long operation =
           wait
-              ? file.read(ring, index, into.base(), FRAME_BYTES, this)
-              : file.readNow(ring, index, into.base(), FRAME_BYTES, this);
+              ? file.read(ring, index, into.base(), frameBytes, this)
+              : file.readNow(ring, index, into.base(), frameBytes, this);
       if (operation == IoUring.NONE) {
         complete(-Sys.EAGAIN(), 0);
       } else if (wait) {
@@ -244,12 +290,22 @@ final class FrameReads {
       }
     }
 
-    /// @return false when the frame must be dropped because its VLAN tag does not go back into it
+    /// @return false when the frame must be dropped
     private boolean filled(Frame read, long bytes) {
       // The kernel leaves num_buffers as it was.
       read.oneBuffer();
       read.headLength((int) bytes - Frame.HEADER_BYTES);
-      int tag = file.tag(index);
+      tag = file.tag(index);
+      merged = segments.wanted(read);
+      if (!merged && read.length() + (tag == 0 ? 0 : Ethernet.TAG_BYTES) > Frame.BYTES_MAX) {
+        tooLong.add(1);
+        return false;
+      }
+      return merged || tagged(read);
+    }
+
+    /// Puts back the VLAN tag that the kernel took out; false, and counted, when that fails.
+    boolean tagged(Frame read) {
       if (tag != 0 && VlanTag.insert(read, tag >>> 16, tag & 0xffff) != VlanTag.Edit.DONE) {
         header.add(1);
         return false;

@@ -100,12 +100,23 @@ public final class KernelPort implements UplinkPort {
       Clock clock,
       MemorySegment memory,
       boolean cutsUdp) {
+    this(name, file, ring, clock, memory, cutsUdp, FRAME_BYTES);
+  }
+
+  private KernelPort(
+      String name,
+      FrameFile file,
+      IoUring ring,
+      Clock clock,
+      MemorySegment memory,
+      boolean cutsUdp,
+      int frameBytes) {
     this.name = name;
     this.file = file;
     this.uso = cutsUdp ? null : new UsoWriter();
     this.ring = ring;
     this.clock = clock;
-    this.reads = new FrameReads(file, ring, memory, counters);
+    this.reads = new FrameReads(file, ring, memory, frameBytes, counters);
     for (int i = 0; i < WRITES_MAX; i++) {
       writes[i] = new Write(vectors.address() + i * WRITE_BYTES);
     }
@@ -114,6 +125,22 @@ public final class KernelPort implements UplinkPort {
   /// Bytes of memory for `frames` received frames that are out at the same time.
   public static long memoryFor(int frames) {
     return FramePool.bytesFor(frames, FRAME_BYTES);
+  }
+
+  /// A port that also reads the frames of up to 512 KiB which a NIC's driver may merge (BIG TCP),
+  /// and gives their segments. The arguments are the constructor's.
+  ///
+  /// @param memory of [#nicMemoryFor] bytes at least; most of it is never touched without such
+  ///     frames
+  public static KernelPort ofNic(
+      String name, FrameFile file, IoUring ring, Clock clock, MemorySegment memory) {
+    return new KernelPort(
+        name, file, ring, clock, memory, file.cutsUdp(), ReadSegments.FRAME_BYTES);
+  }
+
+  /// As [#memoryFor], for [#ofNic].
+  public static long nicMemoryFor(int frames) {
+    return FramePool.bytesFor(frames, ReadSegments.FRAME_BYTES);
   }
 
   @Override

@@ -13,6 +13,7 @@ import braid.daemon.runtime.SwitchUsers;
 import braid.daemon.vtd.VfioUplink;
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
+import braid.kernel.Mapping;
 import braid.kernel.net.FrameFile;
 import braid.kernel.net.Link;
 import braid.kernel.net.PacketSocket;
@@ -118,7 +119,11 @@ public final class NicUnit {
   private static MemorySegment memoryOf(Wire wire) {
     // not sealed: VfioUplink is no class of the kernel's module
     return switch (wire) {
-      case FrameFile _ -> NodeThreads.memory(KernelPort.memoryFor(TAP_FRAMES));
+      case FrameFile _ -> {
+        MemorySegment frames = NodeThreads.memory(KernelPort.nicMemoryFor(TAP_FRAMES));
+        Mapping.keepSparse(frames);
+        yield frames;
+      }
       case XdpSocket socket -> socket.umem();
       case VfioUplink device -> device.memory();
       default -> throw new AssertionError(wire);
@@ -129,7 +134,7 @@ public final class NicUnit {
     String name = spec.name();
     // not sealed: VfioUplink is no class of the kernel's module
     return switch (wire) {
-      case FrameFile file -> new KernelPort(name, file, threads.ring(), threads.clock(), frames);
+      case FrameFile file -> KernelPort.ofNic(name, file, threads.ring(), threads.clock(), frames);
       case XdpSocket socket -> {
         LOG.info("{}: {}", spec, socket); // says whether frames are copied
         yield new XdpPort(name, socket, threads.ring(), threads.clock());
