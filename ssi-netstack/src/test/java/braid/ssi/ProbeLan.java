@@ -56,6 +56,7 @@ final class ProbeLan implements BondListener {
     }
   }
 
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Delayed(long at, byte[] bytes) {}
 
   final class Nic {
@@ -63,7 +64,7 @@ final class ProbeLan implements BondListener {
     final Port port;
     final Map<Long, PipePort> users = new HashMap<>();
     final List<Long> probeTimes = new ArrayList<>();
-    final ArrayDeque<Delayed> answers = new ArrayDeque<>();
+    private final ArrayDeque<Delayed> answers = new ArrayDeque<>();
     boolean sends = true;
     boolean receives = true;
 

@@ -5,7 +5,6 @@ import braid.port.Clock;
 import braid.port.Counter;
 import braid.port.Ethernet;
 import braid.port.Frame;
-import braid.port.FramePool;
 import braid.port.LinkState;
 import braid.port.Memory;
 import braid.port.Port;
@@ -16,8 +15,6 @@ import braid.ssi.station.StationSnapshot;
 import braid.ssi.station.StationTable;
 import braid.ssi.wire.LocalAddresses;
 import braid.ssi.wire.Macs;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
@@ -59,8 +56,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Borrowed buffers.** Frames are passed by reference, so a guest that takes none would keep the
 /// buffers of those that send to it, and so stop all their traffic. With more than one port, a
-/// frame that was not taken after a millisecond is copied and its buffer released, unless it is too
-/// long for a copy; and no frame waits longer than [SwitchConfig#staleNanos].
+/// frame that was not taken after a millisecond is copied and its buffer released, unless it is
+/// longer than 2 KiB; and no frame waits longer than [SwitchConfig#staleNanos].
 ///
 /// **No carrier.** Without it the uplink gives no frames. A bond can take back those that wait
 /// there ([Port#recall]) and send them another way; the others go out when the carrier returns, or
@@ -80,7 +77,7 @@ public final class Switch implements LocalAddresses {
   private final SwitchConfig config;
   private final Clock clock;
 
-  private final FramePool copies;
+  private final CopyPool copies;
   private final StationTable stations;
   private final IngressFilter filter;
   private final SwitchPort top;
@@ -101,10 +98,7 @@ public final class Switch implements LocalAddresses {
     this.name = name;
     this.config = config;
     this.clock = clock;
-    int bytes = Frame.HEADER_BYTES + config.copyBytes() + Ethernet.TAG_BYTES;
-    MemorySegment memory =
-        Arena.ofAuto().allocate(FramePool.bytesFor(config.copyFrames(), bytes), 64);
-    this.copies = new FramePool(memory, bytes, 0);
+    this.copies = new CopyPool(config);
     this.stations = new StationTable(config.addresses(), config.ageNanos(), clock.nanos());
     this.counters =
         Stream.concat(stations.counters().stream(), Stream.of(flooded, copied)).toList();
@@ -392,9 +386,9 @@ public final class Switch implements LocalAddresses {
     return frame.madeBy(copies);
   }
 
-  /// It is no longer than copies may be.
+  /// It is short enough to be copied only to release its sender's buffer.
   boolean canCopy(Frame frame) {
-    return frame.length() <= config.copyBytes();
+    return copies.small(frame);
   }
 
   // The way of a frame
@@ -483,7 +477,7 @@ public final class Switch implements LocalAddresses {
     if (!to.takesOne()) {
       return;
     }
-    if (!to.mayCopy()) {
+    if (!to.mayCopy() || !copies.affords(original, config.queueFrames() - to.free())) {
       to.drops.noCopy.add(1);
       return;
     }
@@ -495,7 +489,11 @@ public final class Switch implements LocalAddresses {
 
   /// A copy of a frame for `to`; null, and counted there, when there is none.
   @Nullable Frame copyOf(Frame original, SwitchPort to) {
-    Frame copy = copies.take();
+    if (!copies.fits(original)) {
+      to.drops.tooLong.add(1);
+      return null;
+    }
+    Frame copy = copies.take(original);
     if (copy == null) {
       to.drops.noCopy.add(1);
     } else if (!copied(original, copy, to)) {
@@ -509,10 +507,9 @@ public final class Switch implements LocalAddresses {
 
   private static boolean copied(Frame original, Frame copy, SwitchPort to) {
     try {
-      boolean fits = copy.copyOf(original);
-      to.drops.tooLong.add(fits ? 0 : 1);
+      CopyPool.fill(copy, original);
       Memory.settle();
-      return fits;
+      return true;
     } catch (InternalError fault) {
       // The sender's memory is gone under the copy.
       to.drops.lost.add(1);

@@ -38,9 +38,10 @@ public record SwitchConfig(
   private static final long SECOND = 1_000 * MS;
 
   /// Queues of 256; 65,536 addresses for 300 s (the default of 802.1Q-2018, table 8-6); unknown
-  /// unicast is flooded; 256 copies of up to 2,048 bytes; 100 ms in a queue, and for the carrier.
+  /// unicast is flooded; 256 copies of any length; 100 ms in a queue, and for the carrier.
   public static final SwitchConfig DEFAULT =
-      new SwitchConfig(256, 65_536, 300 * SECOND, Unknown.FLOOD, 256, 2048, 100 * MS, 100 * MS);
+      new SwitchConfig(
+          256, 65_536, 300 * SECOND, Unknown.FLOOD, 256, Frame.BYTES_MAX, 100 * MS, 100 * MS);
 
   /// For a NIC that bonds share, of this node and of others: as [#DEFAULT], but frames wait 1 s for
   /// the carrier. A bond takes its frames back when it learns of the loss, which a busy node or the
