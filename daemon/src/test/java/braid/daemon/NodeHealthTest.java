@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -67,6 +68,26 @@ class NodeHealthTest {
         .map(each -> each.level() + " " + each.kind() + " " + each.subject())
         .filter(line -> !line.contains(" thread ") && !line.contains(" memory "))
         .toList();
+  }
+
+  @Test
+  void anLacpBondWithoutAPartnerIsSaid() throws Exception {
+    Node node =
+        start(
+            """
+            node: alpha
+            nics:
+              a0: {tap: ID0}
+            bonds:
+              bond0: {members: [a0], mode: 802.3ad}
+            control: node.sock
+            """);
+    await()
+        .untilAsserted(
+            () -> assertThat(conditions(node)).contains("WARNING lacp-no-partner bond0"));
+    node.setOptions("bond0", Map.of("mode", "active-backup"));
+    await()
+        .untilAsserted(() -> assertThat(conditions(node)).noneMatch(line -> line.contains("lacp")));
   }
 
   @Test

@@ -58,7 +58,9 @@ public enum Kind {
   /// Subject: `heap`. Nearly all is used.
   MEMORY,
   /// Subject: the NIC. More unknown unicast arrives than is passed on to other nodes.
-  UNKNOWN_UNICAST;
+  UNKNOWN_UNICAST,
+  /// Subject: the bond. In mode 802.3ad, members have carrier and hear no LACP.
+  LACP_NO_PARTNER;
 
   /// Its name in JSON and metrics.
   public String text() {

@@ -75,6 +75,10 @@ public final class Diagnosis {
     wiring.nics().forEach(nic -> nic(nic, bonds, found));
     threads.call(cluster::flooded).forEach(nic -> found.add(flooded(nic)));
     bonds.forEach((bond, members) -> bond(bond, members, found));
+    for (BondUnit bond : bonds.keySet()) {
+      LacpConditions.noPartner(bond.spec().name(), threads.call(bond.bond()::aggregation))
+          .ifPresent(found::add);
+    }
     cluster(found, now);
     return found;
   }
