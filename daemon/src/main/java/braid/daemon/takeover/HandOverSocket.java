@@ -21,6 +21,7 @@ import java.util.List;
 /// | old | `guest NAME`, for each connected guest | its *story*; the front-end's connection |
 /// | old | `ready` | |
 /// | new | `go`: everything is prepared | |
+/// | old | `stations HEX NAME`, for each of those guests ([InheritedStations]) | |
 /// | old | `orders NAME HEX...`, for each of those guests: its driver's orders | |
 /// | old | `yours`: the guests' queues stand still, and start by the conversations | |
 /// | new | `running` | |

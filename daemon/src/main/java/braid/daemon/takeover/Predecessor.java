@@ -38,6 +38,7 @@ public final class Predecessor implements AutoCloseable {
   private static final long PATIENCE_SECONDS = 2;
 
   private final HandOverSocket from;
+  private final InheritedStations stations;
   private final Map<String, Fd> wires = new HashMap<>();
   private final Map<String, Guest> guests = new HashMap<>();
   private final CompletableFuture<Boolean> ours = new CompletableFuture<>();
@@ -49,8 +50,9 @@ public final class Predecessor implements AutoCloseable {
   private record Guest(
       UnixSocket told, UnixSocket connection, CompletableFuture<List<byte[]>> orders) {}
 
-  private Predecessor(UnixSocket socket) {
+  private Predecessor(UnixSocket socket, InheritedStations stations) {
     this.from = new HandOverSocket(socket);
+    this.stations = stations;
   }
 
   /// Where the node answers that another one with this configuration replaces.
@@ -64,6 +66,8 @@ public final class Predecessor implements AutoCloseable {
   /// @throws RefusedException when no node answers there, or it cannot hand everything on
   /// @throws LinuxException  when it does not keep to the protocol
   public static Predecessor ask(Path control) {
+    InheritedStations stations = new InheritedStations();
+    stations.readStatus(control);
     try (PrivateFolder folder = PrivateFolder.open();
         UnixListener here = UnixListener.listen(folder.socket())) {
       CompletableFuture<@Nullable RuntimeException> refused = new CompletableFuture<>();
@@ -74,7 +78,7 @@ public final class Predecessor implements AutoCloseable {
         RuntimeException why = refused.join();
         throw why == null ? new IllegalStateException("the other node said nothing") : why;
       }
-      Predecessor before = new Predecessor(socket);
+      Predecessor before = new Predecessor(socket, stations);
       try {
         before.hear();
         return before;
@@ -145,6 +149,9 @@ public final class Predecessor implements AutoCloseable {
 
   /// Gives a guest that has not started its session, if it is connected. Once.
   public void resume(GuestUnit unit) {
+    if (connected(unit.spec().name())) {
+      stations.resume(unit);
+    }
     unit.vhost().ifPresent(vhost -> guest(unit.spec().name()).ifPresent(vhost.server()::inherit));
   }
 
@@ -173,6 +180,7 @@ public final class Predecessor implements AutoCloseable {
     Supervisor.here().main();
     from.say(List.of(), List.of("go"));
     for (HandOverSocket.Line line = from.hear(); !line.kind().equals("yours"); line = from.hear()) {
+      stations.hear(line);
       Guest guest = guests.get(line.name());
       if (guest != null) {
         guest.orders.complete(line.words().stream().skip(2).map(HexFormat.of()::parseHex).toList());
@@ -186,6 +194,7 @@ public final class Predecessor implements AutoCloseable {
 
   /// Everything runs here. Waits until the old node has nothing more to do with the host.
   public void awaitEnd() {
+    stations.restore();
     from.say(List.of(), List.of("running"));
     from.awaitEnd();
   }

@@ -153,6 +153,9 @@ public final class Successor implements AutoCloseable {
 
   /// From here on there is no way back.
   private void leave() {
+    for (Leaving one : leaving) {
+      InheritedStations.line(one.guest).ifPresent(line -> to.say(List.of(), line));
+    }
     nics.forEach(nic -> nic.hold(true));
     for (int i = 0; i < LOOKS_MAX && !threads.call(this::quiet); i++) {
       Thread.onSpinWait();

@@ -25,7 +25,7 @@ public final class Snooper {
   /// Reads a frame that a station sends to the LAN.
   public void sent(Frame frame, long now) {
     boolean group = Ethernet.group(frame.mac(Ethernet.DESTINATION));
-    boolean states = said.read(frame, false);
+    boolean states = states(frame);
     if (!group && !states) {
       return;
     }
@@ -44,9 +44,14 @@ public final class Snooper {
 
   /// Reads a frame of a station of the LAN: an IP address that it states is no longer ours.
   public void received(Frame frame) {
-    if (said.read(frame, false)) {
+    if (states(frame)) {
       table.bindings.unbind(Segments.of(frame), said.speakerHigh(), said.speakerLow());
     }
+  }
+
+  /// Reads ARP or neighbour discovery; most frames are IPv4, and end here at once.
+  private boolean states(Frame frame) {
+    return Ethernet.type(frame) != Ethernet.TYPE_IPV4 && said.read(frame, false);
   }
 
   /// Whether the station has stated this address as its own, and nobody else since.

@@ -27,6 +27,7 @@ public final class StationTable {
   public static final int PORT_QUOTA = 16_384;
 
   private static final long SWEEP_GAP_NANOS = 1_000_000_000;
+  private static final long NO_KEY = -1;
 
   final IpBindings bindings;
   final List<PortStations> ports = new ArrayList<>();
@@ -42,6 +43,14 @@ public final class StationTable {
   private final Counter moves = new Counter("addresses_moved");
   private final Counter forgotten = new Counter("addresses_forgotten");
   private @Nullable Station unused;
+
+  /// The last destination that was looked up, with its station and its guarded port: most frames of
+  /// a batch go to one address.
+  private long lastKey = NO_KEY;
+
+  private @Nullable Station lastStation;
+  private @Nullable PortStations lastGuarded;
+
   private int size;
   private int learned;
   private long sweepAt = Long.MAX_VALUE;
@@ -118,6 +127,7 @@ public final class StationTable {
       guardedByMac.remove(mac);
     }
     port.guarded = macs.clone();
+    lastKey = NO_KEY;
     for (long mac : macs) {
       guardedByMac.put(mac, port);
       for (Station other = learnedByMac.get(mac); other != null; other = learnedByMac.get(mac)) {
@@ -137,11 +147,18 @@ public final class StationTable {
 
   /// The port for a frame to `mac`, null when it is behind none. Counts as activity of the station.
   public @Nullable PortStations destination(int segment, long mac, long now) {
-    Station station = station(Station.key(segment, mac), now);
-    if (station != null) {
-      station.count(now);
+    long key = Station.key(segment, mac);
+    if (key != lastKey) {
+      lastKey = key;
+      lastStation = byKey.get(key);
+      lastGuarded = lastStation == null ? guardedIn(segment, mac) : null;
     }
-    return portOf(station, segment, mac);
+    Station station = lastStation;
+    if (station == null) {
+      return ifAttached(lastGuarded);
+    }
+    station.count(now);
+    return station.guarded ? ifAttached(station.port) : expired(station, now) ? null : station.port;
   }
 
   /// What [#destination] would return; changes nothing.
@@ -153,7 +170,10 @@ public final class StationTable {
     if (station != null && !station.guarded) {
       return station.port;
     }
-    PortStations port = station == null ? guardedIn(segment, mac) : station.port;
+    return ifAttached(station == null ? guardedIn(segment, mac) : station.port);
+  }
+
+  private static @Nullable PortStations ifAttached(@Nullable PortStations port) {
     return port != null && port.attached ? port : null;
   }
 
@@ -260,6 +280,7 @@ public final class StationTable {
     station.begin(key, port.guarded.length > 0, now);
     port.add(station);
     byKey.put(key, station);
+    lastKey = NO_KEY;
     size++;
     if (!station.guarded) {
       Station sibling = learnedByMac.get(key & Ethernet.BROADCAST);
@@ -282,6 +303,7 @@ public final class StationTable {
       forgotten.add(1);
     }
     byKey.remove(station.key);
+    lastKey = NO_KEY;
     size--;
     if (station.port != null) {
       station.port.remove(station);
