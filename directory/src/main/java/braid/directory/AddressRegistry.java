@@ -120,6 +120,11 @@ public final class AddressRegistry {
         .ifPresentOrElse(owned -> claims.release(owned, result), () -> result.complete(mac));
   }
 
+  /// Sends a command without effect through the log: no token is 0.
+  void barrier(CompletableFuture<Long> result) {
+    claims.release(new Ownership(0, node, 0), result);
+  }
+
   /// As [Directory#revoked].
   public boolean revoked(Ownership granted) {
     return outranked.contains(granted.mac())

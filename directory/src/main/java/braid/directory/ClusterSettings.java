@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// @param bind     where this node listens for the others; an address of this machine
 /// @param voters   the nodes whose majority decides who owns what, and where a starting node looks
 ///     for the group; the same on all nodes. A node that is not among them takes part in all but
-///     the vote. Three or five are enough for any number of nodes
+///     the vote. Three or five are enough for any number of nodes. [Membership] changes them
+///     later, until other names are given here
 /// @param log      folder for the log of ownership; null: in memory, for tests and demonstrations,
 ///     because a voter that loses it may give a token twice
 /// @param identity certificate, key and authority; null: no TLS, for one machine only
@@ -27,7 +28,7 @@ public record ClusterSettings(
     @Nullable NodeIdentity identity,
     ClusterTimings timings) {
 
-  private static final int VOTERS_MAX = 9;
+  static final int VOTERS_MAX = 9;
 
   /// Checks that the settings fit together.
   ///
@@ -50,10 +51,5 @@ public record ClusterSettings(
       throw new IllegalArgumentException(
           "the certificate is of node '" + identity.node() + "', this node is '" + node + "'");
     }
-  }
-
-  /// How many voters are a majority.
-  int majority() {
-    return voters.size() / 2 + 1;
   }
 }

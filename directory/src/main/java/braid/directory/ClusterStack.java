@@ -8,7 +8,9 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jgroups.Address;
 import org.jgroups.JChannel;
@@ -57,13 +59,15 @@ final class ClusterStack {
 
   /// A channel that is not connected yet.
   ///
-  /// @param logName  name of the log in memory within this process
+  /// @param raft     of [#raft]
+  /// @param seeds    where to look for the group
   /// @param sockets  with certificates; null: no TLS
   /// @param host     for a node that uses every path; null: it listens at `bind` only
   /// @param nonsense gets a node's name and what is wrong with its message
   static JChannel channel(
       ClusterSettings settings,
-      String logName,
+      RAFT raft,
+      List<Endpoint> seeds,
       @Nullable TlsSockets sockets,
       @Nullable HostAddresses host,
       BiConsumer<String, String> nonsense)
@@ -75,7 +79,7 @@ final class ClusterStack {
     }
     List<Protocol> stack = new ArrayList<>();
     stack.add(transport(settings, bind, sockets, host));
-    stack.add(discovery(settings));
+    stack.add(discovery(settings, seeds));
     stack.add(
         new MERGE3()
             .setMinInterval(Math.max(1, timings.merge().toMillis() / 3))
@@ -101,7 +105,7 @@ final class ClusterStack {
             .printPhysicalAddress(false));
     stack.add(new BoundedFragments(nonsense));
     stack.add(new VoterElection());
-    stack.add(raft(settings, logName));
+    stack.add(raft);
     stack.add(new REDIRECT());
     JChannel channel = new JChannel(stack).name(settings.node());
     channel.addAddressGenerator(() -> ExtendedUUID.randomUUID().put(SHARES_STATE, new byte[] {1}));
@@ -148,17 +152,18 @@ final class ClusterStack {
       throws IOException {
     Path log = settings.log();
     return new MultipathTransport(
-        new MultipathTransport.Settings(
-            settings.node(),
-            new InetSocketAddress(bind, settings.bind().port()),
-            host::listening,
-            host::leadsTo,
-            sockets::context,
-            log == null ? null : log.resolve(settings.node() + ".addresses"),
-            Socket::new));
+            new MultipathTransport.Settings(
+                settings.node(),
+                new InetSocketAddress(bind, settings.bind().port()),
+                host::listening,
+                host::leadsTo,
+                sockets::context,
+                log == null ? null : log.resolve(settings.node() + ".addresses"),
+                Socket::new))
+        .onHandshake(sockets::secured);
   }
 
-  private static VoterSearch discovery(ClusterSettings settings) {
+  private static VoterSearch discovery(ClusterSettings settings, List<Endpoint> seeds) {
     VoterSearch discovery = new VoterSearch(settings.timings().join().dividedBy(4));
     discovery.setPortRange(0);
     // Only the voters' addresses are configured: the others learn each other's from them. Without
@@ -167,15 +172,20 @@ final class ClusterStack {
     // As text: a host name that cannot be looked up now is looked up again later.
     discovery.setValue(
         "initial_hosts_str",
-        settings.voters().values().stream()
+        seeds.stream()
             .map(voter -> voter.host() + "[" + voter.port() + "]")
             .collect(Collectors.joining(",")));
     return discovery;
   }
 
-  private static RAFT raft(ClusterSettings settings, String logName) {
-    RAFT raft = new RAFT();
-    raft.members(settings.voters().keySet());
+  /// The log of a new channel.
+  ///
+  /// @param logName name of the log in memory within this process
+  /// @param edited  the configured voters replace those of the stored log
+  /// @param voters  gets the voters whenever they may have changed; any thread
+  static RAFT raft(
+      ClusterSettings settings, String logName, boolean edited, Consumer<Set<String>> voters) {
+    RAFT raft = new VoterRaft(settings.voters().keySet(), edited, voters);
     raft.raftId(settings.node());
     Path log = settings.log();
     if (log == null) {

@@ -52,6 +52,13 @@ final class DirectoryThread implements Executor {
     }
   }
 
+  /// A future that is completed after a time; see [#pending].
+  CompletableFuture<Boolean> timer(Duration delay) {
+    CompletableFuture<Boolean> over = pending();
+    once(delay, () -> over.complete(true));
+    return over;
+  }
+
   /// Runs a task again and again.
   void every(Duration gap, Runnable task) {
     long nanos = gap.toNanos();

@@ -3,6 +3,7 @@ package braid.directory;
 import braid.directory.DirectoryException.Reason;
 import braid.pki.NodeIdentity;
 import braid.pki.RefusedPeer;
+import braid.pki.Revocations;
 import braid.port.Clock;
 import braid.port.Counter;
 import braid.port.Failures;
@@ -30,6 +31,7 @@ import org.jgroups.MergeView;
 import org.jgroups.Message;
 import org.jgroups.Receiver;
 import org.jgroups.View;
+import org.jgroups.protocols.raft.RAFT;
 import org.jgroups.raft.RaftHandle;
 import org.jgroups.raft.util.Utils;
 import org.jspecify.annotations.Nullable;
@@ -48,8 +50,9 @@ import org.slf4j.LoggerFactory;
 /// itself: the groups merge, those that were apart tell each other their NICs, Raft elects a
 /// leader.
 ///
-/// **Trust**: with certificates, only nodes with one of the cluster's authority can connect. These
-/// trust each other's statements: a cluster belongs to one owner.
+/// **Trust**: with certificates, only nodes with one of the cluster's authority can connect, unless
+/// they were removed ([Membership]). These trust each other's statements: a cluster belongs to one
+/// owner.
 ///
 /// **Threads**: one of its own ("braid-directory-NODE") has all state; JGroups' threads only pass
 /// events to it.
@@ -64,6 +67,10 @@ public final class JGroupsDirectory implements Directory {
   /// cause at most a hundred a second.
   private static final Duration LOAD_SHARE = Duration.ofMillis(10);
 
+  /// How long a node that is being removed stays, to hear of it and to answer. After twice this
+  /// time the others disconnect it.
+  private static final Duration FAREWELL = Duration.ofSeconds(1);
+
   private final ClusterSettings settings;
   private final Clock clock;
   private final @Nullable LifeLock logHeld;
@@ -73,6 +80,8 @@ public final class JGroupsDirectory implements Directory {
   private final NicTable table;
   private final NicExchange exchange;
   private final AddressRegistry addresses;
+  private final RosterKeeper keeper;
+  private final Membership membership;
   private final Counter rejected = new Counter("directory_messages_rejected");
   private final Counter refusals = new Counter("directory_certificates_refused");
   private final Troubles troubles;
@@ -81,6 +90,7 @@ public final class JGroupsDirectory implements Directory {
   private final long incarnation;
   private final Map<String, Address> lives = new HashMap<>();
   private Set<String> members = Set.of();
+  private Revocations enforced = Revocations.NONE;
   private boolean showing;
   private boolean owned = true;
   private volatile @Nullable JChannel channel;
@@ -88,6 +98,7 @@ public final class JGroupsDirectory implements Directory {
 
   private JGroupsDirectory(
       ClusterSettings settings, Clock clock, @Nullable LifeLock logHeld, Consumer<String> told) {
+    this.keeper = new RosterKeeper(settings, new Others()::report); // first: it may throw
     this.settings = settings;
     this.clock = clock;
     this.logHeld = logHeld;
@@ -101,6 +112,7 @@ public final class JGroupsDirectory implements Directory {
     this.troubles = new Troubles(settings, Clock.SYSTEM, told);
     NodeIdentity identity = settings.identity();
     this.sockets = identity == null ? null : new TlsSockets(identity, this::refused);
+    this.membership = new Membership(settings, clock, thread, keeper, new Changes());
   }
 
   /// Joins the cluster, or begins it: returns when this node knows the others. Takes up to three
@@ -129,11 +141,20 @@ public final class JGroupsDirectory implements Directory {
   public static JGroupsDirectory open(
       ClusterSettings settings, Clock clock, Consumer<String> told, @Nullable HostAddresses host) {
     LifeLock log = LogFolder.hold(settings);
-    JGroupsDirectory directory = new JGroupsDirectory(settings, clock, log, told);
+    JGroupsDirectory directory;
+    try {
+      directory = new JGroupsDirectory(settings, clock, log, told);
+    } catch (DirectoryException e) {
+      Optional.ofNullable(log).ifPresent(LifeLock::close);
+      throw e;
+    }
     directory.host = host;
     JGroupsLog.install(directory.troubles::heard);
     try {
-      directory.join();
+      if (directory.thread.call(directory::admitted).join()) {
+        directory.join();
+      }
+      directory.thread.every(Troubles.AGAIN, directory::repairMembership);
       directory.thread.every(Troubles.AGAIN, directory.troubles::ask);
       directory.thread.every(Troubles.AGAIN, directory.exchange::repair);
       return directory;
@@ -167,7 +188,7 @@ public final class JGroupsDirectory implements Directory {
                   + "' already. Give this node another name, or end the other one",
               e);
         }
-        pause();
+        thread.timer(BETWEEN_JOINS).join();
       } catch (Exception e) {
         throw new DirectoryException(
             Reason.UNUSABLE,
@@ -202,7 +223,11 @@ public final class JGroupsDirectory implements Directory {
 
   private void connect(int attempt) throws Exception {
     String logName = settings.cluster() + "-" + settings.node() + "-" + incarnation + "-" + attempt;
-    JChannel joining = ClusterStack.channel(settings, logName, sockets, host, this::nonsense);
+    RAFT log =
+        ClusterStack.raft(
+            settings, logName, keeper.edited(), voters -> thread.execute(() -> voters(voters)));
+    JChannel joining =
+        ClusterStack.channel(settings, log, keeper.seeds(), sockets, host, this::nonsense);
     try {
       raft = new RaftHandle(joining, addresses.stateMachine());
       joining.setDiscardOwnMessages(true).setReceiver(new FromGroup());
@@ -221,12 +246,6 @@ public final class JGroupsDirectory implements Directory {
               return joining;
             })
         .join();
-  }
-
-  private void pause() {
-    CompletableFuture<Boolean> over = thread.pending();
-    thread.once(BETWEEN_JOINS, () -> over.complete(true));
-    over.join();
   }
 
   @Override
@@ -298,6 +317,11 @@ public final class JGroupsDirectory implements Directory {
     }
   }
 
+  /// For changes of the voters, and the removal of nodes.
+  public Membership membership() {
+    return membership;
+  }
+
   /// How many invalid messages of other nodes were discarded.
   public long rejectedMessages() {
     return rejected.get();
@@ -332,6 +356,9 @@ public final class JGroupsDirectory implements Directory {
 
   /// The group has changed; on the directory's thread.
   private void entered(View view) {
+    if (channel == null) {
+      return; // it comes late
+    }
     Map<String, Address> now = new HashMap<>();
     for (Address member : view) {
       Address other = now.put(Utils.extractRaftId(member), member);
@@ -341,11 +368,6 @@ public final class JGroupsDirectory implements Directory {
             Utils.extractRaftId(member));
       }
     }
-    long voters = now.keySet().stream().filter(settings.voters()::containsKey).count();
-    String reason =
-        voters >= settings.majority()
-            ? null
-            : "no majority: " + voters + " of " + settings.voters().size() + " members";
     Set<String> strangers = new HashSet<>();
     for (Map.Entry<String, Address> member : now.entrySet()) {
       Address before = lives.put(member.getKey(), member.getValue());
@@ -359,17 +381,117 @@ public final class JGroupsDirectory implements Directory {
       }
     }
     strangers.remove(settings.node());
-    if (reason == null) {
-      lives.keySet().retainAll(now.keySet()); // the table forgets the others too
-    }
     members = now.keySet();
-    table.members(now.keySet(), reason, Instant.EPOCH.plusNanos(clock.nanos()));
-    addresses.members(members, strangers, reason);
-    troubles.members(members);
+    count(strangers);
+    keeper.members(members, strangers);
     thread.once(Troubles.SETTLING, troubles::ask);
     exchange.members(members, strangers);
     limiter.gap(
         Math.max(DirectoryThread.LOAD_GAP.toNanos(), LOAD_SHARE.toNanos() * members.size()));
+    showNow();
+  }
+
+  /// The members or the voters have changed: finds out whether there is a majority.
+  private void count(Set<String> strangers) {
+    Set<String> voters = keeper.roster().voters();
+    long present = members.stream().filter(voters::contains).count();
+    String reason =
+        present > voters.size() / 2
+            ? null
+            : "no majority: " + present + " of " + voters.size() + " members";
+    if (reason == null) {
+      lives.keySet().retainAll(members); // the table forgets the others too
+    }
+    table.expect(voters.size());
+    table.members(members, reason, now());
+    addresses.members(members, strangers, reason);
+    troubles.members(members);
+  }
+
+  private Instant now() {
+    return Instant.EPOCH.plusNanos(clock.nanos());
+  }
+
+  /// The log has these voters now.
+  private void voters(Set<String> voters) {
+    boolean changed = !voters.equals(keeper.roster().voters());
+    keeper.voters(voters, new ChannelMembers(channel)::address);
+    troubles.voters(keeper.roster().addresses());
+    if (changed && channel != null && !members.isEmpty()) {
+      count(Set.of());
+      show();
+    }
+  }
+
+  private void repairMembership() {
+    if (channel != null) {
+      voters(keeper.roster().voters()); // one may have been absent, or has another address
+      keeper.repair();
+      new ChannelMembers(channel).recoverElection();
+    }
+  }
+
+  /// Applies the stored revocations, before the first connection.
+  ///
+  /// @return false when they include this node's certificate
+  private boolean admitted() {
+    enforced = keeper.roster().revocations();
+    if (sockets != null && !enforced.equals(Revocations.NONE)) {
+      sockets.refuse(enforced);
+    }
+    if (removed()) {
+      leave();
+    }
+    return !removed();
+  }
+
+  private boolean removed() {
+    return sockets != null && sockets.revoked();
+  }
+
+  /// Applies new revocations.
+  private void enforce() {
+    Revocations before = enforced;
+    enforced = keeper.roster().revocations();
+    if (sockets == null || enforced.equals(before)) {
+      return;
+    }
+    sockets.refuse(enforced);
+    if (removed()) {
+      thread.once(FAREWELL, this::leaveIfKnown);
+      thread.once(settings.timings().claim(), this::leave);
+      return;
+    }
+    Set<String> gone = enforced.since(before);
+    thread.once(
+        FAREWELL.multipliedBy(2),
+        () -> {
+          sockets.disconnectRevoked();
+          gone.forEach(table::forget); // a stale map would keep their NICs
+          show();
+        });
+  }
+
+  /// A node that leaves of its own accord waits for another one to confirm that.
+  private void leaveIfKnown() {
+    if (!keeper.informed().isEmpty()) {
+      leave();
+    }
+  }
+
+  /// This node was removed: it goes on with its own NICs only.
+  private void leave() {
+    JChannel joined = channel;
+    channel = null;
+    if (joined != null) {
+      joined.close();
+    }
+    String reason = "this node was removed from the cluster; 'braid cluster leave' tidies up";
+    members = Set.of(settings.node());
+    table.members(members, null, now()); // a current map forgets the others
+    table.members(members, reason, now());
+    addresses.members(members, Set.of(), reason);
+    troubles.voters(Map.of());
     showNow();
   }
 
@@ -418,6 +540,9 @@ public final class JGroupsDirectory implements Directory {
     try {
       if (sender != null && bytes.length > 0 && bytes[0] == Holders.KIND) {
         addresses.heard(sender, bytes);
+      } else if (sender != null && bytes.length > 0 && bytes[0] == RosterKeeper.KIND) {
+        keeper.heard(sender, bytes);
+        enforce();
       } else {
         exchange.heard(sender, NicNews.parse(bytes));
       }
@@ -492,6 +617,33 @@ public final class JGroupsDirectory implements Directory {
         // attempt.
         LOG.debug("not told to the group", e);
       }
+    }
+  }
+
+  /// What [Membership] needs; on the directory's thread.
+  private final class Changes implements Membership.Group {
+    @Override
+    public ChannelMembers members() {
+      return new ChannelMembers(channel);
+    }
+
+    @Override
+    public CompletableFuture<?> barrier() {
+      CompletableFuture<Long> result = thread.pending();
+      addresses.barrier(result);
+      return result;
+    }
+
+    @Override
+    public void revoke(String node) {
+      Instant newest = sockets == null ? Instant.MIN : sockets.newest(node);
+      keeper.revoke(Revocations.of(node, now(), newest));
+      enforce();
+    }
+
+    @Override
+    public boolean removed() {
+      return JGroupsDirectory.this.removed();
     }
   }
 

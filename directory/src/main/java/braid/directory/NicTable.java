@@ -24,7 +24,7 @@ public final class NicTable {
   /// Most nodes whose NICs are kept.
   public static final int NODES_MAX = 4096;
 
-  private final int expected;
+  private int expected;
   private final Map<String, Publication> publications = new HashMap<>();
 
   /// The nodes that have published, sorted; null after one came or went.
@@ -119,6 +119,12 @@ public final class NicTable {
     if (is == null && publications.keySet().retainAll(seen)) {
       order = null;
     }
+  }
+
+  /// Sets how many nodes there should be.
+  void expect(int nodes) {
+    changed |= expected != nodes;
+    expected = nodes;
   }
 
   /// Sets the owners of guests' addresses.

@@ -41,6 +41,7 @@ final class Troubles {
   private final Map<String, String> last = new ConcurrentHashMap<>();
   private final Map<String, String> hosts = new ConcurrentHashMap<>();
   private final Set<String> asked = ConcurrentHashMap.newKeySet();
+  private volatile Map<String, Endpoint> voters = Map.of();
   private volatile MemberProbe probe;
   private volatile Set<String> present = Set.of();
   private volatile @Nullable Heard stranger;
@@ -54,8 +55,16 @@ final class Troubles {
     this.clock = clock;
     this.probe = new MemberProbe(settings.bind(), settings.identity());
     this.log = new WarningLimiter(told, clock);
+    voters(settings.voters());
+  }
+
+  /// Sets the members that are probed while they are missing.
+  void voters(Map<String, Endpoint> now) {
+    voters = now;
+    missing.keySet().retainAll(now.keySet());
+    hosts.keySet().retainAll(now.keySet());
     // Enough for addresses; a host name is resolved when the member is probed.
-    settings.voters().forEach((node, at) -> hosts.put(node, at.host()));
+    now.forEach((node, at) -> hosts.putIfAbsent(node, at.host()));
   }
 
   /// Probes with other certificates from now on.
@@ -71,14 +80,12 @@ final class Troubles {
 
   /// Probes the missing members; returns at once.
   void ask() {
-    settings
-        .voters()
-        .forEach(
-            (node, at) -> {
-              if (absent(node) && asked.add(node)) {
-                Thread _ = Threads.task("braid-directory-why", () -> ask(node, at));
-              }
-            });
+    voters.forEach(
+        (node, at) -> {
+          if (absent(node) && asked.add(node)) {
+            Thread _ = Threads.task("braid-directory-why", () -> ask(node, at));
+          }
+        });
   }
 
   private boolean absent(String node) {
@@ -151,7 +158,7 @@ final class Troubles {
   void heard(Told told) {
     if (told.mixed()) {
       mixed = new Heard(told.text(), clock.nanos());
-      if (settings.voters().keySet().stream().anyMatch(this::absent)) {
+      if (voters.keySet().stream().anyMatch(this::absent)) {
         return; // most likely that one, which is reported by name
       }
     }

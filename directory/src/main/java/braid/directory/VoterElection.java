@@ -1,5 +1,7 @@
 package braid.directory;
 
+import java.util.stream.Stream;
+import org.jgroups.Address;
 import org.jgroups.Message;
 import org.jgroups.View;
 import org.jgroups.protocols.raft.ELECTION;
@@ -23,6 +25,9 @@ final class VoterElection extends ELECTION {
 
   /// The last news of a leader that no view explains yet.
   private volatile @Nullable Message early;
+
+  /// There was no leader at the last call of [#recover].
+  private boolean leaderless;
 
   /// Uses the number of the protocol that it replaces, so that the messages are the same.
   VoterElection() {
@@ -78,13 +83,23 @@ final class VoterElection extends ELECTION {
     super.runVotingProcess();
   }
 
+  /// Holds the election that the coordinator does not, because it was absent while the voters
+  /// changed and waits for the old ones. To be called every few seconds, by one thread.
+  void recover() {
+    View now = view;
+    Address leader = raft.leader();
+    boolean before = leaderless;
+    leaderless = now != null && (leader == null || !now.containsMember(leader));
+    if (before && leaderless && voters().findFirst().filter(raft.raftId()::equals).isPresent()) {
+      VoterElection _ = startVotingThread();
+    }
+  }
+
+  private Stream<String> voters() {
+    return view.getMembers().stream().map(Utils::extractRaftId).filter(raft.members()::contains);
+  }
+
   private boolean votersAreEnough() {
-    return view != null
-        && view.getMembers().stream()
-                .map(Utils::extractRaftId)
-                .filter(raft.members()::contains)
-                .distinct()
-                .count()
-            >= raft.majority();
+    return view != null && voters().distinct().count() >= raft.majority();
   }
 }

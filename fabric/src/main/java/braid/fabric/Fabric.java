@@ -153,8 +153,8 @@ public final class Fabric implements AutoCloseable {
     return sessions.sessions(nic);
   }
 
-  /// Shows another certificate of this node in connections made from now on; the others go on. Any
-  /// thread.
+  /// Shows another certificate of this node in connections made from now on; the others go on,
+  /// except those of peers in its [NodeIdentity#revocations]. Any thread.
   public void renew(NodeIdentity identity) {
     sockets.renew(identity);
   }

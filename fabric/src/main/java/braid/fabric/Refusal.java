@@ -1,5 +1,6 @@
 package braid.fabric;
 
+import braid.pki.Revocations;
 import braid.port.Failures;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
@@ -76,6 +77,8 @@ final class Refusal {
               "the peer's certificate is not valid yet ("
                   + e.getMessage()
                   + "): compare the nodes' clocks");
+      case Revocations.RevokedException _ ->
+          refused("the peer was removed from the cluster: it needs a new token to join again");
       case CertPathValidatorException e when e.getCause() == null -> unknownAuthority();
       case SignatureException _ -> unknownAuthority();
       default -> null;

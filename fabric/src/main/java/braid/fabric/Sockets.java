@@ -1,6 +1,8 @@
 package braid.fabric;
 
 import braid.pki.NodeIdentity;
+import braid.pki.Revocations;
+import braid.pki.SubjectNames;
 import braid.port.Threads;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -18,10 +20,12 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.uring.IoUringChannelOption;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.lang.foreign.MemorySegment;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
@@ -70,6 +74,9 @@ final class Sockets implements AutoCloseable {
 
   private static final long CLOSE_SECONDS = 1;
 
+  /// The peer's certificate; a channel that the worker has taken over has no TLS handler to ask.
+  private static final AttributeKey<X509Certificate> PEER = AttributeKey.valueOf("braid.peer");
+
   private final FabricSettings settings;
   private final Runnable wakeWorker;
   private final Landing landing;
@@ -91,6 +98,7 @@ final class Sockets implements AutoCloseable {
           Threads.factory("braid-handshake"));
 
   private volatile Tls tls;
+  private volatile Revocations revocations = Revocations.NONE;
   private final Listeners listeners;
 
   /// @param links through shared memory, null when there is none
@@ -119,9 +127,18 @@ final class Sockets implements AutoCloseable {
     return transport.kind();
   }
 
-  /// Connections made from now on use this one.
+  /// Connections made from now on use this one; those of peers that it refuses are closed.
   void renew(NodeIdentity identity) {
     tls = Tls.of(identity);
+    revocations = identity.revocations();
+    channels.forEach(this::closeIfRevoked);
+  }
+
+  private void closeIfRevoked(Channel channel) {
+    X509Certificate peer = channel.attr(PEER).get();
+    if (peer != null && revocations.covers(peer)) {
+      ChannelFuture _ = channel.close();
+    }
   }
 
   Listeners listeners() {
@@ -252,6 +269,17 @@ final class Sockets implements AutoCloseable {
     handler.setWrapDataSize(SocketPump.PIECE);
     handler.setHandshakeTimeout(settings.timing().handshake(), TimeUnit.NANOSECONDS);
     handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS);
+    var _ =
+        handler
+            .handshakeFuture()
+            .addListener(
+                done -> {
+                  if (done.isSuccess()) {
+                    SubjectNames.peer(handler.engine().getSession())
+                        .ifPresent(channel.attr(PEER)::set);
+                    closeIfRevoked(channel); // since the handshake began
+                  }
+                });
     channel.pipeline().addLast(handler, new SocketPump(owner, handover));
   }
 

@@ -7,8 +7,6 @@ import braid.port.Clock;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
-import java.security.cert.Certificate;
-import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Set;
 import javax.net.ssl.KeyManagerFactory;
@@ -61,13 +59,6 @@ record Tls(SslContext client, SslContext server) {
 
   /// The names in the peer's certificate, none if it has none.
   static Set<String> names(SSLSession session) {
-    try {
-      Certificate[] chain = session.getPeerCertificates();
-      return chain.length > 0 && chain[0] instanceof X509Certificate peer
-          ? SubjectNames.all(peer)
-          : Set.of();
-    } catch (SSLException e) {
-      return Set.of();
-    }
+    return SubjectNames.peer(session).map(SubjectNames::all).orElse(Set.of());
   }
 }

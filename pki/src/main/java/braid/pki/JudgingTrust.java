@@ -16,11 +16,14 @@ import org.jspecify.annotations.Nullable;
 /// connection often see only that it was closed.
 final class JudgingTrust extends X509ExtendedTrustManager {
   private final X509ExtendedTrustManager judge;
+  private final Revocations revocations;
   private final Consumer<RefusedPeer> refused;
 
   /// @param judge   decides
   /// @param refused called for each refusal, on the thread of the handshake
-  JudgingTrust(X509ExtendedTrustManager judge, Consumer<RefusedPeer> refused) {
+  JudgingTrust(
+      X509ExtendedTrustManager judge, Revocations revocations, Consumer<RefusedPeer> refused) {
+    this.revocations = revocations;
     this.judge = judge;
     this.refused = refused;
   }
@@ -73,6 +76,9 @@ final class JudgingTrust extends X509ExtendedTrustManager {
       throws CertificateException {
     try {
       judgement.pass();
+      if (revocations.covers(chain[0])) {
+        throw new Revocations.RevokedException();
+      }
     } catch (CertificateException e) {
       String host = socket == null ? "" : socket.getInetAddress().getHostAddress();
       refused.accept(new RefusedPeer(SubjectNames.common(chain[0]), host, reason(chain[0], e)));
@@ -82,6 +88,10 @@ final class JudgingTrust extends X509ExtendedTrustManager {
 
   private static String reason(X509Certificate theirs, CertificateException e) {
     for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+      if (cause instanceof Revocations.RevokedException) {
+        return "it was removed from the cluster. Run 'braid cluster leave --force' there; it can"
+            + " then join again with a new token";
+      }
       if (cause instanceof CertificateExpiredException) {
         return "its certificate expired at "
             + theirs.getNotAfter().toInstant()

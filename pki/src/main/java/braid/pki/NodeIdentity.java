@@ -35,9 +35,14 @@ public final class NodeIdentity {
   private final List<X509Certificate> chain;
   private final PrivateKey key;
   private final List<X509Certificate> authorities;
+  private final Revocations revocations;
 
   private NodeIdentity(
-      List<X509Certificate> chain, PrivateKey key, List<X509Certificate> authorities) {
+      List<X509Certificate> chain,
+      PrivateKey key,
+      List<X509Certificate> authorities,
+      Revocations revocations) {
+    this.revocations = revocations;
     this.chain = List.copyOf(chain);
     this.key = key;
     this.authorities = List.copyOf(authorities);
@@ -58,7 +63,7 @@ public final class NodeIdentity {
     checkNamed(where, own);
     checkSigned(files, chain, authorities, now);
     checkKey(files, own, key);
-    return new NodeIdentity(chain, key, authorities);
+    return new NodeIdentity(chain, key, authorities, Revocations.NONE);
   }
 
   /// The same for the node of a given name: the certificate must be its own.
@@ -97,6 +102,16 @@ public final class NodeIdentity {
               + " and the new one");
     }
     return next;
+  }
+
+  /// The same identity, whose TLS also refuses these certificates, in place of any before.
+  public NodeIdentity refusing(Revocations revoked) {
+    return new NodeIdentity(chain, key, authorities, revoked);
+  }
+
+  /// The certificates that its TLS refuses although an authority signed them.
+  public Revocations revocations() {
+    return revocations;
   }
 
   /// The node's name: the common name of its certificate.
@@ -171,7 +186,7 @@ public final class NodeIdentity {
       trust.init(believed);
       for (TrustManager manager : trust.getTrustManagers()) {
         if (manager instanceof X509ExtendedTrustManager judge) {
-          return new JudgingTrust(judge, refused);
+          return new JudgingTrust(judge, revocations, refused);
         }
       }
       throw new AssertionError("every JDK judges X.509 certificates");

@@ -1,16 +1,20 @@
 package braid.pki;
 
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import javax.naming.InvalidNameException;
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 
 /// The names that a certificate is for.
 public final class SubjectNames {
@@ -33,6 +37,18 @@ public final class SubjectNames {
       throw new AssertionError("the JDK writes names as RFC 2253 says", e);
     } catch (NamingException _) {
       return ""; // an attribute without a value
+    }
+  }
+
+  /// The certificate that the other end of a session showed; empty when it showed none.
+  public static Optional<X509Certificate> peer(SSLSession session) {
+    try {
+      Certificate[] chain = session.getPeerCertificates();
+      return chain.length > 0 && chain[0] instanceof X509Certificate peer
+          ? Optional.of(peer)
+          : Optional.empty();
+    } catch (SSLPeerUnverifiedException _) {
+      return Optional.empty();
     }
   }
 

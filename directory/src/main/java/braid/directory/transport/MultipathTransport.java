@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -106,6 +107,12 @@ public final class MultipathTransport extends TCP {
     setId(ClassConfigurator.getProtocolId(TCP.class));
     setExternalAddr(settings.identity().getAddress());
     setSocketFactory(new Sockets());
+  }
+
+  /// Sets what gets each socket after its TLS handshake, and may close it at any time.
+  public MultipathTransport onHandshake(Consumer<SSLSocket> listener) {
+    handshake.secured = listener;
+    return this;
   }
 
   private Entry own() {

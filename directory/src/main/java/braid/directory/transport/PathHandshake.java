@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -46,6 +47,9 @@ final class PathHandshake {
   private final Supplier<Entry> own;
   private final AddressBook book;
 
+  /// Gets each socket after its TLS handshake.
+  volatile Consumer<SSLSocket> secured = _ -> {};
+
   PathHandshake(Supplier<SSLContext> context, Supplier<Entry> own, AddressBook book) {
     this.context = context;
     this.own = own;
@@ -68,6 +72,7 @@ final class PathHandshake {
     secure.setSSLParameters(parameters);
     secure.setSoTimeout(STEP_MILLIS);
     secure.startHandshake();
+    secured.accept(secure);
     return secure;
   }
 

@@ -1,0 +1,289 @@
+package braid.directory;
+
+import braid.directory.DirectoryException.Reason;
+import braid.port.Clock;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
+
+/// An operator's changes to a running cluster: other voters, and the removal of a node.
+///
+/// Voters change one at a time through the log, new ones first, so that each step keeps a majority.
+/// A change that fails halfway leaves a working cluster, and the same call completes it.
+///
+/// **Thread**: any but the directory's; calls wait for other nodes, at most [#PATIENCE].
+public final class Membership {
+  /// Longest time of one change.
+  public static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private static final Duration POLL = Duration.ofMillis(50);
+  private static final Duration RESEND = Duration.ofSeconds(1);
+
+  /// What it needs of the directory; called on the directory's thread, except [#members].
+  interface Group {
+    ChannelMembers members();
+
+    /// Done when the leader has committed all that it had; fails without a majority.
+    CompletableFuture<?> barrier();
+
+    /// Revokes a node's certificates here, and tells the others.
+    void revoke(String node);
+
+    /// This node was removed.
+    boolean removed();
+  }
+
+  /// The result of a removal.
+  ///
+  /// @param present    the node was connected until now
+  /// @param uninformed present nodes that still accept its certificate: they are of an older
+  ///                   version, or did not answer
+  public record Removal(boolean present, List<String> uninformed) {
+    /// Copies the list.
+    public Removal {
+      uninformed = List.copyOf(uninformed);
+    }
+  }
+
+  private final ClusterSettings settings;
+  private final Clock clock;
+  private final DirectoryThread thread;
+  private final RosterKeeper keeper;
+  private final Group group;
+
+  Membership(
+      ClusterSettings settings,
+      Clock clock,
+      DirectoryThread thread,
+      RosterKeeper keeper,
+      Group group) {
+    this.settings = settings;
+    this.clock = clock;
+    this.thread = thread;
+    this.keeper = keeper;
+    this.group = group;
+  }
+
+  /// The voters and the removed nodes, as this node knows them; does not wait.
+  public Roster roster() {
+    return keeper.roster();
+  }
+
+  /// Makes these the voters.
+  ///
+  /// @param voters 1 to 9 nodes; new ones have to be present
+  /// @throws IllegalArgumentException when they are too few or too many, or one is unknown
+  /// @throws DirectoryException `NO_MAJORITY` when too few of the old or new voters are present or
+  ///     the time is over, `UNUSABLE` while a node of an older version is present
+  public void setVoters(Set<String> voters) throws InterruptedException {
+    change(voters, "", deadline());
+  }
+
+  /// @param leaving a node whose version does not matter
+  private void change(Set<String> voters, String leaving, long deadline)
+      throws InterruptedException {
+    Map<String, Boolean> present = group.members().present();
+    Set<String> before = roster().voters();
+    check(before, voters, present, leaving);
+    for (String voter : new TreeSet<>(voters)) {
+      step(voter, true, deadline);
+    }
+    // Absent ones first: they only make the majority harder to reach.
+    for (String voter :
+        before.stream().sorted(Comparator.comparing(present::containsKey)).toList()) {
+      if (!voters.contains(voter)) {
+        step(voter, false, deadline);
+      }
+    }
+  }
+
+  private static void check(
+      Set<String> before, Set<String> voters, Map<String, Boolean> present, String leaving) {
+    if (voters.isEmpty() || voters.size() > ClusterSettings.VOTERS_MAX) {
+      throw new IllegalArgumentException(
+          "%d voters. Name 1 to %d, best three or five"
+              .formatted(voters.size(), ClusterSettings.VOTERS_MAX));
+    }
+    for (String voter : voters) {
+      if (!present.containsKey(voter) && !before.contains(voter)) {
+        throw new IllegalArgumentException(
+            "node '%s' is not connected, so it cannot become a voter. Start it, or choose among %s"
+                .formatted(voter, words(present.keySet())));
+      }
+    }
+    List<String> older =
+        names(present, node -> !present.getOrDefault(node, true) && !node.equals(leaving));
+    if (!older.isEmpty()) {
+      throw new DirectoryException(
+          Reason.UNUSABLE,
+          "an older version of braid, which would go on counting the old voters, runs on %s. Upgrade it first"
+              .formatted(words(older)));
+    }
+    requireMajority(
+        before,
+        present,
+        "Start the others. If they are lost for good, write new 'members' on every host and restart"
+            + " all nodes");
+    requireMajority(voters, present, "Start the others, or leave them out");
+  }
+
+  private static void requireMajority(
+      Set<String> voters, Map<String, Boolean> present, String remedy) {
+    long there = voters.stream().filter(present::containsKey).count();
+    if (there <= voters.size() / 2) {
+      throw new DirectoryException(
+          Reason.NO_MAJORITY,
+          "no majority: %d of the voters %s connected. %s"
+              .formatted(there, words(voters) + (there == 1 ? " is" : " are"), remedy));
+    }
+  }
+
+  private void step(String voter, boolean add, long deadline) throws InterruptedException {
+    if (roster().voters().contains(voter) == add) {
+      return;
+    }
+    do {
+      requireTime(deadline);
+      group.members().request(voter, add);
+    } while (!await(() -> roster().voters().contains(voter) == add, after(RESEND)));
+    // A leader that removed itself is the only one to know, until the next has committed that.
+    while (!result(ask(() -> group.barrier().handle((_, failure) -> failure == null)))) {
+      requireTime(deadline);
+      pause();
+    }
+  }
+
+  private void requireTime(long deadline) {
+    if (clock.nanos() - deadline > 0) {
+      throw new DirectoryException(
+          Reason.NO_MAJORITY,
+          "the voters did not agree in %d s, and are %s now. See 'braid status', and try again"
+              .formatted(PATIENCE.toSeconds(), words(roster().voters())));
+    }
+  }
+
+  /// Takes a node's vote, revokes its certificates, and disconnects it. Nodes that are absent learn
+  /// of that when they return. Only the removal of a voter needs a majority.
+  ///
+  /// @param node any name, also this node's
+  /// @throws IllegalArgumentException when it is no name of a node
+  /// @throws DirectoryException as [#setVoters]; `UNUSABLE` for the only voter, without
+  ///     certificates, and when the removal could not be stored or, if of this node, told to
+  ///     another
+  public Removal remove(String node) throws InterruptedException {
+    long deadline = deadline();
+    boolean self = node.equals(settings.node());
+    if (self && ask(group::removed)) {
+      return new Removal(false, List.of());
+    }
+    Map<String, Boolean> present = group.members().present();
+    checkRemoval(node, present);
+    Set<String> voters = new TreeSet<>(roster().voters());
+    if (voters.remove(node)) {
+      change(voters, node, deadline);
+    }
+    ask(() -> {
+          group.revoke(node);
+          return keeper.unwritten();
+        })
+        .ifPresent(
+            why -> {
+              throw unusable(why + ". The node is refused for now; make room there");
+            });
+    Predicate<String> other = each -> !each.equals(node) && !each.equals(settings.node());
+    List<String> expected = names(present, other.and(each -> present.getOrDefault(each, false)));
+    boolean _ =
+        await(() -> keeper.informed().containsAll(expected), after(settings.timings().claim()));
+    Set<String> informed = ask(keeper::informed);
+    if (self && informed.isEmpty()) {
+      throw unusable("no other node has confirmed it. On another host: " + removeCommand(node));
+    }
+    return new Removal(
+        present.containsKey(node), names(present, other.and(each -> !informed.contains(each))));
+  }
+
+  private void checkRemoval(String node, Map<String, Boolean> present) throws InterruptedException {
+    if (!FileDirectory.NAME.matcher(node).matches()) {
+      throw new IllegalArgumentException(
+          "that is no name of a node. A name has 1 to 63 letters, digits, '.', '_' and '-'");
+    }
+    if (settings.identity() == null) {
+      throw unusable("a cluster without certificates cannot keep a node out");
+    }
+    if (ask(group::removed)) {
+      throw unusable("this node was removed from the cluster. Run this on another host");
+    }
+    if (roster().voters().equals(Set.of(node))) {
+      throw unusable(
+          "node %s is the only voter. Choose others first: braid cluster voters NODE..."
+              .formatted(node));
+    }
+    if (node.equals(settings.node()) && present.values().stream().filter(b -> b).count() < 2) {
+      throw unusable(
+          "no other node of this version is connected to take note. On another host: "
+              + removeCommand(node));
+    }
+  }
+
+  private static String removeCommand(String node) {
+    return "braid cluster remove " + node;
+  }
+
+  private static DirectoryException unusable(String message) {
+    return new DirectoryException(Reason.UNUSABLE, message);
+  }
+
+  private static List<String> names(Map<String, Boolean> present, Predicate<String> which) {
+    return present.keySet().stream().filter(which).sorted().toList();
+  }
+
+  private static String words(Collection<String> nodes) {
+    return String.join(", ", new TreeSet<>(nodes));
+  }
+
+  private long deadline() {
+    return after(PATIENCE);
+  }
+
+  private long after(Duration time) {
+    return clock.nanos() + time.toNanos();
+  }
+
+  /// @param done asked on the directory's thread
+  /// @return false when the time is over
+  private boolean await(Callable<Boolean> done, long until) throws InterruptedException {
+    while (!ask(done)) {
+      if (clock.nanos() - until > 0) {
+        return false;
+      }
+      pause();
+    }
+    return true;
+  }
+
+  private void pause() throws InterruptedException {
+    boolean _ = result(thread.timer(POLL));
+  }
+
+  private <T> T ask(Callable<T> question) throws InterruptedException {
+    return result(thread.call(question));
+  }
+
+  private static <T> T result(CompletableFuture<T> future) throws InterruptedException {
+    try {
+      return future.get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof DirectoryException known
+          ? known
+          : new DirectoryException(Reason.UNUSABLE, e.toString(), e);
+    }
+  }
+}
