@@ -96,6 +96,11 @@ class ReleasedUpgradeTest {
       start("braid", node, "--takeover");
       assertThat(old.get(NODES.indexOf(node)).end()).isZero();
       theClusterIsWhole();
+      RunningHost.Typed voters =
+          host.type("braid cluster voters a b --socket " + folder.resolve("a.control"));
+      boolean mixed = !node.equals(NODES.getLast());
+      assertThat(voters.end()).isEqualTo(mixed ? 1 : 0);
+      assertThat(voters.text()).contains(mixed ? "an older version" : "voters: a b");
     }
   }
 

@@ -83,6 +83,13 @@ public interface NodeControl {
   /// @throws RefusedException when something cannot be given; everything goes on here then
   void handOver(Path socket);
 
+  /// For changes to the whole cluster.
+  ///
+  /// @throws RefusedException when the node is in no cluster of several hosts
+  default ClusterControl cluster() {
+    throw ClusterControl.none();
+  }
+
   /// The node's events.
   EventHub events();
 

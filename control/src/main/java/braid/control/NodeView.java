@@ -193,11 +193,23 @@ public final class NodeView {
   /// @param reason  why it is stale
   /// @param version of the map
   /// @param nodes   the nodes it sees alive
+  /// @param voters  the nodes whose majority decides; empty unless the kind is `jgroups`
   public record Directory(
-      String kind, boolean stale, String reason, long version, List<String> nodes) {
-    /// Copies the list.
+      String kind,
+      boolean stale,
+      String reason,
+      long version,
+      List<String> nodes,
+      List<String> voters) {
+    /// Copies the lists.
     public Directory {
       nodes = List.copyOf(nodes);
+      voters = List.copyOf(voters);
+    }
+
+    /// One without voters.
+    public Directory(String kind, boolean stale, String reason, long version, List<String> nodes) {
+      this(kind, stale, reason, version, nodes, List.of());
     }
   }
 

@@ -31,6 +31,7 @@ final class Operations {
   private static final long DRAIN_MILLIS_MAX = 3_600_000;
   private static final long DRAIN_MILLIS = 10_000;
   private static final int PORTS_MAX = 16;
+  private static final int VOTERS_MAX = 9;
   private static final int CAPTURES_MAX = 8;
   private static final long LOOK_AGAIN_MILLIS = 100;
   private static final long RECORD_SECONDS_MAX = 600;
@@ -111,7 +112,20 @@ final class Operations {
     change("nic.resume", List.of("name"), args -> node.undrainNic(args.text("name")));
     change(
         "node.hand-over", List.of("socket"), args -> node.handOver(Path.of(args.text("socket"))));
+    clusterOperations();
     all.put("reload", new Operation(List.of(), true, args -> reload(), null));
+  }
+
+  private void clusterOperations() {
+    ask("cluster.voters", List.of(), args -> voters(node.cluster().voters()));
+    Answer set = args -> voters(node.cluster().setVoters(args.texts("nodes", VOTERS_MAX)));
+    all.put("cluster.set-voters", new Operation(List.of("nodes"), true, set, null));
+    Answer remove = args -> Json.of(node.cluster().remove(args.text("node")));
+    all.put("cluster.remove", new Operation(List.of("node"), true, remove, null));
+  }
+
+  private static JsonNode voters(List<String> names) {
+    return Json.object().set("voters", Json.of(names));
   }
 
   private void ask(String name, List<String> keys, Answer answer) {
@@ -149,7 +163,11 @@ final class Operations {
 
   /// How much longer than usual an answer may take, because the client asked to wait.
   static Duration longer(String name, Arguments args) {
-    return name.equals("nic.drain") ? Duration.ofMillis(patienceMillis(args)) : Duration.ZERO;
+    return switch (name) {
+      case "nic.drain" -> Duration.ofMillis(patienceMillis(args));
+      case "cluster.set-voters", "cluster.remove" -> ClusterControl.PATIENCE;
+      default -> Duration.ZERO;
+    };
   }
 
   private static long patienceMillis(Arguments args) {

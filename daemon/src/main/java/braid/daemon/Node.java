@@ -1,5 +1,6 @@
 package braid.daemon;
 
+import braid.control.ClusterControl;
 import braid.control.ControlClient;
 import braid.control.ControlServer;
 import braid.control.DropWatch;
@@ -263,6 +264,11 @@ public final class Node implements NodeControl, AutoCloseable {
     cluster.join(wanted.config());
     wiring.joined();
     publish();
+  }
+
+  @Override
+  public ClusterControl cluster() {
+    return cluster.control().orElseThrow(ClusterControl::none);
   }
 
   @Override

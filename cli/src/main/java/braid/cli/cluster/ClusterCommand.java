@@ -2,14 +2,18 @@ package braid.cli.cluster;
 
 import braid.cli.cluster.JoinListener.Host;
 import braid.cli.cluster.JoinListener.Joined;
+import braid.cli.operator.RemoveNodeCommand;
+import braid.cli.operator.VotersCommand;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.DirectorySpec;
 import braid.daemon.config.HostPort;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.config.NodeYaml;
+import braid.directory.Roster;
 import braid.pki.Certificates;
 import braid.pki.Identity;
 import braid.pki.PemFiles;
+import braid.pki.Revocations;
 import braid.pki.Validity;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
@@ -20,6 +24,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -30,13 +37,19 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// `braid cluster`: begins a cluster on this host, and lets others in.
+/// `braid cluster`: begins a cluster on this host, lets others in and out, and changes the voters.
 @Command(
     name = "cluster",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    description = "Begins a cluster, and lets other hosts join it.",
-    subcommands = {ClusterCommand.Init.class, ClusterCommand.Token.class},
+    description = "Begins a cluster, lets hosts join and leave, and chooses the voters.",
+    subcommands = {
+      ClusterCommand.Init.class,
+      ClusterCommand.Token.class,
+      VotersCommand.class,
+      RemoveNodeCommand.class,
+      LeaveCommand.class
+    },
     footer = {
       "",
       "Example, on the first host:",
@@ -53,7 +66,8 @@ public final class ClusterCommand implements Runnable {
   @Override
   public void run() {
     if (spec != null) {
-      throw new ParameterException(spec.commandLine(), "Missing command: init or token");
+      throw new ParameterException(
+          spec.commandLine(), "Missing command: init, token, voters, remove or leave");
     }
   }
 
@@ -160,7 +174,7 @@ public final class ClusterCommand implements Runnable {
             "this host's node is in no cluster of several hosts",
             "Begin one with 'braid cluster init'");
       }
-      Host host = new Host(authority(), folder(), directory.cluster(), directory.members());
+      Host host = host(node.node(), directory);
       InetSocketAddress at = new HostPort(fabric.host(), port).resolve();
       if (at.isUnresolved()) {
         throw new ConfigException(
@@ -182,6 +196,25 @@ public final class ClusterCommand implements Runnable {
         print(spec, said(joined));
         return joined.written() ? 0 : 1;
       }
+    }
+
+    /// The voters may have changed since the configuration was written, and nodes been removed.
+    private Host host(String node, DirectorySpec directory) {
+      Optional<Roster> roster =
+          Optional.ofNullable(directory.raft()).flatMap(raft -> Roster.read(raft, node));
+      Map<String, HostPort> voters = new TreeMap<>();
+      roster
+          .filter(one -> one.configured().equals(directory.members().keySet()))
+          .filter(one -> !one.voters().equals(one.configured()))
+          .map(Roster::addresses)
+          .orElse(Map.of())
+          .forEach((name, at) -> voters.put(name, new HostPort(at.host(), at.port())));
+      return new Host(
+          authority(),
+          folder(),
+          directory.cluster(),
+          voters.isEmpty() ? directory.members() : voters,
+          roster.map(Roster::revocations).orElse(Revocations.NONE));
     }
 
     private static String said(Joined joined) {

@@ -13,6 +13,7 @@ import braid.pki.JoinTls;
 import braid.pki.JoinToken;
 import braid.pki.PemFiles;
 import braid.pki.PkiException;
+import braid.pki.Revocations;
 import braid.pki.SigningRequest;
 import braid.pki.Validity;
 import braid.port.Failures;
@@ -63,7 +64,13 @@ final class JoinListener implements AutoCloseable {
   /// @param issued    folder with a certificate of each node: these names are taken
   /// @param cluster   its name
   /// @param members   of its directory
-  record Host(Identity authority, Path issued, String cluster, Map<String, HostPort> members) {}
+  /// @param removed   nodes whose names are free again
+  record Host(
+      Identity authority,
+      Path issued,
+      String cluster,
+      Map<String, HostPort> members,
+      Revocations removed) {}
 
   /// A host that has its certificate.
   ///
@@ -259,18 +266,27 @@ final class JoinListener implements AutoCloseable {
     String node = request.node();
     Certificates.checkNodeName(node);
     Path issued = PemFiles.certificate(host.issued, node);
-    if (host.members.containsKey(node) || Files.exists(issued)) {
+    boolean removed =
+        Files.exists(issued) && host.removed.covers(PemFiles.readCertificates(issued).getFirst());
+    if (host.members.containsKey(node) || (Files.exists(issued) && !removed)) {
       throw new PkiException(
           "node '" + node + "'",
           "is in the cluster already",
-          "Give this host another name with --node. If it replaces that node, first remove "
+          "Give this host another name with --node. If it replaces that node, first run 'braid"
+              + " cluster remove "
+              + node
+              + "' and make a new token, or remove "
               + issued
               + " on the host that made the token");
     }
     X509Certificate certificate =
         Certificates.issue(
-            host.authority, node, SigningRequest.provenKey(request.request()), validity(), random);
-    PemFiles.write(issued, certificate, false);
+            host.authority,
+            node,
+            SigningRequest.provenKey(request.request()),
+            host.removed.clear(node, validity()),
+            random);
+    PemFiles.write(issued, certificate, removed);
     return new Welcome(certificate, host.authority.certificate(), host.cluster, host.members);
   }
 

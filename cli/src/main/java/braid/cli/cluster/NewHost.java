@@ -203,9 +203,14 @@ final class NewHost {
             fabric.port(),
             fabric.port() + 1,
             String.join("\n  ", lines),
-            config.equals(HostOptions.CONFIG) && Files.exists(SERVICE)
-                ? "systemctl restart braid"
-                : "braid node --config " + config);
+            nextCommand(config));
+  }
+
+  /// What starts the node with this configuration.
+  static String nextCommand(Path config) {
+    return config.equals(HostOptions.CONFIG) && Files.exists(SERVICE)
+        ? "systemctl restart braid"
+        : "braid node --config " + config;
   }
 
   private String named(@Nullable String given) {

@@ -3,6 +3,7 @@ package braid.cli.operator;
 import braid.control.ControlClient;
 import braid.control.Json;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
@@ -25,8 +26,13 @@ final class Operator extends Printing {
 
   /// One question, one answer.
   JsonNode ask(String op, ObjectNode args) {
+    return ask(op, args, Duration.ZERO);
+  }
+
+  /// The same for one that may take `longer` than usual.
+  JsonNode ask(String op, ObjectNode args, Duration longer) {
     try (ControlClient client = connect()) {
-      return client.ask(op, args);
+      return client.ask(op, args, longer);
     }
   }
 

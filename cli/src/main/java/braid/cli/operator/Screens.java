@@ -41,6 +41,9 @@ final class Screens {
     head.row()
         .cell("directory")
         .cell(directory(directory), directory.stale() ? Mood.BAD : Mood.PLAIN);
+    if (!directory.voters().isEmpty()) {
+      head.row().cell("voters").cell(VotersCommand.summary(directory));
+    }
     if (!node.certificates().isEmpty()) {
       Instant expires = node.certificates().getFirst().expires();
       head.row().cell("certificate").cell("until " + LocalDate.ofInstant(expires, ZoneOffset.UTC));

@@ -16,6 +16,7 @@ import braid.pki.Identity;
 import braid.pki.JoinToken;
 import braid.pki.NodeIdentity;
 import braid.pki.PemFiles;
+import braid.pki.Revocations;
 import braid.pki.SigningRequest;
 import braid.pki.TlsFiles;
 import braid.pki.Validity;
@@ -65,7 +66,7 @@ class JoinListenerTest {
 
   private JoinListener listener(Identity authority) {
     return JoinListener.open(
-        new Host(authority, folder, "lab", MEMBERS),
+        new Host(authority, folder, "lab", MEMBERS, Revocations.NONE),
         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
         LIFE,
         InstantSource.system());

@@ -20,7 +20,7 @@ public final class Nodes {
   private static final int NODES_MAX = 4096;
 
   private final String own;
-  private final Set<String> configured;
+  private volatile Set<String> configured = Set.of();
   private final Map<String, Instant> seen = new TreeMap<>();
   private final Map<String, Instant> departed = new TreeMap<>();
 
@@ -28,8 +28,14 @@ public final class Nodes {
   /// @param configured nodes that the configuration names
   public Nodes(String own, Collection<String> configured) {
     this.own = own;
-    this.configured = new TreeSet<>(configured);
-    this.configured.remove(own);
+    expect(configured);
+  }
+
+  /// Sets the nodes that always have to be there, in place of those of the configuration.
+  public void expect(Collection<String> nodes) {
+    Set<String> others = new TreeSet<>(nodes);
+    others.remove(own);
+    configured = others;
   }
 
   /// The configuration names it.

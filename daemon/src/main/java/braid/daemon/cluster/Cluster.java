@@ -1,5 +1,6 @@
 package braid.daemon.cluster;
 
+import braid.control.ClusterControl;
 import braid.control.ClusterEvent;
 import braid.control.NodeView;
 import braid.control.health.Condition;
@@ -19,14 +20,17 @@ import braid.directory.Directory;
 import braid.directory.Endpoint;
 import braid.directory.FileDirectory;
 import braid.directory.JGroupsDirectory;
+import braid.directory.Membership;
 import braid.directory.NicMap;
 import braid.directory.NicRecord;
+import braid.directory.Roster;
 import braid.fabric.Fabric;
 import braid.fabric.FabricEvent;
 import braid.fabric.RemoteNic;
 import braid.fabric.Window;
 import braid.kernel.SocketFolder;
 import braid.pki.NodeIdentity;
+import braid.pki.Revocations;
 import braid.port.CapturePort;
 import braid.port.Clock;
 import braid.ssi.MemberConfig;
@@ -65,6 +69,11 @@ public final class Cluster implements AutoCloseable {
   private @Nullable Fabric fabric;
   private @Nullable Directory directory;
   private @Nullable AddressClaims claims;
+  private volatile @Nullable Membership membership;
+
+  /// What the fabric refuses.
+  private volatile Revocations revocations = Revocations.NONE;
+
   private final Nodes nodes;
 
   /// Names of members by their addresses.
@@ -116,6 +125,7 @@ public final class Cluster implements AutoCloseable {
               new Random(),
               this::fabricEvent);
       fabric = opened;
+      followRoster();
       addresses.listen(opened);
       threads.every(ADDRESSES_MILLIS, () -> followAddresses(opened));
       threads.every(CertificateWatch.LOOK_MILLIS, Objects.requireNonNull(certificates)::look);
@@ -143,6 +153,7 @@ public final class Cluster implements AutoCloseable {
                   addresses);
         };
     directory = joined;
+    membership = joined instanceof JGroupsDirectory group ? group.membership() : null;
     claims = new AddressClaims(threads, joined);
     threads.later(this::again); // the others wait for this node's addresses, if only none
     var _ = joined.watch(now -> threads.later(() -> told(now)));
@@ -181,11 +192,32 @@ public final class Cluster implements AutoCloseable {
 
   private void renewed(NodeIdentity identity) {
     if (fabric != null) {
-      fabric.renew(identity);
+      fabric.renew(identity.refusing(revocations));
     }
     if (directory != null) {
       directory.renew(identity);
     }
+  }
+
+  /// Expects the present voters, and keeps removed nodes out of the fabric.
+  private synchronized void followRoster() {
+    Membership group = membership;
+    Fabric open = fabric;
+    if (group == null || open == null) {
+      return;
+    }
+    Roster roster = group.roster();
+    nodes.expect(roster.voters());
+    if (!roster.revocations().equals(revocations)) {
+      roster.revocations().since(revocations).forEach(one -> nodes.departed(one, Instant.now()));
+      revocations = roster.revocations();
+      open.renew(identity().refusing(revocations));
+    }
+  }
+
+  /// For changes to the whole cluster; empty without voters. Any thread.
+  public Optional<ClusterControl> control() {
+    return Optional.ofNullable(membership).map(ClusterChanges::new);
   }
 
   /// On the worker.
@@ -389,8 +421,9 @@ public final class Cluster implements AutoCloseable {
     }
   }
 
-  /// Reconciles the directory with the attached guests.
+  /// Reconciles the directory with the attached guests, and the fabric with the roster.
   public void again() {
+    followRoster();
     if (claims != null) {
       claims.again();
       unclaimed = claims.unclaimed();

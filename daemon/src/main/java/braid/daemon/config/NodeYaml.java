@@ -95,7 +95,7 @@ public final class NodeYaml {
     }
   }
 
-  private static Written written(Path file, String text) {
+  static Written written(Path file, String text) {
     SourceLocations places = new SourceLocations(file.toString());
     NodeConfig config = new NodeYaml(file, text, places).parse();
     return new Written(NodeChecks.checked(config, places), places);

@@ -70,9 +70,9 @@ public final class OwnerGuard extends ThroughPort {
     return owners.stream().filter(owner -> !owner.node().equals(node)).mapToLong(Ownership::mac);
   }
 
-  /// A guard with these owners drops frames of `node` with the source `mac`.
-  public static boolean refuses(List<Ownership> owners, String node, long mac) {
-    return foreign(owners, node).anyMatch(each -> each == mac);
+  /// A guard with this map drops frames of `node` with the source `mac`.
+  public static boolean refuses(NicMap map, String node, long mac) {
+    return foreign(inForce(map, node), node).anyMatch(each -> each == mac);
   }
 
   @Override

@@ -314,7 +314,7 @@ public final class FrameTrace {
     long source = frame.mac(Ethernet.SOURCE);
     if (!member.connected()) {
       dropped(Place.NODE, name, "not-connected", "there is no session to it now");
-    } else if (OwnerGuard.refuses(cluster.map().owners(), cluster.node(), source)) {
+    } else if (OwnerGuard.refuses(cluster.map(), cluster.node(), source)) {
       String text = "it drops the frame: another node owns " + MacAddresses.text(source);
       dropped(Place.NODE, name, "not-owner", text);
     } else {

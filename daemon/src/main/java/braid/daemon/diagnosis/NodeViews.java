@@ -1,5 +1,6 @@
 package braid.daemon.diagnosis;
 
+import braid.control.ClusterControl;
 import braid.control.NodeView;
 import braid.control.NodeView.PortKind;
 import braid.control.Version;
@@ -104,7 +105,8 @@ public final class NodeViews {
         staleness != null,
         staleness == null ? "" : staleness.reason(),
         map.version(),
-        map.members());
+        map.members(),
+        cluster.control().map(ClusterControl::voters).orElse(List.of()));
   }
 
   private List<NodeView.Guest> guests() {
