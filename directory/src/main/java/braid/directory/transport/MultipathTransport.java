@@ -53,6 +53,7 @@ public final class MultipathTransport extends TCP {
   private static final long TICK_NANOS = 100_000_000;
   private static final long KEEPALIVE_NANOS = 2 * TICK_NANOS;
   private static final long SILENCE_NANOS = 6 * TICK_NANOS;
+  private static final long REPLACING_NANOS = 20 * TICK_NANOS;
   private static final byte MARK = (byte) 0xff;
   private static final int MARK_BYTES = 2;
 
@@ -91,8 +92,9 @@ public final class MultipathTransport extends TCP {
   /// Identities of the nodes that were found at configured addresses which are not theirs.
   private final Map<Address, Address> identities = new ConcurrentHashMap<>();
 
-  /// Nodes whose connection was closed here for a new one: no reason to suspect them.
-  private final Set<Address> replaced = ConcurrentHashMap.newKeySet();
+  /// Nodes to which a second connection was made, with the time of that. Either end may then close
+  /// the old one, or one of two new ones, which is no reason to suspect the node.
+  private final Map<Address, Long> replacing = new ConcurrentHashMap<>();
 
   private @Nullable Future<?> ticks;
   private volatile long tickedAt = Clock.SYSTEM.nanos();
@@ -261,6 +263,9 @@ public final class MultipathTransport extends TCP {
         return Optional.of(PathSocket.failed(plain, e));
       }
       PathSocket made = handshake.exchange(plain, secure);
+      if (made.peer != null && hasConnectionTo(identity(made))) {
+        replacing.put(identity(made), Clock.SYSTEM.nanos());
+      }
       if (PathHandshake.chosen(made)) {
         retireOlder(made);
       }
@@ -272,6 +277,10 @@ public final class MultipathTransport extends TCP {
       Util.close(plain);
       return Optional.empty();
     }
+  }
+
+  private boolean hasConnectionTo(Address node) {
+    return watched.stream().anyMatch(old -> !old.isClosed() && identity(old).equals(node));
   }
 
   /// JGroups would refuse the new connection for the old one. A young one stays: both nodes have
@@ -303,7 +312,7 @@ public final class MultipathTransport extends TCP {
 
   private void retire(PathSocket socket) {
     if (watched.remove(socket) && !socket.isClosed()) {
-      replaced.add(identity(socket));
+      replacing.put(identity(socket), Clock.SYSTEM.nanos());
       socket.close();
       srv.forAllConnections(
           (node, connection) -> {
@@ -316,7 +325,7 @@ public final class MultipathTransport extends TCP {
 
   @Override
   public void connectionClosed(Connection connection) {
-    if (!replaced.remove(connection.peerAddress())) {
+    if (!replacing.containsKey(connection.peerAddress())) {
       super.connectionClosed(connection);
     }
   }
@@ -328,6 +337,7 @@ public final class MultipathTransport extends TCP {
     listener.follow();
     Entry own = own();
     watched.removeIf(PathSocket::isClosed);
+    replacing.values().removeIf(since -> now - since > REPLACING_NANOS);
     for (PathSocket socket : watched) {
       Entry peer = socket.peer;
       boolean choice = own.addresses().size() > 1 || (peer != null && peer.addresses().size() > 1);

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
+import org.jgroups.Event;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
 import org.jgroups.Receiver;
@@ -36,6 +37,7 @@ import org.jgroups.protocols.TCPPING;
 import org.jgroups.protocols.UNICAST3;
 import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.protocols.pbcast.NAKACK2;
+import org.jgroups.stack.Protocol;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,6 +53,7 @@ class MultipathTransportTest {
 
   private final List<JChannel> channels = new ArrayList<>();
   private final List<Object> received = new CopyOnWriteArrayList<>();
+  private final List<Object> suspected = new CopyOnWriteArrayList<>();
   private volatile boolean silent;
   private volatile boolean narrow;
   private Identity authority;
@@ -102,6 +105,18 @@ class MultipathTransportTest {
     }
   }
 
+  /// Records whom the transport suspects.
+  private final class Suspicions extends Protocol {
+    @Override
+    public Object up(Event event) {
+      if (event.getType() == Event.SUSPECT) {
+        suspected.add(event.getArg());
+        return null;
+      }
+      return super.up(event);
+    }
+  }
+
   @BeforeEach
   void authority() throws IOException {
     authority = Certificates.authority("test", Validity.days(Instant.now(), 2), new SecureRandom());
@@ -133,11 +148,13 @@ class MultipathTransportTest {
                 folder.resolve(node + ".addresses"),
                 FaultySocket::new));
     transport.setBindAddress(addresses.getFirst()).setBindPort(port).setPortRange(0);
+    transport.enableSuspectEvents(true);
     TCPPING search = new TCPPING();
     search.setInitialHosts(List.of(new InetSocketAddress("127.0.1.1", port)));
     JChannel channel =
         new JChannel(
             transport,
+            new Suspicions(),
             search,
             new NAKACK2().useMcastXmit(false),
             new UNICAST3(),
@@ -168,6 +185,7 @@ class MultipathTransportTest {
 
     await().atMost(LONG).until(() -> received.size() == 20);
     assertThat(received).isEqualTo(IntStream.range(0, 20).boxed().toList());
+    assertThat(suspected).as("a connection that is replaced is no sign of a death").isEmpty();
   }
 
   @Test
