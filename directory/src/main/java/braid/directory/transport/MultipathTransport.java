@@ -342,14 +342,11 @@ public final class MultipathTransport extends TCP {
       Entry peer = socket.peer;
       boolean choice = own.addresses().size() > 1 || (peer != null && peer.addresses().size() > 1);
       boolean news = !own.equals(socket.told);
-      if (stalled) {
-        socket.readAt = now;
-      }
       if ((news || (choice && now - socket.writtenAt >= KEEPALIVE_NANOS))
           && socket.writing.compareAndSet(false, true)) {
         Thread _ = Threads.task("braid-directory-keepalive", () -> keepalive(socket, own));
       }
-      if (choice && isSilent(socket, now) && now >= socket.retryAt) {
+      if (choice && !stalled && isSilent(socket, now) && now >= socket.retryAt) {
         socket.retryAt = now + SILENCE_NANOS;
         Thread _ = Threads.task("braid-directory-dial", () -> connect(identity(socket), socket));
       }
