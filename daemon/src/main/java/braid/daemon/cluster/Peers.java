@@ -118,6 +118,9 @@ public final class Peers implements FabricListener {
             session(event), new Known(event, before.since, date.instant(), Instant.MIN, false));
         return false;
       }
+      if (before != null && hidesPath(event, before)) {
+        return true;
+      }
       Instant now = date.instant();
       if (ended(event)) {
         sessions.remove(session(event));
@@ -129,6 +132,15 @@ public final class Peers implements FabricListener {
       }
       return true;
     }
+  }
+
+  /// The sessions in both directions share an entry when both nodes use the same names. Only the
+  /// one that we dialled knows its path.
+  private static boolean hidesPath(FabricEvent event, Known before) {
+    return event.kind() == FabricEvent.Kind.CONNECTED
+        && event.address() == null
+        && before.connected()
+        && before.event.address() != null;
   }
 
   private boolean full(FabricEvent event, boolean now) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.entry;
 import braid.control.EventHub;
 import braid.control.NodeView;
 import braid.fabric.FabricEvent;
+import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.time.InstantSource;
 import org.junit.jupiter.api.AfterEach;
@@ -60,6 +61,14 @@ class PeersTest {
         .singleElement()
         .extracting(NodeView.Peer::address)
         .isEqualTo("10.0.0.2:7440 (shm)");
+  }
+
+  @Test
+  void theAddressIsThatOfThePathInUse() {
+    InetSocketAddress path = new InetSocketAddress("10.1.0.2", 7440);
+    peers.event(new FabricEvent(FabricEvent.Kind.CONNECTED, "b", "all", "b0", "", false, path));
+    event(FabricEvent.Kind.CONNECTED, "the session in the other direction");
+    assertThat(peers.view()).extracting(NodeView.Peer::address).containsExactly("10.1.0.2:7440");
   }
 
   @Test
