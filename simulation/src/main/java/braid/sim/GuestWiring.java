@@ -68,14 +68,20 @@ final class GuestWiring implements BondListener {
     String node = Plan.node(nic.index());
     RemoteNic remote = new RemoteNic(node, nic.name(), InetSocketAddress.createUnresolved(node, 1));
     FabricPort port =
-        FabricPort.dialing(
+        FabricPort.multipath(
             bond.name(),
             remote,
             process.environment(),
             process.arena().allocate(world.plan().window().memoryBytes(), 64),
-            world.network().dialer(process));
+            world.dialer(process));
+    port.paths(world.pathsTo(node));
     remotes.add(port);
     return port;
+  }
+
+  /// The sessions to other nodes' NICs.
+  List<FabricPort> remotes() {
+    return remotes;
   }
 
   Bond bond() {

@@ -3,7 +3,7 @@ package braid.sim;
 import braid.fabric.CloseReason;
 import braid.fabric.Dialer;
 import braid.fabric.FabricEvent;
-import braid.fabric.FabricPort;
+import braid.fabric.PathDialer;
 import braid.fabric.RemoteNic;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -115,10 +115,15 @@ final class Network {
 
   /// How a process makes connections.
   Dialer dialer(FabricEnd from) {
-    return (remote, port) -> time.after(latency() * 3, () -> connect(from, remote, port));
+    return (remote, port) -> dial(from, remote, port);
   }
 
-  private void connect(FabricEnd from, RemoteNic remote, FabricPort port) {
+  /// Begins one attempt to connect.
+  void dial(FabricEnd from, RemoteNic remote, PathDialer.Outcome outcome) {
+    time.after(latency() * 3, () -> connect(from, remote, outcome));
+  }
+
+  private void connect(FabricEnd from, RemoteNic remote, PathDialer.Outcome port) {
     Host caller = from.host();
     if (caller.dead()) {
       return;

@@ -67,7 +67,7 @@ final class NodeProcess implements SessionHandler, FabricEnd {
     host.add(new Cable(nicSwitch.uplink(), nicPort));
     sessions.serve(nic.name(), this);
     host.add(sessions);
-    world.network().register(this);
+    world.networks().forEach(network -> network.register(this));
     host.submit(() -> carrier(nic.carrier()));
     Vm guest = world.guestOf(index);
     if (guest != null) {

@@ -33,6 +33,9 @@ public final class Simulation {
   private static final long SETTLE = 30 * MS;
   private static final long GAP_MAX = 150 * MS;
 
+  /// A [PathRun] takes about as long as the rest, so only every so many seeds have one.
+  private static final int PATHS_EVERY = 4;
+
   private final long seed;
   private final Plan plan;
   private final RandomGenerator random;
@@ -108,6 +111,9 @@ public final class Simulation {
       converge();
       quiet();
       world.close();
+      if (seed % PATHS_EVERY == 0) {
+        PathRun.run(stream(seed, 41));
+      }
       OwnershipRun.run(stream(seed, 40));
     } catch (RuntimeException | AssertionError e) {
       throw new Failure(

@@ -1,11 +1,15 @@
 package braid.sim;
 
 import braid.fabric.FabricEvent;
+import braid.fabric.FabricPath;
+import braid.fabric.PathDialer;
+import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Everything in one run: nodes, their NICs, the networks, the guests.
@@ -16,7 +20,7 @@ final class World {
   private final Plan plan;
   private final RandomGenerator random;
   private final EventQueue time = new EventQueue();
-  private final Network network;
+  private final List<Network> networks;
   private final SimLan lan;
   private final Ledgers ledgers = new Ledgers();
   private final List<SimNic> nics = new ArrayList<>();
@@ -26,9 +30,14 @@ final class World {
   private final Deque<String> story = new ArrayDeque<>();
 
   World(Plan plan, RandomGenerator random) {
+    this(plan, random, 1);
+  }
+
+  /// @param networks how many join the nodes
+  World(Plan plan, RandomGenerator random, int networks) {
     this.plan = plan;
     this.random = random;
-    this.network = new Network(time, random);
+    this.networks = IntStream.range(0, networks).mapToObj(_ -> new Network(time, random)).toList();
     this.lan = new SimLan(time, random);
     for (int i = 0; i < Plan.NODES; i++) {
       nics.add(new SimNic(Plan.nic(i), i, time, lan));
@@ -55,8 +64,32 @@ final class World {
     return time;
   }
 
+  /// The first network between the nodes.
   Network network() {
-    return network;
+    return networks.getFirst();
+  }
+
+  List<Network> networks() {
+    return networks;
+  }
+
+  /// The paths to a node, one on each network, the first best.
+  List<FabricPath> pathsTo(String node) {
+    return IntStream.range(0, networks.size())
+        .mapToObj(
+            i -> new FabricPath(InetSocketAddress.createUnresolved(node, 1 + i), "net" + i, i))
+        .toList();
+  }
+
+  /// The index of the network with an address of [#pathsTo].
+  static int networkOf(InetSocketAddress address) {
+    return address.getPort() - 1;
+  }
+
+  /// How a process makes connections, on the network of each address.
+  PathDialer dialer(FabricEnd from) {
+    return (remote, outcome) ->
+        networks.get(networkOf(remote.address())).dial(from, remote, outcome);
   }
 
   Ledgers book() {

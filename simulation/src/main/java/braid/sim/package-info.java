@@ -8,6 +8,8 @@
 /// **Ownership** of guests' addresses has a run of its own in each seed, in seconds instead of
 /// milliseconds: [OwnershipRun] (the faults and the rules), [OwnerNode], [OwnerGroup].
 ///
+/// **Paths**: every fourth seed also has a [PathRun], with three networks between the nodes.
+///
 /// **Large clusters**: [LargeClusterRun] (the faults and the rules), [LargeCluster], [ClusterNode].
 /// The directory's map, its messages and the choice of members are real too. The group
 /// communication is not, because the threads of JGroups cannot run in virtual time: [SimGroup]
