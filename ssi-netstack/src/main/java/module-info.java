@@ -10,6 +10,8 @@ module braid.ssi {
   exports braid.ssi.beacon to
       braid.daemon,
       braid.sim;
+  exports braid.ssi.guard to
+      braid.daemon;
   exports braid.ssi.lacp;
   exports braid.ssi.monitor;
   exports braid.ssi.station to

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.daemon.config.GuestSpec;
 import braid.daemon.datapath.OwnerGuard;
-import braid.daemon.datapath.SourceLock;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.runtime.LinkWatch;
 import braid.daemon.runtime.SwitchUsers;
@@ -25,8 +24,6 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +31,6 @@ import org.junit.jupiter.api.Test;
 class PortsInsideTest {
   private static final long OURS = 0x02_00_00_00_00_01L;
   private static final long THEIRS = 0x02_00_00_00_00_02L;
-  private static final long BROADCAST = 0xffff_ffff_ffffL;
 
   private final FramePool pool =
       new FramePool(Arena.ofAuto().allocate(FramePool.bytesFor(64, 256), 64), 256, 0);
@@ -105,41 +101,6 @@ class PortsInsideTest {
     guard.owners(List.of(new Ownership(OURS, "b", 9)));
     arrives(OURS);
     assertThat(sources(frames, guard.receive(frames, 32))).containsExactly(OURS);
-  }
-
-  @Test
-  void theFirstStationsAddressIsLearnedOnceUntilItIsOpenAgain() {
-    List<Long> learned = new ArrayList<>();
-    SourceLock lock = new SourceLock(pipe, () -> false, learned::add, () -> learned.add(0L));
-    Frame[] frames = new Frame[32];
-    arrives(BROADCAST);
-    arrives(OURS);
-    arrives(THEIRS);
-    assertThat(sources(frames, lock.receive(frames, 32))).hasSize(3);
-    assertThat(learned).containsExactly(OURS);
-    lock.open();
-    arrives(THEIRS);
-    assertThat(sources(frames, lock.receive(frames, 32))).containsExactly(THEIRS);
-    assertThat(learned).containsExactly(OURS, THEIRS);
-  }
-
-  @Test
-  void aGuestWithABondOfItsOwnIsHeldToNoneThoughAProbeCameFirst() {
-    List<Long> learned = new ArrayList<>();
-    AtomicInteger released = new AtomicInteger();
-    AtomicBoolean bonds = new AtomicBoolean();
-    SourceLock lock = new SourceLock(pipe, bonds::get, learned::add, released::incrementAndGet);
-    Frame[] frames = new Frame[32];
-    arrives(THEIRS);
-    assertThat(sources(frames, lock.receive(frames, 32))).containsExactly(THEIRS);
-    assertThat(learned).containsExactly(THEIRS);
-    bonds.set(true);
-    for (int i = 0; i < 3; i++) {
-      arrives(OURS);
-      assertThat(sources(frames, lock.receive(frames, 32))).containsExactly(OURS);
-    }
-    assertThat(learned).as("nothing more").containsExactly(THEIRS);
-    assertThat(released).hasValue(1);
   }
 
   @Test

@@ -4,6 +4,8 @@ import braid.port.Counter;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.FramePool;
+import braid.ssi.vswitch.PortHooks;
+import braid.ssi.vswitch.Switch;
 import braid.ssi.wire.LocalAddresses;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -157,6 +159,9 @@ final class BondReceiver {
       } else if (sharesMacs(member) && hosts.contains(frame.mac(Ethernet.SOURCE))) {
         repair.cameBack(frame, member, now);
       }
+      if (refusal == counters.dropOwn) {
+        reportRival(frame, member, now);
+      }
       return false;
     }
     stations.snooper.received(frame);
@@ -165,6 +170,17 @@ final class BondReceiver {
       return false;
     }
     return true;
+  }
+
+  /// A station of the LAN may be sending from a guest's address. Multicast shows that only where it
+  /// cannot be one of our own announcements.
+  private void reportRival(Frame frame, Member member, long now) {
+    boolean unicast = !Ethernet.group(frame.mac(Ethernet.DESTINATION));
+    if (hosts instanceof Switch hub
+        && hub.contains(frame.mac(Ethernet.SOURCE))
+        && (unicast || echoNanos(member, now) == 0)) {
+      PortHooks.observed(hub, frame);
+    }
   }
 
   /// The counter of the reason why data that came by `member` is not for the host, null when it is.

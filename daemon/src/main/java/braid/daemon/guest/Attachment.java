@@ -26,6 +26,10 @@ sealed interface Attachment permits VhostAttachment {
   /// Identifies the present connection: each has another number, and 0 stands for none.
   long connection();
 
+  /// Identifies the virtual machine, whose other devices have the same number; 0 when that is not
+  /// known. Any thread.
+  int machine();
+
   /// Drops frames that the guest has sent and [#port] has not returned yet.
   void discard();
 

@@ -5,7 +5,6 @@ import braid.control.NodeEvent;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.config.MacAddresses;
-import braid.daemon.datapath.SourceLock;
 import braid.daemon.host.SocketReach;
 import braid.daemon.runtime.ClosingStack;
 import braid.daemon.runtime.ControlFrames;
@@ -13,17 +12,23 @@ import braid.daemon.runtime.CounterText;
 import braid.daemon.runtime.LinkWatch;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.SwitchUsers;
+import braid.kernel.net.LoopProbe;
 import braid.nic.KernelPort;
 import braid.port.Cable;
 import braid.port.CapturePort;
+import braid.port.Clock;
 import braid.port.Counter;
 import braid.port.Failures;
 import braid.port.FaultyPort;
 import braid.port.FramePool;
 import braid.port.LinkState;
 import braid.port.Port;
+import braid.ssi.guard.AddressConflict;
+import braid.ssi.guard.GuardPort;
+import braid.ssi.guard.SourceAddresses;
 import braid.ssi.monitor.Continuity;
 import braid.ssi.monitor.MepPort;
+import braid.ssi.vswitch.PortHooks;
 import braid.ssi.vswitch.RateLimit;
 import braid.ssi.vswitch.SwitchPortConfig;
 import java.io.IOException;
@@ -33,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,7 +47,7 @@ import org.slf4j.LoggerFactory;
 /// A guest in the running wiring: its [Attachment], and the way to the bond or NIC behind it.
 ///
 /// ```
-///   Attachment ── MepPort ── (FaultyPort) ── SourceLock ── CapturePort ── Cable ── SwitchPort
+///   Attachment ── MepPort ── (FaultyPort) ── CapturePort ── Cable ── GuardPort ── SwitchPort
 /// ```
 ///
 /// **Thread**: the control thread, except methods marked as the worker's.
@@ -57,12 +63,19 @@ public final class GuestUnit {
   private final ClosingStack undo = new ClosingStack(LOG);
   private final Attachment attachment;
   private final MepPort mep;
-  private final SourceLock lock;
+  private final SourceAddresses addresses;
   private final CapturePort point;
   private final LinkWatch watch;
   private final BiConsumer<GuestUnit, Boolean> attached;
+
+  /// A call of [#settle] is queued. One at most, because a guest can cause them at any rate.
+  private final AtomicBoolean unsettled = new AtomicBoolean();
+
   private volatile GuestSpec spec;
   private volatile String refusal = "";
+
+  /// Why it got no address from its frames; empty otherwise.
+  private volatile String conflict = "";
 
   /// The connection in which it was refused.
   private long refusedIn;
@@ -70,8 +83,16 @@ public final class GuestUnit {
   /// The guest's address, configured or learned; 0 while unknown.
   private volatile long address;
 
+  /// The address that `attached` was told of; 0 for none.
+  private long reported;
+
+  private boolean closed;
   private SwitchUsers users;
   private @Nullable Cable cable;
+  private @Nullable GuardPort guard;
+
+  /// The debt of its rate limit when it was unplugged, see [PortHooks]; the worker's.
+  private long paidUntil = Long.MIN_VALUE;
 
   private GuestUnit(
       NodeThreads threads,
@@ -92,16 +113,29 @@ public final class GuestUnit {
     Port port = attachment.port();
     ControlFrames control = ControlFrames.of(CONTROL_FRAMES);
     undo.own(() -> control.retire(threads));
-    this.mep =
-        new MepPort(
-            port,
-            Continuity.NODE,
-            MacAddresses.of(node + "/" + spec.name() + "@" + spec.behind()),
-            control.pool(),
-            threads.clock());
-    this.lock = new SourceLock(wrapped(mep), mep::speaking, this::learned, this::released);
-    this.point = new CapturePort(lock);
+    long own = MacAddresses.of(node + "/" + spec.name() + "@" + spec.behind());
+    this.mep = new MepPort(port, Continuity.NODE, own, control.pool(), threads.clock());
+    this.addresses =
+        new SourceAddresses(threads.addresses(), new AddressUser(), spec.deviceMac(node), own);
+    this.point = new CapturePort(wrapped(mep));
     this.watch = new LinkWatch(port, this::deviceChanged);
+  }
+
+  private final class AddressUser implements SourceAddresses.Guest {
+    @Override
+    public boolean bonds() {
+      return mep.speaking();
+    }
+
+    @Override
+    public int machine() {
+      return attachment.machine();
+    }
+
+    @Override
+    public void changed() {
+      settleSoon();
+    }
   }
 
   /// A guest with a continuity check learns of the link from that, sooner than from a closed
@@ -112,7 +146,7 @@ public final class GuestUnit {
 
   /// On a worker: the guest's driver may change its address to that.
   private boolean mayTake(long mac) {
-    return endOf(spec, address).allows(mac);
+    return addresses.settings().allows(mac);
   }
 
   /// Makes the device and connects it; front-ends cannot connect yet.
@@ -132,8 +166,13 @@ public final class GuestUnit {
     GuestUnit unit = new GuestUnit(threads, from, node, spec, users, attached);
     try {
       unit.record();
+      unit.configure(spec);
       unit.plugIn();
-      threads.run(() -> threads.worker().add(unit.watch));
+      threads.run(
+          () -> {
+            threads.addresses().add(unit.addresses);
+            threads.worker().add(unit.watch);
+          });
     } catch (RuntimeException e) {
       unit.attachment.close();
       unit.undo.close();
@@ -193,17 +232,28 @@ public final class GuestUnit {
     return spec.name() + "@" + spec.behind().name();
   }
 
+  private void configure(GuestSpec next) {
+    SwitchPortConfig end = endOf(next, next.learns() ? 0 : next.deviceMac(node));
+    changeSwitch(() -> addresses.configure(end, next.learns()));
+  }
+
   private void plugIn() {
     SwitchUsers into = users;
+    changeSwitch(
+        () -> {
+          Port end = into.plug(endName(), addresses.settings(), this::linkChanged);
+          into.hub().occupied(endName(), ready());
+          PortHooks.oweUntil(end, paidUntil);
+          Clock clock = threads.clock();
+          guard = new GuardPort(end, into.lan(clock), addresses, LoopProbe.GROUP, clock);
+          cable = new Cable(point, guard);
+          threads.worker().add(cable);
+        });
+  }
+
+  private void changeSwitch(Runnable change) {
     try {
-      threads.run(
-          () -> {
-            SwitchPortConfig end = endOf(spec, address);
-            Cable made = new Cable(point, into.plug(endName(), end, this::linkChanged));
-            into.hub().occupied(endName(), ready());
-            threads.worker().add(made);
-            cable = made;
-          });
+      threads.run(change::run);
     } catch (IllegalArgumentException e) {
       throw new ConfigException(spec.toString(), String.valueOf(e.getMessage()), "Change one");
     }
@@ -220,15 +270,16 @@ public final class GuestUnit {
   }
 
   private void unplug() {
-    Cable old = cable;
-    cable = null;
-    if (old == null) {
-      return;
-    }
     threads.run(
         () -> {
-          threads.worker().remove(old);
-          users.unplug(endName());
+          if (cable != null && guard != null) {
+            threads.worker().remove(cable);
+            guard.close();
+            paidUntil = PortHooks.paidUntil(guard.inner());
+            users.unplug(endName());
+          }
+          cable = null;
+          guard = null;
         });
   }
 
@@ -248,39 +299,6 @@ public final class GuestUnit {
     return end.vlan(spec.vlan()).trunk(spec.vlan() == 0).limits(sending, RateLimit.NONE);
   }
 
-  /// On the worker: the first address that a guest without a configured one uses.
-  private boolean learned(long mac) {
-    if (spec.learns()) {
-      learnedNow(mac);
-    }
-    return true;
-  }
-
-  private void learnedNow(long mac) {
-    try {
-      users.hub().configure(endName(), endOf(spec, mac));
-    } catch (IllegalArgumentException e) {
-      threads.later(() -> refuse("its address is another guest's of this node: " + e.getMessage()));
-      return;
-    }
-    address = mac;
-    threads.later(() -> attached.accept(this, true));
-  }
-
-  /// On the worker: the guest has a bond of its own (`braid guest`), so the learned address
-  /// means nothing.
-  private void released() {
-    if (spec.learns()) {
-      forgetAddress();
-      threads.later(() -> attached.accept(this, false));
-    }
-  }
-
-  private void forgetAddress() {
-    users.hub().configure(endName(), endOf(spec, 0));
-    address = 0;
-  }
-
   /// On the worker: the link behind changed.
   private void linkChanged(LinkState state) {
     // The guest's own continuity check first, because it is the fastest way.
@@ -296,10 +314,10 @@ public final class GuestUnit {
   private void deviceChanged(LinkState state) {
     boolean up = state.up();
     users.hub().occupied(endName(), up);
-    if (!up && spec.learns()) {
-      // Another guest may follow.
-      lock.open();
-      users.hub().configure(endName(), endOf(spec, 0));
+    // A refused driver may only have reacted to its link going down: only another front-end can
+    // bring another guest.
+    if (!up && !refused()) {
+      addresses.forget();
     }
     threads
         .events()
@@ -307,50 +325,76 @@ public final class GuestUnit {
             up
                 ? new NodeEvent.GuestAttached(spec.name())
                 : new NodeEvent.GuestDetached(spec.name(), "the driver or its front-end left"));
-    threads.later(() -> driver(up));
+    settleSoon();
   }
 
-  private void driver(boolean up) {
-    settle();
-    // A refused driver may only have reacted to its link going down: only another front-end can
-    // bring another guest.
-    if (!up && !refused()) {
-      left();
-    } else if (up && address != 0) {
+  private void settleSoon() {
+    if (unsettled.compareAndSet(false, true)) {
+      threads.later(this::settle);
+    }
+  }
+
+  /// What the worker knows of the guest.
+  private record Seen(boolean ready, long learned, String conflict) {}
+
+  /// Follows what has happened on the worker: reports the guest's address, and ends the refusal of
+  /// a guest whose front-end is gone. Also called periodically, because the front-end may go long
+  /// after the driver.
+  public void settle() {
+    unsettled.set(false);
+    if (closed || (refused() && refusedIn != 0 && attachment.connection() == refusedIn)) {
+      return;
+    }
+    if (refused()) {
+      threads.run(addresses::forget);
+      report(0);
+      refuse("");
+    }
+    Seen seen = threads.call(() -> new Seen(ready(), addresses.address(), conflictText()));
+    address = spec.learns() ? seen.learned : spec.deviceMac(node);
+    report(seen.ready ? address : 0);
+    if (!seen.conflict.isEmpty() && !seen.conflict.equals(conflict)) {
+      threads.events().publish(new NodeEvent.GuestRefused(spec.name(), seen.conflict));
+    }
+    conflict = seen.conflict;
+  }
+
+  private void report(long mac) {
+    if (reported != 0 && reported != mac) {
+      reported = 0;
+      attached.accept(this, false);
+    }
+    if (reported != mac) {
+      reported = mac;
       attached.accept(this, true);
     }
   }
 
-  private void left() {
-    attached.accept(this, false);
-    refuse("");
-    address = spec.learns() ? 0 : spec.deviceMac(node);
-  }
-
-  /// Ends the refusal of a guest whose front-end is gone; also called periodically, because the
-  /// front-end may go long after the driver.
-  public void settle() {
-    if (refused() && (refusedIn == 0 || attachment.connection() != refusedIn)) {
-      left();
-    }
+  private String conflictText() {
+    AddressConflict why = addresses.conflict();
+    return why == null
+        ? ""
+        : "MAC address %s belongs to %s. Give the guest another one, or set its 'mac' to this one"
+            .formatted(MacAddresses.text(addresses.refused()), why.owner());
   }
 
   /// Applies the next configuration while the guest goes on: only parts outside the device may
   /// differ ([GuestSpec#sameDevice]).
   public void rewire(GuestSpec next, SwitchUsers other) {
     attachment.reconfigure(next);
-    if (!next.equals(spec) && next.access(spec.access()).equals(spec)) {
-      spec = next;
-      return;
+    Optional<byte[]> stations = Optional.empty();
+    if (other != users) {
+      stations = saveStations();
+      unplug();
     }
-    Optional<byte[]> stations = saveStations();
-    unplug();
+    configure(next);
     spec = next;
     users = other;
-    if (!refused()) {
+    if (cable == null && !refused()) {
       plugIn();
       stations.ifPresent(this::restoreStations);
     }
+    settleSoon();
   }
 
   /// What its switch knows of the stations behind it; empty while it is kept off the network.
@@ -412,7 +456,7 @@ public final class GuestUnit {
 
   /// Why it is kept off the network, empty when it is not; any thread.
   public String refusal() {
-    return refusal;
+    return refused() ? refusal : conflict;
   }
 
   /// The guest's address, 0 while it is not known; any thread.
@@ -454,9 +498,14 @@ public final class GuestUnit {
 
   /// Ends its session and removes it.
   public void close() {
+    closed = true;
     unplug();
     attachment.close();
-    threads.run(() -> threads.worker().remove(watch));
+    threads.run(
+        () -> {
+          threads.worker().remove(watch);
+          threads.addresses().remove(addresses);
+        });
     undo.close();
   }
 

@@ -118,6 +118,13 @@ public final class VhostAttachment implements Attachment {
     return server.connected() ? server.sessions() : 0;
   }
 
+  /// The front-end's process. A socket that the node connects to may have been made by the
+  /// manager of all machines, whose process the kernel then names.
+  @Override
+  public int machine() {
+    return spec.mode() == GuestSpec.Mode.SERVER ? server.frontEndProcess() : 0;
+  }
+
   @Override
   public void discard() {
     device.forget();

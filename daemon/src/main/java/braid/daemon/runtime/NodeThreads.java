@@ -3,6 +3,7 @@ package braid.daemon.runtime;
 import braid.control.EventHub;
 import braid.control.RefusedException;
 import braid.daemon.config.ConfigException;
+import braid.host.GuestPool;
 import braid.host.SpreadDevice;
 import braid.host.VhostNetDevice;
 import braid.kernel.LinuxException;
@@ -14,6 +15,7 @@ import braid.port.Port;
 import braid.port.ThreadPipe;
 import braid.port.Threads;
 import braid.port.Worker;
+import braid.ssi.guard.NodeAddresses;
 import braid.ssi.monitor.TargetWatch;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -62,6 +64,7 @@ public final class NodeThreads implements AutoCloseable {
   private final ScheduledThreadPoolExecutor control;
   private final List<Retired> retired = new ArrayList<>();
   private final TargetWatch targets = new TargetWatch();
+  private final NodeAddresses addresses = new NodeAddresses();
   private volatile Runnable failed = () -> {};
 
   /// Threads that have not started.
@@ -70,9 +73,12 @@ public final class NodeThreads implements AutoCloseable {
   /// @param spinMicros how long a worker looks again before it sleeps
   public NodeThreads(int count, int spinMicros, EventHub events) {
     this.events = events;
-    long heap = Runtime.getRuntime().maxMemory() / count;
+    List<GuestPool> pools =
+        GuestPool.forWorkers(Math.max(1, count - 1), Runtime.getRuntime().maxMemory());
     for (int i = 0; i < count; i++) {
-      workers.add(new NodeWorker(i == 0 ? "braid" : "braid-" + i, spinMicros, heap));
+      // The first of several workers has no guests, and does not use the pool that it gets.
+      GuestPool pool = pools.get(Math.max(0, i - 1));
+      workers.add(new NodeWorker(i == 0 ? "braid" : "braid-" + i, spinMicros, pool));
     }
     this.main = workers.getFirst();
     this.control = new ScheduledThreadPoolExecutor(1, Threads.factory(CONTROL));
@@ -95,7 +101,12 @@ public final class NodeThreads implements AutoCloseable {
 
   /// The workers that guests are spread over: all but the first, if there are others.
   public List<NodeWorker> guestWorkers() {
-    return workers.size() == 1 ? workers : workers.subList(1, workers.size());
+    return oneWorker() ? workers : workers.subList(1, workers.size());
+  }
+
+  /// The guests' devices are on the worker that has the NICs, which may then read their memory.
+  public boolean oneWorker() {
+    return workers.size() == 1;
   }
 
   /// A guest's device on the workers that guests have.
@@ -116,7 +127,7 @@ public final class NodeThreads implements AutoCloseable {
 
   /// That device as one port of the first worker.
   public Port port(SpreadDevice device) {
-    if (workers.size() == 1) {
+    if (oneWorker()) {
       return device.first().port();
     }
     List<ThreadPipe> pipes =
@@ -149,6 +160,11 @@ public final class NodeThreads implements AutoCloseable {
   /// The hosts that bonds ask for, once for all bonds; the worker.
   public TargetWatch targets() {
     return targets;
+  }
+
+  /// The MAC addresses in use on this node; the worker.
+  public NodeAddresses addresses() {
+    return addresses;
   }
 
   /// The worker's time, for its ports.

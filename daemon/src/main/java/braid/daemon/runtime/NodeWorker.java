@@ -20,9 +20,9 @@ public final class NodeWorker implements AutoCloseable {
   ///
   /// @param name       of its thread
   /// @param spinMicros how long it looks again before it sleeps
-  /// @param heapBytes  its share of the heap
-  public NodeWorker(String name, int spinMicros, long heapBytes) {
-    this.guests = new GuestPool(heapBytes);
+  /// @param guests     memory for its guests
+  public NodeWorker(String name, int spinMicros, GuestPool guests) {
+    this.guests = guests;
     this.worker = new Worker(name, Clock.SYSTEM, ring, spinMicros * 1_000L);
   }
 

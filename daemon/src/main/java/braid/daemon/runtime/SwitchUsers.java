@@ -1,12 +1,15 @@
 package braid.daemon.runtime;
 
+import braid.port.Clock;
 import braid.port.LinkState;
 import braid.port.Port;
+import braid.ssi.guard.LanStations;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchPortConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The users of the switch before a bond or a NIC: their ports, and their listeners for its link.
 /// The worker only.
@@ -16,6 +19,7 @@ public final class SwitchUsers {
   private final Switch hub;
   private final List<Plugged> plugged = new ArrayList<>();
   private LinkState link = LinkState.DOWN;
+  private @Nullable LanStations lan;
 
   /// For all ports of `hub`.
   public SwitchUsers(Switch hub) {
@@ -53,6 +57,14 @@ public final class SwitchUsers {
   /// The link of the bond or NIC.
   public LinkState link() {
     return link;
+  }
+
+  /// The stations beyond the switch's guests, watched from the first call on.
+  public LanStations lan(Clock clock) {
+    if (lan == null) {
+      lan = new LanStations(hub, clock);
+    }
+    return lan;
   }
 
   /// The switch.

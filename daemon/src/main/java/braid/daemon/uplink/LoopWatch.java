@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Each uplink sends a probe when an interface has changed, once a second while it receives more
 /// than [#BUSY_FRAMES] a second, as it would in a loop, and every [#QUIET_ROUNDS] s otherwise. A
-/// guest cannot fake a loop by returning a probe, because it cannot use the uplink's source
-/// address.
+/// guest cannot fake a loop by returning a probe, because its port drops frames to the probes'
+/// destination address.
 ///
 /// **Thread**: one of its own, from the first uplink on, which reports loops; methods any.
 final class LoopWatch implements AutoCloseable {

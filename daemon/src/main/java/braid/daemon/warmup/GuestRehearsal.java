@@ -1,6 +1,5 @@
 package braid.daemon.warmup;
 
-import braid.daemon.datapath.SourceLock;
 import braid.daemon.runtime.ClosingStack;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.PrivateFolder;
@@ -19,6 +18,7 @@ import braid.host.session.VhostUserEndpoint;
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
 import braid.kernel.UnixSocket;
+import braid.kernel.net.LoopProbe;
 import braid.kernel.net.PacketSocket;
 import braid.kernel.uring.IoUring;
 import braid.nic.KernelPort;
@@ -41,6 +41,9 @@ import braid.ssi.BondConfig;
 import braid.ssi.BondListener;
 import braid.ssi.MemberConfig;
 import braid.ssi.MemberState;
+import braid.ssi.guard.GuardPort;
+import braid.ssi.guard.NodeAddresses;
+import braid.ssi.guard.SourceAddresses;
 import braid.ssi.monitor.CcmInterval;
 import braid.ssi.monitor.Continuity;
 import braid.ssi.monitor.MepPort;
@@ -260,21 +263,32 @@ public final class GuestRehearsal implements AutoCloseable {
             .toList();
     Switch hub = new Switch("rehearsal/switch", SwitchConfig.NIC, node.clock());
     SwitchUsers users = new SwitchUsers(hub);
-    Port outlet = users.plug("rehearsal-vm", SwitchPortConfig.guest(GUEST_MAC), _ -> {});
+    SourceAddresses addresses =
+        new SourceAddresses(new NodeAddresses(), new AddressUser(), GUEST_MAC, NODE_MAC);
+    addresses.configure(SwitchPortConfig.guest(), true);
+    Port outlet = users.plug("rehearsal-vm", addresses.settings(), _ -> {});
     users.link(LinkState.UP);
     learn(users.plug("rehearsal-peer", SwitchPortConfig.OPEN, _ -> {}));
-    Port guests =
-        new SourceLock(
-            mep,
-            mep::speaking,
-            mac -> {
-              hub.configure("rehearsal-vm", SwitchPortConfig.guest(mac));
-              return true;
-            },
-            () -> {});
-    node.add(new Cable(new CapturePort(guests), outlet));
+    Port guard =
+        new GuardPort(outlet, users.lan(node.clock()), addresses, LoopProbe.GROUP, node.clock());
+    node.add(new Cable(new CapturePort(mep), guard));
     node.add(new Cable(hub.uplink(), new CapturePort(ends.getFirst())));
     node.add(new Echo(new Mirror(ends.getLast())));
+  }
+
+  private final class AddressUser implements SourceAddresses.Guest {
+    @Override
+    public boolean bonds() {
+      return mep.speaking();
+    }
+
+    @Override
+    public int machine() {
+      return 0;
+    }
+
+    @Override
+    public void changed() {}
   }
 
   /// The first address that a switch of this JVM learns takes milliseconds. The frame is to its own

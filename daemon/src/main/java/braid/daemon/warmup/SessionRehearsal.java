@@ -13,6 +13,7 @@ import braid.fabric.FabricSettings;
 import braid.fabric.PeerInfo;
 import braid.fabric.RemoteNic;
 import braid.fabric.SessionHandler;
+import braid.host.GuestPool;
 import braid.kernel.LinuxException;
 import braid.kernel.Mapping;
 import braid.pki.PkiException;
@@ -55,7 +56,7 @@ public final class SessionRehearsal implements SessionHandler {
   private static final long LIFELINE_MILLIS = 200;
 
   private final RandomGenerator random;
-  private final NodeWorker own = new NodeWorker("rehearsal-fabric", 0, 0);
+  private final NodeWorker own = new NodeWorker("rehearsal-fabric", 0, new GuestPool(0));
   private final ControlFrames control = ControlFrames.of(CONTROL_FRAMES);
   private final CompletableFuture<Boolean> connected = new CompletableFuture<>();
   private final CompletableFuture<Boolean> kept = new CompletableFuture<>();

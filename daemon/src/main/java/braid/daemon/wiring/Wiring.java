@@ -14,6 +14,7 @@ import braid.daemon.config.MacAddresses;
 import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.guest.GuestUnit;
+import braid.daemon.guest.HostMacs;
 import braid.daemon.guest.PairBalance;
 import braid.daemon.guest.VhostAttachment;
 import braid.daemon.host.Neighbours;
@@ -61,6 +62,7 @@ public final class Wiring {
   private final BridgeWiring bridges;
   private final Cluster cluster;
   private final Neighbours neighbours = new Neighbours();
+  private final HostMacs hostMacs;
   private final Map<String, NicUnit> nics = new ConcurrentHashMap<>();
   private final Map<String, BondUnit> bonds = new ConcurrentHashMap<>();
   private final Map<String, GuestUnit> guests = new ConcurrentHashMap<>();
@@ -72,6 +74,7 @@ public final class Wiring {
 
   public Wiring(NodeThreads threads, BridgeWiring bridges, Cluster cluster) {
     this.threads = threads;
+    this.hostMacs = new HostMacs(threads.addresses());
     this.bridges = bridges;
     this.cluster = cluster;
   }
@@ -109,6 +112,7 @@ public final class Wiring {
   /// An interface changed; the link monitor's thread.
   void linkEvent(Link link, boolean present) {
     neighbours.link(link, present);
+    hostMacs.link(link, present);
     bridges.changed(link);
     nics.values().forEach(nic -> nic.linkEvent(link, present));
   }
@@ -161,6 +165,7 @@ public final class Wiring {
       }
     }
     next.nics().forEach(nic -> attempt(problems, nic, () -> mtu(nic, next)));
+    reserveAddresses();
     for (GuestUnit guest : fresh) {
       if (before != null) {
         threads.run(() -> guest.hold(true));
@@ -305,7 +310,7 @@ public final class Wiring {
   public void lend() {
     List<VfioUplink> devices =
         nics.values().stream().flatMap(nic -> nic.device().stream()).toList();
-    if (!devices.isEmpty() && threads.guestWorkers().size() == 1) {
+    if (!devices.isEmpty() && threads.oneWorker()) {
       List<Region> memory = new ArrayList<>();
       for (VhostAttachment vhost : vhosts()) {
         memory.addAll(threads.call(() -> vhost.device().first().space().use()));
@@ -366,6 +371,18 @@ public final class Wiring {
     List<String> problems = new ArrayList<>();
     bonds.values().forEach(bond -> reseat(problems, bond, List.of()));
     problems.forEach(LOG::warn);
+    reserveAddresses();
+  }
+
+  /// Keeps guests that learn their addresses from those of this host and its bonds.
+  private void reserveAddresses() {
+    if (guests.values().stream().anyMatch(guest -> guest.spec().learns())) {
+      hostMacs.refresh(
+          nics.values().stream().map(nic -> nic.spec().interfaceName()).toList(),
+          bonds.values().stream()
+              .flatMap(bond -> bond.members().stream())
+              .mapToLong(member -> member.config().mac()));
+    }
   }
 
   /// Adds and removes members as the patterns of a bond require now.

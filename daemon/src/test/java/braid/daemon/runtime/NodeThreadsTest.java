@@ -1,5 +1,6 @@
 package braid.daemon.runtime;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import braid.control.EventHub;
@@ -8,6 +9,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class NodeThreadsTest {
+  @Test
+  void onlyASingleWorkerHasBothGuestsAndNics() {
+    for (int count = 1; count <= 3; count++) {
+      try (EventHub hub = new EventHub(InstantSource.system());
+          NodeThreads threads = new NodeThreads(count, 0, hub)) {
+        threads.start((_, _) -> false);
+        assertThat(threads.oneWorker())
+            .isEqualTo(count == 1)
+            .isEqualTo(threads.guestWorkers().getFirst().worker().equals(threads.worker()));
+      }
+    }
+  }
+
   @Test
   void whatIsDoneAgainAndAgainOutlivesAnError() {
     AtomicInteger times = new AtomicInteger();

@@ -436,6 +436,11 @@ public final class VhostUserEndpoint implements AutoCloseable {
     return sessions.get();
   }
 
+  /// The process ID of the present front-end, or of the last one; 0 when it is not known.
+  public int frontEndProcess() {
+    return Math.max(0, frontEnd.id());
+  }
+
   /// A front-end is connected.
   public boolean connected() {
     return session != null;

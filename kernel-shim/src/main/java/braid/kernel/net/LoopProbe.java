@@ -35,7 +35,7 @@ public final class LoopProbe implements AutoCloseable {
   private static final short TYPE = (short) 0x88b5;
 
   /// A group address without members: locally administered, so that switches flood it.
-  private static final long GROUP = 0x03_62_72_61_69_64L;
+  public static final long GROUP = 0x03_62_72_61_69_64L;
 
   private static final byte[] TEXT = "braid loop probe".getBytes(StandardCharsets.US_ASCII);
   private static final int TEXT_AT = 14;
@@ -121,6 +121,7 @@ public final class LoopProbe implements AutoCloseable {
     long bytes = LinuxSocket.recvmsg(fd, message.address(), 0);
     boolean probe =
         bytes >= NUMBER_AT + Long.BYTES
+            && frame.get(LONG, 0) >>> Short.SIZE == GROUP
             && frame.asSlice(TEXT_AT, TEXT.length).mismatch(MemorySegment.ofArray(TEXT)) < 0;
     return new Echo(
         sockaddr_ll.sll_ifindex(address),

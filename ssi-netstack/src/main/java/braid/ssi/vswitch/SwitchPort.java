@@ -9,6 +9,7 @@ import braid.port.PortCounters;
 import braid.ssi.station.PortStations;
 import braid.ssi.station.StationPort;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One port of a [Switch]: a queue of frames for the other end of its cable, and its limits. The
@@ -16,9 +17,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It needs no wake-ups: the same worker pumps both sides.
 final class SwitchPort implements Port, StationPort {
-  /// Expected size of a frame before any was seen.
-  private static final int FRAME_BYTES_EXPECTED = 1514;
-
   /// How long borrowed buffers lie here before they are copied and released.
   private static final long LENT_NANOS = 1_000_000;
 
@@ -56,7 +54,9 @@ final class SwitchPort implements Port, StationPort {
   /// Frames of this port that wait for the uplink.
   private int inUplink;
 
-  private int frameBytes = FRAME_BYTES_EXPECTED;
+  /// Of the uplink only, see [PortHooks#observe].
+  Consumer<Frame> observer = _ -> {};
+
   private boolean attached = true;
 
   /// Frames refused or lost at a port, by reason.
@@ -124,12 +124,16 @@ final class SwitchPort implements Port, StationPort {
     return config.macs().stream().mapToLong(Long::longValue).toArray();
   }
 
-  /// Changes the settings. Buckets begin full.
+  /// Changes the settings. Buckets keep their debt.
   void configure(SwitchPortConfig other, long now) {
     config = other;
     macs = macs(other);
-    sending = new TokenBucket(other.sending(), now);
-    receiving = new TokenBucket(other.receiving(), now);
+    sending = new TokenBucket(other.sending(), now).owing(sending.paidUntil());
+    receiving = new TokenBucket(other.receiving(), now).owing(receiving.paidUntil());
+  }
+
+  TokenBucket sending() {
+    return sending;
   }
 
   SwitchPortConfig config() {
@@ -193,37 +197,44 @@ final class SwitchPort implements Port, StationPort {
   public void send(Frame[] frames, int count) {
     long now = hub.now();
     int kept = 0;
-    int longest = 0;
     long bytes = 0;
     long all = 0;
     for (int i = 0; i < count; i++) {
       Frame frame = frames[i];
       int length = frame.length();
-      longest = Math.max(longest, length);
       all += length;
       if (!attached) {
         drops.detached.add(1);
         frame.release();
-      } else if (hub.forward(this, frame, now)) {
+      } else if (forward(frame, now)) {
         kept++;
         bytes += length;
       }
     }
-    if (count > 0) {
-      frameBytes = longest;
-      sending.take(all, now);
-    }
+    sending.take(all, now);
     counters.txFrames.add(kept);
     counters.txBytes.add(bytes);
   }
 
+  private boolean forward(Frame frame, long now) {
+    if (macs.length == 0) {
+      hub.top().observer.accept(frame);
+    } else if (config.neighbours() && SourceGuard.needsCopy(frame, macs)) {
+      Frame copy = hub.copyOf(frame, this);
+      frame.release();
+      return copy != null && hub.forward(this, copy, now);
+    }
+    return hub.forward(this, frame, now);
+  }
+
+  /// Under a rate limit there is room only for frames that may all be of the largest size.
   @Override
   public int room() {
     if (!attached) {
       return 0;
     }
     int room = hub.roomFor(this);
-    return room == 0 ? 0 : sending.frames(frameBytes, room, hub.now());
+    return room == 0 ? 0 : sending.frames(Frame.BYTES_MAX, room, hub.now());
   }
 
   @Override

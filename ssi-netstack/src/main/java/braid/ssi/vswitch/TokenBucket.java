@@ -45,6 +45,17 @@ final class TokenBucket {
     return (int) Math.min(most, 1 + (tokens - 1) / cost);
   }
 
+  /// The instant up to which all that passed is paid for.
+  long paidUntil() {
+    return paidUntil;
+  }
+
+  /// Goes on with another bucket's debt. As a time it suits any rate.
+  TokenBucket owing(long until) {
+    paidUntil = Math.max(paidUntil, until);
+    return this;
+  }
+
   /// `bytes` pass.
   void take(long bytes, long now) {
     if (rate != 0 && bytes > 0) {

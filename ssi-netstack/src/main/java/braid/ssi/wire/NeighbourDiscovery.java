@@ -79,8 +79,14 @@ public final class NeighbourDiscovery {
     if (frame.headLength() <= icmp || frame.u8(at + NEXT_HEADER) != ICMPV6) {
       return 0;
     }
-    int message = frame.u8(icmp) - FIRST_TYPE;
-    return message < 0 || message >= OPTIONS.length ? 0 : icmp + OPTIONS[message];
+    int fixed = fixedBytes(frame.u8(icmp));
+    return fixed == 0 ? 0 : icmp + fixed;
+  }
+
+  /// Bytes before the options in a message of this ICMPv6 type, 0 unless that is 133 to 137.
+  public static int fixedBytes(int type) {
+    int message = type - FIRST_TYPE;
+    return message < 0 || message >= OPTIONS.length ? 0 : OPTIONS[message];
   }
 
   public static void address(Frame frame, int offset, long high, long low) {

@@ -1,0 +1,133 @@
+package braid.ssi.guard;
+
+import braid.port.Cable;
+import braid.port.Clock;
+import braid.port.Counter;
+import braid.port.Ethernet;
+import braid.port.Frame;
+import braid.port.Port;
+import braid.port.ThroughPort;
+import braid.ssi.wire.Macs;
+import java.util.ArrayDeque;
+
+/// Wraps a guest's switch port, and lets in only frames from the guest's [SourceAddresses].
+///
+/// While a new address is being checked the guest's frames wait, in order. Whatever the guest's
+/// settings, it cannot send to the address of the node's loop probes: a returned probe would take
+/// an uplink out of its bridge.
+///
+/// **Thread**: the worker's.
+public final class GuardPort extends ThroughPort {
+  private final SourceAddresses addresses;
+  private final long loopProbes;
+  private final Clock clock;
+  private final Counter spoofed;
+  private final Counter reserved;
+  private final ArrayDeque<Frame> waiting = new ArrayDeque<>(Cable.BATCH);
+  private final Frame[] one = new Frame[1];
+
+  /// The first waiting frame waits for a probe, not for room.
+  private boolean probing;
+
+  /// Connects a guest's addresses with its port.
+  ///
+  /// @param port       of the switch of `lan`, made with [SourceAddresses#settings]
+  /// @param loopProbes the destination address of loop probes
+  public GuardPort(
+      Port port, LanStations lan, SourceAddresses addresses, long loopProbes, Clock clock) {
+    super(port);
+    this.addresses = addresses;
+    this.loopProbes = loopProbes;
+    this.clock = clock;
+    this.spoofed = port.counters().shared("tx_drop_spoofed");
+    this.reserved = port.counters().shared("tx_drop_reserved_group");
+    addresses.connect(lan, port.name());
+  }
+
+  @Override
+  public void send(Frame[] frames, int count) {
+    long now = clock.nanos();
+    addresses.checkBond();
+    int passing = 0;
+    while (passing < count && waiting.isEmpty() && passes(frames[passing], now)) {
+      passing++;
+    }
+    super.send(frames, passing);
+    for (int i = passing; i < count; i++) {
+      waiting.add(frames[i]);
+    }
+  }
+
+  private boolean passes(Frame frame, long now) {
+    if (frame.headLength() < Ethernet.HEADER_BYTES) {
+      return true; // the switch drops and counts it
+    }
+    long destination = frame.mac(Ethernet.DESTINATION);
+    long source = frame.mac(Ethernet.SOURCE);
+    return !forbidden(destination)
+        && (!addresses.learns()
+            || addresses.sends(source, Ethernet.group(destination), now)
+            || !Macs.station(source));
+  }
+
+  /// The guest's own answer to a probe for its address must not count as another station's.
+  private boolean forbidden(long destination) {
+    return destination == loopProbes || (addresses.learns() && destination == addresses.probeMac());
+  }
+
+  @Override
+  public void flush() {
+    probing = false;
+    while (!waiting.isEmpty() && !probing && super.room() > 0) {
+      decide(waiting.getFirst(), clock.nanos());
+    }
+    super.flush();
+  }
+
+  private void decide(Frame frame, long now) {
+    if (passes(frame, now)) {
+      one[0] = waiting.removeFirst();
+      super.send(one, 1);
+      return;
+    }
+    long destination = frame.mac(Ethernet.DESTINATION);
+    if (forbidden(destination)) {
+      reserved.add(destination == loopProbes ? 1 : 0);
+      waiting.removeFirst().release();
+      return;
+    }
+    SourceAddresses.Verdict verdict = addresses.claim(frame.mac(Ethernet.SOURCE), now);
+    probing = verdict == SourceAddresses.Verdict.WAIT;
+    if (verdict == SourceAddresses.Verdict.DROP) {
+      spoofed.add(1);
+      waiting.removeFirst().release();
+    }
+  }
+
+  @Override
+  public int room() {
+    return waiting.isEmpty() ? super.room() : 0;
+  }
+
+  @Override
+  public int pending() {
+    return waiting.size() + super.pending();
+  }
+
+  @Override
+  public long deadline() {
+    if (waiting.isEmpty() || super.room() == 0) {
+      return super.deadline();
+    }
+    return Math.min(super.deadline(), probing ? addresses.waitsUntil() : clock.nanos());
+  }
+
+  /// Drops the waiting frames; before the port is removed from its switch.
+  public void close() {
+    addresses.disconnect();
+    counters().shared("tx_drop_detached").add(waiting.size());
+    while (!waiting.isEmpty()) {
+      waiting.removeFirst().release();
+    }
+  }
+}

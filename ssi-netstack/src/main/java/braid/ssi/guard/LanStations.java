@@ -1,0 +1,170 @@
+package braid.ssi.guard;
+
+import braid.port.Clock;
+import braid.port.Ethernet;
+import braid.port.Frame;
+import braid.port.FramePool;
+import braid.ssi.clients.Statement;
+import braid.ssi.vswitch.PortHooks;
+import braid.ssi.vswitch.Switch;
+import braid.ssi.vswitch.SwitchPortConfig;
+import java.lang.foreign.Arena;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The stations that one switch has lately seen behind its uplink and its unguarded ports.
+///
+/// **Theory of operation.** That an address was seen on the LAN does not forbid it: a migrating
+/// guest was there a moment ago. So such a station is probed ([#probe]), and only an answer counts.
+/// A station that sends while a guest has its address takes it back, as on any switch, and one that
+/// does so repeatedly keeps it ([LanStation]).
+///
+/// **Limit**: 4,096 stations; a new one replaces the longest silent of four.
+///
+/// **Thread**: the worker's. Allocates only while the table fills, and for a probe.
+public final class LanStations {
+  private static final int SET_BITS = 10;
+  private static final int WAYS = 4;
+  private static final int PROBES = 16;
+  private static final int PROBE_BYTES = 128;
+
+  private final Switch hub;
+  private final Clock clock;
+  private final Statement said = new Statement();
+  private final List<SourceAddresses> learners = new ArrayList<>();
+  private final @Nullable LanStation[] table = new LanStation[WAYS << SET_BITS];
+  private final FramePool probes =
+      new FramePool(
+          Arena.ofAuto().allocate(FramePool.bytesFor(PROBES, PROBE_BYTES), 64), PROBE_BYTES, 0);
+
+  /// Watches `hub` from now on.
+  public LanStations(Switch hub, Clock clock) {
+    this.hub = hub;
+    this.clock = clock;
+    PortHooks.observe(hub, this::saw);
+  }
+
+  Switch hub() {
+    return hub;
+  }
+
+  /// The guests of this switch whose addresses are learned.
+  List<SourceAddresses> learners() {
+    return learners;
+  }
+
+  private void saw(Frame frame) {
+    if (learners.isEmpty() || frame.headLength() < Ethernet.HEADER_BYTES) {
+      return;
+    }
+    long now = clock.nanos();
+    long source = frame.mac(Ethernet.SOURCE);
+    long destination = frame.mac(Ethernet.DESTINATION);
+    SourceAddresses holder = hub.contains(source) ? holder(source) : null;
+    if (holder != null && echo(holder, source, destination, now)) {
+      return;
+    }
+    LanStation host = place(source);
+    host.seen(now);
+    readIp(host, frame);
+    if (destination == host.probedFrom && destination != 0) {
+      host.answered(now);
+    }
+    if (holder != null) {
+      host.returned(holder.bonded(), now);
+      holder.revoke(source);
+    }
+  }
+
+  private @Nullable SourceAddresses holder(long mac) {
+    for (int i = 0; i < learners.size(); i++) {
+      if (learners.get(i).uses(mac)) {
+        return learners.get(i);
+      }
+    }
+    return null;
+  }
+
+  /// Some networks return what they flood. A frame for a station of this switch has never left it.
+  private boolean echo(SourceAddresses holder, long source, long destination, long now) {
+    return Ethernet.group(destination)
+        ? holder.floodedLately(source, now)
+        : destination != holder.probeMac() && !hub.contains(destination);
+  }
+
+  private void readIp(LanStation host, Frame frame) {
+    if (said.read(frame, false) && said.stated() == host.mac) {
+      host.ip = LanStation.Ip.STATED;
+    } else if (host.ip == LanStation.Ip.NONE && said.readPacket(frame) && fromSomebody()) {
+      host.ip = LanStation.Ip.SEEN;
+    } else {
+      return;
+    }
+    host.high = said.speakerHigh();
+    host.low = said.speakerLow();
+    boolean tagged = Ethernet.type(frame) == Ethernet.TYPE_VLAN;
+    host.vlan = tagged ? frame.u16(Ethernet.HEADER_BYTES) & Ethernet.VLAN_MASK : -1;
+  }
+
+  /// Not from the unspecified address.
+  private boolean fromSomebody() {
+    return said.speakerHigh() != 0 || (int) said.speakerLow() != 0;
+  }
+
+  private static int set(long mac) {
+    return (int) ((mac * 0x9e37_79b9_7f4a_7c15L) >>> (Long.SIZE - SET_BITS)) * WAYS;
+  }
+
+  /// The station with this address, null when none was seen.
+  @Nullable LanStation find(long mac) {
+    int first = set(mac);
+    for (int i = first; i < first + WAYS; i++) {
+      LanStation host = table[i];
+      if (host != null && host.mac == mac) {
+        return host;
+      }
+    }
+    return null;
+  }
+
+  private LanStation place(long mac) {
+    LanStation host = find(mac);
+    if (host == null) {
+      host = replaceable(set(mac));
+      host.begin(mac);
+    }
+    return host;
+  }
+
+  private LanStation replaceable(int first) {
+    LanStation oldest = entry(first);
+    for (int i = first + 1; i < first + WAYS && oldest.mac != 0; i++) {
+      LanStation host = entry(i);
+      oldest = host.mac == 0 || host.seenAt - oldest.seenAt < 0 ? host : oldest;
+    }
+    return oldest;
+  }
+
+  private LanStation entry(int index) {
+    LanStation host = table[index];
+    if (host == null) {
+      host = new LanStation();
+      table[index] = host;
+    }
+    return host;
+  }
+
+  /// Asks a station that has an IP address whether it is still there. The probe enters by a port of
+  /// its own, so that it takes the way of any frame, but no guest's address or rate.
+  void probe(LanStation host, long source, long now) {
+    Frame frame = hub.ports().size() < Switch.PORTS_MAX ? probes.take() : null;
+    if (frame != null) {
+      LivenessProbe.write(frame, host, source, host.returnedLately(now));
+      host.probedFrom = source;
+      String name = hub.name() + "/probe";
+      hub.attach(name, SwitchPortConfig.OPEN).send(new Frame[] {frame}, 1);
+      hub.detach(name);
+    }
+  }
+}

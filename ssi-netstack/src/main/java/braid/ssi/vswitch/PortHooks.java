@@ -1,0 +1,35 @@
+package braid.ssi.vswitch;
+
+import braid.port.Frame;
+import braid.port.Port;
+import java.util.function.Consumer;
+
+/// What the guards of guests need of a [Switch] besides its ports: to see the frames of other
+/// stations, and to carry a rate limit's debt from one port to another.
+///
+/// **Thread**: the switch's worker. Times are nanoseconds on its clock.
+public final class PortHooks {
+  private PortHooks() {}
+
+  /// Shows `observer` each frame that enters by the uplink or an open port, before it is forwarded.
+  /// The observer may configure ports, and must not keep the frame.
+  public static void observe(Switch hub, Consumer<Frame> observer) {
+    hub.top().observer = observer;
+  }
+
+  /// Shows the observer a frame of the LAN that was dropped before the uplink, because its source
+  /// is an address of this switch.
+  public static void observed(Switch hub, Frame frame) {
+    hub.top().observer.accept(frame);
+  }
+
+  /// The time up to which all that was sent into a switch's port is paid for at its rate.
+  public static long paidUntil(Port port) {
+    return ((SwitchPort) port).sending().paidUntil();
+  }
+
+  /// Makes a switch's port owe what another one did, see [#paidUntil].
+  public static void oweUntil(Port port, long time) {
+    TokenBucket _ = ((SwitchPort) port).sending().owing(time);
+  }
+}

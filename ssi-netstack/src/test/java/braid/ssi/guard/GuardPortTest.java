@@ -1,0 +1,367 @@
+package braid.ssi.guard;
+
+import static braid.port.Ethernet.BROADCAST;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import braid.port.Frame;
+import braid.port.LinkState;
+import braid.port.Port;
+import braid.port.SimClock;
+import braid.ssi.Packets;
+import braid.ssi.Pools;
+import braid.ssi.vswitch.Switch;
+import braid.ssi.vswitch.SwitchConfig;
+import braid.ssi.vswitch.SwitchPortConfig;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Which addresses guests without a configured one get, in virtual time.
+class GuardPortTest {
+  private static final long MS = 1_000_000;
+  private static final long OWN = 0x0200_0000_0010L;
+  private static final long OTHER = 0x0200_0000_0020L;
+  private static final long STATION = 0x0200_0000_0030L;
+  private static final long HOST = 0x0200_0000_0040L;
+  private static final long GATEWAY = 0x0200_0000_0050L;
+  private static final long OFFERED = 0x0200_0000_1000L;
+  private static final long PROBE = 0x0200_0000_2000L;
+  private static final long LOOP = 0x0362_7261_6964L;
+  private static final int STATION_IP = 0x0a00_0001;
+
+  @RegisterExtension final Pools pools = new Pools();
+  private final SimClock clock = new SimClock(50_000 * MS);
+  private final NodeAddresses registry = new NodeAddresses();
+  private final List<Guest> guests = new ArrayList<>();
+  private final LanStations lan = lan("one");
+  private final Port net = lan.hub().uplink();
+  private final Guest guest = new Guest(lan);
+  private final Guest neighbour = new Guest(lan);
+
+  private final class Guest implements SourceAddresses.Guest {
+    final int number = guests.size();
+    final SourceAddresses addresses =
+        new SourceAddresses(registry, this, OFFERED + number, PROBE + number);
+    final LanStations at;
+    final GuardPort port;
+    boolean bonds;
+    int machine = 1 + number;
+
+    Guest(LanStations at) {
+      this.at = at;
+      addresses.configure(SwitchPortConfig.guest().trunk(true), true);
+      Port end = at.hub().attach("vm" + number, addresses.settings());
+      port = new GuardPort(end, at, addresses, LOOP, clock);
+      registry.add(addresses);
+      guests.add(this);
+    }
+
+    @Override
+    public boolean bonds() {
+      return bonds;
+    }
+
+    @Override
+    public int machine() {
+      return machine;
+    }
+
+    @Override
+    public void changed() {}
+
+    void send(byte[] bytes) {
+      GuardPortTest.this.send(port, bytes);
+    }
+
+    /// Whether a frame from `mac` reaches the LAN at once.
+    boolean sendsAs(long mac) {
+      send(Packets.numbered(GATEWAY, mac, 1));
+      return sources(take(at.hub().uplink())).contains(mac);
+    }
+
+    /// Lets the time pass for which its frames wait.
+    long waits() {
+      take(port);
+      long nanos = port.deadline() - clock.nanos();
+      clock.advance(nanos);
+      port.flush();
+      return nanos;
+    }
+  }
+
+  private LanStations lan(String name) {
+    Switch hub = new Switch(name, SwitchConfig.DEFAULT, clock);
+    hub.carrier(LinkState.UP);
+    return new LanStations(hub, clock);
+  }
+
+  @AfterEach
+  void empty() {
+    for (Guest each : guests) {
+      each.port.close();
+      each.at.hub().detach(each.port.name());
+      take(each.at.hub().uplink());
+    }
+  }
+
+  private void send(Port port, byte[] bytes) {
+    port.send(new Frame[] {pools.frame(bytes)}, 1);
+    port.flush();
+  }
+
+  private static List<byte[]> take(Port port) {
+    List<byte[]> all = new ArrayList<>();
+    Frame[] one = new Frame[1];
+    while (port.receive(one, 1) > 0) {
+      all.add(one[0].toBytes());
+      one[0].release();
+    }
+    return all;
+  }
+
+  private static long mac(byte[] frame, int at) {
+    return ByteBuffer.wrap(frame).getLong(at) >>> 16;
+  }
+
+  private static List<Long> sources(List<byte[]> frames) {
+    return frames.stream().map(frame -> mac(frame, 6)).toList();
+  }
+
+  private void stationSpeaks() {
+    send(net, Packets.arp(BROADCAST, 1, STATION, STATION_IP, 0, STATION_IP + 1));
+    guests.forEach(each -> take(each.port));
+  }
+
+  private void stationAnswers() {
+    send(net, Packets.arp(PROBE, 2, STATION, STATION_IP, PROBE, 0));
+    guest.port.flush();
+  }
+
+  /// Where a neighbour's frame for the station goes.
+  private void assertNotCaptured() {
+    take(net);
+    take(guest.port);
+    neighbour.send(Packets.numbered(STATION, OTHER, 7));
+    assertThat(take(guest.port)).isEmpty();
+    assertThat(sources(take(net))).containsExactly(OTHER);
+  }
+
+  @Test
+  void theFirstStationAddressIsLearnedOnceUntilTheDriverLeaves() {
+    assertThat(guest.sendsAs(BROADCAST)).isFalse();
+    assertThat(guest.sendsAs(OWN)).isTrue();
+    assertThat(guest.sendsAs(OTHER)).isFalse();
+    assertThat(guest.addresses.address()).isEqualTo(OWN);
+    assertThat(guest.port.counters().toString()).contains("tx_drop_spoofed=1");
+    guest.addresses.forget();
+    assertThat(guest.sendsAs(OTHER)).isTrue();
+    assertThat(guest.sendsAs(OWN)).isFalse();
+  }
+
+  @Test
+  void aBondGetsAFewAddressesThoughAProbeCameFirst() {
+    assertThat(guest.sendsAs(OTHER)).isTrue();
+    guest.bonds = true;
+    for (int i = 1; i < SourceAddresses.BONDED_MAX; i++) {
+      assertThat(guest.sendsAs(OWN + i)).isTrue();
+      guest.bonds = false;
+    }
+    assertThat(guest.sendsAs(OWN)).as("one too many").isFalse();
+    assertThat(guest.sendsAs(OTHER)).isTrue();
+    assertThat(guest.addresses.address()).as("none stands for it").isZero();
+    byte[] forged = Packets.arp(BROADCAST, 2, GATEWAY, STATION_IP, 0, STATION_IP);
+    Packets.mac(ByteBuffer.wrap(forged).position(6), OTHER);
+    guest.send(forged);
+    assertThat(take(net)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void addressesInUseOnTheNodeAreNotLearned(boolean bonds) {
+    registry.reserve(LongStream.of(HOST), LongStream.of(GATEWAY));
+    Guest elsewhere = new Guest(lan("two"));
+    elsewhere.addresses.configure(SwitchPortConfig.guest(STATION), false);
+    neighbour.bonds = bonds;
+    assertThat(neighbour.sendsAs(OTHER)).isTrue();
+    guest.bonds = bonds;
+    for (long mac : new long[] {HOST, GATEWAY, OTHER, STATION}) {
+      assertThat(guest.sendsAs(mac)).isFalse();
+    }
+    assertThat(guest.addresses.conflict()).isEqualTo(AddressConflict.HOST);
+    assertThat(guest.sendsAs(OWN)).isTrue();
+    assertThat(guest.addresses.conflict()).isNull();
+    assertThat(neighbour.sendsAs(OTHER)).isTrue();
+  }
+
+  @Test
+  void aGuestThatIsTheGatewayKeepsItsAddressThroughAReboot() {
+    assertThat(guest.sendsAs(OWN)).isTrue();
+    registry.reserve(LongStream.empty(), LongStream.of(OWN));
+    guest.addresses.forget();
+    assertThat(neighbour.sendsAs(OWN)).isFalse();
+    assertThat(guest.sendsAs(OWN)).isTrue();
+  }
+
+  @Test
+  void aGuestCannotBeLockedOutWhileItsDriverIsAway() {
+    assertThat(guest.sendsAs(OFFERED + neighbour.number)).isTrue();
+    assertThat(neighbour.sendsAs(OFFERED + neighbour.number)).isTrue();
+    assertThat(guest.sendsAs(OFFERED + neighbour.number)).isFalse();
+    neighbour.addresses.forget();
+    assertThat(neighbour.sendsAs(OTHER)).isTrue();
+    neighbour.addresses.forget();
+    assertThat(guest.sendsAs(OTHER)).isTrue();
+    assertThat(neighbour.sendsAs(OTHER)).isTrue();
+    assertThat(guest.sendsAs(OTHER)).isFalse();
+  }
+
+  @Test
+  void oneMachineMovesAndSharesItsAddressAmongItsDevices() {
+    Guest elsewhere = new Guest(lan("two"));
+    guests.forEach(each -> each.machine = 7);
+    assertThat(guest.sendsAs(OWN)).isTrue();
+    assertThat(elsewhere.sendsAs(OWN)).isTrue();
+    assertThat(neighbour.sendsAs(OWN)).as("on one switch, without a bond").isFalse();
+    guest.bonds = true;
+    neighbour.bonds = true;
+    for (Guest active : List.of(guest, neighbour, guest, neighbour)) {
+      assertThat(active.sendsAs(OWN)).isTrue();
+      send(net, Packets.numbered(OWN, GATEWAY, 1));
+      assertThat(take(active.port)).hasSize(1);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aStationThatAnswersKeepsItsAddress(boolean bonds) {
+    guest.bonds = bonds;
+    stationSpeaks();
+    for (int round = 0; round < 3; round++) {
+      guest.send(Packets.numbered(BROADCAST, STATION, 1));
+      assertThat(take(net)).containsExactly(Packets.arp(STATION, 1, PROBE, 0, 0, STATION_IP));
+      assertThat(guest.port.room()).isZero();
+      stationAnswers();
+      assertThat(take(net)).isEmpty();
+      assertThat(guest.addresses.conflict()).isEqualTo(AddressConflict.LAN);
+      assertThat(guest.sendsAs(STATION)).isFalse();
+      assertNotCaptured();
+      clock.advance(1_000 * MS);
+    }
+    assertThat(guest.sendsAs(OWN)).isTrue();
+  }
+
+  @Test
+  void aLateAnswerTakesTheAddressBackAndIsAwaitedNextTime() {
+    stationSpeaks();
+    assertThat(guest.sendsAs(STATION)).isFalse();
+    long first = guest.waits();
+    stationAnswers();
+    assertThat(guest.addresses.address()).isZero();
+    assertNotCaptured();
+    clock.advance(500 * MS);
+    guest.send(Packets.numbered(GATEWAY, STATION, 1));
+    assertThat(take(net)).containsExactly(Packets.arp(BROADCAST, 1, PROBE, 0, 0, STATION_IP));
+    assertThat(guest.waits()).isGreaterThan(5 * first);
+  }
+
+  @Test
+  void aStationWithOnlyIpv6IsSolicitedInItsVlan() {
+    ByteBuffer packet = Packets.ethernet(OTHER, STATION, 0x8100).putShort((short) 9);
+    packet.putShort((short) 0x86dd).putInt(0x6000_0000).putInt(0x0000_3b40);
+    send(net, Packets.done(packet.putLong(0xfe80L << 48).putLong(0x123456).put(new byte[16])));
+    guest.send(Packets.numbered(GATEWAY, STATION, 1));
+    byte[] probe = take(net).getFirst();
+    assertThat(mac(probe, 0)).isEqualTo(0x3333_ff12_3456L);
+    assertThat(ByteBuffer.wrap(probe).getInt(12)).isEqualTo(0x8100_0009);
+    assertThat(probe[18 + 40]).isEqualTo((byte) 135);
+    assertThat(ByteBuffer.wrap(probe).getLong(18 + 56)).isEqualTo(0x123456);
+  }
+
+  @Test
+  void aMigratedGuestLosesNoFrame() {
+    stationSpeaks();
+    Frame[] frames = new Frame[5];
+    for (int i = 0; i < frames.length; i++) {
+      frames[i] = pools.frame(Packets.numbered(GATEWAY, STATION, i));
+    }
+    guest.port.send(frames, frames.length);
+    guest.port.flush();
+    assertThat(sources(take(net))).containsExactly(PROBE);
+    assertThat(guest.waits()).isEqualTo(20 * MS);
+    assertThat(take(net)).map(Packets::number).containsExactly(0, 1, 2, 3, 4);
+    guest.send(Packets.arp(PROBE, 2, STATION, STATION_IP, PROBE, 0));
+    assertThat(take(net)).as("its own answer stays here").isEmpty();
+    assertThat(guest.addresses.address()).isEqualTo(STATION);
+  }
+
+  @Test
+  void aBondFailsOverToAnotherNodeAndBackAgainAndAgain() {
+    guest.bonds = true;
+    assertThat(guest.sendsAs(OWN)).isTrue();
+    for (int round = 0; round < 10; round++) {
+      stationSpeaks();
+      assertNotCaptured();
+      clock.advance(200 * MS);
+      guest.send(Packets.numbered(BROADCAST, STATION, round));
+      assertThat(guest.waits()).isEqualTo(2 * MS);
+      assertThat(sources(take(net))).containsExactly(PROBE, STATION);
+      clock.advance(200 * MS);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aStationThatCannotBeProbedKeepsItsAddressBySending(boolean bonds) {
+    guest.bonds = bonds;
+    assertThat(neighbour.sendsAs(OTHER)).isTrue();
+    for (int i = 0; i < 30; i++) {
+      assertThat(guest.sendsAs(STATION)).isEqualTo(i < 3);
+      send(net, Packets.numbered(OTHER, STATION, i));
+      assertNotCaptured();
+      clock.advance(1_000 * MS);
+    }
+    clock.advance(10_000 * MS);
+    assertThat(guest.sendsAs(STATION)).as("it has fallen silent").isTrue();
+  }
+
+  @Test
+  void aNetworkThatReturnsFloodedFramesTakesNoAddressAway() {
+    for (int i = 0; i < 10; i++) {
+      guest.send(Packets.arp(i % 2 == 0 ? BROADCAST : GATEWAY, 1, OWN, STATION_IP, 0, 1));
+      clock.advance(MS);
+      send(net, take(net).getFirst());
+      assertThat(guest.addresses.address()).isEqualTo(OWN);
+      clock.advance(500 * MS);
+    }
+  }
+
+  @Test
+  void noGuestReturnsALoopProbe() {
+    neighbour.addresses.configure(SwitchPortConfig.guest(), false);
+    for (Guest each : guests) {
+      each.send(Packets.numbered(LOOP, OWN, 1));
+      assertThat(each.port.counters().toString()).contains("tx_drop_reserved_group=1");
+    }
+    assertThat(take(net)).isEmpty();
+    assertThat(neighbour.sendsAs(HOST)).as("anti-spoofing is off").isTrue();
+  }
+
+  @Test
+  void anotherProcessGoesOnWithWhatWasLearned() {
+    guest.bonds = true;
+    assertThat(guest.sendsAs(OWN)).isTrue();
+    assertThat(guest.sendsAs(OTHER)).isTrue();
+    SourceAddresses.Learned state = guest.addresses.learned();
+    guest.addresses.forget();
+    guest.bonds = false;
+    guest.addresses.restore(state);
+    assertThat(guest.addresses.learned()).isEqualTo(state);
+    assertThat(guest.addresses.settings().macs()).containsExactly(OWN, OTHER);
+  }
+}

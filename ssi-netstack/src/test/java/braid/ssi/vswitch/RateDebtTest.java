@@ -1,0 +1,101 @@
+package braid.ssi.vswitch;
+
+import static braid.ssi.vswitch.SwitchRig.A;
+import static braid.ssi.vswitch.SwitchRig.B;
+import static braid.ssi.vswitch.SwitchRig.FAR;
+import static braid.ssi.vswitch.SwitchRig.MS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import braid.port.Cable;
+import braid.port.Frame;
+import braid.port.Port;
+import braid.ssi.Pools;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// No order of frame sizes and no change of settings gets a guest more than its rate.
+class RateDebtTest {
+  /// One byte a microsecond.
+  private static final RateLimit LIMIT = RateLimit.of(8_000_000);
+
+  private static final int LARGE = 60_000;
+
+  @RegisterExtension final Pools pools = new Pools();
+  private final SwitchRig rig = new SwitchRig(pools, SwitchConfig.DEFAULT);
+  private final MemorySegment payload = Arena.ofAuto().allocate(LARGE);
+  private final MemorySegment head = Arena.ofAuto().allocate(128, 64);
+  private Port guest = rig.hub.attach("a", limited(LIMIT, A));
+
+  @AfterEach
+  void empty() {
+    rig.close();
+  }
+
+  private static SwitchPortConfig limited(RateLimit limit, long... macs) {
+    return SwitchPortConfig.guest(macs).limits(limit, RateLimit.NONE);
+  }
+
+  /// Sends as many frames as the port has room for, as a cable does.
+  ///
+  /// @return their bytes
+  private long batch(int most, int bytes) {
+    Frame[] frames = new Frame[Math.min(most, guest.room())];
+    for (int i = 0; i < frames.length; i++) {
+      frames[i] = new Frame(_ -> {}, head.address(), 128, 1).open(0);
+      frames[i].write(SwitchRig.frame(FAR, A, i));
+      frames[i].addPiece(payload.address(), bytes - frames[i].length());
+    }
+    guest.send(frames, frames.length);
+    assertThat(rig.count(rig.net)).isEqualTo(frames.length);
+    return (long) frames.length * bytes;
+  }
+
+  private void useUp() {
+    while (guest.room() > 0) {
+      batch(1, LARGE);
+    }
+  }
+
+  @Test
+  void largeFramesAfterASmallOneGetTheBurstAndOneFrame() {
+    long bytes = batch(1, 60) + batch(Cable.BATCH, LARGE) + batch(Cable.BATCH, LARGE);
+    assertThat(bytes).isBetween(LIMIT.burstBytes(), LIMIT.burstBytes() + LARGE);
+  }
+
+  @Test
+  void anyMixtureKeepsTheRateThroughChangesOfTheSettings() {
+    Random random = new Random(4);
+    long bytes = 0;
+    for (int millis = 0; millis < 2_000; millis++) {
+      bytes += batch(1 + random.nextInt(Cable.BATCH), random.nextInt(8) > 0 ? 60 : LARGE);
+      rig.hub.configure("a", random.nextBoolean() ? limited(LIMIT, A) : limited(LIMIT, A, B));
+      assertThat(bytes).isLessThanOrEqualTo(1_000L * millis + LIMIT.burstBytes() + LARGE);
+      rig.clock.advance(MS);
+    }
+    assertThat(bytes).isGreaterThan(1_900_000);
+  }
+
+  @Test
+  void theDebtGoesWithAGuestToAnotherPort() {
+    useUp();
+    long opensAt = guest.deadline();
+    long paidUntil = PortHooks.paidUntil(guest);
+    rig.hub.detach("a");
+    guest = rig.hub.attach("b", limited(LIMIT, A));
+    PortHooks.oweUntil(guest, paidUntil);
+    assertThat(guest.room()).isZero();
+    assertThat(guest.deadline()).isEqualTo(opensAt);
+  }
+
+  @Test
+  void aLowerRateDoesNotInheritTheBurstOfAHigherOne() {
+    rig.hub.configure("a", limited(RateLimit.of(1_000_000_000), A));
+    useUp();
+    rig.hub.configure("a", limited(LIMIT, A));
+    assertThat(guest.room()).isPositive();
+  }
+}
