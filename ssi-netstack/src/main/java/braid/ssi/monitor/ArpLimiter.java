@@ -6,6 +6,7 @@ import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Port;
+import braid.port.PortCounters;
 import braid.port.ThroughPort;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread**: the worker.
 public final class ArpLimiter extends ThroughPort {
+  private static final String SHARED = "arp_probes_shared";
   private static final int TARGETS = 64;
   private static final int WAITERS = 512;
   private static final int SEARCH = 7;
@@ -69,10 +71,11 @@ public final class ArpLimiter extends ThroughPort {
 
   private final FramePool pool;
   private final Clock clock;
-  private final Counter shared;
   private final ProbeBudget budget = new ProbeBudget();
   private final Target[] targets = new Target[TARGETS];
   private final Waiter[] waiters = new Waiter[WAITERS];
+  private PortCounters counted;
+  private Counter shared;
   private int targetCount;
   private int waiterCount;
 
@@ -86,7 +89,8 @@ public final class ArpLimiter extends ThroughPort {
     super(nic);
     this.pool = pool;
     this.clock = clock;
-    this.shared = nic.counters().counter("arp_probes_shared");
+    this.counted = nic.counters();
+    this.shared = counted.shared(SHARED);
     for (int i = 0; i < TARGETS; i++) {
       targets[i] = new Target();
     }
@@ -108,11 +112,20 @@ public final class ArpLimiter extends ThroughPort {
       if (!ArpProbe.limited(frame) || admits(frame, clock.nanos())) {
         frames[kept++] = frame;
       } else {
-        shared.add(1);
+        countShared();
         frame.release();
       }
     }
     super.send(frames, kept);
+  }
+
+  /// The port inside may have been replaced, and its counters with it.
+  private void countShared() {
+    if (!counters().equals(counted)) {
+      counted = counters();
+      shared = counted.shared(SHARED);
+    }
+    shared.add(1);
   }
 
   private boolean admits(Frame probe, long now) {
