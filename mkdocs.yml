@@ -15,6 +15,7 @@ nav:
       - NIC types: nics.md
       - Bonds: bonds.md
       - Failure detection: failure-detection.md
+      - Beacons: beacons.md
       - Guests: guests.md
       - Clusters: cluster.md
       - Upgrades and migration: upgrades.md

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /// The state of a node for operators: plain values, copied at one moment.
@@ -139,6 +140,7 @@ public final class NodeView {
   /// @param failures     how often it stopped being usable
   /// @param missed       continuity messages that never came
   /// @param silenceMicros since the last continuity message, µs; 0 when none was heard
+  /// @param note         what beacons have found, or cannot find, about its LAN; empty for nothing
   public record Member(
       String name,
       String node,
@@ -151,7 +153,43 @@ public final class NodeView {
       int distance,
       long failures,
       long missed,
-      long silenceMicros) {}
+      long silenceMicros,
+      String note) {
+    /// An older node sends no note.
+    public Member {
+      note = Objects.requireNonNullElse(note, "");
+    }
+
+    /// A member without a note.
+    public Member(
+        String name,
+        String node,
+        String state,
+        boolean active,
+        boolean draining,
+        boolean up,
+        long speedMbps,
+        int priority,
+        int distance,
+        long failures,
+        long missed,
+        long silenceMicros) {
+      this(
+          name,
+          node,
+          state,
+          active,
+          draining,
+          up,
+          speedMbps,
+          priority,
+          distance,
+          failures,
+          missed,
+          silenceMicros,
+          "");
+    }
+  }
 
   /// The state of the connection to another node.
   public enum PeerState {
@@ -240,6 +278,7 @@ public final class NodeView {
   /// @param offloads its hardware offloads: `csum`, `tso4`, ...
   /// @param load     how busy its line is, percent
   /// @param address  where its node's fabric listens
+  /// @param lan      its `network`, or else the segment that beacons have found; empty for neither
   public record Nic(
       String node,
       String name,
@@ -250,10 +289,27 @@ public final class NodeView {
       int mtu,
       List<String> offloads,
       int load,
-      String address) {
-    /// Copies the list.
+      String address,
+      String lan) {
+    /// Copies the list. An older node sends no LAN.
     public Nic {
       offloads = List.copyOf(offloads);
+      lan = Objects.requireNonNullElse(lan, "");
+    }
+
+    /// A NIC whose LAN is unknown.
+    public Nic(
+        String node,
+        String name,
+        String kind,
+        String mac,
+        boolean up,
+        long speedMbps,
+        int mtu,
+        List<String> offloads,
+        int load,
+        String address) {
+      this(node, name, kind, mac, up, speedMbps, mtu, offloads, load, address, "");
     }
   }
 

@@ -1,5 +1,6 @@
 package braid.sim;
 
+import braid.sim.segment.SegmentRun;
 import braid.ssi.Bond;
 import braid.ssi.MemberState;
 import braid.ssi.MemberStatus;
@@ -35,6 +36,9 @@ public final class Simulation {
 
   /// A [PathRun] takes about as long as the rest, so only every so many seeds have one.
   private static final int PATHS_EVERY = 4;
+
+  /// One seed in so many also runs beacons, which need half a minute of virtual time.
+  private static final int SEGMENT_SEEDS = 4;
 
   private final long seed;
   private final Plan plan;
@@ -115,6 +119,9 @@ public final class Simulation {
         PathRun.run(stream(seed, 41));
       }
       OwnershipRun.run(stream(seed, 40));
+      if (seed % SEGMENT_SEEDS == 0) {
+        SegmentRun.run(stream(seed, 42));
+      }
     } catch (RuntimeException | AssertionError e) {
       throw new Failure(
           "seed %d: %s%n%s%n%s".formatted(seed, e.getMessage(), plan, world.story()), e);

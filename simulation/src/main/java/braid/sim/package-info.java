@@ -10,6 +10,8 @@
 ///
 /// **Paths**: every fourth seed also has a [PathRun], with three networks between the nodes.
 ///
+/// **Segments** and silent ports have one in every fourth seed: [braid.sim.segment.SegmentRun].
+///
 /// **Large clusters**: [LargeClusterRun] (the faults and the rules), [LargeCluster], [ClusterNode].
 /// The directory's map, its messages and the choice of members are real too. The group
 /// communication is not, because the threads of JGroups cannot run in virtual time: [SimGroup]

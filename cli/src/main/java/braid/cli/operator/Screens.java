@@ -11,8 +11,10 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// The output of commands for people, at most 100 columns wide for names of usual length, and never
@@ -52,6 +54,7 @@ final class Screens {
     out.append(head);
     section(out, node.guests(), guests(node.guests()));
     section(out, node.bonds(), bondLines(node.bonds()));
+    node.bonds().forEach(bond -> out.append(notes(bond, node.conditions())));
     section(out, node.peers(), peers(node.peers(), now));
     section(out, node.ports(), ports(node.ports()));
     return out.toString();
@@ -158,6 +161,27 @@ final class Screens {
     return table;
   }
 
+  /// What beacons say of a bond's members; members with the same note share a paragraph.
+  ///
+  /// @param shown conditions on the same screen, which are not repeated
+  private static String notes(NodeView.Bond bond, List<Condition> shown) {
+    Map<String, List<String>> names = new LinkedHashMap<>();
+    bond.members().stream()
+        .filter(member -> !member.note().isEmpty())
+        .filter(member -> shown.stream().noneMatch(each -> each.text().endsWith(member.note())))
+        .forEach(
+            member ->
+                names.computeIfAbsent(member.note(), _ -> new ArrayList<>()).add(member.name()));
+    return names.entrySet().stream()
+        .map(
+            each ->
+                "note: %s of %s: %s"
+                    .formatted(String.join(", ", each.getValue()), bond.name(), each.getKey()))
+        .flatMap(line -> Table.wrapped(Table.clean(line), Table.COLUMNS).stream())
+        .map(line -> line + "\n")
+        .collect(Collectors.joining());
+  }
+
   private static Table link(Table row, boolean up) {
     return row.cell(up ? "up" : "down", up ? Mood.GOOD : Mood.BAD);
   }
@@ -249,7 +273,7 @@ final class Screens {
           .cell(member.missed())
           .cell(Units.silence(member.silenceMicros()));
     }
-    return head + "\n" + members;
+    return head + "\n" + members + notes(bond, List.of());
   }
 
   /// `braid trace`.
@@ -297,6 +321,29 @@ final class Screens {
     }
     return String.join("\n", Table.wrapped(head, Table.COLUMNS))
         + "\n"
-        + (map.nics().isEmpty() ? "no NIC\n" : table);
+        + (map.nics().isEmpty() ? "no NIC\n" : table)
+        + lans(map.nics());
+  }
+
+  /// The NICs of each LAN; nothing while none is known.
+  private static String lans(List<NodeView.Nic> nics) {
+    Map<String, List<String>> names = new TreeMap<>();
+    nics.stream()
+        .filter(nic -> !nic.lan().isEmpty())
+        .forEach(
+            nic ->
+                names
+                    .computeIfAbsent(nic.lan(), _ -> new ArrayList<>())
+                    .add(nic.node() + "/" + nic.name()));
+    Table table = new Table("LAN", "NICS");
+    names.forEach(
+        (lan, members) -> {
+          String first = lan;
+          for (String line : wrapped(String.join(" ", members))) {
+            table.row().cell(first).cell(line);
+            first = "";
+          }
+        });
+    return names.isEmpty() ? "" : "\n" + table;
   }
 }

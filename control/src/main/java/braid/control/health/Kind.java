@@ -33,6 +33,10 @@ public enum Kind {
   BOND_DOWN,
   /// Subject: the bond's member, `bond0 beta/b0`. It is not usable.
   MEMBER_DOWN,
+  /// Subject: the bond's member. Beacons do not confirm that it leads to the bond's LAN.
+  MEMBER_UNCONFIRMED,
+  /// Subject: the bond's member. It lacks the MTU or a VLAN that the bond's guests use.
+  MEMBER_LIMITED,
   /// Subject: the bond's pattern, `bond0 beta/*`. No NIC fits it.
   PATTERN_EMPTY,
   /// Subject: the address. The node should listen there, and cannot now.

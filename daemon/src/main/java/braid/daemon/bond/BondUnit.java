@@ -4,33 +4,40 @@ import braid.control.NodeEvent;
 import braid.daemon.config.BondSpec;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.Field;
+import braid.daemon.config.GuestSpec;
 import braid.daemon.datapath.LagNotice;
 import braid.daemon.runtime.ControlFrames;
 import braid.daemon.runtime.LinkWatch;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.SwitchUsers;
+import braid.directory.NicMap;
+import braid.directory.NicRecord;
 import braid.port.Cable;
 import braid.port.CapturePort;
+import braid.port.Clock;
 import braid.port.LinkState;
 import braid.port.Port;
 import braid.ssi.ActiveChange;
 import braid.ssi.Bond;
-import braid.ssi.BondConfig;
 import braid.ssi.BondListener;
-import braid.ssi.BondMode;
 import braid.ssi.MemberLeft;
 import braid.ssi.MemberState;
 import braid.ssi.Reason;
+import braid.ssi.Standing;
+import braid.ssi.beacon.MemberRanking;
+import braid.ssi.beacon.VlanUse;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchConfig;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +58,9 @@ public final class BondUnit implements BondListener {
   /// How long new members may need for their checks; LACP needs two seconds.
   private static final Duration CHECKS = Duration.ofSeconds(3);
 
+  /// A VLAN counts as in use for one to two of these times after its last frame.
+  private static final Duration VLAN_AGE = Duration.ofMinutes(10);
+
   private final NodeThreads threads;
   private final ControlFrames control = ControlFrames.of(CONTROL_FRAMES);
   private final SwitchUsers users;
@@ -59,6 +69,11 @@ public final class BondUnit implements BondListener {
   private final Cable cable;
   private final LinkWatch watch;
   private final RemoteSeats seats;
+  private final MemberLans lans;
+  private final VlanUse vlanUse;
+  private final Map<String, Standing> standings = new HashMap<>();
+  private List<Integer> vlansSent = List.of();
+  private long vlansAgedAt = Clock.SYSTEM.nanos();
   private final Map<String, MemberUnit> members = new ConcurrentHashMap<>();
   private volatile BondSpec spec;
   private volatile LinkState link = LinkState.DOWN;
@@ -67,6 +82,7 @@ public final class BondUnit implements BondListener {
   private BondUnit(NodeThreads threads, String node, BondSpec spec) {
     this.threads = threads;
     this.seats = new RemoteSeats(threads, node, spec.name());
+    this.lans = new MemberLans(node, Clock.SYSTEM);
     this.spec = spec;
     Switch hub = new Switch(spec.name() + "/switch", SwitchConfig.DEFAULT, threads.clock());
     this.users = new SwitchUsers(hub);
@@ -80,7 +96,8 @@ public final class BondUnit implements BondListener {
             this,
             threads.targets());
     this.point = new CapturePort(bond);
-    this.cable = new Cable(hub.uplink(), point);
+    this.vlanUse = new VlanUse(point);
+    this.cable = new Cable(hub.uplink(), vlanUse);
     this.watch = new LinkWatch(bond, this::linkChanged);
   }
 
@@ -149,6 +166,52 @@ public final class BondUnit implements BondListener {
     return seats;
   }
 
+  /// What is known of the LANs behind its members.
+  public MemberLans lans() {
+    return lans;
+  }
+
+  /// Reads which VLANs its guests have recently sent in.
+  public void readVlans() {
+    boolean aged = Clock.SYSTEM.nanos() - vlansAgedAt > VLAN_AGE.toNanos();
+    if (aged) {
+      vlansAgedAt = Clock.SYSTEM.nanos();
+      threads.run(vlanUse::age);
+    }
+    vlansSent = threads.call(vlanUse::ids);
+  }
+
+  /// The VLANs of its guests, the configured ones first.
+  public List<Integer> vlans(List<GuestSpec> guests) {
+    Stream<Integer> configured =
+        guests.stream().map(GuestSpec::vlan).filter(id -> id != 0).sorted();
+    return Stream.concat(configured, vlansSent.stream()).distinct().toList();
+  }
+
+  /// Finds the bond's LAN again; [#rank] is to follow.
+  ///
+  /// @param own    this node's NICs
+  /// @param guests behind this bond
+  public void locate(Collection<NicRecord> own, NicMap map, List<GuestSpec> guests) {
+    int mtu = guests.stream().mapToInt(GuestSpec::mtu).max().orElse(0);
+    lans.update(spec, own, map, mtu, vlans(guests));
+  }
+
+  /// Ranks the members by their LANs, all in one turn of the worker.
+  public void rank() {
+    Map<String, Standing> changes = new HashMap<>();
+    for (MemberRanking.Verdict verdict : lans.rank(members.keySet())) {
+      String name = verdict.nic().name();
+      if (standings.getOrDefault(name, Standing.NORMAL) != verdict.standing()) {
+        changes.put(name, verdict.standing());
+      }
+    }
+    if (!changes.isEmpty()) {
+      standings.putAll(changes);
+      threads.run(() -> changes.forEach(bond::standing));
+    }
+  }
+
   /// Its members; any thread.
   public Collection<MemberUnit> members() {
     return List.copyOf(members.values());
@@ -190,13 +253,13 @@ public final class BondUnit implements BondListener {
   }
 
   private boolean aggregated() {
-    BondConfig settings = spec.settings();
-    return settings.mode() == BondMode.LACP || settings.balance().lag();
+    return MemberLans.aggregated(spec.settings());
   }
 
   /// Removes a member; its frames go through the others.
   public void remove(String name) {
     MemberUnit member = members.remove(name);
+    standings.remove(name);
     if (member != null) {
       threads.run(
           () -> {

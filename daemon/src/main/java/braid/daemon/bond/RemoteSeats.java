@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// The NICs of other nodes that a bond uses without naming them: at most `remote-max`.
 ///
@@ -39,8 +40,10 @@ public final class RemoteSeats {
       return List.of();
     }
     Map<String, Boolean> used = used(bond, spec.named());
-    NicChoice.Change change =
-        choice.next(map, MemberSelection.open(spec, node), used, spec.remoteMax());
+    Predicate<NicRecord> may =
+        MemberSelection.open(spec, node).and(nic -> !bond.lans().excludes(nic.name()));
+    used.replaceAll((name, fit) -> fit && !bond.lans().excludes(name));
+    NicChoice.Change change = choice.next(map, may, used, spec.remoteMax());
     dropped = change.dropped();
     List<NicRecord> chosen = new ArrayList<>(change.taken());
     for (MemberUnit member : bond.members()) {

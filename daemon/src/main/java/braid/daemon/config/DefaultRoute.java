@@ -6,9 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The interface through which this host reaches the rest of the world: for `packet: auto`.
@@ -28,11 +30,32 @@ public final class DefaultRoute {
   /// The interface of the best default route among those on `usable` interfaces; IPv4 comes first.
   /// Other routes are not kept in memory. Any thread.
   public static Optional<String> interfaceName(Predicate<String> usable) {
-    // The file is sorted by destination, so the default routes follow its header.
-    List<String> first =
-        read(IPV4, all -> all.skip(1).takeWhile(line -> line.split("\t", 3)[1].matches(NOWHERE)));
-    return ipv4(first, usable)
+    return ipv4(ipv4Defaults(), usable)
         .or(() -> ipv6(read(IPV6, all -> all.filter(line -> line.startsWith(ANY_IPV6))), usable));
+  }
+
+  private static List<String> ipv4Defaults() {
+    // The file is sorted by destination, so the default routes follow its header.
+    return read(
+        IPV4, all -> all.skip(1).takeWhile(line -> line.split("\t", 3)[1].matches(NOWHERE)));
+  }
+
+  /// The gateway of an IPv4 default route for each interface that has one, in network order. Any
+  /// thread.
+  public static Map<String, Integer> gateways() {
+    return gateways(ipv4Defaults());
+  }
+
+  /// @param lines as for [#ipv4]; the kernel prints an address as a number in the host's byte order
+  static Map<String, Integer> gateways(List<String> lines) {
+    return lines.stream()
+        .map(line -> line.split("\\s+", -1))
+        .filter(at -> at.length > 7 && at[1].matches(NOWHERE) && at[7].matches(NOWHERE))
+        .collect(
+            Collectors.toMap(
+                at -> at[0],
+                at -> Integer.reverseBytes(Integer.parseUnsignedInt(at[2], 16)),
+                (first, _) -> first));
   }
 
   /// A kernel without IPv6 has no file for it.

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// @param addresses     treatment of this host's addresses on the uplink
 /// @param auto          it follows the default route (`packet: auto`); `interfaceName` is that
 ///                      route's interface when this was read, or [#AUTO] when there was none
+/// @param network       names its LAN, in place of what beacons find; empty for none
+/// @param beacons       it sends and answers beacons
 public record NicSpec(
     String name,
     Kind kind,
@@ -30,7 +32,9 @@ public record NicSpec(
     long mac,
     int mtu,
     Addresses addresses,
-    boolean auto) {
+    boolean auto,
+    String network,
+    boolean beacons) {
   /// A NIC on an interface that is named.
   public NicSpec(
       String name,
@@ -42,7 +46,8 @@ public record NicSpec(
       long mac,
       int mtu,
       Addresses addresses) {
-    this(name, kind, interfaceName, bridge, uplink, speedMbps, mac, mtu, addresses, false);
+    this(
+        name, kind, interfaceName, bridge, uplink, speedMbps, mac, mtu, addresses, false, "", true);
   }
 
   /// How frames get to the wire.
@@ -82,7 +87,9 @@ public record NicSpec(
           "speed",
           "mac",
           "mtu",
-          "addresses");
+          "addresses",
+          "network",
+          "beacons");
   private static final int SPEED_MAX = 10_000_000;
 
   /// Instead of a name: the interface of the default route.
@@ -119,7 +126,9 @@ public record NicSpec(
         field.mac("mac", 0),
         field.number("mtu", 68, 65_535, 0),
         field.choice("addresses", Addresses.class, Addresses.KEEP),
-        auto);
+        auto,
+        field.has("network") ? field.named("network", field.text("network", "")) : "",
+        field.flag("beacons", true));
   }
 
   private static String interfaceName(String name, Kind kind, Field field) {
@@ -190,7 +199,19 @@ public record NicSpec(
 
   /// What `packet: auto` is when the default route is on the interface `link`.
   public NicSpec onInterface(String link) {
-    return new NicSpec(name, Kind.PACKET, link, null, null, speedMbps, mac, mtu, addresses, auto);
+    return new NicSpec(
+        name,
+        Kind.PACKET,
+        link,
+        null,
+        null,
+        speedMbps,
+        mac,
+        mtu,
+        addresses,
+        auto,
+        network,
+        beacons);
   }
 
   /// What `packet: auto` is when the default route is on a bridge: a TAP in it.
@@ -199,7 +220,18 @@ public record NicSpec(
   /// @param tapMtu bytes of payload
   public NicSpec onBridge(String hostBridge, @Nullable String port, int tapMtu) {
     return new NicSpec(
-        name, Kind.TAP, madeFor(name), hostBridge, port, speedMbps, mac, tapMtu, addresses, auto);
+        name,
+        Kind.TAP,
+        madeFor(name),
+        hostBridge,
+        port,
+        speedMbps,
+        mac,
+        tapMtu,
+        addresses,
+        auto,
+        network,
+        beacons);
   }
 
   @Override

@@ -306,6 +306,7 @@ public final class Diagnosis {
               "See 'braid bond show " + bond + "' and 'braid nics'"));
     }
     for (MemberStatus member : members) {
+      unit.lans().note(member.name()).condition(bond, member.name()).ifPresent(found::add);
       boolean told = unit.member(member.name()) instanceof LocalMember && !member.link().up();
       boolean down = member.state() == MemberState.DOWN || member.state() == MemberState.PROBING;
       if (down && !told) {

@@ -173,7 +173,8 @@ public final class NodeViews {
         status.distance(),
         status.failures(),
         status.missed(),
-        status.silenceNanos() / 1_000);
+        status.silenceNanos() / 1_000,
+        bond.lans().note(status.name()).text());
   }
 
   /// All ports, with only their counters of losses. Not among them: copies that a LAN floods to
@@ -291,6 +292,7 @@ public final class NodeViews {
         nic.mtu(),
         nic.offloads(),
         nic.loadPercent(),
-        address == null ? "" : address.toString());
+        address == null ? "" : address.toString(),
+        nic.lan().name());
   }
 }

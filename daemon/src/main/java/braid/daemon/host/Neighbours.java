@@ -46,6 +46,20 @@ public final class Neighbours {
     return links.values().stream().filter(link -> link.name().equals(name)).findFirst();
   }
 
+  /// The bridge or bond that an interface is a port of.
+  public Optional<Link> master(Link link) {
+    return Optional.ofNullable(links.get(link.master()));
+  }
+
+  /// The interface by which a NIC's frames reach the LAN: the physical one, or the bridge of a TAP
+  /// without an uplink. Empty when the kernel has none.
+  public Optional<Link> wire(NicSpec nic) {
+    Optional<Link> watched = named(nic.watched());
+    return nic.kind() == NicSpec.Kind.TAP && nic.uplink() == null
+        ? watched.flatMap(this::master).filter(link -> link.kind().equals("bridge"))
+        : watched;
+  }
+
   /// Why frames sent there reach no other host, empty when they may.
   public String missing(NicSpec nic) {
     if (nic.kind() != NicSpec.Kind.TAP) {

@@ -28,7 +28,9 @@ import braid.port.CapturePort;
 import braid.port.Clock;
 import braid.port.LinkState;
 import braid.port.Port;
+import braid.ssi.beacon.BeaconFilter;
 import braid.ssi.monitor.ArpLimiter;
+import braid.ssi.monitor.ProbeBudget;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchConfig;
 import java.lang.foreign.MemorySegment;
@@ -69,6 +71,8 @@ public final class NicUnit {
   private final BridgeWiring bridges;
   private final SwitchUsers users;
   private final CapturePort point;
+  private final BeaconFilter beacons;
+  private final ArpLimiter arp;
   private final Cable cable;
   private final ControlFrames arpAnswers = ControlFrames.of(ARP_ANSWERS);
   private volatile UplinkPort port;
@@ -113,7 +117,9 @@ public final class NicUnit {
     this.point = new CapturePort(port);
     Switch hub = new Switch(spec.name() + "/switch", SwitchConfig.NIC, threads.clock());
     this.users = new SwitchUsers(hub);
-    this.cable = new Cable(hub.uplink(), new ArpLimiter(point, arpAnswers.pool(), threads.clock()));
+    this.beacons = new BeaconFilter(point);
+    this.arp = new ArpLimiter(beacons, arpAnswers.pool(), threads.clock());
+    this.cable = new Cable(hub.uplink(), arp);
   }
 
   private static MemorySegment memoryOf(Wire wire) {
@@ -273,6 +279,16 @@ public final class NicUnit {
   /// The switch for its users; the worker's.
   public SwitchUsers outlet() {
     return users;
+  }
+
+  /// What keeps beacons from its users; the worker's.
+  public BeaconFilter beacons() {
+    return beacons;
+  }
+
+  /// The ARP probes that its port may still send; the worker's.
+  public ProbeBudget arpBudget() {
+    return arp.budget();
   }
 
   /// Where its frames can be captured.

@@ -31,19 +31,20 @@ public final class NicRecords {
         .map(
             nic ->
                 new NicRecord(
-                    node,
-                    nic.spec().name(),
-                    nic.spec().mac() == 0
-                        ? MacAddresses.of(node + "/" + nic.spec().name())
-                        : nic.spec().mac(),
-                    Field.word(nic.spec().kind()),
-                    nic.link().speedMbps(),
-                    nic.link().up() && !nic.shunned(),
-                    nic.mtu(),
-                    nic.spec().kind() == NicSpec.Kind.XDP ? List.of() : OFFLOADS,
-                    loads.getOrDefault(nic.spec().name(), 0),
-                    address,
-                    users(wiring, nic.spec().name())))
+                        node,
+                        nic.spec().name(),
+                        nic.spec().mac() == 0
+                            ? MacAddresses.of(node + "/" + nic.spec().name())
+                            : nic.spec().mac(),
+                        Field.word(nic.spec().kind()),
+                        nic.link().speedMbps(),
+                        nic.link().up() && !nic.shunned(),
+                        nic.mtu(),
+                        nic.spec().kind() == NicSpec.Kind.XDP ? List.of() : OFFLOADS,
+                        loads.getOrDefault(nic.spec().name(), 0),
+                        address,
+                        users(wiring, nic.spec().name()))
+                    .with(wiring.lans().of(nic)))
         .toList();
   }
 

@@ -63,6 +63,7 @@ public final class Wiring {
   private final Cluster cluster;
   private final Neighbours neighbours = new Neighbours();
   private final HostMacs hostMacs;
+  private final Lans lans;
   private final Map<String, NicUnit> nics = new ConcurrentHashMap<>();
   private final Map<String, BondUnit> bonds = new ConcurrentHashMap<>();
   private final Map<String, GuestUnit> guests = new ConcurrentHashMap<>();
@@ -77,6 +78,11 @@ public final class Wiring {
     this.hostMacs = new HostMacs(threads.addresses());
     this.bridges = bridges;
     this.cluster = cluster;
+    this.lans = new Lans(threads, this, cluster, neighbours);
+  }
+
+  Lans lans() {
+    return lans;
   }
 
   public Collection<NicUnit> nics() {
@@ -173,6 +179,8 @@ public final class Wiring {
       }
       attempt(problems, guest, guest::start);
     }
+    lans.follow();
+    lans.rank();
     return problems;
   }
 
@@ -368,6 +376,7 @@ public final class Wiring {
         cluster.refresh(nic);
       }
     }
+    lans.follow();
     List<String> problems = new ArrayList<>();
     bonds.values().forEach(bond -> reseat(problems, bond, List.of()));
     problems.forEach(LOG::warn);
@@ -388,9 +397,10 @@ public final class Wiring {
   /// Adds and removes members as the patterns of a bond require now.
   private void reseat(List<String> problems, BondUnit bond, List<NicSpec> leaving) {
     NicMap map = cluster.map();
+    lans.locate(bond);
     List<String> own =
         nics.values().stream()
-            .filter(nic -> nic.unconnected().isEmpty() || named(bond, nic.spec().name()))
+            .filter(nic -> connected(bond, nic) || named(bond, nic.spec().name()))
             .map(nic -> nic.spec().name())
             .filter(name -> leaving.stream().noneMatch(nic -> nic.name().equals(name)))
             .sorted()
@@ -423,9 +433,14 @@ public final class Wiring {
         bond.remove(member.name());
       }
     }
+    bond.rank();
   }
 
-  /// The operator named this NIC; `*` matches only those with a network.
+  private static boolean connected(BondUnit bond, NicUnit nic) {
+    return nic.unconnected().isEmpty() && !bond.lans().excludes(nic.spec().name());
+  }
+
+  /// The operator named this NIC; `*` matches only those on the bond's LAN.
   private boolean named(BondUnit bond, String nic) {
     return bond.spec().members().stream()
         .anyMatch(pattern -> !pattern.open() && pattern.fitsOwn(cluster.node(), nic));
@@ -486,6 +501,7 @@ public final class Wiring {
     NicUnit unit = nics.remove(name);
     if (unit != null) {
       Nics.takeLeave(threads, cluster, name);
+      lans.remove(unit);
       cluster.withdraw(unit, "the NIC was removed");
       discard(unit);
       LOG.info("{}: {}", name, CounterText.text(unit.counted()));

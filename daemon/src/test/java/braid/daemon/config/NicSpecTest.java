@@ -45,6 +45,18 @@ class NicSpecTest {
   }
 
   @Test
+  void beaconsAreOnAndTheNetworkHasNoNameUnlessTold() {
+    NicSpec plain = NicSpec.option("a0=packet:eth0");
+    assertThat(plain.beacons()).isTrue();
+    assertThat(plain.network()).isEmpty();
+    NicSpec told = NicSpec.option("a0=packet:eth0,network=office,beacons=off").onInterface("eth1");
+    assertThat(told.beacons()).isFalse();
+    assertThat(told.network()).isEqualTo("office");
+    assertThatThrownBy(() -> NicSpec.option("a0=packet:eth0,network=a/b"))
+        .hasMessageContaining("not a valid name");
+  }
+
+  @Test
   void aMacvtapOnAnInterfaceWithALongNameHasANameThatLinuxTakes() {
     String one = String.valueOf(NicSpec.option("a0=macvtap:enp130s0f1np1").made());
     String other = String.valueOf(NicSpec.option("a0=macvtap:enp130s0f1np0").made());

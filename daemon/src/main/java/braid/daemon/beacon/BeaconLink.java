@@ -1,0 +1,102 @@
+package braid.daemon.beacon;
+
+import braid.daemon.runtime.NodeThreads;
+import braid.daemon.uplink.NicUnit;
+import braid.kernel.net.Link;
+import braid.kernel.net.PacketSocket;
+import braid.nic.KernelPort;
+import braid.port.FramePool;
+import braid.ssi.beacon.BeaconMonitor;
+import braid.ssi.beacon.BeaconReport;
+import braid.ssi.beacon.BeaconSettings;
+import java.lang.foreign.MemorySegment;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.function.LongPredicate;
+
+/// A running monitor with its socket on one interface.
+///
+/// **Thread**: the control thread; [#report] any.
+final class BeaconLink {
+  private static final int SEND_FRAMES = 64;
+  private static final int RECEIVE_FRAMES = 8;
+
+  private final NodeThreads threads;
+  private final NicUnit nic;
+  private final Runnable changed;
+  private final MemorySegment sent =
+      NodeThreads.memory(FramePool.bytesFor(SEND_FRAMES, BeaconMonitor.FRAME_BYTES));
+  private final MemorySegment received = NodeThreads.memory(KernelPort.memoryFor(RECEIVE_FRAMES));
+  private final FramePool pool = new FramePool(sent, BeaconMonitor.FRAME_BYTES, 0);
+  private final KernelPort wire;
+  private final BeaconMonitor monitor;
+  private BeaconSettings settings;
+  private volatile BeaconReport report;
+
+  /// Opens the socket and starts the monitor.
+  ///
+  /// @param guests  see [BeaconMonitor.Parts]
+  /// @param changed called on the worker when [#report] has changed
+  /// @throws braid.kernel.LinuxException when the kernel refuses
+  BeaconLink(
+      NodeThreads threads,
+      NicUnit nic,
+      Link link,
+      UUID key,
+      BeaconSettings settings,
+      LongPredicate guests,
+      Runnable changed) {
+    this.threads = threads;
+    this.nic = nic;
+    this.settings = settings;
+    this.changed = changed;
+    this.wire =
+        new KernelPort(
+            nic.spec().name() + "/beacons",
+            PacketSocket.openForProbes(link),
+            threads.ring(),
+            threads.clock(),
+            received);
+    var parts = new BeaconMonitor.Parts(nic.beacons(), wire, pool, nic.arpBudget(), key, guests);
+    var random = new SplittableRandom(UUID.randomUUID().getLeastSignificantBits());
+    this.monitor = new BeaconMonitor(parts, settings, threads.clock(), random, this::reported);
+    this.report = monitor.report();
+    threads.run(
+        () -> {
+          nic.beacons().monitor(monitor);
+          threads.worker().add(monitor);
+        });
+  }
+
+  /// On the worker.
+  private void reported() {
+    report = monitor.report();
+    changed.run();
+  }
+
+  BeaconReport report() {
+    return report;
+  }
+
+  void configure(BeaconSettings next) {
+    if (!next.equals(settings)) {
+      settings = next;
+      threads.run(
+          () -> {
+            monitor.configure(next);
+            report = monitor.report();
+          });
+    }
+  }
+
+  void close() {
+    threads.run(
+        () -> {
+          nic.beacons().monitor(null);
+          threads.worker().remove(monitor);
+          wire.close();
+        });
+    threads.retire(sent, pool::balanced);
+    threads.retire(received, () -> wire.outstanding() == 0);
+  }
+}

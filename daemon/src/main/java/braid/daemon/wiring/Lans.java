@@ -1,0 +1,80 @@
+package braid.daemon.wiring;
+
+import braid.daemon.beacon.NodeBeacons;
+import braid.daemon.bond.BondUnit;
+import braid.daemon.cluster.Cluster;
+import braid.daemon.config.GuestSpec;
+import braid.daemon.guest.GuestUnit;
+import braid.daemon.host.Neighbours;
+import braid.daemon.runtime.NodeThreads;
+import braid.daemon.uplink.NicUnit;
+import braid.directory.NicLan;
+import java.util.List;
+import java.util.Map;
+
+/// Connects the NICs' beacons with the bonds: these tell which VLANs are in use, and rank their
+/// members by what beacons find, here and on other nodes.
+///
+/// **Thread**: the control thread; [#of] any.
+final class Lans {
+  private final Wiring wiring;
+  private final Cluster cluster;
+  private final NodeBeacons beacons;
+  private volatile Runnable listener = () -> {};
+
+  Lans(NodeThreads threads, Wiring wiring, Cluster cluster, Neighbours links) {
+    this.wiring = wiring;
+    this.cluster = cluster;
+    this.beacons = new NodeBeacons(threads, cluster.node(), links, this::changed);
+  }
+
+  /// Sets who is told when the LAN behind a NIC has changed.
+  void onChange(Runnable changed) {
+    listener = changed;
+  }
+
+  private void changed() {
+    rank(); // first, because a guest may be waiting for its failover
+    listener.run();
+    follow();
+  }
+
+  NicLan of(NicUnit nic) {
+    return beacons.lan(nic);
+  }
+
+  /// The configuration, the host or the directory may have changed.
+  void follow() {
+    wiring.bonds().forEach(BondUnit::readVlans);
+    beacons.follow(
+        wiring.nics(),
+        cluster.map(),
+        wiring.bonds().stream().flatMap(bond -> bond.vlans(guests(bond)).stream()));
+  }
+
+  /// Ranks the members of all bonds.
+  void rank() {
+    for (BondUnit bond : wiring.bonds()) {
+      locate(bond);
+      bond.rank();
+    }
+  }
+
+  /// See [BondUnit#locate].
+  void locate(BondUnit bond) {
+    bond.locate(NicRecords.of(wiring, cluster.node(), null, Map.of()), cluster.map(), guests(bond));
+  }
+
+  private List<GuestSpec> guests(BondUnit bond) {
+    var behind = new GuestSpec.Behind(true, bond.spec().name());
+    return wiring.guests().stream()
+        .map(GuestUnit::spec)
+        .filter(guest -> guest.behind().equals(behind))
+        .toList();
+  }
+
+  /// A NIC is about to be closed.
+  void remove(NicUnit nic) {
+    beacons.remove(nic);
+  }
+}
