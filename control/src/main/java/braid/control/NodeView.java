@@ -111,6 +111,10 @@ public final class NodeView {
   /// @param active    the member in use, empty when none is or several are
   /// @param options   the other options, as in the configuration
   /// @param members   its members in the order of their rank
+  /// @param singleFailures each of these alone would leave it without a usable member
+  /// @param redundant it is known to outlast the failure of any one link of this host, and of any
+  ///                  one other node
+  /// @param paths     to its members on other nodes; each member's best first
   public record Bond(
       String name,
       String mode,
@@ -118,13 +122,39 @@ public final class NodeView {
       long speedMbps,
       String active,
       Map<String, String> options,
-      List<Member> members) {
-    /// Copies map and list.
+      List<Member> members,
+      List<SingleFailure> singleFailures,
+      boolean redundant,
+      List<Path> paths) {
+    /// Copies map and lists.
     public Bond {
       options = new LinkedHashMap<>(options);
       members = List.copyOf(members);
+      singleFailures = List.copyOf(singleFailures);
+      paths = List.copyOf(paths);
+    }
+
+    /// One of whose paths nothing is known.
+    public Bond(String name, String mode, boolean up, long speedMbps, String active, Map<String, String> options, List<Member> members) {
+      this(name, mode, up, speedMbps, active, options, members, List.of(), false, List.of());
     }
   }
+
+  /// Something that all usable members of a bond need.
+  ///
+  /// @param kind `link`: an interface of this host; `node`: another node
+  /// @param name of that interface or node
+  /// @param text why, such as `all paths to beta and gamma use eth0`
+  public record SingleFailure(String kind, String name, String text) {}
+
+  /// A path to a member on another node.
+  ///
+  /// @param member  the member's name
+  /// @param address of the far end
+  /// @param link    the physical interface by which it leaves this host; empty when unknown
+  /// @param use     `active`, `standby`, `unused`, `failed`
+  /// @param reason  why it has failed
+  public record Path(String member, String address, String link, String use, String reason) {}
 
   /// A member of a bond.
   ///

@@ -1,5 +1,8 @@
 package braid.daemon;
 
+import braid.daemon.path.NodePaths;
+import braid.fabric.FabricPath;
+import java.net.InetSocketAddress;
 import braid.control.FrameQuestion;
 import braid.control.FrameWay;
 import braid.control.NodeView;
@@ -90,8 +93,13 @@ record NodeWays(NodeThreads threads, Wiring wiring, Cluster cluster, NodeConfig 
             .find(member.nic().node(), member.nic().nic())
             .filter(nic -> nic.carrier())
             .isPresent();
-    String address =
-        member.nic().address().getHostString() + ":" + member.nic().address().getPort();
+    InetSocketAddress path =
+        threads.call(member::paths).stream()
+            .filter(each -> each.use() == FabricPath.Use.ACTIVE)
+            .map(each -> each.path().address())
+            .findFirst()
+            .orElse(member.nic().address());
+    String address = NodePaths.endpoint(path).toString();
     return new PingAnswer(name(member), member.bond(), address, connected, carrier, micros, reason);
   }
 

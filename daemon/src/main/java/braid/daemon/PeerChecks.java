@@ -1,5 +1,9 @@
 package braid.daemon;
 
+import braid.daemon.path.HostNetwork;
+import braid.daemon.path.PathChecks;
+import braid.directory.NodeAddress;
+import java.net.InetSocketAddress;
 import braid.control.RefusedException;
 import braid.control.health.Finding;
 import braid.control.health.Level;
@@ -70,13 +74,20 @@ public final class PeerChecks {
       hosts.remove(all.node);
       all.directory(config.fabric(), endpoint(bind), Map.copyOf(hosts));
     }
+    PathChecks paths = new PathChecks(HostNetwork.now(), PeerChecks::answers);
+    FabricSpec own = config.fabric();
+    HostPort listen = config.fabricListen();
+    if (own != null && listen != null) {
+      all.checks.add(() -> paths.leftOut(own.alsoListen(), listen.host()));
+    }
     for (NicRecord nic : map.nics()) {
       Endpoint at = nic.fabricAddress();
       if (at != null && !nic.node().equals(all.node) && !at.equals(hosts.put(nic.node(), at))) {
         all.checks.add(() -> fabric(PeerClock.SYSTEM, nic.node(), at));
+        all.paths(paths, nic, at);
       }
     }
-    hosts.forEach((name, at) -> all.checks.add(() -> List.of(mtu(name, at.host()))));
+    hosts.forEach((name, at) -> all.checks.add(() -> List.of(mtu(name + " MTU", at.host()))));
     return all.run();
   }
 
@@ -92,6 +103,24 @@ public final class PeerChecks {
     } catch (PkiException e) {
       String message = String.valueOf(e.getMessage());
       checks.add(() -> List.of(Finding.of("certificates", Level.FAULT, message)));
+    }
+  }
+
+  private void paths(PathChecks paths, NicRecord nic, Endpoint main) {
+    InetSocketAddress first = main.socketAddress();
+    for (NodeAddress far : nic.addresses()) {
+      boolean isMain = far.socketAddress().equals(first);
+      if (!isMain || nic.addresses().size() > 1) {
+        checks.add(() -> List.of(paths.path(nic.node(), far, isMain, PeerChecks::mtu)));
+      }
+    }
+  }
+
+  private static boolean answers(InetSocketAddress at) {
+    try {
+      return PeerClock.SYSTEM.ask(at, PATIENCE) != null;
+    } catch (IOException _) {
+      return false;
     }
   }
 
@@ -182,8 +211,7 @@ public final class PeerChecks {
         : time.truncatedTo(ChronoUnit.SECONDS).toString().substring(2).toLowerCase(Locale.ROOT);
   }
 
-  private static Finding mtu(String node, String host) {
-    String subject = node + " MTU";
+  private static Finding mtu(String subject, String host) {
     try {
       return mtu(subject, PathMtu.to(InetAddress.getByName(host)));
     } catch (IOException e) {

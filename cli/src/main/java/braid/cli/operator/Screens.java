@@ -55,7 +55,9 @@ final class Screens {
     section(out, node.guests(), guests(node.guests()));
     section(out, node.bonds(), bondLines(node.bonds()));
     node.bonds().forEach(bond -> out.append(notes(bond, node.conditions())));
+    out.append(PathScreens.singleFailures(node.bonds()));
     section(out, node.peers(), peers(node.peers(), now));
+    out.append(PathScreens.paths(node.bonds()));
     section(out, node.ports(), ports(node.ports()));
     return out.toString();
   }

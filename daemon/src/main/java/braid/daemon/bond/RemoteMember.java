@@ -85,6 +85,11 @@ public final class RemoteMember implements MemberUnit {
     }
   }
 
+  /// The paths of its session, best first; the worker.
+  public List<FabricPath.Status> paths() {
+    return port == null ? List.of() : port.paths();
+  }
+
   /// It has left its bond for good; the control thread.
   public boolean retired() {
     return retired;

@@ -1,6 +1,7 @@
 package braid.daemon.cluster;
 
 import braid.control.ClusterControl;
+import braid.daemon.path.HostNetwork;
 import braid.control.ClusterEvent;
 import braid.control.NodeView;
 import braid.control.health.Condition;
@@ -300,6 +301,11 @@ public final class Cluster implements AutoCloseable {
   /// Where other nodes can use our NICs, null when they cannot; any thread.
   public @Nullable Endpoint address() {
     return fabric == null ? null : addresses.mainAddress();
+  }
+
+  /// This host's interfaces and addresses as last read; any thread.
+  public HostNetwork host() {
+    return addresses.host();
   }
 
   /// Where a node's NICs can be used, as far as the map shows; any thread.

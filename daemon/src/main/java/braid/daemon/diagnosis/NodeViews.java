@@ -1,6 +1,7 @@
 package braid.daemon.diagnosis;
 
 import braid.control.ClusterControl;
+import braid.daemon.path.SingleFailures;
 import braid.control.NodeView;
 import braid.control.NodeView.PortKind;
 import braid.control.Version;
@@ -142,6 +143,7 @@ public final class NodeViews {
     String mode = String.valueOf(options.remove("mode"));
     List<MemberStatus> members = unit.bond().members();
     List<MemberStatus> active = members.stream().filter(MemberStatus::inUse).toList();
+    SingleFailures failures = BondPaths.singleFailures(unit, wiring.nics(), cluster.host());
     return new NodeView.Bond(
         unit.spec().name(),
         mode,
@@ -155,7 +157,10 @@ public final class NodeViews {
                 Comparator.comparingInt((NodeView.Member member) -> -member.priority())
                     .thenComparingInt(NodeView.Member::distance)
                     .thenComparing(NodeView.Member::name))
-            .toList());
+            .toList(),
+        failures.found(),
+        failures.none(),
+        BondPaths.of(unit));
   }
 
   private NodeView.Member member(BondUnit bond, MemberStatus status) {

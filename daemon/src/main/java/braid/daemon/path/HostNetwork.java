@@ -150,6 +150,20 @@ public record HostNetwork(
     return found;
   }
 
+  /// The physical interfaces of which any one keeps this one working: the ports with a link of a
+  /// kernel bond, or of a bridge with several uplinks. Otherwise only [#physical].
+  List<String> cables(String name) {
+    String physical = physical(name);
+    List<String> ports =
+        links.stream()
+            .filter(link -> link.name().equals(physical))
+            .flatMap(link -> uplinks(link).stream())
+            .filter(Link::carrier)
+            .map(port -> physical(port.name()))
+            .toList();
+    return ports.isEmpty() ? List.of(physical) : ports;
+  }
+
   private Optional<Link> below(Link link) {
     if (STACKED.contains(link.kind())) {
       // One that was moved in from another namespace has an index of that one.

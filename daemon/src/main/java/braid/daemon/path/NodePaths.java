@@ -1,5 +1,6 @@
 package braid.daemon.path;
 
+import braid.control.NodeView;
 import braid.control.health.Condition;
 import braid.control.health.Kind;
 import braid.control.health.Level;
@@ -66,6 +67,11 @@ public final class NodePaths implements HostAddresses {
 
   private static @Nullable InetSocketAddress resolved(@Nullable HostPort at) {
     return at == null ? null : at.resolve();
+  }
+
+  /// The host's network as last read.
+  public HostNetwork host() {
+    return host;
   }
 
   /// Reads the host's network again.
@@ -164,6 +170,17 @@ public final class NodePaths implements HostAddresses {
     Set<String> nicLinks = nicInterfaces.stream().map(now::physical).collect(Collectors.toSet());
     InetSocketAddress far = Objects.requireNonNull(nic.fabricAddress()).socketAddress();
     return PathPlan.to(far, nic.addresses(), now, nicLinks);
+  }
+
+  /// A path of a bond's member, for operators.
+  public static NodeView.Path view(String member, FabricPath.Status status) {
+    String link = PathPlan.ownLink(status.path());
+    return new NodeView.Path(
+        member,
+        endpoint(status.path().address()).toString(),
+        link.equals(PathPlan.UNKNOWN) ? "" : link,
+        NodeView.word(status.use()),
+        status.fault());
   }
 
   /// A warning for each configured address that is absent, and each address whose port is taken.

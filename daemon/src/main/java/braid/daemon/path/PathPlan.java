@@ -32,7 +32,9 @@ final class PathPlan {
   private static final int BEGINS_ON_NIC = 2;
   private static final int SMALL_MTU = 4;
   private static final int UNPUBLISHED = 8;
-  private static final String UNKNOWN = "?";
+
+  /// In place of an interface's name.
+  static final String UNKNOWN = "?";
 
   private PathPlan() {}
 
@@ -67,6 +69,11 @@ final class PathPlan {
     Set<String> seen = new HashSet<>();
     all.forEach(each -> (seen.add(link.apply(each)) ? first : further).add(each));
     return Stream.concat(first.stream(), further.stream()).limit(most).toList();
+  }
+
+  /// The physical interface at which a path leaves this host, or [#UNKNOWN].
+  static String ownLink(FabricPath path) {
+    return path.links().replaceFirst(" .*", "");
   }
 
   private static FabricPath path(

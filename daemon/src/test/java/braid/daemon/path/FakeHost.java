@@ -26,6 +26,10 @@ final class FakeHost {
     return add(name, "bridge", 1500, 0, 0, own);
   }
 
+  FakeHost bond(String name) {
+    return add(name, "bond", 1500, 0, 0);
+  }
+
   FakeHost port(String name, String kind, String master) {
     return add(name, kind, 1500, index(master), 0);
   }
