@@ -42,6 +42,7 @@ class ClusterPathsTest {
       aPulledLanCableIsReplacedByTheTriangle();
       statusNamesWhatIsLeft();
       anAddressThatComesLaterIsUsed();
+      aNodeStartsWithoutItsMainAddress();
     }
   }
 
@@ -87,6 +88,21 @@ class ClusterPathsTest {
     awaitGuestAndDirectory();
   }
 
+  /// As after a reboot with the LAN's cable pulled, when no DHCP server answers.
+  private void aNodeStartsWithoutItsMainAddress() {
+    alpha.node().signal("TERM");
+    assertThat(alpha.node().awaitExit(WAIT)).isZero();
+    alpha.network().ip("address", "del", "10.77.0.11/24", "dev", "eth0");
+    alpha.startNode();
+    alpha.awaitNode();
+    awaitDirectory();
+    cluster.await("a bond on another host's NIC", () -> bond().up());
+    assertThat(alpha.ask("status").toString()).contains("listen-address");
+
+    alpha.network().address("eth0", "10.77.0.11/24");
+    cluster.await("the address", () -> !alpha.ask("status").toString().contains("listen-address"));
+  }
+
   private NodeView.Bond bond() {
     return Json.read(NodeView.Bond.class, DefaultCluster.bond(alpha));
   }
@@ -105,6 +121,10 @@ class ClusterPathsTest {
   private void awaitGuestAndDirectory() {
     String ping = "/bin/ping -c 2 -i 0.2 -W 1 " + Topology.GATEWAY;
     cluster.await("pings", () -> guest.agent().run(ping, WAIT).text().contains("2 received"));
+    awaitDirectory();
+  }
+
+  private void awaitDirectory() {
     for (Machine host : cluster.hosts()) {
       cluster.await(
           "all nodes in the directory of " + host.name(),
