@@ -108,6 +108,21 @@ public final class Lan {
     shell.run(List.of("bridge", "link", "set", "dev", port, "state", "0"));
   }
 
+  /// As [#silence], but it outlasts a loss of carrier, as a port does that spanning tree blocks.
+  ///
+  /// @param port of the switch
+  public void block(String port) {
+    // Outside the bridge, the port would answer ARP for the switch's own address.
+    shell.run(List.of("ip", "link", "set", port, "arp", "off", "nomaster"));
+  }
+
+  /// Ends [#block].
+  ///
+  /// @param port of the switch
+  public void unblock(String port) {
+    shell.run(List.of("ip", "link", "set", port, "arp", "on", "master", BRIDGE));
+  }
+
   /// Ends [#silence].
   ///
   /// @param port of the switch

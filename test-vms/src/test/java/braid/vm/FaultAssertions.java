@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import tools.jackson.databind.JsonNode;
 
 /// What the faults in a demo's results have to show, however slow the machine was.
-final class FaultAssertions {
+public final class FaultAssertions {
   private static final int UNBROKEN = 100;
 
   private FaultAssertions() {}
 
   /// After each fault every flow carries a long run of packets without a loss in both directions.
   /// Of all packets after the faults next to none are lost: a starved guest may drop some itself.
-  static void assertTrafficRecovers(JsonNode faults) {
+  public static void assertTrafficRecovers(JsonNode faults) {
     long sent = 0;
     long lost = 0;
     for (JsonNode fault : faults) {

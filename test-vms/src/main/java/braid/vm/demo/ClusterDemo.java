@@ -113,7 +113,7 @@ public final class ClusterDemo {
       scene.awaitMembers(NODES);
       scene.braid(0, "nics").lines().forEach(line -> say("nics", line));
       throughput(testbed, scene, guest);
-      TcpTransfer transfer = TcpTransfer.start(testbed, scene, guest, TCP_BYTES_PER_SECOND);
+      TcpTransfer transfer = TcpTransfer.start(testbed, scene.lan(), guest, TCP_BYTES_PER_SECOND);
       for (int i = 0; i < PROBES; i++) {
         probes.add(
             UdpProbe.start(

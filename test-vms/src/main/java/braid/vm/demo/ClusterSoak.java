@@ -145,7 +145,7 @@ public final class ClusterSoak {
           ClusterScene.start(testbed, new ClusterScene.Settings("", NODES, 0, bond, true, packet));
       UmlVm guest = scene.guest();
       scene.awaitMembers(NODES);
-      TcpTransfer transfer = TcpTransfer.start(testbed, scene, guest, TCP_BYTES_PER_SECOND);
+      TcpTransfer transfer = TcpTransfer.start(testbed, scene.lan(), guest, TCP_BYTES_PER_SECOND);
       UdpProbe probe =
           UdpProbe.start(
               testbed, "udp", guest, scene.lan().namespace(), Scene.GUEST, Scene.PEER, UDP_PORT);

@@ -4,6 +4,7 @@ import braid.vm.QemuVm;
 import braid.vm.ResultFile;
 import braid.vm.Testbed;
 import braid.vm.TestbedException;
+import braid.vm.wiring.Topology;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,10 +20,12 @@ public final class Demo {
       """
       usage: ./dev demo [failover] [--json FILE] [--rounds N] [--tcp MB] [--guest OPTION]...
              ./dev demo cluster [--json FILE] [--seconds N | --short]
+             ./dev demo wiring [--json FILE] [--wiring NAME]...
              ./dev demo migrate [--json FILE] [--moves N]
              ./dev demo vtd [--json FILE]
         failover        the bond in an emulated guest over two nodes
         cluster         the bond of three nodes' NICs below an unmodified guest
+        wiring          clusters with default settings on six wirings, under faults
         migrate         a running guest moves between two nodes, beside other back-ends
         vtd             a node drives its NICs itself, behind an emulated VT-d
         --json FILE     write the results there as well
@@ -31,6 +34,8 @@ public final class Demo {
         --guest OPTION  one more option of `braid guest` in the machine; may be repeated
         --seconds N     how long each throughput figure is measured, 1 to 1000 (default 10)
         --short         each kind of fault once, one throughput figure
+        --wiring NAME   only that one: one-nic, cluster-switch, triangle, bridge,
+                        cluster-first, two-hosts; may be repeated
         --moves N       how often the guest moves over each back-end (default 10)
       """;
 
@@ -58,6 +63,7 @@ public final class Demo {
 
   private static int run(String[] args) throws IOException {
     List<String> guestOptions = new ArrayList<>();
+    List<Topology> wirings = new ArrayList<>();
     Path json = null;
     int rounds = 5;
     int seconds = 10;
@@ -68,9 +74,10 @@ public final class Demo {
     for (int i = 0; i < args.length; i++) {
       String value = i + 1 < args.length ? args[i + 1] : null;
       switch (args[i]) {
-        case "failover", "cluster", "migrate", "vtd", "vm" -> name = args[i];
+        case "failover", "cluster", "wiring", "migrate", "vtd", "vm" -> name = args[i];
         case "--json" -> json = Path.of(needed(args[i++], value));
         case "--guest" -> guestOptions.add(needed(args[i++], value));
+        case "--wiring" -> wirings.add(Topology.labelled(needed(args[i++], value)));
         case "--rounds" -> rounds = number(args[i++], value);
         case "--seconds" -> seconds = number(args[i++], value);
         case "--moves" -> moves = number(args[i++], value);
@@ -97,6 +104,7 @@ public final class Demo {
           case "migrate" ->
               new MigrationDemo(System.out)
                   .run(logs, QemuVm.Version.DEBIAN_13, MigrationDemo.Extent.full(moves));
+          case "wiring" -> new WiringDemo(System.out, Path.of("")).run(logs, wirings);
           case "vtd" -> new VtdDemo(System.out).run(logs);
           default -> new FailoverDemo(System.out, megabytes).run(logs, rounds, guestOptions);
         };

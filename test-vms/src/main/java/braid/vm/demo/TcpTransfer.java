@@ -2,6 +2,7 @@ package braid.vm.demo;
 
 import braid.vm.Child;
 import braid.vm.GuestFiles;
+import braid.vm.Lan;
 import braid.vm.TcpReport;
 import braid.vm.Testbed;
 import braid.vm.UmlVm;
@@ -22,11 +23,11 @@ record TcpTransfer(UmlVm guest, Child receive) {
   /// Begins.
   ///
   /// @param rate bytes a second, if the path carries that
-  static TcpTransfer start(Testbed testbed, ClusterScene scene, UmlVm guest, long rate) {
+  static TcpTransfer start(Testbed testbed, Lan lan, UmlVm guest, long rate) {
     String traffic = GuestFiles.here().traffic().toString();
     Child receive =
         testbed.start(
-            "tcp-receive", scene.lan().namespace(), List.of(traffic, "tcp-receive", "" + PORT));
+            "tcp-receive", lan.namespace(), List.of(traffic, "tcp-receive", "" + PORT));
     receive.console().await(LISTENING, MINUTE);
     guest.check(
         "%s tcp-send %s %d 1000000000000 %d %s >/tmp/tcp.log 2>&1 & echo $! >/tmp/tcp.pid"

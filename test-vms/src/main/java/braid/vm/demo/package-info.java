@@ -3,5 +3,5 @@
 ///
 /// **Reading order**: [Demo] (the command line), [Scene] (hosts and faults), [FailoverDemo] over
 /// [FailoverScene], [ClusterDemo] over [ClusterScene], [MigrationDemo] over [MigrationScene],
-/// [FaultReport].
+/// [WiringDemo] over [WiringScenario], [FaultReport].
 package braid.vm.demo;

@@ -32,6 +32,7 @@ public final class Machine {
 
   private static final Pattern MOUNTED = Pattern.compile("^mounted$");
   private static final Pattern READY = Pattern.compile("node is ready");
+  private static final Pattern NIC = Pattern.compile("(?m)^eth\\d+");
   private static final String SET_UP =
       """
       hostname "$1"
@@ -133,6 +134,26 @@ public final class Machine {
   /// Waits until the node serves.
   public void awaitNode() {
     node().console().await(READY, PATIENCE);
+  }
+
+  /// Loses power: its NICs lose their links first, so that no peer is told of the node's end.
+  public void powerOff() {
+    setNics("down");
+    node().kill();
+    String _ = run("rm -rf /run/braid");
+  }
+
+  /// Boots after [#powerOff] with the NICs that it has now, and waits until the node serves.
+  public void powerOn() {
+    setNics("up");
+    startNode();
+    awaitNode();
+  }
+
+  private void setNics(String state) {
+    NIC.matcher(network.ip("-brief", "link"))
+        .results()
+        .forEach(nic -> network.ip("link", "set", nic.group(), state));
   }
 
   /// The process of the last [#startNode].

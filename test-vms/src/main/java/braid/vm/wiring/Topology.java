@@ -3,6 +3,7 @@ package braid.vm.wiring;
 import braid.vm.Lan;
 import braid.vm.Namespace;
 import braid.vm.Testbed;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
@@ -30,6 +31,16 @@ public enum Topology {
   /// Its name on a command line: `one-nic`.
   public String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /// The one with that [#label].
+  ///
+  /// @throws IllegalArgumentException if there is none
+  public static Topology labelled(String label) {
+    return Arrays.stream(values())
+        .filter(topology -> topology.label().equals(label))
+        .findFirst()
+        .orElseThrow(() -> new IllegalArgumentException("unknown wiring '" + label + "'"));
   }
 
   /// The hosts reach each other without the LAN.

@@ -1,0 +1,217 @@
+package braid.vm.demo;
+
+import braid.vm.Deadline;
+import braid.vm.Lan;
+import braid.vm.Namespace;
+import braid.vm.ResultFile;
+import braid.vm.Testbed;
+import braid.vm.Traffic;
+import braid.vm.UdpProbe;
+import braid.vm.UmlVm;
+import braid.vm.wiring.Machine;
+import braid.vm.wiring.DefaultCluster;
+import braid.vm.wiring.Topology;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/// The faults of the demo `wiring` on one cluster, under a stock guest on alpha that has a TCP
+/// connection and a UDP probe running.
+///
+/// Where the wiring leaves a path, the traffic must go on while the fault lasts. Where it leaves
+/// none, the node must have named that fault beforehand, and the traffic must go on after it.
+final class WiringScenario {
+  private static final long IDLE_BYTES_PER_SECOND_MAX = 100_000;
+  private static final Duration IDLE_WINDOW = Duration.ofSeconds(3);
+
+  /// Longer than a returning member is held, so that a bond which trusts the carrier falls for it.
+  private static final Duration BLOCKED = Duration.ofSeconds(5);
+
+  private static final Duration SETTLE = Duration.ofSeconds(1);
+  private static final String SECOND_GUEST = "10.77.0.3";
+  private static final long TCP_BYTES_PER_SECOND = 200_000;
+  private static final int PROBE_PORT = 5400;
+  private static final int PROBE_RATE = 250;
+
+  private record Window(String name, UdpProbe.Mark from, UdpProbe.Mark to, Recovery after) {}
+
+  private final DefaultCluster cluster;
+  private final Topology topology;
+  private final Lan lan;
+  private final Timeline timeline;
+  private final List<Window> windows = new ArrayList<>();
+  private final FaultReport report = new FaultReport();
+  private final ObjectNode result = JsonNodeFactory.instance.objectNode();
+  private final TcpTransfer transfer;
+  private final UdpProbe probe;
+
+  /// Checks the idle cluster, then boots the guest and starts its traffic.
+  WiringScenario(Testbed testbed, DefaultCluster cluster, Timeline timeline) {
+    this.cluster = cluster;
+    this.topology = cluster.topology();
+    this.lan = cluster.lan();
+    this.timeline = timeline;
+    result.put("wiring", topology.label());
+    checkIdleLoad();
+    UmlVm guest = cluster.boot(cluster.alpha(), Scene.GUEST);
+    awaitGateway(guest);
+    transfer = TcpTransfer.start(testbed, lan, guest, TCP_BYTES_PER_SECOND);
+    probe =
+        UdpProbe.start(
+            testbed, "udp", guest, lan.namespace(), Scene.GUEST, Scene.PEER, PROBE_PORT, PROBE_RATE);
+  }
+
+  /// Runs all faults, once.
+  ///
+  /// @return the results, for JSON
+  /// @throws braid.vm.TestbedException when the cluster breaks its promise
+  ObjectNode run() {
+    checkWarning();
+    survives("no fault (floor)", () -> Deadline.pause(SETTLE));
+    lanFaults();
+    if (topology.hasSecondLink()) {
+      clusterCable();
+    }
+    lenderDiesAndReboots();
+    Traffic.Reports reports = probe.finish();
+    windows.forEach(window -> report.add(fault(window, reports)));
+    TcpTransfer.Reports tcp = transfer.end();
+    if (!tcp.equal()) {
+      throw cluster.failure("the TCP connection did not deliver what was sent: " + tcp);
+    }
+    result
+        .putObject("tcp")
+        .put("bytes", tcp.received().bytes())
+        .put("stall_ms", ResultFile.number(tcp.received().stallMillis()));
+    return result.set("faults", report.json());
+  }
+
+  /// The faults of [#run], a row each.
+  String table() {
+    return report.table();
+  }
+
+  private void checkIdleLoad() {
+    for (int window = 0; window < 2; window++) {
+      long load = cluster.measureLanLoad(IDLE_WINDOW);
+      timeline.say("idle", load + " bytes a second into the LAN");
+      result.withArrayProperty("idle_bytes_per_second").add(load);
+      if (load >= IDLE_BYTES_PER_SECOND_MAX) {
+        throw cluster.failure("the idle hosts send " + load + " bytes a second into the LAN");
+      }
+    }
+  }
+
+  /// The status names the LAN's NIC as a single point of failure exactly if it is one.
+  private void checkWarning() {
+    cluster.await(
+        topology.hasSecondLink() ? "no single point of failure" : "a single point of failure",
+        () -> singleFailures().isEmpty() == topology.hasSecondLink());
+    String warning = singleFailures();
+    timeline.say("status", warning.isEmpty() ? "no single failure cuts the bond off" : warning);
+    result.put("warning", warning);
+  }
+
+  private String singleFailures() {
+    return DefaultCluster.bond(cluster.alpha())
+        .path("single_failures")
+        .valueStream()
+        .map(failure -> failure.required("text").stringValue())
+        .collect(Collectors.joining("; "));
+  }
+
+  private void lanFaults() {
+    String port = Topology.port(cluster.alpha());
+    lanFault("cable pulled", () -> lan.unplug(port));
+    lanFault(
+        "port blocked on return",
+        () -> {
+          lan.block(port);
+          lan.plug(port);
+          Deadline.pause(BLOCKED);
+        });
+    repair("port forwards", () -> lan.unblock(port));
+    lanFault("silent port", () -> lan.block(port));
+    repair("silence ends", () -> lan.unblock(port));
+  }
+
+  private void lanFault(String name, Runnable fault) {
+    if (topology.hasSecondLink()) {
+      survives(name, fault);
+    } else {
+      timeline.say("fault", name + ": no path is left, as the status said");
+      result.withArrayProperty("cut_off").add(name);
+      fault.run();
+      Deadline.pause(SETTLE);
+    }
+  }
+
+  private void repair(String name, Runnable repair) {
+    survives(
+        name,
+        () -> {
+          repair.run();
+          cluster.awaitAllMembers();
+          cluster.useOwnNic();
+        });
+  }
+
+  /// While the guest's frames cross that cable.
+  private void clusterCable() {
+    Namespace beta = cluster.beta().network();
+    cluster.use(cluster.beta());
+    survives("cluster cable pulled", () -> beta.ip("link", "set", topology.clusterNic(), "down"));
+    repair("cluster cable back", () -> beta.ip("link", "set", topology.clusterNic(), "up"));
+  }
+
+  /// Beta loses power while it carries the guest, and comes back without its NIC to the LAN.
+  private void lenderDiesAndReboots() {
+    Machine beta = cluster.beta();
+    cluster.use(beta);
+    survives("lender's host dies", beta::powerOff);
+    beta.network().ip("link", "delete", topology.lanNic());
+    survives("it reboots with a dead NIC", beta::powerOn);
+    if (topology.hasSecondLink()) {
+      awaitGateway(cluster.boot(beta, SECOND_GUEST));
+      timeline.say("guest", "a new guest on beta reaches the LAN through another host");
+    } else {
+      result.withArrayProperty("cut_off").add("beta's guests after the reboot");
+    }
+  }
+
+  private void awaitGateway(UmlVm guest) {
+    cluster.await(
+        "an answer of the gateway to a guest",
+        () ->
+            guest
+                .agent()
+                .run("/bin/ping -c 1 -W 1 " + Topology.GATEWAY, Duration.ofMinutes(1))
+                .text()
+                .contains("1 received"));
+  }
+
+  /// Makes a change, and waits until both kinds of traffic have gone on after it.
+  private void survives(String name, Runnable change) {
+    timeline.say("fault", name);
+    UdpProbe.Mark from = probe.mark();
+    change.run();
+    long progress = transfer.progress();
+    // The first second that counts may have begun before the change.
+    cluster.await("TCP to go on after: " + name, () -> transfer.progress() > progress + 1);
+    UdpProbe.Mark to = probe.mark();
+    windows.add(new Window(name, from, to, Recovery.await(() -> List.of(probe.mark()))));
+    timeline.say("guest", "goes on through the NIC of " + cluster.lender());
+  }
+
+  private static FaultReport.Fault fault(Window window, Traffic.Reports reports) {
+    return new FaultReport.Fault(
+        window.name,
+        FaultReport.NO_DETECTION,
+        FaultReport.Way.of(reports.peer(), window.from.out(), window.to.out()),
+        FaultReport.Way.of(reports.guest(), window.from.in(), window.to.in()),
+        window.after.in(List.of(reports)));
+  }
+}
