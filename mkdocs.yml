@@ -39,5 +39,6 @@ nav:
   - Developers:
       - Architecture: architecture.md
       - Contributing: contributing.md
+      - Testing: testing.md
       - Decisions: decisions/index.md
       - Changelog: changelog.md

@@ -70,7 +70,9 @@ package_documents() {
   install -m 644 "$PACKAGING/debian/braid.yaml" "$1/etc/braid/"
   install -m 644 "$PACKAGING/debian/braid.service" "$1/usr/lib/systemd/system/"
   install -m 644 "$PACKAGING/debian/60-braid.rules" "$1/usr/lib/udev/rules.d/"
-  cp -r "$ROOT"/{README,CHANGELOG,SECURITY}.md "$ROOT"/docs/{*.md,pictures} "$PACKAGING"/{grafana,prometheus} "$doc/"
+  cp -r "$ROOT"/*.md "$ROOT"/docs/. "$PACKAGING"/{grafana,prometheus} "$doc/"
+  # All pages are in one folder there.
+  sed -i -E 's#\]\((docs/|\.\./packaging/|\.\./)#](#g' "$doc"/*.md
   install -m 644 "$PACKAGING/debian/copyright" "$doc/"
   mkdir -p "$1"/usr/share/{bash-completion/completions,zsh/vendor-completions,fish/vendor_completions.d}
   "$braid" completion >"$1/usr/share/bash-completion/completions/braid"

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The section of README.md on a VM of one's own, with libvirt: its command starts the node, and a
+/// A node without the package, with libvirt: the command in docs/operating.md starts the node, and a
 /// domain has the XML that `braid guest-config` prints, unchanged. QEMU is run by libvirt's own
 /// user, without KVM.
 @Tag("real")
@@ -31,9 +31,9 @@ class LibvirtTest {
 
   @Test
   void aDomainWithThePrintedXmlStartsAndOutlivesTheNode() throws Exception {
-    String readme = Files.readString(Path.of("..", "README.md"));
-    Matcher command = COMMAND.matcher(readme);
-    assertThat(command.find()).as("the command in the README").isTrue();
+    String page = Files.readString(Path.of("..", "docs", "operating.md"));
+    Matcher command = COMMAND.matcher(page);
+    assertThat(command.find()).as("the command in the docs").isTrue();
     // With an MTU that the guest has to be told.
     List<String> node = BraidProgram.command((command.group(1) + ",mtu=1400").split(" "));
 
