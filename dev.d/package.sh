@@ -67,7 +67,7 @@ package_program() {
 package_documents() {
   local doc=$1/usr/share/doc/braid braid=$1/usr/lib/braid/bin/braid
   mkdir -p "$doc" "$1"/etc/braid "$1"/usr/lib/{systemd/system,udev/rules.d}
-  install -m 644 "$PACKAGING/debian/braid.yaml" "$1/etc/braid/"
+  install -D -m 644 "$PACKAGING/debian/braid.yaml" "$1/usr/share/braid/braid.yaml"
   install -m 644 "$PACKAGING/debian/braid.service" "$1/usr/lib/systemd/system/"
   install -m 644 "$PACKAGING/debian/60-braid.rules" "$1/usr/lib/udev/rules.d/"
   cp -r "$ROOT"/*.md "$ROOT"/docs/. "$PACKAGING"/{grafana,prometheus} "$doc/"
@@ -92,7 +92,6 @@ package_control() {
   local root=$1 version=$2 control=$1/DEBIAN libc
   mkdir -p "$control"
   install -m 755 "$PACKAGING"/debian/{postinst,prerm,postrm} "$control/"
-  echo /etc/braid/braid.yaml >"$control/conffiles"
   # The newest C library that any part of the runtime needs.
   libc=$(find "$root" -name '*.so' -o -path '*/runtime/bin/*' -type f | xargs objdump -T 2>/dev/null |
     grep -o 'GLIBC_[0-9.]*' | sort -uV | tail -n 1)

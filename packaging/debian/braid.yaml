@@ -7,9 +7,10 @@
 # All keys: /usr/share/doc/braid/configuration.md
 
 nics:
-  # The interface of the default route, which this host goes on using.
+  # The interface of the default route, which this host goes on using; a bridge is joined.
+  # host-access: this host's guests reach it as they reach any other host of the LAN.
   # 'braid doctor' lists the other interfaces, and faster ways for those that only guests use.
-  lan: {packet: auto}
+  lan: {packet: auto, host-access: true}
 
 bonds:
   # Every NIC there is: this one, and those of other hosts once they have joined ('braid cluster init').

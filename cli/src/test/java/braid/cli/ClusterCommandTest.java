@@ -109,6 +109,8 @@ class ClusterCommandTest {
 
     NodeConfig alpha = NodeYaml.read(file("alpha"));
     NodeConfig beta = NodeYaml.read(file("beta"));
+    assertThat(alpha.nics().getFirst().hostAccess()).isTrue();
+    assertThat(beta.nics().getFirst().hostAccess()).isTrue();
     assertThat(beta.directory().members()).isEqualTo(alpha.directory().members());
     for (NodeConfig node : List.of(alpha, beta)) {
       assertThat(NodeIdentity.load(node.fabric().files(), node.node(), Instant.now()).node())

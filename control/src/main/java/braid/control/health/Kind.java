@@ -64,7 +64,9 @@ public enum Kind {
   /// Subject: the NIC. More unknown unicast arrives than is passed on to other nodes.
   UNKNOWN_UNICAST,
   /// Subject: the bond. In mode 802.3ad, members have carrier and hear no LACP.
-  LACP_NO_PARTNER;
+  LACP_NO_PARTNER,
+  /// Subject: the NIC. Guests that should reach its host through it do not.
+  HOST_UNREACHABLE;
 
   /// Its name in JSON and metrics.
   public String text() {

@@ -76,7 +76,11 @@ final class NicExport implements SessionHandler {
     CapturePort point = new CapturePort(guard);
     Port plugged =
         nic.outlet()
-            .plug(end, SwitchPortConfig.OPEN.reserved(true), state -> tell(session, mep, state));
+            .plug(
+                end,
+                SwitchPortConfig.OPEN.reserved(true),
+                nic.host().path()::borrower,
+                state -> tell(session, mep, state));
     FloodLimit flooding =
         new FloodLimit(
             FloodLimit.DEFAULT,

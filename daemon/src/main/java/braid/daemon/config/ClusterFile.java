@@ -207,16 +207,19 @@ public final class ClusterFile {
             .collect(Collectors.joining(", ", "also-listen: [", "], "));
   }
 
-  /// `a0=packet:eth0` as `a0: {packet: eth0}`.
+  /// `a0=packet:eth0` as `a0: {packet: eth0, host-access: true}`: on a new node guests reach the
+  /// host, unless the option says otherwise.
   private static String nic(String option) {
     OptionText written = NicSpec.written(option);
+    boolean unsaid = written.field().has("packet") && !written.field().has(NicSpec.HOST_ACCESS);
+    String end = unsaid ? ", " + NicSpec.HOST_ACCESS + ": true}" : "}";
     return written.field().values().entrySet().stream()
         .map(
             key ->
                 key.getKey()
                     + ": "
                     + quoted(key.getValue() instanceof Value.Text(String text, _) ? text : ""))
-        .collect(Collectors.joining(", ", quoted(written.name()) + ": {", "}"));
+        .collect(Collectors.joining(", ", quoted(written.name()) + ": {", end));
   }
 
   /// As YAML reads it back unchanged.

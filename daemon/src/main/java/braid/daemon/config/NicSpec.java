@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///                      route's interface when this was read, or [#AUTO] when there was none
 /// @param network       names its LAN, in place of what beacons find; empty for none
 /// @param beacons       it sends and answers beacons
+/// @param hostAccess    of a `packet` NIC: this node's guests reach its host through it
 public record NicSpec(
     String name,
     Kind kind,
@@ -34,7 +35,8 @@ public record NicSpec(
     Addresses addresses,
     boolean auto,
     String network,
-    boolean beacons) {
+    boolean beacons,
+    boolean hostAccess) {
   /// A NIC on an interface that is named.
   public NicSpec(
       String name,
@@ -47,7 +49,7 @@ public record NicSpec(
       int mtu,
       Addresses addresses) {
     this(
-        name, kind, interfaceName, bridge, uplink, speedMbps, mac, mtu, addresses, false, "", true);
+        name, kind, interfaceName, bridge, uplink, speedMbps, mac, mtu, addresses, false, "", true, false);
   }
 
   /// How frames get to the wire.
@@ -72,6 +74,8 @@ public record NicSpec(
     MOVE
   }
 
+  static final String HOST_ACCESS = "host-access";
+
   /// Only a TAP has these.
   private static final List<String> BRIDGED = List.of("bridge", "uplink", "addresses");
 
@@ -89,7 +93,8 @@ public record NicSpec(
           "mtu",
           "addresses",
           "network",
-          "beacons");
+          "beacons",
+          HOST_ACCESS);
   private static final int SPEED_MAX = 10_000_000;
 
   /// Instead of a name: the interface of the default route.
@@ -128,7 +133,8 @@ public record NicSpec(
         field.choice("addresses", Addresses.class, Addresses.KEEP),
         auto,
         field.has("network") ? field.named("network", field.text("network", "")) : "",
-        field.flag("beacons", true));
+        field.flag("beacons", true),
+        field.flag(HOST_ACCESS, false));
   }
 
   private static String interfaceName(String name, Kind kind, Field field) {
@@ -161,6 +167,12 @@ public record NicSpec(
             "'" + key + "' of " + field.what() + " does not apply with '" + Field.word(kind) + "'",
             "Remove it, or use 'tap' for a NIC in a bridge");
       }
+    }
+    if (kind != Kind.PACKET && field.has(HOST_ACCESS)) {
+      throw field.wrong(
+          HOST_ACCESS,
+          "'" + HOST_ACCESS + "' of " + field.what() + " applies only with 'packet'",
+          "Remove it");
     }
     return kind;
   }
@@ -211,7 +223,8 @@ public record NicSpec(
         addresses,
         auto,
         network,
-        beacons);
+        beacons,
+        hostAccess);
   }
 
   /// What `packet: auto` is when the default route is on a bridge: a TAP in it.
@@ -231,7 +244,8 @@ public record NicSpec(
         addresses,
         auto,
         network,
-        beacons);
+        beacons,
+        hostAccess);
   }
 
   @Override

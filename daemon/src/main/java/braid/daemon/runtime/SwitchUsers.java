@@ -9,6 +9,7 @@ import braid.ssi.vswitch.SwitchPortConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The users of the switch before a bond or a NIC: their ports, and their listeners for its link.
@@ -17,13 +18,20 @@ public final class SwitchUsers {
   private record Plugged(String name, Consumer<LinkState> told) {}
 
   private final Switch hub;
+  private final UnaryOperator<Port> wrapper;
   private final List<Plugged> plugged = new ArrayList<>();
   private LinkState link = LinkState.DOWN;
   private @Nullable LanStations lan;
 
   /// For all ports of `hub`.
   public SwitchUsers(Switch hub) {
+    this(hub, port -> port);
+  }
+
+  /// @param wrapper is put around each new port, unless its user brings another
+  public SwitchUsers(Switch hub, UnaryOperator<Port> wrapper) {
     this.hub = hub;
+    this.wrapper = wrapper;
   }
 
   /// Makes a port.
@@ -31,7 +39,13 @@ public final class SwitchUsers {
   /// @param name unique in the node
   /// @param told gets the link: now, and whenever it changes
   public Port plug(String name, SwitchPortConfig end, Consumer<LinkState> told) {
-    Port port = hub.attach(name, end);
+    return plug(name, end, wrapper, told);
+  }
+
+  /// The same with another wrapper.
+  public Port plug(
+      String name, SwitchPortConfig end, UnaryOperator<Port> around, Consumer<LinkState> told) {
+    Port port = around.apply(hub.attach(name, end));
     plugged.add(new Plugged(name, told));
     told.accept(link);
     return port;

@@ -7,6 +7,7 @@ import braid.daemon.config.NodeConfig;
 import braid.daemon.host.AutoUplink;
 import braid.daemon.host.Preflight;
 import braid.daemon.host.Speeds;
+import braid.daemon.hostpath.HostAccess;
 import braid.daemon.runtime.ControlFrames;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.SwitchUsers;
@@ -38,7 +39,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,6 +70,7 @@ public final class NicUnit {
   private final NodeThreads threads;
   private final BridgeWiring bridges;
   private final SwitchUsers users;
+  private final HostAccess host;
   private final CapturePort point;
   private final BeaconFilter beacons;
   private final ArpLimiter arp;
@@ -100,12 +101,6 @@ public final class NicUnit {
   private volatile String unconnected = "";
   private int mtu;
 
-  /// The packet socket whose filter leaves out the host's unicast, if there is one.
-  private @Nullable PacketSocket filtered;
-
-  /// The address of the watched interface.
-  private volatile long hostMac;
-
   private NicUnit(NodeThreads threads, BridgeWiring bridges, NicSpec spec, NodeConfig config) {
     this.threads = threads;
     this.bridges = bridges;
@@ -114,9 +109,10 @@ public final class NicUnit {
     this.spec = spec;
     this.mtu = config.mtuOf(spec);
     this.port = new AbsentPort(spec.name());
-    this.point = new CapturePort(port);
     Switch hub = new Switch(spec.name() + "/switch", SwitchConfig.NIC, threads.clock());
-    this.users = new SwitchUsers(hub);
+    this.host = new HostAccess(threads, hub, port);
+    this.point = new CapturePort(host.path());
+    this.users = new SwitchUsers(hub, host.path()::local);
     this.beacons = new BeaconFilter(point);
     this.arp = new ArpLimiter(beacons, arpAnswers.pool(), threads.clock());
     this.cable = new Cable(hub.uplink(), arp);
@@ -230,6 +226,7 @@ public final class NicUnit {
     incomplete = false;
     obstacle = "";
     readLink();
+    look();
   }
 
   /// Gives its interfaces back, and waits.
@@ -238,6 +235,7 @@ public final class NicUnit {
       waiting = true;
       state = LinkState.DOWN;
     }
+    host.close();
     replace(new AbsentPort(spec.name()), MemorySegment.NULL);
     bridges.out(spec);
   }
@@ -430,7 +428,6 @@ public final class NicUnit {
   }
 
   private LinkState stateOf(Link link, boolean present) {
-    hostMac = link.mac();
     if (!present
         || !link.carrier()
         || withoutLanPort(spec)
@@ -516,6 +513,7 @@ public final class NicUnit {
     bridges.in(spec, mtu);
     incomplete = false;
     obstacle = "";
+    look();
     LOG.info("nic {}: {} is in its place again", spec.name(), spec.watched());
   }
 
@@ -534,26 +532,29 @@ public final class NicUnit {
     return bridges.stranded(spec);
   }
 
-  /// Periodically retries what a loop prevented.
+  /// Retries what a loop prevented, and follows the host; periodically, and after a change.
   public void look() {
     try {
       bridges.look(spec, mtu);
-      filterHostUnicast();
+      if (!waiting) {
+        followHost();
+      }
     } catch (LinuxException | ConfigException e) {
       LOG.warn("{}: {}", this, e.getMessage());
     }
   }
 
-  /// A `packet` NIC shares its interface with the host, whose traffic includes the fabric. The
-  /// kernel leaves that out, unless a station behind the NIC's switch uses the host's address.
-  private void filterHostUnicast() {
-    if (port instanceof KernelPort kernel && kernel.file() instanceof PacketSocket socket) {
-      boolean wanted = threads.call(() -> users.hub().contains(hostMac));
-      if (wanted == socket.equals(filtered)) {
-        socket.receiveHostUnicast(wanted);
-        filtered = wanted ? null : socket;
-      }
-    }
+  private void followHost() {
+    PacketSocket socket =
+        port instanceof KernelPort kernel && kernel.file() instanceof PacketSocket packets
+            ? packets
+            : null;
+    host.update(spec, config, socket, state.up());
+  }
+
+  /// Its guests' way to the host.
+  public HostAccess host() {
+    return host;
   }
 
   private void attach(Wire wire) {
@@ -564,12 +565,10 @@ public final class NicUnit {
             stays.attach(file);
             tell(state);
           });
-      filterHostUnicast();
       return;
     }
     MemorySegment frames = memoryOf(wire);
     replace(port(wire, frames), frames);
-    filterHostUnicast();
   }
 
   private void replace(UplinkPort next, MemorySegment frames) {
@@ -581,7 +580,7 @@ public final class NicUnit {
     threads.run(
         () -> {
           before.close();
-          point.inner(next);
+          host.path().attach(next);
           tell(state);
           next.begin();
         });
@@ -641,6 +640,7 @@ public final class NicUnit {
     if (next.kind() != NicSpec.Kind.VFIO) {
       bridges.find(next.watched()).ifPresent(link -> linkEvent(link, true));
     }
+    look();
   }
 
   /// The rest of the configuration has changed: other guests may be behind it, with another MTU.
@@ -658,6 +658,7 @@ public final class NicUnit {
   /// Removes it; its users were removed before.
   public void close() {
     closed = true;
+    host.close();
     threads.run(
         () -> {
           threads.worker().remove(cable);

@@ -54,7 +54,7 @@ class ClusterFileTest {
     assertThat(config.node()).isEqualTo("beta");
     assertThat(config.nics())
         .containsExactly(
-            NicSpec.option("b0=packet:eth0"),
+            NicSpec.option("b0=packet:eth0,host-access=true"),
             NicSpec.option("b1=tap:brd-b1,bridge=br0,uplink=we'ird,mac=02:00:00:00:00:01"));
     assertThat(config.guests()).singleElement().extracting(GuestSpec::name).isEqualTo("vm1");
     assertThat(config.bond("all")).isPresent();

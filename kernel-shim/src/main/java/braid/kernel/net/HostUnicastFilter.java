@@ -4,52 +4,81 @@ import braid.port.Ethernet;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.Arrays;
+import java.util.stream.LongStream;
 
-/// The classic BPF programs by which a packet socket leaves out, or selects, unicast for its
-/// interface's own address. They test the kernel's packet type, so they stay right when that
-/// address changes.
+/// The classic BPF programs by which a packet socket leaves out, or selects, the host's own
+/// traffic.
+///
+/// Of what arrives, that is unicast for the interface's own address. The program tests the kernel's
+/// packet type, so it stays right when that address changes. Of what the host sends, it takes only
+/// multicast, ARP replies and frames for given stations. Addresses are compared by their low 32
+/// bits.
 final class HostUnicastFilter {
-  /// `SO_ATTACH_FILTER` of asm-generic/socket.h.
+  /// `SO_ATTACH_FILTER` of asm-generic/socket.h, which is `SO_GET_FILTER` when read.
   static final int ATTACH = 26;
 
   // linux/bpf_common.h, linux/filter.h and linux/if_packet.h.
   private static final int LOAD_WORD = 0x20; // BPF_LD | BPF_W | BPF_ABS
   private static final int LOAD_HALF = 0x28; // BPF_LD | BPF_H | BPF_ABS
+  private static final int LOAD_BYTE = 0x30; // BPF_LD | BPF_B | BPF_ABS
   private static final int JUMP_IF_EQUAL = 0x15; // BPF_JMP | BPF_JEQ | BPF_K
+  private static final int JUMP_IF_SET = 0x45; // BPF_JMP | BPF_JSET | BPF_K
+  private static final int JUMP = 0x05; // BPF_JMP | BPF_JA
   private static final int RETURN = 0x06; // BPF_RET | BPF_K
   private static final int PACKET_TYPE = -0x1000 + 4; // SKF_AD_OFF + SKF_AD_PKTTYPE
   private static final int PACKET_HOST = 0;
+  private static final int PACKET_OUTGOING = 4;
   private static final int WHOLE_FRAME = -1;
+
+  /// A station's first request is answered before the station can be in the filter.
+  private static final int ARP_REPLY = 2;
+
+  private static final int ARP_OPERATION = Ethernet.HEADER_BYTES + 6;
+
+  /// Offset of the low 32 bits in an address.
+  private static final int LOW = 2;
+
+  /// A conditional jump skips 255 instructions at most.
+  private static final int GROUP = 250;
+
+  /// The last instruction before the stations.
+  private static final long LOAD_DESTINATION = statement(LOAD_WORD, Ethernet.DESTINATION + LOW);
 
   private HostUnicastFilter() {}
 
   /// A `struct sock_fprog` in `arena`.
   ///
-  /// @param pass whether those frames are received after all
-  static MemorySegment program(Arena arena, boolean pass) {
-    long[] code = {
-      instruction(LOAD_WORD, 0, PACKET_TYPE),
-      instruction(JUMP_IF_EQUAL, 1, PACKET_HOST),
-      instruction(RETURN, 0, pass ? WHOLE_FRAME : 0),
-      instruction(RETURN, 0, WHOLE_FRAME)
-    };
-    return program(arena, code);
-  }
-
-  /// A `struct sock_fprog` that passes only such unicast, and only of two EtherTypes. The kernel
-  /// has taken a VLAN tag out before.
-  static MemorySegment only(Arena arena, int type, int otherType) {
-    long[] code = {
-      instruction(LOAD_WORD, 0, PACKET_TYPE),
-      instruction(JUMP_IF_EQUAL, 5, PACKET_HOST),
-      instruction(LOAD_HALF, 0, Ethernet.TYPE),
-      instruction(JUMP_IF_EQUAL, 1, type),
-      instruction(RETURN, 0, WHOLE_FRAME),
-      instruction(JUMP_IF_EQUAL, 1, otherType),
-      instruction(RETURN, 0, WHOLE_FRAME),
-      instruction(RETURN, 0, 0)
-    };
-    return program(arena, code);
+  /// @param pass     whether unicast for the host is received after all
+  /// @param host     the interface's address; other senders on this host are left out
+  /// @param stations low 32 bits of their addresses
+  static MemorySegment program(Arena arena, boolean pass, long host, int[] stations) {
+    LongStream.Builder code = LongStream.builder();
+    LongStream.of(
+            statement(LOAD_WORD, PACKET_TYPE),
+            jump(JUMP_IF_EQUAL, PACKET_HOST, 0, 1),
+            statement(RETURN, pass ? WHOLE_FRAME : 0),
+            jump(JUMP_IF_EQUAL, PACKET_OUTGOING, 0, 9),
+            statement(LOAD_WORD, Ethernet.SOURCE + LOW),
+            jump(JUMP_IF_EQUAL, (int) host, 1, 0),
+            statement(RETURN, 0),
+            statement(LOAD_BYTE, Ethernet.DESTINATION),
+            jump(JUMP_IF_SET, 1, 4, 0),
+            statement(LOAD_HALF, Ethernet.TYPE),
+            jump(JUMP_IF_EQUAL, Ethernet.TYPE_ARP, 0, 3),
+            statement(LOAD_HALF, ARP_OPERATION),
+            jump(JUMP_IF_EQUAL, ARP_REPLY, 0, 1),
+            statement(RETURN, WHOLE_FRAME),
+            LOAD_DESTINATION)
+        .forEach(code);
+    for (int from = 0; from < stations.length; from += GROUP) {
+      int to = Math.min(from + GROUP, stations.length);
+      for (int i = from; i < to; i++) {
+        code.add(jump(JUMP_IF_EQUAL, stations[i], to - i, 0));
+      }
+      code.add(statement(JUMP, 1)).add(statement(RETURN, WHOLE_FRAME));
+    }
+    return program(arena, code.add(statement(RETURN, 0)).build().toArray());
   }
 
   private static MemorySegment program(Arena arena, long[] code) {
@@ -57,8 +86,36 @@ final class HostUnicastFilter {
     return arena.allocateFrom(ValueLayout.JAVA_LONG, code.length, address);
   }
 
+  /// A `struct sock_fprog` that passes only unicast for the host, and only of two EtherTypes. The
+  /// kernel has taken a VLAN tag out before.
+  static MemorySegment only(Arena arena, int type, int otherType) {
+    long[] code = {
+      statement(LOAD_WORD, PACKET_TYPE),
+      jump(JUMP_IF_EQUAL, PACKET_HOST, 0, 4),
+      statement(LOAD_HALF, Ethernet.TYPE),
+      jump(JUMP_IF_EQUAL, type, 1, 0),
+      jump(JUMP_IF_EQUAL, otherType, 0, 1),
+      statement(RETURN, WHOLE_FRAME),
+      statement(RETURN, 0)
+    };
+    return program(arena, code);
+  }
+
+  /// The stations of a [#program], from its instructions.
+  static int[] stations(long[] code) {
+    return Arrays.stream(code)
+        .dropWhile(instruction -> instruction != LOAD_DESTINATION)
+        .filter(instruction -> (instruction & 0xffff) == JUMP_IF_EQUAL)
+        .mapToInt(instruction -> (int) (instruction >>> 32))
+        .toArray();
+  }
+
+  private static long statement(int code, int operand) {
+    return jump(code, operand, 0, 0);
+  }
+
   /// A `struct sock_filter`: code u16, jump if true u8, jump if false u8, operand u32.
-  private static long instruction(int code, int skipIfFalse, int operand) {
-    return (long) operand << 32 | (long) skipIfFalse << 24 | code;
+  private static long jump(int code, int operand, int skipIfTrue, int skipIfFalse) {
+    return (long) operand << 32 | (long) skipIfFalse << 24 | (long) skipIfTrue << 16 | code;
   }
 }

@@ -22,13 +22,20 @@ import java.util.List;
 /// A packet socket (packet(7)) on an existing interface, beside the host's own use of it.
 ///
 /// It gets every frame that arrives there, whoever it is for: the interface is promiscuous as long
-/// as this is open. It does not get frames that this host sends, and the host does not get those
-/// written here; both only go to the wire, through the interface's queueing discipline.
+/// as this is open. It does not get frames that this host sends (but see [#receiveFromHost]), and
+/// the host does not get those written here; both only go to the wire, through the interface's
+/// queueing discipline.
 ///
 /// While the interface is down no frame comes and writes fail with ENETDOWN or ENXIO; when it is up
 /// again this works again. After it was deleted only a new socket helps. See [FrameFile] for
 /// threads.
 public final class PacketSocket implements FrameFile {
+  /// Two filters with so many fit into a socket's 20 KiB for options (`net.core.optmem_max`).
+  public static final int STATIONS_MAX = 500;
+
+  /// `BPF_MAXINSNS`.
+  private static final int INSTRUCTIONS_MAX = 4096;
+
   /// The kernel has no num_buffers here.
   private static final int OWN_HEADER_BYTES = 10;
 
@@ -153,9 +160,41 @@ public final class PacketSocket implements FrameFile {
   ///
   /// @throws LinuxException when the kernel refuses
   public void receiveHostUnicast(boolean receive) {
+    filter(receive, 0, new int[0]);
+  }
+
+  /// Leaves out the host's unicast as [#receiveHostUnicast], and receives a copy of what the host
+  /// sends to `stations`, with its multicast and ARP replies if there are any. Any thread.
+  ///
+  /// @param host     the interface's address
+  /// @param stations low 32 bits of their addresses; [#STATIONS_MAX] at most
+  /// @throws LinuxException when the kernel refuses
+  public void receiveFromHost(long host, int[] stations) {
+    filter(false, host, stations);
+  }
+
+  private void filter(boolean hostUnicast, long host, int[] stations) {
+    String tried = "filter frames of " + name;
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment program = HostUnicastFilter.program(arena, receive);
-      set(fd, Sys.SOL_SOCKET(), HostUnicastFilter.ATTACH, program, "filter frames of " + name);
+      MemorySegment program = HostUnicastFilter.program(arena, hostUnicast, host, stations);
+      set(fd, Sys.SOL_SOCKET(), HostUnicastFilter.ATTACH, program, tried);
+    }
+    set(fd, Sys.SOL_PACKET(), Sys.PACKET_IGNORE_OUTGOING(), stations.length == 0 ? 1 : 0, tried);
+  }
+
+  /// The stations last given to [#receiveFromHost], also by another process.
+  ///
+  /// @throws LinuxException when the kernel refuses
+  public int[] stations() {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment code = arena.allocate(ValueLayout.JAVA_LONG, INSTRUCTIONS_MAX);
+      // This option's length counts instructions.
+      MemorySegment length = arena.allocateFrom(ValueLayout.JAVA_INT, INSTRUCTIONS_MAX);
+      int result =
+          LinuxSocket.getsockopt(
+              fd, Sys.SOL_SOCKET(), HostUnicastFilter.ATTACH, code.address(), length.address());
+      Linux.check(result, "getsockopt", "read the filter of " + name);
+      return HostUnicastFilter.stations(code.toArray(ValueLayout.JAVA_LONG));
     }
   }
 

@@ -133,7 +133,8 @@ final class TieBreaker {
             && frame.mac(Ethernet.DESTINATION) == own;
     long mac = ArpProbe.senderMac(frame);
     boolean wanted = reply || neighbour.address == 0 || neighbour.witness.lost();
-    if (!wanted || !Macs.station(mac) || ours.test(mac)) {
+    // The NIC's own host is heard too, and says nothing about the LAN.
+    if (!wanted || mac == own || !Macs.station(mac) || ours.test(mac)) {
       return null;
     }
     if (!reply) {
