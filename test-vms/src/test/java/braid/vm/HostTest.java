@@ -108,10 +108,10 @@ class HostTest {
     address();
     List<String> before = state();
     Child node = testbed.start("refused", host, node(NIC + "eth0"));
-    assertThat(node.awaitExit(WAIT)).isEqualTo(2);
-    assertThat(node.console().lines())
-        .singleElement()
-        .asString()
+    node.console().await(Pattern.compile("node is ready"), WAIT);
+    assertThat(state()).isEqualTo(before);
+    assertThat(node.stop(WAIT)).isZero();
+    assertThat(String.join("\n", node.console().lines()))
         .contains(
             "uplink of nic 'a0' is eth0, which has this host's addresses 10.0.0.5/24, 10.0.0.6/24,"
                 + " fd00::5/64 and default route",
