@@ -135,7 +135,14 @@ public final class NodeView {
     }
 
     /// One of whose paths nothing is known.
-    public Bond(String name, String mode, boolean up, long speedMbps, String active, Map<String, String> options, List<Member> members) {
+    public Bond(
+        String name,
+        String mode,
+        boolean up,
+        long speedMbps,
+        String active,
+        Map<String, String> options,
+        List<Member> members) {
       this(name, mode, up, speedMbps, active, options, members, List.of(), false, List.of());
     }
   }

@@ -1,8 +1,5 @@
 package braid.daemon;
 
-import braid.daemon.path.NodePaths;
-import braid.fabric.FabricPath;
-import java.net.InetSocketAddress;
 import braid.control.FrameQuestion;
 import braid.control.FrameWay;
 import braid.control.NodeView;
@@ -15,9 +12,12 @@ import braid.daemon.bond.RemoteMember;
 import braid.daemon.cluster.Cluster;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.diagnosis.FrameTrace;
+import braid.daemon.path.NodePaths;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.wiring.Bonds;
 import braid.daemon.wiring.Wiring;
+import braid.fabric.FabricPath;
+import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

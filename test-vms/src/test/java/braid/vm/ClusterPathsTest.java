@@ -129,7 +129,8 @@ class ClusterPathsTest {
       cluster.await(
           "all nodes in the directory of " + host.name(),
           () -> {
-            NodeView.Directory seen = Json.read(NodeView.Status.class, host.ask("status")).directory();
+            NodeView.Directory seen =
+                Json.read(NodeView.Status.class, host.ask("status")).directory();
             return !seen.stale() && seen.nodes().size() == cluster.hosts().size();
           });
     }

@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A node without the package, with libvirt: the command in docs/operating.md starts the node, and a
+/// A node without the package, with libvirt: the command in docs/operating.md starts the node, and
+// a
 /// domain has the XML that `braid guest-config` prints, unchanged. QEMU is run by libvirt's own
 /// user, without KVM.
 @Tag("real")

@@ -43,6 +43,7 @@ final class PathScreens {
   }
 
   private static boolean hasChoice(NodeView.Bond bond) {
-    return bond.paths().stream().map(NodeView.Path::member).distinct().count() < bond.paths().size();
+    return bond.paths().stream().map(NodeView.Path::member).distinct().count()
+        < bond.paths().size();
   }
 }

@@ -27,7 +27,12 @@ class PathScreensTest {
                 List.of(new NodeView.SingleFailure("link", "eth0", "all paths to beta use eth0")),
                 false,
                 List.of(
-                    new NodeView.Path("beta/a0", "10.1.0.2:7440", "eth1", "failed", "it stopped answering probes"),
+                    new NodeView.Path(
+                        "beta/a0",
+                        "10.1.0.2:7440",
+                        "eth1",
+                        "failed",
+                        "it stopped answering probes"),
                     new NodeView.Path("beta/a0", "10.0.0.2:7440", "eth0", "active", ""))));
     assertThat(PathScreens.singleFailures(bonds)).contains("a failure of link eth0");
     assertThat(PathScreens.paths(bonds)).contains("eth1  failed");

@@ -1,7 +1,6 @@
 package braid.daemon.cluster;
 
 import braid.control.ClusterControl;
-import braid.daemon.path.HostNetwork;
 import braid.control.ClusterEvent;
 import braid.control.NodeView;
 import braid.control.health.Condition;
@@ -14,6 +13,7 @@ import braid.daemon.config.FabricSpec;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.datapath.FabricEndpoints;
 import braid.daemon.guest.GuestUnit;
+import braid.daemon.path.HostNetwork;
 import braid.daemon.path.NodePaths;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.uplink.NicUnit;

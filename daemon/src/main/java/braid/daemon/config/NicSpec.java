@@ -49,7 +49,19 @@ public record NicSpec(
       int mtu,
       Addresses addresses) {
     this(
-        name, kind, interfaceName, bridge, uplink, speedMbps, mac, mtu, addresses, false, "", true, false);
+        name,
+        kind,
+        interfaceName,
+        bridge,
+        uplink,
+        speedMbps,
+        mac,
+        mtu,
+        addresses,
+        false,
+        "",
+        true,
+        false);
   }
 
   /// How frames get to the wire.

@@ -1,7 +1,6 @@
 package braid.daemon.diagnosis;
 
 import braid.control.ClusterControl;
-import braid.daemon.path.SingleFailures;
 import braid.control.NodeView;
 import braid.control.NodeView.PortKind;
 import braid.control.Version;
@@ -17,6 +16,7 @@ import braid.daemon.config.Field;
 import braid.daemon.config.MacAddresses;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.guest.GuestUnit;
+import braid.daemon.path.SingleFailures;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.uplink.NicUnit;
 import braid.daemon.wiring.NicRecords;

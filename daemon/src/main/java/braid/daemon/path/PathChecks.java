@@ -57,7 +57,9 @@ public record PathChecks(HostNetwork host, Predicate<InetSocketAddress> answers)
       return new Finding(
           subject,
           Level.WARNING,
-          "passed over: no answer" + by + (cable ? ", which has no link" : ": it is cut, or works one way only"),
+          "passed over: no answer"
+              + by
+              + (cable ? ", which has no link" : ": it is cut, or works one way only"),
           "See the cable to %s of %s, and that both firewalls let TCP port %d in"
               .formatted(far.link(), node, far.at().port()));
     }

@@ -40,14 +40,16 @@ class PathChecksTest {
     assertThat(path("10.1.0.2", 1280)).startsWith("WARNING").endsWith("its MTU is 1280");
     assertThat(path("10.1.0.8", 1500)).isEqualTo("WARNING narrow");
     assertThat(path("172.17.0.1", 1500)).endsWith("this host has the same address");
-    assertThat(path("10.2.3.2", 1500)).isEqualTo("OK passed over: no link of this host leads there");
+    assertThat(path("10.2.3.2", 1500))
+        .isEqualTo("OK passed over: no link of this host leads there");
   }
 
   @Test
   void ownAddressesThatAutoLeavesOutAreNamed() {
     assertThat(checks.leftOut(List.of("auto"), "203.0.113.1"))
         .containsExactly(
-            Finding.good("address 172.17.0.1", "passed over: a container or NAT bridge, on docker0"));
+            Finding.good(
+                "address 172.17.0.1", "passed over: a container or NAT bridge, on docker0"));
     assertThat(checks.leftOut(List.of(), "10.1.0.1")).isEmpty();
   }
 }

@@ -30,7 +30,9 @@ class SingleFailuresTest {
   @Test
   void theOnlyLinkIsNamedAlsoWhenAnotherPathHasFailed() {
     bond.local("eth0.7");
-    assertThat(bond.found()).extracting(SingleFailure::text).containsExactly("all members use eth0");
+    assertThat(bond.found())
+        .extracting(SingleFailure::text)
+        .containsExactly("all members use eth0");
     bond.remote("gamma", List.of(by("eth1", Use.FAILED), by("eth0", Use.ACTIVE)));
     bond.remote("beta", List.of(by("eth0", Use.ACTIVE)));
     assertThat(bond.found())

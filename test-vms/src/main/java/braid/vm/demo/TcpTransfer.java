@@ -26,8 +26,7 @@ record TcpTransfer(UmlVm guest, Child receive) {
   static TcpTransfer start(Testbed testbed, Lan lan, UmlVm guest, long rate) {
     String traffic = GuestFiles.here().traffic().toString();
     Child receive =
-        testbed.start(
-            "tcp-receive", lan.namespace(), List.of(traffic, "tcp-receive", "" + PORT));
+        testbed.start("tcp-receive", lan.namespace(), List.of(traffic, "tcp-receive", "" + PORT));
     receive.console().await(LISTENING, MINUTE);
     guest.check(
         "%s tcp-send %s %d 1000000000000 %d %s >/tmp/tcp.log 2>&1 & echo $! >/tmp/tcp.pid"

@@ -8,8 +8,8 @@ import braid.vm.Testbed;
 import braid.vm.Traffic;
 import braid.vm.UdpProbe;
 import braid.vm.UmlVm;
-import braid.vm.wiring.Machine;
 import braid.vm.wiring.DefaultCluster;
+import braid.vm.wiring.Machine;
 import braid.vm.wiring.Topology;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +61,14 @@ final class WiringScenario {
     transfer = TcpTransfer.start(testbed, lan, guest, TCP_BYTES_PER_SECOND);
     probe =
         UdpProbe.start(
-            testbed, "udp", guest, lan.namespace(), Scene.GUEST, Scene.PEER, PROBE_PORT, PROBE_RATE);
+            testbed,
+            "udp",
+            guest,
+            lan.namespace(),
+            Scene.GUEST,
+            Scene.PEER,
+            PROBE_PORT,
+            PROBE_RATE);
   }
 
   /// Runs all faults, once.
