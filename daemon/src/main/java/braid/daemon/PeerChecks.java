@@ -9,7 +9,7 @@ import braid.daemon.config.HostPort;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.host.PathMtu;
 import braid.daemon.path.HostNetwork;
-import braid.daemon.path.PathChecks;
+import braid.daemon.path.PathDiagnosis;
 import braid.directory.Endpoint;
 import braid.directory.MemberProbe;
 import braid.directory.NicMap;
@@ -74,7 +74,7 @@ public final class PeerChecks {
       hosts.remove(all.node);
       all.directory(config.fabric(), endpoint(bind), Map.copyOf(hosts));
     }
-    PathChecks paths = new PathChecks(HostNetwork.now(), PeerChecks::answers);
+    PathDiagnosis paths = new PathDiagnosis(HostNetwork.now(), PeerChecks::answers);
     FabricSpec own = config.fabric();
     HostPort listen = config.fabricListen();
     if (own != null && listen != null) {
@@ -106,7 +106,7 @@ public final class PeerChecks {
     }
   }
 
-  private void paths(PathChecks paths, NicRecord nic, Endpoint main) {
+  private void paths(PathDiagnosis paths, NicRecord nic, Endpoint main) {
     InetSocketAddress first = main.socketAddress();
     for (NodeAddress far : nic.addresses()) {
       boolean isMain = far.socketAddress().equals(first);

@@ -16,8 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node without the package, with libvirt: the command in docs/operating.md starts the node, and
-// a
-/// domain has the XML that `braid guest-config` prints, unchanged. QEMU is run by libvirt's own
+/// a domain has the XML that `braid guest-config` prints, unchanged. QEMU is run by libvirt's own
 /// user, without KVM.
 @Tag("real")
 @Tag("long")

@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 
 /// What `braid doctor` says about paths. Nothing answers at addresses that end in 9, and the way to
 /// those that end in 8 is narrow.
-class PathChecksTest {
-  private final PathChecks checks =
-      new PathChecks(
+class PathDiagnosisTest {
+  private final PathDiagnosis checks =
+      new PathDiagnosis(
           new FakeHost()
               .nic("eth0", "203.0.113.1")
               .nic("eth1", "10.1.0.1")
@@ -28,7 +28,7 @@ class PathChecksTest {
 
   private String path(String address, int mtu) {
     NodeAddress far = new NodeAddress(new Endpoint(address, 7440), "eth1", mtu, false);
-    Finding found = checks.path("beta", far, false, PathChecksTest::measure);
+    Finding found = checks.path("beta", far, false, PathDiagnosisTest::measure);
     assertThat(found.subject()).isEqualTo("beta path " + address);
     return found.level() + " " + found.text();
   }

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 /// What `braid doctor` says about the paths to a node with several addresses. Any thread.
 ///
 /// @param answers whether a node's fabric answers at an address; may wait
-public record PathChecks(HostNetwork host, Predicate<InetSocketAddress> answers) {
+public record PathDiagnosis(HostNetwork host, Predicate<InetSocketAddress> answers) {
   /// The addresses of this host that `auto` leaves out.
   ///
   /// @param main the host of `listen`
