@@ -78,6 +78,39 @@ class ReleasedUpgradeTest {
   }
 
   @Test
+  void aGuestThatHasBeenQuietSinceTheReleaseRanIsAnnouncedAfterAFailover() throws Exception {
+    Files.writeString(
+        folder.resolve("a.yaml"),
+        """
+        node: a
+        nics: {a0: {packet: eth0}, a1: {packet: eth1}}
+        bonds: {b: {members: [a0, a1], primary: a0, announce-count: 1}}
+        guests: {quiet: {socket: quiet.sock, bond: b}, lan: {socket: lan.sock, nic: a1}}
+        control: a.control
+        """);
+    RunningHost.Typed old = start(released, "a", "");
+    await().atMost(PATIENCE).until(() -> Files.exists(folder.resolve("quiet.sock")));
+    TestGuest quiet = new TestGuest(folder.resolve("quiet.sock"));
+    TestGuest lan = new TestGuest(folder.resolve("lan.sock"));
+    guests.addAll(List.of(quiet, lan));
+    long mac = 0x5254_0000_0077L; // not the device's: only the old process knows it
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () -> {
+              quiet.send(mac);
+              return lan.received(mac) > 0;
+            });
+
+    start("braid", "a", "--takeover");
+    assertThat(old.end()).isZero();
+    lan.received(mac);
+    host.run("braid bond set-active b a1 --socket " + folder.resolve("a.control"));
+
+    await().atMost(PATIENCE).until(() -> lan.received(mac) > 0);
+  }
+
+  @Test
   void aClusterUpgradesNodeByNode() throws Exception {
     configureCluster();
     List<RunningHost.Typed> old = new ArrayList<>();

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import braid.control.NodeView;
 import braid.daemon.config.NodeYaml;
+import braid.ssi.station.StationTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -140,5 +142,23 @@ class StationsTest {
         .putLong(0, destination << 16)
         .putLong(6, source << 16 | 0x88b5)
         .array();
+  }
+
+  @Test
+  void aGuestOverItsQuotaIsAHealthCondition() {
+    AtomicLong source = new AtomicLong(0x0600_0000_0000L);
+    await()
+        .atMost(WAIT)
+        .pollInterval(Duration.ofMillis(1))
+        .until(
+            () -> {
+              for (int i = 0; i < 512; i++) {
+                open.send(unicast(QUIET, source.incrementAndGet()));
+                open.up(); // waits for the guest's worker
+              }
+              return node.status().warnings().stream()
+                  .anyMatch(line -> line.contains("guest open") && line.contains("MAC addresses"));
+            });
+    assertThat(source.get() - 0x0600_0000_0000L).isGreaterThan(StationTable.PORT_QUOTA);
   }
 }

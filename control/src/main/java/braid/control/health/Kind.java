@@ -66,7 +66,9 @@ public enum Kind {
   /// Subject: the bond. In mode 802.3ad, members have carrier and hear no LACP.
   LACP_NO_PARTNER,
   /// Subject: the NIC. Guests that should reach its host through it do not.
-  HOST_UNREACHABLE;
+  HOST_UNREACHABLE,
+  /// Subject: the guest. It uses more MAC addresses than are kept for it.
+  STATIONS_FULL;
 
   /// Its name in JSON and metrics.
   public String text() {

@@ -50,6 +50,7 @@ final class BondKeys {
           "flap",
           "announce-count",
           "announce-interval",
+          "announce-rate",
           "grace",
           "hash",
           "frames-per-member",
@@ -187,7 +188,8 @@ final class BondKeys {
     return new AnnounceConfig(
         field.number("announce-count", 0, 10, basis.count()),
         field.duration("announce-interval", MS, 10_000 * MS, basis.intervalNanos()),
-        field.duration("grace", 0, 60_000 * MS, basis.graceNanos()));
+        field.duration("grace", 0, 60_000 * MS, basis.graceNanos()),
+        field.number("announce-rate", 10, 1_000_000, basis.rate()));
   }
 
   private List<Monitor> monitors() {
@@ -352,6 +354,7 @@ final class BondKeys {
     texts.put("flap", Field.span(config.health().flapNanos()));
     texts.put("announce-count", Integer.toString(config.announce().count()));
     texts.put("announce-interval", Field.span(config.announce().intervalNanos()));
+    texts.put("announce-rate", Integer.toString(config.announce().rate()));
     texts.put("grace", Field.span(config.announce().graceNanos()));
     USED_BY.forEach(
         (key, modes) -> {

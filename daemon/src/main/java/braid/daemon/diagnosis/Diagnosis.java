@@ -72,6 +72,7 @@ public final class Diagnosis {
               return members;
             });
     guests(found, now);
+    threads.call(this::overflowing).forEach(guest -> found.add(stationsFull(guest)));
     wiring.nics().forEach(nic -> nic(nic, bonds, found));
     threads.call(cluster::flooded).forEach(nic -> found.add(flooded(nic)));
     bonds.forEach((bond, members) -> bond(bond, members, found));
@@ -168,6 +169,26 @@ public final class Diagnosis {
               "it is not decided yet whether the address of guest " + name + " is its own",
               "It has its network; see what keeps the directory from deciding"));
     }
+  }
+
+  /// On the worker: the guests with more stations than their bond keeps.
+  private List<String> overflowing() {
+    return wiring.guests().stream()
+        .filter(
+            guest ->
+                wiring.bonds().stream()
+                    .anyMatch(bond -> bond.outlet().hub().overflows(guest.endName())))
+        .map(guest -> guest.spec().name())
+        .toList();
+  }
+
+  private static Condition stationsFull(String guest) {
+    return Condition.of(
+        Kind.STATIONS_FULL,
+        guest,
+        Level.WARNING,
+        "guest " + guest + " uses more MAC addresses than are kept; a failover announces only some",
+        "'braid capture " + guest + "' shows its frames; 'anti-spoof' limits its addresses");
   }
 
   private boolean used(String name, boolean bond) {

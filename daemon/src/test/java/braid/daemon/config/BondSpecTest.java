@@ -37,7 +37,7 @@ class BondSpecTest {
         "b=a0,monitors=carrier",
         "b=a0,mode=balance-rr,frames-per-member=0,lag=on",
         "b=a0,mode=balance-xor,hash=encap3+4",
-        "b=a0,mode=broadcast,announce-count=0,announce-interval=50ms,grace=2s",
+        "b=a0,mode=broadcast,announce-count=0,announce-interval=50ms,announce-rate=200,grace=2s",
         "b=a0,mode=balance-tlb,flowlet-gap=1500us",
         "b=a0,mode=balance-alb,flowlet-gap=1ms",
         "b=a0,mode=flowlet,flowlet-gap=10us,local-first=off,local-full=50",

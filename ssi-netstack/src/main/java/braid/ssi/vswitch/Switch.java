@@ -207,10 +207,11 @@ public final class Switch implements LocalAddresses {
     unannounced.accept(port, clock.nanos());
   }
 
-  /// The names of the ports at which a station found no room in the table in the last minute.
-  public List<String> overflowing() {
-    long now = clock.nanos();
-    return ports.stream().filter(p -> p.stations.overflowed(now)).map(SwitchPort::name).toList();
+  /// Whether a station behind a port found no room in the table in the last minute; false when
+  /// there is no such port.
+  public boolean overflows(String portName) {
+    SwitchPort port = find(portName);
+    return port != null && port.stations.overflowed(clock.nanos());
   }
 
   /// For the bond behind this switch.

@@ -74,7 +74,7 @@ class StationFailoverTest {
     assertThat(IntStream.range(0, count).filter(i -> !lab.reaches(guest, 1 + i % 16, MANY + i)))
         .isEmpty();
     assertThat(lab.flooded).isZero();
-    assertThat(lab.hub.overflowing()).isEmpty();
+    assertThat(lab.hub.overflows("vm")).isFalse();
   }
 
   @Test
@@ -273,14 +273,15 @@ class StationFailoverTest {
     flood(flooder, 100_000, 1_000_000);
     assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(65_536);
     assertThat(lab.hub.addresses()).isEqualTo(100 + StationTable.PORT_QUOTA);
-    assertThat(lab.hub.overflowing()).containsExactly("flooder");
+    assertThat(lab.hub.overflows("flooder")).isTrue();
+    assertThat(lab.hub.overflows("quiet")).isFalse();
     assertThat(lab.bond.addresses()).hasSizeLessThanOrEqualTo(IpBindings.PORT_QUOTA);
 
     lab.failOver();
     lab.pass(SECOND);
     assertThat(announced().stream().filter(mac -> mac < MANY + 100)).hasSize(300);
     lab.pass(60 * SECOND);
-    assertThat(lab.hub.overflowing()).isEmpty();
+    assertThat(lab.hub.overflows("flooder")).isFalse();
   }
 
   /// ARP from ever new MAC and IP addresses, through the switch and the bond.
