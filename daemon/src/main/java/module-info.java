@@ -1,5 +1,6 @@
 /// See the package documentation of {@code braid.daemon}.
 @org.jspecify.annotations.NullMarked
+@SuppressWarnings("module") // the cli is compiled later
 module braid.daemon {
   requires static transitive org.jspecify;
   requires transitive braid.port;
