@@ -243,7 +243,7 @@ public final class GuestUnit {
         () -> {
           Port end = into.plug(endName(), addresses.settings(), this::linkChanged);
           into.hub().occupied(endName(), ready());
-          PortHooks.oweUntil(end, paidUntil);
+          PortHooks.oweUntil(into.hub(), endName(), paidUntil);
           Clock clock = threads.clock();
           guard = new GuardPort(end, into.lan(clock), addresses, LoopProbe.GROUP, clock);
           cable = new Cable(point, guard);
@@ -275,7 +275,7 @@ public final class GuestUnit {
           if (cable != null && guard != null) {
             threads.worker().remove(cable);
             guard.close();
-            paidUntil = PortHooks.paidUntil(guard.inner());
+            paidUntil = PortHooks.paidUntil(users.hub(), endName());
             users.unplug(endName());
           }
           cable = null;

@@ -1,7 +1,7 @@
 package braid.ssi.vswitch;
 
 import braid.port.Frame;
-import braid.port.Port;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /// What the guards of guests need of a [Switch] besides its ports: to see the frames of other
@@ -24,12 +24,17 @@ public final class PortHooks {
   }
 
   /// The time up to which all that was sent into a switch's port is paid for at its rate.
-  public static long paidUntil(Port port) {
-    return ((SwitchPort) port).sending().paidUntil();
+  public static long paidUntil(Switch hub, String portName) {
+    return port(hub, portName).sending().paidUntil();
   }
 
   /// Makes a switch's port owe what another one did, see [#paidUntil].
-  public static void oweUntil(Port port, long time) {
-    TokenBucket _ = ((SwitchPort) port).sending().owing(time);
+  public static void oweUntil(Switch hub, String portName, long time) {
+    TokenBucket _ = port(hub, portName).sending().owing(time);
+  }
+
+  /// By name, because its user may hold it only inside other ports.
+  private static SwitchPort port(Switch hub, String name) {
+    return Objects.requireNonNull(hub.find(name), name);
   }
 }

@@ -248,7 +248,7 @@ public final class Switch implements LocalAddresses {
     return port;
   }
 
-  private @Nullable SwitchPort find(String portName) {
+  @Nullable SwitchPort find(String portName) {
     for (SwitchPort port : ports) {
       if (port.name().equals(portName)) {
         return port;

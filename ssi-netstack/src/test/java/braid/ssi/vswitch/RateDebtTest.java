@@ -83,10 +83,10 @@ class RateDebtTest {
   void theDebtGoesWithAGuestToAnotherPort() {
     useUp();
     long opensAt = guest.deadline();
-    long paidUntil = PortHooks.paidUntil(guest);
+    long paidUntil = PortHooks.paidUntil(rig.hub, "a");
     rig.hub.detach("a");
     guest = rig.hub.attach("b", limited(LIMIT, A));
-    PortHooks.oweUntil(guest, paidUntil);
+    PortHooks.oweUntil(rig.hub, "b", paidUntil);
     assertThat(guest.room()).isZero();
     assertThat(guest.deadline()).isEqualTo(opensAt);
   }
