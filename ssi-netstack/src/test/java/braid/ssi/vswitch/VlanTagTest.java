@@ -163,7 +163,8 @@ class VlanTagTest {
   @Test
   void aFrameWithAWrongHeaderIsDroppedAndCountedWhereItCameFrom() {
     SwitchRig rig = new SwitchRig(pools, SwitchConfig.DEFAULT);
-    Port a = rig.hub.attach("a", SwitchPortConfig.guest(A).vlan(5));
+    // On a guarded port, anti-spoofing drops a checksum over the addresses first.
+    Port a = rig.hub.attach("a", SwitchPortConfig.OPEN.vlan(5));
     Frame frame = sent();
     header(frame, NEEDS_CSUM, 0, 0, 0, 3);
     a.send(new Frame[] {frame}, 1);
