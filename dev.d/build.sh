@@ -55,8 +55,11 @@ compiling_maven() {
     return
   fi
   maven -N -Pcompiler-plugins dependency:build-classpath -DincludeScope=runtime -Dmdep.outputFile="$plugins" || return
+  # For a module without a class path javac would take the JVM's, and Error Prone would fail on its
+  # own classes there. env.class.path comes first, and names a folder without classes.
   # shellcheck disable=SC2206  # a list of words
   local MAVEN=("$JAVA_HOME/bin/java" "@$ROOT/.mvn/jvm.config" $MAVEN_JVM -cp "$home/boot/*:$(cat "$plugins")"
+    -Denv.class.path="$ROOT/.mvn"
     -Dclassworlds.conf="$home/bin/m2.conf" -Dmaven.home="$home" -Dmaven.multiModuleProjectDirectory="$ROOT"
     org.codehaus.plexus.classworlds.launcher.Launcher)
   maven "$@"
