@@ -390,6 +390,17 @@ public final class GuestRehearsal implements AutoCloseable {
       LockSupport.parkNanos(LOOK_NANOS);
       returned += guest.call(this::takeBack);
     }
+    // The guard holds a new address's frames for a moment, which can outlast the batches.
+    if (whole && returned == 0) {
+      await("a frame", this::exchange);
+    }
+  }
+
+  /// On the guest's worker, while the caller waits: whether any frame has come back.
+  private boolean exchange() {
+    int _ = sendBatch();
+    returned += takeBack();
+    return returned > 0;
   }
 
   private int sendBatch() {
