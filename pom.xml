@@ -43,9 +43,11 @@
     <version.picocli>4.7.7</version.picocli>
     <version.snakeyaml>3.2</version.snakeyaml>
     <version.jackson>3.3.1</version.jackson>
-    <version.netty>4.2.18.Final</version.netty>
+    <version.netty>4.2.22.Final</version.netty>
+    <version.tcnative>2.0.87.Final</version.tcnative>
+    <version.jgroups>5.4.13.Final</version.jgroups>
     <version.jgroups-raft>1.1.4.Final</version.jgroups-raft>
-    <version.bouncycastle>1.84</version.bouncycastle>
+    <version.bouncycastle>1.87</version.bouncycastle>
     <version.prometheus>1.10.0</version.prometheus>
     <version.jcstress>0.16</version.jcstress>
     <version.jmh>1.37</version.jmh>
@@ -84,6 +86,9 @@
       <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${version.snakeyaml}</version></dependency>
       <dependency><groupId>tools.jackson</groupId><artifactId>jackson-bom</artifactId><version>${version.jackson}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${version.netty}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-classes</artifactId><version>${version.tcnative}</version></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>${version.tcnative}</version><classifier>linux-x86_64</classifier></dependency>
+      <dependency><groupId>org.jgroups</groupId><artifactId>jgroups</artifactId><version>${version.jgroups}</version></dependency>
       <dependency><groupId>org.jgroups</groupId><artifactId>jgroups-raft</artifactId><version>${version.jgroups-raft}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${version.bouncycastle}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>${version.prometheus}</version></dependency>
