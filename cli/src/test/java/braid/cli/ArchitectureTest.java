@@ -2,7 +2,7 @@ package braid.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -12,14 +12,7 @@ class ArchitectureTest {
   @Test
   void anotherProcessorIsRefusedInOneLine() throws Exception {
     Process braid =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Dos.arch=aarch64",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Braid.class.getName(),
-                "node",
-                "--help")
+        new ProcessBuilder(BraidJvm.command(List.of("-Dos.arch=aarch64"), "node", "--help"))
             .redirectErrorStream(true)
             .start();
     assertThat(braid.inputReader().lines())

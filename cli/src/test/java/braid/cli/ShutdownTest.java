@@ -78,18 +78,7 @@ class ShutdownTest {
   ///
   /// @param log gets all that it prints
   static Process start(Path config, Path log) throws IOException {
-    return new ProcessBuilder(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-Xmx96m",
-                "--enable-native-access=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "braid.cli.Braid",
-                "node",
-                "--config",
-                config.toString()))
+    return new ProcessBuilder(BraidJvm.command(List.of(), "node", "--config", config.toString()))
         .redirectErrorStream(true)
         .redirectOutput(log.toFile())
         .start();

@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -106,20 +105,10 @@ class StartTest {
             control: node.sock
             """
                 .replace("NICS", nics));
-    List<String> command = new ArrayList<>(under);
-    command.addAll(
-        List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:+UseSerialGC",
-            "-Xmx96m",
-            "-Xlog:class+load:file=" + loaded,
-            "--enable-native-access=ALL-UNNAMED",
-            "-cp",
-            System.getProperty("java.class.path"),
-            "braid.cli.Braid",
-            "node",
-            "--config",
-            config.toString()));
+    List<String> command =
+        BraidJvm.command(
+            List.of("-Xlog:class+load:file=" + loaded), "node", "--config", config.toString());
+    command.addAll(0, under);
     return new ProcessBuilder(command)
         .redirectErrorStream(true)
         .redirectOutput(log.toFile())

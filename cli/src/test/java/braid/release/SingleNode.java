@@ -2,10 +2,12 @@ package braid.release;
 
 import static org.awaitility.Awaitility.await;
 
+import braid.cli.BraidJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
 /// A process of the build on the class path: a node with one guest, in a network of its own.
 final class SingleNode implements AutoCloseable {
@@ -24,27 +26,11 @@ final class SingleNode implements AutoCloseable {
             guests: {vm: {socket: vm.sock, nic: a0}}
             control: control.sock
             """);
+    List<String> command = BraidJvm.command(List.of(), "node", "--config", config.toString());
+    String network = "ip link add eth0 up type veth peer name lan; ip link set lan up";
+    command.addAll(0, List.of("unshare", "--net", "sh", "-ec", network + "; exec \"$@\"", "-"));
     process =
-        new ProcessBuilder(
-                "unshare",
-                "--net",
-                "sh",
-                "-ec",
-                "ip link add eth0 up type veth peer name lan; ip link set lan up; exec \"$@\"",
-                "-",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "braid.cli.Braid",
-                "node",
-                "--config",
-                config.toString())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     boolean ready = false;
     try {
       await().atMost(Duration.ofMinutes(2)).until(() -> !process.isAlive() || Files.exists(socket));

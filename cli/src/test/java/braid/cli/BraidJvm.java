@@ -1,0 +1,27 @@
+package braid.cli;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/// Starts `braid` from the classes that are under test.
+@NullMarked
+public final class BraidJvm {
+  private BraidJvm() {}
+
+  /// The command line of `braid ARGUMENTS`; the caller may change the list.
+  ///
+  /// @param options more options of the JVM
+  public static List<String> command(List<String> options, String... arguments) {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    // These processes end before C2 would pay for itself.
+    command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx96m"));
+    command.add("--enable-native-access=ALL-UNNAMED");
+    command.addAll(options);
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Braid.class.getName()));
+    command.addAll(List.of(arguments));
+    return command;
+  }
+}
