@@ -30,7 +30,7 @@ final class DpdkApplication implements End {
     Namespace space = testbed.namespace(prefix + "app");
     List<String> command = new ArrayList<>(List.of("stdbuf", "-oL", "dpdk-testpmd"));
     command.addAll(List.of("--lcores", "0@0,1@1", "--no-huge", "-m", "256", "--no-pci"));
-    command.addAll(List.of("--no-telemetry", "--file-prefix=braid-" + prefix));
+    command.addAll(List.of("--no-telemetry", "--file-prefix=" + space.name()));
     setup.devices.forEach(device -> command.addAll(List.of("--vdev", device)));
     command.addAll(List.of("--", "-i", "--portmask=" + setup.portMask, "--nb-cores=1"));
     command.addAll(List.of("--total-num-mbufs=8192", "--forward-mode=io"));

@@ -158,11 +158,13 @@ final class NodeBench {
   /// Starts a node; returns when its last socket takes a connection.
   private static Child start(Testbed testbed, Namespace host, String name, List<Path> sockets)
       throws IOException {
-    List<String> arguments = new ArrayList<>(List.of("node", "--nic", "a0=tap:brd-a0,bridge=br0"));
+    List<String> arguments = new ArrayList<>(List.of("--nic", "a0=tap:brd-a0,bridge=br0"));
     for (int i = 0; i < sockets.size(); i++) {
       arguments.addAll(List.of("--guest", "vm" + i + "=" + sockets.get(i) + ",nic=a0"));
     }
-    Child node = testbed.start(name, host, BraidProgram.command(arguments.toArray(String[]::new)));
+    Child node =
+        testbed.start(
+            name, host, BraidProgram.nodeCommand(testbed, name, arguments.toArray(String[]::new)));
     awaitListening(node, sockets.getLast(), 2);
     return node;
   }

@@ -60,7 +60,9 @@ class ConfigCheckTest {
   }
 
   private int check(String text) throws IOException {
-    Path file = Files.writeString(dir.resolve("braid.yaml"), text.replace(';', '\n'));
+    // A node that answers at the machine's default control socket would change what is checked.
+    String own = text.contains(";control:") ? text : text + ";control: control.sock";
+    Path file = Files.writeString(dir.resolve("braid.yaml"), own.replace(';', '\n'));
     out.getBuffer().setLength(0);
     err.getBuffer().setLength(0);
     return Braid.commandLine("config")

@@ -18,11 +18,13 @@ import braid.port.loopback.LoopbackPorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -30,12 +32,19 @@ import tools.jackson.databind.JsonNode;
 
 /// `braid doctor` on the machine that the tests run on.
 class DoctorCommandTest {
+  /// As a process, so that it asks neither the machine's node nor its configuration.
   @Test
-  void theExitCodeSaysWhetherAnInterfaceCanBeUsed() {
-    StringWriter out = new StringWriter();
-    CommandLine braid = Braid.commandLine("doctor").setOut(new PrintWriter(out));
-    int code = braid.execute("doctor", "-o", "json");
-    JsonNode interfaces = Json.parse(out.toString().strip()).get("interfaces");
+  @Tag("real")
+  void theExitCodeSaysWhetherAnInterfaceCanBeUsed(@TempDir Path folder) throws Exception {
+    String config = "--config=" + folder.resolve("braid.yaml");
+    ProcessBuilder doctor =
+        new ProcessBuilder(BraidJvm.command(List.of(), "doctor", "-o", "json", config))
+            .redirectError(Redirect.INHERIT);
+    doctor.environment().put("BRAID_SOCKET", folder.resolve("node.sock").toString());
+    Process process = doctor.start();
+    JsonNode interfaces =
+        Json.parse(process.inputReader().readAllAsString().strip()).get("interfaces");
+    int code = process.waitFor();
     boolean usable = false;
     for (JsonNode one : interfaces) {
       assertThat(one.get("ways")).as("ways to use %s", one.get("name")).hasSize(4);
@@ -107,12 +116,13 @@ class DoctorCommandTest {
         """
         node: a
         nics: {a0: {packet: lo}}
-        fabric: {listen: '127.0.0.1:7440', ca: ca.pem, cert: a.pem, key: a.key}
+        fabric: {listen: '127.0.0.1:0', ca: ca.pem, cert: a.pem, key: a.key}
         directory:
           kind: jgroups
-          bind: 127.0.0.1:7441
-          members: {a: '127.0.0.1:7441', b: '127.0.0.1:PORT'}
+          bind: 127.0.0.1:OWN
+          members: {a: '127.0.0.1:OWN', b: '127.0.0.1:PORT'}
         """
+            .replace("OWN", String.valueOf(LoopbackPorts.reserve()))
             .replace("PORT", String.valueOf(nobody)));
     assertThat(DoctorCommand.node(socket, config))
         .anySatisfy(

@@ -436,7 +436,7 @@ class OperatorCommandsTest {
     Path good =
         Files.writeString(
             directory.resolve("good.yaml"),
-            "nics:\n  a0: {tap: brd-a0}\nguests:\n  vm1: {socket: /run/braid/vm1.sock, nic: a0}\n");
+            "nics: {a0: {tap: brd-none}}\nguests: {vm1: {socket: s, nic: a0}}\ncontrol: c\n");
     assertThat(run("config", "check", good.toString())).as("%s", err).isZero();
     assertThat(out.toString()).contains("good");
     Path bad = Files.writeString(directory.resolve("bad.yaml"), "nicz: {}\n");

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real")
 class SharedMemoryNodesTest {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
-  private static final String NIC = "nics: {t0: {tap: brd-shm0}}";
+  private static final String NIC =
+      "nics: {t0: {tap: bm%d}}".formatted(ProcessHandle.current().pid());
   private static final String GUEST = "{h: {socket: h.sock, nic: t0}}";
 
   @TempDir private Path folder;

@@ -47,7 +47,7 @@ class ShutdownTest {
         Files.writeString(
             temporary.resolve("braid.yaml"),
             "nics: {a0: {tap: brd-none, uplink: no-such-nic}}\n"
-                + "guests: {g: {socket: g.sock, nic: a0}}\n");
+                + "guests: {g: {socket: g.sock, nic: a0}}\ncontrol: node.sock\n");
     Path log = temporary.resolve("log");
     Process node = start(config, log);
     assertThat(node.waitFor(Shutdown.PATIENCE.toMillis() - 1_000, TimeUnit.MILLISECONDS))

@@ -42,15 +42,26 @@ public final class BraidProgram {
     return command;
   }
 
+  /// The command line of `braid node ARGUMENTS`. Unless they name a control socket or a
+  /// configuration file, the socket is `NAME.control` in the testbed's directory: all network
+  /// namespaces share the default one, with other runs and with a node that is installed here.
+  public static List<String> nodeCommand(Testbed testbed, String name, String... arguments) {
+    List<String> command = command("node");
+    command.addAll(List.of(arguments));
+    if (!command.contains("--control") && !command.contains("--config")) {
+      command.add("--control");
+      command.add(testbed.directory().resolve(name + ".control").toString());
+    }
+    return command;
+  }
+
   /// Starts a node and waits until it serves.
   ///
   /// @param testbed   owner of the process
   /// @param name      of the process, and of its log
-  /// @param arguments of `braid node`
+  /// @param arguments of `braid node`, as for [#nodeCommand]
   public static Child node(Testbed testbed, String name, Namespace host, String... arguments) {
-    List<String> command = new ArrayList<>(command("node"));
-    command.addAll(List.of(arguments));
-    Child node = testbed.start(name, host, command);
+    Child node = testbed.start(name, host, nodeCommand(testbed, name, arguments));
     node.console().await(READY, PATIENCE);
     return node;
   }

@@ -65,13 +65,13 @@ class HostTest {
   }
 
   private List<String> node(String... nics) {
-    List<String> command = new ArrayList<>(List.of("node", "--node", "alpha"));
+    List<String> command = new ArrayList<>(List.of("--node", "alpha"));
     for (String nic : nics) {
       command.addAll(List.of("--nic", nic));
     }
     command.addAll(
         List.of("--guest", "vm1=" + testbed.directory().resolve("vm1.sock") + ",nic=a0"));
-    return BraidProgram.command(command.toArray(String[]::new));
+    return BraidProgram.nodeCommand(testbed, "node", command.toArray(String[]::new));
   }
 
   private Child start(String... nics) {

@@ -117,7 +117,8 @@ class TranslatedGuestTest {
             host,
             // Each frame takes several messages between QEMU and the node's control thread.
             testbed.ahead(
-                BraidProgram.command(
+                BraidProgram.nodeCommand(
+                    testbed,
                     "node",
                     "--nic",
                     "a0=tap:brd-a0,bridge=br0",

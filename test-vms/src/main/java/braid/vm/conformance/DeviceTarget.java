@@ -28,8 +28,6 @@ public enum DeviceTarget {
               testbed,
               name,
               space,
-              "--control",
-              testbed.directory().resolve(name + ".control").toString(),
               "--nic",
               "a0=tap:" + name,
               "--guest",
