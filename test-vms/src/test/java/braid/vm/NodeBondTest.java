@@ -45,6 +45,7 @@ class NodeBondTest {
   }
 
   @Test
+  @Tag("long")
   void twoGuestsOnOneNicReachEachOtherWithinTheNodeAndTheLan() {
     Child node =
         start(
@@ -109,6 +110,7 @@ class NodeBondTest {
   }
 
   @Test
+  @Tag("long")
   void bridgesKnowWhereAGuestIsAfterTheLanFloodedItsBroadcastBack() {
     start(
         "--nic",
@@ -135,6 +137,7 @@ class NodeBondTest {
   }
 
   @Test
+  @Tag("long")
   void aNicThatVanishesIsOutlivedAndComesBackWithItsInterface() {
     Child node =
         start(
@@ -165,6 +168,7 @@ class NodeBondTest {
   }
 
   @Test
+  @Tag("long")
   void anotherNodesNicCarriesTheGuestWhenOursCannotAndOurOwnDoesWhenThatNodeIsKilled() {
     Namespace nodeB = testbed.namespace("node-b");
     lan.attach("to-b0", nodeB, "eth0");
@@ -236,6 +240,7 @@ class NodeBondTest {
   }
 
   @Test
+  @Tag("long")
   void reloadAddsAndRemovesANicUnderARunningGuest() {
     String guests = "guests:\n  vm1: {socket: " + file("vm1.sock") + ", bond: bond0}\n";
     String one = "nics:\n  a0: {tap: brd-a0, bridge: br0, uplink: eth0}\n";
