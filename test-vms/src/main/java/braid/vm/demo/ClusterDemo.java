@@ -74,16 +74,12 @@ public final class ClusterDemo {
     }
   }
 
-  /// Marks around one fault.
-  private record Window(
-      String name, List<UdpProbe.Mark> from, List<UdpProbe.Mark> to, Recovery after) {}
-
   private final PrintStream out;
   private final Timeline timeline;
   private final Extent extent;
   private final ProcessorTime processors = ProcessorTime.fromNow();
   private final List<Figure> figures = new ArrayList<>();
-  private final List<Window> windows = new ArrayList<>();
+  private final List<FaultWindow> windows = new ArrayList<>();
   private final List<UdpProbe> probes = new ArrayList<>();
 
   /// A demo that has not run.
@@ -317,7 +313,9 @@ public final class ClusterDemo {
     say("fault", name);
     List<UdpProbe.Mark> from = marks();
     what.run();
-    windows.add(new Window(name, from, marks(), Recovery.await(this::marks)));
+    windows.add(
+        new FaultWindow(
+            name, FaultReport.NO_DETECTION, from, marks(), Recovery.await(this::marks)));
   }
 
   private List<UdpProbe.Mark> marks() {
@@ -328,8 +326,8 @@ public final class ClusterDemo {
 
   private ObjectNode report(List<Traffic.Reports> reports, TcpTransfer.Reports tcp) {
     FaultReport faults = new FaultReport();
-    for (Window window : windows) {
-      faults.add(fault(window, reports));
+    for (FaultWindow window : windows) {
+      faults.add(window.judge(reports));
     }
     out.println();
     out.print(faults.table());
@@ -370,20 +368,6 @@ public final class ClusterDemo {
     result.set("faults", faults.json());
     result.putObject("tcp").put("bytes", received.bytes()).put("sha256_equal", equal);
     return result.set("environment", Environment.describe()).put("ok", equal);
-  }
-
-  /// All probes together: sums, and the worst outage.
-  private static FaultReport.Fault fault(Window window, List<Traffic.Reports> reports) {
-    FaultReport.Way up = FaultReport.Way.NONE;
-    FaultReport.Way down = up;
-    for (int i = 0; i < reports.size(); i++) {
-      UdpProbe.Mark from = window.from.get(i);
-      UdpProbe.Mark to = window.to.get(i);
-      up = up.and(FaultReport.Way.of(reports.get(i).peer(), from.out(), to.out()));
-      down = down.and(FaultReport.Way.of(reports.get(i).guest(), from.in(), to.in()));
-    }
-    return new FaultReport.Fault(
-        window.name, FaultReport.NO_DETECTION, up, down, window.after.in(reports));
   }
 
   private void say(String who, String what) {

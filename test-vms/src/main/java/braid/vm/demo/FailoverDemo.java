@@ -6,7 +6,6 @@ import braid.vm.Testbed;
 import braid.vm.TestbedException;
 import braid.vm.Traffic;
 import braid.vm.UdpProbe;
-import braid.vm.UdpReport;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -61,14 +60,10 @@ public final class FailoverDemo {
               r -> r.scene().silence(0, true),
               r -> r.scene().silence(0, false)));
 
-  /// The four marks of one fault.
-  private record Window(
-      String name, double detectionMs, UdpProbe.Mark from, UdpProbe.Mark to, Recovery after) {}
-
   private final PrintStream out;
   private final long tcpBytes;
   private final Timeline timeline;
-  private final List<Window> windows = new ArrayList<>();
+  private final List<FaultWindow> windows = new ArrayList<>();
   private int changes;
   private double silence;
   private String active = "none";
@@ -113,7 +108,7 @@ public final class FailoverDemo {
       Traffic.Reports seen = traffic.endUdp();
       say("end", "SIGTERM to braid guest: exit status " + rig.stopStack());
       keep(logs.resolve("braid-guest.log"), rig.stack().lines());
-      return report(rounds, streams, seen.peer(), seen.guest());
+      return report(rounds, streams, seen);
     }
   }
 
@@ -145,10 +140,10 @@ public final class FailoverDemo {
     Deadline.pause(SETTLE);
     UdpProbe.Mark end = traffic.mark();
     if (counts) {
-      windows.add(new Window(FLOOR, 0, calm, calmEnd, afterCalm));
-      windows.add(new Window(kind.name, detection, before, after, afterFault));
+      windows.add(new FaultWindow(FLOOR, 0, calm, calmEnd, afterCalm));
+      windows.add(new FaultWindow(kind.name, detection, before, after, afterFault));
       windows.add(
-          new Window("fail-back from " + kind.name, 0, repair, end, traffic.awaitRecovery()));
+          new FaultWindow("fail-back from " + kind.name, 0, repair, end, traffic.awaitRecovery()));
     }
   }
 
@@ -197,14 +192,13 @@ public final class FailoverDemo {
     return active;
   }
 
-  private ObjectNode report(
-      int rounds, List<GuestTraffic.Stream> streams, UdpReport peer, UdpReport guest) {
+  private ObjectNode report(int rounds, List<GuestTraffic.Stream> streams, Traffic.Reports seen) {
     FaultReport faults = new FaultReport();
     for (String name :
-        windows.stream().map(Window::name).distinct().sorted(FailoverDemo::order).toList()) {
+        windows.stream().map(FaultWindow::name).distinct().sorted(FailoverDemo::order).toList()) {
       windows.stream()
-          .filter(w -> w.name.equals(name))
-          .forEach(w -> faults.add(fault(w, peer, guest)));
+          .filter(w -> w.name().equals(name))
+          .forEach(w -> faults.add(w.judge(List.of(seen))));
     }
     out.println();
     out.print(faults.table());
@@ -253,15 +247,6 @@ public final class FailoverDemo {
       }
     }
     return 0;
-  }
-
-  private static FaultReport.Fault fault(Window window, UdpReport peer, UdpReport guest) {
-    return new FaultReport.Fault(
-        window.name,
-        window.detectionMs,
-        FaultReport.Way.of(peer, window.from.out(), window.to.out()),
-        FaultReport.Way.of(guest, window.from.in(), window.to.in()),
-        window.after.in(List.of(new Traffic.Reports(guest, peer))));
   }
 
   private void say(String who, String what) {

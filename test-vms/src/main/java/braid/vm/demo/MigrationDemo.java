@@ -38,9 +38,6 @@ public final class MigrationDemo {
     }
   }
 
-  /// A move, and the numbers that it lies between.
-  private record Window(String name, UdpProbe.Mark from, UdpProbe.Mark to, Recovery after) {}
-
   private final PrintStream out;
   private final Timeline timeline;
   private final FaultReport report = new FaultReport();
@@ -104,7 +101,7 @@ public final class MigrationDemo {
     timeline.say("start", "a guest on the first of two hosts, over " + backend);
     GuestTraffic traffic = new GuestTraffic(testbed, "", vm, scene.lan());
     Deadline.pause(SETTLE);
-    List<Window> windows = new ArrayList<>();
+    List<FaultWindow> windows = new ArrayList<>();
     int all = moves + (backend.postcopy() ? POSTCOPIES : 0);
     for (int i = 1; i <= all; i++) {
       boolean postcopy = i > moves;
@@ -112,8 +109,12 @@ public final class MigrationDemo {
       int stood = vm.moveTo(scene.host(i % 2), postcopy);
       Deadline.pause(SETTLE);
       windows.add(
-          new Window(
-              backend + (postcopy ? LATER : ""), from, traffic.mark(), traffic.awaitRecovery()));
+          new FaultWindow(
+              backend + (postcopy ? LATER : ""),
+              FaultReport.NO_DETECTION,
+              from,
+              traffic.mark(),
+              traffic.awaitRecovery()));
       timeline.say("moved", "to host " + (i % 2 + 1) + ", stood still for " + stood + " ms");
     }
     traffic.endTcp().stream()
@@ -122,14 +123,6 @@ public final class MigrationDemo {
                 new GuestTraffic.Stream(each.name() + ", " + backend, each.bytes(), each.equal()))
         .forEach(streams::add);
     Traffic.Reports seen = traffic.endUdp();
-    for (Window window : windows) {
-      report.add(
-          new FaultReport.Fault(
-              window.name,
-              FaultReport.NO_DETECTION,
-              FaultReport.Way.of(seen.peer(), window.from.out(), window.to.out()),
-              FaultReport.Way.of(seen.guest(), window.from.in(), window.to.in()),
-              window.after.in(List.of(seen))));
-    }
+    windows.forEach(window -> report.add(window.judge(List.of(seen))));
   }
 }

@@ -36,13 +36,11 @@ final class WiringScenario {
   private static final int PROBE_PORT = 5400;
   private static final int PROBE_RATE = 250;
 
-  private record Window(String name, UdpProbe.Mark from, UdpProbe.Mark to, Recovery after) {}
-
   private final DefaultCluster cluster;
   private final Topology topology;
   private final Lan lan;
   private final Timeline timeline;
-  private final List<Window> windows = new ArrayList<>();
+  private final List<FaultWindow> windows = new ArrayList<>();
   private final FaultReport report = new FaultReport();
   private final ObjectNode result = JsonNodeFactory.instance.objectNode();
   private final TcpTransfer transfer;
@@ -84,7 +82,7 @@ final class WiringScenario {
     }
     lenderDiesAndReboots();
     Traffic.Reports reports = probe.finish();
-    windows.forEach(window -> report.add(fault(window, reports)));
+    windows.forEach(window -> report.add(window.judge(List.of(reports))));
     TcpTransfer.Reports tcp = transfer.end();
     if (!tcp.equal()) {
       throw cluster.failure("the TCP connection did not deliver what was sent: " + tcp);
@@ -209,16 +207,9 @@ final class WiringScenario {
     // The first second that counts may have begun before the change.
     cluster.await("TCP to go on after: " + name, () -> transfer.progress() > progress + 1);
     UdpProbe.Mark to = probe.mark();
-    windows.add(new Window(name, from, to, Recovery.await(() -> List.of(probe.mark()))));
+    windows.add(
+        new FaultWindow(
+            name, FaultReport.NO_DETECTION, from, to, Recovery.await(() -> List.of(probe.mark()))));
     timeline.say("guest", "goes on through the NIC of " + cluster.lender());
-  }
-
-  private static FaultReport.Fault fault(Window window, Traffic.Reports reports) {
-    return new FaultReport.Fault(
-        window.name,
-        FaultReport.NO_DETECTION,
-        FaultReport.Way.of(reports.peer(), window.from.out(), window.to.out()),
-        FaultReport.Way.of(reports.guest(), window.from.in(), window.to.in()),
-        window.after.in(List.of(reports)));
   }
 }
