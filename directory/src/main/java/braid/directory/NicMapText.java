@@ -4,7 +4,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The map as a table for people, as `braid nics` prints it.
+/// The map as a table for people.
+///
+/// @deprecated `braid nics` has a table of its own and does not use this class
+@Deprecated
 public final class NicMapText {
   private static final List<String> NIC_HEADS =
       List.of(

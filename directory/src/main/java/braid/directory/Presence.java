@@ -45,10 +45,6 @@ final class Presence {
     return seen.contains(node);
   }
 
-  boolean majority() {
-    return majority;
-  }
-
   /// How long until a node has been gone for `grace`; zero or less: it has. One that was never seen
   /// counts as gone since this node has a majority.
   Duration untilGone(String node, Duration grace) {

@@ -84,11 +84,6 @@ final class Transmitter {
     return held;
   }
 
-  /// Frames that wait for a place in the byte ring.
-  boolean waiting() {
-    return written < queued;
-  }
-
   /// The byte ring was full when something was to be written, since the last [#write].
   boolean ringFull() {
     return ringFull;

@@ -117,11 +117,6 @@ final class GuestTransmitQueue {
     this.chains = pool.transmitted();
   }
 
-  /// The ring, for its notifications and its position.
-  DeviceQueue queue() {
-    return queue;
-  }
-
   /// Takes up to `max` frames.
   ///
   /// What the guest wrote lies in another processor's cache, and fetching a line takes as long as

@@ -45,7 +45,6 @@ final class FrameLedger {
   private int oldest;
   private long lastChange;
   private long dropped;
-  private long lostInNics;
   private long repeated;
   private boolean lossAllowed;
 
@@ -84,10 +83,6 @@ final class FrameLedger {
 
   long dropped() {
     return dropped;
-  }
-
-  long lostInNics() {
-    return lostInNics;
   }
 
   /// Frames that left more than once: again by another path after a fault.
@@ -180,7 +175,6 @@ final class FrameLedger {
     int n = nic.index();
     if (!sent) {
       state[number] |= LOST;
-      lostInNics++;
       return;
     }
     if (++left[n][number] > handed[n][number]) {

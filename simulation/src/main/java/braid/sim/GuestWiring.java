@@ -192,8 +192,4 @@ final class GuestWiring implements BondListener {
       }
     }
   }
-
-  boolean balanced() {
-    return device.balanced();
-  }
 }

@@ -8,7 +8,6 @@ import braid.port.ThroughPort;
 final class HandOver extends ThroughPort {
   private final FrameLedger ledger;
   private final int nic;
-  private long controlFrames;
 
   HandOver(Port member, FrameLedger ledger, SimNic nic) {
     super(member);
@@ -20,9 +19,7 @@ final class HandOver extends ThroughPort {
   public void send(Frame[] frames, int count) {
     for (int i = 0; i < count; i++) {
       int number = Frames.number(frames[i], ledger.stream());
-      if (number == Frames.NONE) {
-        controlFrames++;
-      } else {
+      if (number != Frames.NONE) {
         ledger.handed(number, nic);
       }
     }
@@ -39,10 +36,5 @@ final class HandOver extends ThroughPort {
       }
     }
     return count;
-  }
-
-  /// Probes, announcements and the guest's own ARP so far.
-  long controlFrames() {
-    return controlFrames;
   }
 }

@@ -37,8 +37,6 @@ final class Host {
   /// Number of the planned turn that is valid.
   private long plan;
 
-  private long turns;
-
   /// A process that starts at once.
   ///
   /// @param drift how much its clock is fast, in parts of a million
@@ -80,10 +78,6 @@ final class Host {
   /// It, or its I/O thread, only gets no processor for a while, which nobody may take for a fault.
   boolean starved() {
     return time.now() < starvedUntil;
-  }
-
-  long turns() {
-    return turns;
   }
 
   void add(Pump pump) {
@@ -179,7 +173,6 @@ final class Host {
     if (dead || mine != plan || paused()) {
       return;
     }
-    turns++;
     local = localNow();
     int moved = commands.size();
     for (int left = moved; left > 0; left--) {

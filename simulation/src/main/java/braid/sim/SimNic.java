@@ -22,7 +22,6 @@ final class SimNic implements SimLan.Plug {
   private boolean carrier = true;
   private int slowness = 1;
   private long busyUntil;
-  private long overruns;
 
   /// @param index among the NICs of the simulation
   SimNic(String name, int index, EventQueue time, SimLan lan) {
@@ -87,16 +86,10 @@ final class SimNic implements SimLan.Plug {
       return;
     }
     if (arrived.size() == QUEUE) {
-      overruns++;
       return;
     }
     arrived.add(frame);
     to.wake();
-  }
-
-  /// Frames lost because the process did not take them.
-  long overruns() {
-    return overruns;
   }
 
   byte @Nullable [] take() {

@@ -71,6 +71,9 @@ public final class Simulation {
       long virtual,
       long events) {
     /// All faults.
+    ///
+    /// @deprecated Braid does not use it
+    @Deprecated
     public int faultCount() {
       return faults.values().stream().mapToInt(Integer::intValue).sum();
     }

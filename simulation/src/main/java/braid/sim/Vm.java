@@ -23,7 +23,6 @@ final class Vm {
   /// The last port.
   private @Nullable VmPort last;
   private boolean busy;
-  private int gotCount;
 
   /// @param ledger  of what it sends
   /// @param incoming stream of what is sent to it
@@ -111,13 +110,7 @@ final class Vm {
     if (got.get(number) && !plan.doubling()) {
       throw new Violation("guest " + name + " got frame " + number + " twice");
     }
-    gotCount++;
     got.set(number);
-  }
-
-  /// Frames that came from the network.
-  int gotCount() {
-    return gotCount;
   }
 
   /// All its buffers are back.

@@ -35,11 +35,6 @@ public record LocalMember(String bond, NicUnit nic, MemberConfig config) impleme
   }
 
   @Override
-  public int pending() {
-    return nic.inFlight();
-  }
-
-  @Override
   public @Nullable CapturePort point() {
     return null;
   }

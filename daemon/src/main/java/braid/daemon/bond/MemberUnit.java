@@ -19,9 +19,6 @@ public sealed interface MemberUnit permits LocalMember, RemoteMember {
   /// Releases the port of [#plug], after the bond has removed it; the worker.
   void unplug();
 
-  /// Frames given to it that the NIC has not taken; the worker.
-  int pending();
-
   /// Where its frames can be captured, null if another unit provides that.
   @org.jspecify.annotations.Nullable
   CapturePort point();

@@ -102,11 +102,6 @@ public final class RemoteMember implements MemberUnit {
     }
   }
 
-  @Override
-  public int pending() {
-    return port == null ? 0 : port.inFlight();
-  }
-
   /// Its session lives; the worker.
   public boolean connected() {
     return port != null && port.connected();

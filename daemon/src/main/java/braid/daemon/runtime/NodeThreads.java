@@ -27,7 +27,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
@@ -151,10 +150,6 @@ public final class NodeThreads implements AutoCloseable {
 
   public EventHub events() {
     return events;
-  }
-
-  ScheduledExecutorService control() {
-    return control;
   }
 
   /// The hosts that bonds ask for, once for all bonds; the worker.

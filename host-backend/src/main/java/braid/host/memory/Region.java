@@ -129,11 +129,6 @@ public final class Region {
     return new ProtocolException("Memory regions description", detail);
   }
 
-  /// How the front-end described it.
-  Place place() {
-    return place;
-  }
-
   /// Guest address of the first byte.
   public long guestAddress() {
     return place.guest;

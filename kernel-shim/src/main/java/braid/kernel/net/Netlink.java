@@ -128,6 +128,8 @@ public final class Netlink implements AutoCloseable {
   /// Takes the carrier away or gives it back, for kinds that allow it (TAP, dummy).
   ///
   /// @throws LinuxException EOPNOTSUPP for others
+  /// @deprecated Braid does not use it
+  @Deprecated
   public void setCarrier(int index, boolean carrier) {
     change(
         index,

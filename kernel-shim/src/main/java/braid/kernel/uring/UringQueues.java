@@ -141,11 +141,6 @@ final class UringQueues implements AutoCloseable {
     }
   }
 
-  /// The kernel works on completions only inside [#enter].
-  boolean deferred() {
-    return (setup & Sys.IORING_SETUP_DEFER_TASKRUN()) != 0;
-  }
-
   /// Entries filled and not yet taken by the kernel.
   int queued() {
     return tail - (int) INT.getAcquire(ring, sqHead);

@@ -57,6 +57,9 @@ public final class VfioDevice implements AutoCloseable {
   }
 
   /// The function can be reset by [#reset].
+  ///
+  /// @deprecated Braid does not use it
+  @Deprecated
   public boolean resettable() {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment info = vfio_device_info.allocate(arena);

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// A miss is answered with one page, read and write. One thread, the driver's.
 public final class Channel implements AutoCloseable {
   private static final int IOTLB = 1;
-  private static final int CONFIG_CHANGE = 2;
   private static final int MISS = 1;
   private static final int UPDATE = 2;
   private static final int PATIENCE_MILLIS = 1000;
@@ -25,7 +24,6 @@ public final class Channel implements AutoCloseable {
   private final Session driver;
   private @Nullable MessageSocket socket;
   private int misses;
-  private int changes;
 
   Channel(Session driver) {
     this.driver = driver;
@@ -47,8 +45,6 @@ public final class Channel implements AutoCloseable {
       message.closeFds();
       if (message.request() == IOTLB) {
         miss(message.data());
-      } else if (message.request() == CONFIG_CHANGE) {
-        changes++;
       }
       if ((message.flags() & Request.NEED_REPLY) != 0) {
         int flags = Request.VERSION | Request.REPLY;
@@ -79,11 +75,6 @@ public final class Channel implements AutoCloseable {
   /// Translations that the device asked for.
   public int misses() {
     return misses;
-  }
-
-  /// Times that it said that its configuration changed.
-  public int changes() {
-    return changes;
   }
 
   @Override

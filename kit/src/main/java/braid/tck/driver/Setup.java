@@ -60,9 +60,4 @@ public record Setup(
   public Setup buffers(int bytes) {
     return new Setup(must, may, protocol, pairs, ordered, size, bytes);
   }
-
-  /// It asks for packed rings.
-  public boolean packed() {
-    return (must & Bits.PACKED) != 0;
-  }
 }

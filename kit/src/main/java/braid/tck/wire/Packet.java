@@ -103,11 +103,6 @@ public record Packet(byte[] header, byte[] frame) {
     return set(flags, gsoType(), headerLength(), gsoSize(), start, offset);
   }
 
-  /// The same frame to be cut into segments.
-  public Packet segments(int type, int headers, int size) {
-    return set(flags(), type, headers, size, checksumStart(), checksumOffset());
-  }
-
   /// The same frame with another header.
   public Packet set(int flags, int type, int headers, int size, int start, int offset) {
     byte[] next = new byte[HEADER];

@@ -129,23 +129,4 @@ public final class Request {
   public static final int NO_FD = 0x100;
 
   private Request() {}
-
-  /// Whether the specification gives it a reply of its own.
-  public static boolean hasReply(int request) {
-    return switch (request) {
-      case GET_FEATURES,
-          GET_PROTOCOL_FEATURES,
-          GET_VRING_BASE,
-          GET_QUEUE_NUM,
-          GET_CONFIG,
-          GET_INFLIGHT_FD,
-          GET_MAX_MEM_SLOTS,
-          GET_STATUS,
-          IOTLB_MSG,
-          POSTCOPY_ADVISE,
-          POSTCOPY_END ->
-          true;
-      default -> false;
-    };
-  }
 }

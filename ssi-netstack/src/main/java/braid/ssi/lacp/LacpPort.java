@@ -110,10 +110,6 @@ public final class LacpPort {
     return lag;
   }
 
-  LacpSelection selection() {
-    return selection;
-  }
-
   /// Changes the configuration, and notifies the partner if it must know.
   void config(LacpConfig next, long now) {
     if (receive == LacpReceive.CURRENT) {
