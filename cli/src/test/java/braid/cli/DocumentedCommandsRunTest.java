@@ -23,6 +23,9 @@ class DocumentedCommandsRunTest {
 
   private static final String READY = "node is ready";
 
+  private static final String UNTIL_THE_GUEST_IS_ANSWERED =
+      "until ping -c 1 -W 1 -I ssi0 10.0.0.9; do sleep 0.1; done";
+
   /// Nodes that want the interfaces for themselves.
   private static final Pattern ALONE = Pattern.compile("^braid node (?!.*--(takeover|standby)$)");
 
@@ -48,7 +51,7 @@ class DocumentedCommandsRunTest {
   void eachWorksAsWritten() throws Exception {
     List<String> commands =
         DocumentedCommand.all().stream()
-            .filter(one -> !RunElsewhere.has(one))
+            .filter(one -> RunElsewhere.of(one).isEmpty())
             .map(DocumentedCommand::text)
             .distinct()
             .toList();
@@ -62,6 +65,13 @@ class DocumentedCommandsRunTest {
           Typed next = host.type(command);
           next.awaitText(READY);
           assertThat(node.end()).isZero();
+          node = next;
+        } else if (command.endsWith("--standby")) {
+          Typed next = host.type(command);
+          next.awaitText("waits for the end of the node");
+          node.kill();
+          next.awaitText(READY);
+          host.run(UNTIL_THE_GUEST_IS_ANSWERED);
           node = next;
         } else if (!nodes.contains(command)) {
           failed.addAll(fault(host, command));
@@ -101,7 +111,7 @@ class DocumentedCommandsRunTest {
     node.awaitText(READY);
     host.type("braid guest --socket /run/braid/vm1.sock");
     host.run("until ip address add 10.0.0.5/24 dev ssi0; do sleep 0.1; done 2>/dev/null");
-    host.run("until ping -c 1 -W 1 -I ssi0 10.0.0.9; do sleep 0.1; done");
+    host.run(UNTIL_THE_GUEST_IS_ANSWERED);
     host.type("ping -i 0.2 -I ssi0 10.0.0.9");
     node.awaitText("member beta/b0 holding -> up");
     return node;

@@ -86,6 +86,14 @@ class DocumentedCommandsTest {
     }
   }
 
+  @Test
+  void thoseOfTheReadmeAndTheQuickStartAreAllRun() throws IOException {
+    assertThat(DocumentedCommand.all())
+        .filteredOn(one -> Set.of("README.md", "docs/start.md").contains(one.page()))
+        .isNotEmpty()
+        .noneMatch(one -> RunElsewhere.of(one).filter(by -> by.test().isEmpty()).isPresent());
+  }
+
   /// The programs that a line starts, word by word.
   private static List<List<String>> programs(String line) {
     List<List<String>> programs = new ArrayList<>();

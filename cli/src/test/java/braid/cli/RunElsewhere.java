@@ -1,6 +1,7 @@
 package braid.cli;
 
 import java.util.List;
+import java.util.Optional;
 
 /// Documented commands that [DocumentedCommandsRunTest] does not run.
 ///
@@ -13,14 +14,13 @@ record RunElsewhere(String begin, String page, String test, String why) {
 
   static final List<RunElsewhere> ALL =
       List.of(
+          by("./dev package", "PackageTest", "./dev test --all builds it so, for that test"),
+          by("./dev demo wiring", "demo/WiringDemoTest", "takes minutes"),
+          new RunElsewhere("./dev test", "README.md", ".ci/run", "runs these tests"),
           here("./dev ", "builds, and runs these tests"),
           here("mvn ", "as ./dev test does"),
           new RunElsewhere("", "docs/start.md", VMS + "PackageTest.java", "needs systemd"),
           by("dpkg -i ", "PackageTest", "needs systemd"),
-          by(
-              "braid node --config /etc/braid/braid.yaml --standby",
-              "StandbyTest",
-              "waits for the end of another node"),
           by("systemctl enable ", "PackageTest", "needs systemd"),
           by("journalctl ", "PackageTest", "needs systemd"),
           by("target/app/bin/braid node ", "LibvirtTest", "has a libvirt domain as its guest"),
@@ -37,7 +37,13 @@ record RunElsewhere(String begin, String page, String test, String why) {
               "",
               "cli/src/test/java/braid/cli/BugReportTest.java",
               "records for ten seconds"),
-          by("braid cluster ", "DocsClusterTest", "needs other hosts"),
+          by("braid cluster init", "DocsClusterTest", "needs other hosts"),
+          by("braid cluster token", "DocsClusterTest", "needs other hosts"),
+          new RunElsewhere(
+              "braid cluster ",
+              "",
+              "cli/src/test/java/braid/cli/ClusterChangesTest.java",
+              "needs a directory with voters"),
           by("braid join ", "DocsClusterTest", "needs other hosts"),
           here("qm ", "there is no Proxmox VE to install here"),
           here("ssh ", "there is no other host"),
@@ -56,7 +62,8 @@ record RunElsewhere(String begin, String page, String test, String why) {
     return command.text().startsWith(begin) && (page.isEmpty() || page.equals(command.page()));
   }
 
-  static boolean has(DocumentedCommand command) {
-    return ALL.stream().anyMatch(one -> one.matches(command));
+  /// The first entry that matches; empty for a command that [DocumentedCommandsRunTest] runs.
+  static Optional<RunElsewhere> of(DocumentedCommand command) {
+    return ALL.stream().filter(one -> one.matches(command)).findFirst();
   }
 }

@@ -81,7 +81,7 @@ final class RunningHost implements AutoCloseable {
     private String whatItDoes() throws IOException, InterruptedException {
       List<ProcessHandle> all = process.descendants().toList();
       for (ProcessHandle each : all) {
-        if (each.info().command().orElse("").endsWith("/java")) {
+        if (isJvm(each)) {
           int _ = new ProcessBuilder("kill", "-QUIT", "" + each.pid()).start().waitFor();
         }
       }
@@ -89,6 +89,16 @@ final class RunningHost implements AutoCloseable {
       return all.stream()
           .map(each -> each.pid() + " " + each.info().commandLine().orElse("has ended") + "\n")
           .collect(Collectors.joining());
+    }
+
+    /// As `kill -9` of the JVM that it started.
+    void kill() throws IOException, InterruptedException {
+      process.descendants().filter(Typed::isJvm).forEach(ProcessHandle::destroyForcibly);
+      end();
+    }
+
+    private static boolean isJvm(ProcessHandle process) {
+      return process.info().command().orElse("").endsWith("/java");
     }
 
     void interrupt() throws IOException {

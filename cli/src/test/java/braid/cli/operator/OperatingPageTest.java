@@ -108,8 +108,8 @@ class OperatingPageTest {
             "bond0 beta/b0",
             Level.WARNING,
             TopScreenTest.NOW.minusSeconds(95),
-            "bond bond0: beta/b0 does not answer its continuity check",
-            "See the network between the nodes");
+            "member beta/b0 of bond0 is down: no answer comes through it",
+            "See the network to it, and its node's log");
     String screen = Screens.status(TopScreenTest.node(12, down), TopScreenTest.NOW);
     assertShown("braid status", screen.substring(0, screen.indexOf("\nPORT")));
   }

@@ -70,8 +70,9 @@ class TopScreenTest {
   }
 
   private static NodeView.Guest guest(String name, boolean attached) {
-    return new NodeView.Guest(
-        name, "/run/x", attached, "02:00:00:00:00:01", 1500, "bond0", "", 1, "server");
+    String socket = "/run/braid/" + name + ".sock";
+    String mac = "02:16:3e:00:00:0" + name.charAt(name.length() - 1);
+    return new NodeView.Guest(name, socket, attached, mac, 1500, "bond0", "", 1, "server");
   }
 
   private static NodeView.Member member(String name, String state, boolean used) {
