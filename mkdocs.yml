@@ -8,6 +8,7 @@ plugins: [search]
 nav:
   - Braid: index.md
   - Start:
+      - Wiring and switches: wiring.md
       - Quick start: start.md
       - Concepts: concepts.md
       - Limits: limits.md
