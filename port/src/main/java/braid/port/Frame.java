@@ -43,6 +43,13 @@ public final class Frame {
   /// In the first byte of the header (VIRTIO 1.3, 5.1.6).
   private static final int NEEDS_CSUM = 1;
 
+  /// Offsets in the header.
+  static final int HDR_LEN = 2;
+
+  static final int GSO_SIZE = 4;
+  static final int CSUM_START = 6;
+  static final int CSUM_OFFSET = 8;
+
   private static final long[] NO_ADDRESSES = {};
   private static final int[] NO_LENGTHS = {};
 
@@ -283,6 +290,21 @@ public final class Frame {
   /// gso_type of the header: 0 for a frame that is not to be cut.
   public int gsoType() {
     return Memory.getByte(base + 1) & 0xff;
+  }
+
+  /// gso_size of the header: bytes of payload in each segment, if there is a [#gsoType].
+  public int gsoSize() {
+    return Memory.getShort(base + GSO_SIZE) & 0xffff;
+  }
+
+  /// csum_start of the header: the offset of the first byte that is summed, if it [#needsChecksum].
+  public int checksumStart() {
+    return Memory.getShort(base + CSUM_START) & 0xffff;
+  }
+
+  /// csum_offset of the header: where the sum is written, in bytes from [#checksumStart].
+  public int checksumOffset() {
+    return Memory.getShort(base + CSUM_OFFSET) & 0xffff;
   }
 
   /// Sets num_buffers to 1: only frames in a ring have more.

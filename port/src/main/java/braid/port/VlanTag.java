@@ -1,6 +1,7 @@
 package braid.port;
 
-/// Inserts an 802.1Q tag into the head of a frame, or strips it.
+/// Reads the VLAN tags in the head of a frame, inserts one, or strips one. Reading accepts a frame
+/// of any length, and allocates nothing.
 ///
 /// The head begins at a fixed place, so the bytes behind the two addresses move by four: at most
 /// 128 bytes of a guest's frame, but all of a frame that was read from a TAP. Only own memory is
@@ -19,11 +20,12 @@ public final class VlanTag {
     BAD_HEADER
   }
 
+  /// The [#id] of a frame without an 802.1Q tag.
+  public static final int NONE = -1;
+
   /// Where a tag is: behind the addresses.
   private static final int AT = 12;
 
-  private static final int HDR_LEN = 2;
-  private static final int CSUM_START = 6;
   private static final int U16_MAX = 0xffff;
 
   /// Most bytes of tags that [#bytes] counts: two.
@@ -31,15 +33,52 @@ public final class VlanTag {
 
   private VlanTag() {}
 
+  /// Whether an EtherType begins a tag for any receiver: 802.1Q, 802.1ad, and the three that
+  /// switches used for Q-in-Q before 802.1ad.
+  public static boolean isTag(int type) {
+    return type >= Ethernet.TYPE_VLAN
+        && (Ethernet.tag(type) || type == 0x9100 || type == 0x9200 || type == 0x9300);
+  }
+
+  /// The VLAN identifier in the outermost tag, if that is 802.1Q's; otherwise [#NONE]. A tag with
+  /// only a priority has 0.
+  public static int id(Frame frame) {
+    boolean tagged =
+        frame.headLength() >= Ethernet.HEADER_BYTES + Ethernet.TAG_BYTES
+            && frame.u16(AT) == Ethernet.TYPE_VLAN;
+    return tagged ? frame.u16(AT + 2) & Ethernet.VLAN_MASK : NONE;
+  }
+
+  /// Offset of what follows the Ethernet header and all tags that lie in the head.
+  public static int payload(Frame frame) {
+    return payload(frame, Ethernet.HEADER_BYTES);
+  }
+
+  /// The same behind any EtherType.
+  ///
+  /// @param from offset of what follows that type
+  public static int payload(Frame frame, int from) {
+    int at = from;
+    while (at + Ethernet.TAG_BYTES <= frame.headLength() && isTag(frame.u16(at - 2))) {
+      at += Ethernet.TAG_BYTES;
+    }
+    return at;
+  }
+
+  /// The EtherType of the [#payload]: a tag's when the head ends inside one, 0 when it ends before.
+  public static int type(Frame frame) {
+    return frame.headLength() < Ethernet.HEADER_BYTES ? 0 : frame.u16(payload(frame) - 2);
+  }
+
+  /// As [#type], for those who answer in the VLAN of [#id]: any other tag hides the payload, and
+  /// its own type is returned.
+  public static int typeInVlan(Frame frame) {
+    return id(frame) == NONE ? Ethernet.type(frame) : frame.u16(AT + Ethernet.TAG_BYTES);
+  }
+
   /// Bytes of the tags before a frame's type, of which at most two are looked at.
   public static int bytes(Frame frame) {
-    int bytes = 0;
-    int type = frame.u16(Ethernet.TYPE);
-    while (bytes < BYTES_MAX && Ethernet.tag(type)) {
-      bytes += Ethernet.TAG_BYTES;
-      type = frame.u16(Ethernet.TYPE + bytes);
-    }
-    return bytes;
+    return Math.min(BYTES_MAX, payload(frame) - Ethernet.HEADER_BYTES);
   }
 
   /// Tags a frame that was just made, and so has room.
@@ -97,17 +136,17 @@ public final class VlanTag {
   private static boolean moveHeader(Frame frame, int by, int least) {
     long at = frame.base();
     if (frame.needsChecksum()) {
-      int start = Memory.getShort(at + CSUM_START) & U16_MAX;
+      int start = frame.checksumStart();
       if (start < least || start + by > U16_MAX) {
         return false;
       }
-      Memory.putShort(at + CSUM_START, (short) (start + by));
+      Memory.putShort(at + Frame.CSUM_START, (short) (start + by));
     }
     if (frame.gsoType() != 0) {
       // Only a hint; 0 means "not given".
-      int headers = Memory.getShort(at + HDR_LEN) & U16_MAX;
+      int headers = Memory.getShort(at + Frame.HDR_LEN) & U16_MAX;
       if (headers >= least) {
-        Memory.putShort(at + HDR_LEN, (short) Math.min(U16_MAX, headers + by));
+        Memory.putShort(at + Frame.HDR_LEN, (short) Math.min(U16_MAX, headers + by));
       }
     }
     return true;

@@ -30,13 +30,9 @@ final class IpHeader {
 
   /// Finds the one behind the Ethernet header, whatever follows it.
   boolean find(Frame seen) {
-    if (seen.headLength() < Ethernet.HEADER_BYTES + V4_BYTES) {
-      return false;
-    }
-    int tags = VlanTag.bytes(seen);
-    int type = seen.u16(Ethernet.TYPE + tags);
+    int type = VlanTag.type(seen);
     return (type == Ethernet.TYPE_IPV4 || type == Ethernet.TYPE_IPV6)
-        && read(seen, Ethernet.HEADER_BYTES + tags, type == Ethernet.TYPE_IPV6);
+        && read(seen, VlanTag.payload(seen), type == Ethernet.TYPE_IPV6);
   }
 
   /// Reads one at `offset`, if the byte there has a version of IP.

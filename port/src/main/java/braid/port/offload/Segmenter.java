@@ -21,7 +21,7 @@ public final class Segmenter {
   public static final int SEGMENTS_MAX = 8192;
 
   /// gso_type of UDP fragmentation, and of UDP segmentation.
-  private static final int GSO_UDP = 3;
+  static final int GSO_UDP = 3;
 
   static final int GSO_UDP_L4 = 5;
 

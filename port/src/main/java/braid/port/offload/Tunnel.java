@@ -26,7 +26,6 @@ public final class Tunnel {
   private static final int GRE_CHECKSUM = 4;
   private static final int PPPOE_LENGTH = 4;
   private static final int PPPOE_BYTES = 6;
-  private static final int CSUM_START = 6;
 
   private final IpHeader outer = new IpHeader();
   private final IpHeader inner = new IpHeader();
@@ -51,7 +50,7 @@ public final class Tunnel {
 
   /// Finds the headers; see [PartHeaders#find].
   boolean find(Frame seen, Frame whole) {
-    int transport = Memory.getShort(whole.base() + CSUM_START) & 0xffff;
+    int transport = whole.checksumStart();
     if (!whole.needsChecksum()
         || transport < Ethernet.HEADER_BYTES + IpHeader.V4_BYTES
         || transport + PartHeaders.UDP_BYTES > Math.min(seen.headLength(), PartHeaders.BYTES_MAX)) {
@@ -71,9 +70,8 @@ public final class Tunnel {
 
   /// Where the inner headers may begin; `transport` when there is no tunnel that can be cut.
   private int outerEnd(Frame seen, int transport) {
-    int tags = VlanTag.bytes(seen);
-    type = seen.u16(Ethernet.TYPE + tags);
-    at = Ethernet.HEADER_BYTES + tags;
+    type = VlanTag.type(seen);
+    at = VlanTag.payload(seen);
     if (type == Ethernet.TYPE_MPLS || type == Ethernet.TYPE_PPPOE_SESSION) {
       return type == Ethernet.TYPE_MPLS ? at : at + PPPOE_BYTES;
     }

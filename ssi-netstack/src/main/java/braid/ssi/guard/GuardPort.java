@@ -26,7 +26,7 @@ public final class GuardPort extends ThroughPort {
   private final ArrayDeque<Frame> waiting = new ArrayDeque<>(Cable.BATCH);
   private final Frame[] one = new Frame[1];
 
-  /// The first waiting frame waits for a probe, not for room.
+  /// The first waiting frame waits for a probe or its turn, not for room.
   private boolean probing;
 
   /// Connects a guest's addresses with its port.

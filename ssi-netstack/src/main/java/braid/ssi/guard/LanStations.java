@@ -4,13 +4,14 @@ import braid.port.Clock;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.FramePool;
+import braid.port.VlanTag;
 import braid.ssi.clients.Statement;
 import braid.ssi.vswitch.PortHooks;
 import braid.ssi.vswitch.Switch;
-import braid.ssi.vswitch.SwitchPortConfig;
 import java.lang.foreign.Arena;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The stations that one switch has lately seen behind its uplink and its unguarded ports.
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Limit**: 4,096 stations; a new one replaces the longest silent of four.
 ///
-/// **Thread**: the worker's. Allocates only while the table fills, and for a probe.
+/// **Thread**: the worker's. Allocates only while the table fills.
 public final class LanStations {
   private static final int SET_BITS = 10;
   private static final int WAYS = 4;
@@ -31,6 +32,7 @@ public final class LanStations {
 
   private final Switch hub;
   private final Clock clock;
+  private final Consumer<Frame> injector;
   private final Statement said = new Statement();
   private final List<SourceAddresses> learners = new ArrayList<>();
   private final @Nullable LanStation[] table = new LanStation[WAYS << SET_BITS];
@@ -42,6 +44,7 @@ public final class LanStations {
   public LanStations(Switch hub, Clock clock) {
     this.hub = hub;
     this.clock = clock;
+    this.injector = PortHooks.injector(hub);
     PortHooks.observe(hub, this::saw);
   }
 
@@ -103,8 +106,7 @@ public final class LanStations {
     }
     host.high = said.speakerHigh();
     host.low = said.speakerLow();
-    boolean tagged = Ethernet.type(frame) == Ethernet.TYPE_VLAN;
-    host.vlan = tagged ? frame.u16(Ethernet.HEADER_BYTES) & Ethernet.VLAN_MASK : -1;
+    host.vlan = VlanTag.id(frame);
   }
 
   /// Not from the unspecified address.
@@ -155,16 +157,14 @@ public final class LanStations {
     return host;
   }
 
-  /// Asks a station that has an IP address whether it is still there. The probe enters by a port of
-  /// its own, so that it takes the way of any frame, but no guest's address or rate.
+  /// Asks a station that has an IP address whether it is still there. The probe takes the way of
+  /// any frame, but no guest's address or rate.
   void probe(LanStation host, long source, long now) {
-    Frame frame = hub.ports().size() < Switch.PORTS_MAX ? probes.take() : null;
+    Frame frame = probes.take();
     if (frame != null) {
       LivenessProbe.write(frame, host, source, host.returnedLately(now));
       host.probedFrom = source;
-      String name = hub.name() + "/probe";
-      hub.attach(name, SwitchPortConfig.OPEN).send(new Frame[] {frame}, 1);
-      hub.detach(name);
+      injector.accept(frame);
     }
   }
 }

@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
 /// pretend to have a bond, so each address passes the same checks: [NodeAddresses], then
 /// [LanStations].
 ///
+/// **Limit.** Learning an address reconfigures switch ports, which allocates, and a probe goes to
+/// the LAN outside the guest's rate. So a guest gets 64 attempts at once and then 100 a second; its
+/// frames wait for the next.
+///
 /// **Thread**: the worker's, except [#settings].
 public final class SourceAddresses {
   /// Most learned addresses of a guest with a bond of its own.
@@ -28,6 +32,9 @@ public final class SourceAddresses {
 
   /// How long after it was sent a flooded frame may come back.
   private static final long ECHO_NANOS = 100 * MS;
+
+  private static final long ATTEMPT_NANOS = 10 * MS;
+  private static final long ATTEMPT_BURST_NANOS = 63 * ATTEMPT_NANOS;
 
   /// What only the guest's owner knows and does; called on the worker.
   public interface Guest {
@@ -79,6 +86,10 @@ public final class SourceAddresses {
   private long probed;
 
   private long waitsUntil;
+
+  /// The time up to which its attempts to learn an address have used their rate.
+  private long attemptsUntil = Long.MIN_VALUE / 2;
+
   private @Nullable AddressConflict conflict;
   private long refused;
 
@@ -241,6 +252,9 @@ public final class SourceAddresses {
       refuse(mac, why == null ? AddressConflict.LAN : why);
       return Verdict.DROP;
     }
+    if (probed != mac && !attempt(now)) {
+      return Verdict.WAIT;
+    }
     if (host != null && host.ip != LanStation.Ip.NONE) {
       if (probed != mac) {
         probed = mac;
@@ -254,6 +268,16 @@ public final class SourceAddresses {
     }
     learn(mac, now - ECHO_NANOS);
     return Verdict.PASS;
+  }
+
+  /// Counts an attempt to learn an address, or sets the time of the next.
+  private boolean attempt(long now) {
+    waitsUntil = attemptsUntil - ATTEMPT_BURST_NANOS;
+    if (now < waitsUntil) {
+      return false;
+    }
+    attemptsUntil = Math.max(attemptsUntil, now) + ATTEMPT_NANOS;
+    return true;
   }
 
   private void refuse(long mac, AddressConflict why) {

@@ -38,8 +38,8 @@ final class GroupListeners {
 
   /// Notes a multicast frame of a station if it is a membership report.
   void read(Frame frame, int segment) {
-    int at = Ethernet.HEADER_BYTES + VlanTag.bytes(frame);
-    int type = frame.headLength() < at + 20 ? 0 : frame.u16(at - 2);
+    int at = VlanTag.payload(frame);
+    int type = frame.headLength() < at + 20 ? 0 : VlanTag.type(frame);
     if (type == Ethernet.TYPE_IPV4 && frame.u8(at + 9) == IGMP) {
       int message = byteAt(frame, at + (frame.u8(at) & 0xf) * 4);
       if (message != IGMP_QUERY) {

@@ -3,6 +3,7 @@ package braid.ssi.vswitch;
 import braid.port.Counter;
 import braid.port.Ethernet;
 import braid.port.Frame;
+import braid.port.VlanTag;
 import braid.ssi.station.Segments;
 import braid.ssi.station.StationTable;
 import braid.ssi.wire.Macs;
@@ -13,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 final class IngressFilter {
   /// Reserved in tags (802.1Q-2018, table 9-2), so free to stand for all frames with a service tag.
   static final int VLAN_SERVICE = 4095;
-
-  private static final int TYPE_OLD_SERVICE_TAG = 0x9100;
 
   private final StationTable stations;
   private int vlan;
@@ -63,7 +62,6 @@ final class IngressFilter {
     if (wrong != null) {
       return wrong;
     }
-    segment = vlan == VLAN_SERVICE ? Segments.of(frame) : vlan;
     // At the uplink a guarded port's address may be right: a guest with a bond of its own over two
     // nodes receives its own probes there, and needs them.
     boolean stolen =
@@ -73,68 +71,53 @@ final class IngressFilter {
     return stolen ? from.drops.spoofed : null;
   }
 
-  /// Checks all but the address table.
-  private @Nullable Counter enter(SwitchPort from, Frame frame) {
-    SwitchPort.Drops drops = from.drops;
-    int at = Ethernet.HEADER_BYTES;
-    if (frame.headLength() < at) {
-      return drops.tooShort;
-    }
-    int type = frame.u16(Ethernet.TYPE);
-    tagged = type == Ethernet.TYPE_VLAN;
-    if (tagged && frame.headLength() < at + Ethernet.TAG_BYTES) {
-      return drops.tooShort;
+  /// What [#ask] would return without the address table.
+  @Nullable Counter enter(SwitchPort from, Frame frame) {
+    tagged = Ethernet.type(frame) == Ethernet.TYPE_VLAN;
+    if (frame.headLength() < Ethernet.HEADER_BYTES + (tagged ? Ethernet.TAG_BYTES : 0)) {
+      return from.drops.tooShort;
     }
     long source = frame.mac(Ethernet.SOURCE);
     if (!Macs.station(source)) {
-      return drops.source;
+      return from.drops.source;
     }
-    Counter wrong = inVlan(from, frame, type);
-    if (wrong != null) {
-      return wrong;
-    }
-    if (tagged) {
-      type = frame.u16(at + 2);
-      at += Ethernet.TAG_BYTES;
-    }
-    return from.config().guarded() ? guard(from, frame, source, type, at) : null;
+    Counter wrong = inVlan(from, frame);
+    return wrong == null && from.config().guarded() ? guard(from, frame, source) : wrong;
   }
 
-  private static @Nullable Counter guard(
-      SwitchPort from, Frame frame, long source, int type, int at) {
+  private static @Nullable Counter guard(SwitchPort from, Frame frame, long source) {
     if (!SourceGuard.among(source, from.macs())) {
       return from.drops.spoofed;
     }
-    boolean honest =
-        !from.config().neighbours() || SourceGuard.honest(frame, type, at, from.macs());
+    boolean honest = !from.config().neighbours() || SourceGuard.honest(frame, from.macs());
     return honest ? null : from.drops.neighbour;
   }
 
-  /// Which VLAN the frame is in.
+  /// Which VLAN and segment the frame is in.
   ///
   /// @return why it may not be in it, null when it may
-  private @Nullable Counter inVlan(SwitchPort from, Frame frame, int type) {
+  private @Nullable Counter inVlan(SwitchPort from, Frame frame) {
     SwitchPortConfig settings = from.config();
-    boolean access = !settings.trunk();
-    if (type == Ethernet.TYPE_SERVICE_VLAN || type == TYPE_OLD_SERVICE_TAG) {
-      vlan = VLAN_SERVICE;
-      return access ? from.drops.tagged : null;
-    }
-    vlan = settings.vlan();
-    if (!tagged) {
-      return null;
-    }
-    int tci = frame.u16(Ethernet.HEADER_BYTES);
-    int id = tci & Ethernet.VLAN_MASK;
-    if (id == VLAN_SERVICE) {
+    int named = Segments.of(frame);
+    if (named == VLAN_SERVICE) {
       return from.drops.vlan;
     }
-    if (id == 0) {
-      // Only a priority: it takes the VLAN of untagged frames and keeps the priority.
-      frame.put16(Ethernet.HEADER_BYTES, tci | vlan);
-      return null;
+    segment = named == 0 ? settings.vlan() : named;
+    vlan = Math.min(segment, VLAN_SERVICE);
+    if (!settings.trunk()) {
+      // The next switch may strip the port's own tag, and would then obey one behind it.
+      if (named != 0 || VlanTag.isTag(VlanTag.typeInVlan(frame))) {
+        return from.drops.tagged;
+      }
+      // A checksum that is finished later must not rewrite the tag or the type behind it.
+      if (frame.needsChecksum() && frame.checksumStart() < VlanTag.payload(frame)) {
+        return from.drops.header;
+      }
     }
-    vlan = id;
-    return access ? from.drops.tagged : null;
+    if (tagged && named == 0) {
+      // Only a priority: it takes the VLAN of untagged frames and keeps the priority.
+      frame.put16(Ethernet.HEADER_BYTES, frame.u16(Ethernet.HEADER_BYTES) | vlan);
+    }
+    return null;
   }
 }

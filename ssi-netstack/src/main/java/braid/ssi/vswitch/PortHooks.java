@@ -5,7 +5,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /// What the guards of guests need of a [Switch] besides its ports: to see the frames of other
-/// stations, and to carry a rate limit's debt from one port to another.
+/// stations, to probe them, and to carry a rate limit's debt from one port to another.
 ///
 /// **Thread**: the switch's worker. Times are nanoseconds on its clock.
 public final class PortHooks {
@@ -21,6 +21,13 @@ public final class PortHooks {
   /// is an address of this switch.
   public static void observed(Switch hub, Frame frame) {
     hub.top().observer.accept(frame);
+  }
+
+  /// Makes a way into the switch for the node's own frames, which it then owns. They are forwarded
+  /// as from a trunk, but nothing is learned from them and nothing comes back.
+  public static Consumer<Frame> injector(Switch hub) {
+    SwitchPort from = new SwitchPort(hub.name(), hub, 0, SwitchPortConfig.OPEN, hub.now());
+    return frame -> hub.inject(from, frame);
   }
 
   /// The time up to which all that was sent into a switch's port is paid for at its rate.

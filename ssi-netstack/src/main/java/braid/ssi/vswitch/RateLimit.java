@@ -4,8 +4,9 @@ import braid.port.Frame;
 
 /// How fast frames may pass a port of a [Switch] in one direction: a token bucket.
 ///
-/// The bytes of a frame count as it passes, without virtio_net_hdr and FCS; a GSO frame counts
-/// before it is cut, so the repeated headers of its segments do not count.
+/// A frame counts as on the wire, without FCS: at least 60 bytes, and a GSO frame with the headers
+/// of all its segments. One that is sent into the port and would so exceed 128 KiB is dropped
+/// (`tx_drop_header_invalid`).
 ///
 /// @param bitsPerSecond the rate, 1,000 to 10^12, or 0 for no limit
 /// @param burstBytes    how much may pass at once after a pause, up to 1 GiB; a whole frame passes

@@ -2,7 +2,7 @@ package braid.ssi.vswitch;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
-import braid.port.Memory;
+import braid.port.VlanTag;
 import braid.ssi.wire.NeighbourDiscovery;
 
 /// Checks that a frame carries only the sender's own addresses as its source.
@@ -45,11 +45,6 @@ final class SourceGuard {
   private static final int FRAGMENT_OFFSET_MASK = 0xfff8;
   private static final int ICMP_CHECKSUM = 2;
 
-  /// Offsets in the virtio_net_hdr.
-  private static final int CSUM_START = 6;
-
-  private static final int CSUM_OFFSET = 8;
-
   private enum Verdict {
     PASS,
     REFUSE,
@@ -71,58 +66,51 @@ final class SourceGuard {
 
   /// The addresses inside ARP and neighbour discovery are the sender's own.
   ///
-  /// @param type an EtherType of the frame; further tags may follow
-  /// @param at   offset of what follows it
-  static boolean honest(Frame frame, int type, int at, long[] own) {
-    return link(frame, type, at, own) == Verdict.PASS;
+  /// @param frame has an Ethernet header in its head
+  static boolean honest(Frame frame, long[] own) {
+    return link(frame, own) == Verdict.PASS;
   }
 
   /// Only a copy of the whole frame can be checked, as with a long router advertisement.
   static boolean needsCopy(Frame frame, long[] own) {
     return frame.pieces() > 0
-        && link(frame, Ethernet.type(frame), Ethernet.HEADER_BYTES, own) == Verdict.BEYOND_HEAD;
+        && (frame.headLength() < Ethernet.HEADER_BYTES || link(frame, own) == Verdict.BEYOND_HEAD);
   }
 
-  private static Verdict link(Frame frame, int firstType, int from, long[] own) {
-    int type = firstType;
-    int at = from;
-    while (tag(type) || type <= LENGTH_MAX || type == TYPE_JUMBO_LLC) {
-      int bytes = tag(type) ? Ethernet.TAG_BYTES : SNAP_BYTES;
-      if (at + bytes > frame.headLength()) {
-        return at + bytes > frame.length() ? unchanged(frame, frame.length()) : Verdict.BEYOND_HEAD;
+  private static Verdict link(Frame frame, long[] own) {
+    int at = VlanTag.payload(frame);
+    int type = frame.u16(at - 2);
+    while (type <= LENGTH_MAX || type == TYPE_JUMBO_LLC) {
+      if (at + SNAP_BYTES > frame.headLength()) {
+        return cutShort(frame, at + SNAP_BYTES);
       }
-      if (!tag(type) && frame.u16(at) != SNAP_SAPS) {
-        return unchanged(frame, at + bytes);
+      if (frame.u16(at) != SNAP_SAPS) {
+        return unchanged(frame, at + SNAP_BYTES);
       }
-      at += bytes;
+      at = VlanTag.payload(frame, at + SNAP_BYTES);
       type = frame.u16(at - 2);
     }
     return switch (type) {
       case Ethernet.TYPE_ARP, Ethernet.TYPE_RARP -> arp(frame, at, own);
       case Ethernet.TYPE_IPV6 -> ipv6(frame, at, own);
-      default -> unchanged(frame, at);
+      default ->
+          VlanTag.isTag(type) ? cutShort(frame, at + Ethernet.TAG_BYTES) : unchanged(frame, at);
     };
   }
 
-  /// The standard tags, and those that switches used for Q-in-Q before 802.1ad.
-  private static boolean tag(int type) {
-    return Ethernet.tag(type) || type == 0x9100 || type == 0x9200 || type == 0x9300;
+  /// The head ends before `end`, inside a header. If the frame does too, it states nothing.
+  private static Verdict cutShort(Frame frame, int end) {
+    return end > frame.length() ? unchanged(frame, frame.length()) : Verdict.BEYOND_HEAD;
   }
 
   /// Passes a frame whose first `checked` bytes leave as they are. The sender chooses where a
   /// checksum is written, and with the payload also its value.
   private static Verdict unchanged(Frame frame, int checked) {
-    return !offloaded(frame) || header(frame, CSUM_START) >= checked
-        ? Verdict.PASS
-        : Verdict.REFUSE;
+    return !offloaded(frame) || frame.checksumStart() >= checked ? Verdict.PASS : Verdict.REFUSE;
   }
 
   private static boolean offloaded(Frame frame) {
     return frame.needsChecksum() || frame.gsoType() != 0;
-  }
-
-  private static int header(Frame frame, int offset) {
-    return Memory.getShort(frame.base() + offset) & 0xffff;
   }
 
   private static Verdict arp(Frame frame, int at, long[] own) {
@@ -139,7 +127,7 @@ final class SourceGuard {
   private static Verdict ipv6(Frame frame, int ip, long[] own) {
     int at = ip + IPV6_BYTES;
     if (at > frame.headLength()) {
-      return at > frame.length() ? unchanged(frame, frame.length()) : Verdict.BEYOND_HEAD;
+      return cutShort(frame, at);
     }
     // Receivers ignore what follows the payload. Segmentation sets the length anew.
     int payload = frame.gsoType() == 0 ? frame.u16(ip + IPV6_LENGTH) : 0;
@@ -188,8 +176,8 @@ final class SourceGuard {
   private static Verdict icmp(Frame frame, int at, int end, boolean fragment, long[] own) {
     boolean ownChecksum =
         frame.gsoType() == 0
-            && header(frame, CSUM_START) == at
-            && header(frame, CSUM_OFFSET) == ICMP_CHECKSUM;
+            && frame.checksumStart() == at
+            && frame.checksumOffset() == ICMP_CHECKSUM;
     if (offloaded(frame) && !ownChecksum) {
       return Verdict.REFUSE;
     }

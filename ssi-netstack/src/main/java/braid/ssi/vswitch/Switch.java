@@ -375,8 +375,7 @@ public final class Switch implements LocalAddresses {
 
   /// Takes out the tag that we put in.
   private static void untag(Frame frame, int ours) {
-    if (Ethernet.type(frame) == Ethernet.TYPE_VLAN
-        && (frame.u16(Ethernet.HEADER_BYTES) & Ethernet.VLAN_MASK) == ours) {
+    if (VlanTag.id(frame) == ours) {
       VlanTag.Edit edit = VlanTag.strip(frame);
       assert edit == VlanTag.Edit.DONE : "a tag of ours cannot be taken out: " + edit;
     }
@@ -399,9 +398,17 @@ public final class Switch implements LocalAddresses {
   /// @return false when it was refused, and released
   boolean forward(SwitchPort from, Frame frame, long now) {
     Counter refused = filter.judge(from, from == top, frame, now);
-    if (refused != null) {
-      return drop(frame, refused);
-    }
+    return refused == null ? route(from, frame, now) : drop(frame, refused);
+  }
+
+  /// Takes a frame of the node's own. Its source is not learned, and may be a guest's address.
+  boolean inject(SwitchPort from, Frame frame) {
+    Counter refused = filter.enter(from, frame);
+    return refused == null ? route(from, frame, now()) : drop(frame, refused);
+  }
+
+  /// Delivers the frame that the filter has accepted last.
+  private boolean route(SwitchPort from, Frame frame, long now) {
     long destination = frame.mac(Ethernet.DESTINATION);
     SwitchPort to =
         Ethernet.group(destination)

@@ -6,6 +6,7 @@ import braid.port.Frame;
 import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.PortCounters;
+import braid.port.offload.WireLength;
 import braid.ssi.station.PortStations;
 import braid.ssi.station.StationPort;
 import java.util.Objects;
@@ -23,6 +24,10 @@ final class SwitchPort implements Port, StationPort {
   /// 802.1Q-2018, table 8-1.
   private static final long RESERVED_GROUP = 0x0180_c200_0000L;
 
+  /// Most that one frame may put on the wire under a rate limit: the longest frame, with segments
+  /// that have as much payload as headers.
+  private static final int WIRE_BYTES_MAX = 2 * Frame.BYTES_MAX;
+
   private final String name;
   private final Switch hub;
   private final PortCounters counters = new PortCounters();
@@ -34,6 +39,7 @@ final class SwitchPort implements Port, StationPort {
   private final Counter dropFlood = counters.counter("rx_drop_flood_limit");
   final Drops drops = new Drops(counters);
   final PortStations stations;
+  private final WireLength wire = new WireLength();
   private final @Nullable Frame[] queue;
   private final @Nullable SwitchPort[] from;
   private final long[] since;
@@ -198,22 +204,31 @@ final class SwitchPort implements Port, StationPort {
     long now = hub.now();
     int kept = 0;
     long bytes = 0;
-    long all = 0;
     for (int i = 0; i < count; i++) {
       Frame frame = frames[i];
       int length = frame.length();
-      all += length;
       if (!attached) {
         drops.detached.add(1);
+        frame.release();
+      } else if (sending.limits() && !charge(frame, now)) {
+        drops.header.add(1);
         frame.release();
       } else if (forward(frame, now)) {
         kept++;
         bytes += length;
       }
     }
-    sending.take(all, now);
     counters.txFrames.add(kept);
     counters.txBytes.add(bytes);
+  }
+
+  /// Charges a frame to the rate.
+  ///
+  /// @return false when it is to be dropped, because it costs more than [#room] allows for
+  private boolean charge(Frame frame, long now) {
+    long bytes = wire.of(frame);
+    sending.take(Math.min(bytes, WIRE_BYTES_MAX), now);
+    return bytes <= WIRE_BYTES_MAX;
   }
 
   private boolean forward(Frame frame, long now) {
@@ -234,7 +249,7 @@ final class SwitchPort implements Port, StationPort {
       return 0;
     }
     int room = hub.roomFor(this);
-    return room == 0 ? 0 : sending.frames(Frame.BYTES_MAX, room, hub.now());
+    return room == 0 ? 0 : sending.frames(WIRE_BYTES_MAX, room, hub.now());
   }
 
   @Override
@@ -338,9 +353,10 @@ final class SwitchPort implements Port, StationPort {
     long bytes = 0;
     while (count < max && waiting > 0 && opens(now)) {
       Frame frame = pull();
-      int length = frame.length();
-      receiving.take(length, now);
-      bytes += length;
+      if (receiving.limits()) {
+        receiving.take(wire.of(frame), now);
+      }
+      bytes += frame.length();
       into[count++] = frame;
     }
     if (waiting > 0 && hub.hurries(this)) {

@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 /// |---|---|---|
 /// | untagged from the port | is in `vlan` | is in `vlan` |
 /// | VLAN 0 (priority tag) from the port | is in `vlan`, keeps its priority | is in `vlan` |
-/// | other tags from the port | dropped, `tx_drop_tagged` | in the VLAN of the tag |
+/// | other or further tags from the port | dropped, `tx_drop_tagged` | in the VLAN of the tag |
 /// | to the port | of `vlan` only, untagged | of all VLANs, tagged except those of `vlan` |
 ///
 /// @param macs       unicast addresses of the host there, none for an open port

@@ -22,6 +22,11 @@ final class TokenBucket {
     paidUntil = now;
   }
 
+  /// It has a rate.
+  boolean limits() {
+    return rate != 0;
+  }
+
   /// One frame may pass.
   boolean open(long now) {
     return rate == 0 || paidUntil - now < burstNanos;

@@ -257,6 +257,48 @@ class GuardPortTest {
   }
 
   @Test
+  void aGuestThatTakesTheProbesSourceAddressDoesNotStopThem() {
+    guest.bonds = true;
+    stationSpeaks();
+    assertThat(guest.sendsAs(PROBE)).isTrue();
+    guest.send(Packets.numbered(GATEWAY, STATION, 1));
+    assertThat(take(net)).containsExactly(Packets.arp(STATION, 1, PROBE, 0, 0, STATION_IP));
+    stationAnswers();
+    assertThat(guest.sendsAs(STATION)).isFalse();
+    assertNotCaptured();
+  }
+
+  @Test
+  void anAddressMovesAHundredTimesASecondAtMostAndNoFrameIsLost() {
+    guests.forEach(each -> each.machine = 7);
+    guests.forEach(each -> each.bonds = true);
+    long began = clock.nanos();
+    for (int i = 0; i < 2 * (64 + 100); i++) {
+      Guest active = guests.get(i % 2);
+      if (!active.sendsAs(OWN)) {
+        active.waits();
+        assertThat(sources(take(net))).containsExactly(OWN);
+      }
+    }
+    assertThat(clock.nanos() - began).isEqualTo(1_000 * MS);
+  }
+
+  @Test
+  void probesForOneStationAfterAnotherAreLimitedToo() {
+    int probes = 0;
+    for (int i = 0; i < 200 && guest.port.room() > 0; i++) {
+      send(net, Packets.arp(GATEWAY, 1, STATION + i, STATION_IP + i, 0, 1));
+      guest.send(Packets.numbered(GATEWAY, STATION + i, 1));
+      if (!take(net).isEmpty()) {
+        probes++;
+        send(net, Packets.arp(PROBE, 2, STATION + i, STATION_IP + i, PROBE, 0));
+        guest.port.flush();
+      }
+    }
+    assertThat(probes).isEqualTo(64);
+  }
+
+  @Test
   void aLateAnswerTakesTheAddressBackAndIsAwaitedNextTime() {
     stationSpeaks();
     assertThat(guest.sendsAs(STATION)).isFalse();

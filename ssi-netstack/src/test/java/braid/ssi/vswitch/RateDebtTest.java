@@ -8,14 +8,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.port.Cable;
 import braid.port.Frame;
+import braid.port.Memory;
 import braid.port.Port;
+import braid.ssi.Packets;
 import braid.ssi.Pools;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// No order of frame sizes and no change of settings gets a guest more than its rate.
 class RateDebtTest {
@@ -97,5 +102,47 @@ class RateDebtTest {
     useUp();
     rig.hub.configure("a", limited(LIMIT, A));
     assertThat(guest.room()).isPositive();
+  }
+
+  /// Sends 60,000 bytes of payload over IPv4, to be cut into segments of `each`.
+  ///
+  /// @param start what its header states as `csum_start`
+  /// @return the bytes that were charged
+  private long segments(boolean tcp, int transportBytes, int each, int start) {
+    ByteBuffer headers = Packets.ethernet(FAR, A, 0x0800).put((byte) 0x45);
+    headers.put(23, (byte) (tcp ? 6 : 17)).put(46, (byte) (transportBytes / 4 << 4));
+    Frame frame = new Frame(_ -> {}, head.address(), 128, 1).open(0);
+    frame.write(SwitchRig.first(headers.array(), 34 + transportBytes));
+    frame.addPiece(payload.address(), LARGE);
+    Memory.putLong(frame.base(), 1 | (tcp ? 1 : 5) << 8 | (long) each << 32 | (long) start << 48);
+    guest.send(new Frame[] {frame}, 1);
+    return (PortHooks.paidUntil(rig.hub, "a") - rig.clock.nanos()) / 1_000;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 20, 1000, 34", "true, 60, 100, 34", "true, 60, 100, 14", "false, 8, 500, 34"})
+  void theHeadersOfEverySegmentCount(boolean tcp, int transportBytes, int each, int start) {
+    assertThat(segments(tcp, transportBytes, each, start))
+        .isEqualTo(LARGE + LARGE / each * (34L + transportBytes));
+    assertThat(rig.count(rig.net)).isOne();
+  }
+
+  @Test
+  void headersThatCannotBeMeasuredCountAsTheLongest() {
+    assertThat(segments(false, 8, 1000, 400)).isGreaterThan(LARGE + 60 * 500);
+    assertThat(rig.count(rig.net)).isOne();
+  }
+
+  @Test
+  void tinySegmentsCannotMultiplyTheBurst() {
+    assertThat(segments(true, 20, 8, 34)).isGreaterThan(LARGE);
+    assertThat(rig.count(rig.net)).isZero();
+    assertThat(SwitchRig.counted(guest, "tx_drop_header_invalid")).isOne();
+  }
+
+  @Test
+  void aShortFrameCountsWithItsPadding() {
+    rig.send(guest, SwitchRig.first(SwitchRig.frame(FAR, A, 1), 14));
+    assertThat(PortHooks.paidUntil(rig.hub, "a") - rig.clock.nanos()).isEqualTo(60_000);
   }
 }

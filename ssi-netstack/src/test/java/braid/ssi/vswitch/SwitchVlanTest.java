@@ -13,11 +13,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import braid.port.Frame;
+import braid.port.Memory;
 import braid.port.Port;
 import braid.ssi.Pools;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SwitchVlanTest {
   @RegisterExtension final Pools pools = new Pools();
@@ -98,6 +101,33 @@ class SwitchVlanTest {
     rig.send(plain, tagged(5, frame(A, A + 1, 1)));
     rig.assertSilence();
     assertThat(counted(plain, "tx_drop_tagged")).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0x8100, 0x88a8, 0x9100, 0x9200, 0x9300})
+  void aPriorityTagHidesNoOtherTagAtAnAccessPort(int type) {
+    Port unguarded = hub.attach("unguarded", SwitchPortConfig.guest().vlan(5));
+    Port plain = hub.attach("plain", SwitchPortConfig.guest(A + 1));
+    for (int id : new int[] {0, 6}) {
+      rig.send(a, tagged(0xa000, withTag(type, id, frame(ALL, A, 1))));
+      rig.send(unguarded, tagged(0, withTag(type, id, frame(ALL, A + 2, 1))));
+      rig.send(plain, tagged(0, withTag(type, id, frame(ALL, A + 1, 1))));
+    }
+    rig.send(a, withTag(type, 6, frame(ALL, A, 1)));
+    rig.assertSilence();
+    assertThat(counted(a, "tx_drop_tagged")).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(shorts = {0, 2})
+  void aChecksumCannotRewriteAPriorityTagAlsoWithoutAntiSpoofing(short offset) {
+    Port unguarded = hub.attach("unguarded", SwitchPortConfig.guest().vlan(5));
+    Frame frame = pools.frame(tagged(0, frame(FAR, A + 2, 1)));
+    Memory.putLong(frame.base(), 1 | 14L << 48);
+    Memory.putShort(frame.base() + 8, offset);
+    unguarded.send(new Frame[] {frame}, 1);
+    rig.assertSilence();
+    assertThat(counted(unguarded, "tx_drop_header_invalid")).isOne();
   }
 
   @Test

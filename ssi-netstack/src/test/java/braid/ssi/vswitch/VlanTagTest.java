@@ -197,4 +197,21 @@ class VlanTagTest {
     }
     rig.close();
   }
+
+  @Test
+  void tagsAreReadAsFarAsTheHeadGoes() {
+    byte[] bytes = SwitchRig.tagged(0xa007, SwitchRig.withTag(0x9100, 8, new byte[14]));
+    bytes[20] = 0x08;
+    for (int length = 0; length <= bytes.length; length++) {
+      Frame frame = pools.frame(SwitchRig.first(bytes, length));
+      int tags = length < 18 ? 0 : length < 22 ? 1 : 2;
+      assertThat(VlanTag.payload(frame)).isEqualTo(14 + 4 * tags);
+      assertThat(VlanTag.bytes(frame)).isEqualTo(4 * tags);
+      assertThat(VlanTag.id(frame)).isEqualTo(tags == 0 ? VlanTag.NONE : 7);
+      int[] types = {length < 14 ? 0 : 0x8100, 0x9100, 0x0800};
+      assertThat(VlanTag.type(frame)).isEqualTo(types[tags]);
+      assertThat(VlanTag.typeInVlan(frame)).isEqualTo(types[Math.min(1, tags)]);
+      frame.release();
+    }
+  }
 }
