@@ -1,6 +1,5 @@
 package braid.guest;
 
-import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Memory;
 import braid.port.VlanTag;
@@ -78,7 +77,7 @@ final class E1000Context {
     }
     long header = Memory.getLong(frame.base());
     int all = NetHeader.hdrLen(header);
-    ip = Ethernet.HEADER_BYTES + VlanTag.bytes(frame);
+    ip = VlanTag.payload(frame);
     four = NetHeader.gsoType(header) == NetHeader.GSO_TCPV4;
     behind = frame.length() - start;
     if ((!four && NetHeader.gsoType(header) != NetHeader.GSO_TCPV6)

@@ -4,6 +4,7 @@ import braid.port.Counter;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.PortCounters;
+import braid.port.VlanTag;
 import braid.virtio.Feature;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -186,11 +187,9 @@ final class ReceiveFilter {
     if (frame.headLength() < Ethernet.HEADER_BYTES + Ethernet.TAG_BYTES) {
       return null;
     }
-    if (byVlan && frame.u16(Ethernet.TYPE) == Ethernet.TYPE_VLAN) {
-      int id = frame.u16(Ethernet.HEADER_BYTES) & Ethernet.VLAN_MASK;
-      if (id != 0 && (vlans[id / Long.SIZE] >>> id & 1) == 0) {
-        return vlan;
-      }
+    int id = byVlan ? VlanTag.id(frame) : VlanTag.NONE;
+    if (id > 0 && (vlans[id / Long.SIZE] >>> id & 1) == 0) {
+      return vlan;
     }
     if (!byAddress || !addressed) {
       return null;

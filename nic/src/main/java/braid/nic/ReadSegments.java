@@ -51,10 +51,10 @@ final class ReadSegments {
 
   /// Linux states the length of a large IPv6 frame in an option that its segments must not have.
   private static void removeJumboOption(Frame frame) {
-    int tags = VlanTag.bytes(frame);
-    int ip = Ethernet.HEADER_BYTES + tags;
+    int ip = VlanTag.payload(frame);
     int option = ip + V6_BYTES;
-    if (frame.u16(Ethernet.TYPE + tags) != Ethernet.TYPE_IPV6
+    if (VlanTag.type(frame) != Ethernet.TYPE_IPV6
+        || option + JUMBO_BYTES > frame.headLength()
         || frame.u16(ip + V6_LENGTH) != 0
         || frame.u8(ip + V6_NEXT) != 0
         || (frame.i32(option) & 0xff_ffff) != JUMBO) {

@@ -54,7 +54,7 @@ final class BridgeRepair {
     if (frame != null) {
       Rarp.announce(frame, echo.mac(Ethernet.SOURCE));
       frame.putMac(Ethernet.DESTINATION, NEAREST_BRIDGE);
-      VlanTag.tag(frame, vlan(echo));
+      VlanTag.tag(frame, VlanTag.id(echo));
       one[0] = frame;
       member.port().send(one, 1);
       repairs.add(1);
@@ -65,12 +65,5 @@ final class BridgeRepair {
   private boolean affordable(Member member) {
     return control.available() > FOR_ANNOUNCEMENTS
         && member.port().room() > ProbeFrames.CONTROL_ROOM;
-  }
-
-  private static int vlan(Frame frame) {
-    boolean tagged =
-        Ethernet.type(frame) == Ethernet.TYPE_VLAN
-            && frame.headLength() >= Ethernet.HEADER_BYTES + Ethernet.TAG_BYTES;
-    return tagged ? frame.u16(Ethernet.HEADER_BYTES) & Ethernet.VLAN_MASK : -1;
   }
 }

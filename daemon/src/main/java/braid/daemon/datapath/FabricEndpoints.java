@@ -2,6 +2,7 @@ package braid.daemon.datapath;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
+import braid.port.VlanTag;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -47,15 +48,11 @@ public final class FabricEndpoints {
   /// The frame is a TCP segment from or to one of the endpoints.
   public boolean matches(Frame frame) {
     int end = frame.headLength();
-    int at = Ethernet.TYPE;
-    while (at + 2 <= end && Ethernet.tag(frame.u16(at))) {
-      at += Ethernet.TAG_BYTES;
-    }
-    int ip = at + 2;
+    int ip = VlanTag.payload(frame);
     if (ip + IPV4_BYTES + PORTS_BYTES > end) {
       return false;
     }
-    return switch (frame.u16(at)) {
+    return switch (VlanTag.type(frame)) {
       case Ethernet.TYPE_IPV4 -> overIpv4(frame, ip, end);
       case Ethernet.TYPE_IPV6 -> overIpv6(frame, ip, end);
       default -> false;

@@ -2,6 +2,7 @@ package braid.port.flow;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
+import braid.port.VlanTag;
 
 /// The hash by which network cards spread what they receive over their queues (receive-side
 /// scaling; VIRTIO 1.3, 5.1.6.4.3), with the key and the types that a driver has chosen.
@@ -83,13 +84,8 @@ public final class ToeplitzHash {
   /// @return the type; 0 when there is no hash
   public int of(Frame frame) {
     value = 0;
-    int type = frame.headLength() < Ethernet.HEADER_BYTES ? 0 : frame.u16(Ethernet.TYPE);
-    int at = Ethernet.HEADER_BYTES;
-    while (Ethernet.tag(type) && at + Ethernet.TAG_BYTES <= frame.headLength()) {
-      type = frame.u16(at + 2);
-      at += Ethernet.TAG_BYTES;
-    }
-    return switch (type) {
+    int at = VlanTag.payload(frame);
+    return switch (VlanTag.type(frame)) {
       case Ethernet.TYPE_IPV4 -> ipv4(frame, at);
       case Ethernet.TYPE_IPV6 -> ipv6(frame, at);
       default -> 0;

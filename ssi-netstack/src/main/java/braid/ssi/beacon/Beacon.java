@@ -76,12 +76,8 @@ final class Beacon {
   /// @param type its [Ethernet#innerType]
   static boolean matches(Frame frame, int type) {
     return type == TYPE
-        && frame.headLength() >= payload(frame) + BYTES
-        && frame.i64(payload(frame)) == MAGIC;
-  }
-
-  private static int payload(Frame frame) {
-    return Ethernet.HEADER_BYTES + (Ethernet.tag(Ethernet.type(frame)) ? Ethernet.TAG_BYTES : 0);
+        && frame.headLength() >= VlanTag.payload(frame) + BYTES
+        && frame.i64(VlanTag.payload(frame)) == MAGIC;
   }
 
   /// It tests a size or a VLAN ([PathChecks]).
@@ -113,7 +109,7 @@ final class Beacon {
   ///
   /// @return false, with the fields unchanged, unless it was signed with these keys
   boolean read(Frame frame, UUID from, UUID to) {
-    int at = payload(frame);
+    int at = VlanTag.payload(frame);
     hash(frame, at, from, to);
     long difference =
         (frame.i64(at + SIGNED) ^ scratch.getLong(0))

@@ -4,6 +4,7 @@ import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Port;
 import braid.port.ThroughPort;
+import braid.port.VlanTag;
 import java.util.BitSet;
 import java.util.List;
 
@@ -21,9 +22,9 @@ public final class VlanUse extends ThroughPort {
   @Override
   public void send(Frame[] frames, int count) {
     for (int i = 0; i < count; i++) {
-      Frame frame = frames[i];
-      if (Ethernet.type(frame) == Ethernet.TYPE_VLAN && Ethernet.innerType(frame) != 0) {
-        recent.set(frame.u16(Ethernet.HEADER_BYTES) & Ethernet.VLAN_MASK);
+      int id = VlanTag.id(frames[i]);
+      if (id != VlanTag.NONE) {
+        recent.set(id);
       }
     }
     super.send(frames, count);

@@ -2,6 +2,7 @@ package braid.ssi.clients;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
+import braid.port.VlanTag;
 import braid.ssi.wire.NeighbourDiscovery;
 
 /// What a frame of ARP or IPv6 neighbour discovery states: the MAC that belongs to an IP address of
@@ -73,15 +74,9 @@ public final class Statement {
   ///
   /// @return the type behind it
   private int begin(Frame frame) {
-    at = Ethernet.HEADER_BYTES;
-    vlan = -1;
-    int type = Ethernet.type(frame);
-    if (type != Ethernet.TYPE_VLAN || frame.headLength() < at + Ethernet.TAG_BYTES) {
-      return type;
-    }
-    vlan = frame.u16(at) & Ethernet.VLAN_MASK;
-    at += Ethernet.TAG_BYTES;
-    return frame.u16(at - 2);
+    at = VlanTag.payload(frame);
+    vlan = VlanTag.id(frame);
+    return VlanTag.typeInVlan(frame);
   }
 
   /// Reads an IP packet of a station to a host, which states nothing, but shows who sends to whom.

@@ -2,6 +2,7 @@ package braid.ssi.monitor;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
+import braid.port.VlanTag;
 
 /// Asks one IPv4 host for its MAC.
 ///
@@ -36,13 +37,14 @@ public final class ArpProbe implements TargetProbe.Question {
   }
 
   private static int shift(Frame frame) {
-    return ProbeVlan.payload(frame) - Ethernet.HEADER_BYTES;
+    return VlanTag.payload(frame) - Ethernet.HEADER_BYTES;
   }
 
   /// The ARP operation, 0 for any other frame. The other fields may be read only if there is one.
   public static int operation(Frame frame) {
     boolean arp =
-        ProbeVlan.type(frame) == Ethernet.TYPE_ARP && frame.headLength() >= BYTES + shift(frame);
+        VlanTag.typeInVlan(frame) == Ethernet.TYPE_ARP
+            && frame.headLength() >= BYTES + shift(frame);
     return arp ? frame.u16(OPERATION + shift(frame)) : 0;
   }
 

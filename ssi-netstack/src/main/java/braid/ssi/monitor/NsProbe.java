@@ -2,6 +2,7 @@ package braid.ssi.monitor;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
+import braid.port.VlanTag;
 import braid.ssi.wire.NeighbourDiscovery;
 
 /// Asks one IPv6 host for its MAC.
@@ -24,7 +25,7 @@ final class NsProbe implements TargetProbe.Question {
 
   @Override
   public boolean answers(Frame frame, int type, long probeMac) {
-    int flags = ProbeVlan.payload(frame) + NeighbourDiscovery.FLAGS;
+    int flags = VlanTag.payload(frame) + NeighbourDiscovery.FLAGS;
     return fromHost(frame)
         && (frame.u8(flags) & NeighbourDiscovery.FLAG_SOLICITED) != 0
         && frame.mac(Ethernet.DESTINATION) == probeMac;
@@ -32,8 +33,8 @@ final class NsProbe implements TargetProbe.Question {
 
   @Override
   public boolean fromHost(Frame frame) {
-    int at = ProbeVlan.payload(frame);
-    return ProbeVlan.type(frame) == Ethernet.TYPE_IPV6
+    int at = VlanTag.payload(frame);
+    return VlanTag.typeInVlan(frame) == Ethernet.TYPE_IPV6
         && NeighbourDiscovery.type(frame, at) == NeighbourDiscovery.ADVERTISEMENT
         && frame.u8(at + NeighbourDiscovery.HOP_LIMIT) == 255
         && NeighbourDiscovery.isAt(

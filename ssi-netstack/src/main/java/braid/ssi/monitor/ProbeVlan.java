@@ -1,6 +1,5 @@
 package braid.ssi.monitor;
 
-import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.VlanTag;
 
@@ -11,23 +10,8 @@ final class ProbeVlan {
 
   private ProbeVlan() {}
 
-  /// Offset of what follows the Ethernet header and the tag.
-  static int payload(Frame frame) {
-    return Ethernet.HEADER_BYTES + (tagged(frame) ? Ethernet.TAG_BYTES : 0);
-  }
-
-  /// The EtherType at [#payload], 0 when the frame has none.
-  static int type(Frame frame) {
-    return tagged(frame) ? Ethernet.innerType(frame) : Ethernet.type(frame);
-  }
-
   static int vlan(Frame frame) {
-    return tagged(frame) ? frame.u16(Ethernet.HEADER_BYTES) & Ethernet.VLAN_MASK : NONE;
-  }
-
-  private static boolean tagged(Frame frame) {
-    return frame.headLength() >= Ethernet.HEADER_BYTES + Ethernet.TAG_BYTES
-        && frame.u16(Ethernet.TYPE) == Ethernet.TYPE_VLAN;
+    return Math.max(NONE, VlanTag.id(frame));
   }
 
   /// Tags a frame that was just made, unless `vlan` is [#NONE].

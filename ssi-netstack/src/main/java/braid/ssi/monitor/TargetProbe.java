@@ -2,6 +2,7 @@ package braid.ssi.monitor;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
+import braid.port.VlanTag;
 import braid.ssi.wire.Macs;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -225,7 +226,7 @@ public final class TargetProbe {
   ///
   /// @return false when `frame` is not an answer
   public boolean answered(Frame frame, int type, long probeMac, long now) {
-    int inner = type == Ethernet.TYPE_VLAN ? Ethernet.innerType(frame) : type;
+    int inner = VlanTag.typeInVlan(frame);
     if (type == Ethernet.TYPE_VLAN && !Ethernet.group(frame.mac(Ethernet.DESTINATION))) {
       vlans.set(ProbeVlan.vlan(frame));
     }
