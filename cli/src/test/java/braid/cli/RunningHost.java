@@ -116,14 +116,9 @@ final class RunningHost implements AutoCloseable {
   /// @param logs a folder for what the commands print
   RunningHost(Path logs) throws IOException {
     this.logs = Files.createDirectories(logs);
-    String java =
-        String.join(
-            " ",
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xshare:auto -Xmx96m",
-            "--enable-native-access=ALL-UNNAMED -cp",
-            System.getProperty("java.class.path"),
-            "braid.cli.Braid");
+    // The built application starts faster, from its archive of classes.
+    String app = System.getProperty("braid.app");
+    String braid = app == null ? String.join(" ", BraidJvm.command(List.of())) : app + "/bin/braid";
     shell =
         new ProcessBuilder(
                 "unshare",
@@ -135,7 +130,7 @@ final class RunningHost implements AutoCloseable {
                 "--mount-proc",
                 "bash",
                 "-ec",
-                SETUP.formatted(java))
+                SETUP.formatted(braid))
             .redirectErrorStream(true)
             .redirectOutput(logs.resolve("setup").toFile())
             .start();
