@@ -48,6 +48,15 @@ class DocumentedCommandsRunTest {
   private final Path logs = Path.of("target", "logs", "documented");
 
   @Test
+  void aStandbyStartsWhenTheNodeIsKilled() throws Exception {
+    String node = "braid node --config /etc/braid/braid.yaml";
+    try (RunningHost host = new RunningHost(logs.resolveSibling("documented-standby"))) {
+      end(replaceByStandby(host, cluster(host, node), node + " --standby"));
+    }
+  }
+
+  @Test
+  @Tag("long")
   void eachWorksAsWritten() throws Exception {
     List<String> commands =
         DocumentedCommand.all().stream()
@@ -67,12 +76,7 @@ class DocumentedCommandsRunTest {
           assertThat(node.end()).isZero();
           node = next;
         } else if (command.endsWith("--standby")) {
-          Typed next = host.type(command);
-          next.awaitText("waits for the end of the node");
-          node.kill();
-          next.awaitText(READY);
-          host.run(UNTIL_THE_GUEST_IS_ANSWERED);
-          node = next;
+          node = replaceByStandby(host, node, command);
         } else if (!nodes.contains(command)) {
           failed.addAll(fault(host, command));
         }
@@ -85,6 +89,17 @@ class DocumentedCommandsRunTest {
       }
     }
     assertThat(failed).as("commands in the docs that do not work").isEmpty();
+  }
+
+  /// Kills the node once the standby waits, and returns the standby once it serves the guest.
+  private static Typed replaceByStandby(RunningHost host, Typed node, String command)
+      throws IOException, InterruptedException {
+    Typed next = host.type(command);
+    next.awaitText("waits for the end of the node");
+    node.kill();
+    next.awaitText(READY);
+    host.run(UNTIL_THE_GUEST_IS_ANSWERED);
+    return next;
   }
 
   private static void end(Typed node) throws IOException, InterruptedException {
