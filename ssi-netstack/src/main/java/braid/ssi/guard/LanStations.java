@@ -8,9 +8,11 @@ import braid.port.VlanTag;
 import braid.ssi.clients.Statement;
 import braid.ssi.vswitch.PortHooks;
 import braid.ssi.vswitch.Switch;
+import braid.ssi.wire.Macs;
 import java.lang.foreign.Arena;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,10 @@ public final class LanStations {
   private final Switch hub;
   private final Clock clock;
   private final Consumer<Frame> injector;
+
+  /// Of the hash; unknown to guests, so that none can choose addresses that displace a station.
+  private final long multiplier;
+
   private final Statement said = new Statement();
   private final List<SourceAddresses> learners = new ArrayList<>();
   private final @Nullable LanStation[] table = new LanStation[WAYS << SET_BITS];
@@ -44,6 +50,7 @@ public final class LanStations {
   public LanStations(Switch hub, Clock clock) {
     this.hub = hub;
     this.clock = clock;
+    this.multiplier = new SplittableRandom(clock.nanos()).nextLong() | 1;
     this.injector = PortHooks.injector(hub);
     PortHooks.observe(hub, this::saw);
   }
@@ -61,8 +68,11 @@ public final class LanStations {
     if (learners.isEmpty() || frame.headLength() < Ethernet.HEADER_BYTES) {
       return;
     }
-    long now = clock.nanos();
     long source = frame.mac(Ethernet.SOURCE);
+    if (!Macs.station(source)) {
+      return; // also a guest without an address gets here, and must not displace stations
+    }
+    long now = clock.nanos();
     long destination = frame.mac(Ethernet.DESTINATION);
     SourceAddresses holder = hub.contains(source) ? holder(source) : null;
     if (holder != null && echo(holder, source, destination, now)) {
@@ -114,8 +124,8 @@ public final class LanStations {
     return said.speakerHigh() != 0 || (int) said.speakerLow() != 0;
   }
 
-  private static int set(long mac) {
-    return (int) ((mac * 0x9e37_79b9_7f4a_7c15L) >>> (Long.SIZE - SET_BITS)) * WAYS;
+  private int set(long mac) {
+    return (int) ((mac * multiplier) >>> (Long.SIZE - SET_BITS)) * WAYS;
   }
 
   /// The station with this address, null when none was seen.

@@ -367,5 +367,9 @@ public final class SourceAddresses {
     System.arraycopy(learned, index + 1, learned, index, count - index);
     System.arraycopy(floodedAt, index + 1, floodedAt, index, count - index);
     apply();
+    if (lan != null) {
+      // A port that has lost its last address is open, and would keep its stations as learned ones.
+      lan.hub().stations().forgetLearned(mac);
+    }
   }
 }

@@ -130,9 +130,14 @@ public final class StationTable {
     lastKey = NO_KEY;
     for (long mac : macs) {
       guardedByMac.put(mac, port);
-      for (Station other = learnedByMac.get(mac); other != null; other = learnedByMac.get(mac)) {
-        forget(other);
-      }
+      forgetLearned(mac);
+    }
+  }
+
+  /// Removes the learned stations with this address, in all segments.
+  public void forgetLearned(long mac) {
+    for (Station each = learnedByMac.get(mac); each != null; each = learnedByMac.get(mac)) {
+      forget(each);
     }
   }
 

@@ -299,6 +299,27 @@ class GuardPortTest {
   }
 
   @Test
+  void framesFromGroupAddressesDoNotMakeTheNodeForgetAStation() {
+    stationSpeaks();
+    for (long i = 0; i < 40_000; i++) {
+      clock.advance(1);
+      guest.send(Packets.numbered(GATEWAY, 0x0300_0000_0000L + i, 1));
+    }
+    guest.send(Packets.numbered(GATEWAY, STATION, 1));
+    assertThat(sources(take(net))).containsExactly(PROBE);
+  }
+
+  @Test
+  void anAddressThatIsTakenBackIsForgottenInEveryVlan() {
+    ByteBuffer tagged = Packets.ethernet(GATEWAY, STATION, 0x8100).putInt(0x0009_88b5);
+    guest.send(Packets.done(tagged));
+    assertThat(lan.hub().contains(STATION)).isTrue();
+    clock.advance(1_000 * MS);
+    stationSpeaks();
+    assertThat(lan.hub().contains(STATION)).isFalse();
+  }
+
+  @Test
   void aLateAnswerTakesTheAddressBackAndIsAwaitedNextTime() {
     stationSpeaks();
     assertThat(guest.sendsAs(STATION)).isFalse();

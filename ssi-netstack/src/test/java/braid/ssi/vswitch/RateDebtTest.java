@@ -110,9 +110,9 @@ class RateDebtTest {
   /// @return the bytes that were charged
   private long segments(boolean tcp, int transportBytes, int each, int start) {
     ByteBuffer headers = Packets.ethernet(FAR, A, 0x0800).put((byte) 0x45);
-    headers.put(23, (byte) (tcp ? 6 : 17)).put(46, (byte) (transportBytes / 4 << 4));
+    headers.put(23, (byte) (tcp ? 6 : 17)).put(46, (byte) (transportBytes * 4));
     Frame frame = new Frame(_ -> {}, head.address(), 128, 1).open(0);
-    frame.write(SwitchRig.first(headers.array(), 34 + transportBytes));
+    frame.write(SwitchRig.first(Packets.done(headers.position(100)), 34 + transportBytes));
     frame.addPiece(payload.address(), LARGE);
     Memory.putLong(frame.base(), 1 | (tcp ? 1 : 5) << 8 | (long) each << 32 | (long) start << 48);
     guest.send(new Frame[] {frame}, 1);
