@@ -2,6 +2,7 @@ package braid.cli;
 
 import braid.daemon.GuestStack;
 import braid.daemon.config.ConfigException;
+import braid.daemon.config.Spelling;
 import braid.ssi.BondConfig;
 import braid.ssi.monitor.ArpTarget;
 import braid.ssi.monitor.Carrier;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -89,6 +89,7 @@ final class GuestCommand implements Callable<Integer> {
   @Option(
       names = "--arp-interval",
       paramLabel = "MS",
+      converter = TimeOption.Millis.class,
       description =
           "Milliseconds between two ARP probes, 1-60000. A path is dead after 3.5 of them."
               + " Default: at most 10 probes a second.")
@@ -97,6 +98,7 @@ final class GuestCommand implements Callable<Integer> {
   @Option(
       names = "--hold",
       paramLabel = "MS",
+      converter = TimeOption.Millis.class,
       description =
           "How long a member must be healthy after a failure before it is used again, 0-3600000;"
               + " default 500.")
@@ -105,6 +107,7 @@ final class GuestCommand implements Callable<Integer> {
   @Option(
       names = "--hold-max",
       paramLabel = "MS",
+      converter = TimeOption.Millis.class,
       description =
           "Longest hold time: it doubles each time a member fails within 5 s after"
               + " coming up; default 30000.")
@@ -113,6 +116,7 @@ final class GuestCommand implements Callable<Integer> {
   @Option(
       names = "--spin",
       paramLabel = "MICROSECONDS",
+      converter = TimeOption.Micros.class,
       description = "How long to look for more work before sleeping, 0-1000000; default 0.")
   private int spin;
 
@@ -127,7 +131,7 @@ final class GuestCommand implements Callable<Integer> {
     }
   }
 
-  private GuestStack.Options options() {
+  GuestStack.Options options() {
     if (name.length() > 15 || !name.matches("[^\\s/:%]+")) {
       throw new ConfigException(
           "--name " + name,
@@ -141,7 +145,7 @@ final class GuestCommand implements Callable<Integer> {
       range("--arp-interval", arpInterval, 1, 60_000);
     }
     List<Monitor> monitors = new ArrayList<>();
-    if (!ccm.equals("off")) {
+    if (!Spelling.same(ccm, "off")) {
       monitors.add(Continuity.GUEST.every(interval()));
     }
     if (arpTarget != null) {
@@ -154,7 +158,7 @@ final class GuestCommand implements Callable<Integer> {
     BondConfig bond =
         BondConfig.DEFAULT
             .withMonitors(monitors)
-            .withPrimary(primary.equals("none") ? "" : primary)
+            .withPrimary(Spelling.same(primary, "none") ? "" : primary)
             .withHold(
                 holdNanos,
                 Math.max(holdNanos, holdMax * 1_000_000L),
@@ -170,11 +174,15 @@ final class GuestCommand implements Callable<Integer> {
   }
 
   private CcmInterval interval() {
-    return switch (ccm) {
-      case "3.33ms" -> CcmInterval.MS_3_33;
-      case "10ms" -> CcmInterval.MS_10;
-      case "100ms" -> CcmInterval.MS_100;
-      case "1s" -> CcmInterval.S_1;
+    String micros =
+        Spelling.nanos(ccm, 1_000_000)
+            .map(nanos -> nanos.movePointLeft(3).stripTrailingZeros().toPlainString())
+            .orElse("");
+    return switch (micros) {
+      case "3330" -> CcmInterval.MS_3_33;
+      case "10000" -> CcmInterval.MS_10;
+      case "100000" -> CcmInterval.MS_100;
+      case "1000000" -> CcmInterval.S_1;
       default ->
           throw new ConfigException(
               "--ccm " + ccm,
@@ -186,7 +194,7 @@ final class GuestCommand implements Callable<Integer> {
   private ArpTarget target(String text) {
     try {
       ArpTarget target =
-          ArpTarget.limited(Stream.of(text.split(",", -1)).map(ArpTarget::parse).toList(), 3);
+          ArpTarget.limited(Spelling.list(text).stream().map(ArpTarget::parse).toList(), 3);
       return arpInterval == null ? target : target.every(arpInterval * 1_000_000L);
     } catch (IllegalArgumentException e) {
       throw new ConfigException(

@@ -64,6 +64,7 @@ final class NodeCommand implements Callable<Integer> {
   @Option(
       names = "--spin",
       paramLabel = "MICROSECONDS",
+      converter = TimeOption.Micros.class,
       description = "How long to look for more work before sleeping, 0-1000000; default 50.")
   private @Nullable Integer spin;
 

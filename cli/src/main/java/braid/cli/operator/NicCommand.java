@@ -6,6 +6,7 @@ import braid.control.ControlClient;
 import braid.control.Json;
 import braid.control.RefusedException;
 import java.time.Duration;
+import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Mixin;
@@ -56,13 +57,19 @@ public final class NicCommand extends CommandGroup {
     }
     ObjectNode settings = Json.object();
     // The first setting may be written KIND:IFNAME, as in --nic.
-    String rest = text.substring(equals + 1).replaceFirst("^([a-z]+):", "$1=");
+    String rest = text.substring(equals + 1).replaceFirst("^([a-zA-Z]+):", "$1=");
+    String key = "";
     for (String pair : rest.split(",", -1)) {
       int middle = pair.indexOf('=');
-      if (middle <= 0 || settings.get(pair.substring(0, middle)) != null) {
+      if (middle < 0 && key.equals("bonds")) {
+        settings.put(key, settings.path(key).stringValue("") + "," + pair.strip());
+        continue;
+      }
+      key = pair.substring(0, Math.max(0, middle)).strip().toLowerCase(Locale.ROOT);
+      if (key.isEmpty() || settings.get(key) != null) {
         throw wrong(text);
       }
-      settings.put(pair.substring(0, middle), pair.substring(middle + 1));
+      settings.put(key, pair.substring(middle + 1).strip());
     }
     return Json.object().put("name", text.substring(0, equals)).set("settings", settings);
   }

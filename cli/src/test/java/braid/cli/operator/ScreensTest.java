@@ -153,6 +153,8 @@ class ScreensTest {
     assertThat(nic)
         .hasToString("{\"name\":\"a1\",\"settings\":{\"tap\":\"brd-a1\",\"bridge\":\"br1\"}}");
     assertThat(NicCommand.nic("a1=tap=brd-a1")).isNotNull();
+    assertThat(NicCommand.nic("a1=TAP:t, Bonds = left, right, speed=10G"))
+        .isEqualTo(NicCommand.nic("a1=tap:t,bonds=left,right,speed=10G"));
     for (String wrong : List.of("a1", "=tap:x", "a1=tap:x,tap=y", "a1=tap:x,,", "a1=")) {
       assertThatThrownBy(() -> NicCommand.nic(wrong)).as(wrong).hasMessageContaining(wrong);
     }

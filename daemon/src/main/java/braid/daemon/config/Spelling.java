@@ -11,10 +11,18 @@ import java.util.stream.Stream;
 
 /// The ways in which people write a value. Each function is empty for a text that has no meaning,
 /// or more than one; [Field] checks ranges and words the errors.
-final class Spelling {
+public final class Spelling {
   /// Keys whose value is a list, which may go on behind a comma.
   private static final List<String> LISTS =
-      List.of("members", "allow", "monitors", "priorities", "peers");
+      List.of(
+          "members",
+          "allow",
+          "monitors",
+          "priorities",
+          "peers",
+          "arp-target",
+          "ns-target",
+          "also-listen");
 
   private static final Pattern QUANTITY =
       Pattern.compile("([+-]?(?:[0-9][0-9_]{0,17}(?:\\.[0-9]{1,6})?|\\.[0-9]{1,6})) *(.*)");
@@ -47,7 +55,7 @@ final class Spelling {
   }
 
   /// Two words differ at most in case, spaces, '-' and '_'.
-  static boolean same(String one, String other) {
+  public static boolean same(String one, String other) {
     return key(one).replaceAll("[- ]", "").equals(key(other).replaceAll("[- ]", ""));
   }
 
@@ -74,7 +82,7 @@ final class Spelling {
   /// A time in nanoseconds.
   ///
   /// @param plainNanos the unit of a number alone
-  static Optional<BigDecimal> nanos(String text, long plainNanos) {
+  public static Optional<BigDecimal> nanos(String text, long plainNanos) {
     return quantity(text)
         .flatMap(
             one ->
@@ -127,12 +135,12 @@ final class Spelling {
   }
 
   /// The entries of a list with '+', commas or spaces between them.
-  static List<String> list(String text) {
+  public static List<String> list(String text) {
     return List.of(text.split(" *[+,] *|(?<![:@ ]) +(?![:@ ])", -1));
   }
 
-  /// Names the first [#INVISIBLE] character of a text.
-  static Optional<String> invisible(String text) {
+  /// Names the first character of a text that looks like a space, or like nothing.
+  public static Optional<String> invisible(String text) {
     Matcher found = INVISIBLE.matcher(text);
     if (!found.find()) {
       return Optional.empty();

@@ -8,6 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +67,7 @@ class SpellingTest {
         "mode=4,lacp-system-priority=0x8000 | mode=802.3ad,lacp-system-priority=32768",
         "mode=4,lacp-system-priority=1_000 | mode=802.3ad,lacp-system-priority=1000",
         "announce_count=2.0 | announce-count=2",
+        "arp-target=10.0.0.1, 10.0.0.2 | arp-target=10.0.0.1+10.0.0.2",
         "priorities=left:5, right:7 | priorities=left:5+right:7",
       })
   void ofABond(String typed, String documented) throws IOException {
@@ -72,6 +75,16 @@ class SpellingTest {
     assertThat(BondSpec.option("b=left+right," + typed)).isEqualTo(meant);
     assertThat(read(NICS + GUEST + "bonds:;  b:" + block("members=left+right," + typed)).bonds())
         .containsExactly(meant);
+    assertThat(bondSet(typed)).isEqualTo(meant);
+  }
+
+  /// A bond after `braid bond set` with the keys of an option.
+  private static BondSpec bondSet(String keys) {
+    return BondSpec.option("b=left+right")
+        .with(
+            Stream.of(keys.split(",(?=[\\w-]+=)", -1))
+                .map(pair -> pair.split("=", 2))
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1])));
   }
 
   @ParameterizedTest
@@ -119,6 +132,9 @@ class SpellingTest {
   @Test
   void ofAChangeOfARunningBond() {
     BondSpec xor = BondSpec.option("b=left+right,mode=balance-xor,hash=layer3+4,hold=2s");
+    assertThatThrownBy(() -> bondSet("arp_ip_target=10.0.0.1"))
+        .hasMessageContaining("'arp-target'");
+    assertThatThrownBy(() -> bondSet("hold=500\u00a0ms")).hasMessageContaining("no-break space");
     assertThat(xor.with(Map.of("Mode", "1", "HOLD", "")))
         .isEqualTo(BondSpec.option("b=left+right"));
   }
