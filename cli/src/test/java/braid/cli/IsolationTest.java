@@ -13,6 +13,7 @@ import braid.port.Frame;
 import braid.port.FramePool;
 import braid.ssi.monitor.Continuity;
 import braid.ssi.monitor.Mep;
+import braid.ssi.vswitch.RateLimit;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.net.UnixDomainSocketAddress;
@@ -21,7 +22,9 @@ import java.nio.ByteOrder;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
@@ -74,6 +77,7 @@ class IsolationTest {
               bond-hostile: {socket: bond-hostile, bond: b}
               bond-victim: {socket: bond-victim, bond: b}
               open: {socket: open, nic: a0, anti-spoof: off}
+              limited: {socket: limited, nic: a0, rate: 1}
             control: control
             """);
     host.type("braid node --config " + file).awaitText("node alpha: ready");
@@ -162,6 +166,30 @@ class IsolationTest {
       assertThat(hostile.received(victim.offered())).as("frames for the station").isZero();
       reachesStation(hostile, Ethernet.BROADCAST);
     }
+  }
+
+  /// At 1 Mbit/s a byte takes 8 microseconds. Each driver sends about one burst.
+  @Test
+  void aResetOfTheDeviceDoesNotForgiveTheDebtOfItsRate() {
+    int drivers = 6;
+    int frames = 44;
+    int bytes = 1500;
+    long began = Clock.SYSTEM.nanos();
+    for (int i = 0; i < drivers; i++) {
+      try (TestGuest limited = guest("limited")) {
+        long before = sent("limited");
+        for (int k = 0; k < frames; k++) {
+          limited.send(Arrays.copyOf(frame(STATION, limited.offered(), 0x88b5).array(), bytes));
+        }
+        await().pollInterval(Duration.ofMillis(10)).until(() -> sent("limited") - before == frames);
+      }
+    }
+    long charged = (drivers * frames - 1L) * bytes - RateLimit.of(1_000_000).burstBytes();
+    assertThat(Clock.SYSTEM.nanos() - began).isGreaterThan(charged * 8_000);
+  }
+
+  private static long sent(String guest) {
+    return status("ports", guest + "@").at("/counters/tx_frames").asLong(0);
   }
 
   /// With the packaged heap of 96 MiB.

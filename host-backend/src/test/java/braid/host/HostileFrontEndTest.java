@@ -234,6 +234,28 @@ class HostileFrontEndTest {
     }
   }
 
+  /// Both guests have the same addresses, and the other's memory is mapped in this process.
+  @Test
+  void noAddressLeadsIntoTheOtherGuestsMemory() {
+    try (TestFrontEnd frontEnd = new TestFrontEnd(node.socket(device), guest)) {
+      frontEnd.likeQemu(ANY);
+      guest.post(8, 2048);
+      guest.transmit(new byte[777]);
+      frontEnd.kicks[1].signal();
+      VhostUserSessionTest.until("its completion", () -> guest.transmitted() > 0);
+      List<TestGuest.Received> got = new ArrayList<>();
+      VhostUserSessionTest.until("its own bytes", () -> got.addAll(guest.received()));
+      assertThat(got.getFirst().frame()).containsOnly(0);
+
+      guest.addressBase(good.at(0));
+      guest.transmit(new byte[777]);
+      guest.addressBase(TestGuest.GUEST);
+      frontEnd.kicks[1].signal();
+      VhostUserSessionTest.until("the error eventfd", () -> frontEnd.errors[1].drain() > 0);
+      assertThat(guest.received()).isEmpty();
+    }
+  }
+
   @Test
   void aCallThatNobodyDrainsDoesNotStopTheWorker() {
     try (TestFrontEnd frontEnd = new TestFrontEnd(node.socket(device), guest);

@@ -237,6 +237,8 @@ class PackageTest {
       assertThat(Stream.of(names.replaceFirst(".*=", "").split(",")).sorted().toList())
           .isEqualTo(written);
     }
+    assertThat(box.shell("cat /proc/" + mainProcess(box) + "/status"))
+        .containsPattern("NoNewPrivs:\\s+1");
     Files.writeString(box.file("/run/forbidden.pl"), FORBIDDEN);
     box.shell(
         """

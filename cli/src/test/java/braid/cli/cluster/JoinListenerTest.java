@@ -20,7 +20,10 @@ import braid.pki.Revocations;
 import braid.pki.SigningRequest;
 import braid.pki.TlsFiles;
 import braid.pki.Validity;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -28,10 +31,12 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.security.interfaces.ECPrivateKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -117,6 +122,16 @@ class JoinListenerTest {
     assertThat(listener.await(LIFE)).isEqualTo(new Joined("beta", "127.0.0.1", true));
     assertThat(folder.resolve("beta.pem")).exists();
     assertThat(folder.resolve("beta.key")).doesNotExist();
+  }
+
+  @Test
+  void aHostGetsNothingButCertificatesAndSettings() throws IOException {
+    Welcome welcome = join(listener.token(), "beta");
+    ByteArrayOutputStream answer = new ByteArrayOutputStream();
+    JoinMessages.answer(new DataOutputStream(answer), welcome);
+    BigInteger secret = ((ECPrivateKey) authority.key()).getS();
+    assertThat(HexFormat.of().formatHex(answer.toByteArray())).doesNotContain(secret.toString(16));
+    assertThat(welcome.certificate().getBasicConstraints()).as("it cannot sign").isNegative();
   }
 
   @Test
