@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// that one's hold time.
 ///
 /// **A silent path.** When nothing has come for [#SUSPECT_NANOS] after we sent something, the peer
-/// is asked on all paths at once. If a standby answers and the active path does not, the fault is
-/// the path's, and the session moves. A peer that waits for a processor answers on none, so no
-/// rule is needed for it; and a needless move loses no frame.
+/// is asked on all paths at once. If a standby answers twice in a row and the active path does not,
+/// the fault is the path's, and the session moves. A peer may lose its processor between two
+/// connections, but it serves both before it answers one again. A needless move loses no frame.
 ///
 /// **Thread**: the worker's. **Never**: allocation in a turn in which nothing changes.
 final class PathSet {
@@ -53,6 +53,9 @@ final class PathSet {
   private long sentAt = NONE;
 
   private long suspectedAt = NONE;
+
+  /// A standby has answered since then, and was asked again.
+  private boolean askedAgain;
 
   /// Begins with the address of `remote` as the only path.
   PathSet(RemoteNic remote, SessionContext context, PathDialer dialer) {
@@ -223,6 +226,7 @@ final class PathSet {
   void heard() {
     sentAt = NONE;
     suspectedAt = NONE;
+    askedAgain = false;
   }
 
   /// A ping on the active path took so long there and back.
@@ -241,10 +245,14 @@ final class PathSet {
     return sentAt == NONE || suspectedAt != NONE || !ready() ? NONE : sentAt + SUSPECT_NANOS;
   }
 
-  /// Probes all standbys when the active path has become suspect.
+  /// Probes all standbys when the active path has become suspect, and again after the first answer.
   ///
   /// @return true when the session is to ping on the active path now
   boolean suspects(long now) {
+    if (suspectedAt != NONE && !askedAgain && ready()) {
+      askedAgain = true;
+      probeAll(now);
+    }
     if (now < suspectAt()) {
       return false;
     }
@@ -261,12 +269,12 @@ final class PathSet {
 
   /// A standby has answered and the active path has not: a move is near.
   boolean leaving() {
-    return moveAt() != NONE;
+    return askedAgain;
   }
 
   private long moveAt() {
     PathState from = active;
-    PathState to = suspectedAt == NONE ? null : firstReady();
+    PathState to = askedAgain ? firstReady() : null;
     return from == null || to == null
         ? NONE
         : Math.max(to.answeredAt(), suspectedAt + 2 * from.roundTrip()) + MARGIN_NANOS;

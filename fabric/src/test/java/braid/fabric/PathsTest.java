@@ -182,6 +182,20 @@ class PathsTest {
   }
 
   @Test
+  void aPeerThatLosesItsProcessorRightAfterAnsweringAStandbyCausesNoMove() {
+    start(BACK, LAN);
+    peerStalls = true;
+    pass(20, true);
+    lab.sessions.pump();
+    pass(20, true);
+    peerStalls = false;
+    pass(50, true);
+    assertThat(uses()).containsExactly(ACTIVE, STANDBY);
+    assertThat(lab.kinds()).doesNotContain(FabricEvent.Kind.CONNECTED);
+    assertAllFramesArrivedOnceAndInOrder();
+  }
+
+  @Test
   void aPathThatDropsLongPacketsIsPassedOver() {
     narrow.add(BACK);
     start(BACK, LAN);
