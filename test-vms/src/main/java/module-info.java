@@ -1,5 +1,6 @@
 /// See the package documentation of {@code braid.vm}.
 @org.jspecify.annotations.NullMarked
+@SuppressWarnings("module") // the bench is compiled later
 module braid.vm {
   requires static transitive org.jspecify;
   requires braid.control;
@@ -12,4 +13,6 @@ module braid.vm {
   exports braid.vm;
   exports braid.vm.conformance;
   exports braid.vm.demo;
+  exports braid.vm.wiring to
+      braid.bench;
 }

@@ -28,7 +28,7 @@ class ClusterPathsTest {
   @Test
   void theGuestAndTheDirectoryUseWhateverPathIsLeft() {
     try (Testbed testbed = Testbed.open(Path.of("target", "logs", "cluster-paths"))) {
-      cluster = DefaultCluster.start(testbed, Topology.TRIANGLE, Path.of(".."));
+      cluster = DefaultCluster.start(testbed, Topology.TRIANGLE);
       alpha = cluster.alpha();
       beta = cluster.beta();
       guest = cluster.boot(alpha, "10.77.0.101");

@@ -87,7 +87,7 @@ class DocsClusterTest {
   @Test
   void anIdleClusterWithOneNicOnEachHostDoesNotFloodTheLan() {
     try (Testbed testbed = Testbed.open(Path.of("target", "logs", "idle-cluster"))) {
-      DefaultCluster cluster = DefaultCluster.start(testbed, Topology.ONE_NIC, Path.of(".."));
+      DefaultCluster cluster = DefaultCluster.start(testbed, Topology.ONE_NIC);
       assertThat(cluster.measureLanLoad(WINDOW)).isBetween(1L, 100_000L);
 
       // A switch that forgets every address at once shows each host the others' fabric.

@@ -104,7 +104,7 @@ public final class Demo {
           case "migrate" ->
               new MigrationDemo(System.out)
                   .run(logs, QemuVm.Version.DEBIAN_13, MigrationDemo.Extent.full(moves));
-          case "wiring" -> new WiringDemo(System.out, Path.of("")).run(logs, wirings);
+          case "wiring" -> new WiringDemo(System.out).run(logs, wirings);
           case "vtd" -> new VtdDemo(System.out).run(logs);
           default -> new FailoverDemo(System.out, megabytes).run(logs, rounds, guestOptions);
         };

@@ -16,16 +16,11 @@ import tools.jackson.databind.node.ObjectNode;
 /// faults of [WiringScenario] on each. One wiring that fails does not keep the others from running.
 final class WiringDemo {
   private final PrintStream out;
-  private final Path checkout;
   private final Timeline timeline;
   private final List<String> tables = new ArrayList<>();
 
-  /// A demo that has not run.
-  ///
-  /// @param checkout the root of the source tree
-  WiringDemo(PrintStream out, Path checkout) {
+  WiringDemo(PrintStream out) {
     this.out = out;
-    this.checkout = checkout;
     this.timeline = new Timeline(out);
   }
 
@@ -52,7 +47,7 @@ final class WiringDemo {
     timeline.say("start", label + ": the packaged configuration, cluster init and join");
     try (Testbed testbed = Testbed.open(logs)) {
       WiringScenario scenario =
-          new WiringScenario(testbed, DefaultCluster.start(testbed, topology, checkout), timeline);
+          new WiringScenario(testbed, DefaultCluster.start(testbed, topology), timeline);
       ObjectNode result = scenario.run();
       tables.add("%s: TCP kept, SHA-256 equal%n%s".formatted(label, scenario.table()));
       return result;

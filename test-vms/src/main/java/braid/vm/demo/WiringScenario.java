@@ -14,7 +14,6 @@ import braid.vm.wiring.Topology;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -25,7 +24,10 @@ import tools.jackson.databind.node.ObjectNode;
 /// none, the node must have named that fault beforehand, and the traffic must go on after it.
 final class WiringScenario {
   private static final long IDLE_BYTES_PER_SECOND_MAX = 100_000;
-  private static final Duration IDLE_WINDOW = Duration.ofSeconds(3);
+  private static final Duration IDLE_WINDOW = Duration.ofSeconds(5);
+
+  /// Bytes a second that MTU checks and new connections may add to one window.
+  private static final long IDLE_NOISE = 20_000;
 
   /// Longer than a returning member is held, so that a bond which trusts the carrier falls for it.
   private static final Duration BLOCKED = Duration.ofSeconds(5);
@@ -54,6 +56,7 @@ final class WiringScenario {
     this.timeline = timeline;
     result.put("wiring", topology.label());
     checkIdleLoad();
+    checkStatus();
     UmlVm guest = cluster.boot(cluster.alpha(), Scene.GUEST);
     awaitGateway(guest);
     transfer = TcpTransfer.start(testbed, lan, guest, TCP_BYTES_PER_SECOND);
@@ -74,7 +77,7 @@ final class WiringScenario {
   /// @return the results, for JSON
   /// @throws braid.vm.TestbedException when the cluster breaks its promise
   ObjectNode run() {
-    checkWarning();
+    awaitWarning();
     survives("no fault (floor)", () -> Deadline.pause(SETTLE));
     lanFaults();
     if (topology.hasSecondLink()) {
@@ -100,32 +103,46 @@ final class WiringScenario {
   }
 
   private void checkIdleLoad() {
-    for (int window = 0; window < 2; window++) {
-      long load = cluster.measureLanLoad(IDLE_WINDOW);
-      timeline.say("idle", load + " bytes a second into the LAN");
-      result.withArrayProperty("idle_bytes_per_second").add(load);
-      if (load >= IDLE_BYTES_PER_SECOND_MAX) {
-        throw cluster.failure("the idle hosts send " + load + " bytes a second into the LAN");
-      }
+    long first = idleLoad();
+    long second = idleLoad();
+    if (second > 2 * first + IDLE_NOISE) {
+      throw cluster.failure(
+          "the idle load grew from " + first + " to " + second + " bytes a second");
     }
   }
 
-  /// The status names the LAN's NIC as a single point of failure exactly if it is one.
-  private void checkWarning() {
-    cluster.await(
-        topology.hasSecondLink() ? "no single point of failure" : "a single point of failure",
-        () -> singleFailures().isEmpty() == topology.hasSecondLink());
-    String warning = singleFailures();
-    timeline.say("status", warning.isEmpty() ? "no single failure cuts the bond off" : warning);
-    result.put("warning", warning);
+  private long idleLoad() {
+    long load = cluster.measureLanLoad(IDLE_WINDOW);
+    timeline.say("idle", load + " bytes a second into the LAN");
+    result.withArrayProperty("idle_bytes_per_second").add(load);
+    if (load >= IDLE_BYTES_PER_SECOND_MAX) {
+      throw cluster.failure("the idle hosts send " + load + " bytes a second into the LAN");
+    }
+    return load;
   }
 
-  private String singleFailures() {
-    return DefaultCluster.bond(cluster.alpha())
-        .path("single_failures")
-        .valueStream()
-        .map(failure -> failure.required("text").stringValue())
-        .collect(Collectors.joining("; "));
+  /// Each host names its NIC to the LAN as a single point of failure exactly if it is one.
+  private void awaitWarning() {
+    List<String> expected =
+        topology.hasSecondLink() ? List.of() : List.of("link " + topology.lanNic());
+    cluster.await(
+        "as single points of failure " + expected,
+        () ->
+            cluster.hosts().stream()
+                .map(DefaultCluster::singleFailures)
+                .allMatch(expected::equals));
+  }
+
+  /// The same in the words of the command.
+  private void checkStatus() {
+    String warning =
+        topology.hasSecondLink()
+            ? "no single link or node"
+            : "a failure of link " + topology.lanNic();
+    cluster.await(
+        "in the status: " + warning, () -> cluster.alpha().run("braid status").contains(warning));
+    timeline.say("status", "cut off by " + warning);
+    result.put("warning", warning);
   }
 
   private void lanFaults() {
@@ -161,6 +178,7 @@ final class WiringScenario {
           repair.run();
           cluster.awaitAllMembers();
           cluster.useOwnNic();
+          awaitWarning();
         });
   }
 
@@ -168,6 +186,9 @@ final class WiringScenario {
   private void clusterCable() {
     Namespace beta = cluster.beta().network();
     cluster.use(cluster.beta());
+    cluster.await(
+        "the second link in use",
+        () -> cluster.linkTo(cluster.beta()).equals(topology.clusterNic()));
     survives("cluster cable pulled", () -> beta.ip("link", "set", topology.clusterNic(), "down"));
     repair("cluster cable back", () -> beta.ip("link", "set", topology.clusterNic(), "up"));
   }

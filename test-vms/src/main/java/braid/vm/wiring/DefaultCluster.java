@@ -8,13 +8,17 @@ import braid.vm.Lan;
 import braid.vm.Testbed;
 import braid.vm.TestbedException;
 import braid.vm.UmlVm;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /// A running cluster that was given no option and no edit: the packaged configuration, `braid
@@ -23,11 +27,14 @@ import tools.jackson.databind.JsonNode;
 /// One thread. A wait that takes too long is a [TestbedException] with the nodes' status.
 public final class DefaultCluster {
   private static final Pattern JOIN = Pattern.compile("^(braid join \\S+)$");
+  private static final String PACKAGED = "packaging/debian/braid.yaml";
+  private static final String NIC = "lan";
   private static final Duration POLL = Duration.ofMillis(100);
 
   private final Testbed testbed;
   private final Topology topology;
   private final Lan lan;
+  private final @Nullable Lan clusterSwitch;
   private final List<Machine> hosts;
 
   private DefaultCluster(Testbed testbed, Topology topology) {
@@ -35,20 +42,37 @@ public final class DefaultCluster {
     this.topology = topology;
     lan = Lan.create(testbed, "lan");
     lan.address(Topology.GATEWAY + "/24");
-    hosts = topology.wire(testbed, lan);
+    clusterSwitch = topology.hasClusterSwitch() ? Lan.create(testbed, "cluster") : null;
+    hosts = topology.wire(testbed, lan, clusterSwitch);
   }
 
-  /// Wires the hosts, forms the cluster, and waits until each bond can use each host's NIC.
+  /// Wires the hosts and does what the README says: starts the nodes, forms the cluster, restarts
+  /// them. Then waits until each bond can use each host's NIC.
   ///
-  /// @param checkout the root of the source tree, which has the packaged configuration
-  public static DefaultCluster start(Testbed testbed, Topology topology, Path checkout) {
+  /// The working directory must be in the source tree, which has the packaged configuration.
+  public static DefaultCluster start(Testbed testbed, Topology topology) {
+    Path configuration = packagedConfiguration();
     DefaultCluster cluster = new DefaultCluster(testbed, topology);
-    cluster.hosts.forEach(host -> host.install(checkout.resolve("packaging/debian/braid.yaml")));
+    cluster.hosts.forEach(host -> host.install(configuration));
+    cluster.startNodes();
     cluster.form();
-    cluster.hosts.forEach(Machine::startNode);
-    cluster.hosts.forEach(Machine::awaitNode);
+    cluster.hosts.forEach(Machine::stopNode);
+    cluster.startNodes();
     cluster.awaitAllMembers();
     return cluster;
+  }
+
+  private static Path packagedConfiguration() {
+    return Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
+        .map(directory -> directory.resolve(PACKAGED))
+        .filter(Files::exists)
+        .findFirst()
+        .orElseThrow(() -> new TestbedException("no " + PACKAGED + ": run it in the source tree"));
+  }
+
+  private void startNodes() {
+    hosts.forEach(Machine::startNode);
+    hosts.forEach(Machine::awaitNode);
   }
 
   private void form() {
@@ -68,6 +92,11 @@ public final class DefaultCluster {
   /// The LAN's switch; its namespace is the gateway.
   public Lan lan() {
     return lan;
+  }
+
+  /// The second switch, of a wiring that has one.
+  public Lan clusterSwitch() {
+    return Objects.requireNonNull(clusterSwitch, "no cluster switch");
   }
 
   /// All hosts, [#alpha] first.
@@ -137,6 +166,16 @@ public final class DefaultCluster {
     awaitLender(alpha());
   }
 
+  /// Removes a host's NIC and adds it again, so that the other hosts begin new sessions with it.
+  public void renewSessions(Machine lender) {
+    JsonNode _ = lender.ask("nic.remove", Json.object().put("name", NIC).put("force", true));
+    await(
+        "alpha's bond without the NIC of " + lender.name(),
+        () -> !bond(alpha()).findValuesAsString("name").contains(lender.name() + "/" + NIC));
+    JsonNode _ = lender.ask("reload");
+    awaitAllMembers();
+  }
+
   private void setActive(String member) {
     String bond = bond(alpha()).required("name").stringValue();
     JsonNode _ =
@@ -151,6 +190,28 @@ public final class DefaultCluster {
   public String lender() {
     String active = bond(alpha()).path("active").stringValue("");
     return active.isEmpty() ? "" : owner(active, alpha());
+  }
+
+  /// The interface by which alpha's bond reaches a host's NIC; empty while it does not.
+  public String linkTo(Machine lender) {
+    return bond(alpha())
+        .path("paths")
+        .valueStream()
+        .filter(path -> owner(path.required("member").stringValue(), alpha()).equals(lender.name()))
+        .filter(path -> path.required("use").stringValue().equals("active"))
+        .map(path -> path.required("link").stringValue())
+        .findFirst()
+        .orElse("");
+  }
+
+  /// What `braid status` names on a host as able to cut its bond off: `link eth0`, `node beta`.
+  public static List<String> singleFailures(Machine host) {
+    return bond(host)
+        .path("single_failures")
+        .valueStream()
+        .map(
+            each -> each.required("kind").stringValue() + " " + each.required("name").stringValue())
+        .toList();
   }
 
   private static List<String> workingMembers(Machine host) {

@@ -136,6 +136,14 @@ public final class Machine {
     node().console().await(READY, PATIENCE);
   }
 
+  /// Ends the node as the packaged unit does.
+  void stopNode() {
+    int exit = node().stop(PATIENCE);
+    if (exit != 0) {
+      throw new TestbedException("the node of " + name + " ended with exit code " + exit);
+    }
+  }
+
   /// Loses power: its NICs lose their links first, so that no peer is told of the node's end.
   public void powerOff() {
     setNics("down");

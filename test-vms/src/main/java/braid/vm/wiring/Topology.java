@@ -6,6 +6,7 @@ import braid.vm.Testbed;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// How the hosts of a cluster are wired. Each has one cable to the LAN, where its default route
 /// leads; most have a second link to the other hosts.
@@ -48,6 +49,10 @@ public enum Topology {
     return this != ONE_NIC;
   }
 
+  boolean hasClusterSwitch() {
+    return this == CLUSTER_SWITCH || this == BRIDGE || this == CLUSTER_FIRST;
+  }
+
   /// The interface with the cable to the LAN, on every host.
   public String lanNic() {
     return this == CLUSTER_FIRST ? "eth1" : "eth0";
@@ -58,26 +63,28 @@ public enum Topology {
     return this == CLUSTER_FIRST ? "eth0" : "eth1";
   }
 
-  /// The port of the LAN's switch that leads to a host.
+  /// The port of a switch that leads to a host.
   public static String port(Machine host) {
     return "to-" + host.name();
   }
 
   /// Makes the hosts, with their cables, addresses and routes.
-  List<Machine> wire(Testbed testbed, Lan lan) {
+  ///
+  /// @param cluster the second switch, if [#hasClusterSwitch]
+  List<Machine> wire(Testbed testbed, Lan lan, @Nullable Lan cluster) {
     List<Machine> hosts =
         NAMES.stream().limit(this == TWO_HOSTS ? 2 : 3).map(n -> new Machine(testbed, n)).toList();
     // Interfaces are numbered in the order in which they are made.
-    if (this == CLUSTER_FIRST) {
-      clusterSwitch(testbed, hosts);
+    if (cluster != null && this == CLUSTER_FIRST) {
+      connectToCluster(hosts, cluster);
     }
     for (int i = 0; i < hosts.size(); i++) {
       connectToLan(hosts.get(i), lan, "10.77.0." + (11 + i) + "/24");
     }
-    switch (this) {
-      case CLUSTER_SWITCH, BRIDGE -> clusterSwitch(testbed, hosts);
-      case TRIANGLE, TWO_HOSTS -> directCables(hosts);
-      case ONE_NIC, CLUSTER_FIRST -> {}
+    if (cluster != null && this != CLUSTER_FIRST) {
+      connectToCluster(hosts, cluster);
+    } else if (this == TRIANGLE || this == TWO_HOSTS) {
+      directCables(hosts);
     }
     return hosts;
   }
@@ -93,8 +100,7 @@ public enum Topology {
     network.ip("route", "add", "default", "via", GATEWAY);
   }
 
-  private void clusterSwitch(Testbed testbed, List<Machine> hosts) {
-    Lan cluster = Lan.create(testbed, "cluster");
+  private void connectToCluster(List<Machine> hosts, Lan cluster) {
     for (int i = 0; i < hosts.size(); i++) {
       Machine host = hosts.get(i);
       cluster.attach(port(host), host.network(), clusterNic());

@@ -29,7 +29,7 @@ class WiringDemoTest {
 
   private static void survives(Topology topology) {
     JsonNode result =
-        new WiringDemo(System.out, Path.of(".."))
+        new WiringDemo(System.out)
             .run(Path.of("target", "logs", "wiring"), List.of(topology))
             .required("wirings")
             .required(0);
