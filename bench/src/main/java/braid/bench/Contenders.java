@@ -9,6 +9,8 @@ import braid.vm.demo.FailoverRig;
 import braid.vm.demo.FailoverScene;
 import braid.vm.demo.FaultKind;
 import braid.vm.demo.Scene;
+import braid.vm.wiring.DefaultCluster;
+import braid.vm.wiring.Topology;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -26,8 +28,16 @@ final class Contenders {
   /// Braid's bond below an unmodified user-mode Linux guest on node A.
   static Contender belowGuest(Testbed testbed, String name) {
     ClusterScene scene = cluster(testbed, "nb-");
-    End user = GuestEnd.start(testbed, "nb-", scene, scene.guest(), 5000);
-    return new Contender(name, ALL, scene, NODE_B, user);
+    End user = GuestEnd.start(testbed, "nb-", scene.lan(), scene.guest(), 5000);
+    return new Contender(name, ALL, new SceneRig(scene, NODE_B), user);
+  }
+
+  /// The same with no setting at all: the packaged configuration on three hosts.
+  static Contender defaults(Testbed testbed, String name) {
+    DefaultCluster cluster = DefaultCluster.start(testbed, Topology.CLUSTER_SWITCH);
+    Guest vm = cluster.boot(cluster.alpha(), Scene.GUEST);
+    End user = GuestEnd.start(testbed, "default-", cluster.lan(), vm, 5600);
+    return new Contender(name, DefaultsRig.FAULTS, new DefaultsRig(cluster), user);
   }
 
   /// Braid's bond below a DPDK application on node A, to compare with net_bonding in such a one.
@@ -35,7 +45,7 @@ final class Contenders {
     ClusterScene scene = cluster(testbed, "nd-");
     DpdkApplication.Setup setup = DpdkApplication.Setup.over(scene.socket());
     End user = new DpdkApplication(testbed, "nd-", scene.lan().namespace(), 5500, setup);
-    return new Contender(name, ALL, scene, NODE_B, user);
+    return new Contender(name, ALL, new SceneRig(scene, NODE_B), user);
   }
 
   /// A bond on node A that prefers the NIC of node B, reached over the fabric, so that all
@@ -53,8 +63,8 @@ final class Contenders {
   /// an ARP target.
   static Contender inGuest(Testbed testbed, String name) {
     FailoverRig rig = FailoverRig.start(testbed, "gb-", List.of());
-    End user = GuestEnd.start(testbed, "gb-", rig.scene(), rig.vm(), 5100);
-    return new Contender(name, WITHOUT_CLUSTER, rig.scene(), NODE_A, user);
+    End user = GuestEnd.start(testbed, "gb-", rig.scene().lan(), rig.vm(), 5100);
+    return new Contender(name, WITHOUT_CLUSTER, new SceneRig(rig.scene(), NODE_A), user);
   }
 
   /// The kernel's bonding driver with a look at the carrier every so many milliseconds.
@@ -94,8 +104,8 @@ final class Contenders {
         ip address add %s/24 dev bond0
         """
             .formatted(monitor, Scene.GUEST));
-    End user = GuestEnd.start(testbed, prefix, scene, vm, 5200);
-    return new Contender(name, catches, scene, NODE_A, user);
+    End user = GuestEnd.start(testbed, prefix, scene.lan(), vm, 5200);
+    return new Contender(name, catches, new SceneRig(scene, NODE_A), user);
   }
 
   /// DPDK's net_bonding with Open vSwitch as back-ends, without any part of ours.
@@ -117,6 +127,6 @@ final class Contenders {
     DpdkApplication.Setup setup =
         DpdkApplication.Setup.bonding(scene.socket(NODE_A), scene.socket(NODE_B));
     End user = new DpdkApplication(testbed, prefix, scene.lan().namespace(), port, setup);
-    return new Contender(name, EnumSet.of(FaultKind.KILL), scene, NODE_A, user);
+    return new Contender(name, EnumSet.of(FaultKind.KILL), new SceneRig(scene, NODE_A), user);
   }
 }

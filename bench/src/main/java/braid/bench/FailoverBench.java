@@ -5,9 +5,9 @@ import braid.vm.Environment;
 import braid.vm.ProcessorTime;
 import braid.vm.ResultFile;
 import braid.vm.Testbed;
+import braid.vm.TestbedException;
 import braid.vm.Traffic;
 import braid.vm.UdpProbe;
-import braid.vm.demo.ClusterScene;
 import braid.vm.demo.FaultKind;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -117,7 +117,7 @@ final class FailoverBench {
   private void take(Contender contender, Score score, int faults) {
     try {
       turn(contender, score, faults);
-    } catch (IllegalStateException e) {
+    } catch (IllegalStateException | TestbedException e) {
       say("OUT: " + e.getMessage());
       failed.add(contender.name());
       contender.pause();
@@ -150,16 +150,17 @@ final class FailoverBench {
   }
 
   private void round(Contender contender, FaultKind kind, Score score) {
+    contender.rig().prepare(kind);
     awaitPath(contender, 0);
     pause(SETTLE_MILLIS);
     UdpProbe.Mark before = contender.probe().mark();
     double broken = System.currentTimeMillis();
-    contender.hurt(kind);
+    contender.rig().set(kind, true);
     awaitPath(contender, 1);
     pause(SETTLE_MILLIS);
     UdpProbe.Mark after = contender.probe().mark();
     double mended = System.currentTimeMillis();
-    contender.heal(kind);
+    contender.rig().set(kind, false);
     awaitPath(contender, 0);
     pause(SETTLE_MILLIS);
     UdpProbe.Mark end = contender.probe().mark();
@@ -169,7 +170,7 @@ final class FailoverBench {
 
   private static void awaitPath(Contender contender, int path) {
     long deadline = System.nanoTime() + PATIENCE_NANOS;
-    while (contender.path() != path) {
+    while (contender.rig().path() != path) {
       if (System.nanoTime() > deadline) {
         throw new IllegalStateException(
             contender.name() + " did not go to path " + path + " within a minute");
@@ -178,15 +179,14 @@ final class FailoverBench {
     }
   }
 
-  /// Its bond is in a node.
   private static boolean hasGoals(Contender contender) {
-    return contender.scene() instanceof ClusterScene;
+    return contender.rig().bondInNode();
   }
 
   private static void setGoals(Score score) {
     score.faults.forEach(
         (kind, row) -> {
-          if (kind.planned() || kind == FaultKind.SILENT) {
+          if (kind.planned() || kind == FaultKind.SILENT || kind == FaultKind.CUT) {
             score.goals.add(new Goal(kind.text(), row, score.calm.cutTo(row)));
           }
         });

@@ -1,6 +1,7 @@
 package braid.bench;
 
 import braid.vm.Guest;
+import braid.vm.Lan;
 import braid.vm.QemuVm;
 import braid.vm.Testbed;
 import braid.vm.UdpProbe;
@@ -13,11 +14,11 @@ record GuestEnd(Guest vm, UdpProbe probe) implements End {
   ///
   /// @param prefix of the names of the traffic's processes
   /// @param port   of the traffic
-  static GuestEnd start(Testbed testbed, String prefix, Scene scene, Guest vm, int port) {
+  static GuestEnd start(Testbed testbed, String prefix, Lan lan, Guest vm, int port) {
     return new GuestEnd(
         vm,
         UdpProbe.start(
-            testbed, prefix + "udp", vm, scene.lan().namespace(), Scene.GUEST, Scene.PEER, port));
+            testbed, prefix + "udp", vm, lan.namespace(), Scene.GUEST, Scene.PEER, port));
   }
 
   /// An emulated guest uses the processor even without traffic, user-mode Linux does not.
