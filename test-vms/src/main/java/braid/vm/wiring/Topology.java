@@ -94,6 +94,9 @@ public enum Topology {
     lan.attach(port(host), network, lanNic());
     if (this == BRIDGE) {
       network.ip("link", "add", "vmbr0", "up", "type", "bridge", "forward_delay", "0");
+      // As systemd does. Otherwise the bridge has no address once its only port is gone.
+      network.ip(
+          "link", "set", "vmbr0", "address", "02:00:00:00:b0:0" + NAMES.indexOf(host.name()));
       network.ip("link", "set", lanNic(), "master", "vmbr0");
     }
     network.address(this == BRIDGE ? "vmbr0" : lanNic(), address);
