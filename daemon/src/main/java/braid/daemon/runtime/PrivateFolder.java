@@ -35,15 +35,18 @@ public final class PrivateFolder implements AutoCloseable {
   /// Makes one below `parent`, and removes those of dead processes.
   static PrivateFolder in(Path parent) throws IOException {
     sweep(parent);
-    while (true) {
-      Path made = Files.createTempDirectory(parent, PREFIX);
-      Path file = Files.createFile(made.resolve(LOCK));
-      Fd lock = Fd.open(file);
-      if (lock.lock(0) && Files.exists(file)) {
-        return new PrivateFolder(made, lock);
-      }
-      lock.close(); // another process began to remove it before it was locked
+    Path made = Files.createTempDirectory(parent, PREFIX);
+    // Under its final name an unlocked file would make another start remove the folder.
+    Path file = Files.createFile(made.resolve(LOCK + ".new"));
+    Fd lock = Fd.open(file);
+    try {
+      boolean _ = lock.lock(0);
+      Files.move(file, made.resolve(LOCK));
+    } catch (IOException | LinuxException e) {
+      lock.close();
+      throw e;
     }
+    return new PrivateFolder(made, lock);
   }
 
   /// Where it is.

@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +32,21 @@ class PrivateFolderTest {
     try (PrivateFolder folder = PrivateFolder.in(temporary)) {
       assertThat(left).doesNotExist();
       assertThat(folder.socket().getParent()).exists();
+    }
+  }
+
+  @Test
+  void startsAtTheSameTimeLeaveEachOtherTheirs() throws Exception {
+    Callable<Boolean> start =
+        () -> {
+          try (PrivateFolder folder = PrivateFolder.in(temporary)) {
+            return Files.isDirectory(folder.path());
+          }
+        };
+    try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
+      for (Future<Boolean> kept : threads.invokeAll(Collections.nCopies(1000, start))) {
+        assertThat(kept.get()).isTrue();
+      }
     }
   }
 
