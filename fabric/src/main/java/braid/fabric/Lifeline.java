@@ -20,9 +20,9 @@ import java.util.function.IntPredicate;
 /// A second connection beside an established session, which carries no data: its end shows that the
 /// peer's process has ended.
 ///
-/// **Why.** A killed process closes its sockets only after freeing its memory, which takes a JVM 10
-/// ms, so the session's own connection ends late. The lifeline's far end belongs to a single thread
-/// ([FabricSettings#keeper]), which ends at once.
+/// **Why.** A killed process closes its sockets only after freeing its memory, which takes a JVM
+/// milliseconds, so the session's own connection ends late. The lifeline's far end belongs to a
+/// single thread ([FabricSettings#keeper]), which ends at once.
 ///
 /// **How.** The side that dialled connects to the same port once more and sends, in the clear:
 /// ```
