@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -168,24 +169,29 @@ class IsolationTest {
     }
   }
 
-  /// At 1 Mbit/s a byte takes 8 microseconds. Each driver sends about one burst.
+  /// At 1 Mbit/s a byte takes 8 microseconds. Each driver sends about one burst, so no two in a row
+  /// can be fast. There are many, because on a loaded machine some are slow anyway.
   @Test
   void aResetOfTheDeviceDoesNotForgiveTheDebtOfItsRate() {
-    int drivers = 6;
-    int frames = 44;
+    long frames = 44;
     int bytes = 1500;
-    long began = Clock.SYSTEM.nanos();
-    for (int i = 0; i < drivers; i++) {
-      try (TestGuest limited = guest("limited")) {
+    long charged = (2 * frames - 1) * bytes - RateLimit.of(1_000_000).burstBytes();
+    ConditionFactory often = await().pollInterval(Duration.ofMillis(5));
+    long[] began = new long[8];
+    for (int i = 0; i < began.length; i++) {
+      try (TestGuest limited = new TestGuest(folder.resolve("limited"))) {
+        often.until(limited::up);
         long before = sent("limited");
+        began[i] = Clock.SYSTEM.nanos();
         for (int k = 0; k < frames; k++) {
           limited.send(Arrays.copyOf(frame(STATION, limited.offered(), 0x88b5).array(), bytes));
         }
-        await().pollInterval(Duration.ofMillis(10)).until(() -> sent("limited") - before == frames);
+        often.until(() -> sent("limited") - before == frames);
+        if (i > 0) {
+          assertThat(Clock.SYSTEM.nanos() - began[i - 1]).isGreaterThan(charged * 8_000);
+        }
       }
     }
-    long charged = (drivers * frames - 1L) * bytes - RateLimit.of(1_000_000).burstBytes();
-    assertThat(Clock.SYSTEM.nanos() - began).isGreaterThan(charged * 8_000);
   }
 
   private static long sent(String guest) {
