@@ -24,9 +24,11 @@ mutants:
   - {in: BackEnd, change: [["new Reply(new PayloadBytes().u64(1).done()", "new Reply(new PayloadBytes().u64(0).done()"]], breaks: [REPLY_ACK-3]}
   - {in: ReferenceDevice, change: [["session = null;", "session = null; if (socketsServed++ > 0) { return; }"], ["private volatile @Nullable BackEnd session;", "private volatile @Nullable BackEnd session; private int socketsServed;"]], breaks: [Communication-1, Communication-2]}
   - {in: BackEnd, change: [["Bits.P_MQ", "0L"]], breaks: [Multiple queue support-1]}
-  - {in: BackEnd, change: [["number(message, NetCard.PAIRS)", "number(message, 0)"]], breaks: [GET_QUEUE_NUM-1]}
+  - {in: BackEnd, change: [["number(message, 2 * NetCard.PAIRS)", "number(message, NetCard.PAIRS)"]], breaks: [GET_QUEUE_NUM-1]}
+  - {in: BackEnd, change: [["number(message, 2 * NetCard.PAIRS)", "number(message, 0)"]], breaks: [GET_QUEUE_NUM-1]}
   - {in: QueueSide, change: [["now && addressed", "now && addressed && index > 1"]], breaks: [Multiple queue support-2, Ring states-4, Ring states-5, Memory access-1]}
   - {in: BackEnd, change: [["long base = queue.stop();", "long base = queue.ring == null ? queue.base : queue.ring.base(); queue.polled = true;"]], breaks: [Ring states-1, Ring states-6, GET_VRING_BASE-3]}
+  - {in: BackEnd, change: [["value == 0 && queue.stoppedAtZero", "false"]], breaks: [SET_VRING_BASE-1]}
   - {in: BackEnd, change: [["u32(queue.index).u32(base)", "u32(queue.index).u32(base + 1)"]], breaks: [GET_VRING_BASE-1, GET_VRING_BASE-2, SET_VRING_BASE-1]}
   - {in: RingPump, change: [["queue.enabled && bytes.length", "bytes.length"]], breaks: [Ring states-2, SET_VRING_ENABLE-1]}
   - {in: RingPump, change: [["!queue.started || !queue.enabled", "!queue.started"]], breaks: [Ring states-3]}

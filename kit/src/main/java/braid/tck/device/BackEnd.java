@@ -194,7 +194,7 @@ final class BackEnd implements AutoCloseable {
     return switch (message.request()) {
       case Request.GET_FEATURES -> number(message, offered());
       case Request.GET_PROTOCOL_FEATURES -> number(message, PROTOCOL);
-      case Request.GET_QUEUE_NUM -> number(message, NetCard.PAIRS);
+      case Request.GET_QUEUE_NUM -> number(message, 2 * NetCard.PAIRS);
       case Request.GET_MAX_MEM_SLOTS -> number(message, GuestMap.REGIONS);
       case Request.GET_STATUS -> number(message, status);
       case Request.SET_VRING_NUM,
@@ -378,7 +378,7 @@ final class BackEnd implements AutoCloseable {
         Breach.unless(value <= 0xffff || (features & Bits.PACKED) != 0, "base " + value);
         queue.forget();
         queue.base = value;
-        if (places.packed()) {
+        if (places.packed() && !(value == 0 && queue.stoppedAtZero)) {
           watch.see(
               DriverRule.A_PACKED_RING_BEGINS_WITH_ITS_WRAP_COUNTERS,
               value != 0 && value != 0x8000,

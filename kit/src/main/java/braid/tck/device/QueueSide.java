@@ -21,6 +21,9 @@ final class QueueSide implements AutoCloseable {
   boolean started;
   boolean polled;
 
+  /// It ran and was stopped with the base 0, which a packed ring has after an odd number of laps.
+  boolean stoppedAtZero;
+
   /// What was offered before has to be looked for once more.
   private boolean again;
 
@@ -85,6 +88,7 @@ final class QueueSide implements AutoCloseable {
   /// GET_VRING_BASE.
   long stop() {
     long at = ring == null ? base : ring.base();
+    stoppedAtZero = at == 0 && (ring != null || stoppedAtZero);
     started = false;
     ring = null;
     base = at;

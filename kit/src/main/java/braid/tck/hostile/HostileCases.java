@@ -17,6 +17,7 @@ public final class HostileCases {
     all.addAll(MessageCases.all());
     all.addAll(SessionCases.all());
     all.addAll(GreedyCases.all());
+    all.addAll(ControlCases.all());
     return List.copyOf(all);
   }
 }

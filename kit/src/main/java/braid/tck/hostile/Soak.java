@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Two hostile guests beside two innocent ones, for a given time: the hostile ones run all cases of
 /// the kit in random order, with random messages in between; the innocent ones send frames to each
-/// other all the time.
+/// other all the time. In the first fifth of the time new processes take over again and again; the
+/// last of them serves the rest, in which leaks would show.
 ///
 /// It passes if the node lives, no frame between the innocent ones is lost, repeated or changed,
-/// and the node has no leaks: as many descriptors and threads as at the start, and its memory does
+/// and the node has no leaks: no more descriptors and threads than at first, and its memory does
 /// not grow ([MemoryTrend]).
 ///
 /// Memory is judged after a garbage collection: between two of its own the node's heap may grow up
@@ -27,12 +28,15 @@ import org.jspecify.annotations.Nullable;
 public final class Soak {
   private static final int WARM_UP_SESSIONS = 40;
   private static final long LOOK_MILLIS = 2_000;
+  private static final long RETRY_MILLIS = 10;
   private static final long TELL_MILLIS = 30_000;
   private static final long FIRST_MILLIS = 4_000;
   private static final long SETTLE_MILLIS = 20_000;
   private static final long LEAST_FRAMES = 10_000;
   private static final long OVERTIME_MILLIS = 60_000;
   private static final int HOSTILE = 2;
+  private static final int TAKEOVER_SHARE = 5;
+  private static final int REFUSALS_MAX = 5;
 
   /// Files that a JVM opens late (a jar of the class path). Losing a descriptor with each session,
   /// or each tenth, gives far more.
@@ -55,6 +59,10 @@ public final class Soak {
   private final List<String> faults = new ArrayList<>();
   private final AtomicLong sessions = new AtomicLong();
   private final AtomicLong refused = new AtomicLong();
+
+  /// Rises before and after each attempt at a takeover, so it is odd during one.
+  private final AtomicLong phase = new AtomicLong();
+
   private volatile boolean stop;
   private volatile boolean rest;
 
@@ -114,14 +122,12 @@ public final class Soak {
     Courier courier =
         new Courier(node.innocent("i0"), SoakNode.mac(2), node.innocent("i1"), SoakNode.mac(3));
     List<Thread> hostile = hostileGuests();
-    while (sessions.get() < WARM_UP_SESSIONS && node.alive()) {
-      SoakNode.pause(100);
-    }
-    Vitals _ = node.settledVitals();
-    first = settled(null);
-    tell.accept("at first: " + first);
     long started = System.currentTimeMillis();
-    long told = started;
+    int takeovers = takeOvers(started + seconds * 1000 / TAKEOVER_SHARE);
+    warmUp();
+    first = settled(null);
+    tell.accept("after %d takeovers, %d lost: %s".formatted(takeovers, courier.lost(), first));
+    long told = System.currentTimeMillis();
     while (goesOn(System.currentTimeMillis() - started - seconds * 1000, courier)) {
       SoakNode.pause(LOOK_MILLIS);
       if (!node.alive() || courier.failure() != null) {
@@ -150,8 +156,9 @@ public final class Soak {
     sent = courier.sent();
     judge(courier, memory, first, last);
     String summary =
-        "%d hostile sessions (%d ended early); innocent: %d frames, %d lost, %d wrong%nat first: %s%nat last:  %s%n%s; before a collection at most %d KiB"
+        "%d takeovers, %d hostile sessions (%d ended early); innocent: %d frames, %d lost, %d wrong%nat first: %s%nat last:  %s%n%s; before a collection at most %d KiB"
             .formatted(
+                takeovers,
                 sessions.get(),
                 refused.get(),
                 sent,
@@ -162,6 +169,42 @@ public final class Soak {
                 memory.text(),
                 peak);
     return new Result(sessions.get(), sent, courier.lost(), courier.wrong(), summary, faults);
+  }
+
+  /// At least one, however short the soak.
+  ///
+  /// @param until by the system's time in ms
+  /// @return how many there were
+  private int takeOvers(long until) {
+    int done = 0;
+    int refusals = 0;
+    while (node.alive() && (done == 0 || System.currentTimeMillis() < until)) {
+      phase.incrementAndGet();
+      try {
+        if (node.takeOver()) {
+          done++;
+          refusals = 0;
+        } else if (++refusals == REFUSALS_MAX) {
+          fault(refusals + " takeovers in a row failed; the node said last:\n" + said());
+          break;
+        }
+      } catch (IOException e) {
+        fault(String.valueOf(e.getMessage()));
+        break;
+      } finally {
+        SoakNode.pause(LOOK_MILLIS);
+        phase.incrementAndGet();
+      }
+    }
+    return done;
+  }
+
+  private void warmUp() throws IOException {
+    long warm = sessions.get() + WARM_UP_SESSIONS;
+    while (sessions.get() < warm && node.alive()) {
+      SoakNode.pause(100);
+    }
+    Vitals _ = node.settledVitals();
   }
 
   /// A short soak on a slow machine runs longer, until it has tried enough to show something.
@@ -214,8 +257,11 @@ public final class Soak {
       try {
         if (random.nextInt(3) == 0) {
           Case shape = cases.get(random.nextInt(cases.size()));
+          long before = phase.get();
           Outcome outcome = shape.body().run(subject);
-          if (!shape.allowed().contains(outcome)) {
+          // A takeover delays answers, and ends a session that is in the middle of a message.
+          boolean undisturbed = before % 2 == 0 && phase.get() == before;
+          if (undisturbed && !shape.allowed().contains(outcome)) {
             fault(shape + " came to " + outcome + "; the node said last:\n" + said());
           }
         } else {
@@ -224,6 +270,7 @@ public final class Soak {
       } catch (RuntimeException | InternalError _) {
         // The node hung up, or the guest's own memory is gone (InternalError): both are expected.
         refused.incrementAndGet();
+        SoakNode.pause(phase.get() % 2 * RETRY_MILLIS); // there may be no socket
       }
       sessions.incrementAndGet();
     }
@@ -261,7 +308,7 @@ public final class Soak {
   private static boolean same(Vitals now, @Nullable Vitals before) {
     return before != null
         && now.descriptors() <= before.descriptors() + SPARE_DESCRIPTORS
-        && now.threads() == before.threads();
+        && now.threads() <= before.threads();
   }
 
   private void judge(Courier courier, MemoryTrend memory, Vitals first, Vitals last)

@@ -88,6 +88,25 @@ final class MemoryTests {
     }
   }
 
+  /// A migration is cancelled, and later the guest gets memory that the old log does not cover.
+  @Clause({"Migration-1", "SET_MEM_TABLE-1"})
+  static void aLogThatWasSwitchedOffDoesNotLimitMemory(Subject subject, Setup setup) {
+    Setup logged = setup.must(Bits.LOG_ALL).protocol(Bits.P_LOG_SHMFD | Bits.P_MEM_SLOTS);
+    try (Ends ends = Ends.join(subject, logged);
+        MemFd log = MemFd.create("braid-tck-log", LOG_BYTES);
+        MemFd more = MemFd.create("braid-tck-more", LOG_BYTES)) {
+      NetDriver near = ends.near();
+      near.must(Request.SET_LOG_BASE, new PayloadBytes().u64(LOG_BYTES).u64(0).done(), log.fd());
+      near.accept(near.accepted());
+      ends.alive();
+      near.accept(near.accepted() & ~Bits.LOG_ALL);
+      long beyond = 2L * Byte.SIZE * LOG_BYTES * PAGE;
+      PayloadBytes region = new PayloadBytes().u64(0).u64(beyond).u64(LOG_BYTES);
+      near.must(Request.ADD_MEM_REG, region.u64(beyond).u64(0).done(), more.fd());
+      ends.alive();
+    }
+  }
+
   private static boolean marked(Mapping log, long page) {
     byte bits = log.segment().get(ValueLayout.JAVA_BYTE, LOG_OFFSET + page / 8);
     return (bits >>> (page % 8) & 1) != 0;

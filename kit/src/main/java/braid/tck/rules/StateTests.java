@@ -23,6 +23,8 @@ final class StateTests {
   /// What should not happen gets so much time to happen.
   private static final long LATE_NANOS = 30_000_000;
   private static final int QUEUES_MAX = 65_535;
+  private static final int LAPS = 3;
+  private static final int BATCH = 8;
 
   private StateTests() {}
 
@@ -100,6 +102,18 @@ final class StateTests {
     }
   }
 
+  /// cloud-hypervisor refuses a back-end that counts pairs.
+  @Clause("GET_QUEUE_NUM-1")
+  static void theNumberOfQueuesCountsBothOfEachPair(Subject subject) {
+    try (NetDriver driver = NetDriver.connect(subject, Setup.SPLIT.protocol(Bits.P_MQ))) {
+      driver.agree();
+      boolean several = (driver.offered() & Bits.MQ) != 0 && driver.hasProtocol(Bits.P_CONFIG);
+      int least = 2 * (several ? driver.maxPairs() : 1);
+      long queues = driver.link().get(Request.GET_QUEUE_NUM);
+      Broken.unless(queues >= least, "at least " + least + " queues", queues);
+    }
+  }
+
   @Clause({"Multiple queue support-2", "Ring states-4", "Ring states-5", "Memory access-1"})
   static void framesFlowBothWays(Subject subject, Setup setup) {
     try (Ends ends = Ends.join(subject, setup)) {
@@ -119,6 +133,31 @@ final class StateTests {
       split = {"GET_VRING_BASE-1"})
   static void aRingGoesOnWhereItStopped(Subject subject, Setup setup) {
     stopped(subject, setup);
+  }
+
+  /// After one lap a packed ring stands at entry 0 with both wrap counters 0, and its base is 0.
+  @Clause(
+      packed = {"GET_VRING_BASE-2", "SET_VRING_BASE-1"},
+      split = {"GET_VRING_BASE-1"})
+  static void aRingGoesOnAfterExactlyOneLap(Subject subject, Setup setup) {
+    try (NetDriver driver = NetDriver.attach(subject, setup.may(Bits.IN_ORDER))) {
+      Ring tx = driver.tx(0);
+      for (int lap = 0; lap < LAPS; lap++) {
+        // In batches, of which a device with IN_ORDER need not write every entry.
+        for (int i = 1; i <= setup.size(); i++) {
+          tx.queue().offer(RingTests.cut(driver, Packet.of(new byte[100]).bytes()));
+          if (i % BATCH == 0) {
+            tx.queue().publish();
+            tx.signal();
+            driver.sent();
+          }
+        }
+        long base = driver.stop(tx);
+        Broken.unless(base == tx.queue().base(), "the position after a lap", base);
+        driver.tell(tx, base);
+        driver.enable(tx, true);
+      }
+    }
   }
 
   /// Without a notification, which might start the ring.
