@@ -2,6 +2,7 @@ package braid.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import braid.port.Counter;
 import braid.port.Memory;
 import braid.virtio.Feature;
 import braid.virtio.vhostuser.FrontendMessage.*;
@@ -15,12 +16,12 @@ import org.junit.jupiter.api.Timeout;
 
 /// The control queue over a real session: what the front-end sees of it, and when it begins anew.
 @Timeout(60)
-class ControlSessionTest {
+class ControlSessionTest implements OnWorkers {
   private static final long ANY = -1L & ~Feature.ACCESS_PLATFORM.mask();
   private static final String OWN = "020000000007";
   private static final String OTHER = "020000000008";
 
-  private final TestNode node = new TestNode();
+  private final TestNode node = TestNode.withWorkers(workers());
   private final TestGuest guest = new TestGuest();
   private final VhostNetDevice device = node.loop("guest");
 
@@ -53,11 +54,19 @@ class ControlSessionTest {
     guest.post(1, 2048);
     byte[] frame = new byte[60];
     System.arraycopy(HexFormat.of().parseHex(address), 0, frame, 0, 6);
+    long before = deliveredOrRefused();
     guest.transmit(frame);
     frontEnd.kicks[1].signal();
-    // The frame is released when it was delivered or refused.
     VhostUserSessionTest.until("sent", () -> guest.transmitted() > 0);
+    VhostUserSessionTest.until("back", () -> deliveredOrRefused() > before);
     return node.worker.call(() -> !guest.received().isEmpty());
+  }
+
+  private long deliveredOrRefused() {
+    return device.pair(0).counters().all().stream()
+        .filter(counter -> counter.name().matches("tx_frames|filtered_.*"))
+        .mapToLong(Counter::get)
+        .sum();
   }
 
   @Test

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Timeout;
 
 /// A front-end that takes what there is for all: addresses, descriptors, threads.
 @Timeout(120)
-class GreedyFrontEndTest {
+class GreedyFrontEndTest implements OnWorkers {
   private static final long ANY = -1L & ~(1L << 33);
   private static final long TIB = 1L << 40;
 
-  private final TestNode node = new TestNode();
+  private final TestNode node = TestNode.withWorkers(workers());
   private final TestGuest guest = new TestGuest();
   private final VhostNetDevice device = node.loop("greedy");
   private final VhostUserEndpoint server = node.serve(device, false);

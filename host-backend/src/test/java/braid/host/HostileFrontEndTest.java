@@ -25,10 +25,10 @@ import org.junit.jupiter.api.Timeout;
 /// One front-end does what it can to break the node; the other guest on the same worker does not
 /// notice.
 @Timeout(120)
-class HostileFrontEndTest {
+class HostileFrontEndTest implements OnWorkers {
   private static final long ANY = -1L & ~(1L << 33);
 
-  private final TestNode node = new TestNode();
+  private final TestNode node = TestNode.withWorkers(workers());
   private final TestGuest guest = new TestGuest();
   private final TestGuest good = new TestGuest();
   private VhostNetDevice device;

@@ -16,11 +16,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// A driver without VERSION_1 (VIRTIO 1.3, 5.1.6.1), whose frames come back to it.
 @Timeout(60)
-class LegacyDriverTest {
+class LegacyDriverTest implements OnWorkers {
   private static final int SHORT_HEADER = 10;
   private static final byte UNTOUCHED = 0x55;
 
-  private final TestNode node = new TestNode();
+  private final TestNode node = TestNode.withWorkers(workers());
   private final TestGuest guest = new TestGuest();
 
   @AfterEach

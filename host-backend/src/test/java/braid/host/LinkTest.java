@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Timeout;
 
 /// How a guest learns of the uplink's carrier.
 @Timeout(60)
-class LinkTest {
+class LinkTest implements OnWorkers {
   private static final long ANY = -1L & ~(1L << 33);
 
-  private final TestNode node = new TestNode();
+  private final TestNode node = TestNode.withWorkers(workers());
   private final TestGuest guest = new TestGuest();
 
   @AfterEach

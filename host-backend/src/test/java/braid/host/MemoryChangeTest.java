@@ -23,11 +23,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// somebody still holds may go away, and no frame is lost for it. An innocent guest on the same
 /// worker is the witness.
 @Timeout(120)
-class MemoryChangeTest {
+class MemoryChangeTest implements OnWorkers {
   private static final long ANY = -1L;
   private static final long PLATFORM = 1L << 33;
 
-  private final TestNode node = new TestNode();
+  private final TestNode node = TestNode.withWorkers(workers());
   private final TestGuest guest = new TestGuest();
   private final TestGuest innocent = new TestGuest();
   private TestFrontEnd witness;

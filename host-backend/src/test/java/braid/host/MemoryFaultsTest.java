@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Timeout;
 /// A guest whose memory goes away answers for it alone: the witness, whose memory could go away
 /// too, moves frames all the while, loses none, and is never hung up.
 @Timeout(120)
-class MemoryFaultsTest {
+class MemoryFaultsTest implements OnWorkers {
   private static final long ANY = -1L & ~Feature.ACCESS_PLATFORM.mask();
 
   /// More than one guest may be blamed for.
   private static final int TIMES = 30;
 
-  private final TestNode node = new TestNode();
+  private final TestNode node = TestNode.withWorkers(workers());
   private final TestGuest innocent = new TestGuest();
   private final TestGuest guest = new TestGuest();
   private final AtomicLong echoes = new AtomicLong();

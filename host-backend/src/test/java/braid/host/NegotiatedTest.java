@@ -26,10 +26,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Duties that come with a feature bit ([DutiesTest]) and are shown nowhere else.
 @Timeout(60)
-class NegotiatedTest {
+class NegotiatedTest implements OnWorkers {
   private static final long ANY = -1L & ~Feature.ACCESS_PLATFORM.mask();
 
-  private final TestNode node = new TestNode();
+  private final TestNode node = TestNode.withWorkers(workers());
   private final TestGuest guest = new TestGuest();
 
   @AfterEach

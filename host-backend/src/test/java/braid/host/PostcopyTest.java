@@ -21,10 +21,10 @@ import org.junit.jupiter.api.Timeout;
 /// A guest whose memory is still coming from another host. What it has written here is there; the
 /// buffers that it offers for frames are not, and nobody delivers them.
 @Timeout(60)
-class PostcopyTest {
+class PostcopyTest implements OnWorkers {
   private static final byte[] FRAME = new byte[100];
 
-  private final TestNode node = new TestNode();
+  private final TestNode node = TestNode.withWorkers(workers());
   private final TestGuest coming = new TestGuest();
   private final TestGuest innocent = new TestGuest();
   private VhostNetDevice device;

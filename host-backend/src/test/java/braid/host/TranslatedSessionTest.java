@@ -19,10 +19,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A guest behind an IOMMU: addresses are I/O virtual, and nothing is lost for a miss.
 @Timeout(60)
-class TranslatedSessionTest {
+class TranslatedSessionTest implements OnWorkers {
   static final long IOVA = 0xabc0_0000L;
 
-  private final TestNode node = new TestNode();
+  private final TestNode node = TestNode.withWorkers(workers());
   private final TestGuest guest = new TestGuest();
 
   @AfterEach

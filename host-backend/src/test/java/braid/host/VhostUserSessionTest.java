@@ -20,10 +20,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Front-ends over real sockets, in the orders that real ones use.
 @Timeout(60)
-class VhostUserSessionTest {
+class VhostUserSessionTest implements OnWorkers {
   private static final long ANY = -1L & ~(1L << 33);
 
-  private final TestNode node = new TestNode();
+  private final TestNode node = TestNode.withWorkers(workers());
   private final TestGuest guest = new TestGuest();
 
   @AfterEach
