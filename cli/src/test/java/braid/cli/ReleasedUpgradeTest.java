@@ -78,6 +78,27 @@ class ReleasedUpgradeTest {
   }
 
   @Test
+  void theReleaseTakesOverFromThisBuild() throws Exception {
+    Files.writeString(
+        folder.resolve("a.yaml"),
+        """
+        node: a
+        nics: {a0: {packet: eth0}}
+        guests: {one: {socket: one.sock, nic: a0}, two: {socket: two.sock, nic: a0}}
+        control: a.control
+        """);
+    RunningHost.Typed newer = start("braid", "a", "");
+    guests.add(new TestGuest(folder.resolve("one.sock")));
+    guests.add(new TestGuest(folder.resolve("two.sock")));
+    eachGuestReachesTheNext();
+
+    RunningHost.Typed _ = start(released, "a", "--takeover");
+
+    assertThat(newer.end()).isZero();
+    eachGuestReachesTheNext();
+  }
+
+  @Test
   void aGuestThatHasBeenQuietSinceTheReleaseRanIsAnnouncedAfterAFailover() throws Exception {
     Files.writeString(
         folder.resolve("a.yaml"),

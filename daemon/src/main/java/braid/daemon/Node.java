@@ -274,17 +274,18 @@ public final class Node implements NodeControl, AutoCloseable {
   @Override
   public void handOver(Path socket) {
     int _ = GuestRehearsal.whole();
-    successor =
-        threads.onControl(
-            () -> {
-              List<NicUnit> open = wiring.nics().stream().filter(nic -> !nic.waiting()).toList();
-              Successor next = Successor.give(threads, open, wiring.guests(), socket);
-              cluster.handedOver();
-              ending = true;
-              return next;
-            });
-    LOG.info("another process has taken over");
-    over.run();
+    // All on the control thread: the caller is interrupted when the control socket stops waiting,
+    // and the other process waits for the end of this one.
+    threads.onControl(
+        () -> {
+          List<NicUnit> open = wiring.nics().stream().filter(nic -> !nic.waiting()).toList();
+          successor = Successor.give(threads, open, wiring.guests(), socket);
+          cluster.handedOver();
+          ending = true;
+          LOG.info("another process has taken over");
+          over.run();
+          return true;
+        });
   }
 
   /// Opens the control socket and the web pages. If the default socket is taken by another node,

@@ -8,6 +8,7 @@ import braid.control.NodeView;
 import braid.daemon.config.NodeYaml;
 import braid.daemon.takeover.HandOverSocket;
 import braid.host.session.VhostUserEndpoint;
+import braid.kernel.Fd;
 import braid.kernel.UnixListener;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
@@ -26,6 +27,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -132,7 +134,7 @@ class TakeOverTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 3})
+  @ValueSource(ints = {1, 2, 3})
   void guestsStayConnectedAndNoFrameIsLost(int workers) throws Exception {
     assertThatNoFrameIsLost(workers, () -> {});
   }
@@ -211,6 +213,25 @@ class TakeOverTest {
   }
 
   @Test
+  void aLearnedAddressStaysTheOnlyOne() throws Exception {
+    try (TestGuest one = new TestGuest(dir.resolve("vm1.sock"));
+        TestGuest other = new TestGuest(dir.resolve("vm2.sock"))) {
+      exchange(one, other);
+      takeOver();
+      other.send(OTHER + 1);
+      await().until(() -> dropped("vm2@a0") == 1);
+      exchange(one, other);
+    }
+  }
+
+  private long dropped(String port) {
+    return node.status().ports().stream()
+        .filter(each -> each.name().equals(port))
+        .mapToLong(each -> each.counters().getOrDefault("tx_drop_spoofed", 0L))
+        .sum();
+  }
+
+  @Test
   void aGuestThatTheNewConfigurationLacksIsToldSo() throws Exception {
     try (TestGuest one = new TestGuest(dir.resolve("vm1.sock"));
         TestGuest other = new TestGuest(dir.resolve("vm2.sock"))) {
@@ -247,6 +268,49 @@ class TakeOverTest {
       assertThat(over.getCount()).isOne();
       assertThat(node.status().guests()).filteredOn(NodeView.Guest::attached).hasSize(2);
       await().until(() -> Files.exists(dir.resolve("vm3.sock")));
+    }
+  }
+
+  /// The first guest's session cannot go on with fewer queues, so it connects again.
+  @Test
+  void aSessionThatBreaksDoesNotEndTheTakeoverOfTheOthers() throws Exception {
+    node.close();
+    String text = Files.readString(file);
+    Files.writeString(file, text.replace("socket: vm1.sock,", "socket: vm1.sock, queues: 2,"));
+    node = Node.start(NodeYaml.written(file), source(), over::countDown);
+    try (TestGuest broken = new TestGuest(dir.resolve("vm1.sock"));
+        TestGuest one = new TestGuest(dir.resolve("vm2.sock"));
+        TestGuest other = new TestGuest(dir.resolve("vm3.sock"))) {
+      await().until(() -> passes(one, other, OTHER));
+      Files.writeString(file, text);
+      takeOver();
+      await().until(() -> passes(other, one, OTHER + 1));
+      await().until(() -> passes(broken, one, ONE));
+    }
+  }
+
+  /// The control socket interrupts an operation that takes longer than its limit.
+  @Test
+  void theOldNodeEndsThoughItsOperationIsInterrupted() throws Exception {
+    Path at = dir.resolve("other");
+    try (UnixListener listener = UnixListener.listen(at)) {
+      FutureTask<Boolean> operation = new FutureTask<>(() -> node.handOver(at), true);
+      Thread caller = Thread.ofPlatform().start(operation);
+      try (HandOverSocket from = new HandOverSocket(Objects.requireNonNull(listener.accept()))) {
+        hearUntil(from, "ready");
+        operation.cancel(true);
+        caller.join();
+        from.say(List.of(), List.of("go"));
+        hearUntil(from, "yours");
+        from.say(List.of(), List.of("running"));
+        assertThat(over.await(30, TimeUnit.SECONDS)).as("the old node ends").isTrue();
+      }
+    }
+  }
+
+  private static void hearUntil(HandOverSocket from, String kind) {
+    for (HandOverSocket.Line line = from.hear(); !line.kind().equals(kind); line = from.hear()) {
+      line.fds().forEach(Fd::close);
     }
   }
 

@@ -205,6 +205,15 @@ final class QueuePairs implements Port {
   }
 
   @Override
+  public int pending() {
+    int sum = 0;
+    for (Port pair : pairs) {
+      sum += pair.pending();
+    }
+    return sum;
+  }
+
+  @Override
   public LinkState link() {
     look();
     return used > 0 ? pairs[inUse[0]].link() : LinkState.DOWN;

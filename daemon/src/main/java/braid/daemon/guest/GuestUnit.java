@@ -58,6 +58,9 @@ public final class GuestUnit {
 
   private static final long MEGABIT = 1_000_000;
 
+  /// More than all frames that can be between a guest's queues and its switch port.
+  private static final long LIFTED_BURST_BYTES = 1 << 28;
+
   private final NodeThreads threads;
   private final String node;
   private final ClosingStack undo = new ClosingStack(LOG);
@@ -85,6 +88,9 @@ public final class GuestUnit {
 
   /// The address that `attached` was told of; 0 for none.
   private long reported;
+
+  /// Another process takes it over: its queues stop, but its driver stays.
+  private volatile boolean departing;
 
   private boolean closed;
   private SwitchUsers users;
@@ -316,7 +322,7 @@ public final class GuestUnit {
     users.hub().occupied(endName(), up);
     // A refused driver may only have reacted to its link going down: only another front-end can
     // bring another guest.
-    if (!up && !refused()) {
+    if (!up && !refused() && !departing) {
       addresses.forget();
     }
     threads
@@ -412,6 +418,54 @@ public final class GuestUnit {
         () -> {
           if (cable != null) {
             users.hub().restoreStations(endName(), saved);
+          }
+        });
+  }
+
+  /// Another process takes it over, and there is no way back.
+  public void depart() {
+    departing = true;
+  }
+
+  /// Lets the frames that have left its stopped queues pass without waiting for its rate; they are
+  /// added to its debt.
+  public void liftRateLimit() {
+    threads.run(
+        () -> {
+          SwitchPortConfig end = addresses.settings();
+          if (cable != null && spec.rateMbps() > 0) {
+            RateLimit any = new RateLimit(end.sending().bitsPerSecond(), LIFTED_BURST_BYTES);
+            users.hub().configure(endName(), end.limits(any, end.receiving()));
+          }
+        });
+  }
+
+  /// On the worker: no frame is under way between its queues and the switch's uplink.
+  public boolean quiet() {
+    return guard == null
+        || (guard.pending() == 0 && point.pending() == 0 && !guard.arm() && !point.arm());
+  }
+
+  /// The state of its guard, for [#restoreGuard] in another process.
+  public GuardState saveGuard() {
+    return threads.call(
+        () -> {
+          long now = threads.clock().nanos();
+          long until = guard == null ? paidUntil : PortHooks.paidUntil(users.hub(), endName());
+          return new GuardState(addresses.learned(), Math.max(now, until) - now);
+        });
+  }
+
+  /// Goes on with the state of [#saveGuard]. The addresses end with the session that used them.
+  public void restoreGuard(GuardState state) {
+    threads.run(
+        () -> {
+          if (attachment.connection() != 0) {
+            addresses.restore(state.addresses());
+          }
+          if (guard != null) {
+            long until = threads.clock().nanos() + state.debtNanos();
+            PortHooks.oweUntil(users.hub(), endName(), until);
           }
         });
   }

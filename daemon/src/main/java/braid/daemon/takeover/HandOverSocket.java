@@ -22,6 +22,7 @@ import java.util.List;
 /// | old | `ready` | |
 /// | new | `go`: everything is prepared | |
 /// | old | `stations HEX NAME`, for each of those guests ([InheritedStations]) | |
+/// | old | `guard * NAME DEBT BONDED MAC...`, for each of those guests ([InheritedGuards]) | |
 /// | old | `orders NAME HEX...`, for each of those guests: its driver's orders | |
 /// | old | `yours`: the guests' queues stand still, and start by the conversations | |
 /// | new | `running` | |
@@ -33,7 +34,7 @@ import java.util.List;
 /// **Layout**: a line is a 32-bit length in bytes, then the words with spaces between them.
 /// **Thread**: one.
 public final class HandOverSocket implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int BYTES_MAX = 1 << 20;
 
   private final UnixSocket socket;
@@ -60,7 +61,7 @@ public final class HandOverSocket implements AutoCloseable {
   /// Says a line.
   ///
   /// @param fds stay the caller's
-  void say(List<Fd> fds, List<String> words) {
+  public void say(List<Fd> fds, List<String> words) {
     byte[] text = String.join(" ", words).getBytes(StandardCharsets.UTF_8);
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment line = arena.allocate(Integer.BYTES + (long) text.length, Integer.BYTES);
@@ -73,7 +74,7 @@ public final class HandOverSocket implements AutoCloseable {
   /// Waits for a line.
   ///
   /// @throws RefusedException when the other process is gone
-  /// @throws LinuxException  when it is silent for 10 s
+  /// @throws LinuxException  when it is silent for 60 s
   public Line hear() {
     List<Fd> fds = new ArrayList<>();
     try (Arena arena = Arena.ofConfined()) {

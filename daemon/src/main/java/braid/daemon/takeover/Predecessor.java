@@ -39,6 +39,7 @@ public final class Predecessor implements AutoCloseable {
 
   private final HandOverSocket from;
   private final InheritedStations stations;
+  private final InheritedGuards guards = new InheritedGuards();
   private final Map<String, Fd> wires = new HashMap<>();
   private final Map<String, Guest> guests = new HashMap<>();
   private final CompletableFuture<Boolean> ours = new CompletableFuture<>();
@@ -152,6 +153,7 @@ public final class Predecessor implements AutoCloseable {
     if (connected(unit.spec().name())) {
       stations.resume(unit);
     }
+    guards.resume(unit);
     unit.vhost().ifPresent(vhost -> guest(unit.spec().name()).ifPresent(vhost.server()::inherit));
   }
 
@@ -181,6 +183,7 @@ public final class Predecessor implements AutoCloseable {
     from.say(List.of(), List.of("go"));
     for (HandOverSocket.Line line = from.hear(); !line.kind().equals("yours"); line = from.hear()) {
       stations.hear(line);
+      guards.hear(line);
       Guest guest = guests.get(line.name());
       if (guest != null) {
         guest.orders.complete(line.words().stream().skip(2).map(HexFormat.of()::parseHex).toList());
@@ -190,6 +193,7 @@ public final class Predecessor implements AutoCloseable {
     CompletableFuture<Void> all =
         CompletableFuture.allOf(running.values().toArray(CompletableFuture[]::new));
     var _ = all.completeOnTimeout(null, PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+    guards.restore();
   }
 
   /// Everything runs here. Waits until the old node has nothing more to do with the host.

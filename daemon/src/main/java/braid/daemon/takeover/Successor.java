@@ -1,5 +1,6 @@
 package braid.daemon.takeover;
 
+import braid.port.Clock;
 import braid.control.RefusedException;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.runtime.NodeThreads;
@@ -30,6 +31,9 @@ import org.slf4j.LoggerFactory;
 public final class Successor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
   private static final int LOOKS_MAX = 10_000;
+
+  /// How long all guests wait at most for the frames that are under way between workers.
+  private static final long DRAIN_NANOS = 500_000_000;
 
   private final NodeThreads threads;
   private final Collection<NicUnit> nics;
@@ -160,13 +164,18 @@ public final class Successor implements AutoCloseable {
     for (int i = 0; i < LOOKS_MAX && !threads.call(this::quiet); i++) {
       Thread.onSpinWait();
     }
-    leaving.forEach(one -> one.session.silence());
+    leaving.forEach(one -> one.guest.depart());
+    leaving.forEach(one -> attempt(one, one.session::silence));
+    drain();
     for (Leaving one : leaving) {
-      say(one, one.session.stop());
+      List<byte[]> orders = new ArrayList<>();
+      attempt(one, () -> orders.addAll(one.session.stop()));
+      to.say(List.of(), InheritedGuards.line(one.guest));
+      say(one, orders);
     }
     to.say(List.of(), List.of("yours"));
     for (Leaving one : leaving) {
-      one.session.start(one.tells);
+      attempt(one, () -> one.session.start(one.tells));
       one.tells.close();
       one.session.leave();
     }
@@ -175,6 +184,25 @@ public final class Successor implements AutoCloseable {
       HandOverSocket.Line _ = to.hear();
     } catch (LinuxException | RefusedException e) {
       LOG.warn("the other process has everything, and says nothing: {}", e.getMessage());
+    }
+  }
+
+  /// One guest's broken session must not end the takeover of all.
+  private static void attempt(Leaving one, Runnable step) {
+    try {
+      step.run();
+    } catch (LinuxException | InternalError e) {
+      LOG.warn("{}: its session is lost in the takeover: {}", one.guest, e.getMessage());
+    }
+  }
+
+  /// Waits for the frames that have left the guests' queues: no other process can send them again.
+  private void drain() {
+    leaving.forEach(one -> one.guest.liftRateLimit());
+    long until = Clock.SYSTEM.nanos() + DRAIN_NANOS;
+    while (!threads.call(() -> leaving.stream().allMatch(one -> one.guest.quiet()))
+        && Clock.SYSTEM.nanos() - until < 0) {
+      Thread.onSpinWait();
     }
   }
 

@@ -28,6 +28,9 @@ final class FrontEndLog {
   /// The last place was given back, because the guest's memory has outgrown it.
   private boolean outgrown;
 
+  /// The last place was given while the log was off, and it has not been on since.
+  private boolean prepared;
+
   /// A log that is off and has no place.
   FrontEndLog(SpreadDevice device) {
     this.device = device;
@@ -59,6 +62,7 @@ final class FrontEndLog {
     replace(Region.map(new Region.Place(0, used, 0, offset), files.getFirst()));
     refused = false;
     outgrown = false;
+    prepared = !on;
   }
 
   private void replace(@Nullable Region next) {
@@ -82,7 +86,13 @@ final class FrontEndLog {
       throw new ProtocolException("VHOST_F_LOG_ALL", "the log was refused before");
     }
     on = wanted;
+    prepared &= !wanted;
     use();
+  }
+
+  /// A migration begins: the front-end has given a place, and is about to switch the log on.
+  boolean prepared() {
+    return prepared && place != null;
   }
 
   private void use() {

@@ -150,10 +150,11 @@ final class GuestRings {
     return Arrays.stream(rings).anyMatch(Vring::running);
   }
 
-  /// Pages are being noted for a migration. The feature alone does not say so: front-ends do not
-  /// take it back from a device that they have stopped.
+  /// Pages are being noted for a migration, or are about to be. The feature alone does not say so:
+  /// front-ends do not take it back from a device that they have stopped.
   boolean logging() {
-    return Feature.LOG_ALL.in(features) && Arrays.stream(rings).anyMatch(Vring::kicked);
+    return (Feature.LOG_ALL.in(features) || log.prepared())
+        && Arrays.stream(rings).anyMatch(Vring::kicked);
   }
 
   /// SET_FEATURES only switches the log on or off.

@@ -205,6 +205,8 @@ public final class VhostUserEndpoint implements AutoCloseable {
         if (first != null) {
           frontEnd = new OtherProcess(first.connection().peerProcess());
           serve(FrontEndStream.of(settings.name, first), first);
+          // If it broke while it was told, the other guests must not wait for it.
+          boolean _ = first.ours().getAsBoolean();
           continue;
         }
         UnixSocket socket = settings.client ? connect() : accept();
