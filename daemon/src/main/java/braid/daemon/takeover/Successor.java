@@ -1,6 +1,5 @@
 package braid.daemon.takeover;
 
-import braid.port.Clock;
 import braid.control.RefusedException;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.runtime.NodeThreads;
@@ -9,6 +8,7 @@ import braid.host.session.Departure;
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
 import braid.kernel.UnixSocket;
+import braid.port.Clock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -191,7 +191,7 @@ public final class Successor implements AutoCloseable {
   private static void attempt(Leaving one, Runnable step) {
     try {
       step.run();
-    } catch (LinuxException | InternalError e) {
+    } catch (LinuxException | IllegalStateException | InternalError e) {
       LOG.warn("{}: its session is lost in the takeover: {}", one.guest, e.getMessage());
     }
   }

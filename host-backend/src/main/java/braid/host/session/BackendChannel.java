@@ -49,19 +49,30 @@ final class BackendChannel implements AutoCloseable {
   private void run() {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment buffer = arena.allocate(BYTES);
+      boolean wanted = true;
       while (open) {
-        byte[] bytes = VhostUserCodec.encode(waiting.take(), false);
-        MemorySegment out = buffer.asSlice(0, bytes.length);
-        MemorySegment.copy(bytes, 0, out, ValueLayout.JAVA_BYTE, 0, bytes.length);
-        socket.send(out, List.of());
+        BackendMessage message = waiting.take();
+        wanted = wanted && write(message, buffer);
       }
-    } catch (LinuxException | IllegalStateException _) {
-      // The front-end closed its end: it wants no requests.
-      open = false;
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } finally {
       socket.close();
+    }
+  }
+
+  /// @return false when the front-end has closed its end: it wants no requests. The descriptor
+  ///     stays open all the same, because a takeover may pass it on at any time
+  private boolean write(BackendMessage message, MemorySegment buffer) {
+    byte[] bytes = VhostUserCodec.encode(message, false);
+    MemorySegment out = buffer.asSlice(0, bytes.length);
+    MemorySegment.copy(bytes, 0, out, ValueLayout.JAVA_BYTE, 0, bytes.length);
+    try {
+      socket.send(out, List.of());
+      return true;
+    } catch (LinuxException _) {
+      socket.shutdown();
+      return false;
     }
   }
 

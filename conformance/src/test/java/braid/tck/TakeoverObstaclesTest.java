@@ -3,6 +3,7 @@ package braid.tck;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import braid.kernel.MemFd;
+import braid.kernel.UnixSocket;
 import braid.tck.driver.Ends;
 import braid.tck.driver.NetDriver;
 import braid.tck.driver.Setup;
@@ -10,18 +11,36 @@ import braid.tck.wire.Bits;
 import braid.tck.wire.PayloadBytes;
 import braid.tck.wire.Request;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The dirty log does not go to another process, so a takeover waits for the end of a migration.
+/// Sessions that prevent a takeover, and those that must not.
 @Tag("real")
 @Tag("long")
-class MigratingGuestTest {
+class TakeoverObstaclesTest {
   private static final int LOG_BYTES = 1 << 20;
+  private static final int MTU = 1400;
 
   @TempDir Path dir;
 
+  @Test
+  void aFrontEndThatHasClosedTheBackEndChannelIsTakenOver() {
+    Setup setup = Setup.SPLIT.must(Bits.STATUS).protocol(Bits.P_BACKEND_REQ | Bits.P_MTU);
+    try (KitNode node = new KitNode(dir, 1, KitNode.NEAR, KitNode.FAR);
+        Ends ends = Ends.join(node.subject(), setup)) {
+      List<UnixSocket> channel = UnixSocket.pair();
+      ends.near().must(Request.SET_BACKEND_REQ_FD, new byte[0], channel.getLast().fd());
+      channel.forEach(UnixSocket::close);
+      // The node announces this change on the channel, and so finds it closed.
+      ends.near().must(Request.NET_SET_MTU, new PayloadBytes().u64(MTU).done());
+      node.takeOver();
+      ends.alive();
+    }
+  }
+
+  /// The dirty log does not go to another process.
   @Test
   void aTakeoverIsRefusedFromTheLogsArrivalUntilItIsSwitchedOff() {
     Setup setup = Setup.SPLIT.protocol(Bits.P_LOG_SHMFD);
