@@ -23,8 +23,10 @@ final class StateTests {
   /// What should not happen gets so much time to happen.
   private static final long LATE_NANOS = 30_000_000;
   private static final int QUEUES_MAX = 65_535;
-  private static final int LAPS = 3;
-  private static final int BATCH = 8;
+  private static final int LAPS = 6;
+
+  /// Odd, so that batches span a ring's end: with IN_ORDER a device then need not write entry 0.
+  private static final int BATCH = 7;
 
   private StateTests() {}
 
@@ -135,27 +137,27 @@ final class StateTests {
     stopped(subject, setup);
   }
 
-  /// After one lap a packed ring stands at entry 0 with both wrap counters 0, and its base is 0.
+  /// After an odd number of laps a packed ring stands at entry 0 with both wrap counters 0.
   @Clause(
       packed = {"GET_VRING_BASE-2", "SET_VRING_BASE-1"},
       split = {"GET_VRING_BASE-1"})
-  static void aRingGoesOnAfterExactlyOneLap(Subject subject, Setup setup) {
+  static void aRingGoesOnAfterWholeLaps(Subject subject, Setup setup) {
     try (NetDriver driver = NetDriver.attach(subject, setup.may(Bits.IN_ORDER))) {
       Ring tx = driver.tx(0);
-      for (int lap = 0; lap < LAPS; lap++) {
-        // In batches, of which a device with IN_ORDER need not write every entry.
-        for (int i = 1; i <= setup.size(); i++) {
-          tx.queue().offer(RingTests.cut(driver, Packet.of(new byte[100]).bytes()));
-          if (i % BATCH == 0) {
-            tx.queue().publish();
-            tx.signal();
-            driver.sent();
-          }
+      for (int i = 1; i <= LAPS * setup.size(); i++) {
+        tx.queue().offer(RingTests.cut(driver, Packet.of(new byte[100]).bytes()));
+        boolean oddLapEnds = i % (2 * setup.size()) == setup.size();
+        if (oddLapEnds || i % BATCH == 0) {
+          tx.queue().publish();
+          tx.signal();
+          driver.sent();
         }
-        long base = driver.stop(tx);
-        Broken.unless(base == tx.queue().base(), "the position after a lap", base);
-        driver.tell(tx, base);
-        driver.enable(tx, true);
+        if (oddLapEnds) {
+          long base = driver.stop(tx);
+          Broken.unless(base == tx.queue().base(), "the position after a lap", base);
+          driver.tell(tx, base);
+          driver.enable(tx, true);
+        }
       }
     }
   }
