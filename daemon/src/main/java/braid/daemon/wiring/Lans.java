@@ -2,6 +2,7 @@ package braid.daemon.wiring;
 
 import braid.daemon.beacon.NodeBeacons;
 import braid.daemon.bond.BondUnit;
+import braid.daemon.bond.RemoteMember;
 import braid.daemon.cluster.Cluster;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.guest.GuestUnit;
@@ -9,6 +10,7 @@ import braid.daemon.host.Neighbours;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.uplink.NicUnit;
 import braid.directory.NicLan;
+import braid.directory.NicMap;
 import java.util.List;
 import java.util.Map;
 
@@ -20,6 +22,7 @@ final class Lans {
   private final Wiring wiring;
   private final Cluster cluster;
   private final NodeBeacons beacons;
+  private final LastRecords records = new LastRecords();
   private volatile Runnable listener = () -> {};
 
   Lans(NodeThreads threads, Wiring wiring, Cluster cluster, Neighbours links) {
@@ -48,7 +51,7 @@ final class Lans {
     wiring.bonds().forEach(BondUnit::readVlans);
     beacons.follow(
         wiring.nics(),
-        cluster.map(),
+        map(),
         wiring.bonds().stream().flatMap(bond -> bond.vlans(guests(bond)).stream()));
   }
 
@@ -62,7 +65,17 @@ final class Lans {
 
   /// See [BondUnit#locate].
   void locate(BondUnit bond) {
-    bond.locate(NicRecords.of(wiring, cluster.node(), null, Map.of()), cluster.map(), guests(bond));
+    bond.locate(NicRecords.of(wiring, cluster.node(), null, Map.of()), map(), guests(bond));
+  }
+
+  private NicMap map() {
+    return records.complete(
+        cluster.map(),
+        wiring.bonds().stream()
+            .flatMap(bond -> bond.members().stream())
+            .filter(RemoteMember.class::isInstance)
+            .map(member -> ((RemoteMember) member).nic())
+            .toList());
   }
 
   private List<GuestSpec> guests(BondUnit bond) {
