@@ -2,20 +2,26 @@ package braid.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import braid.daemon.config.NicSpec;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What the Debian package shows to shells, to `man` and to the journal.
+/// What the Debian package shows to shells, to `man`, to the journal, to udev and to systemd.
 class PackagedTextsTest {
+  private static final Path DEBIAN = Path.of("../packaging/debian");
+
   private static String run(String... words) {
     StringWriter out = new StringWriter();
     assertThat(Braid.commandLine(words[0]).setOut(new PrintWriter(out)).execute(words)).isZero();
@@ -40,6 +46,29 @@ class PackagedTextsTest {
     assertThat(node)
         .as("only macros begin with a dot")
         .allMatch(line -> !line.matches("[.'][^A-Za-z].*"));
+  }
+
+  @Test
+  void udevGivesTheServiceOnlyTheMacvtapsThatANodeMakes() throws IOException {
+    String rule =
+        Files.readAllLines(DEBIAN.resolve("60-braid.rules")).stream()
+            .filter(line -> line.startsWith("SUBSYSTEM==\"macvtap\""))
+            .collect(Collectors.joining());
+    String glob = rule.replaceFirst(".*KERNELS==\"([^\"]*)\".*", "$1");
+    PathMatcher names = FileSystems.getDefault().getPathMatcher("glob:" + glob);
+    for (String uplink : List.of("eth0", "enx0123456789ab")) {
+      assertThat(Path.of(NicSpec.option("a0=macvtap:" + uplink).made())).matches(names::matches);
+    }
+    assertThat(names.matches(Path.of("macvtap0"))).as("libvirt's").isFalse();
+  }
+
+  /// systemd drops a `DeviceAllow` for a class of devices that the kernel does not know yet.
+  @Test
+  void theServiceStartsAfterTheMacvtapModuleIsLoaded() throws IOException {
+    assertThat(Files.readAllLines(DEBIAN.resolve("braid.service")))
+        .contains("DeviceAllow=char-macvtap rw")
+        .anyMatch(line -> line.matches("Wants=.*modprobe@macvtap.service.*"))
+        .anyMatch(line -> line.matches("After=.*modprobe@macvtap.service.*"));
   }
 
   @Test

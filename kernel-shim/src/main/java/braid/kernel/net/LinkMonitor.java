@@ -43,7 +43,8 @@ public final class LinkMonitor implements AutoCloseable {
     /// An interface appeared or changed, or is gone.
     ///
     /// @param link    as it is now, or was last
-    /// @param present false when it was deleted or left this network namespace
+    /// @param present false when it was deleted or left this network namespace, and for the old
+    ///                name of one that was renamed
     void link(Link link, boolean present);
   }
 
@@ -92,9 +93,9 @@ public final class LinkMonitor implements AutoCloseable {
   private Set<String> followed = Set.of();
   private long followAt = System.nanoTime();
 
-  private LinkMonitor(Listener listener, int groups) {
+  private LinkMonitor(Listener listener, NetlinkSocket socket) {
     this.listener = listener;
-    this.socket = new NetlinkSocket(groups);
+    this.socket = socket;
     this.thread = Threads.restarting("link-monitor", this::run);
   }
 
@@ -103,12 +104,12 @@ public final class LinkMonitor implements AutoCloseable {
   ///
   /// @throws LinuxException when the kernel refuses
   public static LinkMonitor start(Listener listener) {
-    return start(listener, Sys.RTMGRP_LINK());
+    return start(listener, new NetlinkSocket(Sys.RTMGRP_LINK()));
   }
 
-  /// @param groups what the kernel is to report by itself, RTMGRP_* bits
-  static LinkMonitor start(Listener listener, int groups) {
-    LinkMonitor monitor = new LinkMonitor(listener, groups);
+  /// @param socket the monitor's own from now on
+  static LinkMonitor start(Listener listener, NetlinkSocket socket) {
+    LinkMonitor monitor = new LinkMonitor(listener, socket);
     monitor.thread.start();
     return monitor;
   }
@@ -253,7 +254,11 @@ public final class LinkMonitor implements AutoCloseable {
       Link link = NetlinkMessage.parseLink(body);
       if (present) {
         listed.add(link.index());
-        if (!link.equals(known.put(link.index(), link))) {
+        Link before = known.put(link.index(), link);
+        if (before != null && !before.name().equals(link.name())) {
+          tell(before, false);
+        }
+        if (!link.equals(before)) {
           tell(link, true);
         }
       } else if (known.remove(link.index()) != null) {

@@ -11,6 +11,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntSupplier;
 
 /// A TAP: an Ethernet interface of the kernel whose other end is a file descriptor.
 ///
@@ -94,7 +95,7 @@ public final class Tap implements FrameFile {
   public static Tap of(Link macvtap) {
     String device = "/dev/tap" + macvtap.index();
     String tried = "open macvtap " + macvtap.name();
-    int result = openWhenAllowed(device);
+    int result = openWhenAllowed(() -> Linux.open(device, Sys.O_RDWR() | Sys.O_CLOEXEC()));
     if (result == -Sys.ENOENT()) {
       throw LinuxException.because(
           "open",
@@ -115,12 +116,13 @@ public final class Tap implements FrameFile {
   }
 
   /// The kernel makes the device file for root only; udev gives it its group a moment later.
-  private static int openWhenAllowed(String device) {
-    int flags = Sys.O_RDWR() | Sys.O_CLOEXEC();
-    int result = Linux.open(device, flags);
+  ///
+  /// @param open gives a descriptor, or a negative errno
+  static int openWhenAllowed(IntSupplier open) {
+    int result = open.getAsInt();
     for (int i = 0; i < UDEV_WAITS && result == -EACCES; i++) {
       LockSupport.parkNanos(UDEV_WAIT_NANOS);
-      result = Linux.open(device, flags);
+      result = open.getAsInt();
     }
     return result;
   }

@@ -139,7 +139,8 @@ class NetlinkTest {
     BlockingQueue<Event> events = new LinkedBlockingQueue<>();
     netlink.setUp(INDEX, true);
     try (LinkMonitor monitor =
-        LinkMonitor.start((link, present) -> events.add(new Event(link, present)), 0)) {
+        LinkMonitor.start(
+            (link, present) -> events.add(new Event(link, present)), new NetlinkSocket(0))) {
       awaitEvent(events, e -> e.link().name().equals(NEAR) && e.link().carrier());
       monitor.watch(Set.of(NEAR, "brd-none"));
       for (int i = 0; i < 5; i++) {
@@ -166,6 +167,19 @@ class NetlinkTest {
       awaitEvent(events, e -> e.link().name().equals(NEAR) && e.link().carrier());
       space.exec("ip link set far down");
       awaitEvent(events, e -> e.link().name().equals(NEAR) && !e.link().carrier());
+    }
+  }
+
+  @Test
+  void aRenamedInterfaceIsGoneUnderItsOldName() throws Exception {
+    space.exec("ip link add old0 type bridge");
+    BlockingQueue<Event> events = new LinkedBlockingQueue<>();
+    LinkMonitor.Listener listener = (link, present) -> events.add(new Event(link, present));
+    try (LinkMonitor _ = space.run(() -> LinkMonitor.start(listener)).join()) {
+      awaitEvent(events, e -> e.link().name().equals("old0"));
+      space.exec("ip link set old0 name new0");
+      awaitEvent(events, e -> e.link().name().equals("old0") && !e.present());
+      awaitEvent(events, e -> e.link().name().equals("new0") && e.present());
     }
   }
 
