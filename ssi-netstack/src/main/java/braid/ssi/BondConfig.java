@@ -289,4 +289,9 @@ public record BondConfig(
     return with(
         new AnnounceConfig(announce.count(), announce.intervalNanos(), nanos, announce.rate()));
   }
+
+  /// The switch treats the members as one link (a LAG), by LACP or by its configuration.
+  public boolean aggregated() {
+    return mode == BondMode.LACP || balance.lag;
+  }
 }

@@ -79,6 +79,9 @@ public final class BondUnit implements BondListener {
   private volatile LinkState link = LinkState.DOWN;
   private final CountDownLatch firstLink = new CountDownLatch(1);
 
+  /// Members leave because the bond ends, which is no fault to report.
+  private volatile boolean closing;
+
   private BondUnit(NodeThreads threads, String node, BondSpec spec) {
     this.threads = threads;
     this.seats = new RemoteSeats(threads, node, spec.name());
@@ -253,7 +256,7 @@ public final class BondUnit implements BondListener {
   }
 
   private boolean aggregated() {
-    return MemberLans.aggregated(spec.settings());
+    return spec.settings().aggregated();
   }
 
   /// Removes a member; its frames go through the others.
@@ -305,6 +308,9 @@ public final class BondUnit implements BondListener {
 
   @Override
   public void activeChanged(ActiveChange change) {
+    if (closing) {
+      return;
+    }
     threads
         .events()
         .publish(
@@ -324,6 +330,9 @@ public final class BondUnit implements BondListener {
 
   @Override
   public void memberLeft(MemberLeft left) {
+    if (closing) {
+      return;
+    }
     threads
         .events()
         .publish(
@@ -355,6 +364,7 @@ public final class BondUnit implements BondListener {
 
   /// Removes it with its members; its guests were removed before.
   public void close() {
+    closing = true;
     members().forEach(member -> remove(member.name()));
     threads.run(
         () -> {

@@ -6,7 +6,6 @@ import braid.directory.NicMap;
 import braid.directory.NicRecord;
 import braid.port.Clock;
 import braid.ssi.BondConfig;
-import braid.ssi.BondMode;
 import braid.ssi.beacon.BeaconReport;
 import braid.ssi.beacon.HomeLan;
 import braid.ssi.beacon.MemberRanking;
@@ -77,16 +76,11 @@ public final class MemberLans {
     ranking = new MemberRanking(home, use, mtu, vlans);
   }
 
-  /// The switch treats the members as one link.
-  static boolean aggregated(BondConfig settings) {
-    return settings.mode() == BondMode.LACP || settings.balance().lag();
-  }
-
   private static Use use(BondConfig settings) {
     boolean target =
         settings.health().monitors().stream()
             .anyMatch(monitor -> monitor instanceof ArpTarget || monitor instanceof NsTarget);
-    return aggregated(settings) ? Use.NONE : target ? Use.CAPABILITIES : Use.ALL;
+    return settings.aggregated() ? Use.NONE : target ? Use.CAPABILITIES : Use.ALL;
   }
 
   private static NicFacts facts(String name, NicRecord nic) {
