@@ -9,6 +9,7 @@ import braid.daemon.config.DirectorySpec;
 import braid.daemon.config.HostPort;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.config.NodeYaml;
+import braid.daemon.path.HostNetwork;
 import braid.directory.Roster;
 import braid.pki.Certificates;
 import braid.pki.Identity;
@@ -16,6 +17,7 @@ import braid.pki.PemFiles;
 import braid.pki.Revocations;
 import braid.pki.Validity;
 import java.io.PrintWriter;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,11 +25,14 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -174,24 +179,24 @@ public final class ClusterCommand implements Runnable {
             "this host's node is in no cluster of several hosts",
             "Begin one with 'braid cluster init'");
       }
-      Host host = host(node.node(), directory);
-      InetSocketAddress at = new HostPort(fabric.host(), port).resolve();
-      if (at.isUnresolved()) {
+      InetSocketAddress main = fabric.resolve();
+      if (main.isUnresolved()) {
         throw new ConfigException(
             config.toString(),
             "no host is called '" + fabric.host() + "'",
             "Correct 'listen' of the fabric, or fix /etc/hosts or the name service");
       }
+      List<String> alsoListen = Objects.requireNonNull(node.fabric()).alsoListen();
+      InetAddress own = new OwnAddress(HostNetwork.now(), alsoListen).present(main.getAddress());
+      String here = own.equals(main.getAddress()) ? fabric.host() : HostNetwork.text(own);
+      Host host = host(node.node(), directory, at -> at.equals(fabric.host()) ? here : at);
+      InetSocketAddress at = new InetSocketAddress(own, port);
       try (JoinListener listener = JoinListener.open(host, at, span, InstantSource.system())) {
         print(spec, "On the other host, as root, within " + life + ":\n");
         print(spec, "braid join " + listener.token().word() + "\n");
         print(
             spec,
-            "Waiting for it at "
-                + fabric.host()
-                + " port "
-                + listener.token().at().getPort()
-                + " ...");
+            "Waiting for it at " + here + " port " + listener.token().at().getPort() + " ...");
         Joined joined = listener.await(span);
         print(spec, said(joined));
         return joined.written() ? 0 : 1;
@@ -199,7 +204,9 @@ public final class ClusterCommand implements Runnable {
     }
 
     /// The voters may have changed since the configuration was written, and nodes been removed.
-    private Host host(String node, DirectorySpec directory) {
+    ///
+    /// @param present gives the address to use for a configured one
+    private Host host(String node, DirectorySpec directory, UnaryOperator<String> present) {
       Optional<Roster> roster =
           Optional.ofNullable(directory.raft()).flatMap(raft -> Roster.read(raft, node));
       Map<String, HostPort> voters = new TreeMap<>();
@@ -209,11 +216,15 @@ public final class ClusterCommand implements Runnable {
           .map(Roster::addresses)
           .orElse(Map.of())
           .forEach((name, at) -> voters.put(name, new HostPort(at.host(), at.port())));
+      if (voters.isEmpty()) {
+        voters.putAll(directory.members());
+      }
+      voters.replaceAll((_, at) -> new HostPort(present.apply(at.host()), at.port()));
       return new Host(
           authority(),
           folder(),
           directory.cluster(),
-          voters.isEmpty() ? directory.members() : voters,
+          voters,
           roster.map(Roster::revocations).orElse(Revocations.NONE));
     }
 

@@ -19,6 +19,7 @@ record DefaultNic(String option, String doubt) {
   private static final String PACKET = "a0=packet:";
 
   /// The interface of the default route; without one that of `--address`, or the first with a link.
+  /// A bridge is joined by a TAP.
   ///
   /// @param address of `--address`; null when none was given
   /// @throws ConfigException when no interface can be a NIC
@@ -34,10 +35,13 @@ record DefaultNic(String option, String doubt) {
     if (routed.isPresent()) {
       return new DefaultNic(PACKET + routed.get(), "");
     }
+    Optional<Link> addressed = Optional.ofNullable(address).flatMap(host::linkOf);
+    if (addressed.filter(link -> link.kind().equals("bridge")).isPresent()) {
+      return new DefaultNic("a0=tap:brd-a0,bridge=" + addressed.get().name(), "");
+    }
     List<String> linked = able.stream().filter(Uplink::carrier).map(Uplink::name).toList();
     String chosen =
-        Optional.ofNullable(address)
-            .flatMap(host::linkOf)
+        addressed
             .map(Link::name)
             .filter(names::contains)
             .or(() -> linked.stream().findFirst())

@@ -43,6 +43,13 @@ final class OwnAddress {
     return usable.stream().min(better).orElseThrow().address();
   }
 
+  /// For a node whose main address is configured: that, or another at which it listens if the host
+  /// has lost that one.
+  InetAddress present(InetAddress main) {
+    boolean lost = !main.isLoopbackAddress() && host.linkOf(main).isEmpty();
+    return lost && !selection.selected().isEmpty() ? first() : main;
+  }
+
   /// For a joining node: its end of the connection to the cluster.
   ///
   /// @throws ConfigException when a node listens there only if told to

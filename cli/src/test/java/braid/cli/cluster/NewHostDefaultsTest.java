@@ -67,6 +67,26 @@ class NewHostDefaultsTest {
   }
 
   @Test
+  void withoutADefaultRouteTheBridgeOfTheAddressIsJoined() {
+    HostNetwork host =
+        new HostNetwork(
+            List.of(link(1, "mgmt0", ""), link(2, "vmbr0", "bridge")),
+            List.of(new IpAddress(2, ip("10.0.0.1"), 24)),
+            List.of(),
+            _ -> Optional.empty());
+    assertThat(NicSpec.option(DefaultNic.of(host, UPLINKS, ip("10.0.0.1")).option()).bridge())
+        .isEqualTo("vmbr0");
+  }
+
+  @Test
+  void aTokenUsesAnotherAddressOnlyIfTheHostHasLostItsMainOne() {
+    HostNetwork host = host("10.1.0.1", "10.0.0.7", 2);
+    assertThat(new OwnAddress(host, AUTO).present(ip("10.1.0.1"))).isEqualTo(ip("10.1.0.1"));
+    assertThat(new OwnAddress(host, AUTO).present(ip("10.0.0.1"))).isEqualTo(ip("10.0.0.7"));
+    assertThat(new OwnAddress(host, List.of()).present(ip("10.0.0.1"))).isEqualTo(ip("10.0.0.1"));
+  }
+
+  @Test
   void aPublicAddressIsTakenOnlyWhenNamed() {
     HostNetwork host = host("10.1.0.1", "203.0.113.7", 2);
     OwnAddress own = new OwnAddress(host, AUTO);
