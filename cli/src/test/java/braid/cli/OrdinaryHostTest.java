@@ -6,6 +6,7 @@ import braid.cli.RunningHost.Typed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -18,6 +19,10 @@ class OrdinaryHostTest {
   private static final String FILE = "/etc/braid/braid.yaml";
   private static final String NODE = "braid node --config " + FILE;
   private static final String READY = "node alpha: ready";
+  private static final Duration IDLE = Duration.ofSeconds(3);
+
+  /// Less than the smaller routing table of the router below has in /proc.
+  private static final long TABLE_BYTES = 5_000_000;
 
   private RunningHost host;
 
@@ -88,6 +93,24 @@ class OrdinaryHostTest {
   }
 
   @Test
+  void aNicMovesToTheInterfaceThatGetsItsName() throws Exception {
+    Files.writeString(
+        host.file(FILE), Files.readString(host.file(FILE)).replace("packet: auto", "packet: eth0"));
+    Typed node = host.type(NODE);
+    node.awaitText(READY);
+    startGuest();
+    guestReaches("10.0.0.9");
+
+    host.run(
+        "ip link set eth0 down && ip link set eth0 name old0 && ip link set eth1 down"
+            + " && ip link set eth1 name eth0 && ip link set eth0 up");
+    guestReaches("10.0.0.9");
+    node.interrupt();
+    assertThat(node.end()).isZero();
+    assertThat(node.text()).as("an orderly end is no failover").doesNotContain("(removed)");
+  }
+
+  @Test
   void theCheckRefusesATunnelAndAggregationOfTheHostsInterface() throws Exception {
     host.run("ip tuntap add vpn mode tun && ip link set vpn up && ip route add default dev vpn");
     assertThat(refusal()).contains("vpn, which is not an Ethernet interface");
@@ -100,11 +123,26 @@ class OrdinaryHostTest {
     assertThat(refusal()).contains("bond b aggregates nic a0", "10.0.0.3/24");
   }
 
+  /// The default route is IPv6's, which the kernel lists last.
   @Test
-  void aRoutersTableFitsIntoTheHeap() throws Exception {
+  void aClusteredNodeOnARouterStartsAndDoesNotReadTheTableWhenIdle() throws Exception {
     host.run(
-        "ip address add 10.0.0.3/24 dev eth0 && ip route add default via 10.0.0.9 && seq 0 399999 | awk"
-            + " '{print \"route add 11.\" int($1/65536) \".\" int($1/256)%256 \".\" $1%256 \" dev eth0\"}' | ip -batch -");
+        """
+        ip address add 10.0.0.3/24 dev eth0 && ip address add fd00::3/64 dev eth0 nodad \
+        && ip route add default via fd00::9 && seq 0 399999 | awk '{print "route add " \
+        ($1 % 8 ? "11." int($1/65536) "." int($1/256)%256 "." $1%256 \
+        : "fd11:" int($1/1000) ":" $1%1000 "::/48") " dev eth0"}' | ip -batch -""");
+    host.run("braid cluster init");
     assertThat(host.run("braid config check " + FILE)).contains("good");
+    Typed node = host.type(NODE);
+    node.awaitText(READY);
+    startGuest();
+    guestReaches("10.0.0.9");
+
+    String read = "awk '/^rchar/ {print $2}' /proc/$(pgrep -f 'Braid nod[e]' | tail -1)/io";
+    long before = Long.parseLong(host.run(read).strip());
+    Thread.sleep(IDLE);
+    assertThat(Long.parseLong(host.run(read).strip()) - before).isLessThan(TABLE_BYTES);
+    assertThat(node.text()).doesNotContain("OutOfMemoryError");
   }
 }

@@ -1,24 +1,25 @@
 package braid.daemon.guest;
 
+import braid.daemon.config.DefaultRoute;
 import braid.kernel.net.Link;
 import braid.ssi.guard.NodeAddresses;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
-/// Tells an [NodeAddresses] the MAC addresses of this host and of its IPv4 gateways.
+/// Tells an [NodeAddresses] the MAC addresses of this host and of its IPv4 default gateways.
 ///
 /// **Thread**: the control thread, except [#link].
 public final class HostMacs {
-  private static final Path ROUTES = Path.of("/proc/net/route");
   private static final Path NEIGHBOURS = Path.of("/proc/net/arp");
 
   /// ATF_COM: the entry has an address.
@@ -51,35 +52,30 @@ public final class HostMacs {
         links.values().stream()
             .filter(link -> !link.kind().equals("tun") || nics.contains(link.name()))
             .mapToLong(Link::mac);
-    registry.reserve(
-        LongStream.concat(interfaces, members), gateways(lines(ROUTES), lines(NEIGHBOURS)));
+    registry.reserve(LongStream.concat(interfaces, members), LongStream.of(gateways()));
   }
 
-  /// The lines below the heading; none on a kernel without IPv4.
-  private static List<String[]> lines(Path file) {
-    try {
-      return Files.readAllLines(file).stream().skip(1).map(line -> line.split("\\s+", -1)).toList();
-    } catch (IOException _) {
-      return List.of();
+  /// Each line of the file is: IP address, hardware type, flags, MAC address, mask, interface.
+  private static long[] gateways() {
+    Set<String> hops =
+        DefaultRoute.gateways().entrySet().stream()
+            .map(hop -> dotted(hop.getValue()) + "%" + hop.getKey())
+            .collect(Collectors.toSet());
+    try (Stream<String> lines = Files.lines(NEIGHBOURS)) {
+      return lines
+          .map(line -> line.split("\\s+", -1))
+          .filter(entry -> entry.length > 5 && hops.contains(entry[0] + "%" + entry[5]))
+          .filter(entry -> (Integer.decode(entry[2]) & COMPLETE) != 0)
+          .map(entry -> entry[3].replace(":", ""))
+          .filter(digits -> digits.length() == 12)
+          .mapToLong(HexFormat::fromHexDigitsToLong)
+          .toArray();
+    } catch (IOException | UncheckedIOException _) {
+      return new long[0]; // a kernel without IPv4
     }
   }
 
-  /// @param routes     interface, destination, gateway (hexadecimal, little-endian), ...
-  /// @param neighbours IP address, hardware type, flags, MAC address, mask, interface
-  private static LongStream gateways(List<String[]> routes, List<String[]> neighbours) {
-    Set<String> hops =
-        routes.stream()
-            .map(route -> dotted(Integer.parseUnsignedInt(route[2], 16)) + "%" + route[0])
-            .collect(Collectors.toSet());
-    return neighbours.stream()
-        .filter(entry -> entry.length > 5 && hops.contains(entry[0] + "%" + entry[5]))
-        .filter(entry -> (Integer.decode(entry[2]) & COMPLETE) != 0)
-        .map(entry -> entry[3].replace(":", ""))
-        .filter(digits -> digits.length() == 12)
-        .mapToLong(HexFormat::fromHexDigitsToLong);
-  }
-
   private static String dotted(int ip) {
-    return (ip & 0xff) + "." + (ip >>> 8 & 0xff) + "." + (ip >>> 16 & 0xff) + "." + (ip >>> 24);
+    return (ip >>> 24) + "." + (ip >>> 16 & 0xff) + "." + (ip >>> 8 & 0xff) + "." + (ip & 0xff);
   }
 }

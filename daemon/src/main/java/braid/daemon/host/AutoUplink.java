@@ -5,10 +5,8 @@ import braid.daemon.config.DefaultRoute;
 import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
 import braid.kernel.net.Link;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -21,9 +19,6 @@ import java.util.function.Predicate;
 ///
 /// **Thread**: one at a time.
 public final class AutoUplink {
-  /// Kinds of bridge ports that end at a physical NIC.
-  private static final Set<String> PHYSICAL = Set.of("", "bond", "team", "vlan", "dsa");
-
   private final Function<Predicate<String>, Optional<String>> defaultRoute;
   private String chosen = "";
 
@@ -95,19 +90,10 @@ public final class AutoUplink {
     return isBridge(link) ? lanPort(host, link).filter(Link::carrier).isPresent() : link.carrier();
   }
 
-  /// A physical port, one with carrier first. Without any, as in a container, the oldest port that
-  /// is not a TAP: those of other guests come later.
+  /// An uplink of the default route's bridge, one with carrier first.
   private static Optional<Link> lanPort(HostView host, Link bridge) {
-    List<Link> ports =
-        host.links().stream()
-            .filter(port -> port.master() == bridge.index() && !port.kind().equals("tun"))
-            .sorted(Comparator.comparingInt(Link::index))
-            .toList();
-    List<Link> physical = ports.stream().filter(port -> PHYSICAL.contains(port.kind())).toList();
-    return physical.stream()
-        .filter(Link::carrier)
-        .findFirst()
-        .or(() -> (physical.isEmpty() ? ports : physical).stream().findFirst());
+    List<Link> ports = Uplinks.of(bridge, host.links(), true);
+    return ports.stream().filter(Link::carrier).findFirst().or(() -> ports.stream().findFirst());
   }
 
   /// Why an interface cannot be chosen, empty when it can.

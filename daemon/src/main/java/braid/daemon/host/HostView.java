@@ -4,6 +4,7 @@ import braid.kernel.net.IpAddress;
 import braid.kernel.net.IpRoute;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
+import braid.kernel.net.RouteQueries;
 import braid.kernel.process.HeldName;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
 ///
 /// @param links     all interfaces
 /// @param addresses all IP addresses
-/// @param routes    all routes to other hosts
+/// @param routes    routes to other hosts, as far as they were asked for
 public record HostView(List<Link> links, List<IpAddress> addresses, List<IpRoute> routes) {
   private static final String PROCESS = "braid/";
 
@@ -26,11 +27,37 @@ public record HostView(List<Link> links, List<IpAddress> addresses, List<IpRoute
     routes = List.copyOf(routes);
   }
 
-  /// The present state.
+  /// The present state with all routes, which takes seconds on a router.
   static HostView now() {
     try (Netlink netlink = new Netlink()) {
       return new HostView(netlink.links(), netlink.addresses(), netlink.routes());
     }
+  }
+
+  /// The present interfaces and addresses; any thread.
+  ///
+  /// @throws braid.kernel.LinuxException when the kernel refuses
+  public static HostView withoutRoutes() {
+    try (Netlink netlink = new Netlink()) {
+      return new HostView(netlink.links(), netlink.addresses(), List.of());
+    }
+  }
+
+  /// With the present routes of an interface, and of the bridges that may have taken them over.
+  HostView withRoutesOf(int index) {
+    Link link = link(index).orElseThrow();
+    Stream<Integer> moved =
+        HostMark.of(link).stream()
+            .filter(mark -> mark.did() == HostMark.Did.HOST)
+            .map(HostMark::detail);
+    return new HostView(
+        links,
+        addresses,
+        Stream.concat(Stream.of(index, link.master()), moved)
+            .filter(each -> each != 0)
+            .distinct()
+            .flatMap(each -> RouteQueries.through(each).stream())
+            .toList());
   }
 
   /// The name that a process of ours holds while it lives.

@@ -19,7 +19,6 @@ import braid.kernel.vfio.PciFunction;
 import braid.pki.NodeIdentity;
 import braid.pki.PkiException;
 import braid.port.Failures;
-import braid.ssi.BondMode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -66,7 +65,9 @@ public final class Preflight {
   /// The running configuration; null when a node runs whose configuration is unknown.
   private final @Nullable NodeConfig running;
 
-  /// Read at its first use, since that takes long on a host with many routes.
+  /// Read at its first use.
+  private @Nullable HostView present;
+
   private @Nullable HostView view;
 
   private Preflight(NodeConfig next, @Nullable NodeConfig running, SourceLocations places) {
@@ -75,13 +76,29 @@ public final class Preflight {
     this.places = places;
   }
 
-  /// Without the leftovers of dead nodes, which are removed before anything else.
+  private HostView present() {
+    if (present == null) {
+      present = HostView.withoutRoutes();
+    }
+    return present;
+  }
+
+  /// Without routes.
   private HostView host() {
     if (view == null) {
-      HostView now = HostView.now();
-      view = now.without(Leftovers.find(now.links(), (_, mark) -> HostView.living(mark)));
+      view = cleaned(present());
     }
     return view;
+  }
+
+  /// With the routes that matter for taking this interface.
+  private HostView routed(Link link) {
+    return cleaned(present().withRoutesOf(link.index()));
+  }
+
+  /// Without the leftovers of dead nodes, which are removed before anything else.
+  private static HostView cleaned(HostView now) {
+    return now.without(Leftovers.find(now.links(), (_, mark) -> HostView.living(mark)));
   }
 
   /// Checks what is in `next` and not in `running`.
@@ -338,7 +355,7 @@ public final class Preflight {
     String reached =
         nic.auto()
             ? "default route"
-            : host().link(nic.interfaceName()).map(host()::reached).orElse("");
+            : host().link(nic.interfaceName()).map(link -> routed(link).reached(link)).orElse("");
     if (!reached.isEmpty()) {
       throw wrong(
           nic,
@@ -357,7 +374,7 @@ public final class Preflight {
       return Optional.empty();
     }
     return config.bonds().stream()
-        .filter(bond -> bond.settings().mode() == BondMode.LACP || bond.settings().balance().lag())
+        .filter(bond -> bond.settings().aggregated())
         .filter(
             bond -> bond.members().stream().anyMatch(one -> one.fitsOwn(config.node(), nic.name())))
         .findFirst();
@@ -442,7 +459,7 @@ public final class Preflight {
       for (String eth : function.interfaces()) {
         host()
             .link(eth)
-            .flatMap(link -> UplinkCheck.check(host(), nic, link, false))
+            .flatMap(link -> UplinkCheck.check(routed(link), nic, link, false))
             .ifPresent(
                 no -> {
                   throw wrong(
@@ -518,7 +535,9 @@ public final class Preflight {
         !users.isEmpty()
             || (running == null
                 && HostMark.of(there).stream().anyMatch(mark -> mark.node().equals(next.node())));
-    UplinkCheck.check(host(), first, there, ours)
+    // A packet socket takes nothing from the host.
+    HostView host = first.kind() == NicSpec.Kind.PACKET ? host() : routed(there);
+    UplinkCheck.check(host, first, there, ours)
         .ifPresent(
             objection -> {
               throw wrong(nic, what + objection.problem(), objection.remedy());
@@ -530,7 +549,7 @@ public final class Preflight {
     return HostMark.of(uplink).stream()
         .filter(mark -> mark.did() == HostMark.Did.HOST && mark.node().equals(next.node()))
         .flatMap(mark -> host().link(mark.detail()).stream())
-        .filter(bridge -> !host().reached(bridge).isEmpty())
+        .filter(bridge -> !routed(uplink).reached(bridge).isEmpty())
         .findFirst();
   }
 

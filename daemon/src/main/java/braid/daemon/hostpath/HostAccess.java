@@ -9,7 +9,6 @@ import braid.daemon.runtime.NodeThreads;
 import braid.kernel.LinuxException;
 import braid.kernel.net.IpAddress;
 import braid.kernel.net.Link;
-import braid.kernel.net.Netlink;
 import braid.kernel.net.PacketSocket;
 import braid.nic.HostInjector;
 import braid.port.Clock;
@@ -71,8 +70,10 @@ public final class HostAccess {
   ///
   /// @param wire the NIC's packet socket, null when it has none
   /// @param up   the NIC's link
+  /// @param host read after the last call
   /// @throws LinuxException when the kernel refuses the filter
-  public void update(NicSpec nic, NodeConfig config, @Nullable PacketSocket wire, boolean up) {
+  public void update(
+      NicSpec nic, NodeConfig config, @Nullable PacketSocket wire, boolean up, HostView host) {
     String shared = wire != null ? nic.interfaceName() : nic.auto() ? nic.bridge() : null;
     if (wire != socket) {
       close();
@@ -83,26 +84,23 @@ public final class HostAccess {
       close();
       return;
     }
-    try (Netlink netlink = new Netlink()) {
-      List<Link> links = netlink.links();
-      Link link =
-          links.stream().filter(one -> HostView.named(one, shared)).findFirst().orElse(null);
-      long mac = link == null ? 0 : link.mac();
-      boolean taken = threads.call(() -> hub.contains(mac));
-      if (mac != hostMac || taken != hostUnicast) {
-        filtered = null;
-      }
-      hostMac = mac;
-      hostUnicast = taken;
-      if (link == null || taken || !addressed(link, links, netlink.addresses())) {
-        share(Sharing.NONE, null);
-      } else {
-        boolean needed = wire != null && (nic.hostAccess() || config.fabricListen() != null);
-        HostInjector next = needed ? injectorFor(link, links) : null;
-        // A plain packet socket separates by itself.
-        boolean local = nic.hostAccess() || (wire != null && next == null);
-        share(new Sharing(mac, local, next == null ? null : next::inject), next);
-      }
+    List<Link> links = host.links();
+    Link link = links.stream().filter(one -> HostView.named(one, shared)).findFirst().orElse(null);
+    long mac = link == null ? 0 : link.mac();
+    boolean taken = threads.call(() -> hub.contains(mac));
+    if (mac != hostMac || taken != hostUnicast) {
+      filtered = null;
+    }
+    hostMac = mac;
+    hostUnicast = taken;
+    if (link == null || taken || !addressed(link, links, host.addresses())) {
+      share(Sharing.NONE, null);
+    } else {
+      boolean needed = wire != null && (nic.hostAccess() || config.fabricListen() != null);
+      HostInjector next = needed ? injectorFor(link, links) : null;
+      // A plain packet socket separates by itself.
+      boolean local = nic.hostAccess() || (wire != null && next == null);
+      share(new Sharing(mac, local, next == null ? null : next::inject), next);
     }
     sweep(up);
     filter();

@@ -1,7 +1,8 @@
 package braid.daemon.path;
 
+import braid.daemon.config.DefaultRoute;
+import braid.daemon.host.Uplinks;
 import braid.kernel.net.IpAddress;
-import braid.kernel.net.IpRoute;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 
 /// This host's interfaces and addresses at one moment. Immutable; any thread.
 ///
@@ -24,9 +24,6 @@ public record HostNetwork(
     List<IpAddress> addresses,
     List<Integer> defaultLinks,
     Function<InetAddress, Optional<InetAddress>> sourceFor) {
-  /// Bridge ports that container and VM managers make, apart from TAPs.
-  private static final Pattern GUEST_PORT = Pattern.compile("(veth|vnet|fwpr|fwln).*");
-
   /// Kinds of interfaces that send through one below them.
   private static final Set<String> STACKED = Set.of("vlan", "macvlan", "macvtap", "ipvlan");
 
@@ -44,18 +41,17 @@ public record HostNetwork(
   /// @throws braid.kernel.LinuxException when it refuses
   public static HostNetwork now() {
     try (Netlink netlink = new Netlink()) {
-      return new HostNetwork(
-          netlink.links(),
-          netlink.addresses(),
-          netlink.routes().stream()
-              .filter(route -> route.prefix() == 0)
-              .map(IpRoute::link)
-              .toList(),
-          HostNetwork::source);
+      List<Link> links = netlink.links();
+      List<Integer> defaults =
+          DefaultRoute.interfaceNames().stream()
+              .flatMap(name -> links.stream().filter(link -> link.name().equals(name)))
+              .map(Link::index)
+              .toList();
+      return new HostNetwork(links, netlink.addresses(), defaults, HostNetwork::source);
     }
   }
 
-  /// Whether the kernel still has these addresses. Cheaper than [#now], which reads every route.
+  /// Whether the kernel still has these addresses. Cheaper than [#now].
   boolean addressesUnchanged() {
     try (Netlink netlink = new Netlink()) {
       return netlink.addresses().equals(addresses);
@@ -132,10 +128,7 @@ public record HostNetwork(
 
   /// The ports of a bridge or bond that lead out of this host.
   List<Link> uplinks(Link master) {
-    return links.stream()
-        .filter(port -> port.master() == master.index() && !port.kind().equals("tun"))
-        .filter(port -> !GUEST_PORT.matcher(port.name()).matches())
-        .toList();
+    return Uplinks.of(master, links, defaultLinks.contains(master.index()));
   }
 
   /// The interface whose failure takes this one with it: what is below a VLAN, or the only uplink

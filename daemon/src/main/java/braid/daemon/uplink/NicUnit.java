@@ -5,6 +5,7 @@ import braid.daemon.config.ConfigException;
 import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.host.AutoUplink;
+import braid.daemon.host.HostView;
 import braid.daemon.host.Preflight;
 import braid.daemon.host.Speeds;
 import braid.daemon.hostpath.HostAccess;
@@ -532,24 +533,30 @@ public final class NicUnit {
     return bridges.stranded(spec);
   }
 
+  private void look() {
+    look(HostView.withoutRoutes());
+  }
+
   /// Retries what a loop prevented, and follows the host; periodically, and after a change.
-  public void look() {
+  ///
+  /// @param now the host's present interfaces and addresses
+  public void look(HostView now) {
     try {
       bridges.look(spec, mtu);
       if (!waiting) {
-        followHost();
+        followHost(now);
       }
     } catch (LinuxException | ConfigException e) {
       LOG.warn("{}: {}", this, e.getMessage());
     }
   }
 
-  private void followHost() {
+  private void followHost(HostView now) {
     PacketSocket socket =
         port instanceof KernelPort kernel && kernel.file() instanceof PacketSocket packets
             ? packets
             : null;
-    host.update(spec, config, socket, state.up());
+    host.update(spec, config, socket, state.up(), now);
   }
 
   /// Its guests' way to the host.

@@ -17,6 +17,7 @@ import braid.daemon.guest.GuestUnit;
 import braid.daemon.guest.HostMacs;
 import braid.daemon.guest.PairBalance;
 import braid.daemon.guest.VhostAttachment;
+import braid.daemon.host.HostView;
 import braid.daemon.host.Neighbours;
 import braid.daemon.runtime.CounterText;
 import braid.daemon.runtime.NodeThreads;
@@ -516,7 +517,8 @@ public final class Wiring {
   /// Interfaces may be missing or back.
   public void restore() {
     nics.values().forEach(NicUnit::restore);
-    nics.values().forEach(NicUnit::look);
+    HostView host = HostView.withoutRoutes();
+    nics.values().forEach(nic -> nic.look(host));
     bridges.addresses();
   }
 

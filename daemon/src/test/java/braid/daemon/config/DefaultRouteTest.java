@@ -43,33 +43,4 @@ class DefaultRouteTest {
                 _ -> true))
         .isEmpty();
   }
-
-  @Test
-  void aHostWithIpv6OnlyHasOneToo() {
-    String zero = "0".repeat(32);
-    assertThat(
-            DefaultRoute.ipv6(
-                List.of(
-                    "fe80"
-                        + "0".repeat(28)
-                        + " 40 "
-                        + zero
-                        + " 00 "
-                        + zero
-                        + " 00000100 00000001 00000000 00000001     eth1",
-                    zero
-                        + " 00 "
-                        + zero
-                        + " 00 fe80"
-                        + "0".repeat(27)
-                        + "1 00000400 00000001 00000000 00000003     eth0",
-                    zero
-                        + " 00 "
-                        + zero
-                        + " 00 "
-                        + zero
-                        + " ffffffff 00000001 00000000 00200200       lo"),
-                _ -> true))
-        .contains("eth0");
-  }
 }

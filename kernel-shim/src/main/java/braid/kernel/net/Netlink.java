@@ -17,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -31,7 +32,7 @@ public final class Netlink implements AutoCloseable {
 
   private static final int ANSWER_MILLISECONDS_MAX = 10_000;
   private static final int DUMPS_MAX = 20;
-  private static final List<Integer> FAMILIES = List.of(Sys.AF_INET(), Sys.AF_INET6());
+  static final List<Integer> FAMILIES = List.of(Sys.AF_INET(), Sys.AF_INET6());
 
   private final NetlinkSocket socket = new NetlinkSocket(0);
   private int sequence;
@@ -40,6 +41,13 @@ public final class Netlink implements AutoCloseable {
   ///
   /// @throws LinuxException when the kernel refuses
   public Netlink() {}
+
+  /// One for which the kernel filters a dump by the attributes of its request.
+  static Netlink filtering() {
+    Netlink netlink = new Netlink();
+    netlink.socket.checkStrictly();
+    return netlink;
+  }
 
   /// All interfaces.
   public List<Link> links() {
@@ -163,7 +171,8 @@ public final class Netlink implements AutoCloseable {
   }
 
   /// Routes through an interface, without those to this host itself. Routes that differ only in
-  /// their destination are equal, and listed once: a router has millions.
+  /// their destination are equal, and listed once. It reads the whole table, which takes seconds
+  /// on a router; a running node uses [RouteQueries].
   public List<IpRoute> routes() {
     List<IpRoute> all = new ArrayList<>();
     for (int family : FAMILIES) {
@@ -198,6 +207,7 @@ public final class Netlink implements AutoCloseable {
   private List<MemorySegment> dump(
       int type, long bodyBytes, String tried, Predicate<MemorySegment> wanted) {
     List<MemorySegment> told = new ArrayList<>();
+    Arena copies = Arena.ofAuto();
     for (int family : FAMILIES) {
       told.addAll(
           list(
@@ -206,14 +216,14 @@ public final class Netlink implements AutoCloseable {
               ArrayList<MemorySegment>::new,
               (bodies, body) -> {
                 if (wanted.test(body)) {
-                  bodies.add(Arena.ofAuto().allocate(body.byteSize(), 8).copyFrom(body));
+                  bodies.add(copies.allocate(body.byteSize(), 8).copyFrom(body));
                 }
               }));
     }
     return told;
   }
 
-  private static NetlinkMessage all(int type, long bodyBytes, int family) {
+  static NetlinkMessage all(int type, long bodyBytes, int family) {
     NetlinkMessage message = new NetlinkMessage(type, Sys.NLM_F_DUMP());
     // The family is the first byte of all of them.
     message.body(bodyBytes).set(ValueLayout.JAVA_BYTE, 0, (byte) family);
@@ -231,6 +241,12 @@ public final class Netlink implements AutoCloseable {
         return found;
       }
     }
+  }
+
+  /// Gives `each` the bodies of an answer, and stops at the end of the datagram that exceeds
+  /// `most`. After such a stop this socket takes no other dump.
+  void read(NetlinkMessage message, String tried, int most, Consumer<MemorySegment> each) {
+    request(message, tried, most, (_, body) -> each.accept(body));
   }
 
   /// Gives an interface an additional name (altname).
@@ -338,12 +354,16 @@ public final class Netlink implements AutoCloseable {
     request(message, tried, (_, _) -> {});
   }
 
+  private Answer request(NetlinkMessage message, String tried, NetlinkSocket.Receiver things) {
+    return request(message, tried, Integer.MAX_VALUE, things);
+  }
+
   private synchronized Answer request(
-      NetlinkMessage message, String tried, NetlinkSocket.Receiver things) {
+      NetlinkMessage message, String tried, int most, NetlinkSocket.Receiver things) {
     int mine = ++sequence;
     socket.send(message.finish(mine), tried);
     Answer answer = new Answer(mine, tried, things);
-    for (int i = 0; i < DATAGRAMS_MAX && !answer.complete; i++) {
+    for (int i = 0; i < DATAGRAMS_MAX && !answer.complete && answer.count <= most; i++) {
       if (!Poll.readable(socket.fd(), ANSWER_MILLISECONDS_MAX)) {
         throw new LinuxException("recv", Sys.ETIMEDOUT(), tried);
       }
@@ -363,6 +383,7 @@ public final class Netlink implements AutoCloseable {
     private final NetlinkSocket.Receiver things;
     private boolean complete;
     private boolean interrupted;
+    private int count;
     private int error;
     private String words = "";
 
@@ -391,6 +412,7 @@ public final class Netlink implements AutoCloseable {
           words = said.isEmpty() ? "" : " (kernel: " + said + ")";
         }
       } else {
+        count++;
         things.message(header, body);
       }
     }

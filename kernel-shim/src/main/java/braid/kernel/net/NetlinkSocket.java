@@ -26,6 +26,9 @@ final class NetlinkSocket implements AutoCloseable {
   /// The kernel never puts more than 32 KiB into one datagram.
   private static final int BUFFER_BYTES = 64 * 1024;
 
+  /// `NETLINK_GET_STRICT_CHK` of linux/netlink.h.
+  private static final int GET_STRICT_CHECK = 12;
+
   private final Fd fd;
   private final MemorySegment buffer = Arena.ofAuto().allocate(BUFFER_BYTES, 8);
 
@@ -48,18 +51,26 @@ final class NetlinkSocket implements AutoCloseable {
       sockaddr_nl.nl_groups(address, groups);
       Linux.check(
           LinuxSocket.bind(fd, address.address(), (int) sockaddr_nl.sizeof()), "bind", tried);
-      MemorySegment one = arena.allocateFrom(ValueLayout.JAVA_INT, 1);
       // Answers without an echo of the request, and with the kernel's own error texts.
       for (int option : new int[] {Sys.NETLINK_CAP_ACK(), Sys.NETLINK_EXT_ACK()}) {
-        Linux.check(
-            LinuxSocket.setsockopt(fd, Sys.SOL_NETLINK(), option, one.address(), Integer.BYTES),
-            "setsockopt",
-            tried);
+        Linux.check(enable(option), "setsockopt", tried);
       }
     } catch (RuntimeException e) {
       fd.close();
       throw e;
     }
+  }
+
+  private long enable(int option) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment one = arena.allocateFrom(ValueLayout.JAVA_INT, 1);
+      return LinuxSocket.setsockopt(fd, Sys.SOL_NETLINK(), option, one.address(), Integer.BYTES);
+    }
+  }
+
+  /// Lets the kernel filter dumps. One that cannot (before Linux 4.20) sends everything.
+  void checkStrictly() {
+    long _ = enable(GET_STRICT_CHECK);
   }
 
   Fd fd() {
