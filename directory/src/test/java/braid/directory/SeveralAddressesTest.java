@@ -104,6 +104,20 @@ class SeveralAddressesTest {
   }
 
   @Test
+  void aNodeOfATriangleThatStartsWithOneCableJoinsThroughItsNeighbour() {
+    open("a", "127.0.9.1", "127.0.9.1", new Host("127.0.1.1", "127.0.2.1"));
+    open("b", "127.0.9.2", "127.0.1.1", new Host("127.0.1.2", "127.0.3.2"));
+    open("c", "127.0.9.3", "127.0.2.1", new Host("127.0.2.3", "127.0.3.3"));
+    awaitAllNics();
+    nodes.remove("c").close();
+
+    open("c", "127.0.9.3", "127.0.9.1", new Host("127.0.3.3"));
+
+    awaitAllNics();
+    assertThat(nodes.get("c").claim(0x020000000001L).join().node()).isEqualTo("c");
+  }
+
+  @Test
   void aNodeWithOneAddressWorksBesideNodesWithSeveral() {
     open("a", "127.0.1.1", "127.0.1.1", new Host("127.0.1.1", "127.0.2.1"));
     open("b", "127.0.1.2", "127.0.1.1", null);
@@ -128,6 +142,18 @@ class SeveralAddressesTest {
 
     nodes.remove("b").close();
     open("b", "127.0.1.2", "127.0.1.1", new Host("127.0.2.2"));
+
+    awaitAllNics();
+  }
+
+  @Test
+  void theOnlyVoterIsFoundAfterItHasRestartedWithAnotherAddress() {
+    open("a", "127.0.1.1", "127.0.1.1", new Host("127.0.1.1"));
+    open("b", "127.0.1.2", "127.0.1.1", new Host("127.0.1.2"));
+    awaitAllNics();
+    nodes.remove("a").close();
+
+    open("a", "127.0.1.1", "127.0.1.1", new Host("127.0.1.7"));
 
     awaitAllNics();
   }

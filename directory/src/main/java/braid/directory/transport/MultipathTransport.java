@@ -12,6 +12,8 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +47,8 @@ import org.jspecify.annotations.Nullable;
 /// well before JGroups would suspect the node; JGroups repeats what was lost. A node that hangs or
 /// is gone completes no handshake, and is left to JGroups' failure detection.
 ///
+/// **No path.** Messages go through a third node meanwhile ([MessageRelay]).
+///
 /// A keepalive is a message that begins with `ff ff`, which is no version of JGroups. The sender's
 /// line of the [AddressBook] follows when its addresses have changed.
 ///
@@ -54,6 +58,11 @@ public final class MultipathTransport extends TCP {
   private static final long KEEPALIVE_NANOS = 2 * TICK_NANOS;
   private static final long SILENCE_NANOS = 6 * TICK_NANOS;
   private static final long REPLACING_NANOS = 20 * TICK_NANOS;
+  private static final long ANNOUNCE_NANOS = 30 * TICK_NANOS;
+
+  /// How many nodes [#findNeighbours] dials at a time.
+  private static final int NEIGHBOURS_TRIED = 3;
+
   private static final byte MARK = (byte) 0xff;
   private static final int MARK_BYTES = 2;
 
@@ -81,6 +90,7 @@ public final class MultipathTransport extends TCP {
   private final AddressBook book;
   private final PathHandshake handshake;
   private final PathListener listener;
+  private final MessageRelay relay = new MessageRelay(new Neighbours());
 
   /// The connections that JGroups has, to nodes that told their addresses.
   private final Set<PathSocket> watched = ConcurrentHashMap.newKeySet();
@@ -98,6 +108,8 @@ public final class MultipathTransport extends TCP {
 
   private @Nullable Future<?> ticks;
   private volatile long tickedAt = Clock.SYSTEM.nanos();
+  private long redialAt = tickedAt;
+  private long announceAt = tickedAt;
 
   /// A transport that does not listen yet.
   public MultipathTransport(Settings settings) throws IOException {
@@ -148,10 +160,38 @@ public final class MultipathTransport extends TCP {
       return;
     }
     Address to = identities.getOrDefault(dest, dest);
-    if (!to.equals(srv.localAddress()) && !srv.connectionEstablishedTo(to)) {
-      to = connect(dest, null).orElseThrow(() -> new ConnectException("no path to " + dest));
+    boolean connected = to.equals(srv.localAddress()) || srv.connectionEstablishedTo(to);
+    if (connected && !hasSilentConnectionTo(to)) {
+      super.send(to, data, offset, length);
+      return;
     }
-    super.send(to, data, offset, length);
+    Address node = identityAt(to);
+    if (relay.sendByRoute(node, data, offset, length)) {
+      return;
+    }
+    Optional<Address> direct = connected ? Optional.of(to) : connect(dest, null);
+    if ((connected || direct.isEmpty()) && !relay.sendByAny(node, data, offset, length)) {
+      findNeighbours(node);
+    }
+    Address peer = direct.orElseThrow(() -> new ConnectException("no path to " + dest));
+    super.send(peer, data, offset, length);
+  }
+
+  private Address identityAt(Address dest) {
+    return book.find(socketAddress(dest))
+        .<Address>map(entry -> new IpAddress(entry.identity()))
+        .orElse(dest);
+  }
+
+  /// Dials a few known nodes. JGroups looks for the voters only, who may be out of reach.
+  private void findNeighbours(Address except) {
+    List<Entry> known = new ArrayList<>(book.newest(Integer.MAX_VALUE));
+    Collections.shuffle(known);
+    known.stream()
+        .<Address>map(entry -> new IpAddress(entry.identity()))
+        .filter(node -> !node.equals(except))
+        .limit(NEIGHBOURS_TRIED)
+        .forEach(this::connectLater);
   }
 
   /// A node may be configured to look for this one at any of its addresses.
@@ -182,6 +222,12 @@ public final class MultipathTransport extends TCP {
       mine.complete(connected);
     }
     return connected;
+  }
+
+  private void connectLater(Address node) {
+    if (!dialing.containsKey(node) && !srv.connectionEstablishedTo(node)) {
+      Thread _ = Threads.task("braid-directory-dial", () -> connect(node, null));
+    }
   }
 
   private static InetSocketAddress socketAddress(Address address) {
@@ -310,6 +356,21 @@ public final class MultipathTransport extends TCP {
     return now - socket.readAt >= SILENCE_NANOS;
   }
 
+  /// Only then are keepalives sent, so that silence is a fault.
+  private boolean hasChoice(PathSocket socket) {
+    Entry peer = socket.peer;
+    return listener.addresses().size() > 1 || (peer != null && peer.addresses().size() > 1);
+  }
+
+  private boolean hasFailed(PathSocket socket, long now) {
+    return isSilent(socket, now) && hasChoice(socket);
+  }
+
+  private boolean hasSilentConnectionTo(Address node) {
+    long now = Clock.SYSTEM.nanos();
+    return watched.stream().anyMatch(each -> hasFailed(each, now) && identity(each).equals(node));
+  }
+
   private void retire(PathSocket socket) {
     if (watched.remove(socket) && !socket.isClosed()) {
       replacing.put(identity(socket), Clock.SYSTEM.nanos());
@@ -325,7 +386,8 @@ public final class MultipathTransport extends TCP {
 
   @Override
   public void connectionClosed(Connection connection) {
-    if (!replacing.containsKey(connection.peerAddress())) {
+    Address node = connection.peerAddress();
+    if (!replacing.containsKey(node) && !relay.relayed().contains(node)) {
       super.connectionClosed(connection);
     }
   }
@@ -338,9 +400,18 @@ public final class MultipathTransport extends TCP {
     Entry own = own();
     watched.removeIf(PathSocket::isClosed);
     replacing.values().removeIf(since -> now - since > REPLACING_NANOS);
+    if (now - announceAt >= 0 && !own.addresses().contains(own.identity().getAddress())) {
+      // The others may know no address that this host still has.
+      announceAt = now + ANNOUNCE_NANOS;
+      findNeighbours(new IpAddress(own.identity()));
+    }
+    Set<Address> relayed = relay.relayed();
+    if (now - redialAt >= 0) {
+      redialAt = now + SILENCE_NANOS;
+      relayed.forEach(this::connectLater);
+    }
     for (PathSocket socket : watched) {
-      Entry peer = socket.peer;
-      boolean choice = own.addresses().size() > 1 || (peer != null && peer.addresses().size() > 1);
+      boolean choice = hasChoice(socket);
       boolean news = !own.equals(socket.told);
       if ((news || (choice && now - socket.writtenAt >= KEEPALIVE_NANOS))
           && socket.writing.compareAndSet(false, true)) {
@@ -374,6 +445,9 @@ public final class MultipathTransport extends TCP {
   public void receive(Address sender, DataInput in, int length) throws Exception {
     byte[] message = new byte[length]; // limited by max_length
     in.readFully(message);
+    if (relay.receive(sender, message)) {
+      return;
+    }
     if (length < MARK_BYTES || message[0] != MARK || message[1] != MARK) {
       receive(sender, message, 0, length);
     } else if (length > MARK_BYTES) {
@@ -389,6 +463,32 @@ public final class MultipathTransport extends TCP {
           book.learn(entry, List.of());
         }
       }
+    }
+  }
+
+  private final class Neighbours implements MessageRelay.Neighbours {
+    @Override
+    public List<Address> all() {
+      long now = Clock.SYSTEM.nanos();
+      return watched.stream()
+          .filter(socket -> !socket.isClosed() && !hasFailed(socket, now))
+          .map(MultipathTransport::identity)
+          .distinct()
+          .toList();
+    }
+
+    @Override
+    public void send(Address neighbour, byte[] message) {
+      try {
+        srv.send(neighbour, message, 0, message.length);
+      } catch (Exception e) {
+        log.debug("%s: nothing relayed to %s: %s", local_addr, neighbour, e);
+      }
+    }
+
+    @Override
+    public void deliver(Address sender, byte[] message, int offset) {
+      receive(sender, message, offset, message.length - offset);
     }
   }
 

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Two channels with two networks on loopback, `127.0.1.x` and `127.0.2.x`, of which the first can
+/// Channels with two networks on loopback, `127.0.1.x` and `127.0.2.x`, of which the first can
 /// fail.
 class MultipathTransportTest {
   private static final Duration LONG = Duration.ofSeconds(60);
@@ -56,23 +56,34 @@ class MultipathTransportTest {
   private final List<Object> suspected = new CopyOnWriteArrayList<>();
   private volatile boolean silent;
   private volatile boolean narrow;
+
+  /// Hosts 1 and 3 have no path to each other.
+  private volatile boolean apart;
+
   private Identity authority;
   private int port;
 
   /// On the first network it passes nothing while that is silent, and nothing
   /// from the first long write on while it is narrow.
   private final class FaultySocket extends Socket {
+    private final int host;
     private volatile boolean first;
+    private volatile boolean across;
     private volatile boolean stuck;
 
+    FaultySocket(int host) {
+      this.host = host;
+    }
+
     private boolean dead() {
-      return first && (silent || stuck);
+      return (first && (silent || stuck)) || (across && apart);
     }
 
     @Override
     public void connect(SocketAddress to, int timeout) throws IOException {
       InetAddress address = ((InetSocketAddress) to).getAddress();
       first = address.getAddress()[2] == 1;
+      across = Math.abs(address.getAddress()[3] - host) == 2;
       bind(new InetSocketAddress(address, 0));
       super.connect(to, timeout);
     }
@@ -146,7 +157,7 @@ class MultipathTransportTest {
                 _ -> true,
                 () -> tls,
                 folder.resolve(node + ".addresses"),
-                FaultySocket::new));
+                () -> new FaultySocket(host)));
     transport.setBindAddress(addresses.getFirst()).setBindPort(port).setPortRange(0);
     transport.enableSuspectEvents(true);
     TCPPING search = new TCPPING();
@@ -186,6 +197,28 @@ class MultipathTransportTest {
     await().atMost(LONG).until(() -> received.size() == 20);
     assertThat(received).isEqualTo(IntStream.range(0, 20).boxed().toList());
     assertThat(suspected).as("a connection that is replaced is no sign of a death").isEmpty();
+  }
+
+  @Test
+  void twoNodesWithoutAPathTalkThroughAThirdUntilTheyHaveOneAgain() throws Exception {
+    JChannel a = open("a", 1);
+    JChannel b = open("b", 2);
+    JChannel c = open("c", 3);
+
+    apart = true;
+    for (int i = 0; i < 10; i++) {
+      a.send(c.getAddress(), i);
+    }
+    await().atMost(LONG).until(() -> received.size() == 10);
+    c.send(a.getAddress(), 10);
+    await().atMost(LONG).until(() -> received.size() == 11);
+    assertThat(suspected).isEmpty();
+
+    apart = false;
+    b.close();
+    a.send(c.getAddress(), 11);
+    await().atMost(LONG).until(() -> received.size() == 12);
+    assertThat(received).isEqualTo(IntStream.range(0, 12).boxed().toList());
   }
 
   @Test
