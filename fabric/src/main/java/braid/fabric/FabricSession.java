@@ -276,7 +276,7 @@ final class FabricSession {
         begin(standby);
       }
     } else if (state == SessionState.UP) {
-      if (among.suspects(now)) {
+      if (among.check(now)) {
         outbox.ping();
         flush();
       }
@@ -347,10 +347,11 @@ final class FabricSession {
     // Before the look at the ring: all bytes were published before the end.
     CloseReason reason = from.ending();
     int incomplete = records.rest();
-    if (records.look() > incomplete) {
+    int arrived = records.look() - incomplete;
+    if (arrived > 0) {
       liveness.heard(now);
       if (paths != null) {
-        paths.heard();
+        paths.heard(arrived);
       }
     }
     for (int type = records.next(); type != RecordReader.NONE; type = records.next()) {
@@ -393,6 +394,9 @@ final class FabricSession {
         if (!transmitter.answered(ring.getInt(body), ring.getInt(body + 4), bytes)) {
           return "an acknowledgement of frames that were not sent";
         }
+        if (paths != null) {
+          paths.confirmed();
+        }
       }
       case Records.STATUS -> {
         int speed = ring.getInt(body + 4);
@@ -403,6 +407,7 @@ final class FabricSession {
       case Records.PONG -> {
         outbox.answered(ring.getLong(body), clock.nanos());
         if (paths != null) {
+          paths.confirmed();
           paths.measured(outbox.roundTrip());
         }
       }

@@ -20,6 +20,11 @@ import org.jspecify.annotations.Nullable;
 /// the fault is the path's, and the session moves. A peer may lose its processor between two
 /// connections, but it serves both before it answers one again. A needless move loses no frame.
 ///
+/// **A path that is cut outwards only** still brings bytes. So when the peer has confirmed nothing
+/// for [#CONFIRM_NANOS], it is pinged, and a missing answer is a suspicion that only a confirmation
+/// ends. Bulk data counts as one: the answer may be queued behind it, and it stops by itself when
+/// our acknowledgements are lost.
+///
 /// **Thread**: the worker's. **Never**: allocation in a turn in which nothing changes.
 final class PathSet {
   /// A little more than the interval of continuity checks, which then need no extra probes.
@@ -27,6 +32,12 @@ final class PathSet {
 
   /// How much later than a standby the active path may answer.
   private static final long MARGIN_NANOS = 3_000_000;
+
+  /// Continuity checks are not acknowledged, so this sets the rate of pings beside them.
+  private static final long CONFIRM_NANOS = 20_000_000;
+
+  /// So many bytes from the peer are bulk data.
+  private static final int BULK_BYTES = 16 << 10;
 
   private static final long NONE = Long.MAX_VALUE;
 
@@ -56,6 +67,15 @@ final class PathSet {
 
   /// A standby has answered since then, and was asked again.
   private boolean askedAgain;
+
+  /// When we first sent something after the last confirmation.
+  private long unconfirmedAt = NONE;
+
+  /// When we pinged to get a confirmation.
+  private long pingedAt = NONE;
+
+  /// Bytes that came since the last confirmation.
+  private int heardBytes;
 
   /// Begins with the address of `remote` as the only path.
   PathSet(RemoteNic remote, SessionContext context, PathDialer dialer) {
@@ -180,7 +200,7 @@ final class PathSet {
 
   /// @param up the session is established
   long deadline(boolean up) {
-    long at = up ? Math.min(suspectAt(), moveAt()) : NONE;
+    long at = up ? Math.min(pingAt(), Math.min(suspectAt(), moveAt())) : NONE;
     for (int i = 0; i < paths.size(); i++) {
       if (wanted(i)) {
         at = Math.min(at, paths.get(i).deadline(active != null));
@@ -211,7 +231,7 @@ final class PathSet {
 
   private @Nullable Connection activate(PathState path, long now) {
     active = path;
-    heard();
+    confirmed();
     return path.take(now);
   }
 
@@ -223,10 +243,25 @@ final class PathSet {
   }
 
   /// Bytes came on the active path.
-  void heard() {
+  void heard(int bytes) {
+    sentAt = NONE;
+    heardBytes += bytes;
+    if (heardBytes >= BULK_BYTES) {
+      confirmed();
+    } else if (pingedAt == NONE || suspectedAt < pingedAt + SUSPECT_NANOS) {
+      suspectedAt = NONE;
+      askedAgain = false;
+    }
+  }
+
+  /// The peer has answered on the active path, so that works in both directions.
+  void confirmed() {
     sentAt = NONE;
     suspectedAt = NONE;
     askedAgain = false;
+    unconfirmedAt = NONE;
+    pingedAt = NONE;
+    heardBytes = 0;
   }
 
   /// A ping on the active path took so long there and back.
@@ -239,22 +274,34 @@ final class PathSet {
   /// Bytes were sent on the active path.
   void sent(long now) {
     sentAt = Math.min(sentAt, now);
+    unconfirmedAt = Math.min(unconfirmedAt, now);
+  }
+
+  private long pingAt() {
+    boolean due = unconfirmedAt != NONE && pingedAt == NONE && ready();
+    return due ? unconfirmedAt + CONFIRM_NANOS : NONE;
   }
 
   private long suspectAt() {
-    return sentAt == NONE || suspectedAt != NONE || !ready() ? NONE : sentAt + SUSPECT_NANOS;
+    long since = Math.min(sentAt, pingedAt);
+    return since == NONE || suspectedAt != NONE || !ready() ? NONE : since + SUSPECT_NANOS;
   }
 
-  /// Probes all standbys when the active path has become suspect, and again after the first answer.
+  /// Asks for a confirmation when that is due. Probes all standbys when the active path has become
+  /// suspect, and again after the first answer.
   ///
   /// @return true when the session is to ping on the active path now
-  boolean suspects(long now) {
+  boolean check(long now) {
     if (suspectedAt != NONE && !askedAgain && ready()) {
       askedAgain = true;
       probeAll(now);
     }
+    boolean pings = now >= pingAt();
+    if (pings) {
+      pingedAt = now;
+    }
     if (now < suspectAt()) {
-      return false;
+      return pings;
     }
     suspectedAt = now;
     probeAll(now);
@@ -305,7 +352,7 @@ final class PathSet {
     PathState from = active;
     active = null;
     shared = false;
-    heard();
+    confirmed();
     if (from != null) {
       from.lost(why, now);
       forgetIfWithdrawn(from);

@@ -34,6 +34,9 @@ class PathsTest {
   /// Paths whose connections stall after a few thousand bytes towards the dialling end.
   private final Set<FabricPath> narrow = new HashSet<>();
 
+  /// Paths that pass nothing away from the dialling end.
+  private final Set<FabricPath> inwardOnly = new HashSet<>();
+
   private final List<Integer> back = new ArrayList<>();
   private final FabricPort port =
       FabricPort.multipath(
@@ -86,7 +89,9 @@ class PathsTest {
         (wire, path) -> {
           if (!silent.contains(path)) {
             // In pieces, so that a path falls silent in the middle of a record.
-            wire.move(4000, narrow.contains(path) && wire.toNear > 0 ? 0 : 4000);
+            wire.move(
+                inwardOnly.contains(path) ? 0 : 4000,
+                narrow.contains(path) && wire.toNear > 0 ? 0 : 4000);
           }
         });
     wasDown |= !port.link().up() || (!lab.opened.isEmpty() && !lab.b().link().up());
@@ -144,6 +149,21 @@ class PathsTest {
     assertThat(wasDown).isFalse();
     assertThat(lab.kinds()).containsOnly(FabricEvent.Kind.CONNECTED);
     assertThat(lab.events).extracting(FabricEvent::address).contains(LAN.address());
+  }
+
+  @Test
+  void aPathThatIsCutOutwardsIsLeftThoughThePeerIsStillHeard() {
+    start(BACK, LAN);
+    pass(20, true);
+    inwardOnly.add(BACK);
+    for (int i = 0; i < 10; i++) {
+      lab.send(port, lab.frame(sentThere++, 100));
+      lab.send(lab.b(), lab.frame(sentBack++, 100));
+      pass(5, false);
+    }
+    assertThat(uses()).containsExactly(FAILED, ACTIVE);
+    assertAllFramesArrivedOnceAndInOrder();
+    assertThat(wasDown).isFalse();
   }
 
   @Test

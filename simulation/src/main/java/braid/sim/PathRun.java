@@ -10,8 +10,7 @@ import java.util.random.RandomGenerator;
 
 /// The cluster of [Simulation] with three networks between its nodes, of which two fail one after
 /// the other: cut both ways or one way, or with their connections reset. Rules:
-/// - each session is on a network that works within [#MOVE_MAX] of a fault, or, if only its
-///   outward direction is cut, soon after the far end has given the connection up;
+/// - each session is on a network that works within [#MOVE_MAX] of a fault;
 /// - no frame of a guest is dropped, and each leaves a NIC ([FrameLedger]);
 /// - after the repair every path is connected again, and at the end every buffer is back.
 final class PathRun {
@@ -70,8 +69,8 @@ final class PathRun {
     List<Integer> order = new ArrayList<>(List.of(0, 1, 2));
     Collections.shuffle(order, random);
     for (int network : order.subList(1, NETWORKS)) {
-      long limit = fail(network);
-      await("sessions on a network that works", limit, this::moved);
+      fail(network);
+      await("sessions on a network that works", MOVE_MAX, this::moved);
       pass(random.nextLong(2 * SETTLE));
     }
     repairs.forEach(Runnable::run);
@@ -85,8 +84,7 @@ final class PathRun {
     world.close();
   }
 
-  /// @return how long the sessions may take to leave it, nanoseconds
-  private long fail(int index) {
+  private void fail(int index) {
     Network network = world.networks().get(index);
     Fault fault = List.of(Fault.CUT, Fault.HALF_CUT, Fault.RESET).get(random.nextInt(3));
     boolean outwards = random.nextBoolean();
@@ -108,9 +106,6 @@ final class PathRun {
       cut.add(index);
     }
     pass(MS); // until the workers have seen a reset
-    // The end that dials still hears the other one, which has to give the connection up first.
-    boolean unheard = fault == Fault.HALF_CUT && outwards;
-    return unheard ? world.plan().timing().hung() + 2 * MOVE_MAX : MOVE_MAX;
   }
 
   private void cut(Network network, String from, String to) {
