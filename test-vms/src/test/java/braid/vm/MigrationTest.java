@@ -30,7 +30,10 @@ class MigrationTest {
     FaultAssertions.assertTrafficRecovers(result.path("faults"));
     for (JsonNode move : result.path("faults")) {
       assertThat(move.path("sent").longValue()).isPositive();
-      assertThat(move.path("lost").longValue()).isLessThan(move.path("sent").longValue() / 2);
+      // What the LAN sends to a paused guest is lost, so that count only tells the machine's speed.
+      assertThat(move.required("guest_to_lan").required("lost").longValue())
+          .as("lost from the guest in %s", move)
+          .isZero();
     }
   }
 
