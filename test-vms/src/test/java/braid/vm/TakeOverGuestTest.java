@@ -120,12 +120,21 @@ class TakeOverGuestTest {
         end.out() - begin.out());
     assertThat(end.out()).isGreaterThan(begin.out());
     assertThat(reports.peer().lostWithin(begin.out(), end.out())).as("from the guest").isZero();
-    assertThat(reports.guest().lostWithin(begin.in(), end.in())).as("to the guest").isZero();
+    assertThat(reports.guest().lostWithin(begin.in(), end.in()))
+        .as("to the guest, which may have dropped some itself if it was starved")
+        .isLessThanOrEqualTo(socketOverflows(vm));
     assertThat(reports.peer().duplicated() + reports.guest().duplicated()).isZero();
     assertThat(vm.check("cat /sys/class/net/eth0/carrier_changes")).isEqualTo(changes);
     vm.close();
     node.signal("TERM");
     assertThat(node.awaitExit(WAIT)).isZero();
     assertThat(host.ip("link")).doesNotContain("brd-a0", "br0");
+  }
+
+  /// Datagrams that reached the guest's kernel and found their socket full.
+  private static long socketOverflows(Guest vm) {
+    List<List<String>> rows =
+        vm.check("grep '^Udp:' /proc/net/snmp").lines().map(l -> List.of(l.split("\\s+"))).toList();
+    return Long.parseLong(rows.get(1).get(rows.get(0).indexOf("RcvbufErrors")));
   }
 }
