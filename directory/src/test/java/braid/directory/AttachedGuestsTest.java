@@ -46,6 +46,8 @@ class AttachedGuestsTest {
       back.attached(Set.of());
 
       assertThat(claim(a)).isEqualTo("granted");
+      // As a node does each second. Its token then outranks the one in b's older copy of the log.
+      a.attached(Set.of(MAC));
       assertThat(claim(back)).isEqualTo(Reason.HELD.name());
       assertThat(a.rejectedMessages() + back.rejectedMessages()).isZero();
     }
