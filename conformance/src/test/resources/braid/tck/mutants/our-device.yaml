@@ -31,7 +31,7 @@ mutants:
   - {in: ReceiveFilter, change: [["open = in(PROMISCUOUS);", "open = true;"]], breaks: [5.1.6.5.1.1-2, 5.1.6.5.2.1-4]}
   - {in: ReceiveFilter, change: [["return in(NO_BROADCAST) ? broadcast : null;", "return null;"]], breaks: [5.1.6.5.1.1-8]}
   - {in: ReceiveFilter, change: [["in(NO_MULTICAST) || !(all || has(to))", "!(all || has(to))"]], breaks: [5.1.6.5.1.1-6]}
-  - {in: ReceiveFilter, change: [["id != 0 && (vlans", "id > 4095 && (vlans"]], breaks: [5.1.6.5.3.1-3]}
+  - {in: ReceiveFilter, change: [["id > 0 && (vlans", "id > 4095 && (vlans"]], breaks: [5.1.6.5.3.1-3]}
   - {in: ControlCommands, change: [["static final byte ERR = 1;", "static final byte ERR = 0;"]], breaks: [5.1.6.5-2]}
   - {in: EventFdNotifier, change: [["Fd to = fd;", "Fd to = Math.random() < 0.9 ? null : fd;"]], breaks: [2.7.7.2-3]}
   - {package: braid.host.memory, in: DirtyLog, change: [["1L << page);", "1L << page + 1);"]], breaks: [Migration-1]}
