@@ -16,11 +16,16 @@ import tools.jackson.databind.node.ObjectNode;
 class FailoverTest {
   private static final int TCP_MEGABYTES = 10;
 
+  // On a busy host the emulated guest moves a fifth of the demo's traffic and drops the rest, the
+  // answers to its probes included. The test must not depend on its speed.
+  private static final int RATE = 150;
+  private static final List<String> PROBES = List.of("--arp-interval", "50");
+
   @Test
   void ssi0OutlivesACableANodeProcessAndASilentPathAndGoesBackAfterEach() {
     ObjectNode result =
-        new FailoverDemo(System.out, TCP_MEGABYTES)
-            .run(Path.of("target", "logs", "failover"), 1, List.of());
+        new FailoverDemo(System.out, TCP_MEGABYTES, RATE)
+            .run(Path.of("target", "logs", "failover"), 1, PROBES);
 
     assertThat(result.path("tcp").path("sha256_equal").booleanValue(false)).isTrue();
     assertThat(result.path("tcp").path("bytes").longValue(0))

@@ -62,6 +62,7 @@ public final class FailoverDemo {
 
   private final PrintStream out;
   private final long tcpBytes;
+  private final int rate;
   private final Timeline timeline;
   private final List<FaultWindow> windows = new ArrayList<>();
   private int changes;
@@ -72,6 +73,14 @@ public final class FailoverDemo {
   ///
   /// @param tcpMegabytes least that each TCP stream carries, in millions of bytes
   public FailoverDemo(PrintStream out, int tcpMegabytes) {
+    this(out, tcpMegabytes, GuestTraffic.FULL_RATE);
+  }
+
+  /// The same with less traffic.
+  ///
+  /// @param rate UDP packets a second and kB/s of TCP, each way; 1 to 1000
+  public FailoverDemo(PrintStream out, int tcpMegabytes, int rate) {
+    this.rate = rate;
     this.out = out;
     this.timeline = new Timeline(out);
     this.tcpBytes = tcpMegabytes * 1_000_000L;
@@ -88,11 +97,12 @@ public final class FailoverDemo {
       say("start", "two nodes, a LAN with a peer, a virtual machine (QEMU without KVM: a minute)");
       FailoverRig rig = FailoverRig.start(testbed, guestOptions);
       say("guest", "ssi0 is up at " + Scene.GUEST + ", load average " + Environment.load());
-      GuestTraffic traffic = new GuestTraffic(testbed, "", rig.vm(), rig.scene().lan().namespace());
+      GuestTraffic traffic =
+          new GuestTraffic(testbed, "", rig.vm(), rig.scene().lan().namespace(), rate);
       say(
           "traffic",
-          "UDP 1000 packets/s each way, TCP 1 MB/s each way; one round of each fault warms up the"
-              + " guest's JVM");
+          "UDP %1$d packets/s and TCP %1$d kB/s each way; a round of faults warms up the guest's JVM"
+              .formatted(rate));
       awaitActive(rig, "n0");
       Deadline.pause(Duration.ofSeconds(10));
       for (Kind kind : KINDS) {

@@ -26,16 +26,11 @@ public final class FailoverRig {
     // Faults are more frequent here than in practice: without a limit the hold time would double
     // each time.
     List<String> command =
-        new ArrayList<>(
-            List.of(
-                "braid",
-                "guest",
-                "--arp-target",
-                Scene.PEER,
-                "--arp-interval",
-                "10",
-                "--hold-max",
-                "500"));
+        new ArrayList<>(List.of("braid", "guest", "--arp-target", Scene.PEER, "--hold-max", "500"));
+
+    if (!guestOptions.contains("--arp-interval")) {
+      command.addAll(List.of("--arp-interval", "10"));
+    }
     command.addAll(guestOptions);
     this.stack = vm.agent().start(String.join(" ", command));
     stack.output().await(GUEST_READY, WAIT);

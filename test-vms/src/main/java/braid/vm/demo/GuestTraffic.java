@@ -15,9 +15,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Traffic between a guest and the peer in a LAN: 1,000 numbered UDP packets a second each
-/// way, and a TCP stream each way. All marks are taken at the peer, so that asking does not disturb
-/// the emulated guest.
+/// Traffic between a guest and the peer in a LAN: numbered UDP packets and a TCP stream, each way.
+/// All marks are taken at the peer, so that asking does not disturb the emulated guest.
 final class GuestTraffic {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final Duration STANDSTILL = Duration.ofMinutes(2);
@@ -25,9 +24,12 @@ final class GuestTraffic {
   private static final int UDP_PORT = 5000;
   private static final int TO_GUEST_PORT = 6000;
   private static final int TO_PEER_PORT = 6001;
-  private static final long BYTES_PER_SECOND = 1_000_000;
+
   private static final String GUEST_SEED = "20091";
   private static final String PEER_SEED = "20092";
+
+  /// The rate at which outages are measured.
+  static final int FULL_RATE = 1000;
 
   /// The result of a TCP stream.
   ///
@@ -45,7 +47,9 @@ final class GuestTraffic {
   /// @param prefix of the names of its logs
   /// @param vm     at [Scene#GUEST]
   /// @param lan    with [Scene#PEER]
-  GuestTraffic(Testbed testbed, String prefix, Guest vm, Namespace lan) {
+  /// @param rate   UDP packets a second, and kB/s of TCP
+  GuestTraffic(Testbed testbed, String prefix, Guest vm, Namespace lan, int rate) {
+    long bytesPerSecond = rate * 1000L;
     this.vm = vm;
     String traffic = GuestFiles.here().traffic().toString();
     tcpReceive =
@@ -56,7 +60,7 @@ final class GuestTraffic {
     vm.check("until grep -q listening /tmp/tcp-receive.log; do sleep 0.1; done");
     inGuest(
         "tcp-send %s %d 1000000000000 %d %s"
-            .formatted(Scene.PEER, TO_PEER_PORT, BYTES_PER_SECOND, GUEST_SEED),
+            .formatted(Scene.PEER, TO_PEER_PORT, bytesPerSecond, GUEST_SEED),
         "tcp-send");
     // Nothing floods the guest before it has connected. A JVM that has just started under emulation
     // may take a fifth of what is sent, and connect(2) gives up when three ARP answers are lost.
@@ -71,10 +75,12 @@ final class GuestTraffic {
                 Scene.GUEST,
                 port(TO_GUEST_PORT),
                 "1000000000000",
-                Long.toString(BYTES_PER_SECOND),
+                Long.toString(bytesPerSecond),
                 PEER_SEED));
     tcpSend.console().await(PROGRESS, MINUTE);
-    udp = UdpProbe.start(testbed, prefix + "peer-udp", vm, lan, Scene.GUEST, Scene.PEER, UDP_PORT);
+    udp =
+        UdpProbe.start(
+            testbed, prefix + "peer-udp", vm, lan, Scene.GUEST, Scene.PEER, UDP_PORT, rate);
   }
 
   private static String port(int number) {

@@ -99,7 +99,7 @@ public final class MigrationDemo {
     MovableVm vm = testbed.own(new MovableVm(testbed, "vm", scene.host(0)));
     vm.awaitReady(Guest.BOOT);
     timeline.say("start", "a guest on the first of two hosts, over " + backend);
-    GuestTraffic traffic = new GuestTraffic(testbed, "", vm, scene.lan());
+    GuestTraffic traffic = new GuestTraffic(testbed, "", vm, scene.lan(), GuestTraffic.FULL_RATE);
     Deadline.pause(SETTLE);
     List<FaultWindow> windows = new ArrayList<>();
     int all = moves + (backend.postcopy() ? POSTCOPIES : 0);
