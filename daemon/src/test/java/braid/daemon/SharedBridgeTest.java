@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import braid.daemon.config.NodeYaml;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
+import braid.kernel.net.Tap;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,5 +69,20 @@ class SharedBridgeTest {
       assertThat(netlink.link(ID + "a")).isEmpty();
     }
     assertThat(netlink.link(BRIDGE)).isEmpty();
+  }
+
+  /// A random address, as a bond or a veth has, may be higher than the TAP's usual one.
+  @Test
+  void aBridgeKeepsTheAddressThatItTookFromAPort() throws IOException {
+    long high = 0xfeff_ff00_0001L;
+    assertThat(netlink.createBridge(BRIDGE)).isTrue();
+    try (Tap port = Tap.open(ID + "p")) {
+      netlink.setMac(netlink.requireLink(port.name()).index(), high);
+      netlink.join(port.name(), BRIDGE);
+      try (Node _ = start("a")) {
+        assertThat(inBridge("a")).isTrue();
+        assertThat(netlink.requireLink(BRIDGE).mac()).isEqualTo(high);
+      }
+    }
   }
 }

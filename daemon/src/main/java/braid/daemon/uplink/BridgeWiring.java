@@ -49,7 +49,7 @@ public final class BridgeWiring implements AutoCloseable {
   private static final Path SYSFS = Path.of("/sys/class/net");
   private static final int IFF_PERSIST = 0x0800;
 
-  /// First byte of a TAP's address, higher than that of any other interface, and the others.
+  /// First byte of a TAP's address, the highest that unicast has, and the others.
   private static final long HIGH = 0xfeL << 40;
 
   private static final long LOW = (1L << 40) - 1;
@@ -166,8 +166,7 @@ public final class BridgeWiring implements AutoCloseable {
       mark(tap, HostMark.Did.MTU, tap.mtu());
     } else {
       mark(tap, HostMark.Did.MADE, 0);
-      // A bridge has the lowest address of its ports. It must not get another one with each node.
-      long mac = HIGH | (MacAddresses.of(node + "/" + nic.name()) & LOW);
+      long mac = tapAddress(nic, tap);
       if (tap.mac() != mac) {
         netlink.setMac(tap.index(), mac);
       }
@@ -178,6 +177,21 @@ public final class BridgeWiring implements AutoCloseable {
     } else {
       connect(nic, tap, nic.bridge());
     }
+  }
+
+  /// A bridge takes the lowest address of its ports, so a TAP joins with a higher one than the
+  /// bridge has. It is the same at each start, for a bridge that has no other port.
+  private long tapAddress(NicSpec nic, Link tap) {
+    long usual = HIGH | (MacAddresses.of(node + "/" + nic.name()) & LOW);
+    Link bridge = Optional.ofNullable(nic.bridge()).flatMap(netlink::link).orElse(null);
+    if (bridge == null || bridge.mac() <= usual) {
+      return usual;
+    }
+    if (tap.master() == bridge.index()) {
+      return tap.mac();
+    }
+    long highest = HIGH | LOW;
+    return highest - usual % Math.max(1, highest - bridge.mac());
   }
 
   /// Prepares an interface that is in no bridge; its MTU stays the host's affair.
