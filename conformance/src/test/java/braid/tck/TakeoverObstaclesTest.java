@@ -1,5 +1,6 @@
 package braid.tck;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import braid.kernel.MemFd;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 class TakeoverObstaclesTest {
   private static final int LOG_BYTES = 1 << 20;
   private static final int MTU = 1400;
+  private static final int CTRL_VLAN = 2;
+  private static final int VLAN_ADD = 0;
 
   @TempDir Path dir;
 
@@ -35,6 +38,21 @@ class TakeoverObstaclesTest {
       channel.forEach(UnixSocket::close);
       // The node announces this change on the channel, and so finds it closed.
       ends.near().must(Request.NET_SET_MTU, new PayloadBytes().u64(MTU).done());
+      node.takeOver();
+      ends.alive();
+    }
+  }
+
+  @Test
+  void controlCommandsWithTrailingBytesDoNotPreventATakeover() {
+    Setup setup = Setup.SPLIT.must(Bits.CTRL_VQ | Bits.CTRL_VLAN);
+    try (KitNode node = new KitNode(dir, 1, KitNode.NEAR, KitNode.FAR);
+        Ends ends = Ends.join(node.subject(), setup)) {
+      byte[] padded = new byte[60_000];
+      for (byte vlan = 1; vlan <= 10; vlan++) {
+        padded[0] = vlan;
+        assertThat(ends.near().control(CTRL_VLAN, VLAN_ADD, padded)).isZero();
+      }
       node.takeOver();
       ends.alive();
     }

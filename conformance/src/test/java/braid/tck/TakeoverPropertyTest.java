@@ -13,8 +13,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TakeoverPropertyTest {
   private static final int STEPS = 40;
   private static final int TAKEOVERS = 3;
+  private static final int RELOADS = 200;
   private static final int BURST_MAX = 30;
   private static final int VLANS = 4;
   private static final long STRANGER = 0x0200_0000_7777L;
@@ -42,6 +45,28 @@ class TakeoverPropertyTest {
     List<String> undisturbed = session(seed, workers, false);
     assertThat(undisturbed).hasSizeGreaterThan(STEPS);
     assertThat(session(seed, workers, true)).containsExactlyElementsOf(undisturbed);
+  }
+
+  @Test
+  void reloadsBesideSteadyTrafficLoseNoFrame() {
+    Random random = new Random(1);
+    try (KitNode node = new KitNode(dir, 1, KitNode.NEAR, KitNode.FAR);
+        Ends ends = Ends.join(node.subject(), Setup.SPLIT)) {
+      CompletableFuture<Void> reloads =
+          CompletableFuture.runAsync(
+              () -> {
+                for (int i = 0; i < RELOADS; i++) {
+                  node.reload(KitNode.NEAR, far(random));
+                }
+              });
+      do {
+        byte[] frame = ends.outward(100);
+        ends.near().send(Packet.of(frame));
+        assertThat(ends.leaves().frame()).isEqualTo(frame);
+        ends.near().sent();
+      } while (!reloads.isDone());
+      reloads.join();
+    }
   }
 
   /// @return all that the two guests saw

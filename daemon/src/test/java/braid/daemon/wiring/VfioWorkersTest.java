@@ -1,0 +1,52 @@
+package braid.daemon.wiring;
+
+import static org.mockito.Mockito.RETURNS_MOCKS;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.mockConstruction;
+import static org.mockito.Mockito.mockStatic;
+import static org.mockito.Mockito.times;
+import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
+
+import braid.control.EventHub;
+import braid.daemon.cluster.Cluster;
+import braid.daemon.config.ConfigDiff;
+import braid.daemon.config.NicSpec;
+import braid.daemon.config.NodeConfig;
+import braid.daemon.runtime.NodeThreads;
+import braid.daemon.uplink.NicUnit;
+import braid.daemon.vtd.Lending;
+import braid.daemon.vtd.VfioUplink;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The worker of a `vfio` NIC reads guests' memory tables only if it owns them.
+class VfioWorkersTest {
+  @ParameterizedTest
+  @CsvSource({"1, 1", "2, 0", "3, 0"})
+  void guestMemoryIsMappedOnlyWithOneWorker(int workers, int mappings) {
+    NicSpec spec = NicSpec.option("a0=vfio:0000:03:00.0");
+    NodeConfig config =
+        new NodeConfig(
+            "a", List.of(spec), List.of(), List.of(), null, null, null, null, null, workers, 0);
+    VfioUplink device = mock();
+    NicUnit nic = mock();
+    when(nic.spec()).thenReturn(spec);
+    when(nic.device()).thenReturn(Optional.of(device));
+    try (var _ = mockStatic(NicUnit.class, _ -> nic);
+        var lending = mockConstruction(Lending.class);
+        EventHub events = new EventHub(InstantSource.system());
+        NodeThreads threads = new NodeThreads(workers, 0, events)) {
+      threads.start((_, _) -> false);
+      Wiring wiring = new Wiring(threads, mock(), mock(Cluster.class, RETURNS_MOCKS));
+      wiring.openNew(ConfigDiff.between(config.empty(), config), config);
+
+      wiring.lend();
+
+      verify(lending.constructed().getFirst(), times(mappings)).follow(List.of(device), List.of());
+    }
+  }
+}
