@@ -60,7 +60,7 @@ final class AddressBook {
   }
 
   private final Map<InetSocketAddress, Entry> entries = new LinkedHashMap<>();
-  private final @Nullable Path file;
+  private @Nullable Path file;
 
   /// Reads the file. One that is damaged is ignored: the nodes tell their addresses again.
   ///
@@ -121,6 +121,11 @@ final class AddressBook {
     if (changed && file != null) {
       save(file);
     }
+  }
+
+  /// Ends the writing of the file, which the next process of this node may have from now on.
+  synchronized void close() {
+    file = null;
   }
 
   private void save(Path to) {

@@ -148,6 +148,12 @@ public final class MultipathTransport extends TCP {
     Util.close(listener);
   }
 
+  @Override
+  public void destroy() {
+    book.close();
+    super.destroy();
+  }
+
   /// Counts attempts too: the search for the voters goes on while a node may still answer.
   @Override
   public int getOpenConnections() {

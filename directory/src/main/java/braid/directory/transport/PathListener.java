@@ -53,7 +53,8 @@ final class PathListener extends ServerSocket {
     this.greeter = greeter;
   }
 
-  /// Where it listens now.
+  /// Where it listens now, or did when it was closed: a handshake that is still under way then must
+  /// not make the other node forget these addresses.
   List<InetAddress> addresses() {
     return addresses;
   }
@@ -86,7 +87,9 @@ final class PathListener extends ServerSocket {
         // As while IPv6 still checks a new address for duplicates: the next call tries again.
       }
     }
-    addresses = List.copyOf(open.keySet());
+    if (!closed) {
+      addresses = List.copyOf(open.keySet());
+    }
   }
 
   private void listen(InetAddress address) throws IOException {

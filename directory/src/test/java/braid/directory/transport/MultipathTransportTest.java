@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import org.jgroups.Event;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
@@ -59,6 +60,9 @@ class MultipathTransportTest {
 
   /// Hosts 1 and 3 have no path to each other.
   private volatile boolean apart;
+
+  /// Runs after each TLS handshake of a node, before it tells its addresses.
+  private volatile Runnable secured = () -> {};
 
   private Identity authority;
   private int port;
@@ -140,12 +144,15 @@ class MultipathTransportTest {
     channels.reversed().forEach(JChannel::close);
   }
 
-  private JChannel open(String node, int host) throws Exception {
+  private SSLContext tls(String node) {
     Identity own =
         Certificates.issue(authority, node, Validity.days(Instant.now(), 1), new SecureRandom());
     PemFiles.write(folder, node, own, false);
-    SSLContext tls =
-        NodeIdentity.load(TlsFiles.in(folder, node), Instant.now()).sslContext(_ -> {});
+    return NodeIdentity.load(TlsFiles.in(folder, node), Instant.now()).sslContext(_ -> {});
+  }
+
+  private JChannel open(String node, int host) throws Exception {
+    SSLContext tls = tls(node);
     List<InetAddress> addresses =
         List.of(InetAddress.ofLiteral("127.0.1." + host), InetAddress.ofLiteral("127.0.2." + host));
     MultipathTransport transport =
@@ -160,6 +167,7 @@ class MultipathTransportTest {
                 () -> new FaultySocket(host)));
     transport.setBindAddress(addresses.getFirst()).setBindPort(port).setPortRange(0);
     transport.enableSuspectEvents(true);
+    transport.onHandshake(_ -> secured.run());
     TCPPING search = new TCPPING();
     search.setInitialHosts(List.of(new InetSocketAddress("127.0.1.1", port)));
     JChannel channel =
@@ -233,5 +241,32 @@ class MultipathTransportTest {
 
     await().atMost(LONG).until(() -> received.size() == 1);
     assertThat(b.getView().size()).isEqualTo(2);
+  }
+
+  @Test
+  void aHandshakeThatOutlastsItsNodeKeepsTheAddressesAndWritesNoFile() throws Exception {
+    JChannel a = open("a", 1);
+    secured = a::close;
+    SSLContext tls = tls("b");
+    InetSocketAddress at = new InetSocketAddress("127.0.1.1", port);
+    var own = new AddressBook.Entry("b", new InetSocketAddress("127.0.1.2", port), List.of());
+    AddressBook book = new AddressBook(null);
+    PathHandshake handshake = new PathHandshake(() -> tls, () -> own, book);
+
+    // A busy machine may miss the handshake's time limit.
+    await()
+        .atMost(LONG)
+        .ignoreExceptions()
+        .until(
+            () -> {
+              try (Socket plain = new Socket(at.getAddress(), port)) {
+                SSLSocket secure = handshake.secure(plain, true);
+                secure.setSoTimeout((int) LONG.toMillis());
+                return handshake.exchange(plain, secure).peer != null;
+              }
+            });
+
+    assertThat(book.find(at).orElseThrow().addresses()).hasSize(2);
+    assertThat(folder.resolve("a.addresses")).doesNotExist();
   }
 }
