@@ -26,6 +26,7 @@ class SoakTest {
             "braid.cli.Braid");
     Soak.Result result = Soak.run(braid, 12, 7, System.out::println);
     System.out.println(result.summary());
+    assertThat(result.summary()).as("the last look measured").doesNotContain(" 0 threads");
     assertThat(result.faults()).isEmpty();
     assertThat(result.sessions()).isGreaterThan(40);
     assertThat(result.frames()).isGreaterThan(10_000);

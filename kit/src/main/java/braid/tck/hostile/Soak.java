@@ -295,7 +295,7 @@ public final class Soak {
     rest = true;
     look.arriveAndAwaitAdvance();
     rest = false;
-    Vitals now = new Vitals(0, 0, 0);
+    Vitals now = node.alive() ? node.vitals() : new Vitals(0, 0, 0);
     long deadline = System.currentTimeMillis() + (before == null ? FIRST_MILLIS : SETTLE_MILLIS);
     while (node.alive() && System.currentTimeMillis() < deadline && !same(now, before)) {
       SoakNode.pause(200);
