@@ -15,7 +15,10 @@ final class LanStation {
   /// An answer is a repeated one within this time after the last.
   private static final long REPEAT_NANOS = 3_000 * MS;
 
-  /// A station that takes its address back so often is active, whether or not it answers.
+  /// A later frame is no answer, but the station's own check of its neighbours.
+  private static final long LATEST_ANSWER_NANOS = 2_000 * MS;
+
+  /// A station that cannot be probed and takes its address back so often is active.
   private static final int RETURNS_MAX = 3;
 
   /// Such a station must be silent for so long before a guest gets its address.
@@ -26,7 +29,7 @@ final class LanStation {
     NONE,
     /// The source of a packet, which a router only forwards.
     SEEN,
-    /// Stated in ARP or neighbour discovery.
+    /// Stated in ARP or neighbour discovery, or a link-local source.
     STATED
   }
 
@@ -44,6 +47,8 @@ final class LanStation {
 
   /// The source address of the last probe to it, 0 for none.
   long probedFrom;
+
+  long probedAt;
 
   private int answers;
   private long answeredAt;
@@ -67,8 +72,11 @@ final class LanStation {
     seenAt = now;
   }
 
-  /// It has answered a probe.
+  /// It has sent to the last probe's source.
   void answered(long now) {
+    if (now - probedAt > LATEST_ANSWER_NANOS) {
+      return;
+    }
     answers = answeredLately(now) ? 2 : 1;
     answeredAt = now;
     probedFrom = 0;
@@ -78,13 +86,18 @@ final class LanStation {
     return answers > 0 && now - answeredAt < REPEAT_NANOS;
   }
 
-  /// It has sent a frame while a guest had its address.
-  ///
-  /// @param expected that guest has a bond, which moves its address to other nodes and back
-  void returned(boolean expected, long now) {
+  /// It has announced that it has moved, as a guest's bond does. That is no contest for its
+  // address.
+  void moved() {
+    returns = Math.min(returns, 1);
+    persistent = false;
+  }
+
+  /// It has sent a frame while a guest had its address. It may be that guest, behind another node.
+  void returned(long now) {
     returns = returnedLately(now) ? Math.min(RETURNS_MAX, returns + 1) : 1;
     returnedAt = now;
-    persistent |= returns == RETURNS_MAX && !(expected && ip == Ip.STATED);
+    persistent |= returns == RETURNS_MAX && ip != Ip.STATED;
   }
 
   boolean returnedLately(long now) {

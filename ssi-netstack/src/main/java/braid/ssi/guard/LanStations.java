@@ -9,6 +9,7 @@ import braid.ssi.clients.Statement;
 import braid.ssi.vswitch.PortHooks;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.wire.Macs;
+import braid.ssi.wire.NeighbourDiscovery;
 import java.lang.foreign.Arena;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,8 +86,11 @@ public final class LanStations {
       host.answered(now);
     }
     if (holder != null) {
-      host.returned(holder.bonded(), now);
+      host.returned(now);
       holder.revoke(source);
+    }
+    if (Ethernet.innerType(frame) == Ethernet.TYPE_RARP) {
+      host.moved();
     }
   }
 
@@ -109,7 +113,11 @@ public final class LanStations {
   private void readIp(LanStation host, Frame frame) {
     if (said.read(frame, false) && said.stated() == host.mac) {
       host.ip = LanStation.Ip.STATED;
-    } else if (host.ip == LanStation.Ip.NONE && said.readPacket(frame) && fromSomebody()) {
+    } else if (host.ip == LanStation.Ip.STATED || !said.readPacket(frame)) {
+      return;
+    } else if (said.speakerHigh() == NeighbourDiscovery.LINK_LOCAL_HIGH) {
+      host.ip = LanStation.Ip.STATED;
+    } else if (host.ip == LanStation.Ip.NONE && fromSomebody()) {
       host.ip = LanStation.Ip.SEEN;
     } else {
       return;
@@ -174,6 +182,7 @@ public final class LanStations {
     if (frame != null) {
       LivenessProbe.write(frame, host, source, host.returnedLately(now));
       host.probedFrom = source;
+      host.probedAt = now;
       injector.accept(frame);
     }
   }

@@ -335,10 +335,6 @@ public final class SourceAddresses {
     return mac == previous;
   }
 
-  boolean bonded() {
-    return bonded;
-  }
-
   boolean floodedLately(long mac, long now) {
     return now - floodedAt[indexOf(mac)] < ECHO_NANOS;
   }

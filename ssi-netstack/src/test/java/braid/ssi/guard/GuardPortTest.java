@@ -427,4 +427,42 @@ class GuardPortTest {
     assertThat(guest.addresses.learned()).isEqualTo(state);
     assertThat(guest.addresses.settings().macs()).containsExactly(OWN, OTHER);
   }
+
+  /// Another node sees only what is flooded: Linux's bonding sends MLD, and `braid guest` RARP.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aGuestThatFailsOverOftenIsNotTakenForARival(boolean rarp) {
+    ByteBuffer mld =
+        Packets.ethernet(0x3333_0000_0016L, STATION, 0x86dd)
+            .putInt(0x6000_0000)
+            .putInt(0x0000_3b01);
+    byte[] elsewhere =
+        Packets.done(
+            rarp
+                ? Packets.ethernet(BROADCAST, STATION, 0x8035)
+                : mld.putLong(0xfe80L << 48).putLong(1).put(new byte[16]));
+    for (int round = 0; round < 10; round++) {
+      send(net, elsewhere);
+      clock.advance(500 * MS);
+      guest.send(Packets.numbered(GATEWAY, STATION, round));
+      clock.advance(20 * MS);
+      guest.port.flush();
+      assertThat(sources(take(net))).as("round %d", round).contains(STATION);
+    }
+  }
+
+  /// Five seconds after a solicitation, Linux checks whether its sender is reachable.
+  @Test
+  void aFrameForTheProbesSourceSecondsLaterIsNoAnswer() {
+    stationSpeaks();
+    guest.send(Packets.numbered(GATEWAY, STATION, 1));
+    long usual = guest.waits();
+    clock.advance(5_000 * MS);
+    send(net, Packets.numbered(PROBE, STATION, 1));
+    clock.advance(500 * MS);
+
+    guest.send(Packets.numbered(GATEWAY, STATION, 2));
+
+    assertThat(guest.waits()).isEqualTo(usual);
+  }
 }
