@@ -135,6 +135,18 @@ public record NicRecord(
     return node + "/" + nic;
   }
 
+  /// As its node publishes it, for [#parse].
+  public byte[] bytes() {
+    return new Publication(node, 0, 0, List.of(this)).bytes();
+  }
+
+  /// Reads the result of [#bytes].
+  ///
+  /// @throws IllegalArgumentException when it is none
+  public static NicRecord parse(byte[] bytes) {
+    return Publication.parse(bytes).nics().getFirst();
+  }
+
   /// The same NIC with another load, which changes all the time and is therefore sent less often.
   NicRecord withLoad(int percent) {
     return new NicRecord(

@@ -205,6 +205,11 @@ public final class Bond implements Port, AutoCloseable {
     return true;
   }
 
+  /// The member of [#setActive], empty while the bond chooses by its own rules.
+  public String pinned() {
+    return election.pinned();
+  }
+
   /// How it behaves now.
   public BondConfig config() {
     return config;

@@ -26,6 +26,11 @@ final class Election {
     pinned = member;
   }
 
+  /// The name of the operator's choice, empty for none.
+  String pinned() {
+    return pinned == null ? "" : pinned.name();
+  }
+
   /// The operator's choice is not `member` any more.
   void unpin(Member member) {
     pinned = pinned == member ? null : pinned;

@@ -88,8 +88,12 @@ final class HostUnicastFilter {
 
   /// A `struct sock_fprog` that passes only unicast for the host, and only of two EtherTypes. The
   /// kernel has taken a VLAN tag out before.
-  static MemorySegment only(Arena arena, int type, int otherType) {
+  ///
+  /// @param alias a further address of the host
+  static MemorySegment only(Arena arena, long alias, int type, int otherType) {
     long[] code = {
+      LOAD_DESTINATION,
+      jump(JUMP_IF_EQUAL, (int) alias, 2, 0),
       statement(LOAD_WORD, PACKET_TYPE),
       jump(JUMP_IF_EQUAL, PACKET_HOST, 0, 4),
       statement(LOAD_HALF, Ethernet.TYPE),

@@ -81,6 +81,18 @@ final class NetlinkMessage {
     return attribute(type, (value + '\0').getBytes(StandardCharsets.UTF_8));
   }
 
+  /// An attribute that holds those which `content` appends.
+  NetlinkMessage nested(int type, Runnable content) {
+    int at = open(type | NESTED);
+    content.run();
+    return close(at);
+  }
+
+  /// A number in network order, as netfilter has them.
+  NetlinkMessage bigEndian(int type, int value) {
+    return attribute(type, Integer.reverseBytes(value));
+  }
+
   /// Starts an attribute that holds attributes.
   ///
   /// @return what [#close] needs
@@ -171,6 +183,16 @@ final class NetlinkMessage {
     return value.byteSize() >= Integer.BYTES ? value.get(INT, 0) : otherwise;
   }
 
+  /// The attribute of `type` as a number of 1, 2 or 4 bytes; 0 when there is none.
+  static int unsigned(MemorySegment attributes, int type) {
+    MemorySegment value = find(attributes, type);
+    return switch ((int) value.byteSize()) {
+      case Byte.BYTES -> value.get(ValueLayout.JAVA_BYTE, 0) & 0xff;
+      case Short.BYTES -> value.get(SHORT, 0) & 0xffff;
+      default -> number(value, 0);
+    };
+  }
+
   static String string(MemorySegment value) {
     byte[] bytes = value.toArray(ValueLayout.JAVA_BYTE);
     int end = 0;
@@ -180,7 +202,7 @@ final class NetlinkMessage {
     return new String(bytes, 0, end, StandardCharsets.UTF_8);
   }
 
-  private static long mac(MemorySegment value) {
+  static long mac(MemorySegment value) {
     if (value.byteSize() != 6) {
       return 0;
     }

@@ -37,12 +37,20 @@ final class NetlinkSocket implements AutoCloseable {
   /// @param groups RTMGRP_* bits to listen to, 0 for answers only
   /// @throws LinuxException when the kernel refuses
   NetlinkSocket(int groups) {
-    String tried = "talk to rtnetlink";
+    this(Sys.NETLINK_ROUTE(), groups, "talk to rtnetlink");
+  }
+
+  /// Takes over a socket that another process has opened.
+  NetlinkSocket(Fd fd) {
+    this.fd = fd;
+  }
+
+  /// Opens one of another netlink protocol.
+  NetlinkSocket(int protocol, int groups, String tried) {
     fd =
         new Fd(
             Linux.check(
-                LinuxSocket.socket(
-                    Sys.AF_NETLINK(), Sys.SOCK_RAW() | Sys.SOCK_CLOEXEC(), Sys.NETLINK_ROUTE()),
+                LinuxSocket.socket(Sys.AF_NETLINK(), Sys.SOCK_RAW() | Sys.SOCK_CLOEXEC(), protocol),
                 "socket",
                 tried));
     try (Arena arena = Arena.ofConfined()) {

@@ -114,10 +114,15 @@ public final class PacketSocket implements FrameFile {
   ///
   /// @throws LinuxException as [#open]
   public static PacketSocket openForProbes(Link link) {
+    return openForProbes(link, link.mac());
+  }
+
+  /// The same, which also receives for the address `alias`.
+  public static PacketSocket openForProbes(Link link, long alias) {
     String tried = "send probes on interface " + link.name();
     Fd fd = unbound(tried);
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment program = HostUnicastFilter.only(arena, Ethernet.TYPE_ARP, EXPERIMENTAL);
+      MemorySegment program = HostUnicastFilter.only(arena, alias, Ethernet.TYPE_ARP, EXPERIMENTAL);
       set(fd, Sys.SOL_SOCKET(), HostUnicastFilter.ATTACH, program, tried);
       set(fd, Sys.SOL_SOCKET(), PRIORITY, PRIORITY_CONTROL, tried);
     } catch (RuntimeException e) {

@@ -33,6 +33,8 @@ public final class Tap implements FrameFile {
   /// IFF_MULTI_QUEUE, which has to be as it was when a persistent TAP was made.
   private static final int IFF_MULTI_QUEUE = 0x100;
 
+  private static final long TUNSETPERSIST = 0x400454cb;
+  private static final long TUNSETOWNER = 0x400454cc;
   private static final int EACCES = 13;
   private static final int UDEV_WAITS = 150;
   private static final long UDEV_WAIT_NANOS = 20_000_000;
@@ -186,6 +188,15 @@ public final class Tap implements FrameFile {
             | (checksum && ecn && (tso4 || tso6) ? Sys.TUN_F_TSO_ECN() : 0)
             | (checksum && udp && uso ? TUN_F_USO : 0);
     control(fd, Sys.TUNSETOFFLOAD(), "TUNSETOFFLOAD", flags, "set offloads of TAP " + name);
+  }
+
+  /// Lets the interface outlive this descriptor, or not. Only root and holders of CAP_NET_ADMIN can
+  /// open it then.
+  ///
+  /// @throws LinuxException when the kernel refuses
+  public void persist(boolean on) {
+    control(fd, TUNSETOWNER, "TUNSETOWNER", 0, "set the owner of TAP " + name);
+    control(fd, TUNSETPERSIST, "TUNSETPERSIST", on ? 1 : 0, "keep TAP " + name);
   }
 
   /// Sets the interface's carrier.

@@ -5,7 +5,7 @@ import braid.port.Frame;
 import braid.ssi.wire.NeighbourDiscovery;
 
 /// Writes a report that joins one group again, in the protocol in which the host joined it.
-@SuppressWarnings("deprecation") // serves only the deprecated classes
+@SuppressWarnings("deprecation") // reads an entry of the deprecated table
 final class GroupReport {
   /// 224.0.0.22 and ff02::16: all routers that understand version 3 and 2.
   private static final int IGMP_V3_ROUTERS = 0xe000_0016;

@@ -193,7 +193,7 @@ public final class BeaconMonitor implements Pump {
     hosts.judge(turn, earliest, read, transit);
     judge.decide(segment.id() != 0, now);
 
-    peers.probe(turn, now < busyUntil, judge.suspectedAt(), segment.id());
+    peers.probe(turn, settings.busy() || now < busyUntil, judge.suspectedAt(), segment.id());
     boolean needed = judge.reach() == Reach.SILENT || (witnesses.isEmpty() && segment.id() != 0);
     hosts.probe(turn, needed ? SECOND : HOST_NANOS * peers.scale(), judge.hostSuspectedAt());
     if (judge.reach() == Reach.CONFIRMED) {
@@ -245,7 +245,7 @@ public final class BeaconMonitor implements Pump {
 
   private void arp(Frame frame, long now) {
     long before = hosts.lastMac();
-    Witness host = hosts.heard(frame, settings.mac(), now);
+    Witness host = hosts.heard(frame, settings.arpMac(), now);
     if (host != null) {
       if (judge.reach() == Reach.SILENT && hosts.lastMac() != before) {
         segment.forget(); // the cable may lead to another LAN now

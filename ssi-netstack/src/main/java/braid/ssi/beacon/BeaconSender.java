@@ -37,8 +37,9 @@ final class BeaconSender {
   void arp(int address, long mac, BeaconSettings from) {
     Frame frame = pool.take();
     if (frame != null) {
-      int sender = from.inSubnet(address) ? from.address() : ArpProbe.linkLocalSender(from.mac());
-      ArpProbe.request(frame, from.mac(), sender, mac, address);
+      int sender =
+          from.inSubnet(address) ? from.address() : ArpProbe.linkLocalSender(from.arpMac());
+      ArpProbe.request(frame, from.arpMac(), sender, mac, address);
       send(frame);
     }
   }

@@ -1,0 +1,138 @@
+package braid.kernel.net;
+
+import braid.kernel.LinuxException;
+import braid.kernel.jextract.Sys;
+import braid.kernel.jextract.ifinfomsg;
+import braid.port.Ethernet;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The forwarding (FDB) and multicast (MDB) databases of a Linux bridge. Ports are interface
+/// indexes; the VLAN is 0 on a bridge that does not filter VLANs.
+///
+/// Any thread; errors are [braid.kernel.LinuxException].
+///
+/// @param netlink stays the caller's
+/// @param bridge  its interface index
+public record BridgeDatabase(Netlink netlink, int bridge) {
+  // linux/rtnetlink.h, linux/neighbour.h and linux/if_bridge.h
+  private static final int RTM_NEWNEIGH = 28;
+  private static final int RTM_GETNEIGH = 30;
+  private static final int RTM_GETMDB = 86;
+  private static final int NDMSG_BYTES = 12;
+  private static final int INDEX_AT = 4;
+  private static final int STATE_AT = 8;
+  private static final int NDA_LLADDR = 2;
+  private static final int NDA_VLAN = 5;
+  private static final int NDA_MASTER = 9;
+  private static final short NUD_REACHABLE = 2;
+  private static final int NUD_PERMANENT = 0x80;
+  private static final int PORT_MESSAGE_BYTES = 8;
+  private static final int MDBA_MDB = 1;
+  private static final int MDB_SOURCE = 4;
+
+  // struct br_mdb_entry
+  private static final int VLAN_AT = 6;
+  private static final int GROUP_AT = 8;
+  private static final int PROTOCOL_AT = 24;
+  private static final int ENTRY_BYTES = 28;
+
+  /// An address behind a port, in the low 48 bits.
+  public record FdbEntry(long mac, int vlan, int port) {}
+
+  /// A multicast group with a listener behind a port, or on the host if that is the bridge itself.
+  ///
+  /// @param source null for any
+  public record MdbEntry(InetAddress group, @Nullable InetAddress source, int vlan, int port) {}
+
+  /// Learned and static entries, without the addresses of the bridge and its ports.
+  public List<FdbEntry> stations() {
+    // With this body the kernel leaves other bridges out.
+    NetlinkMessage request =
+        Netlink.all(RTM_GETNEIGH, ifinfomsg.sizeof(), BridgePorts.AF_BRIDGE)
+            .attribute(Sys.IFLA_MASTER(), bridge);
+    return netlink.list(request, "read a bridge's FDB", ArrayList<FdbEntry>::new, this::addStation);
+  }
+
+  private void addStation(List<FdbEntry> all, MemorySegment body) {
+    if ((body.get(ValueLayout.JAVA_SHORT, STATE_AT) & NUD_PERMANENT) != 0) {
+      return;
+    }
+    MemorySegment attributes = body.asSlice(NDMSG_BYTES);
+    if (NetlinkMessage.unsigned(attributes, NDA_MASTER) == bridge) {
+      all.add(
+          new FdbEntry(
+              NetlinkMessage.mac(NetlinkMessage.find(attributes, NDA_LLADDR)),
+              NetlinkMessage.unsigned(attributes, NDA_VLAN),
+              body.get(ValueLayout.JAVA_INT, INDEX_AT)));
+    }
+  }
+
+  /// Sets an entry as if it had just been learned.
+  public void learn(FdbEntry entry) {
+    NetlinkMessage out =
+        new NetlinkMessage(
+            RTM_NEWNEIGH, Sys.NLM_F_ACK() | Sys.NLM_F_CREATE() | Sys.NLM_F_REPLACE());
+    MemorySegment body = out.body(NDMSG_BYTES);
+    body.set(ValueLayout.JAVA_BYTE, 0, (byte) BridgePorts.AF_BRIDGE);
+    body.set(ValueLayout.JAVA_INT, INDEX_AT, entry.port);
+    body.set(ValueLayout.JAVA_SHORT, STATE_AT, NUD_REACHABLE);
+    MemorySegment mac = MemorySegment.ofArray(new byte[6]);
+    LoopProbe.putMac(mac, 0, entry.mac);
+    out.attribute(NDA_LLADDR, mac);
+    if (entry.vlan != 0) {
+      out.attribute(NDA_VLAN, MemorySegment.ofArray(new short[] {(short) entry.vlan}));
+    }
+    netlink.request(out, "change a bridge's FDB");
+  }
+
+  /// IP groups; none without multicast snooping.
+  public List<MdbEntry> groups() {
+    try {
+      return netlink.list(
+          Netlink.all(RTM_GETMDB, PORT_MESSAGE_BYTES, BridgePorts.AF_BRIDGE),
+          "read a bridge's MDB",
+          ArrayList<MdbEntry>::new,
+          this::addGroups);
+    } catch (LinuxException e) {
+      if (e.errno() == Sys.EOPNOTSUPP()) {
+        return List.of();
+      }
+      throw e;
+    }
+  }
+
+  private void addGroups(List<MdbEntry> all, MemorySegment body) {
+    if (body.get(ValueLayout.JAVA_INT, INDEX_AT) == bridge) {
+      NetlinkMessage.each(
+          NetlinkMessage.find(body.asSlice(PORT_MESSAGE_BYTES), MDBA_MDB),
+          (_, group) -> NetlinkMessage.each(group, (_, entry) -> addGroup(all, entry)));
+    }
+  }
+
+  private static void addGroup(List<MdbEntry> all, MemorySegment entry) {
+    int protocol = Short.reverseBytes(entry.get(ValueLayout.JAVA_SHORT, PROTOCOL_AT)) & 0xffff;
+    if (protocol == Ethernet.TYPE_IPV4 || protocol == Ethernet.TYPE_IPV6) {
+      MemorySegment source = NetlinkMessage.find(entry.asSlice(ENTRY_BYTES), MDB_SOURCE);
+      all.add(
+          new MdbEntry(
+              address(entry.asSlice(GROUP_AT, protocol == Ethernet.TYPE_IPV4 ? 4 : 16)),
+              source.byteSize() == 0 ? null : address(source),
+              entry.get(ValueLayout.JAVA_SHORT, VLAN_AT),
+              entry.get(ValueLayout.JAVA_INT, 0)));
+    }
+  }
+
+  private static InetAddress address(MemorySegment bytes) {
+    try {
+      return InetAddress.getByAddress(bytes.toArray(ValueLayout.JAVA_BYTE));
+    } catch (UnknownHostException e) {
+      throw new AssertionError(e);
+    }
+  }
+}

@@ -1,0 +1,133 @@
+package braid.kernel.net;
+
+import braid.kernel.jextract.Sys;
+import braid.kernel.jextract.ifinfomsg;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Reads and changes the settings of Linux bridge ports. Ports are interface indexes.
+///
+/// Any thread; errors are [braid.kernel.LinuxException].
+///
+/// @param netlink stays the caller's
+public record BridgePorts(Netlink netlink) {
+  // linux/if_link.h and linux/if_bridge.h
+  static final int AF_BRIDGE = 7;
+  private static final int RTM_SETLINK = 19;
+  private static final int IFLA_PROTINFO = 12;
+  private static final int IFLA_AF_SPEC = 26;
+  private static final int IFLA_EXT_MASK = 29;
+  private static final int VLANS_COMPRESSED = 4;
+  private static final int VLAN_INFO = 2;
+  private static final int PVID = 2;
+  private static final int UNTAGGED = 4;
+  private static final int RANGE_BEGIN = 8;
+  private static final int RANGE_END = 16;
+  private static final int UNICAST_FLOOD = 9;
+  private static final int FLUSH = 24;
+  private static final int MULTICAST_ROUTER = 25;
+  private static final int MULTICAST_FLOOD = 27;
+  private static final int BROADCAST_FLOOD = 30;
+  private static final byte PERMANENT_ROUTER = 2;
+
+  /// A range of VLANs that a port is a member of.
+  ///
+  /// @param pvid     untagged frames that arrive belong to it
+  /// @param untagged its frames leave without a tag
+  public record Vlans(int first, int last, boolean pvid, boolean untagged) {
+    /// Whether `vlan` is in the range.
+    public boolean contains(int vlan) {
+      return first <= vlan && vlan <= last;
+    }
+  }
+
+  private static NetlinkMessage message(int type, int flags, int port) {
+    NetlinkMessage message = new NetlinkMessage(type, flags);
+    MemorySegment body = message.body(ifinfomsg.sizeof());
+    ifinfomsg.ifi_family(body, (byte) AF_BRIDGE);
+    ifinfomsg.ifi_index(body, port);
+    return message;
+  }
+
+  /// Removes the addresses that the bridge has learned at a port.
+  public void flush(int port) {
+    NetlinkMessage out = message(RTM_SETLINK, Sys.NLM_F_ACK(), port);
+    netlink.request(
+        out.nested(IFLA_PROTINFO, () -> out.attribute(FLUSH, new byte[0])),
+        "flush bridge port " + port);
+  }
+
+  /// Lets a port get all broadcast, multicast and unknown unicast, or none.
+  public void flood(int port, boolean on) {
+    NetlinkMessage out = message(RTM_SETLINK, Sys.NLM_F_ACK(), port);
+    byte[] flag = {(byte) (on ? 1 : 0)};
+    out.nested(
+        IFLA_PROTINFO,
+        () ->
+            out.attribute(UNICAST_FLOOD, flag)
+                .attribute(MULTICAST_FLOOD, flag)
+                .attribute(BROADCAST_FLOOD, flag)
+                .attribute(MULTICAST_ROUTER, new byte[] {on ? PERMANENT_ROUTER : 0}));
+    netlink.request(out, "set flooding of bridge port " + port);
+  }
+
+  /// The VLANs of all ports and bridges that have any, in ascending order.
+  public Map<Integer, List<Vlans>> vlans() {
+    return netlink.list(
+        message(Sys.RTM_GETLINK(), Sys.NLM_F_DUMP(), 0).attribute(IFLA_EXT_MASK, VLANS_COMPRESSED),
+        "list VLANs of bridges",
+        HashMap<Integer, List<Vlans>>::new,
+        (all, body) ->
+            NetlinkMessage.each(
+                NetlinkMessage.find(body.asSlice(ifinfomsg.sizeof()), IFLA_AF_SPEC),
+                (type, value) -> {
+                  if (type == VLAN_INFO) {
+                    add(
+                        all.computeIfAbsent(ifinfomsg.ifi_index(body), _ -> new ArrayList<>()),
+                        NetlinkMessage.number(value, 0));
+                  }
+                }));
+  }
+
+  /// @param info a `struct bridge_vlan_info`: 16 bits of flags, then the VLAN
+  private static void add(List<Vlans> ranges, int info) {
+    int vlan = info >>> 16;
+    int first = (info & RANGE_END) != 0 ? ranges.removeLast().first : vlan;
+    ranges.add(new Vlans(first, vlan, (info & PVID) != 0, (info & UNTAGGED) != 0));
+  }
+
+  /// Gives each of `ports` exactly the VLANs of the port `model`. Those that stay are not
+  /// interrupted.
+  public void copyVlans(int model, List<Integer> ports) {
+    Map<Integer, List<Vlans>> all = vlans();
+    List<Vlans> wanted = all.getOrDefault(model, List.of());
+    for (int port : ports) {
+      List<Vlans> present = all.getOrDefault(port, List.of());
+      wanted.stream()
+          .filter(range -> !present.contains(range))
+          .forEach(range -> change(RTM_SETLINK, port, range));
+      BitSet surplus = new BitSet();
+      present.forEach(range -> surplus.set(range.first, range.last + 1));
+      wanted.forEach(range -> surplus.clear(range.first, range.last + 1));
+      surplus.stream()
+          .forEach(vlan -> change(Sys.RTM_DELLINK(), port, new Vlans(vlan, vlan, false, false)));
+    }
+  }
+
+  private void change(int type, int port, Vlans range) {
+    NetlinkMessage out = message(type, Sys.NLM_F_ACK(), port);
+    int flags = (range.pvid ? PVID : 0) | (range.untagged ? UNTAGGED : 0);
+    int list = out.open(IFLA_AF_SPEC);
+    if (range.first == range.last) {
+      out.attribute(VLAN_INFO, range.first << 16 | flags);
+    } else {
+      out.attribute(VLAN_INFO, range.first << 16 | flags | RANGE_BEGIN);
+      out.attribute(VLAN_INFO, range.last << 16 | flags | RANGE_END);
+    }
+    netlink.request(out.close(list), "set VLANs of bridge port " + port);
+  }
+}

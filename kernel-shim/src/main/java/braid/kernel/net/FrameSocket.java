@@ -1,0 +1,78 @@
+package braid.kernel.net;
+
+import braid.kernel.Fd;
+import braid.kernel.LinuxSocket;
+import braid.kernel.Poll;
+import braid.kernel.jextract.Sys;
+import braid.kernel.jextract.sockaddr_ll;
+import braid.kernel.sys.Linux;
+import braid.port.Frame;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+
+/// A packet socket for a few frames of a control thread. What it sends on a bridge port bypasses
+/// the bridge.
+///
+/// One thread. Frames stay the caller's, and have all their bytes in their head.
+public final class FrameSocket implements AutoCloseable {
+  private final Fd fd;
+
+  /// Opens it, in the network namespace of the calling thread.
+  ///
+  /// @param type the EtherType to receive, 0 for none
+  /// @throws LinuxException EPERM without CAP_NET_RAW
+  public FrameSocket(int type) {
+    int protocol = Short.toUnsignedInt(Short.reverseBytes((short) type));
+    fd =
+        new Fd(
+                Linux.check(
+                    LinuxSocket.socket(
+                        Sys.AF_PACKET(), Sys.SOCK_RAW() | Sys.SOCK_CLOEXEC(), protocol),
+                    "socket",
+                    "send frames"))
+            .nonBlocking();
+  }
+
+  /// Sends and receives on this interface from now on.
+  ///
+  /// @throws LinuxException ENODEV when it is gone
+  public void bind(Link link) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment address = sockaddr_ll.allocate(arena);
+      sockaddr_ll.sll_family(address, (short) Sys.AF_PACKET());
+      sockaddr_ll.sll_ifindex(address, link.index());
+      Linux.check(
+          LinuxSocket.bind(fd, address.address(), (int) address.byteSize()),
+          "bind AF_PACKET",
+          "send frames on " + link.name());
+      // Frames that a hung NIC holds count against this limit, whichever interface is used next.
+      MemorySegment limit = arena.allocateFrom(ValueLayout.JAVA_INT, Integer.MAX_VALUE);
+      int _ =
+          LinuxSocket.setsockopt(
+              fd, Sys.SOL_SOCKET(), Sys.SO_SNDBUFFORCE(), limit.address(), Integer.BYTES);
+    }
+  }
+
+  /// Sends a frame; it is lost if the interface is down or full.
+  public void send(Frame frame) {
+    long _ = LinuxSocket.send(fd, frame.head(), frame.headLength(), 0);
+  }
+
+  /// Reads the next frame, cut to the capacity of `into`.
+  ///
+  /// @return false when none came in that time
+  public boolean receive(Frame into, int milliseconds) {
+    long bytes =
+        Poll.readable(fd, milliseconds)
+            ? LinuxSocket.recv(fd, into.head(), into.headCapacity(), 0)
+            : 0;
+    into.headLength((int) Math.max(0, bytes));
+    return bytes > 0;
+  }
+
+  @Override
+  public void close() {
+    fd.close();
+  }
+}

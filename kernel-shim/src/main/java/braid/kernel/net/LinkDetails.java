@@ -1,0 +1,52 @@
+package braid.kernel.net;
+
+import braid.kernel.jextract.Sys;
+import braid.kernel.jextract.ifinfomsg;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
+
+/// What rtnetlink tells of one interface beyond a [Link].
+///
+/// @param spanningTree of a bridge: it runs STP, in the kernel or by a daemon
+/// @param vlanType     of a bridge that filters VLANs: the EtherType of their tags; otherwise 0
+/// @param vlanId       of a VLAN device; otherwise 0
+/// @param packets      sent and received so far
+public record LinkDetails(boolean spanningTree, int vlanType, int vlanId, long packets) {
+  // linux/if_link.h
+  private static final int IFLA_STATS64 = 23;
+  private static final int IFLA_BR_STP_STATE = 5;
+  private static final int IFLA_BR_VLAN_FILTERING = 7;
+  private static final int IFLA_BR_VLAN_PROTOCOL = 8;
+  private static final int IFLA_VLAN_ID = 1;
+
+  /// Asks the kernel; any thread.
+  ///
+  /// @throws braid.kernel.LinuxException ENODEV when the interface is gone
+  public static LinkDetails of(Netlink netlink, Link link) {
+    return netlink
+        .list(
+            NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_ACK(), link.index()),
+            "look at interface " + link.name(),
+            ArrayList<LinkDetails>::new,
+            (found, body) -> found.add(parse(link.kind(), body.asSlice(ifinfomsg.sizeof()))))
+        .getFirst();
+  }
+
+  private static LinkDetails parse(String kind, MemorySegment attributes) {
+    MemorySegment data =
+        NetlinkMessage.find(
+            NetlinkMessage.find(attributes, Sys.IFLA_LINKINFO()), Sys.IFLA_INFO_DATA());
+    MemorySegment counts = NetlinkMessage.find(attributes, IFLA_STATS64);
+    boolean bridge = kind.equals("bridge");
+    boolean filters = bridge && NetlinkMessage.unsigned(data, IFLA_BR_VLAN_FILTERING) != 0;
+    return new LinkDetails(
+        bridge && NetlinkMessage.unsigned(data, IFLA_BR_STP_STATE) != 0,
+        filters
+            ? Integer.reverseBytes(NetlinkMessage.unsigned(data, IFLA_BR_VLAN_PROTOCOL)) >>> 16
+            : 0,
+        kind.equals("vlan") ? NetlinkMessage.unsigned(data, IFLA_VLAN_ID) : 0,
+        counts.get(ValueLayout.JAVA_LONG_UNALIGNED, 0)
+            + counts.get(ValueLayout.JAVA_LONG_UNALIGNED, Long.BYTES));
+  }
+}
