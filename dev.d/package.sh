@@ -69,6 +69,8 @@ package_documents() {
   mkdir -p "$doc" "$1"/etc/braid "$1"/usr/lib/{systemd/system,udev/rules.d}
   install -D -m 644 "$PACKAGING/debian/braid.yaml" "$1/usr/share/braid/braid.yaml"
   install -m 644 "$PACKAGING/debian/braid.service" "$1/usr/lib/systemd/system/"
+  # No link and no conffile: AppArmor lets libvirtd run only what is there, and it goes with the package.
+  install -D -m 755 "$PACKAGING/debian/libvirt-hook" "$1/etc/libvirt/hooks/qemu.d/braid"
   install -m 644 "$PACKAGING/debian/60-braid.rules" "$1/usr/lib/udev/rules.d/"
   cp -r "$ROOT"/*.md "$ROOT"/docs/. "$PACKAGING"/{grafana,prometheus} "$doc/"
   # All pages are in one folder there.

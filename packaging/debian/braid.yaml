@@ -19,6 +19,9 @@ bonds:
 guests:
   vm1: {socket: /run/braid/vm1.sock, bond: all}
 
+# A libvirt domain with a vhostuser socket under /run/braid becomes a guest while it runs.
+auto-guests: {bond: all}
+
 # For Prometheus, at /metrics:
 # metrics: 127.0.0.1:9440
 

@@ -71,7 +71,7 @@ final class ConfigCommand implements Runnable {
             ? new PrintWriter(System.out, true, StandardCharsets.UTF_8)
             : spec.commandLine().getOut();
     config.guests().stream()
-        .filter(guest -> guest.mode() == GuestSpec.Mode.SERVER)
+        .filter(GuestSpec::listens)
         .map(
             guest ->
                 SocketReach.of(

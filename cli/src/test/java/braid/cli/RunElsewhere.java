@@ -15,11 +15,16 @@ record RunElsewhere(String begin, String page, String test, String why) {
   static final List<RunElsewhere> ALL =
       List.of(
           by("./dev package", "PackageTest", "./dev test --all builds it so, for that test"),
+          by("./dev demo bridge", "demo/BridgeDemoTest", "takes minutes"),
           by("./dev demo wiring", "demo/WiringDemoTest", "takes minutes"),
           new RunElsewhere("./dev test", "README.md", ".ci/run", "runs these tests"),
           here("./dev ", "builds, and runs these tests"),
           here("mvn ", "as ./dev test does"),
           new RunElsewhere("", "docs/start.md", VMS + "PackageTest.java", "needs systemd"),
+          by("braid protect ", "demo/ProtectedBridgeTest", "needs other hosts"),
+          by("braid unprotect ", "demo/ProtectedBridgeTest", "needs other hosts"),
+          by("braid drill", "demo/ProtectedBridgeTest", "needs other hosts"),
+          by("braid guests ", "SavedChangesTest", "needs a /var/lib of its own"),
           by("dpkg -i ", "PackageTest", "needs systemd"),
           by("systemctl enable ", "PackageTest", "needs systemd"),
           by("journalctl ", "PackageTest", "needs systemd"),

@@ -90,6 +90,21 @@ public interface NodeControl {
     throw ClusterControl.none();
   }
 
+  /// For changes that last.
+  ///
+  /// @throws RefusedException when the node cannot save any
+  default Provisioning provisioning() {
+    throw new RefusedException(RefusedException.Kind.CONFLICT, "this node saves no changes");
+  }
+
+  /// Fails over to each standby member in turn, and returns to the first one whatever happens.
+  ///
+  /// @param name   a bridge or bond; empty for all bridges, or all bonds if there is no bridge
+  /// @param target an IPv4 address on the LAN; empty for the default gateway
+  default List<DrillReport> drill(String name, String target) {
+    throw new RefusedException(RefusedException.Kind.CONFLICT, "this node runs no drills");
+  }
+
   /// The node's events.
   EventHub events();
 

@@ -6,6 +6,7 @@ import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -36,6 +37,7 @@ final class NodeMetrics {
     metrics.node(status);
     metrics.ports(status);
     metrics.bonds(status);
+    metrics.bridges(status.bridges());
     metrics.deprecated(status);
     metrics.fabric(status);
     metrics.nics(nics);
@@ -69,6 +71,28 @@ final class NodeMetrics {
         "1 when the guest is kept off the network.",
         labels("guest"),
         call -> status.guests().forEach(g -> call.call(bit(!g.refusal().isEmpty()), g.name())));
+  }
+
+  private void bridges(List<NodeView.Bridge> all) {
+    gauge(
+        "braid_bridge_protected",
+        "1 when the bridge uses its uplink and another NIC stands by.",
+        labels("bridge"),
+        call ->
+            all.forEach(
+                b -> call.call(bit(b.state() == NodeView.BridgeState.PROTECTED), b.name())));
+    gauge(
+        "braid_bridge_failed_over",
+        "1 when the bridge forwards through another NIC than its uplink.",
+        labels("bridge"),
+        call ->
+            all.forEach(
+                b -> call.call(bit(b.state() == NodeView.BridgeState.FAILED_OVER), b.name())));
+    counter(
+        "braid_bridge_failovers",
+        "How often the bridge has left its uplink.",
+        labels("bridge"),
+        call -> all.forEach(b -> call.call((double) b.failovers(), b.name())));
   }
 
   private void conditions(NodeView.Status status) {

@@ -44,6 +44,8 @@ public final class NodeView {
   /// @param peers         other nodes, as the fabric sees them
   /// @param ports         everything that moves frames
   /// @param certificates  its own certificate and the CA's; empty without a fabric
+  /// @param bridges       those that it protects
+  /// @param unsaved       changes by commands that the next reload undoes, a line each
   public record Status(
       String node,
       String version,
@@ -60,7 +62,9 @@ public final class NodeView {
       List<Bond> bonds,
       List<Peer> peers,
       List<Port> ports,
-      List<CertificateFile> certificates) {
+      List<CertificateFile> certificates,
+      List<Bridge> bridges,
+      List<String> unsaved) {
     /// Copies the lists.
     public Status {
       conditions = List.copyOf(conditions);
@@ -71,8 +75,68 @@ public final class NodeView {
       peers = List.copyOf(peers);
       ports = List.copyOf(ports);
       certificates = List.copyOf(certificates);
+      bridges = List.copyOf(bridges);
+      unsaved = List.copyOf(unsaved);
+    }
+
+    /// One without bridges and unsaved changes.
+    public Status(
+        String node,
+        String version,
+        long pid,
+        Instant startedAt,
+        String config,
+        Instant configApplied,
+        boolean ready,
+        List<Condition> conditions,
+        List<String> failures,
+        List<String> warnings,
+        Directory directory,
+        List<Guest> guests,
+        List<Bond> bonds,
+        List<Peer> peers,
+        List<Port> ports,
+        List<CertificateFile> certificates) {
+      this(
+          node,
+          version,
+          pid,
+          startedAt,
+          config,
+          configApplied,
+          ready,
+          conditions,
+          failures,
+          warnings,
+          directory,
+          guests,
+          bonds,
+          peers,
+          ports,
+          certificates,
+          List.of(),
+          List.of());
     }
   }
+
+  /// How a protected bridge forwards.
+  public enum BridgeState {
+    /// Through its uplink, and no other NIC can take over.
+    UNPROTECTED,
+    /// Through its uplink, and another NIC stands by.
+    PROTECTED,
+    /// Through another NIC.
+    FAILED_OVER
+  }
+
+  /// A protected bridge. Its members are those of the bond with its name.
+  ///
+  /// @param uplink    its interface to the LAN; empty while the bridge cannot be protected
+  /// @param standby   the interface of its standby port, and the port that counts its frames
+  /// @param via       the uplink, or the member in use instead
+  /// @param failovers how often it has left its uplink
+  public record Bridge(
+      String name, BridgeState state, String uplink, String standby, String via, long failovers) {}
 
   /// A file with certificates.
   ///
@@ -91,6 +155,7 @@ public final class NodeView {
   /// @param refusal  why it is kept off the network, empty when it is not
   /// @param queues   pairs of queues
   /// @param mode     `server`: the node makes the socket; `client`: the front-end does
+  /// @param tap      the kernel interface that it is, in place of a socket
   public record Guest(
       String name,
       String socket,
@@ -100,7 +165,22 @@ public final class NodeView {
       String uplink,
       String refusal,
       int queues,
-      String mode) {}
+      String mode,
+      String tap) {
+    /// One on a vhost-user socket.
+    public Guest(
+        String name,
+        String socket,
+        boolean attached,
+        String mac,
+        int mtu,
+        String uplink,
+        String refusal,
+        int queues,
+        String mode) {
+      this(name, socket, attached, mac, mtu, uplink, refusal, queues, mode, "");
+    }
+  }
 
   /// A bond.
   ///
@@ -352,7 +432,7 @@ public final class NodeView {
 
   /// What a port is for.
   public enum PortKind {
-    /// A guest's device.
+    /// A guest's device, or a bridge's standby port.
     GUEST,
     /// A NIC of this node.
     NIC,

@@ -20,6 +20,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -93,18 +94,7 @@ final class Operations {
         List.of("bond", "option", "value"),
         args ->
             node.setOptions(args.text("bond"), Map.of(args.text("option"), args.text("value"))));
-    change(
-        "bond.set-options",
-        List.of("bond", "options"),
-        args -> node.setOptions(args.text("bond"), args.settings("options")));
-    change(
-        "nic.add",
-        List.of("name", "settings"),
-        args -> node.addNic(new NodeView.NicSpec(args.text("name"), args.settings("settings"))));
-    change(
-        "nic.remove",
-        List.of("name", "force"),
-        args -> node.removeNic(args.text("name"), args.truth("force")));
+
     change(
         "nic.drain",
         List.of("name", "patience_ms"),
@@ -112,8 +102,76 @@ final class Operations {
     change("nic.resume", List.of("name"), args -> node.undrainNic(args.text("name")));
     change(
         "node.hand-over", List.of("socket"), args -> node.handOver(Path.of(args.text("socket"))));
+    savedOperations();
     clusterOperations();
     all.put("reload", new Operation(List.of(), true, args -> reload(), null));
+  }
+
+  private void savedOperations() {
+    change("bond.set-options", List.of("bond", "options", "save"), this::setOptions);
+    change("nic.add", List.of("name", "settings", "save"), this::addNic);
+    change("nic.remove", List.of("name", "force", "save"), this::removeNic);
+    ask("guests", List.of(), args -> Json.of(node.status().guests()));
+    List<String> settings = List.of("name", "settings");
+    save(
+        "guest.add",
+        settings,
+        args -> node.provisioning().addGuest(args.text("name"), args.settings("settings")));
+    save(
+        "guest.set",
+        settings,
+        args -> node.provisioning().setGuest(args.text("name"), args.settings("settings")));
+    save(
+        "guest.remove",
+        List.of("name"),
+        args -> node.provisioning().removeGuest(args.text("name")));
+    all.put(
+        "bridge.protect",
+        new Operation(List.of("name", "settings", "dry_run"), true, this::protect, null));
+    save(
+        "bridge.unprotect",
+        List.of("name"),
+        args -> node.provisioning().unprotect(args.text("name")));
+    Answer drill = args -> Json.of(node.drill(args.text("name", ""), args.text("target", "")));
+    all.put("drill", new Operation(List.of("name", "target"), true, drill, null));
+  }
+
+  private void save(String name, List<String> keys, Predicate<Arguments> change) {
+    all.put(
+        name,
+        new Operation(keys, true, args -> Json.object().put("changed", change.test(args)), null));
+  }
+
+  private void setOptions(Arguments args) {
+    if (args.truth("save")) {
+      node.provisioning().setOptions(args.text("bond"), args.settings("options"));
+    } else {
+      node.setOptions(args.text("bond"), args.settings("options"));
+    }
+  }
+
+  private void addNic(Arguments args) {
+    var nic = new NodeView.NicSpec(args.text("name"), args.settings("settings"));
+    if (args.truth("save")) {
+      node.provisioning().addNic(nic);
+    } else {
+      node.addNic(nic);
+    }
+  }
+
+  private void removeNic(Arguments args) {
+    if (args.truth("save")) {
+      node.provisioning().removeNic(args.text("name"), args.truth("force"));
+    } else {
+      node.removeNic(args.text("name"), args.truth("force"));
+    }
+  }
+
+  private JsonNode protect(Arguments args) {
+    boolean dryRun = args.truth("dry_run");
+    List<String> steps =
+        node.provisioning().protect(args.text("name"), args.settings("settings"), dryRun);
+    return Json.object().put("changed", !dryRun && !steps.isEmpty()).set("steps", Json.of(steps));
   }
 
   private void clusterOperations() {
@@ -166,6 +224,8 @@ final class Operations {
     return switch (name) {
       case "nic.drain" -> Duration.ofMillis(patienceMillis(args));
       case "cluster.set-voters", "cluster.remove" -> ClusterControl.PATIENCE;
+      case "bridge.protect" -> Provisioning.PATIENCE;
+      case "drill" -> DrillReport.PATIENCE;
       default -> Duration.ZERO;
     };
   }

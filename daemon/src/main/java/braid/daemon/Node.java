@@ -3,11 +3,13 @@ package braid.daemon;
 import braid.control.ClusterControl;
 import braid.control.ControlClient;
 import braid.control.ControlServer;
+import braid.control.DrillReport;
 import braid.control.DropWatch;
 import braid.control.EventHub;
 import braid.control.NodeControl;
 import braid.control.NodeEvent;
 import braid.control.NodeView;
+import braid.control.Provisioning;
 import braid.control.RefusedException;
 import braid.control.WayFinder;
 import braid.control.health.Condition;
@@ -23,6 +25,7 @@ import braid.daemon.config.Written;
 import braid.daemon.diagnosis.Diagnosis;
 import braid.daemon.diagnosis.HealthEvents;
 import braid.daemon.diagnosis.NodeViews;
+import braid.daemon.drill.Drill;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.guest.VhostAttachment;
 import braid.daemon.host.Preflight;
@@ -32,6 +35,8 @@ import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.NodeWorker;
 import braid.daemon.start.WaitingGuests;
 import braid.daemon.start.WaitingParts;
+import braid.daemon.state.LayeredConfig;
+import braid.daemon.state.Provisioner;
 import braid.daemon.takeover.Predecessor;
 import braid.daemon.takeover.Successor;
 import braid.daemon.uplink.BridgeWiring;
@@ -104,7 +109,9 @@ public final class Node implements NodeControl, AutoCloseable {
   private boolean ending;
   private final Reconfiguration changes;
   private final WaitingParts waiting = new WaitingParts();
-  private final WaitingGuests waitingGuests;
+  private final LayeredConfig layers;
+  private final Provisioner provisioner;
+  private final Drill drill;
   private final Health health = new Health(InstantSource.system(), new HealthEvents(events));
   private final Diagnosis diagnosis;
   private volatile String refused = "";
@@ -143,7 +150,10 @@ public final class Node implements NodeControl, AutoCloseable {
     this.changes =
         new Reconfiguration(
             config.empty(), startedAt, wiring, events, this::publish, () -> links().settle());
-    this.waitingGuests = new WaitingGuests(changes, waiting, source.name);
+    this.layers =
+        new LayeredConfig(config, changes, new WaitingGuests(changes, waiting, source.name));
+    this.provisioner = new Provisioner(threads, wiring, layers);
+    this.drill = new Drill(threads, wiring, config.node());
     this.views = new NodeViews(threads, wiring, cluster);
     this.diagnosis = new Diagnosis(threads, wiring, cluster);
   }
@@ -194,6 +204,7 @@ public final class Node implements NodeControl, AutoCloseable {
       Node node = new Node(config, source, over, true);
       return node.opened(
           () -> {
+            node.cluster.prepare(config);
             try (Predecessor before = Predecessor.ask(control)) {
               node.wiring.inherit(before);
               node.open(wanted, warmUp, before);
@@ -213,8 +224,7 @@ public final class Node implements NodeControl, AutoCloseable {
   }
 
   private void open(Written written, WarmUp warmUp, @Nullable Predecessor before) {
-    NodeConfig wanted =
-        waitingGuests.startable(written, guest -> before != null && before.connected(guest));
+    NodeConfig wanted = layers.first(written, before);
     links = undo.own(new LinkReports(wiring, () -> threads.later(this::publishUnlessEnding)));
     undo.own(() -> threads.onControl(this::takeDown));
     List<String> failures =
@@ -240,6 +250,7 @@ public final class Node implements NodeControl, AutoCloseable {
     if (before != null) {
       replace(before, written);
     }
+    threads.later(layers::followDomains);
     threads.every(TICK_MILLIS, this::tick);
     serve(wanted);
     LOG.info("node is ready: {}", wiring.describe());
@@ -249,7 +260,12 @@ public final class Node implements NodeControl, AutoCloseable {
   private void replace(Predecessor before, Written wanted) {
     events.publish(new NodeEvent.NodeChanged(wanted.config().node(), "taking over", ""));
     before.go();
-    wiring.inherited();
+    threads.onControl(
+        () -> {
+          wiring.inherited();
+          return true;
+        });
+    threads.later(() -> cluster.resume(before.members()));
     before.awaitEnd();
     threads.onControl(
         () -> {
@@ -272,6 +288,16 @@ public final class Node implements NodeControl, AutoCloseable {
   }
 
   @Override
+  public Provisioning provisioning() {
+    return provisioner;
+  }
+
+  @Override
+  public List<DrillReport> drill(String name, String target) {
+    return drill.run(name, target);
+  }
+
+  @Override
   public void handOver(Path socket) {
     int _ = GuestRehearsal.whole();
     // All on the control thread: the caller is interrupted when the control socket stops waiting,
@@ -279,7 +305,14 @@ public final class Node implements NodeControl, AutoCloseable {
     threads.onControl(
         () -> {
           List<NicUnit> open = wiring.nics().stream().filter(nic -> !nic.waiting()).toList();
-          successor = Successor.give(threads, open, wiring.guests(), socket);
+          successor =
+              Successor.give(
+                  threads,
+                  open,
+                  wiring.guests(),
+                  wiring.protection().all(),
+                  cluster.members(),
+                  socket);
           cluster.handedOver();
           ending = true;
           LOG.info("another process has taken over");
@@ -326,6 +359,7 @@ public final class Node implements NodeControl, AutoCloseable {
       return;
     }
     waiting.retry();
+    layers.followDomains();
     links().watch();
     wiring.guests().forEach(GuestUnit::settle);
     cluster.again();
@@ -342,6 +376,7 @@ public final class Node implements NodeControl, AutoCloseable {
   private List<Condition> conditions(Diagnosis.About about) {
     List<Condition> found = new ArrayList<>(diagnosis.look(about, Instant.now()));
     found.addAll(waiting.conditions());
+    found.addAll(layers.conditions());
     return health.update(found);
   }
 
@@ -373,19 +408,11 @@ public final class Node implements NodeControl, AutoCloseable {
 
   /// Changes the configuration in force.
   private void change(String what, UnaryOperator<NodeConfig> change) {
-    threads.onControl(
+    threads.onRequest(
         () -> {
-          try {
-            NodeConfig next = change.apply(changes.config());
-            SourceLocations places = new SourceLocations(what);
-            return changes.apply(new Written(NodeChecks.consistent(next, places), places), what);
-          } catch (ConfigException e) {
-            throw new RefusedException(
-                RefusedException.Kind.INVALID, String.valueOf(e.getMessage()));
-          } catch (LinuxException e) {
-            throw new RefusedException(
-                RefusedException.Kind.FAILED, e.getMessage() + ". Nothing was changed");
-          }
+          NodeConfig next = change.apply(changes.config());
+          SourceLocations places = new SourceLocations(what);
+          return changes.apply(new Written(NodeChecks.consistent(next, places), places), what);
         });
   }
 
@@ -401,7 +428,7 @@ public final class Node implements NodeControl, AutoCloseable {
     return threads.onControl(
         () -> {
           try {
-            List<String> changed = new ArrayList<>(waitingGuests.reload(again.get()));
+            List<String> changed = new ArrayList<>(layers.reload(again.get()));
             refused = "";
             cluster.renew().ifPresent(changed::add);
             return changed;
@@ -449,6 +476,12 @@ public final class Node implements NodeControl, AutoCloseable {
     threads.onControl(
         () -> {
           Nics.require(wiring, name);
+          if (wiring.protection().madeFor(name)) {
+            throw new RefusedException(
+                RefusedException.Kind.CONFLICT,
+                "nic '" + name + "' belongs to a protected bridge",
+                "Use 'braid unprotect'.");
+          }
           if (!force) {
             Nics.refuseLast(threads, wiring, name);
           }
@@ -496,7 +529,8 @@ public final class Node implements NodeControl, AutoCloseable {
             startedAt,
             changes.appliedAt(),
             Diagnosis.ready(about),
-            conditions(about)));
+            conditions(about),
+            layers.unsaved()));
   }
 
   @Override

@@ -2,7 +2,6 @@ package braid.cli.operator;
 
 import braid.control.Json;
 import braid.control.NodeView;
-import braid.control.RefusedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -109,10 +108,11 @@ public final class BondCommand extends CommandGroup {
         "  braid bond set bond0 arp-target=10.0.0.1 arp-interval=20ms",
         "  braid bond set bond0 arp-target=    # no probes any more",
         "",
-        "Holds until the node ends or its configuration is reloaded."
+        "Without --save it holds until the node ends or its configuration is reloaded."
       })
   void set(
       @Mixin Operator operator,
+      @Mixin SaveOption save,
       @Parameters(index = "0", paramLabel = "BOND", description = "A bond of this node.")
           String bond,
       @Parameters(
@@ -121,12 +121,11 @@ public final class BondCommand extends CommandGroup {
               paramLabel = "OPTION=VALUE",
               description = "Keys and values as in the configuration; 'OPTION=' takes one out.")
           List<String> settings) {
-    ObjectNode options = Json.object();
-    settings.forEach(setting -> add(setting, options));
-    JsonNode result =
-        operator.ask("bond.set-options", Json.object().put("bond", bond).set("options", options));
-    operator.done(
-        result,
+    ObjectNode options = Operator.settings(settings, "OPTION", "primary=a1");
+    save.change(
+        operator,
+        "bond.set-options",
+        Json.object().put("bond", bond).set("options", options),
         options.propertyNames().stream()
             .map(name -> bond + ": " + name + " " + shown(options.path(name).stringValue("")))
             .collect(Collectors.joining("\n")));
@@ -134,21 +133,5 @@ public final class BondCommand extends CommandGroup {
 
   private static String shown(String value) {
     return value.isEmpty() ? "as by default" : value;
-  }
-
-  private static void add(String setting, ObjectNode options) {
-    int equals = setting.indexOf('=');
-    if (equals <= 0) {
-      throw new RefusedException(
-          RefusedException.Kind.INVALID,
-          "'" + setting + "' is not OPTION=VALUE",
-          "For instance primary=a1");
-    }
-    String name = setting.substring(0, equals);
-    if (options.get(name) != null) {
-      throw new RefusedException(
-          RefusedException.Kind.INVALID, "'" + name + "' is given twice", "Keep one.");
-    }
-    options.put(name, setting.substring(equals + 1));
   }
 }

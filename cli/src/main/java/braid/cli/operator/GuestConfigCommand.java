@@ -97,7 +97,7 @@ public final class GuestConfigCommand implements Runnable {
     return guests.stream()
         .filter(each -> each.name().equals(guest))
         .findFirst()
-        .map(GuestDevice::of)
+        .map(each -> vhost(each.tap(), GuestDevice.of(each)))
         .orElseThrow(() -> unknown(guests.stream().map(NodeView.Guest::name).toList()));
   }
 
@@ -106,8 +106,18 @@ public final class GuestConfigCommand implements Runnable {
     return node.guests().stream()
         .filter(each -> each.name().equals(guest))
         .findFirst()
-        .map(each -> GuestDevice.of(each, node.node()))
+        .map(each -> vhost(each.tap(), GuestDevice.of(each, node.node())))
         .orElseThrow(() -> unknown(node.guests().stream().map(each -> each.name()).toList()));
+  }
+
+  private GuestDevice vhost(String tap, GuestDevice device) {
+    if (!tap.isEmpty()) {
+      throw new RefusedException(
+          INVALID,
+          "guest " + guest + " is the kernel interface " + tap + ", and has no socket",
+          "Put it into a bridge, and connect the virtual machine to that.");
+    }
+    return device;
   }
 
   private RefusedException unknown(List<String> known) {

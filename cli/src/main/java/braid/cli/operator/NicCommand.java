@@ -36,17 +36,17 @@ public final class NicCommand extends CommandGroup {
         "Example:",
         "  braid nic add a1=tap:brd-a1,bridge=br1,uplink=eth1",
         "",
-        "Holds until the node ends or its configuration is reloaded."
+        "Without --save it holds until the node ends or its configuration is reloaded."
       })
   void add(
       @Mixin Operator operator,
+      @Mixin SaveOption save,
       @Parameters(
               paramLabel = "NAME=KIND:IFNAME[,KEY=VALUE...]",
               description = "The NIC, and with bonds=BOND[+BOND...] the bonds that it joins.")
           String nic) {
     ObjectNode args = nic(nic);
-    JsonNode result = operator.ask("nic.add", args);
-    operator.done(result, "nic " + args.path("name").stringValue("") + ": added");
+    save.change(operator, "nic.add", args, "nic " + args.path("name").stringValue("") + ": added");
   }
 
   /// `a1=tap:brd-a1,bridge=br1` as the protocol has it: a name and settings.
@@ -92,12 +92,15 @@ public final class NicCommand extends CommandGroup {
       footer = {"", "Example:", "  braid nic remove a1"})
   void remove(
       @Mixin Operator operator,
+      @Mixin SaveOption save,
       @Parameters(paramLabel = "NAME", description = "A NIC of this node.") String name,
       @Option(names = "--force", description = "Also when it is the last usable member of a bond.")
           boolean force) {
-    JsonNode result =
-        operator.ask("nic.remove", Json.object().put("name", name).put("force", force));
-    operator.done(result, "nic " + name + ": removed");
+    save.change(
+        operator,
+        "nic.remove",
+        Json.object().put("name", name).put("force", force),
+        "nic " + name + ": removed");
   }
 
   @Command(

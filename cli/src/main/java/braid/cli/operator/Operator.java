@@ -2,8 +2,10 @@ package braid.cli.operator;
 
 import braid.control.ControlClient;
 import braid.control.Json;
+import braid.control.RefusedException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
@@ -46,5 +48,34 @@ final class Operator extends Printing {
   /// Prints the result: a sentence, or the node's answer as JSON.
   void done(JsonNode result, String sentence) {
     print(json() ? Json.line(result) : sentence);
+  }
+
+  /// Prints the result of an idempotent change of `subject`.
+  void changed(JsonNode result, String subject, String changed, String unchanged) {
+    done(
+        result, subject + ": " + (result.path("changed").booleanValue(true) ? changed : unchanged));
+  }
+
+  /// Words `KEY=VALUE` as an object.
+  ///
+  /// @param key what the help calls a key
+  static ObjectNode settings(List<String> words, String key, String example) {
+    ObjectNode settings = Json.object();
+    for (String word : words) {
+      int equals = word.indexOf('=');
+      if (equals <= 0) {
+        throw new RefusedException(
+            RefusedException.Kind.INVALID,
+            "'" + word + "' is not " + key + "=VALUE",
+            "For instance " + example);
+      }
+      String name = word.substring(0, equals);
+      if (settings.has(name)) {
+        throw new RefusedException(
+            RefusedException.Kind.INVALID, "'" + name + "' is given twice", "Keep one.");
+      }
+      settings.put(name, word.substring(equals + 1));
+    }
+    return settings;
   }
 }

@@ -39,6 +39,8 @@ final class Screens {
     head.row()
         .cell("config")
         .cell("%s, applied %s ago".formatted(node.config(), ago(node.configApplied(), now)));
+    node.unsaved()
+        .forEach(change -> head.row().cell("unsaved").cell(change + ", until the next reload"));
     NodeView.Directory directory = node.directory();
     head.row()
         .cell("directory")
@@ -52,6 +54,7 @@ final class Screens {
     }
     health(head, node, now);
     out.append(head);
+    section(out, node.bridges(), bridges(node.bridges()));
     section(out, node.guests(), guests(node.guests()));
     section(out, node.bonds(), bondLines(node.bonds()));
     node.bonds().forEach(bond -> out.append(notes(bond, node.conditions())));
@@ -126,7 +129,23 @@ final class Screens {
     return Units.span(Duration.between(then, now));
   }
 
-  private static Table guests(List<NodeView.Guest> guests) {
+  private static Table bridges(List<NodeView.Bridge> bridges) {
+    Table table = new Table("BRIDGE", "STATE", "UPLINK", "VIA", ">FAILOVERS");
+    for (NodeView.Bridge bridge : bridges) {
+      table
+          .row()
+          .cell(bridge.name())
+          .cell(
+              NodeView.word(bridge.state()),
+              bridge.state() == NodeView.BridgeState.PROTECTED ? Mood.GOOD : Mood.BAD)
+          .cell(bridge.uplink())
+          .cell(bridge.via())
+          .cell(bridge.failovers());
+    }
+    return table;
+  }
+
+  static Table guests(List<NodeView.Guest> guests) {
     Table table = new Table("GUEST", "STATE", "MAC", ">MTU", "UPLINK", "SOCKET");
     for (NodeView.Guest guest : guests) {
       table
@@ -136,7 +155,7 @@ final class Screens {
           .cell(guest.mac())
           .cell(guest.mtu())
           .cell(guest.uplink())
-          .cell(guest.socket());
+          .cell(guest.tap().isEmpty() ? guest.socket() : "tap " + guest.tap());
     }
     return table;
   }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A line of `braid top`: something that moves frames, its state and its rates.
 ///
-/// @param kind      `guest`, `bond`, `member`, `nic`, `session`
+/// @param kind      `bridge`, `guest`, `bond`, `member`, `nic`, `session`
 /// @param name      of it
 /// @param within    the bond of a member, otherwise empty
 /// @param state     in a word or two
@@ -89,6 +89,16 @@ record TopRow(
             before != null && same ? byName(before) : ports,
             Math.max(1, time.toNanos()) / NANOS);
     List<TopRow> rows = new ArrayList<>();
+    for (NodeView.Bridge bridge : now.bridges()) {
+      rows.add(
+          rates.row(
+              "bridge",
+              bridge.name(),
+              "",
+              NodeView.word(bridge.state()),
+              bridge.state() != NodeView.BridgeState.PROTECTED,
+              bridge.standby()));
+    }
     now.guests().forEach(guest -> rows.add(guest(guest, rates)));
     for (NodeView.Bond bond : now.bonds()) {
       String state = bond.up() ? bond.mode() : "DOWN";

@@ -35,7 +35,7 @@ public final class TraceCommand implements Runnable {
   @Parameters(
       arity = "0..1",
       paramLabel = "GUEST",
-      description = "The guest that would send the frame.")
+      description = "The guest, or the protected bridge, that would send the frame.")
   private @Nullable String guest;
 
   @Option(

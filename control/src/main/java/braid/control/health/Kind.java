@@ -68,7 +68,11 @@ public enum Kind {
   /// Subject: the NIC. Guests that should reach its host through it do not.
   HOST_UNREACHABLE,
   /// Subject: the guest. It uses more MAC addresses than are kept for it.
-  STATIONS_FULL;
+  STATIONS_FULL,
+  /// Subject: the bridge. No other NIC could take over from its uplink.
+  BRIDGE_UNPROTECTED,
+  /// Subject: the bridge. It forwards through another NIC than its uplink.
+  BRIDGE_FAILED_OVER;
 
   /// Its name in JSON and metrics.
   public String text() {

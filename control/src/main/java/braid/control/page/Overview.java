@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,11 @@ final class Overview {
   }
 
   PageState state(Instant time, History history, Recent recent) {
-    List<PageState.Guest> guests = status.guests().stream().map(this::guest).toList();
+    List<PageState.Guest> guests =
+        Stream.concat(
+                status.bridges().stream().map(this::bridge),
+                status.guests().stream().map(this::guest))
+            .toList();
     Level level = PageState.worst(status, guests);
     if (history.without() > 0) {
       notes.add("%d guests and NICs have no plot: no room is left".formatted(history.without()));
@@ -79,6 +84,26 @@ final class Overview {
         guest.attached(),
         level,
         !cut.isEmpty() ? cut : worst == null ? says : worst.text(),
+        now.getOrDefault(key, OutIn.NONE),
+        sample(key));
+  }
+
+  /// A bridge is shown as the guest of its bond. Only frames of its standby port are counted.
+  private PageState.Guest bridge(NodeView.Bridge bridge) {
+    Optional<Condition> worst =
+        status.conditions().stream()
+            .filter(
+                each ->
+                    about(each, "bridge-", bridge.name()) || about(each, "bond-", bridge.name()))
+            .max(Comparator.comparing(Condition::level));
+    String key = Rates.guest(bridge.standby());
+    return new PageState.Guest(
+        bridge.name(),
+        key,
+        bridge.name(),
+        !bridge.uplink().isEmpty(),
+        worst.map(Condition::level).orElse(Level.OK),
+        worst.map(Condition::text).orElse("protected bridge on " + bridge.uplink()),
         now.getOrDefault(key, OutIn.NONE),
         sample(key));
   }

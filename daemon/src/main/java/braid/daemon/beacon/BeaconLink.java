@@ -53,7 +53,7 @@ final class BeaconLink {
     this.wire =
         new KernelPort(
             nic.spec().name() + "/beacons",
-            PacketSocket.openForProbes(link),
+            PacketSocket.openForProbes(link, settings.mac()),
             threads.ring(),
             threads.clock(),
             received);

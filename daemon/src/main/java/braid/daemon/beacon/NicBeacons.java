@@ -2,6 +2,7 @@ package braid.daemon.beacon;
 
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.uplink.NicUnit;
+import braid.daemon.uplink.ProtectedBridge;
 import braid.directory.NicLan;
 import braid.kernel.LinuxException;
 import braid.kernel.net.Link;
@@ -53,14 +54,21 @@ final class NicBeacons {
             ? before != null
             : before == null || next.index() != before.index() || next.mac() != before.mac();
     refused &= !other;
-    boolean wanted = nic.spec().beacons() && !refused;
-    if (other || !wanted) {
+    long mac = next == null ? 0 : source(next);
+    boolean wanted = nic.spec().beacons() && !refused && mac != 0;
+    NicLan.Address own = address;
+    if (other || !wanted || (own != null && own.mac() != mac)) {
       close();
     }
-    if (address == null && wanted && next != null && next.mac() != 0) {
-      address = new NicLan.Address(next.mac(), UUID.randomUUID());
+    if (address == null && wanted) {
+      address = new NicLan.Address(mac, UUID.randomUUID());
     }
     return other;
+  }
+
+  private long source(Link link) {
+    ProtectedBridge bridge = nic.bridge();
+    return bridge == null || link.master() == 0 ? link.mac() : bridge.beaconMac(nic);
   }
 
   @Nullable Link wire() {
@@ -82,20 +90,26 @@ final class NicBeacons {
     if (link == null || own == null) {
       return;
     }
+    ProtectedBridge bridge = nic.bridge();
+    boolean alias = own.mac() != link.mac();
+    // Some gateways answer only ARP from their subnet, so it is the host's as long as it can be.
+    boolean asHost = !alias || !nic.borrowing();
     // A bridge that filters VLANs does not pass tagged frames to its own device.
     var settings =
         new BeaconSettings(
-            link.mac(),
+            own.mac(),
             link.mtu(),
-            route.address(),
+            asHost ? route.address() : 0,
             route.prefix(),
             route.gateway(),
             peers,
-            link.kind().equals("bridge") ? List.of() : vlans);
+            link.kind().equals("bridge") ? List.of() : vlans,
+            asHost ? link.mac() : own.mac(),
+            alias && bridge != null && bridge.busy());
     BeaconLink open = running;
     if (open != null) {
       open.configure(settings);
-    } else if (peers.stream().anyMatch(peer -> peer.mac() != link.mac())) {
+    } else if (peers.stream().anyMatch(peer -> peer.mac() != own.mac())) {
       try {
         running = new BeaconLink(threads, nic, link, own.key(), settings, guests, changed);
       } catch (LinuxException e) {

@@ -76,6 +76,7 @@ public final class BondUnit implements BondListener {
   private long vlansAgedAt = Clock.SYSTEM.nanos();
   private final Map<String, MemberUnit> members = new ConcurrentHashMap<>();
   private volatile BondSpec spec;
+  private volatile @Nullable BondListener follower;
   private volatile LinkState link = LinkState.DOWN;
   private final CountDownLatch firstLink = new CountDownLatch(1);
 
@@ -125,6 +126,11 @@ public final class BondUnit implements BondListener {
   private static ConfigException impossible(BondSpec spec, IllegalArgumentException e) {
     return new ConfigException(
         spec.toString(), String.valueOf(e.getMessage()), "Change its settings");
+  }
+
+  /// Sets who else is told of the active member and the members' states, on the worker.
+  public void follower(BondListener listener) {
+    follower = listener;
   }
 
   /// Its present configuration; any thread.
@@ -197,6 +203,9 @@ public final class BondUnit implements BondListener {
   /// @param guests behind this bond
   public void locate(Collection<NicRecord> own, NicMap map, List<GuestSpec> guests) {
     int mtu = guests.stream().mapToInt(GuestSpec::mtu).max().orElse(0);
+    if (members.get(spec.settings().choice().primary()) instanceof UplinkMember uplink) {
+      mtu = uplink.nic().mtu();
+    }
     lans.update(spec, own, map, mtu, vlans(guests));
   }
 
@@ -205,8 +214,12 @@ public final class BondUnit implements BondListener {
     Map<String, Standing> changes = new HashMap<>();
     for (MemberRanking.Verdict verdict : lans.rank(members.keySet())) {
       String name = verdict.nic().name();
-      if (standings.getOrDefault(name, Standing.NORMAL) != verdict.standing()) {
-        changes.put(name, verdict.standing());
+      Standing standing =
+          members.get(name) instanceof UplinkMember uplink
+              ? uplink.judge(verdict)
+              : verdict.standing();
+      if (standings.getOrDefault(name, Standing.NORMAL) != standing) {
+        changes.put(name, standing);
       }
     }
     if (!changes.isEmpty()) {
@@ -311,6 +324,10 @@ public final class BondUnit implements BondListener {
     if (closing) {
       return;
     }
+    BondListener also = follower;
+    if (also != null) {
+      also.activeChanged(change);
+    }
     threads
         .events()
         .publish(
@@ -347,6 +364,10 @@ public final class BondUnit implements BondListener {
 
   @Override
   public void memberChanged(String member, MemberState from, MemberState to) {
+    BondListener also = follower;
+    if (also != null) {
+      also.memberChanged(member, from, to);
+    }
     threads
         .events()
         .publish(

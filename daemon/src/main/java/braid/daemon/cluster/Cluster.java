@@ -27,20 +27,24 @@ import braid.directory.NicRecord;
 import braid.directory.Roster;
 import braid.fabric.Fabric;
 import braid.fabric.FabricEvent;
+import braid.fabric.FabricException;
 import braid.fabric.RemoteNic;
 import braid.fabric.Window;
 import braid.kernel.SocketFolder;
 import braid.pki.NodeIdentity;
+import braid.pki.PkiException;
 import braid.pki.Revocations;
 import braid.port.CapturePort;
 import braid.port.Clock;
 import braid.ssi.MemberConfig;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,7 +52,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// This node's part in the cluster: the fabric, which carries frames to other nodes' NICs and lets
@@ -118,19 +124,70 @@ public final class Cluster implements AutoCloseable {
       join(spec);
     }
     if (settings != null) {
-      Fabric opened =
-          Fabric.open(
-              settings.settings(config.node(), addresses.mainIfPresent()),
-              threads.worker(),
-              threads.ring(),
-              new Random(),
-              this::fabricEvent);
-      fabric = opened;
+      Fabric opened = fabric != null ? fabric : open(settings, addresses.mainIfPresent());
       followRoster();
       addresses.listen(opened);
       threads.every(ADDRESSES_MILLIS, () -> followAddresses(opened));
       threads.every(CertificateWatch.LOOK_MILLIS, Objects.requireNonNull(certificates)::look);
     }
+  }
+
+  private Fabric open(FabricSpec spec, @Nullable InetSocketAddress listen) {
+    fabric =
+        Fabric.open(
+            spec.settings(node, listen),
+            threads.worker(),
+            threads.ring(),
+            new Random(),
+            this::fabricEvent);
+    return fabric;
+  }
+
+  /// Before a takeover: opens the fabric without listening, for [#resume].
+  public void prepare(NodeConfig config) {
+    FabricSpec spec = config.fabric();
+    // Shared memory has one place for each node, which the other process still holds.
+    if (spec != null && spec.settings(node, null).shm() == null) {
+      try {
+        Fabric _ = open(spec, null);
+      } catch (PkiException | FabricException _) {
+        // Joining fails for the same reason, and reports it.
+      }
+    }
+  }
+
+  /// Lets bonds connect to the [#members] of the node that this one replaces. Joining the directory
+  /// takes a second or more, and can begin only when that node has ended.
+  public void resume(List<NicRecord> members) {
+    if (fabric != null && !members.isEmpty()) {
+      List<NicRecord> sorted =
+          members.stream()
+              .sorted(Comparator.comparing(NicRecord::node).thenComparing(NicRecord::nic))
+              .toList();
+      map =
+          new NicMap(
+              0,
+              sorted.stream().map(NicRecord::node).distinct().toList(),
+              0,
+              sorted,
+              List.of(),
+              null);
+      endpoints.set(ClusterPaths.endpoints(map).stream().map(Endpoint::socketAddress).toList());
+      changed.accept(map);
+    }
+  }
+
+  /// The NICs of other nodes that bonds use.
+  public Collection<NicRecord> members() {
+    return paths.records();
+  }
+
+  /// The interfaces of this host by which it can reach NICs of other nodes; `?` for an unknown one.
+  public Set<String> linksToPeers() {
+    return map.nics().stream()
+        .filter(nic -> !nic.node().equals(node) && nic.fabricAddress() != null)
+        .flatMap(nic -> addresses.linksTo(nic).stream())
+        .collect(Collectors.toSet());
   }
 
   private void followAddresses(Fabric open) {
@@ -322,7 +379,7 @@ public final class Cluster implements AutoCloseable {
   public void lend(NicUnit nic) {
     paths.add(nic);
     Fabric open = fabric;
-    if (open != null && lends) {
+    if (open != null && lends && directory != null) {
       NicExport export = new NicExport(threads, nic, this::map, endpoints);
       threads.run(
           () -> {

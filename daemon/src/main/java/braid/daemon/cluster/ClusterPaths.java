@@ -8,9 +8,11 @@ import braid.directory.Endpoint;
 import braid.directory.NicMap;
 import braid.directory.NicRecord;
 import braid.directory.NodeAddress;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Adds this node's addresses to the records of its NICs, and offers each remote member the paths
@@ -48,6 +50,13 @@ final class ClusterPaths {
   void add(RemoteMember member, NicRecord record) {
     members.put(member, record);
     offer(member, record);
+  }
+
+  /// The last record of each NIC that is a member.
+  Collection<NicRecord> records() {
+    return members.values().stream()
+        .collect(Collectors.toMap(NicRecord::name, nic -> nic, (one, _) -> one))
+        .values();
   }
 
   /// The map or the host's network may have changed.

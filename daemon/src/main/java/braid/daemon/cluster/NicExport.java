@@ -4,6 +4,7 @@ import braid.daemon.config.MacAddresses;
 import braid.daemon.datapath.FabricEndpoints;
 import braid.daemon.datapath.FabricLoopGuard;
 import braid.daemon.datapath.LagNotice;
+import braid.daemon.datapath.LendingGate;
 import braid.daemon.datapath.OwnerGuard;
 import braid.daemon.runtime.ControlFrames;
 import braid.daemon.runtime.NodeThreads;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /// answers continuity checks, so that the far bond sees carrier and silence as on a NIC of its own.
 ///
 /// ```
-///   FabricPort ── FabricLoopGuard ── LagNotice ── MepPort ── OwnerGuard ── Cable ── NIC's switch
+///   FabricPort ── FabricLoopGuard ── LagNotice ── MepPort ── LendingGate ── OwnerGuard ── switch
 /// ```
 /// **Thread**: the worker's.
 final class NicExport implements SessionHandler {
@@ -71,7 +72,8 @@ final class NicExport implements SessionHandler {
     MepPort mep =
         new MepPort(lag, Continuity.NODE, MacAddresses.of(end), control.pool(), threads.clock())
             .reflecting();
-    OwnerGuard guard = new OwnerGuard(mep, peer.node());
+    OwnerGuard guard =
+        new OwnerGuard(new LendingGate(mep, nic::borrowing, threads.clock()), peer.node());
     guard.follow(map.get());
     CapturePort point = new CapturePort(guard);
     Port plugged =

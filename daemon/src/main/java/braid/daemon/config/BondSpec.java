@@ -166,9 +166,7 @@ public record BondSpec(
 
   private BondSpec of(Map<String, String> texts) {
     String where = "bond " + name;
-    Map<String, Value> values = new LinkedHashMap<>();
-    texts.forEach((key, text) -> values.put(key, new Value.Text(text, where)));
-    return read(name, new Field(where, where, values));
+    return read(name, Field.ofTexts(where, where, texts));
   }
 
   /// Without keys that have their default or follow from others, because these must not prevent a

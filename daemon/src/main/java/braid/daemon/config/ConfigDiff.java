@@ -13,11 +13,21 @@ import org.jspecify.annotations.Nullable;
 /// @param nics    NICs that come, go, or change
 /// @param bonds   bonds that come, go, or change
 /// @param guests  guests that come, go, or change
+/// @param bridges protected bridges that come, go, or change
 public record ConfigDiff(
     List<String> refused,
     Changes<NicSpec> nics,
     Changes<BondSpec> bonds,
-    Changes<GuestSpec> guests) {
+    Changes<GuestSpec> guests,
+    Changes<BridgeSpec> bridges) {
+  /// One in which no bridge differs.
+  public ConfigDiff(
+      List<String> refused,
+      Changes<NicSpec> nics,
+      Changes<BondSpec> bonds,
+      Changes<GuestSpec> guests) {
+    this(refused, nics, bonds, guests, new Changes<>(List.of(), List.of(), List.of()));
+  }
 
   /// Changes of one kind of thing.
   ///
@@ -77,13 +87,15 @@ public record ConfigDiff(
     fixed(refused, "control", before.control(), after.control());
     fixed(refused, "metrics", before.metrics(), after.metrics());
     fixed(refused, "ui", before.ui(), after.ui());
+    fixed(refused, "state", before.state(), after.state());
     fixed(refused, "workers", before.workers(), after.workers());
     fixed(refused, "spin", before.spinMicros(), after.spinMicros());
     return new ConfigDiff(
         refused,
         Changes.between(before.nics(), after.nics(), NicSpec::name),
         Changes.between(before.bonds(), after.bonds(), BondSpec::name),
-        Changes.between(before.guests(), after.guests(), GuestSpec::name));
+        Changes.between(before.guests(), after.guests(), GuestSpec::name),
+        Changes.between(before.bridges(), after.bridges(), BridgeSpec::name));
   }
 
   private static void fixed(
@@ -95,7 +107,11 @@ public record ConfigDiff(
 
   /// Nothing differs.
   public boolean isEmpty() {
-    return refused.isEmpty() && nics.isEmpty() && bonds.isEmpty() && guests.isEmpty();
+    return refused.isEmpty()
+        && nics.isEmpty()
+        && bonds.isEmpty()
+        && guests.isEmpty()
+        && bridges.isEmpty();
   }
 
   /// Refuses changes that need a restart.
@@ -117,6 +133,7 @@ public record ConfigDiff(
   public List<String> lines() {
     List<String> lines = new ArrayList<>();
     guests.describe(lines);
+    bridges.describe(lines);
     bonds.describe(lines);
     nics.describe(lines);
     return lines;

@@ -43,6 +43,18 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
     this(what, where, values, null);
   }
 
+  /// Single values that a command gave, or that were saved.
+  public static Field ofTexts(String what, String where, Map<String, String> texts) {
+    Map<String, Value> values = new LinkedHashMap<>();
+    texts.forEach((key, text) -> values.put(key, new Value.Text(text, where)));
+    return new Field(what, where, values);
+  }
+
+  /// A key in the spelling of the documentation.
+  public static String canonical(String key) {
+    return Spelling.key(key);
+  }
+
   /// Something is wrong with `key`.
   public ConfigException wrong(String key, String problem, String remedy) {
     return new ConfigException(at(key), problem, remedy);

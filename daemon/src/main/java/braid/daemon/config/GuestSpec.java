@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// A guest's device as configured.
 ///
 /// @param name      the node's name for it
-/// @param socket    vhost-user socket
+/// @param socket    vhost-user socket; the empty path with `tap`
 /// @param access    who may connect to it
 /// @param behind    the bond or NIC that it uses
 /// @param mode      which side listens
@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param allow     further addresses that it may use
 /// @param pcap      file that all its frames are written to; null for none
 /// @param drop      percent of frames dropped on purpose, for debugging; 0 normally
+/// @param tap       the kernel interface that it is, in place of a socket; empty for none
 public record GuestSpec(
     String name,
     Path socket,
@@ -35,13 +36,39 @@ public record GuestSpec(
     boolean antiSpoof,
     List<Long> allow,
     @Nullable Path pcap,
-    int drop) {
+    int drop,
+    String tap) {
+  /// A guest on a vhost-user socket.
+  public GuestSpec(
+      String name,
+      Path socket,
+      SocketSpec access,
+      Behind behind,
+      Mode mode,
+      long mac,
+      int mtu,
+      int queues,
+      int vlan,
+      int rateMbps,
+      boolean antiSpoof,
+      List<Long> allow,
+      @Nullable Path pcap,
+      int drop) {
+    this(
+        name, socket, access, behind, mode, mac, mtu, queues, vlan, rateMbps, antiSpoof, allow,
+        pcap, drop, "");
+  }
+
+  private static final List<String> VHOST_KEYS =
+      List.of("socket", SocketSpec.OWNER, SocketSpec.GROUP, SocketSpec.MODE, "mode", "queues");
+
   static final List<String> KEYS =
       List.of(
           "socket",
           SocketSpec.OWNER,
           SocketSpec.GROUP,
           SocketSpec.MODE,
+          "tap",
           "nic",
           "bond",
           "mode",
@@ -84,12 +111,22 @@ public record GuestSpec(
     return read(option.name(), option.field());
   }
 
-  static GuestSpec read(String name, Field field) {
+  /// Reads one.
+  ///
+  /// @throws ConfigException with place and remedy
+  public static GuestSpec read(String name, Field field) {
     field.only(KEYS);
+    boolean kernel = field.has("tap");
+    for (String key : VHOST_KEYS) {
+      if (kernel && field.has(key)) {
+        throw field.wrong(
+            key, "'" + key + "' of " + field.what() + " does not apply with 'tap'", "Remove it");
+      }
+    }
     Mode mode = field.choice("mode", Mode.class, Mode.SERVER);
     return new GuestSpec(
         field.name(name),
-        field.socket("socket", "/run/braid/" + name + ".sock", 0),
+        kernel ? Path.of("") : field.socket("socket", "/run/braid/" + name + ".sock", 0),
         access(field, mode),
         behind(field),
         mode,
@@ -98,10 +135,11 @@ public record GuestSpec(
         field.number("queues", 1, QUEUES_MAX, 1),
         field.number("vlan", 1, 4094, 0),
         field.megabits("rate", RATE_MAX, 0),
-        field.flag("anti-spoof", true),
+        field.flag("anti-spoof", !kernel || field.has("mac")),
         field.macs("allow"),
         field.path("pcap"),
-        field.percent("drop", 0, 0));
+        field.percent("drop", 0, 0),
+        kernel ? field.interfaceName("tap", field.required("tap", "braid0")) : "");
   }
 
   private static SocketSpec access(Field field, Mode mode) {
@@ -140,6 +178,16 @@ public record GuestSpec(
     return mac == 0 ? MacAddresses.ofGuest(node, name) : mac;
   }
 
+  /// It is on a vhost-user socket, and no kernel interface.
+  public boolean vhost() {
+    return tap.isEmpty();
+  }
+
+  /// The node makes its socket.
+  public boolean listens() {
+    return vhost() && mode == Mode.SERVER;
+  }
+
   /// Its address is learned from its first frame.
   public boolean learns() {
     return antiSpoof && mac == 0;
@@ -149,12 +197,13 @@ public record GuestSpec(
   public GuestSpec access(SocketSpec other) {
     return new GuestSpec(
         name, socket, other, behind, mode, mac, mtu, queues, vlan, rateMbps, antiSpoof, allow, pcap,
-        drop);
+        drop, tap);
   }
 
   /// Only parts outside the device differ, so the guest need not notice.
   public boolean sameDevice(GuestSpec other) {
     return socket.equals(other.socket)
+        && tap.equals(other.tap)
         && mode == other.mode
         && mac == other.mac
         && mtu == other.mtu

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Checks a configuration as a whole: names are unique, references exist, nothing is used twice,
@@ -25,7 +26,9 @@ public final class NodeChecks {
   /// @return the same
   /// @throws ConfigException with place and remedy
   public static NodeConfig checked(NodeConfig config, SourceLocations places) {
-    new NodeChecks(config, places).something();
+    NodeChecks checks = new NodeChecks(config, places);
+    checks.something();
+    checks.autoGuests();
     return consistent(config, places);
   }
 
@@ -36,6 +39,8 @@ public final class NodeChecks {
     checks.nics();
     checks.bonds();
     checks.guests();
+    checks.taps();
+    checks.bridges();
     checks.fabric();
     checks.places();
     return config;
@@ -46,7 +51,10 @@ public final class NodeChecks {
   }
 
   private void something() {
-    if (config.guests().isEmpty() && config.nics().isEmpty() && config.directory() == null) {
+    if (config.guests().isEmpty()
+        && config.nics().isEmpty()
+        && config.bridges().isEmpty()
+        && config.directory() == null) {
       throw new ConfigException(
           places.whole(),
           "no guest and no NIC",
@@ -245,7 +253,8 @@ public final class NodeChecks {
       if (!names.add(guest.name())) {
         throw wrong(guest, "two guests are named '" + guest.name() + "'", "Rename one");
       }
-      if (sockets.put(guest.socket().toAbsolutePath().normalize(), guest) != null) {
+      if (guest.vhost()
+          && sockets.put(guest.socket().toAbsolutePath().normalize(), guest) != null) {
         throw wrong(guest, "two guests use the socket " + guest.socket(), "Give each its own");
       }
       behind(guest);
@@ -273,6 +282,62 @@ public final class NodeChecks {
             "Change one");
       }
       beside(guest);
+    }
+  }
+
+  private void autoGuests() {
+    AutoGuestSpec auto = config.autoGuests();
+    if (auto != null) {
+      String where = places.of(AutoGuestSpec.KEY);
+      GuestSpec example = auto.guest(AutoGuestSpec.KEY, Map.of("socket", "/example.sock"), where);
+      places.put(example.toString(), where);
+      behind(example);
+    }
+  }
+
+  private void taps() {
+    Map<String, Object> users = new HashMap<>();
+    for (NicSpec nic : config.nics()) {
+      Stream.of(nic.written(), nic.uplink(), nic.bridge())
+          .filter(Objects::nonNull)
+          .forEach(name -> users.put(name, nic));
+    }
+    config.bridges().forEach(bridge -> users.put(bridge.standby(), bridge));
+    for (GuestSpec guest : config.guests()) {
+      Object other = guest.vhost() ? null : users.put(guest.tap(), guest);
+      if (other != null) {
+        throw wrong(
+            guest,
+            other + " and " + guest + " use the interface " + guest.tap(),
+            "Give each its own");
+      }
+    }
+  }
+
+  private void bridges() {
+    Set<String> names = new HashSet<>();
+    for (BridgeSpec bridge : config.bridges()) {
+      String name = bridge.name();
+      if (!names.add(name)
+          || config.bond(name).isPresent()
+          || config.nic(name).isPresent()
+          || config.guest(name).isPresent()) {
+        throw wrong(
+            bridge,
+            bridge + " has the name of a bond, NIC, guest or other bridge",
+            "Rename that one");
+      }
+      if (config.nic(bridge.nic().name()).isPresent()) {
+        throw wrong(bridge, bridge + " needs the name of " + bridge.nic(), "Rename the NIC");
+      }
+      if (names.size() > BridgeSpec.MAX) {
+        throw wrong(
+            bridge,
+            "more than " + BridgeSpec.MAX + " bridges are protected",
+            "Use one VLAN-aware bridge for many VLANs");
+      }
+      places.put(bridge.bond().toString(), places.of(bridge.toString()));
+      bridge.bond().members().forEach(member -> member(bridge.bond(), member));
     }
   }
 
@@ -334,7 +399,7 @@ public final class NodeChecks {
   private void places() {
     Map<Path, Object> files = new HashMap<>();
     for (GuestSpec guest : config.guests()) {
-      once(files, guest, guest.socket());
+      once(files, guest, guest.vhost() ? guest.socket() : null);
       once(files, guest, guest.pcap());
     }
     once(files, "control", config.control());

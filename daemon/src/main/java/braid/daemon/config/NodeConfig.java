@@ -3,6 +3,7 @@ package braid.daemon.config;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration of a node, validated as a whole ([NodeChecks]) before anything is opened.
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// @param workers    threads that move frames, 1 to [#WORKERS_MAX]: the first has the NICs and
 ///                   bonds, the others guests
 /// @param spinMicros how long a worker polls before it sleeps, µs; 0 sleeps at once
+/// @param bridges    those that it protects, in the order given
+/// @param state      the file for changes that commands save; null: the default place
+/// @param autoGuests for libvirt's domains; null: none are added
 public record NodeConfig(
     String node,
     List<NicSpec> nics,
@@ -30,7 +34,10 @@ public record NodeConfig(
     @Nullable HostPort metrics,
     @Nullable HostPort ui,
     int workers,
-    int spinMicros) {
+    int spinMicros,
+    List<BridgeSpec> bridges,
+    @Nullable Path state,
+    @Nullable AutoGuestSpec autoGuests) {
   public static final int WORKERS_MAX = 64;
   public static final int SPIN_DEFAULT_MICROS = 50;
   public static final int SPIN_MAX_MICROS = 1_000_000;
@@ -39,11 +46,42 @@ public record NodeConfig(
     nics = List.copyOf(nics);
     bonds = List.copyOf(bonds);
     guests = List.copyOf(guests);
+    bridges = List.copyOf(bridges);
+  }
+
+  /// One without bridges and automatic guests.
+  public NodeConfig(
+      String node,
+      List<NicSpec> nics,
+      List<BondSpec> bonds,
+      List<GuestSpec> guests,
+      @Nullable FabricSpec fabric,
+      @Nullable DirectorySpec directory,
+      @Nullable Path control,
+      @Nullable HostPort metrics,
+      @Nullable HostPort ui,
+      int workers,
+      int spinMicros) {
+    this(
+        node,
+        nics,
+        bonds,
+        guests,
+        fabric,
+        directory,
+        control,
+        metrics,
+        ui,
+        workers,
+        spinMicros,
+        List.of(),
+        null,
+        null);
   }
 
   /// The same without everything that can change while a node runs.
   public NodeConfig empty() {
-    return guests(List.of()).bonds(List.of()).nics(List.of());
+    return guests(List.of()).bonds(List.of()).nics(List.of()).bridges(List.of());
   }
 
   /// The same without everything that is opened, for a node that is about to start.
@@ -72,34 +110,146 @@ public record NodeConfig(
     return bonds.stream().filter(bond -> bond.name().equals(name)).findFirst();
   }
 
+  /// The guest of that name.
+  public Optional<GuestSpec> guest(String name) {
+    return guests.stream().filter(guest -> guest.name().equals(name)).findFirst();
+  }
+
+  /// The protected bridge of that name.
+  public Optional<BridgeSpec> bridge(String name) {
+    return bridges.stream().filter(bridge -> bridge.name().equals(name)).findFirst();
+  }
+
+  /// The same with `next` in place of any guest of that name; null for none.
+  public NodeConfig withGuest(String name, @Nullable GuestSpec next) {
+    return guests(
+        Stream.concat(
+                guests.stream().filter(guest -> !guest.name().equals(name)),
+                Stream.ofNullable(next))
+            .toList());
+  }
+
+  /// The same with `next` in place of any bridge of that name; null for none.
+  public NodeConfig withBridge(String name, @Nullable BridgeSpec next) {
+    return bridges(
+        Stream.concat(
+                bridges.stream().filter(bridge -> !bridge.name().equals(name)),
+                Stream.ofNullable(next))
+            .toList());
+  }
+
+  /// The same with other protected bridges.
+  public NodeConfig bridges(List<BridgeSpec> others) {
+    return new NodeConfig(
+        node,
+        nics,
+        bonds,
+        guests,
+        fabric,
+        directory,
+        control,
+        metrics,
+        ui,
+        workers,
+        spinMicros,
+        others,
+        state,
+        autoGuests);
+  }
+
   /// The same with other NICs.
   public NodeConfig nics(List<NicSpec> others) {
     return new NodeConfig(
-        node, others, bonds, guests, fabric, directory, control, metrics, ui, workers, spinMicros);
+        node,
+        others,
+        bonds,
+        guests,
+        fabric,
+        directory,
+        control,
+        metrics,
+        ui,
+        workers,
+        spinMicros,
+        bridges,
+        state,
+        autoGuests);
   }
 
   /// The same with other bonds.
   public NodeConfig bonds(List<BondSpec> others) {
     return new NodeConfig(
-        node, nics, others, guests, fabric, directory, control, metrics, ui, workers, spinMicros);
+        node,
+        nics,
+        others,
+        guests,
+        fabric,
+        directory,
+        control,
+        metrics,
+        ui,
+        workers,
+        spinMicros,
+        bridges,
+        state,
+        autoGuests);
   }
 
   /// The same with other guests.
   public NodeConfig guests(List<GuestSpec> others) {
     return new NodeConfig(
-        node, nics, bonds, others, fabric, directory, control, metrics, ui, workers, spinMicros);
+        node,
+        nics,
+        bonds,
+        others,
+        fabric,
+        directory,
+        control,
+        metrics,
+        ui,
+        workers,
+        spinMicros,
+        bridges,
+        state,
+        autoGuests);
   }
 
   /// The same with another spin time.
   public NodeConfig spin(int micros) {
     return new NodeConfig(
-        node, nics, bonds, guests, fabric, directory, control, metrics, ui, workers, micros);
+        node,
+        nics,
+        bonds,
+        guests,
+        fabric,
+        directory,
+        control,
+        metrics,
+        ui,
+        workers,
+        micros,
+        bridges,
+        state,
+        autoGuests);
   }
 
   /// The same with another number of workers.
   public NodeConfig workers(int count) {
     return new NodeConfig(
-        node, nics, bonds, guests, fabric, directory, control, metrics, ui, count, spinMicros);
+        node,
+        nics,
+        bonds,
+        guests,
+        fabric,
+        directory,
+        control,
+        metrics,
+        ui,
+        count,
+        spinMicros,
+        bridges,
+        state,
+        autoGuests);
   }
 
   /// The largest packet of the guests that may go through a NIC, unless it has an MTU of its own.

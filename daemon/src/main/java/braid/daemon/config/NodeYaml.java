@@ -51,6 +51,9 @@ public final class NodeYaml {
           "nics",
           "bonds",
           "guests",
+          AutoGuestSpec.KEY,
+          "bridges",
+          "state",
           "fabric",
           "directory",
           "control",
@@ -169,7 +172,13 @@ public final class NodeYaml {
         one("metrics", "listen", field -> listen(field, "127.0.0.1:9440")),
         one("ui", "listen", field -> listen(field, "127.0.0.1:9441")),
         scalars.number("workers", 1, NodeConfig.WORKERS_MAX, 1),
-        scalars.micros("spin", NodeConfig.SPIN_MAX_MICROS, NodeConfig.SPIN_DEFAULT_MICROS));
+        scalars.micros("spin", NodeConfig.SPIN_MAX_MICROS, NodeConfig.SPIN_DEFAULT_MICROS),
+        each("bridges", "bridge", BridgeSpec::read),
+        one(
+            "state",
+            "file",
+            field -> field.only(List.of("file")).path("file", "/var/lib/braid/state.json")),
+        one(AutoGuestSpec.KEY, "", AutoGuestSpec::read));
   }
 
   private static Path control(Field field) {
@@ -274,7 +283,18 @@ public final class NodeYaml {
       String name = scalar(entry.getKeyNode(), "the name of a " + what).text();
       String thing = what + " " + name;
       places.put(thing, at(entry.getKeyNode()));
-      things.add(reader.apply(name, field(thing, entry.getValueNode(), at(entry.getKeyNode()))));
+      String where = at(entry.getKeyNode());
+      // Only a bridge needs no key.
+      boolean bare =
+          what.equals("bridge")
+              && entry.getValueNode() instanceof ScalarNode one
+              && valueOf(one).isEmpty();
+      things.add(
+          reader.apply(
+              name,
+              bare
+                  ? new Field(thing, where, Map.of())
+                  : field(thing, entry.getValueNode(), where)));
     }
     return things;
   }

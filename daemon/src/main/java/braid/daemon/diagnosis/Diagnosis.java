@@ -9,6 +9,8 @@ import braid.control.health.Resources;
 import braid.daemon.bond.BondUnit;
 import braid.daemon.bond.LocalMember;
 import braid.daemon.bond.MemberUnit;
+import braid.daemon.bond.RemoteMember;
+import braid.daemon.bridge.BridgeUnit;
 import braid.daemon.cluster.Cluster;
 import braid.daemon.config.Field;
 import braid.daemon.config.MemberPattern;
@@ -79,6 +81,9 @@ public final class Diagnosis {
     for (BondUnit bond : bonds.keySet()) {
       LacpConditions.noPartner(bond.spec().name(), threads.call(bond.bond()::aggregation))
           .ifPresent(found::add);
+    }
+    for (BridgeUnit bridge : wiring.protection().all()) {
+      threads.call(() -> BridgeViews.condition(bridge, cluster.host())).ifPresent(found::add);
     }
     cluster(found, now);
     return found;
@@ -320,8 +325,12 @@ public final class Diagnosis {
 
   private void bond(BondUnit unit, List<MemberStatus> members, List<Condition> found) {
     String bond = unit.spec().name();
+    BridgeUnit bridge = wiring.protection().get(bond);
+    if (bridge != null && bridge.nic() == null) {
+      return; // the bridge has a condition
+    }
     if (!unit.link().up()) {
-      boolean used = used(bond, true);
+      boolean used = bridge != null || used(bond, true);
       found.add(
           Condition.of(
               Kind.BOND_DOWN,
@@ -337,7 +346,7 @@ public final class Diagnosis {
     }
     for (MemberStatus member : members) {
       unit.lans().note(member.name()).condition(bond, member.name()).ifPresent(found::add);
-      boolean told = unit.member(member.name()) instanceof LocalMember && !member.link().up();
+      boolean told = !(unit.member(member.name()) instanceof RemoteMember) && !member.link().up();
       boolean down = member.state() == MemberState.DOWN || member.state() == MemberState.PROBING;
       if (down && !told) {
         found.add(

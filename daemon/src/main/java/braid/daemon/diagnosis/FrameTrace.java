@@ -12,6 +12,8 @@ import braid.daemon.bond.BondUnit;
 import braid.daemon.bond.LocalMember;
 import braid.daemon.bond.MemberUnit;
 import braid.daemon.bond.RemoteMember;
+import braid.daemon.bond.UplinkMember;
+import braid.daemon.bridge.BridgeUnit;
 import braid.daemon.cluster.Cluster;
 import braid.daemon.config.Field;
 import braid.daemon.config.GuestSpec;
@@ -84,7 +86,10 @@ public final class FrameTrace {
     return threads.call(
         () -> {
           FrameTrace trace = new FrameTrace(wiring, cluster);
-          if (question.guest().isEmpty()) {
+          BridgeUnit bridge = wiring.protection().get(question.guest());
+          if (bridge != null) {
+            trace.fromBridge(question, bridge);
+          } else if (question.guest().isEmpty()) {
             trace.fromLan(question);
           } else {
             trace.fromGuest(question);
@@ -131,14 +136,18 @@ public final class FrameTrace {
   }
 
   private Frame write(FrameQuestion question, GuestUnit guest) {
-    FrameQuestion.End to = question.to();
-    if (to == null) {
-      throw new IllegalArgumentException("a guest's frame without a destination");
-    }
     long source = guest.address();
     if (source == 0) {
       source = guest.spec().deviceMac(cluster.node());
       assumed.add("its own MAC " + MacAddresses.text(source));
+    }
+    return write(question, source);
+  }
+
+  private Frame write(FrameQuestion question, long source) {
+    FrameQuestion.End to = question.to();
+    if (to == null) {
+      throw new IllegalArgumentException("a guest's frame without a destination");
     }
     long destination = question.mac() == 0 ? macOf(to.address()) : question.mac();
     AskedFrame asked =
@@ -229,6 +238,25 @@ public final class FrameTrace {
     }
   }
 
+  /// A frame of the host itself.
+  private void fromBridge(FrameQuestion question, BridgeUnit bridge) {
+    String name = bridge.spec().name();
+    Frame frame = write(question, bridge.mac());
+    if (bridge.nic() == null) {
+      dropped(
+          Place.GUEST, name, "unprotected", "the node does not follow it: " + bridge.obstacle());
+      return;
+    }
+    boolean over = bridge.failedOver();
+    step(
+        Place.GUEST,
+        name,
+        over ? "failed-over" : "bridge",
+        "the bridge forwards it to "
+            + (over ? bridge.spec().standby() : bridge.uplink() + ", in the kernel"));
+    through(bridge.bond(), frame);
+  }
+
   /// The guest's own port.
   private boolean enters(GuestUnit guest, long source, SwitchPassage passage) {
     String name = guest.spec().name();
@@ -285,6 +313,7 @@ public final class FrameTrace {
             out(nic);
           }
         }
+        case UplinkMember uplink -> out(uplink.nic());
         case RemoteMember remote -> over(remote, frame);
         case null -> dropped(Place.BOND, name, "gone", picked + " is being taken out");
       }
@@ -365,6 +394,14 @@ public final class FrameTrace {
           up(bond, member.name(), frame);
           return;
         }
+      }
+    }
+    for (BridgeUnit bridge : wiring.protection().all()) {
+      String name = bridge.spec().name();
+      if (port.equals(bridge.spec().standby() + "@" + name)) {
+        step(Place.GUEST, name, "failed-over", "the bridge gets the frame by its standby port");
+        end(name, DELIVERED);
+        return;
       }
     }
     String node = port.replaceFirst("/.*", "");

@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The running wiring as operators see it, copied at one moment: the worker's state is read there,
@@ -55,13 +56,15 @@ public final class NodeViews {
   /// @param appliedAt when `config` came into force
   /// @param ready      it can serve guests at all
   /// @param conditions what is wrong
+  /// @param unsaved   changes that the next reload undoes
   public record About(
       NodeConfig config,
       String source,
       Instant startedAt,
       Instant appliedAt,
       boolean ready,
-      List<Condition> conditions) {}
+      List<Condition> conditions,
+      List<String> unsaved) {}
 
   private final NodeThreads threads;
   private final Wiring wiring;
@@ -95,7 +98,11 @@ public final class NodeViews {
         bonds(),
         cluster.peers(),
         portsOnWorker(),
-        cluster.certificates());
+        cluster.certificates(),
+        wiring.protection().all().stream()
+            .map(bridge -> BridgeViews.of(bridge, cluster.host()))
+            .toList(),
+        about.unsaved);
   }
 
   private NodeView.Directory directory(@Nullable DirectorySpec spec) {
@@ -117,7 +124,7 @@ public final class NodeViews {
             guest ->
                 new NodeView.Guest(
                     guest.spec().name(),
-                    guest.spec().socket().toAbsolutePath().toString(),
+                    guest.spec().vhost() ? guest.spec().socket().toAbsolutePath().toString() : "",
                     guest.ready(),
                     MacAddresses.text(
                         guest.address() == 0
@@ -127,7 +134,8 @@ public final class NodeViews {
                     guest.spec().behind().name(),
                     guest.refusal(),
                     guest.spec().queues(),
-                    Field.word(guest.spec().mode())))
+                    Field.word(guest.spec().mode()),
+                    guest.spec().tap()))
         .toList();
   }
 
@@ -199,6 +207,7 @@ public final class NodeViews {
   private List<Listed> listPorts() {
     List<Listed> ports = new ArrayList<>();
     wiring.guests().forEach(one -> ports.add(new Listed(one.point(), PortKind.GUEST)));
+    standbyPorts().forEach(point -> ports.add(new Listed(point, PortKind.GUEST)));
     for (BondUnit bond : wiring.bonds()) {
       ports.add(new Listed(bond.point(), PortKind.BOND));
       bond.outlet().hub().ports().forEach(inside -> ports.add(new Listed(inside, PortKind.SWITCH)));
@@ -215,6 +224,10 @@ public final class NodeViews {
     }
     cluster.sessions().forEach(point -> ports.add(new Listed(point, PortKind.SESSION)));
     return ports;
+  }
+
+  private Stream<CapturePort> standbyPorts() {
+    return wiring.protection().all().stream().flatMap(bridge -> bridge.point().stream());
   }
 
   /// A port as the worker saw it; any thread may read its counters.
@@ -253,6 +266,7 @@ public final class NodeViews {
     return threads.call(
         () -> {
           Map<String, CapturePort> taps = new TreeMap<>();
+          standbyPorts().forEach(point -> taps.put(point.name(), point));
           wiring.guests().forEach(one -> taps.put(one.point().name(), one.point()));
           wiring.nics().forEach(one -> taps.put(one.point().name(), one.point()));
           for (BondUnit bond : wiring.bonds()) {

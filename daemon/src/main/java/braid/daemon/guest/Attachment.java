@@ -10,7 +10,7 @@ import java.util.List;
 /// the cable to the switch.
 ///
 /// **Thread**: the control thread, except where a method names another.
-sealed interface Attachment permits VhostAttachment {
+sealed interface Attachment permits VhostAttachment, KernelAttachment {
   /// The guest as a port of the first worker. Its link is up while the guest's driver is ready.
   Port port();
 

@@ -12,6 +12,7 @@ import braid.daemon.runtime.CounterText;
 import braid.daemon.runtime.LinkWatch;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.SwitchUsers;
+import braid.kernel.Fd;
 import braid.kernel.net.LoopProbe;
 import braid.nic.KernelPort;
 import braid.port.Cable;
@@ -40,6 +41,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -106,7 +108,8 @@ public final class GuestUnit {
       String node,
       GuestSpec spec,
       SwitchUsers users,
-      BiConsumer<GuestUnit, Boolean> attached) {
+      BiConsumer<GuestUnit, Boolean> attached,
+      Function<String, Optional<Fd>> inherited) {
     this.threads = threads;
     this.node = node;
     this.spec = spec;
@@ -114,8 +117,11 @@ public final class GuestUnit {
     this.attached = attached;
     this.address = spec.learns() ? 0 : spec.deviceMac(node);
     this.attachment =
-        new VhostAttachment(
-            threads, from, spec, spec.deviceMac(node), this::mayTake, this::hangsUpOnLinkDown);
+        spec.vhost()
+            ? new VhostAttachment(
+                threads, from, spec, spec.deviceMac(node), this::mayTake, this::hangsUpOnLinkDown)
+            : new KernelAttachment(
+                threads, spec, spec.deviceMac(node), inherited.apply(KernelAttachment.key(spec)));
     Port port = attachment.port();
     ControlFrames control = ControlFrames.of(CONTROL_FRAMES);
     undo.own(() -> control.retire(threads));
@@ -161,6 +167,7 @@ public final class GuestUnit {
   /// @param node     this node's name
   /// @param attached called on the control thread when the guest's driver is ready and its address
   ///                 known, and when it is gone
+  /// @param inherited gives descriptors of the node that this one replaces
   /// @throws ConfigException when a file cannot be written or an address is taken
   public static GuestUnit open(
       NodeThreads threads,
@@ -168,8 +175,9 @@ public final class GuestUnit {
       String node,
       GuestSpec spec,
       SwitchUsers users,
-      BiConsumer<GuestUnit, Boolean> attached) {
-    GuestUnit unit = new GuestUnit(threads, from, node, spec, users, attached);
+      BiConsumer<GuestUnit, Boolean> attached,
+      Function<String, Optional<Fd>> inherited) {
+    GuestUnit unit = new GuestUnit(threads, from, node, spec, users, attached, inherited);
     try {
       unit.record();
       unit.configure(spec);
@@ -510,7 +518,9 @@ public final class GuestUnit {
 
   /// Why it is kept off the network, empty when it is not; any thread.
   public String refusal() {
-    return refused() ? refusal : conflict;
+    return refused()
+        ? refusal
+        : tap().map(KernelAttachment::obstacle).filter(why -> !why.isEmpty()).orElse(conflict);
   }
 
   /// The guest's address, 0 while it is not known; any thread.
@@ -531,6 +541,11 @@ public final class GuestUnit {
   /// Its attachment, if that is a vhost-user socket; any thread.
   public Optional<VhostAttachment> vhost() {
     return attachment instanceof VhostAttachment vhost ? Optional.of(vhost) : Optional.empty();
+  }
+
+  /// Its attachment, if that is a kernel interface; any thread.
+  public Optional<KernelAttachment> tap() {
+    return attachment instanceof KernelAttachment tap ? Optional.of(tap) : Optional.empty();
   }
 
   /// Where its frames can be captured.

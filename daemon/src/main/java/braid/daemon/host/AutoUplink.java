@@ -2,6 +2,7 @@ package braid.daemon.host;
 
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.DefaultRoute;
+import braid.daemon.config.GuestSpec;
 import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
 import braid.kernel.net.Link;
@@ -15,7 +16,8 @@ import java.util.function.Predicate;
 ///
 /// The choice follows the route, except when the route moves while the chosen interface has no
 /// carrier. That is the host's own failover, perhaps to another network; guests fail over by their
-/// bond. Without a default route the choice stays.
+/// bond. Without a default route the choice stays. The NIC of a protected bridge stays on that
+/// bridge.
 ///
 /// **Thread**: one at a time.
 public final class AutoUplink {
@@ -24,6 +26,9 @@ public final class AutoUplink {
 
   /// Where the route went while [#chosen] had no carrier.
   private String fallback = "";
+
+  /// A bridge that has had a recognizable uplink. When that is gone, no guest's port stands in.
+  private String hadUplink = "";
 
   /// For this host's routes.
   public AutoUplink() {
@@ -53,6 +58,10 @@ public final class AutoUplink {
       return nic;
     }
     HostView host = new HostView(links, List.of(), List.of());
+    String fixed = nic.bridge();
+    if (fixed != null) {
+      return onBridge(nic, host, new BridgeCheck(fixed, links, where).bridge());
+    }
     Predicate<String> usable = name -> obstacle(host, config, name).isEmpty();
     Optional<String> routed = defaultRoute.apply(usable);
     if (!usable.test(chosen)) {
@@ -62,13 +71,17 @@ public final class AutoUplink {
       follow(host, routed.get());
     }
     Link link = host.link(chosen).orElseThrow();
-    if (!isBridge(link)) {
-      return nic.onInterface(chosen);
+    return isBridge(link) ? onBridge(nic, host, link) : nic.onInterface(chosen);
+  }
+
+  private NicSpec onBridge(NicSpec nic, HostView host, Link link) {
+    if (!Uplinks.of(link, host.links(), false).isEmpty()) {
+      hadUplink = link.name();
     }
     Optional<Link> port = lanPort(host, link);
     // A bridge takes the smallest MTU of its ports: the TAP must not lower the host's.
     int mtu = Math.max(link.mtu(), port.map(Link::mtu).orElse(0));
-    return nic.onBridge(chosen, port.map(Link::name).orElse(null), mtu);
+    return nic.onBridge(link.name(), port.map(Link::name).orElse(null), mtu);
   }
 
   private void follow(HostView host, String routed) {
@@ -86,13 +99,13 @@ public final class AutoUplink {
     return link.kind().equals("bridge");
   }
 
-  private static boolean hasCarrier(HostView host, Link link) {
+  private boolean hasCarrier(HostView host, Link link) {
     return isBridge(link) ? lanPort(host, link).filter(Link::carrier).isPresent() : link.carrier();
   }
 
   /// An uplink of the default route's bridge, one with carrier first.
-  private static Optional<Link> lanPort(HostView host, Link bridge) {
-    List<Link> ports = Uplinks.of(bridge, host.links(), true);
+  private Optional<Link> lanPort(HostView host, Link bridge) {
+    List<Link> ports = Uplinks.of(bridge, host.links(), !bridge.name().equals(hadUplink));
     return ports.stream().filter(Link::carrier).findFirst().or(() -> ports.stream().findFirst());
   }
 
@@ -104,6 +117,16 @@ public final class AutoUplink {
     }
     if (link.master() != 0) {
       return "which is a port of another interface";
+    }
+    Link base = Uplinks.base(link, host.links());
+    boolean bridged = Uplinks.of(base, host.links(), false).stream().anyMatch(Uplinks::physical);
+    for (GuestSpec guest : config.guests()) {
+      if (!bridged
+          && host.link(guest.tap())
+              .filter(tap -> Uplinks.through(tap, base, host.links()))
+              .isPresent()) {
+        return "which is behind " + guest;
+      }
     }
     return config.nics().stream()
         .filter(other -> !other.auto())

@@ -126,7 +126,7 @@ public final class Preflight {
     checks.control();
     config.nics().stream().filter(nic -> nic.kind() == NicSpec.Kind.TAP).forEach(checks::tapIsFree);
     config.guests().stream()
-        .filter(guest -> guest.mode() == GuestSpec.Mode.SERVER)
+        .filter(GuestSpec::listens)
         .forEach(guest -> checks.socketIsFree(guest, guest.socket()));
   }
 
@@ -174,6 +174,11 @@ public final class Preflight {
     control();
     next.nics().forEach(this::configured);
     next.guests().forEach(this::guest);
+    next.bridges().stream()
+        .filter(bridge -> running == null || running.bridge(bridge.name()).isEmpty())
+        .forEach(
+            bridge ->
+                new BridgeCheck(bridge.name(), host().links(), places.of(bridge.toString())).all());
   }
 
   /// @param checked gives the address to check for a configured one, null for none
@@ -564,7 +569,15 @@ public final class Preflight {
                 .findFirst()
                 .orElse(null);
     boolean listens = guest.mode() == GuestSpec.Mode.SERVER;
-    if (had == null || !had.socket().equals(guest.socket()) || had.mode() != guest.mode()) {
+    if (!guest.vhost()) {
+      if ((had == null || !had.tap().equals(guest.tap()))
+          && host().link(guest.tap()).filter(there -> !there.kind().equals("tun")).isPresent()) {
+        throw wrong(
+            guest,
+            "'tap' of " + guest + " is " + guest.tap() + ", an interface that is not a TAP",
+            "Choose a name that no interface has");
+      }
+    } else if (had == null || !had.socket().equals(guest.socket()) || had.mode() != guest.mode()) {
       socket(guest, guest.socket(), listens);
     }
     if (had == null || !had.access().equals(guest.access())) {

@@ -11,10 +11,37 @@ public final class Uplinks {
   /// Kinds of bridge ports that end at a physical NIC.
   private static final Set<String> PHYSICAL = Set.of("", "bond", "team", "vlan", "dsa");
 
+  private static final Set<String> STACKED = Set.of("vlan", "macvlan", "macvtap", "ipvlan");
+  private static final int DEPTH_MAX = 8;
+
   /// Bridge ports that container and VM managers make, apart from TAPs.
   private static final Pattern GUEST_PORT = Pattern.compile("(veth|vnet|fwpr|fwln).*");
 
+  /// The names of NICs, which in a container are those of veth devices.
+  private static final Pattern NIC_NAME = Pattern.compile("(eth\\d|en[opsx]).*");
+
   private Uplinks() {}
+
+  /// Whether an interface is, or ends at, a NIC.
+  public static boolean physical(Link link) {
+    return PHYSICAL.contains(link.kind())
+        || (link.kind().equals("veth") && NIC_NAME.matcher(link.name()).matches());
+  }
+
+  /// Whether `link` is that bridge, a port of it, or a VLAN or macvlan device on it.
+  public static boolean through(Link link, Link bridge, List<Link> links) {
+    return link.master() == bridge.index() || base(link, links).index() == bridge.index();
+  }
+
+  /// The interface below all VLAN and macvlan devices that `link` may be.
+  static Link base(Link link, List<Link> links) {
+    Link at = link;
+    for (int depth = 0; depth < DEPTH_MAX && STACKED.contains(at.kind()); depth++) {
+      int lower = at.lower();
+      at = links.stream().filter(one -> one.index() == lower).findFirst().orElse(at);
+    }
+    return at;
+  }
 
   /// All ports of a bond, and the physical ones of a bridge; oldest first. A bridge without any, as
   /// in a container, has at most one: its oldest port that is no guest's.
@@ -30,7 +57,7 @@ public final class Uplinks {
     if (!master.kind().equals("bridge")) {
       return ports;
     }
-    List<Link> physical = ports.stream().filter(port -> PHYSICAL.contains(port.kind())).toList();
+    List<Link> physical = ports.stream().filter(Uplinks::physical).toList();
     if (!physical.isEmpty()) {
       return physical;
     }

@@ -172,6 +172,11 @@ public final class NodePaths implements HostAddresses {
     return PathPlan.to(far, nic.addresses(), now, nicLinks);
   }
 
+  /// The physical interfaces at which the paths to such a NIC leave this host; `?` when unknown.
+  public List<String> linksTo(NicRecord nic) {
+    return to(nic, List.of()).stream().map(PathPlan::ownLink).toList();
+  }
+
   /// A path of a bond's member, for operators.
   public static NodeView.Path view(String member, FabricPath.Status status) {
     String link = PathPlan.ownLink(status.path());

@@ -223,6 +223,20 @@ public final class NodeThreads implements AutoCloseable {
     }
   }
 
+  /// The same for an operator's request that changes everything or nothing.
+  ///
+  /// @throws RefusedException also for wrong input and the kernel's refusals
+  public <T> T onRequest(Callable<T> change) {
+    try {
+      return onControl(change);
+    } catch (ConfigException e) {
+      throw new RefusedException(RefusedException.Kind.INVALID, String.valueOf(e.getMessage()));
+    } catch (LinuxException e) {
+      throw new RefusedException(
+          RefusedException.Kind.FAILED, e.getMessage() + ". Nothing was changed");
+    }
+  }
+
   /// Changes the wiring on the control thread, soon. What it throws is logged.
   public void later(Runnable change) {
     try {

@@ -9,6 +9,8 @@ import braid.daemon.config.SourceLocations;
 import braid.daemon.config.Written;
 import braid.daemon.host.Preflight;
 import braid.daemon.wiring.Reconfiguration;
+import braid.kernel.LinuxException;
+import braid.kernel.net.Tap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -33,14 +35,17 @@ public final class WaitingGuests {
 
   /// The configuration to start with.
   ///
-  /// @param connected whether a guest of that name has a session that is to be taken over
+  /// @param connected whether a guest has a session that is to be taken over
   /// @throws ConfigException when such a guest fails its check, since it must not be dropped
-  public NodeConfig startable(Written wanted, Predicate<String> connected) {
+  public NodeConfig startable(Written wanted, Predicate<GuestSpec> connected) {
     for (GuestSpec guest : wanted.config().guests()) {
       try {
         Preflight.checkGuest(wanted.config(), guest, wanted.places());
-      } catch (ConfigException e) {
-        if (connected.test(guest.name())) {
+        if (!guest.vhost() && !connected.test(guest)) {
+          Tap.open(guest.tap()).close(); // another process may hold it
+        }
+      } catch (ConfigException | LinuxException e) {
+        if (connected.test(guest)) {
           throw e;
         }
         waiting.add(guest);
@@ -56,13 +61,18 @@ public final class WaitingGuests {
   public List<String> reload(Written file) {
     List<String> changed =
         changes.apply(new Written(withoutWaiting(file.config()), file.places()), source);
+    retain(file.config(), changes.config());
+    return changed;
+  }
+
+  /// Stops waiting for guests that `wanted` does not have, or `running` has.
+  public void retain(NodeConfig wanted, NodeConfig running) {
     for (GuestSpec guest : List.copyOf(waiting)) {
-      if (!file.config().guests().contains(guest)) {
+      if (!wanted.guests().contains(guest) || running.guests().contains(guest)) {
         waiting.remove(guest);
         parts.cancel(guest.toString());
       }
     }
-    return changed;
   }
 
   private NodeConfig withoutWaiting(NodeConfig config) {

@@ -18,9 +18,11 @@ import java.util.List;
 /// | from | line | descriptors |
 /// |---|---|---|
 /// | old | `nic NAME=KIND:INTERFACE`, for each NIC | what its frames go through |
+/// | old | `nic tap:NAME`, `nic standby:BRIDGE`, `nic lease:BRIDGE` | a TAP, or a bridge's lease |
 /// | old | `guest NAME`, for each connected guest | its *story*; the front-end's connection |
 /// | old | `ready` | |
 /// | new | `go`: everything is prepared | |
+/// | old | `member * HEX`, for each remote member: its NIC's record | |
 /// | old | `stations HEX NAME`, for each of those guests ([InheritedStations]) | |
 /// | old | `guard * NAME DEBT BONDED MAC...`, for each of those guests ([InheritedGuards]) | |
 /// | old | `orders NAME HEX...`, for each of those guests: its driver's orders | |

@@ -3,10 +3,13 @@ package braid.daemon.takeover;
 import braid.control.ControlClient;
 import braid.control.Json;
 import braid.control.RefusedException;
+import braid.daemon.config.GuestSpec;
 import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.guest.GuestUnit;
+import braid.daemon.guest.KernelAttachment;
 import braid.daemon.runtime.PrivateFolder;
+import braid.directory.NicRecord;
 import braid.host.session.Inherited;
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
@@ -20,6 +23,7 @@ import braid.port.Failures;
 import braid.port.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -42,6 +46,7 @@ public final class Predecessor implements AutoCloseable {
   private final InheritedGuards guards = new InheritedGuards();
   private final Map<String, Fd> wires = new HashMap<>();
   private final Map<String, Guest> guests = new HashMap<>();
+  private final List<NicRecord> members = new ArrayList<>();
   private final CompletableFuture<Boolean> ours = new CompletableFuture<>();
 
   /// The guests that go on here; done when their queues have started.
@@ -143,6 +148,21 @@ public final class Predecessor implements AutoCloseable {
             : Tap.of(fd, String.valueOf(spec.made())));
   }
 
+  /// The descriptor of that name, of a bridge or a `tap` guest; the caller's from now on. Once.
+  public Optional<Fd> descriptor(String key) {
+    return Optional.ofNullable(wires.remove(key));
+  }
+
+  /// The NICs of other nodes that the old node's bonds used; after [#go].
+  public List<NicRecord> members() {
+    return List.copyOf(members);
+  }
+
+  /// The old node has this guest's session or TAP.
+  public boolean serves(GuestSpec guest) {
+    return connected(guest.name()) || wires.containsKey(KernelAttachment.key(guest));
+  }
+
   /// The old node has a session with the guest of that name.
   public boolean connected(String guest) {
     return guests.containsKey(guest);
@@ -150,7 +170,7 @@ public final class Predecessor implements AutoCloseable {
 
   /// Gives a guest that has not started its session, if it is connected. Once.
   public void resume(GuestUnit unit) {
-    if (connected(unit.spec().name())) {
+    if (connected(unit.spec().name()) || unit.tap().isPresent()) {
       stations.resume(unit);
     }
     guards.resume(unit);
@@ -184,6 +204,9 @@ public final class Predecessor implements AutoCloseable {
     for (HandOverSocket.Line line = from.hear(); !line.kind().equals("yours"); line = from.hear()) {
       stations.hear(line);
       guards.hear(line);
+      if (line.kind().equals("member")) {
+        members.add(NicRecord.parse(HexFormat.of().parseHex(line.words().getLast())));
+      }
       Guest guest = guests.get(line.name());
       if (guest != null) {
         guest.orders.complete(line.words().stream().skip(2).map(HexFormat.of()::parseHex).toList());

@@ -1,9 +1,12 @@
 package braid.daemon.takeover;
 
 import braid.control.RefusedException;
+import braid.daemon.bridge.BridgeUnit;
 import braid.daemon.guest.GuestUnit;
+import braid.daemon.guest.KernelAttachment;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.uplink.NicUnit;
+import braid.directory.NicRecord;
 import braid.host.session.Departure;
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
@@ -18,6 +21,7 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +42,7 @@ public final class Successor implements AutoCloseable {
   private final NodeThreads threads;
   private final Collection<NicUnit> nics;
   private final Collection<GuestUnit> guests;
+  private final Collection<BridgeUnit> bridges;
   private final HandOverSocket to;
   private final List<Leaving> leaving = new ArrayList<>();
 
@@ -47,7 +52,12 @@ public final class Successor implements AutoCloseable {
   private record Leaving(GuestUnit guest, Departure session, UnixSocket tells) {}
 
   private Successor(
-      NodeThreads threads, Collection<NicUnit> nics, Collection<GuestUnit> guests, Path socket) {
+      NodeThreads threads,
+      Collection<NicUnit> nics,
+      Collection<GuestUnit> guests,
+      Collection<BridgeUnit> bridges,
+      Path socket) {
+    this.bridges = bridges;
     this.threads = threads;
     this.nics = nics;
     this.guests = guests;
@@ -80,10 +90,16 @@ public final class Successor implements AutoCloseable {
   /// Gives NICs and guests to the process that listens at `socket`. Close the result when this
   /// process has nothing more to do with the host.
   ///
+  /// @param members the NICs of other nodes that bonds use
   /// @throws RefusedException when something cannot be given; nothing has changed then
   /// @throws LinuxException  when the other process is not up to it; nothing has changed then
   public static Successor give(
-      NodeThreads threads, Collection<NicUnit> nics, Collection<GuestUnit> guests, Path socket) {
+      NodeThreads threads,
+      Collection<NicUnit> nics,
+      Collection<GuestUnit> guests,
+      Collection<BridgeUnit> bridges,
+      Collection<NicRecord> members,
+      Path socket) {
     for (NicUnit nic : nics) {
       if (nic.wire().isEmpty()) {
         throw new RefusedException(
@@ -92,7 +108,7 @@ public final class Successor implements AutoCloseable {
             "Stop this node and start the other one without --takeover.");
       }
     }
-    Successor next = new Successor(threads, nics, guests, socket);
+    Successor next = new Successor(threads, nics, guests, bridges, socket);
     try {
       next.offer();
     } catch (RuntimeException e) {
@@ -100,6 +116,9 @@ public final class Successor implements AutoCloseable {
       next.close();
       throw e;
     }
+    members.forEach(
+        nic ->
+            next.to.say(List.of(), List.of("member", "*", HexFormat.of().formatHex(nic.bytes()))));
     next.leave();
     return next;
   }
@@ -107,10 +126,11 @@ public final class Successor implements AutoCloseable {
   /// Everything goes on meanwhile, but front-ends wait for answers.
   private void offer() {
     for (NicUnit nic : nics) {
-      nic.wire()
-          .ifPresent(wire -> to.say(List.of(wire), List.of("nic", Predecessor.key(nic.spec()))));
+      nic.wire().ifPresent(wire -> offer(Predecessor.key(nic.spec()), wire));
     }
+    bridges.forEach(bridge -> bridge.descriptors().forEach(this::offer));
     for (GuestUnit guest : guests) {
+      guest.tap().ifPresent(tap -> offer(KernelAttachment.key(guest.spec()), tap.fd()));
       guest
           .vhost()
           .flatMap(vhost -> vhost.server().depart())
@@ -118,6 +138,10 @@ public final class Successor implements AutoCloseable {
     }
     to.say(List.of(), List.of("ready"));
     HandOverSocket.Line _ = to.hear();
+  }
+
+  private void offer(String key, Fd descriptor) {
+    to.say(List.of(descriptor), List.of("nic", key));
   }
 
   private void offer(GuestUnit guest, Departure session) {
@@ -160,6 +184,14 @@ public final class Successor implements AutoCloseable {
     for (Leaving one : leaving) {
       InheritedStations.line(one.guest).ifPresent(line -> to.say(List.of(), line));
     }
+    for (GuestUnit guest : guests) {
+      guest
+          .tap()
+          .flatMap(_ -> InheritedStations.line(guest))
+          .ifPresent(line -> to.say(List.of(), line));
+    }
+    bridges.forEach(BridgeUnit::handOver);
+    taps().forEach(tap -> tap.hold(true));
     nics.forEach(nic -> nic.hold(true));
     for (int i = 0; i < LOOKS_MAX && !threads.call(this::quiet); i++) {
       Thread.onSpinWait();
@@ -208,7 +240,11 @@ public final class Successor implements AutoCloseable {
 
   /// Frames that had been read have all been passed on.
   private boolean quiet() {
-    return nics.stream().allMatch(NicUnit::quiet);
+    return nics.stream().allMatch(NicUnit::quiet) && taps().allMatch(KernelAttachment::quiet);
+  }
+
+  private Stream<KernelAttachment> taps() {
+    return guests.stream().flatMap(guest -> guest.tap().stream());
   }
 
   @Override

@@ -7,12 +7,12 @@ import braid.port.LinkState;
 import braid.port.PortCounters;
 
 /// The port of a NIC that waits for its interface: its link is down, and it drops what is sent.
-final class AbsentPort implements UplinkPort {
+public final class AbsentPort implements UplinkPort {
   private final String name;
   private final PortCounters counters = new PortCounters();
   private final Counter dropDown = counters.counter("tx_drop_interface_down");
 
-  AbsentPort(String name) {
+  public AbsentPort(String name) {
     this.name = name;
   }
 

@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -99,6 +100,7 @@ public final class NicUnit {
   private volatile LinkState state = LinkState.DOWN;
   private volatile boolean incomplete;
   private volatile boolean draining;
+  private volatile @Nullable ProtectedBridge bridge;
   private volatile String unconnected = "";
   private int mtu;
 
@@ -347,9 +349,25 @@ public final class NicUnit {
     return changed;
   }
 
-  /// Other nodes should not use it, because it is drained or has no network; any thread.
+  /// Other nodes should not use it, because it is drained, borrows, or has no network; any thread.
   public boolean shunned() {
-    return draining || !unconnected.isEmpty();
+    return draining || borrowing() || !unconnected.isEmpty();
+  }
+
+  /// The protected bridge that its frames go through, or null; any thread.
+  public @Nullable ProtectedBridge bridge() {
+    return bridge;
+  }
+
+  /// Sets that bridge.
+  public void bridge(@Nullable ProtectedBridge next) {
+    bridge = next;
+  }
+
+  /// See [ProtectedBridge#borrowing]; any thread.
+  public boolean borrowing() {
+    ProtectedBridge through = bridge;
+    return through != null && through.borrowing();
   }
 
   /// No new traffic is to use it; any thread.
@@ -383,7 +401,8 @@ public final class NicUnit {
     if (ours && !present) {
       incomplete = true;
     }
-    if (ours && (incomplete() || (news && now.auto()))) {
+    boolean unbridged = now.bridge() != null && changed.equals(now.made()) && link.master() == 0;
+    if (ours && (incomplete() || ((news || unbridged) && now.auto()))) {
       threads.later(this::restore);
     }
   }

@@ -1,5 +1,6 @@
 package braid.daemon.vmm;
 
+import braid.daemon.config.GuestSpec;
 import braid.daemon.config.NodeConfig;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,11 +57,12 @@ public enum Vmm {
   /// What `braid node` prints when it is ready: for each guest, arguments for the QEMU of this
   /// host, which is run to learn its version.
   public static String ofNode(NodeConfig config) {
-    if (config.guests().isEmpty()) {
+    if (config.guests().stream().noneMatch(GuestSpec::vhost)) {
       return "";
     }
     Qemu qemu = Qemu.ask(Qemu.PROGRAM, Qemu.kvmHere());
     return config.guests().stream()
+            .filter(GuestSpec::vhost)
             .map(guest -> QEMU.text(GuestDevice.of(guest, config.node()), qemu, MEMORY))
             .collect(Collectors.joining())
         + "# For libvirt, or for another QEMU: braid guest-config GUEST\n";

@@ -40,6 +40,12 @@ public final class Bonds {
 
   /// The configuration with other values for some keys of a bond.
   public static NodeConfig with(NodeConfig config, String name, Map<String, String> changes) {
+    if (config.bridge(name).isPresent()) {
+      throw new RefusedException(
+          Kind.CONFLICT,
+          "bond " + name + " belongs to a bridge",
+          "Change it with 'braid protect " + name + " KEY=VALUE'.");
+    }
     BondSpec bond =
         config
             .bond(name)

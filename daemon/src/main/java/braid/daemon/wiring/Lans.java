@@ -3,6 +3,7 @@ package braid.daemon.wiring;
 import braid.daemon.beacon.NodeBeacons;
 import braid.daemon.bond.BondUnit;
 import braid.daemon.bond.RemoteMember;
+import braid.daemon.bond.UplinkMember;
 import braid.daemon.cluster.Cluster;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.guest.GuestUnit;
@@ -11,6 +12,7 @@ import braid.daemon.runtime.NodeThreads;
 import braid.daemon.uplink.NicUnit;
 import braid.directory.NicLan;
 import braid.directory.NicMap;
+import braid.directory.NicRecord;
 import java.util.List;
 import java.util.Map;
 
@@ -36,7 +38,7 @@ final class Lans {
     listener = changed;
   }
 
-  private void changed() {
+  void changed() {
     rank(); // first, because a guest may be waiting for its failover
     listener.run();
     follow();
@@ -65,7 +67,14 @@ final class Lans {
 
   /// See [BondUnit#locate].
   void locate(BondUnit bond) {
-    bond.locate(NicRecords.of(wiring, cluster.node(), null, Map.of()), map(), guests(bond));
+    List<NicRecord> own =
+        NicRecords.of(wiring, cluster.node(), null, Map.of()).stream()
+            .filter(
+                nic ->
+                    bond.member(nic.nic()) instanceof UplinkMember
+                        || wiring.protection().allows(bond, Nics.require(wiring, nic.nic())))
+            .toList();
+    bond.locate(own, map(), guests(bond));
   }
 
   private NicMap map() {

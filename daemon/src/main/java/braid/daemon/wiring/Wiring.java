@@ -5,6 +5,8 @@ import braid.daemon.bond.LocalMember;
 import braid.daemon.bond.MemberSelection;
 import braid.daemon.bond.MemberUnit;
 import braid.daemon.bond.RemoteMember;
+import braid.daemon.bond.UplinkMember;
+import braid.daemon.bridge.BridgeUnit;
 import braid.daemon.cluster.Cluster;
 import braid.daemon.config.BondSpec;
 import braid.daemon.config.ConfigDiff;
@@ -15,6 +17,7 @@ import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.guest.HostMacs;
+import braid.daemon.guest.KernelAttachment;
 import braid.daemon.guest.PairBalance;
 import braid.daemon.guest.VhostAttachment;
 import braid.daemon.host.HostView;
@@ -31,6 +34,7 @@ import braid.directory.NicMap;
 import braid.directory.NicRecord;
 import braid.host.SpreadDevice;
 import braid.host.memory.Region;
+import braid.kernel.Fd;
 import braid.kernel.LinuxException;
 import braid.kernel.net.FrameFile;
 import braid.kernel.net.Link;
@@ -40,9 +44,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,6 +71,7 @@ public final class Wiring {
   private final Neighbours neighbours = new Neighbours();
   private final HostMacs hostMacs;
   private final Lans lans;
+  private final Protection protection;
   private final Map<String, NicUnit> nics = new ConcurrentHashMap<>();
   private final Map<String, BondUnit> bonds = new ConcurrentHashMap<>();
   private final Map<String, GuestUnit> guests = new ConcurrentHashMap<>();
@@ -74,12 +81,16 @@ public final class Wiring {
   /// The node that this one replaces, while it starts.
   private @Nullable Predecessor before;
 
+  /// The first configuration is in force.
+  private boolean started;
+
   public Wiring(NodeThreads threads, BridgeWiring bridges, Cluster cluster) {
     this.threads = threads;
     this.hostMacs = new HostMacs(threads.addresses());
     this.bridges = bridges;
     this.cluster = cluster;
     this.lans = new Lans(threads, this, cluster, neighbours);
+    this.protection = new Protection(threads, this, cluster);
   }
 
   Lans lans() {
@@ -94,12 +105,20 @@ public final class Wiring {
     return nics.get(name);
   }
 
+  /// Its protected bridges; any thread.
+  public Protection protection() {
+    return protection;
+  }
+
+  /// The configured bonds, and those of protected bridges.
   public Collection<BondUnit> bonds() {
-    return bonds.values();
+    return Stream.concat(bonds.values().stream(), protection.all().stream().map(BridgeUnit::bond))
+        .toList();
   }
 
   @Nullable BondUnit bond(String name) {
-    return bonds.get(name);
+    BridgeUnit bridge = protection.get(name);
+    return bridge == null ? bonds.get(name) : bridge.bond();
   }
 
   public Collection<GuestUnit> guests() {
@@ -109,6 +128,20 @@ public final class Wiring {
   /// The guests on vhost-user sockets; any thread.
   public List<VhostAttachment> vhosts() {
     return guests.values().stream().flatMap(guest -> guest.vhost().stream()).toList();
+  }
+
+  private List<KernelAttachment> taps() {
+    return guests.values().stream().flatMap(guest -> guest.tap().stream()).toList();
+  }
+
+  private void followTaps(HostView host) {
+    List<KernelAttachment> taps = taps();
+    Set<String> ours =
+        Stream.concat(
+                taps.stream().map(KernelAttachment::location),
+                nics.values().stream().map(nic -> nic.spec().interfaceName()))
+            .collect(Collectors.toSet());
+    taps.forEach(tap -> tap.follow(host.links(), ours));
   }
 
   /// The guests and where they are, in a line; any thread.
@@ -122,6 +155,10 @@ public final class Wiring {
     hostMacs.link(link, present);
     bridges.changed(link);
     nics.values().forEach(nic -> nic.linkEvent(link, present));
+    protection.linkEvent(link, present);
+    if (link.master() != 0 && !taps().isEmpty()) {
+      threads.later(() -> followTaps(HostView.withoutRoutes()));
+    }
   }
 
   /// NICs and guests of another node go on here, as far as the first configuration has them.
@@ -135,6 +172,17 @@ public final class Wiring {
     before = null;
     threads.run(() -> guests.values().forEach(guest -> guest.hold(false)));
     nics.values().forEach(nic -> nic.hold(false));
+    taps().forEach(tap -> tap.hold(false));
+    protection.start();
+  }
+
+  /// A descriptor of the node that this one replaces, see [Predecessor#descriptor].
+  Optional<Fd> inherited(String key) {
+    return before == null ? Optional.empty() : before.descriptor(key);
+  }
+
+  boolean inheriting() {
+    return before != null;
   }
 
   /// The cluster was joined only now: it gets what is here.
@@ -151,7 +199,15 @@ public final class Wiring {
   /// @return the failures, a line each: those things are unchanged, or removed
   List<String> apply(ConfigDiff diff, NodeConfig next) {
     List<String> problems = new ArrayList<>();
+    for (KernelAttachment tap : taps()) {
+      if (next.guests().stream().noneMatch(guest -> guest.tap().equals(tap.location()))) {
+        tap.abandon();
+      }
+    }
     diff.guests().removed().forEach(guest -> close(guest.name()));
+    diff.bridges()
+        .removed()
+        .forEach(bridge -> attempt(problems, bridge, () -> protection.remove(bridge.name())));
     for (ConfigDiff.Change<GuestSpec> change : diff.guests().changed()) {
       if (!change.before().sameDevice(change.after())) {
         close(change.after().name());
@@ -163,8 +219,15 @@ public final class Wiring {
     ready(problems, diff);
     diff.guests().changed().forEach(change -> move(problems, change.after()));
     diff.bonds().removed().forEach(bond -> closeBond(bond.name()));
-    bonds.values().forEach(bond -> reseat(problems, bond, diff.nics().removed()));
+    List<String> unprotected = protection.apply(next);
+    // At the start a bridge waits for the host instead.
+    problems.addAll(started ? unprotected : List.of());
+    started = true;
+    bonds().forEach(bond -> reseat(problems, bond, diff.nics().removed()));
     diff.nics().removed().forEach(nic -> closeNic(nic.name()));
+    if (!diff.nics().removed().isEmpty()) {
+      protection.follow();
+    }
     List<GuestUnit> fresh = new ArrayList<>();
     for (GuestSpec guest : next.guests()) {
       if (!guests.containsKey(guest.name())) {
@@ -174,11 +237,15 @@ public final class Wiring {
     next.nics().forEach(nic -> attempt(problems, nic, () -> mtu(nic, next)));
     reserveAddresses();
     for (GuestUnit guest : fresh) {
+      guest.tap().ifPresent(tap -> tap.hold(before != null));
       if (before != null) {
         threads.run(() -> guest.hold(true));
         before.resume(guest);
       }
       attempt(problems, guest, guest::start);
+    }
+    if (!taps().isEmpty()) {
+      followTaps(HostView.withoutRoutes());
     }
     lans.follow();
     lans.rank();
@@ -271,7 +338,13 @@ public final class Wiring {
   private GuestUnit open(GuestSpec guest) {
     GuestUnit unit =
         GuestUnit.open(
-            threads, home(), cluster.node(), guest, outlet(guest.behind()), cluster::attached);
+            threads,
+            home(),
+            cluster.node(),
+            guest,
+            outlet(guest.behind()),
+            cluster::attached,
+            this::inherited);
     guests.put(guest.name(), unit);
     return unit;
   }
@@ -379,7 +452,7 @@ public final class Wiring {
     }
     lans.follow();
     List<String> problems = new ArrayList<>();
-    bonds.values().forEach(bond -> reseat(problems, bond, List.of()));
+    bonds().forEach(bond -> reseat(problems, bond, List.of()));
     problems.forEach(LOG::warn);
     reserveAddresses();
   }
@@ -397,10 +470,15 @@ public final class Wiring {
 
   /// Adds and removes members as the patterns of a bond require now.
   private void reseat(List<String> problems, BondUnit bond, List<NicSpec> leaving) {
+    BridgeUnit bridge = protection.get(bond.spec().name());
+    if (bridge != null && bridge.nic() == null) {
+      return;
+    }
     NicMap map = cluster.map();
     lans.locate(bond);
     List<String> own =
         nics.values().stream()
+            .filter(nic -> protection.allows(bond, nic))
             .filter(nic -> connected(bond, nic) || named(bond, nic.spec().name()))
             .map(nic -> nic.spec().name())
             .filter(name -> leaving.stream().noneMatch(nic -> nic.name().equals(name)))
@@ -423,6 +501,7 @@ public final class Wiring {
     for (MemberUnit member : bond.members()) {
       boolean goes =
           switch (member) {
+            case UplinkMember _ -> false;
             case LocalMember local -> !wanted.containsKey(local.name());
             case RemoteMember remote ->
                 !wanted.containsKey(remote.name())
@@ -480,7 +559,7 @@ public final class Wiring {
     }
     NicUnit nic = unit(nics, seat.name());
     bond.add(new LocalMember(bond.spec().name(), nic, config));
-    if (nic.draining()) {
+    if (nic.draining() || nic.borrowing()) {
       bond.drain(seat.name(), true);
     }
   }
@@ -490,15 +569,34 @@ public final class Wiring {
   /// Moves traffic off a NIC, or lets it come back.
   public void drain(NicUnit nic, boolean on) {
     nic.draining(on);
-    for (BondUnit bond : bonds.values()) {
+    bonds().stream()
+        .filter(bond -> bond.member(nic.spec().name()) instanceof UplinkMember)
+        .forEach(bond -> bond.drain(nic.spec().name(), on));
+    steer(nic);
+  }
+
+  /// Tells the bonds of all nodes whether they should send through a NIC.
+  void steer(NicUnit nic) {
+    for (BondUnit bond : bonds()) {
       if (bond.member(nic.spec().name()) instanceof LocalMember) {
-        bond.drain(nic.spec().name(), on);
+        bond.drain(nic.spec().name(), nic.draining() || nic.borrowing());
       }
     }
     cluster.refresh(nic);
   }
 
-  private void closeNic(String name) {
+  /// A NIC beside those of `config`; it is opened unless it exists, and may have to wait.
+  NicUnit openNic(NicSpec spec, NodeConfig config) {
+    NicUnit nic = nics.get(spec.name());
+    if (nic == null) {
+      nic = NicUnit.openOrWait(threads, bridges, spec, config, this::inheritedWire);
+      nics.put(spec.name(), nic);
+      cluster.lend(nic);
+    }
+    return nic;
+  }
+
+  void closeNic(String name) {
     NicUnit unit = nics.remove(name);
     if (unit != null) {
       Nics.takeLeave(threads, cluster, name);
@@ -519,11 +617,14 @@ public final class Wiring {
     nics.values().forEach(NicUnit::restore);
     HostView host = HostView.withoutRoutes();
     nics.values().forEach(nic -> nic.look(host));
+    protection.tick(host.links());
+    followTaps(host);
     bridges.addresses();
   }
 
   /// Removes everything, guests first.
   public void close() {
+    protection.close();
     List.copyOf(guests.keySet()).forEach(this::close);
     List.copyOf(bonds.keySet()).forEach(this::closeBond);
     List.copyOf(nics.keySet()).forEach(this::closeNic);

@@ -20,6 +20,8 @@ class DocumentedKeysTest {
                 NicSpec.KEYS,
                 BondKeys.ALL,
                 GuestSpec.KEYS,
+                BridgeSpec.KEYS,
+                AutoGuestSpec.KEYS,
                 FabricSpec.KEYS,
                 DirectorySpec.KEYS)
             .flatMap(List::stream)

@@ -13,6 +13,8 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,5 +102,41 @@ class SessionGuardsTest {
     assertThat(received(borrower)).isOne();
     assertThat(received(lender)).isZero();
     assertThat(lender.aggregated()).isEqualTo(aggregated);
+  }
+
+  @Test
+  void aLenderDropsFramesWhileItBorrowsAndAfterItsOwnStall() {
+    AtomicLong now = new AtomicLong();
+    AtomicBoolean borrowing = new AtomicBoolean();
+    Port gate = new LendingGate(pipe, borrowing::get, now::get);
+    now.set(gate.deadline());
+    assertThat(through(gate)).as("after an idle second").isOne();
+
+    borrowing.set(true);
+    assertThat(through(gate)).isZero();
+    borrowing.set(false);
+    now.addAndGet(3_000_000_000L);
+    assertThat(through(gate)).as("after a stall").isZero();
+    now.addAndGet(200_000_000L);
+    assertThat(through(gate)).isOne();
+  }
+
+  @Test
+  void aStandbyPortPassesFramesOnlyUntilItsTimeIsOver() {
+    AtomicLong now = new AtomicLong();
+    StandbyGate gate = new StandbyGate(pipe, 0xfe00_0000_0001L, now::get);
+    assertThat(through(gate)).isZero();
+
+    gate.openUntil(10);
+    assertThat(through(gate)).isOne();
+    now.set(10);
+    assertThat(through(gate)).isZero();
+    send(gate, new byte[60]);
+    assertThat(received(pipe.far())).isZero();
+  }
+
+  private int through(Port gate) {
+    send(pipe.far(), new byte[60]);
+    return received(gate);
   }
 }

@@ -86,4 +86,16 @@ class AutoUplinkTest {
     link(6, "eth1", "", BRIDGE, true);
     assertThat(resolve("vmbr0").watched()).isEqualTo("eth1");
   }
+
+  @Test
+  void noContainerStandsInForAnUplinkThatHasVanished() {
+    link(BRIDGE, "vmbr0", "bridge", 0, true);
+    link(3, "eth0", "", BRIDGE, true);
+    link(4, "veth101i0", "veth", BRIDGE, true);
+    assertThat(resolve("vmbr0").uplink()).isEqualTo("eth0");
+
+    links.remove(3);
+
+    assertThat(resolve("vmbr0").uplink()).isNull();
+  }
 }

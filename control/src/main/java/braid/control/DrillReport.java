@@ -1,0 +1,25 @@
+package braid.control;
+
+import java.time.Duration;
+import java.util.List;
+
+/// The result of a failover on purpose, of one bridge or bond.
+///
+/// @param target the host that was asked by ARP
+/// @param passed there is a standby member, and all steps succeeded
+/// @param steps  one for each standby member, then the return
+public record DrillReport(String name, String target, boolean passed, List<Step> steps) {
+  /// How long a request for drills may take.
+  public static final Duration PATIENCE = Duration.ofMinutes(10);
+
+  /// Copies the list.
+  public DrillReport {
+    steps = List.copyOf(steps);
+  }
+
+  /// One change of the active member.
+  ///
+  /// @param pauseMicros from the order to change until the target's answer; 0 after a failure
+  /// @param failure     empty when the target answered through that member
+  public record Step(String member, long pauseMicros, String failure) {}
+}

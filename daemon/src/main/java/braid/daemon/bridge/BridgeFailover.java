@@ -1,0 +1,333 @@
+package braid.daemon.bridge;
+
+import braid.kernel.Fd;
+import braid.kernel.LinuxException;
+import braid.kernel.net.BridgeLease;
+import braid.kernel.net.BridgePorts;
+import braid.kernel.net.Link;
+import braid.kernel.net.Netlink;
+import braid.kernel.process.ThreadPriority;
+import braid.port.Clock;
+import braid.port.Threads;
+import braid.ssi.announce.AnnounceConfig;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the kernel and the LAN follow the election of a bridge's bond.
+///
+/// | the bond elects | steps |
+/// |---|---|
+/// | another NIC | arm the watchdog, stop lending, take the lease, open the gate, flush, announce |
+/// | the uplink | close the gate, release the lease, flush, lend again, announce |
+/// | no member | none |
+///
+/// Each renewal of the lease waits for the worker, so it also expires when only the worker hangs.
+///
+/// **Thread**: it has one of its own, so that no reconfiguration delays it. Methods are for the
+/// control thread; those that only read, [#elected] and [#announce] for any.
+final class BridgeFailover {
+  private static final Duration TERM = Duration.ofSeconds(1);
+  private static final long RENEW_NANOS = TERM.toNanos() / 4;
+
+  /// The uplink must be confirmed for so long until announcements on it count as arrived.
+  private static final long SETTLE_NANOS = 4_000_000_000L;
+
+  /// After a takeover the bond has this time to connect to the other NICs again.
+  private static final long CONNECT_NANOS = 3_000_000_000L;
+
+  /// What the bond has elected.
+  enum Choice {
+    UPLINK,
+    STANDBY,
+    /// The same while the uplink works, so there is no hurry.
+    PLANNED_STANDBY,
+    NONE
+  }
+
+  private final BridgeLease lease;
+  private final StandbyTap standby;
+  private final Watchdog watchdog;
+  private final BooleanSupplier confirmed;
+  private final Runnable changed;
+  private final Netlink netlink = new Netlink();
+  private final BridgePorts ports = new BridgePorts(netlink);
+  private final BridgeAnnouncer announcer = new BridgeAnnouncer(netlink);
+  private final Semaphore wake = new Semaphore(0);
+  private final AtomicBoolean moved = new AtomicBoolean();
+  private final AtomicLong failovers = new AtomicLong();
+  private final Thread thread;
+
+  private volatile Choice choice = Choice.UPLINK;
+  private volatile @Nullable BridgeLinks wanted;
+  private volatile int rate = AnnounceConfig.DEFAULT.rate();
+  private volatile boolean running = true;
+  private volatile boolean borrowing;
+  private volatile boolean held;
+  private volatile boolean watched = true;
+  private volatile String failure = "";
+
+  // The thread's own.
+  private @Nullable BridgeLinks links;
+  private long renewAt;
+  private long keepUntil = Long.MIN_VALUE;
+  private long settledAt = Long.MIN_VALUE;
+  private long movedAt;
+
+  /// @param lease     closed with this, as `watchdog` is
+  /// @param confirmed whether the uplink is known to forward
+  /// @param changed   called when [#borrowing] has changed
+  BridgeFailover(
+      String bridge,
+      BridgeLease lease,
+      StandbyTap standby,
+      Watchdog watchdog,
+      BooleanSupplier confirmed,
+      Runnable changed) {
+    this.lease = lease;
+    this.standby = standby;
+    this.watchdog = watchdog;
+    this.confirmed = confirmed;
+    this.changed = changed;
+    this.thread = Threads.restarting("bridge-" + bridge, this::run);
+  }
+
+  /// Begins, with the lease as another process may have left it.
+  void start() {
+    long now = Clock.SYSTEM.nanos();
+    links = wanted;
+    held = links != null && lease.held();
+    borrowing = held;
+    if (held) {
+      failovers.incrementAndGet();
+      keepUntil = now + CONNECT_NANOS;
+      standby.openUntil(now + TERM.toNanos());
+    } else {
+      lease.release();
+    }
+    renewAt = now;
+    standby.hold(false);
+    announce();
+    thread.start();
+  }
+
+  /// Sets the interfaces; null while the bridge must be left alone.
+  ///
+  /// @param announceRate frames a second
+  void configure(@Nullable BridgeLinks next, int announceRate) {
+    rate = announceRate;
+    if (!Objects.equals(next, wanted)) {
+      wanted = next;
+      wake.release();
+    }
+  }
+
+  void elected(Choice next) {
+    choice = next;
+    announce();
+  }
+
+  /// Switches may have learned the stations elsewhere.
+  void announce() {
+    moved.set(true);
+    wake.release();
+  }
+
+  /// True from before the lease is taken until after it is released.
+  boolean borrowing() {
+    return borrowing;
+  }
+
+  /// Frames go through the standby port.
+  boolean failedOver() {
+    return held;
+  }
+
+  long failovers() {
+    return failovers.get();
+  }
+
+  /// What keeps it from working, with the remedy; empty for nothing.
+  String failure() {
+    return failure.isEmpty() && !watched
+        ? "its watchdog does not run. Install setsid and bash"
+        : failure;
+  }
+
+  private void run() {
+    boolean _ = ThreadPriority.raise();
+    try {
+      while (running) {
+        long next;
+        try {
+          next = turn(Clock.SYSTEM.nanos());
+          failure = "";
+        } catch (LinuxException e) {
+          failure = e.getMessage() + ". It is tried again";
+          next = Clock.SYSTEM.nanos() + RENEW_NANOS;
+        }
+        boolean _ = wake.tryAcquire(next - Clock.SYSTEM.nanos(), TimeUnit.NANOSECONDS);
+        wake.drainPermits();
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// @return when the next one is due
+  private long turn(long now) {
+    BridgeLinks next = wanted;
+    if (borrowing
+        && (!held
+            || next == null
+            || links == null
+            || !next.uplink().name().equals(links.uplink().name())
+            || !renew(now))) {
+      release();
+    }
+    links = next == null ? links : next;
+    BridgeLinks at = links;
+    if (at == null) {
+      return now + SETTLE_NANOS;
+    }
+    Choice elected = choice;
+    if (elected == Choice.STANDBY || elected == Choice.PLANNED_STANDBY) {
+      keepUntil = Long.MIN_VALUE;
+      if (!held && next != null) {
+        acquire(at, elected == Choice.PLANNED_STANDBY);
+      }
+    } else if (held && elected == Choice.UPLINK && now >= keepUntil) {
+      release();
+    }
+    return tell(at, Clock.SYSTEM.nanos());
+  }
+
+  /// Feeds the watchdog and announces, as long as the LAN may not send to the uplink.
+  private long tell(BridgeLinks at, long now) {
+    if (moved.getAndSet(false)) {
+      movedAt = now;
+      settledAt = now + SETTLE_NANOS;
+      announcer.restart(now);
+      flood(at);
+    } else if (now < settledAt && !held && !confirmed.getAsBoolean()) {
+      settledAt = Math.min(now + SETTLE_NANOS, movedAt + BridgeAnnouncer.AGEING_NANOS);
+    }
+    boolean armed = held || now < settledAt || announcer.quick();
+    watched = watchdog.feed(armed ? at.exit(true).index() : 0);
+    if (!armed) {
+      return now + SETTLE_NANOS;
+    }
+    long next = announcer.turn(at, at.exit(held), now < settledAt, rate, now);
+    announcer.remember(at, now);
+    return Math.min(next, held ? renewAt : now + RENEW_NANOS);
+  }
+
+  private void acquire(BridgeLinks at, boolean planned) {
+    if (planned) {
+      announcer.remember(at, Clock.SYSTEM.nanos());
+    }
+    watched = watchdog.feed(at.exit(true).index());
+    long now = Clock.SYSTEM.nanos();
+    borrowing = true;
+    lease.acquire(at.uplink().name(), at.exit(true).name(), TERM);
+    flood(at);
+    flush(ports, at.uplink());
+    standby.openUntil(now + TERM.toNanos());
+    held = true;
+    renewAt = now + RENEW_NANOS;
+    failovers.incrementAndGet();
+    moved.set(true);
+    changed.run();
+  }
+
+  /// @return false when the lease has expired
+  private boolean renew(long now) {
+    if (now >= renewAt) {
+      if (!lease.renew(TERM)) {
+        return false;
+      }
+      standby.openUntil(now + TERM.toNanos());
+      renewAt = now + RENEW_NANOS;
+    }
+    return true;
+  }
+
+  private void release() {
+    standby.openUntil(Long.MIN_VALUE);
+    lease.release();
+    flush(ports, links == null ? null : links.standby());
+    held = false;
+    borrowing = false;
+    moved.set(true);
+    changed.run();
+  }
+
+  /// While the uplink is in use, no frame is copied to the standby port.
+  private void flood(BridgeLinks at) {
+    try {
+      ports.flood(at.exit(true).index(), borrowing);
+    } catch (LinuxException _) {
+      // It is out of the bridge; this is repeated when it is back.
+    }
+  }
+
+  static void flush(BridgePorts ports, @Nullable Link port) {
+    try {
+      if (port != null) {
+        ports.flush(port.index());
+      }
+    } catch (LinuxException _) {
+      // A port that has left the bridge has no entries.
+    }
+  }
+
+  Fd leaseFd() {
+    return lease.fd();
+  }
+
+  /// Leaves the lease, as it is, to another process. Only [#close] may follow.
+  void handOver() {
+    stop();
+    standby.hold(true);
+    boolean _ = held && lease.renew(TERM);
+    watched = watchdog.feed(0);
+    links = null;
+  }
+
+  private void stop() {
+    running = false;
+    wake.release();
+    try {
+      thread.join();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Returns to the uplink. The watchdog goes on announcing unless all that has surely arrived.
+  void close() {
+    stop();
+    try (netlink;
+        announcer;
+        watchdog;
+        lease) {
+      BridgeLinks at = links;
+      long now = Clock.SYSTEM.nanos();
+      if (at != null && borrowing) {
+        release();
+        announcer.restart(now);
+        long _ = announcer.turn(at, at.uplink(), false, rate, now);
+      }
+      if (failovers.get() == 0 || (announcer.announced() && confirmed.getAsBoolean())) {
+        watched = watchdog.feed(0);
+      }
+    } catch (LinuxException _) {
+      // The lease has gone with its socket, and the watchdog is still armed.
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package braid.daemon.bridge;
+
+import braid.daemon.config.ConfigException;
+import braid.daemon.host.BridgeCheck;
+import braid.kernel.LinuxException;
+import braid.kernel.net.BridgeLease;
+import braid.kernel.net.BridgePorts;
+import braid.kernel.net.Link;
+import braid.kernel.net.Netlink;
+import braid.kernel.process.Supervisor;
+import braid.port.Clock;
+import braid.ssi.announce.AnnounceConfig;
+import java.io.IOException;
+import java.util.concurrent.locks.LockSupport;
+
+/// The program that a [Watchdog] runs. The kernel has unblocked the uplink by itself; this clears
+/// the FDB entries of the standby port and announces the stations on the uplink.
+///
+/// It cannot tell when the uplink forwards, so it repeats that until switches have forgotten the
+/// old way or a node is back. A service manager waits for it before it restarts a dead node, so
+/// under one it announces once.
+public final class BridgeRecovery {
+  private static final long POLL_NANOS = 100_000_000;
+
+  private BridgeRecovery() {}
+
+  /// Runs it. Bytes on standard input are the node's sign of life, and are left there.
+  ///
+  /// @param args the bridge, its standby port, and that port's interface index
+  public static void main(String[] args) throws IOException {
+    try (Netlink netlink = new Netlink();
+        BridgeLease lease = BridgeLease.open(args[0]);
+        BridgeAnnouncer announcer = new BridgeAnnouncer(netlink)) {
+      long end = Clock.SYSTEM.nanos() + BridgeAnnouncer.AGEING_NANOS;
+      boolean begun = false;
+      for (long now = Clock.SYSTEM.nanos();
+          now < end && System.in.available() == 0;
+          now = Clock.SYSTEM.nanos()) {
+        BridgeCheck host = new BridgeCheck(args[0], netlink.links(), "bridge " + args[0]);
+        Link standby = netlink.link(args[1]).orElse(null);
+        if (standby == null
+            ? begun && announcer.announced() && Supervisor.here().listens()
+            : standby.index() != Integer.parseInt(args[2])) {
+          return;
+        }
+        long next = now + POLL_NANOS;
+        if (!lease.held()) {
+          BridgeLinks at =
+              new BridgeLinks(host.bridge(), host.uplink().orElseThrow(host::noUplink), standby);
+          if (!begun) {
+            begun = true;
+            System.err.println(
+                "braid: bridge "
+                    + args[0]
+                    + " has lost its node; its stations are announced on "
+                    + at.uplink().name());
+            BridgeFailover.flush(new BridgePorts(netlink), standby);
+            announcer.restart(now);
+          }
+          next = announcer.turn(at, at.uplink(), true, AnnounceConfig.DEFAULT.rate(), now);
+        }
+        LockSupport.parkNanos(next - Clock.SYSTEM.nanos());
+      }
+    } catch (ConfigException | LinuxException e) {
+      System.err.println("braid: " + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,381 @@
+package braid.daemon.bridge;
+
+import braid.daemon.bond.BondUnit;
+import braid.daemon.bond.UplinkMember;
+import braid.daemon.config.BridgeSpec;
+import braid.daemon.config.ConfigException;
+import braid.daemon.host.BridgeCheck;
+import braid.daemon.host.Uplinks;
+import braid.daemon.runtime.ClosingStack;
+import braid.daemon.runtime.NodeThreads;
+import braid.daemon.uplink.NicUnit;
+import braid.daemon.uplink.ProtectedBridge;
+import braid.kernel.Fd;
+import braid.kernel.LinuxException;
+import braid.kernel.net.BridgeLease;
+import braid.kernel.net.BridgePorts;
+import braid.kernel.net.Link;
+import braid.kernel.net.LinkDetails;
+import braid.kernel.net.Netlink;
+import braid.kernel.net.Tap;
+import braid.port.CapturePort;
+import braid.port.Counter;
+import braid.ssi.ActiveChange;
+import braid.ssi.BondListener;
+import braid.ssi.MemberState;
+import braid.ssi.Reason;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/// A protected bridge in the running wiring. While the host does not allow its protection, it waits
+/// and leaves the bridge alone.
+///
+/// **Thread**: the control thread; methods that only read any; the listener's the worker.
+public final class BridgeUnit implements ProtectedBridge, BondListener {
+  /// Packets a second, besides beacons, from which on silence is looked for quickly.
+  private static final int BUSY_PACKETS = 100;
+
+  private static final Set<Reason> PLANNED = EnumSet.of(Reason.MANUAL, Reason.DRAINED);
+
+  private record Parts(StandbyTap standby, BridgeFailover failover) {}
+
+  private final NodeThreads threads;
+  private final String node;
+  private final BondUnit bond;
+  private final Runnable changed;
+  private volatile BridgeSpec spec;
+  private volatile @Nullable Parts parts;
+  private volatile @Nullable UplinkMember own;
+  private volatile @Nullable BridgeLinks links;
+  private volatile String obstacle = "";
+  private volatile boolean busy;
+  private boolean started;
+  private boolean copiesVlans;
+  private long packets;
+
+  /// NICs that have carried the bridge's frames; the worker's.
+  private final Set<String> former = new HashSet<>();
+
+  /// One that waits until [#follow].
+  ///
+  /// @param node    this node's name
+  /// @param changed called on any thread when [#borrowing] has changed
+  public BridgeUnit(NodeThreads threads, String node, BridgeSpec spec, Runnable changed) {
+    this.threads = threads;
+    this.node = node;
+    this.spec = spec;
+    this.changed = changed;
+    this.bond = BondUnit.open(threads, node, spec.bond());
+    bond.follower(this);
+  }
+
+  /// Its present configuration.
+  public BridgeSpec spec() {
+    return spec;
+  }
+
+  /// The bond that elects its way to the LAN.
+  public BondUnit bond() {
+    return bond;
+  }
+
+  /// Applies other settings.
+  public void change(BridgeSpec next) {
+    UplinkMember uplink = own;
+    bond.change(uplink == null ? next.bond() : next.bondWith(uplink.name()));
+    spec = next;
+  }
+
+  /// Brings it in step with the host.
+  ///
+  /// @param all       the host's interfaces
+  /// @param nics      gives the NIC that watches the uplink
+  /// @param inherited gives the [#descriptors] of a node that this one replaces
+  public void follow(
+      Netlink netlink,
+      List<Link> all,
+      Supplier<NicUnit> nics,
+      Function<String, Optional<Fd>> inherited) {
+    BridgeCheck check = new BridgeCheck(spec.name(), all, spec.toString());
+    try {
+      Link bridge = check.bridge();
+      LinkDetails details = LinkDetails.of(netlink, bridge);
+      check.spanningTree(details);
+      // An uplink that vanishes has failed.
+      Link uplink =
+          check
+              .uplink()
+              .or(() -> Optional.ofNullable(links).map(BridgeLinks::uplink))
+              .orElseThrow(check::noUplink);
+      Parts open = parts == null ? open(netlink, check, inherited) : parts;
+      NicUnit nic = nics.get();
+      Link present = named(all, spec.standby()).or(() -> netlink.link(spec.standby())).orElse(null);
+      boolean rejoined =
+          open.standby.restore(netlink, present, bridge, Math.max(bridge.mtu(), uplink.mtu()));
+      Link standby = rejoined || present == null ? netlink.requireLink(spec.standby()) : present;
+      copiesVlans = details.vlanType() != 0;
+      if (copiesVlans && all.contains(uplink)) {
+        Stream<Link> lender =
+            named(all, nic.spec().interfaceName())
+                .filter(tap -> nic.spec().auto() && tap.master() == bridge.index())
+                .stream();
+        new BridgePorts(netlink)
+            .copyVlans(
+                uplink.index(),
+                Stream.concat(Stream.of(standby), lender).map(Link::index).toList());
+      }
+      configure(new BridgeLinks(bridge, uplink, standby), nic, "");
+      if (rejoined) {
+        open.failover.announce();
+      }
+    } catch (ConfigException e) {
+      configure(null, null, String.valueOf(e.getMessage()));
+    } catch (LinuxException e) {
+      // Mostly an interface has just gone: a failover goes on, and the next call decides.
+      obstacle = spec + ": " + e.getMessage() + ". It is tried again";
+    }
+  }
+
+  private static Optional<Link> named(List<Link> all, String name) {
+    return all.stream().filter(link -> link.name().equals(name)).findFirst();
+  }
+
+  private Parts open(Netlink netlink, BridgeCheck check, Function<String, Optional<Fd>> inherited) {
+    check.nftables(BridgeLease::checkSupport);
+    ClosingStack undo = new ClosingStack(LoggerFactory.getLogger("braid.node"));
+    try {
+      Optional<Tap> old =
+          inherited.apply("standby:" + spec.name()).map(fd -> Tap.of(fd, spec.standby()));
+      Tap tap = undo.own(old.orElseGet(() -> Tap.open(spec.standby())));
+      BridgeLease lease =
+          undo.own(
+              inherited
+                  .apply("lease:" + spec.name())
+                  .map(fd -> BridgeLease.of(fd, spec.name()))
+                  .orElseGet(() -> BridgeLease.open(spec.name())));
+      Watchdog watchdog = undo.own(new Watchdog(spec));
+      long mac =
+          old.isPresent()
+              ? netlink.requireLink(spec.standby()).mac()
+              : StandbyTap.address(node, check.bridge());
+      StandbyTap standby = new StandbyTap(threads, tap, mac, bond);
+      undo.own(standby::close);
+      Parts made =
+          new Parts(
+              standby,
+              new BridgeFailover(spec.name(), lease, standby, watchdog, this::confirmed, changed));
+      parts = made;
+      return made;
+    } catch (RuntimeException e) {
+      undo.close();
+      throw e;
+    }
+  }
+
+  private void configure(@Nullable BridgeLinks next, @Nullable NicUnit nic, String why) {
+    links = next;
+    obstacle = why;
+    failover()
+        .ifPresent(failover -> failover.configure(next, spec.bond().settings().announce().rate()));
+    if (Objects.equals(nic, nic())) {
+      return;
+    }
+    // The uplink is the first to join and the last to leave, so that it stays elected.
+    bond.members().stream()
+        .sorted(Comparator.comparing(member -> member instanceof UplinkMember))
+        .forEach(member -> bond.remove(member.name()));
+    UplinkMember uplink = nic == null ? null : new UplinkMember(nic);
+    own = uplink;
+    change(spec);
+    if (uplink != null) {
+      bond.add(uplink);
+      bond.drain(uplink.name(), uplink.nic().draining());
+    }
+  }
+
+  /// Lets it act, once [#follow] has succeeded and no other node acts on the bridge.
+  public void start() {
+    Parts open = parts;
+    if (open != null && !started) {
+      open.failover.start();
+      started = true;
+      UplinkMember uplink = own;
+      if (uplink != null && borrowing()) {
+        uplink.doubt();
+        changed.run();
+      }
+    }
+  }
+
+  /// Once a second: measures the uplink's traffic, which does not pass the node.
+  public void measure(Netlink netlink) {
+    BridgeLinks at = links;
+    NicUnit nic = nic();
+    if (at == null || nic == null) {
+      return;
+    }
+    try {
+      long beacons =
+          nic.counted().counters().all().stream()
+              .filter(counter -> counter.name().startsWith("beacon_"))
+              .mapToLong(Counter::get)
+              .sum();
+      long before = packets;
+      packets = LinkDetails.of(netlink, at.uplink()).packets() - beacons;
+      busy = packets - before >= BUSY_PACKETS;
+    } catch (LinuxException _) {
+      busy = false; // the uplink is gone
+    }
+  }
+
+  /// Whether this change of an interface cannot wait for the next periodic [#follow].
+  public boolean concerns(Link link, boolean present) {
+    BridgeLinks at = links;
+    if (at == null) {
+      return false;
+    }
+    boolean port = present && link.master() == at.bridge().index();
+    return link.name().equals(spec.standby())
+        ? !port || !link.up()
+        : port && Uplinks.physical(link) && !link.name().equals(at.uplink().name());
+  }
+
+  @Override
+  public void activeChanged(ActiveChange change) {
+    Parts open = parts;
+    UplinkMember uplink = own;
+    if (open == null || uplink == null) {
+      return;
+    }
+    if (change.to().equals(uplink.name())) {
+      open.failover.elected(BridgeFailover.Choice.UPLINK);
+    } else if (change.to().equals(ActiveChange.NONE)) {
+      open.failover.elected(BridgeFailover.Choice.NONE);
+    } else {
+      open.failover.elected(
+          PLANNED.contains(change.reason())
+              ? BridgeFailover.Choice.PLANNED_STANDBY
+              : BridgeFailover.Choice.STANDBY);
+    }
+    former.add(change.from());
+  }
+
+  /// A NIC that is back may have sent old frames, from which switches learn.
+  @Override
+  public void memberChanged(String member, MemberState from, MemberState to) {
+    boolean back =
+        to == MemberState.HOLDING || (to == MemberState.UP && from != MemberState.HOLDING);
+    if (back && (former.remove(member) || member.equals(bond.bond().activeMember()))) {
+      failover().ifPresent(BridgeFailover::announce);
+    }
+  }
+
+  private Optional<BridgeFailover> failover() {
+    return Optional.ofNullable(parts).map(Parts::failover);
+  }
+
+  private boolean confirmed() {
+    UplinkMember uplink = own;
+    return uplink != null && uplink.confirmed();
+  }
+
+  /// The NIC that watches its uplink; null while it waits.
+  public @Nullable NicUnit nic() {
+    UplinkMember uplink = own;
+    return uplink == null ? null : uplink.nic();
+  }
+
+  @Override
+  public boolean borrowing() {
+    Parts open = parts;
+    return open != null && open.failover.borrowing();
+  }
+
+  @Override
+  public boolean busy() {
+    return busy;
+  }
+
+  @Override
+  public long beaconMac(NicUnit nic) {
+    Parts open = parts;
+    return open != null && nic.equals(nic()) ? open.standby.mac() : 0;
+  }
+
+  /// Its frames go through the standby port.
+  public boolean failedOver() {
+    return failover().filter(BridgeFailover::failedOver).isPresent();
+  }
+
+  /// How often it has changed to the standby port.
+  public long failovers() {
+    return failover().map(BridgeFailover::failovers).orElse(0L);
+  }
+
+  /// The bridge's own address; 0 while it waits.
+  public long mac() {
+    return Optional.ofNullable(links).map(at -> at.bridge().mac()).orElse(0L);
+  }
+
+  /// Its uplink's interface; empty while it waits.
+  public String uplink() {
+    return Optional.ofNullable(links).map(at -> at.uplink().name()).orElse("");
+  }
+
+  /// Why it cannot be protected, with the remedy; empty when it can.
+  public String obstacle() {
+    String failure = failover().map(BridgeFailover::failure).orElse("");
+    return obstacle.isEmpty() && !failure.isEmpty() ? spec + ": " + failure : obstacle;
+  }
+
+  /// Where the frames of its standby port can be captured.
+  public Optional<CapturePort> point() {
+    return Optional.ofNullable(parts).map(open -> open.standby.point());
+  }
+
+  /// What another process needs to go on with it, by name; they stay owned by this.
+  public Map<String, Fd> descriptors() {
+    Parts open = parts;
+    return open == null
+        ? Map.of()
+        : Map.of(
+            "standby:" + spec.name(),
+            open.standby.fd(),
+            "lease:" + spec.name(),
+            open.failover.leaseFd());
+  }
+
+  /// That process goes on with it. Only [#close] may follow.
+  public void handOver() {
+    failover().ifPresent(BridgeFailover::handOver);
+  }
+
+  /// Takes the uplink's VLANs from the NIC's TAP, which joins the bridge again with the default.
+  public void resetVlans(Netlink netlink) {
+    NicUnit nic = nic();
+    if (copiesVlans && nic != null && nic.spec().auto()) {
+      netlink.link(nic.spec().interfaceName()).ifPresent(tap -> netlink.setMaster(tap.index(), 0));
+    }
+  }
+
+  /// Leaves the bridge on its uplink, without the standby port. The bond is the caller's to close.
+  public void close() {
+    Parts open = parts;
+    if (open != null) {
+      open.failover.close();
+      open.standby.close();
+    }
+    parts = null;
+  }
+}

@@ -1,0 +1,93 @@
+package braid.daemon.bridge;
+
+import braid.daemon.config.BridgeSpec;
+import braid.daemon.config.ConfigException;
+import braid.port.Failures;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+
+/// A small process beside the node that runs [BridgeRecovery] when the node, while it is armed,
+/// ends or is silent for a second.
+///
+/// It is a shell that reads a line for each sign of life, so that no second JVM has to wait. It
+/// ends when the node has ended and nothing is left to do. One thread.
+final class Watchdog implements AutoCloseable {
+  /// A service manager sends SIGTERM to what a dead node leaves, just when it is needed.
+  private static final String SCRIPT =
+      """
+      trap '' HUP INT TERM
+      while read -r port; do
+        while [ "$port" != 0 ]; do
+          read -r -t 1 next || { "$@" "$port"; next=0; }
+          port=$next
+        done
+      done
+      """;
+
+  private final ProcessBuilder command;
+  private Process shell;
+
+  /// Starts it, not armed.
+  ///
+  /// @throws ConfigException when it cannot be started
+  Watchdog(BridgeSpec bridge) {
+    command =
+        new ProcessBuilder(
+                "setsid",
+                "bash",
+                "-c",
+                SCRIPT,
+                "braid-watchdog",
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Xmx96m",
+                "--enable-native-access=ALL-UNNAMED",
+                BridgeRecovery.class.getName(),
+                bridge.name(),
+                bridge.standby())
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .redirectError(ProcessBuilder.Redirect.INHERIT);
+    command.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+    try {
+      shell = command.start();
+    } catch (IOException e) {
+      throw new ConfigException(
+          bridge.toString(),
+          "its watchdog cannot be started: " + Failures.words(e),
+          "Install setsid and bash");
+    }
+  }
+
+  /// Gives a sign of life; a watchdog that has ended is started again.
+  ///
+  /// @param standby the interface index of the standby port to arm it, 0 to disarm it
+  /// @return false when it had ended
+  boolean feed(int standby) {
+    boolean alive = shell.isAlive();
+    try {
+      if (!alive) {
+        shell = command.start();
+      }
+      OutputStream input = shell.getOutputStream();
+      input.write(Integer.toString(standby).getBytes(StandardCharsets.US_ASCII));
+      input.write('\n');
+      input.flush();
+      return alive;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /// Lets it end; if it is armed, after the recovery.
+  @Override
+  public void close() {
+    try {
+      shell.getOutputStream().close();
+    } catch (IOException _) {
+      // It has ended already.
+    }
+  }
+}

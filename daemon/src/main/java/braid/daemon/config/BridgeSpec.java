@@ -1,0 +1,94 @@
+package braid.daemon.config;
+
+import braid.ssi.BondConfig;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// A Linux bridge of the host that the node protects, as configured.
+///
+/// @param bond chooses between its uplink and other NICs; has the bridge's name
+public record BridgeSpec(BondSpec bond) {
+  /// Most protected bridges of one node.
+  static final int MAX = 64;
+
+  static final List<String> KEYS =
+      List.of(
+          "members",
+          "priorities",
+          "remote-max",
+          "reselect",
+          "ccm",
+          "idle-interval",
+          "hold",
+          "hold-max",
+          "flap",
+          "announce-rate");
+
+  /// Proxmox VE's `ifreload` leaves ports in a bridge whose names begin with `tap`.
+  private static final String STANDBY = "tapb-";
+
+  private static final int SHORT_NAME = 10;
+
+  /// Reads one.
+  ///
+  /// @throws ConfigException with place and remedy
+  public static BridgeSpec read(String name, Field field) {
+    Map<String, Value> values = new LinkedHashMap<>(field.only(KEYS).values());
+    if (!field.has("members")) {
+      values.put("members", new Value.Text(MemberPattern.ANY, field.where()));
+    }
+    return new BridgeSpec(
+        BondSpec.read(
+            field.interfaceName("name", name), new Field(field.what(), field.where(), values)));
+  }
+
+  /// The bridge's interface.
+  public String name() {
+    return bond.name();
+  }
+
+  /// The interface of the standby port.
+  public String standby() {
+    return STANDBY
+        + (name().length() <= SHORT_NAME ? name() : Integer.toHexString(name().hashCode()));
+  }
+
+  /// The NIC that lends and watches the uplink when no configured one does.
+  public NicSpec nic() {
+    return new NicSpec(
+            name() + "-up",
+            NicSpec.Kind.PACKET,
+            name(),
+            null,
+            null,
+            0,
+            0,
+            0,
+            NicSpec.Addresses.KEEP,
+            true,
+            "",
+            true,
+            true)
+        .onBridge(name(), null, 0);
+  }
+
+  /// The bond as it runs: it prefers the NIC `uplink`, and leaves announcements to the bridge.
+  public BondSpec bondWith(String uplink) {
+    BondConfig settings = bond.settings();
+    return new BondSpec(
+        name(),
+        Stream.concat(Stream.of(new MemberPattern("", uplink)), bond.members().stream())
+            .distinct()
+            .toList(),
+        bond.priorities(),
+        bond.remoteMax(),
+        settings.withPrimary(uplink).withAnnouncements(0, settings.announce().intervalNanos()));
+  }
+
+  @Override
+  public String toString() {
+    return "bridge " + name();
+  }
+}

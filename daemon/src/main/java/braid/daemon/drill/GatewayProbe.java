@@ -1,0 +1,28 @@
+package braid.daemon.drill;
+
+import braid.port.Ethernet;
+import braid.port.Frame;
+import braid.ssi.monitor.ArpProbe;
+import java.time.Duration;
+
+/// Asks one host of the LAN by ARP. One thread.
+interface GatewayProbe extends AutoCloseable {
+  /// Its IPv4 address, in network order.
+  int target();
+
+  /// Sends one request; earlier replies do not count.
+  ///
+  /// @return whether a reply came within `patience`
+  boolean answered(Duration patience);
+
+  /// Whether `frame` is the reply of `target` to the station `mac`.
+  static boolean isReply(Frame frame, int target, long mac) {
+    return Ethernet.type(frame) == Ethernet.TYPE_ARP
+        && ArpProbe.operation(frame) == ArpProbe.REPLY
+        && ArpProbe.senderIp(frame) == target
+        && frame.mac(Ethernet.DESTINATION) == mac;
+  }
+
+  @Override
+  void close();
+}

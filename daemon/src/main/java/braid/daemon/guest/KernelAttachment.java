@@ -1,0 +1,218 @@
+package braid.daemon.guest;
+
+import braid.daemon.config.GuestSpec;
+import braid.daemon.host.Uplinks;
+import braid.daemon.runtime.NodeThreads;
+import braid.kernel.Fd;
+import braid.kernel.LinuxException;
+import braid.kernel.Mapping;
+import braid.kernel.net.Link;
+import braid.kernel.net.Netlink;
+import braid.kernel.net.Tap;
+import braid.nic.KernelPort;
+import braid.port.Counter;
+import braid.port.LinkState;
+import braid.port.Port;
+import java.lang.foreign.MemorySegment;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// A guest that is a TAP interface of the kernel. Its carrier follows the bond or NIC behind it.
+///
+/// A TAP that the node makes outlives the process, with its addresses and its place in a bridge,
+/// and goes when the guest is removed. One that was there before stays.
+///
+/// **Thread**: the control thread, except where a method names another. Errors are
+/// [LinuxException].
+public final class KernelAttachment implements Attachment {
+  private static final int FRAMES = 128;
+
+  /// Begins the altname of a TAP that a node has made.
+  private static final String MADE = "braid-guest-";
+
+  private final NodeThreads threads;
+  private final GuestSpec spec;
+  private final long mac;
+  private final MemorySegment memory = NodeThreads.memory(KernelPort.memoryFor(FRAMES));
+  private final KernelPort port;
+  private Tap tap;
+  private boolean made;
+  private boolean up;
+  private boolean held = true;
+  private boolean checked;
+  private volatile String obstacle = "";
+
+  /// Opens the TAP. It has no carrier until [#follow], and is not read until [#hold] ends.
+  ///
+  /// @param inherited from the node that this one replaces
+  KernelAttachment(NodeThreads threads, GuestSpec spec, long mac, Optional<Fd> inherited) {
+    this.threads = threads;
+    this.spec = spec;
+    this.mac = mac;
+    this.tap = open(inherited);
+    Mapping.keepSparse(memory);
+    this.port = new KernelPort(spec.name(), tap, threads.ring(), threads.clock(), memory);
+    threads.run(() -> port.hold(true));
+  }
+
+  /// Names the descriptor of a guest's TAP in a takeover.
+  public static String key(GuestSpec guest) {
+    return "tap:" + guest.tap();
+  }
+
+  private Tap open(Optional<Fd> inherited) {
+    try (Netlink netlink = new Netlink()) {
+      Optional<Link> before = netlink.link(spec.tap());
+      made = before.map(link -> link.altnames().contains(MADE + spec.tap())).orElse(true);
+      if (inherited.isPresent()) {
+        return Tap.of(inherited.get(), spec.tap());
+      }
+      Tap opened = Tap.open(spec.tap());
+      try {
+        opened.carrier(false);
+        int index = netlink.requireLink(spec.tap()).index();
+        if (before.isEmpty() || spec.mac() != 0) {
+          netlink.setMac(index, mac);
+        }
+        netlink.setMtu(index, spec.mtu());
+        netlink.setUp(index, true);
+        if (before.isEmpty()) {
+          netlink.addName(index, MADE + spec.tap());
+          opened.persist(true);
+        }
+        return opened;
+      } catch (RuntimeException e) {
+        opened.close();
+        throw e;
+      }
+    }
+  }
+
+  /// Makes a deleted TAP again, and keeps the carrier off while its bridge has another way to the
+  /// LAN: spanning tree could not see that loop.
+  ///
+  /// @param links all interfaces of the host
+  /// @param ours  those of this node's NICs and guests
+  public void follow(List<Link> links, Set<String> ours) {
+    try {
+      if (threads.call(port::gone)) {
+        tap = open(Optional.empty());
+        threads.run(() -> port.attach(tap));
+      }
+    } catch (LinuxException e) {
+      obstacle = String.valueOf(e.getMessage());
+      return;
+    }
+    int master =
+        links.stream()
+            .filter(link -> link.name().equals(spec.tap()))
+            .mapToInt(Link::master)
+            .findFirst()
+            .orElse(0);
+    boolean bridged =
+        links.stream().anyMatch(link -> link.index() == master && link.kind().equals("bridge"));
+    obstacle =
+        links.stream()
+            .filter(link -> bridged && link.master() == master && !link.name().equals(spec.tap()))
+            .filter(link -> Uplinks.physical(link) || ours.contains(link.name()))
+            .map(
+                link ->
+                    "%s is in a bridge with %s, which would make a loop. Take one of them out, or use 'braid protect'"
+                        .formatted(spec.tap(), link.name()))
+            .findFirst()
+            .orElse("");
+    checked = true;
+    showCarrier();
+  }
+
+  /// Why it has no carrier whatever the bond's is, with the remedy; empty otherwise. Any thread.
+  String obstacle() {
+    return obstacle;
+  }
+
+  private void showCarrier() {
+    try {
+      if (checked && !held && tap.fd().isOpen()) {
+        tap.carrier(up && obstacle.isEmpty());
+      }
+    } catch (LinuxException _) {
+      // The interface was deleted; the next one gets the carrier.
+    }
+  }
+
+  /// Leaves frames and carrier to another process, or takes them.
+  public void hold(boolean on) {
+    held = on;
+    threads.run(() -> port.hold(on));
+    showCarrier();
+  }
+
+  /// On the worker: no frame that was read is still to be passed on.
+  public boolean quiet() {
+    return port.quiet();
+  }
+
+  /// For another process to go on with; stays owned by this.
+  public Fd fd() {
+    return tap.fd();
+  }
+
+  /// No guest needs the TAP any more: if a node has made it, it goes with [#close].
+  public void abandon() {
+    try {
+      if (made) {
+        tap.persist(false);
+      }
+    } catch (LinuxException _) {
+      // It was deleted already.
+    }
+  }
+
+  @Override
+  public Port port() {
+    return port;
+  }
+
+  @Override
+  public void start() {}
+
+  @Override
+  public void link(LinkState state) {
+    up = state.up();
+    showCarrier();
+  }
+
+  @Override
+  public void reconfigure(GuestSpec next) {}
+
+  @Override
+  public long connection() {
+    return 1;
+  }
+
+  @Override
+  public int machine() {
+    return 0;
+  }
+
+  /// The kernel queues nothing without carrier.
+  @Override
+  public void discard() {}
+
+  @Override
+  public List<Counter> counters() {
+    return List.of();
+  }
+
+  @Override
+  public String location() {
+    return spec.tap();
+  }
+
+  @Override
+  public void close() {
+    threads.run(port::close);
+    threads.retire(memory, () -> port.outstanding() == 0);
+  }
+}

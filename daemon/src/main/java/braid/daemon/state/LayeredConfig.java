@@ -1,0 +1,254 @@
+package braid.daemon.state;
+
+import braid.control.ControlClient;
+import braid.control.health.Condition;
+import braid.control.health.Kind;
+import braid.control.health.Level;
+import braid.daemon.config.ConfigDiff;
+import braid.daemon.config.ConfigException;
+import braid.daemon.config.GuestSpec;
+import braid.daemon.config.NodeChecks;
+import braid.daemon.config.NodeConfig;
+import braid.daemon.config.SourceLocations;
+import braid.daemon.config.Written;
+import braid.daemon.host.SocketFiles;
+import braid.daemon.start.WaitingGuests;
+import braid.daemon.state.SavedState.Section;
+import braid.daemon.takeover.Predecessor;
+import braid.daemon.wiring.Reconfiguration;
+import braid.kernel.LinuxException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The configuration file with the saved state and the automatic guests laid over it.
+///
+/// **Thread**: the control thread, or the starting one before; [#unsaved] and [#conditions] any.
+public final class LayeredConfig {
+  private static final String STATE = "state";
+  private static final String AUTO = "auto-guests";
+
+  /// @param config the file with those entries of `saved` that fit
+  /// @param unfit  why the others do not, by subject
+  private record Layers(
+      NodeConfig file, SavedState saved, NodeConfig config, Map<String, String> unfit) {
+    static Layers of(NodeConfig file, SavedState saved) {
+      Map<String, String> unfit = new TreeMap<>();
+      return new Layers(file, saved, saved.over(file, unfit), unfit);
+    }
+  }
+
+  private final Reconfiguration changes;
+  private final WaitingGuests waiting;
+  private final StateFile store;
+  private volatile Layers layers;
+  private volatile Map<String, String> unfitGuests = Map.of();
+
+  /// Another node has the control socket, and with it the state.
+  private boolean bystander;
+
+  /// With nothing but `file` so far.
+  public LayeredConfig(NodeConfig file, Reconfiguration changes, WaitingGuests waiting) {
+    this.changes = changes;
+    this.waiting = waiting;
+    this.store = StateFile.of(file);
+    this.layers = Layers.of(file, SavedState.EMPTY);
+  }
+
+  /// The configuration to start with. What does not fit becomes a condition.
+  ///
+  /// @param before the node that this one replaces
+  /// @throws ConfigException when a takeover would drop something saved
+  public NodeConfig first(Written file, @Nullable Predecessor before) {
+    NodeConfig plain = file.config();
+    bystander =
+        before == null && plain.control() == null && SocketFiles.answers(ControlClient.DEFAULT);
+    try {
+      layers = Layers.of(plain, read());
+    } catch (ConfigException e) {
+      if (before != null) {
+        throw e;
+      }
+      layers =
+          new Layers(plain, SavedState.EMPTY, plain, Map.of(STATE, String.valueOf(e.getMessage())));
+    }
+    if (before != null) {
+      for (String name : saved().names(Section.GUEST)) {
+        String why = layers.unfit.get(Section.GUEST.subject(name));
+        if (why != null
+            && (before.connected(name)
+                || saved().settings(Section.GUEST, name).containsKey("tap"))) {
+          throw new ConfigException(store.path().toString(), why);
+        }
+      }
+    }
+    NodeConfig config =
+        waiting.startable(
+            new Written(layers.config, file.places()),
+            guest -> before != null && before.serves(guest));
+    // The other automatic guests follow with the first tick.
+    return before == null ? config : withAutomatic(config, layers, before::connected);
+  }
+
+  private SavedState read() {
+    return bystander ? SavedState.EMPTY : store.read();
+  }
+
+  private static NodeConfig withAutomatic(
+      NodeConfig config, Layers under, Predicate<String> running) {
+    NodeConfig all = config;
+    for (GuestSpec guest : AutoGuests.PACKAGED.beside(under.config, new HashMap<>())) {
+      all =
+          running.test(guest.name()) && all.guest(guest.name()).isEmpty()
+              ? all.withGuest(guest.name(), guest)
+              : all;
+    }
+    return NodeChecks.consistent(all, new SourceLocations(AUTO));
+  }
+
+  /// Applies a file that was read again, as [Reconfiguration#apply] does.
+  ///
+  /// @throws ConfigException also when something saved that is in force would no longer fit
+  public List<String> reload(Written file) {
+    Layers next = Layers.of(file.config(), read());
+    keepsAll(next);
+    NodeConfig all =
+        withAutomatic(next.config, next, name -> changes.config().guest(name).isPresent());
+    List<String> changed = waiting.reload(new Written(all, file.places()));
+    layers = next;
+    return changed;
+  }
+
+  private void keepsAll(Layers next) {
+    for (Section section : Section.values()) {
+      for (String name : next.saved.names(section)) {
+        String why = next.unfit.get(section.subject(name));
+        if (why != null && section.in(layers.config, name)) {
+          throw new ConfigException(
+              store.path().toString(),
+              why + "; or first change or remove the saved " + section.subject(name));
+        }
+      }
+    }
+  }
+
+  NodeConfig file() {
+    return layers.file;
+  }
+
+  SavedState saved() {
+    return layers.saved;
+  }
+
+  /// What a reload of the same file would give, without the automatic guests.
+  NodeConfig lasting() {
+    return layers.config;
+  }
+
+  NodeConfig running() {
+    return changes.config();
+  }
+
+  Path path() {
+    return store.path();
+  }
+
+  /// Saves a state and applies a configuration, both or neither.
+  ///
+  /// @param subject of the entry that differs
+  /// @return false when both are so already
+  boolean commit(String subject, SavedState state, NodeConfig next) {
+    if (!read().equals(saved())) {
+      throw new ConfigException(
+          store.path().toString(),
+          "it was changed since the node read it",
+          "Run 'braid reload' first");
+    }
+    Layers after = Layers.of(layers.file, state);
+    String why = after.unfit.get(subject);
+    if (why != null) {
+      throw new ConfigException("without the unsaved changes", why);
+    }
+    keepsAll(after);
+    NodeConfig before = changes.config();
+    if (state.equals(saved()) && ConfigDiff.between(before, next).isEmpty()) {
+      return false;
+    }
+    store.replace(state, () -> apply(next, subject), () -> apply(before, subject));
+    layers = after;
+    waiting.retain(after.config, next);
+    return true;
+  }
+
+  private void apply(NodeConfig next, String from) {
+    SourceLocations places = new SourceLocations(from);
+    List<String> _ = changes.apply(new Written(NodeChecks.consistent(next, places), places), from);
+  }
+
+  /// Once a second: adds and removes automatic guests, each by itself.
+  public void followDomains() {
+    if (bystander || layers.config.autoGuests() == null) {
+      unfitGuests = Map.of();
+      return;
+    }
+    Map<String, String> unfit = new TreeMap<>();
+    attempt(
+        unfit,
+        AUTO,
+        () -> {
+          List<GuestSpec> wanted = AutoGuests.PACKAGED.beside(layers.config, unfit);
+          for (GuestSpec guest : running().guests()) {
+            if (layers.config.guest(guest.name()).isEmpty() && !wanted.contains(guest)) {
+              apply(running().withGuest(guest.name(), null), AUTO);
+            }
+          }
+          for (GuestSpec guest : wanted) {
+            if (!running().guests().contains(guest)) {
+              attempt(
+                  unfit,
+                  guest.toString(),
+                  () ->
+                      apply(
+                          running()
+                              .guests(
+                                  Stream.concat(running().guests().stream(), Stream.of(guest))
+                                      .toList()),
+                          AUTO));
+            }
+          }
+        });
+    unfitGuests = unfit;
+  }
+
+  private static void attempt(Map<String, String> unfit, String subject, Runnable change) {
+    try {
+      change.run();
+    } catch (ConfigException | LinuxException e) {
+      unfit.put(subject, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /// Changes to NICs and bonds that the next reload undoes, a line each.
+  public List<String> unsaved() {
+    NodeConfig now = running();
+    return ConfigDiff.between(
+            layers.config.empty().nics(layers.config.nics()).bonds(layers.config.bonds()),
+            now.empty().nics(now.nics()).bonds(now.bonds()))
+        .lines();
+  }
+
+  /// One for each entry or domain's interface that is not in force.
+  public List<Condition> conditions() {
+    return Stream.concat(layers.unfit.entrySet().stream(), unfitGuests.entrySet().stream())
+        .map(
+            entry ->
+                Condition.of(
+                    Kind.CONFIG, entry.getKey(), Level.FAULT, "not in force: " + entry.getValue()))
+        .toList();
+  }
+}

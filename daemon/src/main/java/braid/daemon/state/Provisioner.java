@@ -1,0 +1,300 @@
+package braid.daemon.state;
+
+import braid.control.NodeEvent;
+import braid.control.NodeView;
+import braid.control.Provisioning;
+import braid.control.RefusedException;
+import braid.control.RefusedException.Kind;
+import braid.daemon.config.BridgeSpec;
+import braid.daemon.config.Field;
+import braid.daemon.config.GuestSpec;
+import braid.daemon.config.NicSpec;
+import braid.daemon.config.NodeConfig;
+import braid.daemon.host.BridgeCheck;
+import braid.daemon.host.HostView;
+import braid.daemon.runtime.NodeThreads;
+import braid.daemon.state.SavedState.Section;
+import braid.daemon.uplink.NicUnit;
+import braid.daemon.wiring.Bonds;
+import braid.daemon.wiring.Nics;
+import braid.daemon.wiring.Wiring;
+import braid.kernel.net.BridgeLease;
+import braid.kernel.net.Link;
+import braid.port.Clock;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
+
+/// Carries out the commands whose changes are saved. Any thread; they run on the control thread.
+public final class Provisioner implements Provisioning {
+  private static final long POLL_NANOS = 100_000_000;
+
+  private final NodeThreads threads;
+  private final Wiring wiring;
+
+  private final LayeredConfig config;
+  private final long peersKnownAt = Clock.SYSTEM.nanos() + PATIENCE.toNanos();
+
+  /// For a node that is starting.
+  public Provisioner(NodeThreads threads, Wiring wiring, LayeredConfig config) {
+    this.threads = threads;
+    this.wiring = wiring;
+    this.config = config;
+  }
+
+  @Override
+  public boolean addGuest(String name, Map<String, String> given) {
+    return threads.onRequest(
+        () -> {
+          Map<String, String> settings = guestSettings(name, Map.of(), given);
+          Optional<GuestSpec> present =
+              config.lasting().guest(name).or(() -> config.running().guest(name));
+          if (present.isEmpty()) {
+            return put(Section.GUEST, name, settings);
+          }
+          if (!present.equals(Section.GUEST.apply(config.running(), name, settings).guest(name))) {
+            refuseUnlessSaved(Section.GUEST, name);
+            throw new RefusedException(
+                Kind.CONFLICT,
+                "guest " + name + " exists with other settings",
+                "Change it with 'braid guests set'.");
+          }
+          return false;
+        });
+  }
+
+  @Override
+  public boolean setGuest(String name, Map<String, String> given) {
+    return threads.onRequest(
+        () -> {
+          refuseUnlessSaved(Section.GUEST, name);
+          List<String> known = List.copyOf(config.saved().names(Section.GUEST));
+          if (!known.contains(name)) {
+            throw new RefusedException(
+                Kind.INVALID,
+                "there is no guest '" + name + "'",
+                Bonds.remedy(name, known, "added guest"));
+          }
+          return put(
+              Section.GUEST,
+              name,
+              guestSettings(name, config.saved().settings(Section.GUEST, name), given));
+        });
+  }
+
+  /// With the defaults written out, so that they do not change when a bond is added.
+  private Map<String, String> guestSettings(
+      String name, Map<String, String> before, Map<String, String> given) {
+    Map<String, String> kept = new LinkedHashMap<>(before);
+    for (Set<String> either : List.of(Set.of("bond", "nic"), Set.of("socket", "tap"))) {
+      if (!Collections.disjoint(either, merged(Map.of(), given).keySet())) {
+        kept.keySet().removeAll(either);
+      }
+    }
+    Map<String, String> settings = merged(kept, given);
+    if (settings.containsKey("pcap")) {
+      // Operators must not write files with the node's rights.
+      throw new RefusedException(
+          Kind.INVALID, "'pcap' can be set only in the file", "Use 'braid capture'.");
+    }
+    if (!settings.containsKey("tap")
+        && !settings
+            .computeIfAbsent("socket", _ -> AutoGuests.PACKAGED.sockets() + "/" + name + ".sock")
+            .startsWith("/")) {
+      throw new RefusedException(
+          Kind.INVALID, "'socket' is a relative path", "Give an absolute one.");
+    }
+    NodeConfig node = config.lasting();
+    if (!settings.containsKey("bond") && !settings.containsKey("nic")) {
+      if (node.bonds().size() == 1) {
+        settings.put("bond", node.bonds().getFirst().name());
+      } else if (node.bonds().isEmpty() && node.nics().size() == 1) {
+        settings.put("nic", node.nics().getFirst().name());
+      }
+    }
+    return settings;
+  }
+
+  private static Map<String, String> merged(Map<String, String> before, Map<String, String> given) {
+    Map<String, String> all = new LinkedHashMap<>(before);
+    given.forEach((key, value) -> all.put(Field.canonical(key), value));
+    all.values().removeIf(String::isEmpty);
+    return all;
+  }
+
+  @Override
+  public boolean removeGuest(String name) {
+    return threads.onRequest(() -> remove(Section.GUEST, name, now -> now.withGuest(name, null)));
+  }
+
+  @Override
+  public List<String> protect(String name, Map<String, String> given, boolean dryRun) {
+    if (threads.onRequest(() -> config.running().bridge(name).isEmpty())) {
+      Link uplink =
+          threads.onRequest(
+              () ->
+                  new BridgeCheck(name, HostView.withoutRoutes().links(), "bridge " + name).all());
+      awaitSecondPath(name, uplink);
+    }
+    return threads.onRequest(
+        () -> {
+          Map<String, String> settings =
+              merged(config.saved().settings(Section.BRIDGE, name), given);
+          Optional<BridgeSpec> present = config.running().bridge(name);
+          Optional<BridgeSpec> next =
+              Section.BRIDGE.apply(config.running(), name, settings).bridge(name);
+          if (present.isPresent() && (given.isEmpty() || present.equals(next))) {
+            return List.of();
+          }
+          refuseUnlessSaved(Section.BRIDGE, name);
+          List<String> steps =
+              present.isPresent()
+                  ? List.of("change its settings, and save them in " + config.path())
+                  : steps(next.orElseThrow());
+          boolean _ = !dryRun && put(Section.BRIDGE, name, settings);
+          return steps;
+        });
+  }
+
+  private List<String> steps(BridgeSpec bridge) {
+    BridgeCheck check =
+        new BridgeCheck(bridge.name(), HostView.withoutRoutes().links(), bridge.toString());
+    String uplink = check.uplink().orElseThrow(check::noUplink).name();
+    NicSpec nic = wiring.protection().configured(bridge).map(NicUnit::spec).orElse(bridge.nic());
+    return List.of(
+        "watch and lend the uplink %s as %s, by the port %s"
+            .formatted(uplink, nic, nic.interfaceName()),
+        "add the standby port " + bridge.standby() + ", closed while " + uplink + " works",
+        "only during a failover, block "
+            + uplink
+            + " by the nftables table "
+            + BridgeLease.table(bridge.name()),
+        "save that in " + config.path());
+  }
+
+  private void awaitSecondPath(String bridge, Link uplink) {
+    while (!threads.onRequest(() -> wiring.protection().hasSecondPath(bridge, uplink))) {
+      boolean alone = config.running().directory() == null;
+      if (alone || Clock.SYSTEM.nanos() >= peersKnownAt) {
+        throw new RefusedException(
+            Kind.CONFLICT,
+            "bridge "
+                + bridge
+                + " would have no standby path: no other NIC can be reached without "
+                + uplink.name(),
+            alone
+                ? "Join a cluster ('braid cluster --help'), or add a second NIC."
+                : "Give the hosts a second link with private addresses, and see 'braid nics'.");
+      }
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+  }
+
+  @Override
+  public boolean unprotect(String name) {
+    return threads.onRequest(() -> remove(Section.BRIDGE, name, now -> now.withBridge(name, null)));
+  }
+
+  @Override
+  public void addNic(NodeView.NicSpec nic) {
+    String name = nic.name();
+    boolean added =
+        threads.onRequest(
+            () -> {
+              refuseUnlessSaved(Section.NIC, name);
+              NodeConfig now = config.running();
+              // One that was added without being saved is only saved.
+              boolean same = now.nic(name).equals(Nics.added(now.nics(List.of()), nic).nic(name));
+              return config.commit(
+                      Section.NIC.subject(name),
+                      config.saved().with(Section.NIC, name, nic.settings()),
+                      same ? now : Nics.added(now, nic))
+                  && !same;
+            });
+    if (added) {
+      threads.events().publish(new NodeEvent.NicChanged(name, NodeEvent.NicChange.ADDED));
+    }
+  }
+
+  @Override
+  public void removeNic(String name, boolean force) {
+    boolean removed =
+        threads.onRequest(
+            () -> {
+              if (!force) {
+                Nics.refuseLast(threads, wiring, name);
+              }
+              return remove(Section.NIC, name, now -> Nics.removed(now, name));
+            });
+    if (removed) {
+      threads.events().publish(new NodeEvent.NicChanged(name, NodeEvent.NicChange.REMOVED));
+    }
+  }
+
+  @Override
+  public void setOptions(String bond, Map<String, String> options) {
+    boolean _ =
+        threads.onRequest(
+            () -> {
+              NodeConfig next = Bonds.with(config.running(), bond, options);
+              Map<String, String> applying = next.bond(bond).orElseThrow().texts();
+              Map<String, String> settings = config.saved().settings(Section.BOND, bond);
+              // Such as the options of another mode.
+              settings
+                  .entrySet()
+                  .removeIf(
+                      option ->
+                          !option.getValue().isEmpty() && !applying.containsKey(option.getKey()));
+              options.forEach((key, value) -> settings.put(Field.canonical(key), value));
+              // Options that only repeat the file are forgotten, so that the file counts again.
+              boolean asFile = config.file().bond(bond).equals(next.bond(bond));
+              return config.commit(
+                  Section.BOND.subject(bond),
+                  asFile
+                      ? config.saved().without(Section.BOND, bond)
+                      : config.saved().with(Section.BOND, bond, settings),
+                  next);
+            });
+  }
+
+  private boolean put(Section section, String name, Map<String, String> settings) {
+    return config.commit(
+        section.subject(name),
+        config.saved().with(section, name, settings),
+        section.apply(config.running(), name, settings));
+  }
+
+  private boolean remove(Section section, String name, UnaryOperator<NodeConfig> without) {
+    refuseUnlessSaved(section, name);
+    boolean known =
+        config.saved().names(section).contains(name) || section.in(config.running(), name);
+    return known
+        && config.commit(
+            section.subject(name),
+            config.saved().without(section, name),
+            without.apply(config.running()));
+  }
+
+  /// Commands do not change what the file or a libvirt domain has.
+  private void refuseUnlessSaved(Section section, String name) {
+    if (section.in(config.file(), name)) {
+      throw new RefusedException(
+          Kind.CONFLICT,
+          section.subject(name) + " is in the node's configuration",
+          "Change it there, and reload.");
+    }
+    if (section == Section.GUEST
+        && section.in(config.running(), name)
+        && !section.in(config.lasting(), name)) {
+      throw new RefusedException(
+          Kind.CONFLICT,
+          section.subject(name) + " belongs to a libvirt domain, and goes with it",
+          "Change the domain, or 'auto-guests'.");
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package braid.daemon.state;
+
+import braid.control.Json;
+import braid.control.NodeView;
+import braid.control.RefusedException;
+import braid.daemon.config.BridgeSpec;
+import braid.daemon.config.ConfigException;
+import braid.daemon.config.Field;
+import braid.daemon.config.GuestSpec;
+import braid.daemon.config.NodeChecks;
+import braid.daemon.config.NodeConfig;
+import braid.daemon.config.SourceLocations;
+import braid.daemon.wiring.Bonds;
+import braid.daemon.wiring.Nics;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// The NICs, bond options, guests and bridges that commands have saved, as they were typed.
+/// Immutable.
+///
+/// ```json
+/// {"format": 1, "guests": {"vm2": {"socket": "/run/braid/vm2.sock", "bond": "all"}}}
+/// ```
+record SavedState(ObjectNode json) {
+  private static final int FORMAT = 1;
+
+  static final SavedState EMPTY = new SavedState(Json.object().put("format", FORMAT));
+
+  /// A kind of entry, in the order in which they may refer to each other.
+  enum Section {
+    NIC,
+    BOND,
+    GUEST,
+    BRIDGE;
+
+    private String key() {
+      return Field.word(this) + "s";
+    }
+
+    /// An entry in messages: `guest vm2`.
+    String subject(String name) {
+      return Field.word(this) + " " + name;
+    }
+
+    /// Whether `config` has something of this kind and name. Options of a bond are never that.
+    boolean in(NodeConfig config, String name) {
+      return switch (this) {
+        case NIC -> config.nic(name).isPresent();
+        case BOND -> false;
+        case GUEST -> config.guest(name).isPresent();
+        case BRIDGE -> config.bridge(name).isPresent();
+      };
+    }
+
+    /// `config` with an entry, checked as a whole.
+    ///
+    /// @throws ConfigException  when it does not fit
+    /// @throws RefusedException when its bond is missing
+    NodeConfig apply(NodeConfig config, String name, Map<String, String> settings) {
+      Field field = Field.ofTexts(subject(name), subject(name), settings);
+      NodeConfig next =
+          switch (this) {
+            case NIC -> Nics.added(config, new NodeView.NicSpec(name, settings));
+            case BOND -> Bonds.with(config, name, settings);
+            case GUEST -> config.withGuest(name, GuestSpec.read(name, field));
+            case BRIDGE -> config.withBridge(name, BridgeSpec.read(name, field));
+          };
+      return NodeChecks.consistent(next, new SourceLocations(subject(name)));
+    }
+  }
+
+  /// Reads one.
+  ///
+  /// @throws IllegalArgumentException when it has another form
+  static SavedState of(JsonNode json) {
+    if (!(json instanceof ObjectNode object) || json.path("format").intValue(0) != FORMAT) {
+      throw new IllegalArgumentException("it is not of format " + FORMAT);
+    }
+    for (Section section : Section.values()) {
+      JsonNode entries = json.path(section.key());
+      if (!entries.isMissingNode()
+          && !(entries.isObject()
+              && entries
+                  .valueStream()
+                  .allMatch(
+                      entry ->
+                          entry.isObject() && entry.valueStream().allMatch(JsonNode::isString)))) {
+        throw new IllegalArgumentException("'" + section.key() + "' is not names with texts");
+      }
+    }
+    return new SavedState(object);
+  }
+
+  Collection<String> names(Section section) {
+    return json.path(section.key()).propertyNames();
+  }
+
+  /// A copy of an entry's settings; empty when there is no such entry.
+  Map<String, String> settings(Section section, String name) {
+    Map<String, String> settings = new LinkedHashMap<>();
+    json.path(section.key())
+        .path(name)
+        .forEachEntry((key, value) -> settings.put(key, value.stringValue()));
+    return settings;
+  }
+
+  SavedState with(Section section, String name, Map<String, String> settings) {
+    ObjectNode next = json.deepCopy();
+    settings.forEach(next.withObjectProperty(section.key()).putObject(name)::put);
+    return new SavedState(next);
+  }
+
+  SavedState without(Section section, String name) {
+    ObjectNode next = json.deepCopy();
+    next.withObjectProperty(section.key()).remove(name);
+    return new SavedState(next);
+  }
+
+  /// `file` with all entries that fit. Of two things with one name, the file's counts.
+  ///
+  /// @param unfit gets the subject of each other entry, and the reason
+  NodeConfig over(NodeConfig file, Map<String, String> unfit) {
+    NodeConfig config = file;
+    for (Section section : Section.values()) {
+      for (String name : names(section)) {
+        // Options go with their bond.
+        boolean skipped =
+            section.in(file, name) || (section == Section.BOND && file.bond(name).isEmpty());
+        try {
+          config = skipped ? config : section.apply(config, name, settings(section, name));
+        } catch (ConfigException | RefusedException e) {
+          unfit.put(section.subject(name), String.valueOf(e.getMessage()));
+        }
+      }
+    }
+    return config;
+  }
+}

@@ -1,0 +1,109 @@
+package braid.daemon.state;
+
+import braid.control.ControlClient;
+import braid.control.Json;
+import braid.control.RefusedException;
+import braid.daemon.config.ConfigException;
+import braid.daemon.config.NodeConfig;
+import braid.port.Failures;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Objects;
+import tools.jackson.core.JacksonException;
+
+/// The file of a [SavedState]. One thread; errors are [ConfigException] and [RefusedException].
+///
+/// @param path absolute
+record StateFile(Path path) {
+  private static final Path FOLDER = Path.of("/var/lib/braid");
+  private static final int BYTES_MAX = 1 << 20;
+
+  /// The configured file, or one for each control socket, since nodes of one host differ by that.
+  static StateFile of(NodeConfig config) {
+    Path given = config.state();
+    Path control =
+        Objects.requireNonNullElse(config.control(), ControlClient.DEFAULT)
+            .toAbsolutePath()
+            .normalize();
+    String suffix =
+        control.equals(ControlClient.DEFAULT)
+            ? ""
+            : "-" + Integer.toHexString(control.toString().hashCode());
+    return new StateFile(
+        given == null ? FOLDER.resolve("state" + suffix + ".json") : given.toAbsolutePath());
+  }
+
+  SavedState read() {
+    if (!Files.exists(path)) {
+      return SavedState.EMPTY;
+    }
+    try (InputStream in = Files.newInputStream(path)) {
+      return SavedState.of(
+          Json.parse(new String(in.readNBytes(BYTES_MAX), StandardCharsets.UTF_8)));
+    } catch (IOException e) {
+      throw unreadable(Failures.words(e));
+    } catch (JacksonException _) {
+      throw unreadable("it is not JSON");
+    } catch (IllegalArgumentException e) {
+      throw unreadable(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private ConfigException unreadable(String why) {
+    return new ConfigException(
+        path.toString(),
+        "the saved changes cannot be read: " + why,
+        "Repair the file or move it away, and reload");
+  }
+
+  /// Writes `next`, but replaces the file only after `apply` has succeeded. So a full disk is found
+  /// before anything changes.
+  ///
+  /// @param undo takes `apply` back
+  void replace(SavedState next, Runnable apply, Runnable undo) {
+    byte[] bytes = (next.json().toPrettyString() + "\n").getBytes(StandardCharsets.UTF_8);
+    if (bytes.length > BYTES_MAX) {
+      throw new ConfigException(
+          path.toString(),
+          "the saved changes would exceed 1 MiB",
+          "Remove guests that are not used");
+    }
+    Path folder = Objects.requireNonNullElse(path.getParent(), path);
+    Path draft = Path.of(path + ".new");
+    try {
+      Files.createDirectories(folder);
+      Files.write(draft, bytes);
+      sync(draft);
+      apply.run();
+      try {
+        Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE);
+      } catch (IOException e) {
+        undo.run();
+        throw e;
+      }
+    } catch (IOException e) {
+      throw new RefusedException(
+          RefusedException.Kind.FAILED,
+          "cannot save " + path + ": " + Failures.words(e),
+          "Nothing was changed. Make room there, or name another file by 'state'.");
+    } finally {
+      boolean _ = draft.toFile().delete();
+    }
+    try {
+      sync(folder);
+    } catch (IOException _) {
+      // Some file systems cannot sync a folder; the file has its new content.
+    }
+  }
+
+  private static void sync(Path file) throws IOException {
+    try (FileChannel channel = FileChannel.open(file)) {
+      channel.force(true);
+    }
+  }
+}
