@@ -19,7 +19,7 @@ GUEST_SOURCE=$ROOT/test-vms/src/main/guest
 
 # Drivers the guests use; what these need comes with them.
 GUEST_MODULES=(virtio_pci virtio_net virtio_blk virtio_console qemu_fw_cfg squashfs tun vfio-pci
-  vfio_iommu_type1 bonding bridge veth e1000e)
+  vfio_iommu_type1 bonding bridge veth e1000e 8021q nf_tables crc32c_generic)
 
 need_guests() {
   need_packages "the virtual machines" qemu-system-x86 user-mode-linux iproute2 iputils-ping \
@@ -185,10 +185,15 @@ guest_copy_modules() {
 guest_copy_programs() {
   local root=$1 libc program library
   libc=$(guest_libc)
-  for program in iperf3 ping ethtool; do
+  for program in iperf3 ping ethtool bash ip bridge; do
     program=$(command -v "$program")
-    rm -f "$root/bin/$(basename "$program")"
-    install -m 755 "$program" "$root/bin/"
+    case $program in
+      */ip) install -m 755 "$program" "$root/sbin/" ;; # /bin/ip stays BusyBox's
+      *)
+        rm -f "$root/bin/$(basename "$program")"
+        install -m 755 "$program" "$root/bin/"
+        ;;
+    esac
     ldd "$program" | sed -n 's/.* => \(\/[^ ]*\).*/\1/p'
   done | sort -u | while read -r library; do
     install -m 755 "$library" "$root/lib/x86_64-linux-gnu/"

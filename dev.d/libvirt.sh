@@ -1,28 +1,37 @@
-# libvirt, which starts the README's virtual machine in a test. Its packages are unpacked privately:
-# installed, they would start services and make a network. Sourced, not run.
+# libvirt, podman and ifupdown2, which tests run beside a node. Their packages are unpacked privately:
+# installed, they would start services and change the network. Sourced, not run.
 # shellcheck shell=bash
 
-LIBVIRT=$CACHE/libvirt
-
 need_libvirt() {
-  [ ! -d "$LIBVIRT/root" ] || return 0
+  unpack_privately "$CACHE/libvirt" libvirt-daemon libvirt-daemon-driver-qemu libvirt-clients
+}
+
+need_bridge_users() {
+  unpack_privately "$CACHE/bridge-users" ifupdown2 podman runc containernetworking-plugins
+}
+
+# unpack_privately FOLDER PACKAGE...: into FOLDER/root, to be laid over /usr and /etc.
+unpack_privately() {
+  local folder=$1 merged
+  shift
+  [ ! -d "$folder/root" ] || return 0
   apt_refresh
-  say "download and unpack libvirt under $LIBVIRT (about 4 MB)"
-  local archives=$LIBVIRT/archives
-  rm -rf "$archives" "$LIBVIRT/root.new"
-  mkdir -p "$archives/partial" "$LIBVIRT"/root.new/{usr,etc}
+  say "download and unpack $* under $folder"
+  local archives=$folder/archives
+  rm -rf "$archives" "$folder/root.new"
+  mkdir -p "$archives/partial" "$folder"/root.new/{usr,etc}
   # With the libraries that this machine lacks.
   quiet apt-get install -q -y --download-only --no-install-recommends \
     -o Dir::Cache::archives="$archives" -o APT::Sandbox::User=root \
-    libvirt-daemon libvirt-daemon-driver-qemu libvirt-clients
+    "$@"
   if compgen -G "$archives/*.deb" >/dev/null; then
-    unpack_debs "$LIBVIRT/root.new" "$archives"/*.deb
+    unpack_debs "$folder/root.new" "$archives"/*.deb
   fi
-  if [ -d "$LIBVIRT/root.new/lib" ]; then
-    # /lib is /usr/lib on the machine.
-    cp -a "$LIBVIRT/root.new/lib/." "$LIBVIRT/root.new/usr/lib/"
-    rm -r "$LIBVIRT/root.new/lib"
-  fi
+  for merged in lib bin sbin; do # links into /usr on the machine
+    [ -d "$folder/root.new/$merged" ] || continue
+    cp -a "$folder/root.new/$merged" "$folder/root.new/usr/"
+    rm -r "${folder:?}/root.new/$merged"
+  done
   rm -r "$archives"
-  mv "$LIBVIRT/root.new" "$LIBVIRT/root"
+  mv "$folder/root.new" "$folder/root"
 }

@@ -6,6 +6,7 @@ TEST_LOGS=$ROOT/target/test-logs
 need_default_tests() {
   need_guests
   need_packages "the tests of captures" tshark
+  need_packages "the tests of protected bridges" nftables
   need_linters
 }
 
@@ -13,6 +14,7 @@ need_all_tests() {
   need_default_tests
   need_bench
   need_libvirt
+  need_bridge_users
   need_prometheus
   need_debians
   need_browser

@@ -89,6 +89,8 @@ final class Bench {
           + "\n"
           + FailoverOptions.USAGE
           + "\n"
+          + BridgeBench.USAGE
+          + "\n"
           + RestartBench.Options.USAGE;
 
   /// A bench whose arguments are checked.
@@ -115,6 +117,7 @@ final class Bench {
       case "uplink" -> args -> new UplinkBench(TurnOptions.parse(args), System.out)::run;
       case "gso" -> args -> new GsoBench(TurnOptions.parse(args), System.out)::run;
       case "guest" -> args -> new GuestBench(TurnOptions.parse(args), System.out)::run;
+      case "bridge" -> args -> new BridgeBench(TurnOptions.parse(args, 5, 2), System.out)::run;
       case "node" -> Bench::node;
       case "fabric" -> args -> new FabricBench(FabricBench.Options.parse(args), System.out)::run;
       case "restart" -> args -> new RestartBench(RestartBench.Options.parse(args), System.out)::run;

@@ -19,7 +19,7 @@ public final class UdpProbe {
   private static final Pattern LISTENING = Pattern.compile("^listening .*");
 
   /// Default rate, packets a second each way.
-  private static final int RATE = 1000;
+  public static final int RATE = 1000;
 
   /// Times without a packet are recorded when they are longer than this many intervals.
   private static final double INTERVALS = 3;

@@ -27,14 +27,14 @@ final class DebianBox implements AutoCloseable {
   DebianBox(Testbed testbed, String release, Namespace network, Path shared) {
     container =
         testbed.start(
-            release,
+            release + network.name().substring(network.name().lastIndexOf('-')),
             null,
             List.of(
                 "systemd-nspawn",
                 "--register=no",
                 "--keep-unit",
                 "--quiet",
-                "--machine=" + testbed.directory().getFileName() + "-" + release,
+                "--machine=" + network.name(),
                 "--directory=" + GuestFiles.here().debian(release),
                 "--volatile=overlay",
                 "--network-namespace-path=/run/netns/" + network.name(),

@@ -5,9 +5,11 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /// A host on which libvirt runs as Debian installs it: a network namespace that sees an /etc, /run
@@ -29,7 +31,8 @@ final class LibvirtHost {
     this.testbed = testbed;
     this.space = space;
     this.root = testbed.directory().resolve(space.name());
-    for (String each : List.of("etc/libvirt", "run", "var/lib/boot", "var/log", "work")) {
+    for (String each :
+        List.of("etc/libvirt/hooks/qemu.d", "run", "var/lib/boot", "var/log", "work")) {
       Files.createDirectories(root.resolve(each));
     }
     Files.createSymbolicLink(root.resolve("var/run"), Path.of("/run"));
@@ -42,18 +45,34 @@ final class LibvirtHost {
         cgroup_controllers = []
         stdio_handler = "file"
         """);
-    Files.writeString(root.resolve("etc/libvirt/libvirtd.conf"), "auth_unix_rw = \"none\"\n");
+    Files.writeString(
+        root.resolve("etc/libvirt/libvirtd.conf"),
+        """
+        auth_unix_rw = "none"
+        auth_tcp = "none"
+        listen_tls = 0
+        listen_tcp = 1
+        host_uuid = "%s"
+        """
+            .formatted(UUID.randomUUID()));
+    Files.writeString(
+        root.resolve("etc/hosts"), "127.0.0.1 localhost\n127.0.1.1 " + space.name() + "\n");
+    Files.copy(
+        Path.of("..", "packaging", "debian", "libvirt-hook"),
+        root.resolve("etc/libvirt/hooks/qemu.d/braid"),
+        StandardCopyOption.COPY_ATTRIBUTES);
     GuestFiles files = GuestFiles.here();
     Files.copy(files.kernel(), boot("vmlinux"));
     Files.copy(files.initramfs(), boot("initramfs"));
     String packages = files.libvirt().toString();
     daemon =
         testbed.start(
-            "libvirtd",
+            "libvirtd" + space.name().substring(space.name().lastIndexOf('-')),
             space,
             List.of(
                 "unshare",
                 "-m",
+                "-u",
                 "sh",
                 "-ec",
                 """
@@ -61,9 +80,10 @@ final class LibvirtHost {
                 mount -t overlay overlay -o lowerdir=%1$s/etc:/etc,upperdir=%2$s/etc,workdir=%2$s/work /etc
                 mount --bind %2$s/var /var
                 mount --bind %2$s/run /run
-                exec libvirtd
+                hostname %3$s
+                exec libvirtd --listen
                 """
-                    .formatted(packages, root)));
+                    .formatted(packages, root, space.name())));
     await().atMost(WAIT).until(() -> Files.exists(root.resolve("run/libvirt/libvirt-sock")));
   }
 
@@ -120,7 +140,7 @@ final class LibvirtHost {
 
   private List<String> here(List<String> command) {
     List<String> whole =
-        new ArrayList<>(List.of("nsenter", "-t", Long.toString(daemon.pid()), "-m", "-n"));
+        new ArrayList<>(List.of("nsenter", "-t", Long.toString(daemon.pid()), "-m", "-n", "-u"));
     whole.addAll(command);
     return whole;
   }

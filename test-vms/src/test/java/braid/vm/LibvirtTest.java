@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +29,13 @@ class LibvirtTest {
   private static final Duration WAIT = Duration.ofMinutes(2);
   private static final String PEER = "10.77.0.1";
   private static final String GUEST = "10.77.0.2";
+  private static final String HOT_PLUGGED =
+      """
+      <interface type='vhostuser'>
+        <source type='unix' path='/run/braid/hotplug/web2.sock' mode='server'/>
+        <model type='virtio'/>
+      </interface>
+      """;
 
   @Test
   void aDomainWithThePrintedXmlStartsAndOutlivesTheNode() throws Exception {
@@ -70,6 +78,60 @@ class LibvirtTest {
       second.console().await(Pattern.compile("vm1: front-end gone"), WAIT);
       assertThat(second.alive()).isTrue();
     }
+  }
+
+  @Test
+  void aDomainGetsItsPortsAtStartHotPlugAndMigrationAndLosesThemAtItsEnd() throws Exception {
+    try (Testbed testbed = Testbed.open(Path.of("target", "logs", "libvirt-migration"))) {
+      Lan lan = Lan.create(testbed, "lan");
+      lan.address(PEER + "/24");
+      LibvirtHost source = packagedHost(testbed, lan, 11);
+      LibvirtHost target = packagedHost(testbed, lan, 12);
+      String printed =
+          braid(source, "guest-config", "vm1", "--no-kvm")
+              .replace("vm1.sock", "web.sock")
+              .replaceFirst("mac address='[^']*'", "mac address='52:54:00:00:00:07'");
+      source.define(domain(printed));
+
+      source.run("virsh", "start", "vm1");
+      pings(lan);
+      source.run(
+          "sh",
+          "-c",
+          "echo \"$0\" >/run/nic.xml; virsh attach-device vm1 /run/nic.xml",
+          HOT_PLUGGED);
+      assertThat(braid(source, "guests", "list"))
+          .containsPattern("web +attached")
+          .contains("hotplug-web2");
+
+      source.run(
+          "virsh", "migrate", "--live", "vm1", "qemu+tcp://10.77.0.12/system", "tcp://10.77.0.12");
+      pings(lan);
+      assertThat(braid(target, "guests", "list"))
+          .containsPattern("web +attached")
+          .contains("hotplug-web2");
+      await().until(() -> !braid(source, "guests", "list").contains("web"));
+
+      target.run("virsh", "destroy", "vm1");
+      await().until(() -> !braid(target, "guests", "list").contains("web"));
+    }
+  }
+
+  private static LibvirtHost packagedHost(Testbed testbed, Lan lan, int number) throws IOException {
+    Namespace space = testbed.namespace("h" + number);
+    lan.attach("to-" + number, space, "eth0");
+    space.address("eth0", "10.77.0." + number + "/24");
+    space.ip("route", "add", "default", "via", PEER);
+    LibvirtHost host = new LibvirtHost(testbed, space);
+    Path packaged = Path.of("..", "packaging", "debian", "braid.yaml").toAbsolutePath();
+    host.start("node-" + number, BraidProgram.command("node", "--config", packaged.toString()))
+        .console()
+        .await(READY, WAIT);
+    return host;
+  }
+
+  private static String braid(LibvirtHost host, String... arguments) {
+    return host.run(BraidProgram.command(arguments).toArray(String[]::new));
   }
 
   /// A whole domain: each printed piece where its comment says, and a kernel to boot.

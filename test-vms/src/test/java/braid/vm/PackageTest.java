@@ -93,8 +93,8 @@ class PackageTest {
       network.address("eth0", HOST + "/24");
       network.ip("route", "add", "default", "via", PEER);
       DebianBox box = testbed.own(new DebianBox(testbed, release, network, deb.getParent()));
-      assertThat(follow(box, 0)).contains("/etc/braid/braid.yaml").containsPattern("health +ok");
-      assertThat(follow(box, 1)).contains("vhostuser", "-netdev vhost-user");
+      assertThat(follow(box, 2)).contains("/etc/braid/braid.yaml").containsPattern("health +ok");
+      assertThat(follow(box, 3)).contains("vhostuser", "-netdev vhost-user");
       return new Host(lan, network, box);
     }
   }
@@ -126,6 +126,79 @@ class PackageTest {
           .doesNotContainPattern("(?m)^/");
       assertThat(box.shell("find /proc -maxdepth 1 -user braid")).as("its processes").isEmpty();
     }
+  }
+
+  @Test
+  void fiveCommandsLeadToAPassedDrillAndTheBridgeOutlastsTheService() throws IOException {
+    try (Testbed testbed = Testbed.open(Path.of("target", "logs", "package-bridge"))) {
+      Lan lan = Lan.create(testbed, "lan");
+      lan.address(PEER + "/24");
+      Lan cluster = Lan.create(testbed, "cluster");
+      DebianBox first = bridgedHost(testbed, lan, cluster, 4);
+      DebianBox box = bridgedHost(testbed, lan, cluster, 2);
+      first.shell(
+          "cd /mnt\n"
+              + firstPage("")
+                  .get(0)
+                  .replaceFirst("(?m)^(braid cluster token).*", "$1 >/run/token 2>&1 &"));
+      String join =
+          await()
+              .ignoreExceptions()
+              .until(
+                  () -> first.shell("grep '^braid join' /run/token").strip(),
+                  line -> !line.isEmpty());
+      String commands = firstPage("").get(1);
+      assertThat(commands.lines()).hasSizeLessThanOrEqualTo(5);
+
+      assertThat(box.shell("cd /mnt\n" + commands.replace("braid join TOKEN", join)))
+          .contains("drill of vmbr0: passed");
+
+      lan.silence("to-2");
+      awaitHost(lan);
+      for (String command :
+          List.of(
+              "systemctl restart systemd-networkd",
+              "systemctl kill --kill-whom=main --signal=KILL braid")) {
+        box.shell(command);
+        awaitHost(lan);
+      }
+      assertThat(box.run("journalctl", "--unit=braid")).contains("bridge vmbr0 has lost its node");
+      box.run("dpkg", "--purge", "braid");
+      lan.restore("to-2");
+      awaitHost(lan);
+      assertThat(box.run("ls", "/sys/class/net/vmbr0/brif").strip()).isEqualTo("eth0");
+    }
+  }
+
+  private static void awaitHost(Lan lan) {
+    await()
+        .atMost(WAIT.multipliedBy(2))
+        .ignoreExceptions()
+        .until(
+            () -> lan.namespace().run("ping", "-c", "1", "-W", "1", HOST).contains("1 received"));
+  }
+
+  /// A host whose bridge systemd-networkd manages, with a second link.
+  private static DebianBox bridgedHost(Testbed testbed, Lan lan, Lan cluster, int number)
+      throws IOException {
+    Namespace network = testbed.namespace("h" + number);
+    lan.attach("to-" + number, network, "eth0");
+    cluster.attach("to-" + number, network, "eth1");
+    network.address("eth1", "10.10.0." + number + "/24");
+    DebianBox box =
+        testbed.own(new DebianBox(testbed, "trixie", network, debianPackage().getParent()));
+    box.shell(
+        """
+        hostname h%1$d
+        cd /etc/systemd/network
+        printf '[NetDev]\\nName=vmbr0\\nKind=bridge\\nMACAddress=02:00:00:00:b0:0%1$d\\n' >vmbr0.netdev
+        printf '[Match]\\nName=vmbr0\\n[Network]\\nAddress=10.9.0.%1$d/24\\nGateway=10.9.0.1\\n' >vmbr0.network
+        printf '[Match]\\nName=eth0\\n[Network]\\nBridge=vmbr0\\n' >eth0.network
+        systemctl restart systemd-networkd
+        """
+            .formatted(number));
+    await().until(() -> network.ip("route").contains("default"));
+    return box;
   }
 
   /// QEMU connects again, where user-mode Linux cannot.
@@ -193,7 +266,7 @@ class PackageTest {
     lan.attach("to-host-1", host.network(), "eth1");
     String changes = vm.check("cat /sys/class/net/eth0/carrier_changes");
     Files.writeString(box.file("/etc/braid/braid.yaml"), firstPage("yaml").getFirst());
-    assertThat(follow(box, 2)).contains("uplinks", "left", "right");
+    assertThat(follow(box, 4)).contains("uplinks", "left", "right");
     assertThat(vm.check("ping -c 3 -i 0.2 " + PEER)).contains("3 received");
     await()
         .atMost(WAIT)
@@ -202,7 +275,7 @@ class PackageTest {
                 assertThat(box.run("braid", "bond", "show")).doesNotContain("holding", "probing"));
     lan.unplug("to-host");
     assertThat(vm.check("ping -c 5 -i 0.2 -w 10 " + PEER)).contains("5 received");
-    assertThat(follow(box, 3)).contains("uplinks: left -> right (carrier");
+    assertThat(follow(box, 5)).contains("uplinks: left -> right (carrier");
     assertThat(
             box.run("journalctl", "--unit=braid", "BRAID_EVENT=active-changed", "BRAID_FROM=left"))
         .contains("uplinks: left -> right (carrier");

@@ -21,11 +21,13 @@ public final class Demo {
       usage: ./dev demo [failover] [--json FILE] [--rounds N] [--tcp MB] [--guest OPTION]...
              ./dev demo cluster [--json FILE] [--seconds N | --short]
              ./dev demo wiring [--json FILE] [--wiring NAME]...
+             ./dev demo bridge [--json FILE]
              ./dev demo migrate [--json FILE] [--moves N]
              ./dev demo vtd [--json FILE]
         failover        the bond in an emulated guest over two nodes
         cluster         the bond of three nodes' NICs below an unmodified guest
         wiring          clusters with default settings on six wirings, under faults
+        bridge          a protected bridge with a guest, a container and its host, under faults
         migrate         a running guest moves between two nodes, beside other back-ends
         vtd             a node drives its NICs itself, behind an emulated VT-d
         --json FILE     write the results there as well
@@ -74,7 +76,7 @@ public final class Demo {
     for (int i = 0; i < args.length; i++) {
       String value = i + 1 < args.length ? args[i + 1] : null;
       switch (args[i]) {
-        case "failover", "cluster", "wiring", "migrate", "vtd", "vm" -> name = args[i];
+        case "failover", "cluster", "wiring", "bridge", "migrate", "vtd", "vm" -> name = args[i];
         case "--json" -> json = Path.of(needed(args[i++], value));
         case "--guest" -> guestOptions.add(needed(args[i++], value));
         case "--wiring" -> wirings.add(Topology.labelled(needed(args[i++], value)));
@@ -105,6 +107,7 @@ public final class Demo {
               new MigrationDemo(System.out)
                   .run(logs, QemuVm.Version.DEBIAN_13, MigrationDemo.Extent.full(moves));
           case "wiring" -> new WiringDemo(System.out).run(logs, wirings);
+          case "bridge" -> BridgeDemo.run(System.out, logs);
           case "vtd" -> new VtdDemo(System.out).run(logs);
           default -> new FailoverDemo(System.out, megabytes).run(logs, rounds, guestOptions);
         };

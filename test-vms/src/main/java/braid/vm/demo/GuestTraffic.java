@@ -29,7 +29,7 @@ final class GuestTraffic {
   private static final String PEER_SEED = "20092";
 
   /// The rate at which outages are measured.
-  static final int FULL_RATE = 1000;
+  static final int FULL_RATE = UdpProbe.RATE;
 
   /// The result of a TCP stream.
   ///

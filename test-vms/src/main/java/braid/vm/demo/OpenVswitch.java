@@ -57,6 +57,29 @@ public final class OpenVswitch {
     return made;
   }
 
+  /// Starts one without DPDK whose ports are kernel interfaces. It runs RSTP with default timers.
+  ///
+  /// @param priority of the bridge, a multiple of 4,096; the lowest is the root
+  /// @param links    to other switches
+  /// @param edges    to hosts
+  public static void rapidSpanningTree(
+      Testbed testbed,
+      String name,
+      Namespace space,
+      int priority,
+      List<String> links,
+      List<String> edges) {
+    OpenVswitch made = new OpenVswitch(testbed, name, space);
+    made.set("clear", "Open_vSwitch", ".", "other_config");
+    made.set("set", "bridge", "br0", "rstp_enable=true", "other_config:rstp-priority=" + priority);
+    links.forEach(port -> made.set("add-port", "br0", port));
+    edges.forEach(
+        port -> made.set("add-port", "br0", port, "other_config:rstp-port-admin-edge=true"));
+    made.launch(name, "lib/openvswitch-switch/ovs-vswitchd")
+        .console()
+        .await(Pattern.compile("bridge br0: using datapath ID"), WAIT);
+  }
+
   private OpenVswitch(Testbed testbed, String name, Namespace space) {
     this.testbed = testbed;
     this.space = space;
@@ -117,17 +140,20 @@ public final class OpenVswitch {
 
   /// Starts its process and waits until it serves; may be killed, and started again.
   public Child start(String name) {
-    Child process =
-        testbed.start(
-            name,
-            space,
-            List.of(
-                "env",
-                "OVS_RUNDIR=" + directory,
-                program("lib/openvswitch-switch-dpdk/ovs-vswitchd-dpdk"),
-                remote(),
-                "--unixctl=" + directory.resolve("switch.ctl")));
+    Child process = launch(name, "lib/openvswitch-switch-dpdk/ovs-vswitchd-dpdk");
     process.console().await(READY, WAIT);
     return process;
+  }
+
+  private Child launch(String name, String daemon) {
+    return testbed.start(
+        name,
+        space,
+        List.of(
+            "env",
+            "OVS_RUNDIR=" + directory,
+            program(daemon),
+            remote(),
+            "--unixctl=" + directory.resolve("switch.ctl")));
   }
 }

@@ -1,6 +1,7 @@
 package braid.vm.demo;
 
 import braid.vm.Child;
+import braid.vm.Guest;
 import braid.vm.GuestFiles;
 import braid.vm.Lan;
 import braid.vm.TcpReport;
@@ -14,7 +15,7 @@ import java.util.regex.Pattern;
 ///
 /// @param guest   sends
 /// @param receive the other end
-record TcpTransfer(UmlVm guest, Child receive) {
+record TcpTransfer(Guest guest, Child receive) {
   private static final Pattern LISTENING = Pattern.compile("^listening");
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final int PORT = 6100;
@@ -23,14 +24,15 @@ record TcpTransfer(UmlVm guest, Child receive) {
   /// Begins.
   ///
   /// @param rate bytes a second, if the path carries that
-  static TcpTransfer start(Testbed testbed, Lan lan, UmlVm guest, long rate) {
+  static TcpTransfer start(Testbed testbed, Lan lan, Guest guest, long rate) {
     String traffic = GuestFiles.here().traffic().toString();
     Child receive =
         testbed.start("tcp-receive", lan.namespace(), List.of(traffic, "tcp-receive", "" + PORT));
     receive.console().await(LISTENING, MINUTE);
     guest.check(
         "%s tcp-send %s %d 1000000000000 %d %s >/tmp/tcp.log 2>&1 & echo $! >/tmp/tcp.pid"
-            .formatted(traffic, Scene.PEER, PORT, rate, SEED));
+            .formatted(
+                guest instanceof UmlVm ? traffic : "/bin/traffic", Scene.PEER, PORT, rate, SEED));
     return new TcpTransfer(guest, receive);
   }
 

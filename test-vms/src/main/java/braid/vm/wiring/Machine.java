@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -110,6 +111,11 @@ public final class Machine {
     return Testbed.run(inside(command));
   }
 
+  /// Runs a shell script to its end, or to its first failure.
+  public String shell(String script) {
+    return Testbed.run(Stream.concat(inside("sh -ec").stream(), Stream.of(script)).toList());
+  }
+
   /// Starts a command as [#run] does, without waiting.
   ///
   /// @param log the name of its log file
@@ -131,13 +137,22 @@ public final class Machine {
     node = start("node-" + name + "-" + starts, "braid node --config " + CONFIGURATION);
   }
 
+  /// Replaces the node as a package upgrade does, and waits until the new one serves.
+  public void upgradeNode() {
+    Child before = node();
+    starts++;
+    node = start("node-" + name + "-" + starts, "braid node --takeover --config " + CONFIGURATION);
+    awaitNode();
+    before.awaitExit(PATIENCE);
+  }
+
   /// Waits until the node serves.
   public void awaitNode() {
     node().console().await(READY, PATIENCE);
   }
 
   /// Ends the node as the packaged unit does.
-  void stopNode() {
+  public void stopNode() {
     int exit = node().stop(PATIENCE);
     if (exit != 0) {
       throw new TestbedException("the node of " + name + " ended with exit code " + exit);

@@ -1,0 +1,190 @@
+package braid.bench;
+
+import braid.vm.Deadline;
+import braid.vm.Environment;
+import braid.vm.Iperf;
+import braid.vm.Namespace;
+import braid.vm.ResultFile;
+import braid.vm.Testbed;
+import braid.vm.TestbedException;
+import braid.vm.Traffic;
+import braid.vm.UdpProbe;
+import braid.vm.wiring.BridgeCluster;
+import braid.vm.wiring.Machine;
+import braid.vm.wiring.Topology;
+import braid.vm.wiring.UplinkFault;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/// What `braid protect` costs while the uplink works, beside a plain bridge, and the outage when it
+/// fails, beside Open vSwitch's RSTP.
+final class BridgeBench {
+  static final String USAGE =
+      """
+      usage: bench bridge [--json FILE] [--rounds N] [--seconds S]
+      A protected bridge: TCP beside a plain bridge, the node's cost, and outages beside Open
+      vSwitch's RSTP. N pairs of S seconds, and N faults of each kind (default 5 and 2).
+      """;
+
+  private static final String CONTAINER = "10.77.0.21";
+  private static final Duration IDLE = Duration.ofSeconds(10);
+
+  /// Longer than a bond takes a failure for flapping.
+  private static final Duration CALM = Duration.ofSeconds(6);
+
+  private record Window(String name, UdpProbe.Mark from, UdpProbe.Mark to) {}
+
+  private final TurnOptions options;
+  private final PrintStream out;
+  private final ObjectNode result = JsonNodeFactory.instance.objectNode().put("bench", "bridge");
+
+  BridgeBench(TurnOptions options, PrintStream out) {
+    this.options = options;
+    this.out = out;
+  }
+
+  int run() throws IOException {
+    Path logs = Path.of("target", "bench-bridge-logs");
+    try (Testbed testbed = Testbed.open(logs)) {
+      testbed.endsFirst();
+      BridgeCluster cluster = BridgeCluster.start(testbed);
+      Machine alpha = cluster.nodes().alpha();
+      Namespace container = cluster.container(alpha, CONTAINER);
+      Deadline.pause(IDLE);
+      cost("unprotected idle", alpha, () -> Deadline.pause(IDLE));
+      cluster.protect();
+      Deadline.pause(IDLE);
+      cost("protected idle", alpha, () -> Deadline.pause(IDLE));
+      throughput(cluster, container);
+      outages(
+          "Braid",
+          testbed,
+          container,
+          cluster.nodes().lan().namespace(),
+          (fault, on) -> cluster.set(alpha, fault, on));
+    }
+    try (Testbed testbed = Testbed.open(logs)) {
+      testbed.endsFirst();
+      RstpRing ring = RstpRing.start(testbed, CONTAINER);
+      outages("RSTP", testbed, ring.container(), ring.gateway(), ring::set);
+    }
+    out.println("median (min..max); load average " + Environment.load());
+    Path json = options.json();
+    if (json != null) {
+      ResultFile.write(json, result.set("environment", Environment.describe()));
+    }
+    return 0;
+  }
+
+  private void report(String name, List<Double> values) {
+    out.printf("%-44s %s%n", name, Spread.of(values, value -> value));
+    values.forEach(result.putArray(name.toLowerCase(Locale.ROOT).replaceAll("\\W+", "_"))::add);
+  }
+
+  private void cost(String state, Machine host, Runnable meanwhile) throws IOException {
+    ProcessUse node = new ProcessUse(host.node().pid());
+    long before = node.processorMillis();
+    long start = System.nanoTime();
+    meanwhile.run();
+    report(
+        "node " + state + ", percent of a core",
+        List.of((node.processorMillis() - before) * 1e8 / (System.nanoTime() - start)));
+    report("node " + state + ", MiB", List.of(node.residentMebibytes()));
+  }
+
+  private void throughput(BridgeCluster cluster, Namespace container) throws IOException {
+    Machine plain = new Machine(cluster.testbed(), "plain");
+    cluster.nodes().lan().attach("to-plain", plain.network(), "eth0");
+    plain.network().ip("link", "add", BridgeCluster.BRIDGE, "up", "type", "bridge");
+    plain.network().ip("link", "set", "eth0", "master", BridgeCluster.BRIDGE);
+    Namespace peer = cluster.container(plain, "10.77.0.22");
+    Iperf.serve(cluster.testbed(), cluster.nodes().lan().namespace());
+    int seconds = (int) Math.ceil(options.seconds());
+    long failovers =
+        BridgeCluster.bridge(cluster.nodes().alpha()).required("failovers").longValue();
+    report(
+        "TCP, ratio to a plain bridge",
+        IntStream.range(0, options.rounds())
+            .mapToObj(_ -> rate(container, seconds) / rate(peer, seconds))
+            .toList());
+    cost(
+        "protected under TCP",
+        cluster.nodes().alpha(),
+        () -> report("TCP, Mbit/s", List.of(rate(container, (int) IDLE.toSeconds()))));
+    report(
+        "failovers without a fault",
+        List.of(
+            BridgeCluster.bridge(cluster.nodes().alpha()).required("failovers").doubleValue()
+                - (double) failovers));
+  }
+
+  private static double rate(Namespace from, int seconds) {
+    return Iperf.run(from, Topology.GATEWAY, seconds, false).total();
+  }
+
+  private void outages(
+      String who,
+      Testbed testbed,
+      Namespace container,
+      Namespace gateway,
+      BiConsumer<UplinkFault, Boolean> faults) {
+    UdpProbe probe =
+        UdpProbe.start(
+            testbed, "udp-" + who, container, gateway, CONTAINER, Topology.GATEWAY, 5400);
+    List<Window> windows = new ArrayList<>();
+    Deadline.pause(CALM);
+    for (int i = 0; i < options.rounds(); i++) {
+      for (UplinkFault fault : List.of(UplinkFault.CABLE, UplinkFault.SILENT)) {
+        windows.add(window("floor", probe, () -> {}));
+        windows.add(
+            window(fault.name().toLowerCase(Locale.ROOT), probe, () -> faults.accept(fault, true)));
+        windows.add(
+            window(
+                "return",
+                probe,
+                () -> {
+                  faults.accept(fault, false);
+                  Deadline.pause(CALM);
+                }));
+      }
+    }
+    Traffic.Reports reports = probe.finish();
+    for (String name : windows.stream().map(Window::name).distinct().toList()) {
+      report(
+          who + " " + name + ", outage ms",
+          windows.stream()
+              .filter(window -> window.name.equals(name))
+              .map(
+                  window ->
+                      Math.max(
+                          reports.peer().longestOutageWithin(window.from.out(), window.to.out()),
+                          reports.guest().longestOutageWithin(window.from.in(), window.to.in())))
+              .toList());
+    }
+  }
+
+  /// From before a change until packets arrive again.
+  private static Window window(String name, UdpProbe probe, Runnable change) {
+    UdpProbe.Mark from = probe.mark();
+    change.run();
+    Deadline deadline = Deadline.in(Duration.ofMinutes(1));
+    Deadline.pause(Duration.ofMillis(300));
+    long seen = probe.mark().out();
+    do {
+      if (deadline.passed()) {
+        throw new TestbedException("no packet for a minute after: " + name);
+      }
+      Deadline.pause(Duration.ofMillis(200));
+    } while (probe.mark().out() == seen);
+    return new Window(name, from, probe.mark());
+  }
+}

@@ -1,0 +1,201 @@
+package braid.vm.demo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import braid.vm.Child;
+import braid.vm.Guest;
+import braid.vm.Namespace;
+import braid.vm.Testbed;
+import braid.vm.wiring.BridgeCluster;
+import braid.vm.wiring.Machine;
+import braid.vm.wiring.Topology;
+import braid.vm.wiring.UplinkFault;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// `braid protect` on a cluster with the packaged configuration. Each test leaves it healthy.
+@Tag("real")
+class ProtectedBridgeTest {
+  private static final String CONTAINER = "10.77.0.21";
+
+  private static Testbed testbed;
+  private static BridgeCluster cluster;
+  private static Machine alpha;
+  private static Namespace container;
+  private static String unprotected;
+
+  @BeforeAll
+  static void start() {
+    testbed = Testbed.open(Path.of("target", "logs", "protected-bridge"));
+    cluster = BridgeCluster.start(testbed);
+    alpha = cluster.nodes().alpha();
+    container = cluster.container(alpha, CONTAINER);
+    unprotected = host();
+    cluster.protect();
+    // Faults in quick succession would double the hold time.
+    cluster.nodes().hosts().forEach(host -> host.run("braid protect vmbr0 flap=0"));
+  }
+
+  @AfterAll
+  static void stop() {
+    testbed.close();
+  }
+
+  @AfterEach
+  void isHealthyAgain() {
+    cluster.awaitHealthy();
+    awaitAlpha();
+  }
+
+  /// The bridge's address, MTU and ports, and all rules.
+  private static String host() {
+    return alpha
+        .network()
+        .run(
+            "sh",
+            "-c",
+            "cd /sys/class/net/vmbr0; cat address mtu; ls brif | grep -v veth; nft list ruleset");
+  }
+
+  private static void awaitAlpha() {
+    cluster.awaitPing(CONTAINER);
+    cluster.awaitPing(cluster.address(alpha));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aSilentContainerAndTheHostFollowAFailoverAndTheReturn(UplinkFault fault) {
+    cluster.set(alpha, fault, true);
+    Machine lender = cluster.awaitLender(alpha);
+
+    awaitAlpha();
+    assertThat(cluster.nodes().lan().portOf(BridgeCluster.mac(container, "eth0")))
+        .isEqualTo(Topology.port(lender));
+    cluster.set(alpha, fault, false);
+  }
+
+  @Test
+  void aFailoverIsShownAndOutlastsWhatAdministratorsDo() {
+    cluster.set(alpha, UplinkFault.SILENT, true);
+    Machine lender = cluster.awaitLender(alpha);
+    assertThat(alpha.run("braid status"))
+        .containsPattern("vmbr0 +failed-over +eth0 +" + lender.name() + "/lan");
+    assertThat(alpha.run("braid trace vmbr0 --to 10.77.0.1"))
+        .contains("tapb-vmbr0", lender.name() + "/lan");
+    assertThat(alpha.run("braid events --bond vmbr0")).contains("vmbr0: lan -> ");
+
+    for (String command :
+        List.of(
+            "nft flush ruleset",
+            "ip link set tapb-vmbr0 nomaster",
+            "ip link delete tapb-vmbr0",
+            "braid reload")) {
+      alpha.run(command);
+      awaitAlpha();
+      assertThat(host()).as(command).contains("table bridge braid-vmbr0");
+    }
+    alpha.upgradeNode();
+    awaitAlpha();
+    cluster.set(alpha, UplinkFault.SILENT, false);
+  }
+
+  @Test
+  void aHostThatBorrowsDoesNotLendAndItsGroupsAreReportedAtTheLender() {
+    container.ip("address", "add", "239.1.2.3/32", "dev", "eth0", "autojoin");
+    await().until(() -> alpha.run("bridge mdb show").contains("239.1.2.3"));
+    Child reports =
+        testbed.start(
+            "reports",
+            cluster.nodes().lan().namespace(),
+            List.of("tcpdump", "-lnQ", "in", "-i", "to-beta", "igmp"));
+    reports.console().await(Pattern.compile("listening"), Guest.BOOT);
+
+    BridgeCluster.use(alpha, "beta/lan");
+
+    reports.console().await(Pattern.compile("igmp v2 report 239.1.2.3"), Guest.BOOT);
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(cluster.nodes().beta().run("braid bond show vmbr0"))
+                    .containsPattern("alpha/lan +alpha +down"));
+    reports.stop();
+    BridgeCluster.use(alpha, "");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"KILL", "STOP", "TERM"})
+  void aNodeThatFailsDuringAFailoverLeavesTheBridgeOnItsUplink(String signal) {
+    cluster.set(alpha, UplinkFault.NO_TRANSMIT, true);
+    awaitAlpha();
+
+    alpha.node().signal(signal);
+    await().until(() -> !host().contains("elements"));
+    cluster.set(alpha, UplinkFault.NO_TRANSMIT, false);
+
+    awaitAlpha();
+    if (signal.equals("STOP")) {
+      alpha.node().signal("CONT");
+    } else {
+      alpha.node().awaitExit(Guest.BOOT);
+      await()
+          .untilAsserted(() -> assertThat(host()).isEqualTo(unprotected.replace("brd-lan\n", "")));
+      alpha.startNode();
+      alpha.awaitNode();
+    }
+  }
+
+  @Test
+  void aDrillTriesEachStandbyAndReturnsWithoutItsClient() {
+    for (String name : List.of("vmbr0", "all")) {
+      cluster.nodes().awaitAllMembers();
+      assertThat(alpha.run("braid drill " + name))
+          .containsPattern("beta/lan +[0-9.]+ ms")
+          .contains("gamma/lan", "drill of " + name + ": passed");
+    }
+    assertThatThrownBy(() -> alpha.run("braid drill --target 10.77.0.99"))
+        .hasMessageContainingAll("failed with 1", "no answer");
+
+    long before = BridgeCluster.bridge(alpha).required("failovers").longValue();
+    Child drill = alpha.start("drill", "braid drill");
+    await()
+        .pollInterval(Duration.ofMillis(10))
+        .until(() -> BridgeCluster.bridge(alpha).required("failovers").longValue() > before);
+    drill.kill();
+  }
+
+  @Test
+  void unprotectAndADryRunLeaveTheHostAsItWas() {
+    assertThat(host()).isEqualTo(unprotected.replace("eth0\n", "eth0\ntapb-vmbr0\n"));
+    assertThat(alpha.run("braid protect vmbr0")).contains("protected already");
+    BridgeCluster.use(alpha, "beta/lan");
+    cluster.awaitLender(alpha);
+
+    assertThat(alpha.run("braid unprotect vmbr0")).contains("no longer protected");
+
+    awaitAlpha();
+    assertThat(alpha.run("braid unprotect vmbr0")).contains("was not protected");
+    assertThat(alpha.run("braid protect vmbr0 --dry-run"))
+        .contains("nothing was changed", "tapb-vmbr0", "eth0");
+    await().untilAsserted(() -> assertThat(host()).isEqualTo(unprotected));
+    alpha.run("braid protect vmbr0 flap=0");
+  }
+
+  @Test
+  void seededFaultsMakeNoLoopAndLeaveNoHostOffTheLan() {
+    BridgeSoak.Result result = BridgeSoak.run(cluster, 2, 8);
+
+    assertThat(result).matches(BridgeSoak.Result::loopFree);
+  }
+}

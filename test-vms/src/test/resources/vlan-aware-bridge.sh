@@ -1,0 +1,103 @@
+#!/bin/sh
+# Runs in a booted guest, for BridgePlatformsTest. Two hosts have VLAN-aware bridges: a's uplink is a
+# kernel bond, b's a VLAN device. The switch learns per VLAN, so it needs tagged announcements.
+set -eu
+trap 'tail -n 40 /run/a.log /run/b.log' EXIT
+modprobe -a bridge veth 8021q crc32c_generic nf_tables
+modprobe bonding max_bonds=0
+mkdir -p /var/run
+ip() { /sbin/ip "$@"; }
+braid() { /app/bin/braid "$@" --socket /run/a.sock; }
+
+# await COMMAND...: for less time than a switch keeps an address.
+await() {
+  end=$(($(date +%s) + 240))
+  until "$@" >/dev/null 2>&1; do
+    [ "$(date +%s)" -lt $end ] || { echo "failed: $*" && exit 1; }
+    sleep 1
+  done
+}
+
+for space in lan a b ct; do
+  ip netns add $space
+  ip -n $space link set lo up
+  ip netns exec $space sysctl -qw net.ipv6.conf.default.disable_ipv6=1
+done
+ip -n a link add bond0 up type bond mode active-backup miimon 100
+for i in 0 1; do
+  ip -n lan link add a$i up type veth peer name eth$i netns a
+  ip -n a link set eth$i master bond0
+done
+ip -n lan link add trunk up type veth peer name eth0 netns b
+ip -n b link set eth0 up
+ip -n lan link add b0 link trunk up type vlan id 7
+ip -n b link add eth0.7 link eth0 up type vlan id 7
+ip -n a link add eth2 up type veth peer name eth2 netns b
+ip -n b link set eth2 up
+
+# switch SPACE NUMBER PORT...: a bridge with an address in VLAN 10.
+switch() {
+  space=$1 number=$2
+  shift 2
+  ip -n "$space" link add vmbr0 address "02:00:00:00:00:0$number" up type bridge vlan_filtering 1
+  for port; do
+    ip -n "$space" link set "$port" master vmbr0
+    bridge -n "$space" vlan add dev "$port" vid 2-100
+  done
+  bridge -n "$space" vlan add dev vmbr0 vid 10 self
+  ip -n "$space" link add vmbr0.10 link vmbr0 up type vlan id 10
+  ip -n "$space" address add "10.10.0.$number/24" dev vmbr0.10
+}
+switch lan 1 a0 a1 b0
+switch a 2 bond0
+switch b 3 eth0.7
+bridge -n lan vlan add dev vmbr0 vid 20 self
+ip -n lan link add vmbr0.20 link vmbr0 up type vlan id 20
+ip -n lan address add 10.20.0.1/24 dev vmbr0.20
+
+# A container in VLAN 20 that nobody asks for by broadcast.
+ip -n a link add veth0 master vmbr0 up type veth peer name eth0 address 02:00:00:00:00:20 netns ct
+bridge -n a vlan add dev veth0 vid 20 pvid untagged
+ip -n ct link set eth0 up
+ip -n ct address add 10.20.0.2/24 dev eth0
+ip -n ct neighbour add 10.20.0.1 lladdr 02:00:00:00:00:01 dev eth0
+ip -n lan neighbour add 10.20.0.2 lladdr 02:00:00:00:00:20 dev vmbr0.20
+
+number=1
+for node in a b; do
+  number=$((number + 1))
+  ip -n $node route add default via 10.10.0.1
+  ip -n $node address add 10.99.0.$number/24 dev eth2
+  cat >/run/$node.yaml <<END
+node: $node
+nics: {lan: {packet: auto}}
+bridges: {vmbr0: {ccm: 1s, flap: 0}} # the processor is emulated
+fabric: {listen: "10.99.0.$number:7440", ca: ca.pem, cert: $node.pem, key: $node.key}
+directory: {kind: file}
+control: /run/$node.sock
+END
+  /sbin/ip netns exec $node /app/bin/braid node --config /run/$node.yaml >/run/$node.log 2>&1 &
+done
+
+shows() { braid status | grep -E "$1"; }
+# follow PORT: the switch has the container there, and the container and the host answer.
+follow() {
+  await sh -c "bridge -n lan fdb show | grep '02:00:00:00:00:20 dev $1 vlan 20'"
+  await ip netns exec lan /bin/ping -c 1 -W 2 10.20.0.2
+  await ip netns exec lan /bin/ping -c 1 -W 2 10.10.0.2
+}
+
+await grep 'member b/vmbr0-up holding -> up' /run/a.log
+await shows 'vmbr0 +active-backup.* vmbr0-up, b/vmbr0-up$'
+await ip netns exec lan /bin/ping -c 1 -W 2 10.20.0.2
+
+ip -n lan link set a0 down
+await ip netns exec lan /bin/ping -c 1 -W 2 10.20.0.2
+shows 'vmbr0 +protected +bond0'
+ip -n lan link set a1 down
+follow b0
+ip -n lan link set a1 up
+follow a1
+braid drill
+follow a1
+echo all stations followed
