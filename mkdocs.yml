@@ -13,6 +13,7 @@ nav:
       - Concepts: concepts.md
       - Limits: limits.md
   - Guides:
+      - Protecting a bridge: bridges.md
       - NIC types: nics.md
       - Bonds: bonds.md
       - Failure detection: failure-detection.md
