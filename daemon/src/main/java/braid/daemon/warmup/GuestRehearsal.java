@@ -65,8 +65,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A guest and a node in one process, for a moment: a session begins, frames move, the uplink's
-/// carrier goes and comes back, the session ends. The first rehearsal of a process begins with a
-/// short session in QEMU's manner ([QemuRehearsal]).
+/// carrier goes and comes back, the session ends.
 ///
 /// **Why.** A VMM and its guest stand still from connecting until they get an answer, and the first
 /// session of a JVM takes a tenth of a second, because classes have to be loaded, system calls
@@ -223,9 +222,7 @@ public final class GuestRehearsal implements AutoCloseable {
     undo.own(this::endNode);
     VhostUserEndpoint server = serve();
     carrier(true);
-    if (!whole && !enough.getAsBoolean()) {
-      QemuRehearsal.run(socket, memory, content);
-    }
+
     VirtioNetPort driver = driver();
     Bond bond = bond(driver);
     guest.add(new Cable(host, bond));

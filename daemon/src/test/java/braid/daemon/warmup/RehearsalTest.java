@@ -14,7 +14,7 @@ class RehearsalTest {
   }
 
   @RepeatedTest(3)
-  void theFirstOneServesAFrontEndLikeQemuAndThenOurOwn() {
+  void theFirstOneServesOurOwnFrontEnd() {
     assertThat(GuestRehearsal.run(() -> false, false)).isPositive();
   }
 }
