@@ -7,7 +7,8 @@ need_libvirt() {
 }
 
 need_bridge_users() {
-  unpack_privately "$CACHE/bridge-users" ifupdown2 podman runc containernetworking-plugins
+  unpack_privately "$CACHE/bridge-users" ifupdown2 podman crun containernetworking-plugins
+  chmod +x "$CACHE/bridge-users/root/usr/share/ifupdown2/__main__.py" # as its postinst does
 }
 
 # unpack_privately FOLDER PACKAGE...: into FOLDER/root, to be laid over /usr and /etc.

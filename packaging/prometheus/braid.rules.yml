@@ -33,9 +33,9 @@ groups:
       # Without the copies that a switch floods, and frames for a port without carrier.
       - alert: BraidDrops
         expr: >-
-          sum by (job, instance, port, reason) (rate(braid_port_rx_dropped_frames_total{reason!~"inactive|own|same_end|reserved_group|link_down|interface_down|queue_disabled|detached|not_flooded"}[5m])) > 1
+          sum by (job, instance, port, reason) (rate(braid_port_rx_dropped_frames_total{reason!~"inactive|own|same_end|reserved_group|link_down|interface_down|queue_disabled|detached|not_flooded|fabric_loop|borrowing"}[5m])) > 1
           or
-          sum by (job, instance, port, reason) (rate(braid_port_tx_dropped_frames_total{reason!~"inactive|own|same_end|reserved_group|link_down|interface_down|queue_disabled|detached|not_flooded"}[5m])) > 1
+          sum by (job, instance, port, reason) (rate(braid_port_tx_dropped_frames_total{reason!~"inactive|own|same_end|reserved_group|link_down|interface_down|queue_disabled|detached|not_flooded|fabric_loop|borrowing"}[5m])) > 1
         for: 10m
         labels:
           severity: warning

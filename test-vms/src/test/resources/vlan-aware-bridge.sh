@@ -3,7 +3,7 @@
 # kernel bond, b's a VLAN device. The switch learns per VLAN, so it needs tagged announcements.
 set -eu
 trap 'tail -n 40 /run/a.log /run/b.log' EXIT
-modprobe -a bridge veth 8021q crc32c_generic nf_tables
+modprobe -a bridge veth 8021q crc32c_generic nft_meta_bridge
 modprobe bonding max_bonds=0
 mkdir -p /var/run
 ip() { /sbin/ip "$@"; }

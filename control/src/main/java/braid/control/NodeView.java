@@ -463,6 +463,8 @@ public final class NodeView {
             "own",
             "same_end",
             "not_flooded",
+            "fabric_loop",
+            "borrowing",
             "reserved_group",
             "link_down",
             "interface_down",

@@ -62,8 +62,7 @@ class BridgePlatformsTest {
         """
         mount -t overlay overlay -o lowerdir=%1$s/usr:/usr /usr
         cp -a %1$s/etc/. /etc
-        mount -t sysfs sysfs /sys
-        mount -t cgroup2 cgroup2 /sys/fs/cgroup
+        mount -t cgroup2 -o ro cgroup2 /sys/fs/cgroup
         for folder in /var/log /var/tmp; do mount -t tmpfs tmpfs $folder; done
         """
             .formatted(GuestFiles.here().bridgeUsers()));

@@ -29,6 +29,15 @@ class LibvirtTest {
   private static final Duration WAIT = Duration.ofMinutes(2);
   private static final String PEER = "10.77.0.1";
   private static final String GUEST = "10.77.0.2";
+
+  /// Without KVM, QEMU 7.2 crashes when a vhost-user device uses MSI-X.
+  private static final String NO_VECTORS =
+      """
+      <commandline xmlns='http://libvirt.org/schemas/domain/qemu/1.0'>
+        <arg value='-global'/><arg value='virtio-net-pci.vectors=0'/>
+      </commandline>
+      """;
+
   private static final String HOT_PLUGGED =
       """
       <interface type='vhostuser'>
@@ -91,7 +100,7 @@ class LibvirtTest {
           braid(source, "guest-config", "vm1", "--no-kvm")
               .replace("vm1.sock", "web.sock")
               .replaceFirst("mac address='[^']*'", "mac address='52:54:00:00:00:07'");
-      source.define(domain(printed));
+      source.define(domain(printed).replace("</domain>", NO_VECTORS + "</domain>"));
 
       source.run("virsh", "start", "vm1");
       pings(lan);
@@ -101,6 +110,12 @@ class LibvirtTest {
           "echo \"$0\" >/run/nic.xml; virsh attach-device vm1 /run/nic.xml",
           HOT_PLUGGED);
       assertThat(braid(source, "guests", "list"))
+          .as(
+              () ->
+                  source.run(
+                      "sh",
+                      "-c",
+                      "virsh domstate vm1 --reason; tail /var/log/vm1.log /var/log/libvirt/qemu/vm1.log"))
           .containsPattern("web +attached")
           .contains("hotplug-web2");
 
@@ -144,6 +159,7 @@ class LibvirtTest {
         <type arch='x86_64' machine='q35'>hvm</type>
         %s
       </os>
+      <features><acpi/></features>
       <cpu mode='maximum'/>
       <devices>
         <emulator>/usr/bin/qemu-system-x86_64</emulator>

@@ -166,7 +166,10 @@ class PackageTest {
       box.run("dpkg", "--purge", "braid");
       lan.restore("to-2");
       awaitHost(lan);
-      assertThat(box.run("ls", "/sys/class/net/vmbr0/brif").strip()).isEqualTo("eth0");
+      assertThat(box.shell("ip -brief link show master vmbr0").lines())
+          .singleElement()
+          .asString()
+          .startsWith("eth0");
     }
   }
 

@@ -6,14 +6,10 @@ import braid.kernel.net.BridgeLease;
 import braid.kernel.net.BridgePorts;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
-import braid.kernel.process.ThreadPriority;
 import braid.port.Clock;
-import braid.port.Threads;
 import braid.ssi.announce.AnnounceConfig;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -23,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// | the bond elects | steps |
 /// |---|---|
-/// | another NIC | arm the watchdog, stop lending, take the lease, open the gate, flush, announce |
+/// | another NIC | arm the watchdog, stop lending, take the lease, flush, open the gate, announce |
 /// | the uplink | close the gate, release the lease, flush, lend again, announce |
 /// | no member | none |
 ///
@@ -35,8 +31,7 @@ final class BridgeFailover {
   private static final Duration TERM = Duration.ofSeconds(1);
   private static final long RENEW_NANOS = TERM.toNanos() / 4;
 
-  /// The uplink must be confirmed for so long until announcements on it count as arrived.
-  private static final long SETTLE_NANOS = 4_000_000_000L;
+  private static final long IDLE_NANOS = 5_000_000_000L;
 
   /// After a takeover the bond has this time to connect to the other NICs again.
   private static final long CONNECT_NANOS = 3_000_000_000L;
@@ -45,39 +40,34 @@ final class BridgeFailover {
   enum Choice {
     UPLINK,
     STANDBY,
-    /// The same while the uplink works, so there is no hurry.
-    PLANNED_STANDBY,
+
     NONE
   }
 
   private final BridgeLease lease;
   private final StandbyTap standby;
   private final Watchdog watchdog;
-  private final BooleanSupplier confirmed;
+
   private final Runnable changed;
   private final Netlink netlink = new Netlink();
   private final BridgePorts ports = new BridgePorts(netlink);
-  private final BridgeAnnouncer announcer = new BridgeAnnouncer(netlink);
-  private final Semaphore wake = new Semaphore(0);
+  private final AnnounceLoop announcements;
   private final AtomicBoolean moved = new AtomicBoolean();
   private final AtomicLong failovers = new AtomicLong();
-  private final Thread thread;
+  private final TimedLoop loop;
 
   private volatile Choice choice = Choice.UPLINK;
   private volatile @Nullable BridgeLinks wanted;
   private volatile int rate = AnnounceConfig.DEFAULT.rate();
-  private volatile boolean running = true;
+
   private volatile boolean borrowing;
   private volatile boolean held;
   private volatile boolean watched = true;
-  private volatile String failure = "";
 
   // The thread's own.
   private @Nullable BridgeLinks links;
   private long renewAt;
   private long keepUntil = Long.MIN_VALUE;
-  private long settledAt = Long.MIN_VALUE;
-  private long movedAt;
 
   /// @param lease     closed with this, as `watchdog` is
   /// @param confirmed whether the uplink is known to forward
@@ -92,15 +82,18 @@ final class BridgeFailover {
     this.lease = lease;
     this.standby = standby;
     this.watchdog = watchdog;
-    this.confirmed = confirmed;
+    this.announcements = new AnnounceLoop(bridge, confirmed);
     this.changed = changed;
-    this.thread = Threads.restarting("bridge-" + bridge, this::run);
+    this.loop = new TimedLoop("bridge-" + bridge, this::turn);
   }
 
   /// Begins, with the lease as another process may have left it.
   void start() {
     long now = Clock.SYSTEM.nanos();
     links = wanted;
+    if (links != null) {
+      lease.prepare(links.uplink().name(), links.exit(true).name(), TERM);
+    }
     held = links != null && lease.held();
     borrowing = held;
     if (held) {
@@ -113,7 +106,8 @@ final class BridgeFailover {
     renewAt = now;
     standby.hold(false);
     announce();
-    thread.start();
+    announcements.start();
+    loop.start();
   }
 
   /// Sets the interfaces; null while the bridge must be left alone.
@@ -123,7 +117,7 @@ final class BridgeFailover {
     rate = announceRate;
     if (!Objects.equals(next, wanted)) {
       wanted = next;
-      wake.release();
+      loop.wake();
     }
   }
 
@@ -135,7 +129,7 @@ final class BridgeFailover {
   /// Switches may have learned the stations elsewhere.
   void announce() {
     moved.set(true);
-    wake.release();
+    loop.wake();
   }
 
   /// True from before the lease is taken until after it is released.
@@ -154,29 +148,7 @@ final class BridgeFailover {
 
   /// What keeps it from working, with the remedy; empty for nothing.
   String failure() {
-    return failure.isEmpty() && !watched
-        ? "its watchdog does not run. Install setsid and bash"
-        : failure;
-  }
-
-  private void run() {
-    boolean _ = ThreadPriority.raise();
-    try {
-      while (running) {
-        long next;
-        try {
-          next = turn(Clock.SYSTEM.nanos());
-          failure = "";
-        } catch (LinuxException e) {
-          failure = e.getMessage() + ". It is tried again";
-          next = Clock.SYSTEM.nanos() + RENEW_NANOS;
-        }
-        boolean _ = wake.tryAcquire(next - Clock.SYSTEM.nanos(), TimeUnit.NANOSECONDS);
-        wake.drainPermits();
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    return watched ? loop.failure() : "its watchdog does not run. Install setsid and bash";
   }
 
   /// @return when the next one is due
@@ -190,51 +162,42 @@ final class BridgeFailover {
             || !renew(now))) {
       release();
     }
+    if (next != null && (links == null || !next.sameInterfaces(links))) {
+      lease.prepare(next.uplink().name(), next.exit(true).name(), TERM);
+      moved.set(true);
+    }
     links = next == null ? links : next;
     BridgeLinks at = links;
     if (at == null) {
-      return now + SETTLE_NANOS;
+      return now + IDLE_NANOS;
     }
     Choice elected = choice;
-    if (elected == Choice.STANDBY || elected == Choice.PLANNED_STANDBY) {
+    if (elected == Choice.STANDBY) {
       keepUntil = Long.MIN_VALUE;
       if (!held && next != null) {
-        acquire(at, elected == Choice.PLANNED_STANDBY);
+        acquire(at);
       }
     } else if (held && elected == Choice.UPLINK && now >= keepUntil) {
       release();
     }
-    return tell(at, Clock.SYSTEM.nanos());
-  }
-
-  /// Feeds the watchdog and announces, as long as the LAN may not send to the uplink.
-  private long tell(BridgeLinks at, long now) {
-    if (moved.getAndSet(false)) {
-      movedAt = now;
-      settledAt = now + SETTLE_NANOS;
-      announcer.restart(now);
-      flood(at);
-    } else if (now < settledAt && !held && !confirmed.getAsBoolean()) {
-      settledAt = Math.min(now + SETTLE_NANOS, movedAt + BridgeAnnouncer.AGEING_NANOS);
-    }
-    boolean armed = held || now < settledAt || announcer.quick();
+    tell(at);
+    boolean armed = held || announcements.unsettled();
     watched = watchdog.feed(armed ? at.exit(true).index() : 0);
-    if (!armed) {
-      return now + SETTLE_NANOS;
-    }
-    long next = announcer.turn(at, at.exit(held), now < settledAt, rate, now);
-    announcer.remember(at, now);
-    return Math.min(next, held ? renewAt : now + RENEW_NANOS);
+    return held ? renewAt : now + (armed ? RENEW_NANOS : IDLE_NANOS);
   }
 
-  private void acquire(BridgeLinks at, boolean planned) {
-    if (planned) {
-      announcer.remember(at, Clock.SYSTEM.nanos());
+  private void tell(BridgeLinks at) {
+    if (moved.getAndSet(false)) {
+      announcements.announce(new AnnounceLoop.Route(at, held, rate, Clock.SYSTEM.nanos()));
+      flood(at);
     }
+  }
+
+  private void acquire(BridgeLinks at) {
     watched = watchdog.feed(at.exit(true).index());
     long now = Clock.SYSTEM.nanos();
     borrowing = true;
-    lease.acquire(at.uplink().name(), at.exit(true).name(), TERM);
+    lease.acquire();
     flood(at);
     flush(ports, at.uplink());
     standby.openUntil(now + TERM.toNanos());
@@ -300,30 +263,23 @@ final class BridgeFailover {
   }
 
   private void stop() {
-    running = false;
-    wake.release();
-    try {
-      thread.join();
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    loop.stop();
+    announcements.stop();
   }
 
   /// Returns to the uplink. The watchdog goes on announcing unless all that has surely arrived.
   void close() {
     stop();
     try (netlink;
-        announcer;
+        announcements;
         watchdog;
         lease) {
       BridgeLinks at = links;
-      long now = Clock.SYSTEM.nanos();
       if (at != null && borrowing) {
         release();
-        announcer.restart(now);
-        long _ = announcer.turn(at, at.uplink(), false, rate, now);
+        tell(at);
       }
-      if (failovers.get() == 0 || (announcer.announced() && confirmed.getAsBoolean())) {
+      if (at == null || failovers.get() == 0 || announcements.finish()) {
         watched = watchdog.feed(0);
       }
     } catch (LinuxException _) {

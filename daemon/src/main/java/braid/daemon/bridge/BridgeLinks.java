@@ -13,6 +13,15 @@ record BridgeLinks(Link bridge, Link uplink, @Nullable Link standby) {
     return port == uplink.index() || (standby != null && port == standby.index());
   }
 
+  /// Only states such as carriers differ.
+  boolean sameInterfaces(BridgeLinks other) {
+    return bridge.index() == other.bridge.index()
+        && bridge.mac() == other.bridge.mac()
+        && uplink.index() == other.uplink.index()
+        && uplink.name().equals(other.uplink.name())
+        && exit(true).index() == other.exit(true).index();
+  }
+
   /// The port by which frames leave.
   Link exit(boolean borrowing) {
     return borrowing && standby != null ? standby : uplink;

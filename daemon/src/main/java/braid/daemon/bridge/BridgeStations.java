@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// One thread; errors are [LinuxException].
 final class BridgeStations {
-  /// Of stations, and of groups, behind one port. A guest with more cannot delay the others.
-  static final int PORT_MAX = 16_384;
 
   /// One frame that tells the LAN where a station or a group's listener is.
   ///
@@ -65,20 +63,17 @@ final class BridgeStations {
             .collect(Collectors.toSet());
     readHost(at, links);
     BridgeDatabase database = new BridgeDatabase(netlink, at.bridge().index());
-    List<BridgeDatabase.FdbEntry> entries = new ArrayList<>(database.stations());
+    List<BridgeDatabase.FdbEntry> entries = new ArrayList<>(database.stations(ports));
     if (repair) {
       entries.addAll(repaired(database, entries, ports));
     }
-    stations =
-        limited(
-            entries.stream().filter(entry -> ports.contains(entry.port())),
-            BridgeDatabase.FdbEntry::port);
+    stations = fewestFirst(entries.stream(), BridgeDatabase.FdbEntry::port);
     Set<Notice> all = new LinkedHashSet<>(host);
     stations.forEach(entry -> add(all, entry.mac(), entry.vlan(), null));
     Stream<BridgeDatabase.MdbEntry> groups =
         database.groups().stream()
             .filter(entry -> ports.contains(entry.port()) || entry.port() == at.bridge().index());
-    for (BridgeDatabase.MdbEntry entry : limited(groups, BridgeDatabase.MdbEntry::port)) {
+    for (BridgeDatabase.MdbEntry entry : fewestFirst(groups, BridgeDatabase.MdbEntry::port)) {
       add(
           all,
           at.bridge().mac(),
@@ -88,20 +83,17 @@ final class BridgeStations {
     return List.copyOf(all);
   }
 
-  private static <T> List<T> limited(Stream<T> entries, Function<T, Integer> port) {
+  /// So that a guest with many cannot delay the others.
+  private static <T> List<T> fewestFirst(Stream<T> entries, Function<T, Integer> port) {
     return entries.collect(Collectors.groupingBy(port)).values().stream()
         .sorted(Comparator.comparingInt(List::size))
-        .flatMap(behind -> behind.stream().limit(PORT_MAX))
+        .flatMap(List::stream)
         .toList();
   }
 
   private List<BridgeDatabase.FdbEntry> repaired(
       BridgeDatabase database, List<BridgeDatabase.FdbEntry> now, Set<Integer> ports) {
-    Set<Long> inside =
-        now.stream()
-            .filter(entry -> ports.contains(entry.port()))
-            .map(BridgeStations::key)
-            .collect(Collectors.toSet());
+    Set<Long> inside = now.stream().map(BridgeStations::key).collect(Collectors.toSet());
     List<BridgeDatabase.FdbEntry> back = new ArrayList<>();
     for (BridgeDatabase.FdbEntry before : stations) {
       if (ports.contains(before.port()) && !inside.contains(key(before))) {

@@ -23,9 +23,7 @@ import braid.port.Counter;
 import braid.ssi.ActiveChange;
 import braid.ssi.BondListener;
 import braid.ssi.MemberState;
-import braid.ssi.Reason;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +43,6 @@ import org.slf4j.LoggerFactory;
 public final class BridgeUnit implements ProtectedBridge, BondListener {
   /// Packets a second, besides beacons, from which on silence is looked for quickly.
   private static final int BUSY_PACKETS = 100;
-
-  private static final Set<Reason> PLANNED = EnumSet.of(Reason.MANUAL, Reason.DRAINED);
 
   private record Parts(StandbyTap standby, BridgeFailover failover) {}
 
@@ -263,10 +259,7 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
     } else if (change.to().equals(ActiveChange.NONE)) {
       open.failover.elected(BridgeFailover.Choice.NONE);
     } else {
-      open.failover.elected(
-          PLANNED.contains(change.reason())
-              ? BridgeFailover.Choice.PLANNED_STANDBY
-              : BridgeFailover.Choice.STANDBY);
+      open.failover.elected(BridgeFailover.Choice.STANDBY);
     }
     former.add(change.from());
   }

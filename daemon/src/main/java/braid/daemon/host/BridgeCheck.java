@@ -101,7 +101,7 @@ public record BridgeCheck(String name, List<Link> links, String where) {
       throw new ConfigException(
           where,
           "the kernel refuses nftables rules for bridges (" + e.errorName() + ")",
-          "It needs Linux 5.13 or later with nf_tables and CONFIG_NF_TABLES_BRIDGE, and the node CAP_NET_ADMIN");
+          "It needs Linux 5.13 or later with the modules nf_tables and nft_meta_bridge, and the node CAP_NET_ADMIN");
     }
   }
 }

@@ -2,13 +2,14 @@ package braid.kernel.net;
 
 import braid.kernel.LinuxException;
 import braid.kernel.jextract.Sys;
-import braid.kernel.jextract.ifinfomsg;
 import braid.port.Ethernet;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,13 @@ public record BridgeDatabase(Netlink netlink, int bridge) {
   private static final int MDBA_MDB = 1;
   private static final int MDB_SOURCE = 4;
 
+  private static final int STATIONS_MAX = 65_536;
+  private static final int PORT_STATIONS_MAX = 16_384;
+  private static final int PORT_STATIONS_LEAST = 256;
+
+  /// A port's own address has an entry in each VLAN.
+  private static final int OWN_ENTRIES_MAX = 4096;
+
   // struct br_mdb_entry
   private static final int VLAN_AT = 6;
   private static final int GROUP_AT = 8;
@@ -50,13 +58,39 @@ public record BridgeDatabase(Netlink netlink, int bridge) {
   /// @param source null for any
   public record MdbEntry(InetAddress group, @Nullable InetAddress source, int vlan, int port) {}
 
-  /// Learned and static entries, without the addresses of the bridge and its ports.
-  public List<FdbEntry> stations() {
-    // With this body the kernel leaves other bridges out.
+  /// The learned and static entries of some ports. Guests can fill the FDB without limit, so about
+  /// 16,384 of each port are read, and 256 of each further one once there are 65,536.
+  public List<FdbEntry> stations(Collection<Integer> ports) {
+    List<FdbEntry> all = new ArrayList<>();
+    Iterator<Integer> left = ports.iterator();
+    while (left.hasNext()) {
+      // A socket takes no other dump after one that was cut short.
+      try (Netlink reader = new Netlink()) {
+        boolean whole = true;
+        while (whole && left.hasNext()) {
+          whole = read(reader, left.next(), all);
+        }
+      }
+    }
+    return all;
+  }
+
+  private boolean read(Netlink reader, int port, List<FdbEntry> all) {
+    int most = all.size() < STATIONS_MAX ? PORT_STATIONS_MAX : PORT_STATIONS_LEAST;
+    int end = all.size() + most;
+    // With this body the kernel leaves other ports out.
     NetlinkMessage request =
-        Netlink.all(RTM_GETNEIGH, ifinfomsg.sizeof(), BridgePorts.AF_BRIDGE)
+        BridgePorts.message(RTM_GETNEIGH, Sys.NLM_F_DUMP(), port)
             .attribute(Sys.IFLA_MASTER(), bridge);
-    return netlink.list(request, "read a bridge's FDB", ArrayList<FdbEntry>::new, this::addStation);
+    return reader.read(
+        request,
+        "read a bridge's FDB",
+        most + OWN_ENTRIES_MAX,
+        body -> {
+          if (all.size() < end) {
+            addStation(all, body);
+          }
+        });
   }
 
   private void addStation(List<FdbEntry> all, MemorySegment body) {

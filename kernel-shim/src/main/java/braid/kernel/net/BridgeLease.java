@@ -36,6 +36,7 @@ public final class BridgeLease implements AutoCloseable {
   private final NetlinkSocket socket;
   private final LeaseRules rules;
   private final MemorySegment batch = Arena.ofAuto().allocate(BATCH_BYTES, 8);
+  private MemorySegment acquisition = MemorySegment.NULL;
 
   private BridgeLease(NetlinkSocket socket, String bridge) {
     this.socket = socket;
@@ -65,9 +66,15 @@ public final class BridgeLease implements AutoCloseable {
     }
   }
 
-  /// Takes a lease that is released.
-  public void acquire(String uplink, String standby, Duration term) {
-    require(commit(rules.create(uplink, standby, term)));
+  /// Sets the ports and the term for [#acquire], so that a failover does not wait for the encoding.
+  public void prepare(String uplink, String standby, Duration term) {
+    MemorySegment bytes = join(transaction(rules.create(uplink, standby, term)));
+    acquisition = Arena.ofAuto().allocate(bytes.byteSize(), 8).copyFrom(bytes);
+  }
+
+  /// Takes a lease that is prepared and released.
+  public void acquire() {
+    require(send(acquisition));
   }
 
   /// Starts a new term.
@@ -99,21 +106,33 @@ public final class BridgeLease implements AutoCloseable {
   }
 
   private int commit(List<NetlinkMessage> changes) {
+    return send(transaction(changes));
+  }
+
+  private static List<NetlinkMessage> transaction(List<NetlinkMessage> changes) {
     List<NetlinkMessage> all = new ArrayList<>(changes);
     all.addFirst(LeaseRules.begin());
     all.add(LeaseRules.commit());
-    return send(all);
+    return all;
   }
 
-  /// @return the first errno of the answers, 0 for none
-  private int send(List<NetlinkMessage> messages) {
+  private MemorySegment join(List<NetlinkMessage> messages) {
     long length = 0;
     for (NetlinkMessage message : messages) {
       MemorySegment bytes = message.finish(1);
       batch.asSlice(length).copyFrom(bytes);
       length += bytes.byteSize();
     }
-    socket.send(batch.asSlice(0, length), "use nftables");
+    return batch.asSlice(0, length);
+  }
+
+  private int send(List<NetlinkMessage> messages) {
+    return send(join(messages));
+  }
+
+  /// @return the first errno of the answers, 0 for none
+  private int send(MemorySegment messages) {
+    socket.send(messages, "use nftables");
     if (!Poll.readable(socket.fd(), ANSWER_MILLIS)) {
       return Sys.ETIMEDOUT();
     }

@@ -45,7 +45,7 @@ public record BridgePorts(Netlink netlink) {
     }
   }
 
-  private static NetlinkMessage message(int type, int flags, int port) {
+  static NetlinkMessage message(int type, int flags, int port) {
     NetlinkMessage message = new NetlinkMessage(type, flags);
     MemorySegment body = message.body(ifinfomsg.sizeof());
     ifinfomsg.ifi_family(body, (byte) AF_BRIDGE);

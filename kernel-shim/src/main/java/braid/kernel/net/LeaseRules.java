@@ -69,11 +69,10 @@ record LeaseRules(String table) {
 
   /// The first attribute of every object is its table.
   private NetlinkMessage request(int type, int flags) {
-    return message(SUBSYSTEM << 8 | type, flags | Sys.NLM_F_ACK(), FAMILY_BRIDGE, 0)
-        .attribute(1, table);
+    return message(SUBSYSTEM << 8 | type, flags, FAMILY_BRIDGE, 0).attribute(1, table);
   }
 
-  /// The whole table, with its element.
+  /// The whole table. Only errors and its last message, the element, are answered.
   List<NetlinkMessage> create(String uplink, String standby, Duration term) {
     return List.of(
         request(NEW_TABLE, Sys.NLM_F_CREATE() | Sys.NLM_F_EXCL()).bigEndian(2, OWNER),
@@ -83,13 +82,13 @@ record LeaseRules(String table) {
             .bigEndian(4, TYPE_MARK) // key type
             .bigEndian(5, Integer.BYTES) // key length
             .bigEndian(10, 1), // identifier in this batch
-        element(NEW_ELEMENT, term),
         chain("prerouting", PREROUTING),
         drop("prerouting", META_IIFNAME, uplink, true),
         drop("prerouting", META_IIFNAME, standby, false),
         chain("postrouting", POSTROUTING),
         drop("postrouting", META_OIFNAME, uplink, true),
-        drop("postrouting", META_OIFNAME, standby, false));
+        drop("postrouting", META_OIFNAME, standby, false),
+        element(NEW_ELEMENT, term));
   }
 
   /// Fails when the element has expired. Before Linux 6.12 a timeout cannot be changed in place.
@@ -98,7 +97,7 @@ record LeaseRules(String table) {
   }
 
   NetlinkMessage delete() {
-    return request(DELETE_TABLE, 0);
+    return request(DELETE_TABLE, Sys.NLM_F_ACK());
   }
 
   NetlinkMessage lookUp() {
@@ -106,7 +105,8 @@ record LeaseRules(String table) {
   }
 
   private NetlinkMessage element(int type, Duration timeout) {
-    NetlinkMessage out = request(type, type == NEW_ELEMENT ? Sys.NLM_F_CREATE() : 0);
+    NetlinkMessage out =
+        request(type, Sys.NLM_F_ACK() | (type == NEW_ELEMENT ? Sys.NLM_F_CREATE() : 0));
     Runnable element =
         () -> {
           value(out, 1, new byte[Integer.BYTES]); // key

@@ -245,8 +245,10 @@ public final class Netlink implements AutoCloseable {
 
   /// Gives `each` the bodies of an answer, and stops at the end of the datagram that exceeds
   /// `most`. After such a stop this socket takes no other dump.
-  void read(NetlinkMessage message, String tried, int most, Consumer<MemorySegment> each) {
-    request(message, tried, most, (_, body) -> each.accept(body));
+  ///
+  /// @return whether the answer was complete
+  boolean read(NetlinkMessage message, String tried, int most, Consumer<MemorySegment> each) {
+    return request(message, tried, most, (_, body) -> each.accept(body)).complete;
   }
 
   /// Gives an interface an additional name (altname).

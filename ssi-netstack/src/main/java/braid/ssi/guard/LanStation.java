@@ -86,8 +86,7 @@ final class LanStation {
     return answers > 0 && now - answeredAt < REPEAT_NANOS;
   }
 
-  /// It has announced that it has moved, as a guest's bond does. That is no contest for its
-  // address.
+  /// It has announced a move, as a guest's bond does. That is no contest for its address.
   void moved() {
     returns = Math.min(returns, 1);
     persistent = false;

@@ -83,6 +83,8 @@ class ProtectedBridgeTest {
     awaitAlpha();
     assertThat(cluster.nodes().lan().portOf(BridgeCluster.mac(container, "eth0")))
         .isEqualTo(Topology.port(lender));
+    assertThat(container.run("ping", "-c", "1", "-w", "30", cluster.address(lender)))
+        .contains("1 received");
     cluster.set(alpha, fault, false);
   }
 
@@ -190,6 +192,31 @@ class ProtectedBridgeTest {
         .contains("nothing was changed", "tapb-vmbr0", "eth0");
     await().untilAsserted(() -> assertThat(host()).isEqualTo(unprotected));
     alpha.run("braid protect vmbr0 flap=0");
+  }
+
+  @Test
+  void aPortWithTooManyAddressesHidesNoOther() {
+    Namespace crowd = cluster.container(alpha, "10.77.0.22");
+    alpha.shell(
+        "seq 30000 | sed 's/.*/00000&/; s/.*\\(..\\)\\(..\\)\\(..\\)$/fdb add 02:99:00:\\1:\\2:\\3 dev veth22 master dynamic/' | bridge -batch -");
+
+    cluster.set(alpha, UplinkFault.CABLE, true);
+
+    awaitAlpha();
+    await()
+        .until(
+            () ->
+                cluster
+                        .nodes()
+                        .lan()
+                        .namespace()
+                        .run("bridge", "fdb")
+                        .lines()
+                        .filter(line -> line.startsWith("02:99"))
+                        .count()
+                    > 1000);
+    crowd.ip("link", "delete", "eth0");
+    cluster.set(alpha, UplinkFault.CABLE, false);
   }
 
   @Test

@@ -1,0 +1,93 @@
+package braid.daemon.bridge;
+
+import braid.kernel.net.Netlink;
+import braid.port.Clock;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a bridge's [BridgeAnnouncer] until the LAN is known to send to the uplink. Reading a large
+/// FDB takes long, so it does not share the thread that renews the lease.
+///
+/// **Thread**: one of its own; methods are for one other at a time.
+final class AnnounceLoop implements AutoCloseable {
+  /// The uplink must be confirmed for so long until announcements on it count as arrived.
+  private static final long SETTLE_NANOS = 4_000_000_000L;
+
+  /// The way to the LAN since a change.
+  ///
+  /// @param rate most frames a second
+  record Route(BridgeLinks links, boolean borrowing, int rate, long sinceNanos) {}
+
+  private final Netlink netlink = new Netlink();
+  private final BridgeAnnouncer announcer = new BridgeAnnouncer(netlink);
+  private final BooleanSupplier confirmed;
+  private final TimedLoop loop;
+  private volatile @Nullable Route wanted;
+  private volatile @Nullable Route settled;
+  private @Nullable Route begun;
+  private long settlesAt;
+
+  /// @param confirmed whether the uplink is known to forward
+  AnnounceLoop(String bridge, BooleanSupplier confirmed) {
+    this.confirmed = confirmed;
+    this.loop = new TimedLoop("announce-" + bridge, this::turn);
+  }
+
+  void start() {
+    loop.start();
+  }
+
+  /// Begins anew.
+  void announce(Route route) {
+    wanted = route;
+    loop.wake();
+  }
+
+  /// Switches may still send the stations' frames elsewhere than to the uplink.
+  boolean unsettled() {
+    return !Objects.equals(wanted, settled);
+  }
+
+  private long turn(long now) {
+    Route route = wanted;
+    if (route == null || route.equals(settled)) {
+      return now + BridgeAnnouncer.AGEING_NANOS;
+    }
+    if (!route.equals(begun)) {
+      begun = route;
+      settlesAt = now + SETTLE_NANOS;
+      announcer.restart(now);
+    } else if (!route.borrowing && !confirmed.getAsBoolean()) {
+      settlesAt = now + SETTLE_NANOS;
+    }
+    boolean aged = now - route.sinceNanos > BridgeAnnouncer.AGEING_NANOS;
+    if (!route.borrowing && (aged || (now >= settlesAt && !announcer.quick()))) {
+      settled = route;
+      return now;
+    }
+    long next =
+        announcer.turn(
+            route.links, route.links.exit(route.borrowing), now < settlesAt, route.rate, now);
+    announcer.remember(route.links, now);
+    return next;
+  }
+
+  void stop() {
+    loop.stop();
+  }
+
+  /// After [#stop]: sends what is due at once.
+  ///
+  /// @return whether everything has been announced on an uplink that forwards
+  boolean finish() {
+    long _ = turn(Clock.SYSTEM.nanos());
+    return !unsettled() || (announcer.announced() && confirmed.getAsBoolean());
+  }
+
+  @Override
+  public void close() {
+    announcer.close();
+    netlink.close();
+  }
+}

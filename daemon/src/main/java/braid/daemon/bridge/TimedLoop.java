@@ -1,0 +1,71 @@
+package braid.daemon.bridge;
+
+import braid.kernel.LinuxException;
+import braid.kernel.process.ThreadPriority;
+import braid.port.Clock;
+import braid.port.Threads;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
+
+/// A thread that takes a turn when one is due or it is woken. A turn that the kernel refuses is
+/// repeated. Methods are for any other thread.
+final class TimedLoop {
+  private static final long RETRY_NANOS = 250_000_000;
+
+  private final LongUnaryOperator turn;
+  private final Semaphore wake = new Semaphore(0);
+  private final Thread thread;
+  private volatile boolean running = true;
+  private volatile String failure = "";
+
+  /// @param turn gets the time, and returns when the next is due; nanoseconds
+  TimedLoop(String name, LongUnaryOperator turn) {
+    this.turn = turn;
+    this.thread = Threads.restarting(name, this::run);
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  void wake() {
+    wake.release();
+  }
+
+  /// Why the last turn failed; empty when it did not.
+  String failure() {
+    return failure;
+  }
+
+  private void run() {
+    boolean _ = ThreadPriority.raise();
+    try {
+      while (running) {
+        long next;
+        try {
+          next = turn.applyAsLong(Clock.SYSTEM.nanos());
+          failure = "";
+        } catch (LinuxException e) {
+          failure = e.getMessage() + ". It is tried again";
+          next = Clock.SYSTEM.nanos() + RETRY_NANOS;
+        }
+        boolean _ = wake.tryAcquire(next - Clock.SYSTEM.nanos(), TimeUnit.NANOSECONDS);
+        wake.drainPermits();
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Waits for the end of the last turn.
+  void stop() {
+    running = false;
+    wake();
+    try {
+      thread.join();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
