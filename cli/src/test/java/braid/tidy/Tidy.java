@@ -79,7 +79,7 @@ final class Tidy {
         Courier KitGuest Session RingPump: are the far end of a real socket
         CallTests ReceiveTests RingTests StateTests: the device shall do nothing for a while
       new Random
-        Cluster GuestUnit WarmUp: are where the seed of a running node comes from
+        Cluster GuestUnit: are where the seed of a running node comes from
         Soak ConformanceFuzz: the same, and print it
         Fuzz Script Mixture: each step has a seed of its own
       reinterpret(Long.MAX_VALUE)

@@ -2,12 +2,9 @@ package braid.daemon;
 
 import braid.control.Json;
 import braid.control.health.Resources;
-import braid.daemon.config.FabricSpec;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.warmup.GuestRehearsal;
-import braid.daemon.warmup.SessionRehearsal;
 import braid.port.Threads;
-import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -50,27 +47,23 @@ public final class WarmUp implements AutoCloseable {
   /// Begins, unless [#early] has.
   ///
   /// Other nodes use the NICs of a node with a fabric a second after it is ready. So it also does
-  /// now what it would otherwise first do under their traffic: a session begins (before this
-  /// returns), frames cross a switch into the kernel, it looks at its resources and writes JSON.
-  /// Each loads up to hundreds of classes, and no frame moves during the collections that follow.
+  /// now what it would otherwise first do under their traffic: frames cross a switch into the
+  /// kernel, and it looks at its resources and writes JSON. Each loads up to hundreds of classes,
+  /// and no frame moves during the collections that follow.
   static WarmUp begin(NodeConfig config) {
     WarmUp early = EARLY.getAndSet(null);
     WarmUp first = early == null ? begun() : early;
-    FabricSpec fabric = config.fabric();
-    if (fabric == null || CLUSTERED.getAndSet(true)) {
+    if (config.fabric() == null || CLUSTERED.getAndSet(true)) {
       return first;
     }
-    WarmUp all =
-        begun(
-            enough -> {
-              first.await();
-              if (!enough.getAsBoolean()) {
-                int _ = GuestRehearsal.whole();
-                JsonNode _ = Json.parse(Json.line(Json.of(Resources.judge())));
-              }
-            });
-    boolean _ = SessionRehearsal.run(fabric.settings(config.node()), new Random());
-    return all;
+    return begun(
+        enough -> {
+          first.await();
+          if (!enough.getAsBoolean()) {
+            int _ = GuestRehearsal.whole();
+            JsonNode _ = Json.parse(Json.line(Json.of(Resources.judge())));
+          }
+        });
   }
 
   private static WarmUp begun() {
