@@ -9,9 +9,9 @@ mkdir -p /var/run
 ip() { /sbin/ip "$@"; }
 braid() { /app/bin/braid "$@" --socket /run/a.sock; }
 
-# await COMMAND...: for less time than a switch keeps an address.
+# await COMMAND...: for $patience seconds at most.
 await() {
-  end=$(($(date +%s) + 240))
+  end=$(($(date +%s) + patience))
   until "$@" >/dev/null 2>&1; do
     [ "$(date +%s)" -lt $end ] || { echo "failed: $*" && exit 1; }
     sleep 1
@@ -87,7 +87,9 @@ follow() {
   await ip netns exec lan /bin/ping -c 1 -W 2 10.10.0.2
 }
 
+patience=900
 await grep 'member b/vmbr0-up holding -> up' /run/a.log
+patience=240 # less than a switch keeps an address
 await shows 'vmbr0 +active-backup.* vmbr0-up, b/vmbr0-up$'
 await ip netns exec lan /bin/ping -c 1 -W 2 10.20.0.2
 

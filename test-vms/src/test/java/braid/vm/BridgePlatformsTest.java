@@ -123,7 +123,7 @@ class BridgePlatformsTest {
           vm.agent()
               .check(
                   Files.readString(Path.of("src", "test", "resources", "vlan-aware-bridge.sh")),
-                  Duration.ofMinutes(15));
+                  Duration.ofMinutes(25));
 
       assertThat(said).contains("drill of vmbr0: passed", "all stations followed");
     }

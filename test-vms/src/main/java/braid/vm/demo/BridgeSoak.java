@@ -111,6 +111,8 @@ final class BridgeSoak {
         awaitHosts();
         Duration took = Duration.ofNanos(System.nanoTime() - at);
         slowest = took.compareTo(slowest) > 0 ? took : slowest;
+        // A start takes longer than many events, which would find no node to act on them.
+        hosts.stream().filter(this::runs).forEach(Machine::awaitNode);
       }
     }
     broken.forEach((host, fault) -> cluster.set(host, fault, false));
