@@ -76,7 +76,7 @@ fabric: {listen: "10.99.0.$number:7440", ca: ca.pem, cert: $node.pem, key: $node
 directory: {kind: file}
 control: /run/$node.sock
 END
-  /sbin/ip netns exec $node /app/bin/braid node --config /run/$node.yaml >/run/$node.log 2>&1 &
+  /sbin/ip netns exec $node /app/bin/braid node --config /run/$node.yaml 2>&1 | tee /run/$node.log >/dev/console 2>&1 &
 done
 
 shows() { braid status | grep -E "$1"; }

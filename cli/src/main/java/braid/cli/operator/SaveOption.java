@@ -14,7 +14,9 @@ final class SaveOption {
   /// output stays what programs read.
   void change(Operator operator, String operation, ObjectNode args, String sentence) {
     // An older node refuses the key.
-    operator.done(operator.ask(operation, save ? args.put("save", true) : args), sentence);
+    operator.done(
+        operator.ask(operation, save ? args.put("save", true) : args),
+        save ? sentence + "\nsaved" : sentence);
     if (!save && !operator.json()) {
       operator.err().println("note: this lasts until the next reload or restart; --save keeps it");
       operator.err().flush();

@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -202,11 +203,18 @@ public final class BondUnit implements BondListener {
   /// @param own    this node's NICs
   /// @param guests behind this bond
   public void locate(Collection<NicRecord> own, NicMap map, List<GuestSpec> guests) {
-    int mtu = guests.stream().mapToInt(GuestSpec::mtu).max().orElse(0);
     if (members.get(spec.settings().choice().primary()) instanceof UplinkMember uplink) {
-      mtu = uplink.nic().mtu();
+      lans.update(spec, own, map, uplink.nic().mtu(), vlans(guests));
+      lans.requireProof(
+          uplink.name(),
+          map.nics().stream()
+              .filter(nic -> nic.users().contains(spec.name()))
+              .map(NicRecord::name)
+              .collect(Collectors.toSet()));
+    } else {
+      lans.update(
+          spec, own, map, guests.stream().mapToInt(GuestSpec::mtu).max().orElse(0), vlans(guests));
     }
-    lans.update(spec, own, map, mtu, vlans(guests));
   }
 
   /// Ranks the members by their LANs, all in one turn of the worker.

@@ -8,6 +8,7 @@ import braid.port.Clock;
 import braid.ssi.BondConfig;
 import braid.ssi.beacon.BeaconReport;
 import braid.ssi.beacon.HomeLan;
+import braid.ssi.beacon.HomeLan.Relation;
 import braid.ssi.beacon.MemberRanking;
 import braid.ssi.beacon.MemberRanking.Use;
 import braid.ssi.beacon.MemberRanking.Verdict;
@@ -18,12 +19,14 @@ import braid.ssi.monitor.NsTarget;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Applies what the records of NICs say of their LANs to one bond: which NICs its patterns leave
 /// out, and how its members rank.
@@ -34,6 +37,10 @@ public final class MemberLans {
   private final Clock clock;
   private final HomeLan home = new HomeLan();
   private final Map<String, NicFacts> known = new LinkedHashMap<>();
+
+  /// Of a bridge's bond: the NICs that have been found on its LAN. Null for other bonds.
+  private @Nullable Set<String> proven;
+
   private Use use = Use.ALL;
   private int mtu;
   private MemberRanking ranking = new MemberRanking(home, use, 0, List.of());
@@ -76,6 +83,38 @@ public final class MemberLans {
     ranking = new MemberRanking(home, use, mtu, vlans);
   }
 
+  /// After [#update] of a bridge's bond: patterns match only NICs with evidence that they are on
+  /// the uplink's LAN, because a guess would join two networks. It holds until they are found on
+  /// another.
+  ///
+  /// @param uplink  the name of the NIC that watches the uplink
+  /// @param sharers NICs of other hosts' bridges of this name, which count if the uplink has never
+  /// worked
+  void requireProof(String uplink, Set<String> sharers) {
+    Set<String> found = proven == null ? new HashSet<>() : proven;
+    proven = found;
+    NicFacts own = known.get(uplink);
+    if (own == null) {
+      return;
+    }
+    for (NicFacts nic : known.values()) {
+      Relation relation = home.relation(nic);
+      boolean unheard = own.report().segment() == 0;
+      boolean comparable =
+          home.reference().equals(uplink)
+              && (!unheard
+                  || own.gateway() != 0
+                  || (!own.network().isEmpty() && !nic.network().isEmpty()));
+      boolean failed = !own.up() || own.report().reach() == Reach.SILENT;
+      if (relation == Relation.OTHER) {
+        found.remove(nic.name());
+      } else if ((relation == Relation.SAME && comparable)
+          || (unheard && failed && sharers.contains(nic.name()))) {
+        found.add(nic.name());
+      }
+    }
+  }
+
   private static Use use(BondConfig settings) {
     boolean target =
         settings.health().monitors().stream()
@@ -98,7 +137,7 @@ public final class MemberLans {
   /// The NIC of this member name is on another LAN, so a pattern does not match it.
   public boolean excludes(String member) {
     NicFacts nic = known.get(member);
-    return nic != null && ranking.excludes(nic);
+    return proven == null ? nic != null && ranking.excludes(nic) : !proven.contains(member);
   }
 
   /// The verdicts on those of `members` that have a record.

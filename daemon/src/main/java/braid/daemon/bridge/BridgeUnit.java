@@ -108,10 +108,12 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
       Link bridge = check.bridge();
       LinkDetails details = LinkDetails.of(netlink, bridge);
       check.spanningTree(details);
-      // An uplink that vanishes has failed.
+      // An uplink that vanishes has failed, and no container's port stands in for it.
       Link uplink =
           check
               .uplink()
+              .filter(
+                  port -> Uplinks.physical(port) || links == null || port.name().equals(uplink()))
               .or(() -> Optional.ofNullable(links).map(BridgeLinks::uplink))
               .orElseThrow(check::noUplink);
       Parts open = parts == null ? open(netlink, check, inherited) : parts;

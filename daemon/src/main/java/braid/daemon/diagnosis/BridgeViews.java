@@ -61,8 +61,12 @@ final class BridgeViews {
                   Kind.BRIDGE_UNPROTECTED,
                   name,
                   Level.WARNING,
-                  unit.spec() + " has no healthy NIC that it reaches without " + bridge.uplink(),
-                  "See 'braid bond show " + name + "', and the second link between the hosts"));
+                  unit.spec()
+                      + " has no healthy NIC on its LAN that it reaches without "
+                      + bridge.uplink(),
+                  "See 'braid bond show "
+                      + name
+                      + "' and 'braid nics'; protect the bridge on the other hosts too"));
       case FAILED_OVER ->
           Optional.of(
               Condition.of(

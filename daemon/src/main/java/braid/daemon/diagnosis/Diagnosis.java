@@ -355,7 +355,9 @@ public final class Diagnosis {
                 bond + " " + member.name(),
                 Level.WARNING,
                 "member " + member.name() + " of " + bond + " is down" + why(bond, member),
-                "See the network to it, and its node's log"));
+                unit.member(member.name()) instanceof RemoteMember
+                    ? "See the network to it, and its node's log"
+                    : "See its cable and switch port"));
       }
     }
     for (MemberPattern pattern : unit.spec().members()) {

@@ -27,7 +27,7 @@ public final class AutoUplink {
   /// Where the route went while [#chosen] had no carrier.
   private String fallback = "";
 
-  /// A bridge that has had a recognizable uplink. When that is gone, no guest's port stands in.
+  /// A bridge that has had a physical uplink. When that is gone, no guest's port stands in.
   private String hadUplink = "";
 
   /// For this host's routes.
@@ -75,7 +75,7 @@ public final class AutoUplink {
   }
 
   private NicSpec onBridge(NicSpec nic, HostView host, Link link) {
-    if (!Uplinks.of(link, host.links(), false).isEmpty()) {
+    if (Uplinks.of(link, host.links(), false).stream().anyMatch(Uplinks::physical)) {
       hadUplink = link.name();
     }
     Optional<Link> port = lanPort(host, link);
@@ -105,7 +105,10 @@ public final class AutoUplink {
 
   /// An uplink of the default route's bridge, one with carrier first.
   private Optional<Link> lanPort(HostView host, Link bridge) {
-    List<Link> ports = Uplinks.of(bridge, host.links(), !bridge.name().equals(hadUplink));
+    List<Link> ports =
+        Uplinks.of(bridge, host.links(), true).stream()
+            .filter(port -> !bridge.name().equals(hadUplink) || Uplinks.physical(port))
+            .toList();
     return ports.stream().filter(Link::carrier).findFirst().or(() -> ports.stream().findFirst());
   }
 

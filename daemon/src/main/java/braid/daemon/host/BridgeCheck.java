@@ -63,7 +63,12 @@ public record BridgeCheck(String name, List<Link> links, String where) {
 
   /// Its only uplink, empty while it has none.
   public Optional<Link> uplink() {
-    List<Link> found = Uplinks.of(bridge(), links, false);
+    // Only a host without hardware, such as a container, has other kinds of uplinks.
+    boolean hardware = links.stream().anyMatch(link -> link.kind().isEmpty() && link.ethernet());
+    List<Link> found =
+        Uplinks.of(bridge(), links, false).stream()
+            .filter(port -> !hardware || Uplinks.physical(port))
+            .toList();
     if (found.size() > 1) {
       throw new ConfigException(
           where,

@@ -1,6 +1,5 @@
 package braid.daemon.wiring;
 
-import braid.daemon.bond.LocalMember;
 import braid.daemon.config.Field;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.config.MacAddresses;
@@ -51,7 +50,7 @@ public final class NicRecords {
   private static List<String> users(Wiring wiring, String nic) {
     Stream<String> bonds =
         wiring.bonds().stream()
-            .filter(bond -> bond.member(nic) instanceof LocalMember)
+            .filter(bond -> bond.member(nic) != null)
             .map(bond -> bond.spec().name());
     Stream<String> guests =
         wiring.guests().stream()

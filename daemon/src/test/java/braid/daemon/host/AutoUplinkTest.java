@@ -91,7 +91,7 @@ class AutoUplinkTest {
   void noContainerStandsInForAnUplinkThatHasVanished() {
     link(BRIDGE, "vmbr0", "bridge", 0, true);
     link(3, "eth0", "", BRIDGE, true);
-    link(4, "veth101i0", "veth", BRIDGE, true);
+    link(4, "web", "veth", BRIDGE, true);
     assertThat(resolve("vmbr0").uplink()).isEqualTo("eth0");
 
     links.remove(3);

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import braid.vm.Child;
 import braid.vm.Guest;
+import braid.vm.Lan;
 import braid.vm.Namespace;
 import braid.vm.Testbed;
 import braid.vm.wiring.BridgeCluster;
@@ -217,6 +218,29 @@ class ProtectedBridgeTest {
                     > 1000);
     crowd.ip("link", "delete", "eth0");
     cluster.set(alpha, UplinkFault.CABLE, false);
+  }
+
+  @Test
+  void aBridgeOfAnotherLanUsesOnlyNicsThere() {
+    Lan other = Lan.create(testbed, "other");
+    Machine beta = cluster.nodes().beta();
+    for (Machine host : List.of(alpha, beta)) {
+      other.attach(Topology.port(host), host.network(), "eth2");
+      host.shell("ip link add vmbr1 up type bridge; ip link set eth2 master vmbr1");
+    }
+    alpha.run("braid protect vmbr1");
+    other.unplug("to-alpha");
+    await().until(() -> alpha.run("braid status").contains("bond vmbr1 is down"));
+    assertThat(alpha.run("braid bond show vmbr1")).doesNotContain("/lan");
+
+    beta.run("braid protect vmbr1");
+
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(alpha.run("braid status"))
+                    .containsPattern("vmbr1 +failed-over +eth2 +beta/vmbr1-up"));
+    List.of(alpha, beta).forEach(host -> host.shell("braid unprotect vmbr1; ip link delete vmbr1"));
   }
 
   @Test
