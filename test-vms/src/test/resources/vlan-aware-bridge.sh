@@ -1,8 +1,9 @@
 #!/bin/sh
-# Runs in a booted guest, for BridgePlatformsTest. Two hosts have VLAN-aware bridges: a's uplink is a
-# kernel bond, b's a VLAN device. The switch learns per VLAN, so it needs tagged announcements.
+# Runs in a booted guest, for BridgePlatformsTest. A host has a VLAN-aware bridge over a kernel bond, then
+# over a VLAN device. The switch learns per VLAN, so it needs tagged announcements. The standby is a
+# second NIC of the host: two nodes with TLS are too slow under emulation.
 set -eu
-trap 'tail -n 40 /run/a.log /run/b.log' EXIT
+trap 'tail -n 40 /run/a.log' EXIT
 modprobe -a bridge veth 8021q crc32c_generic nft_meta_bridge
 modprobe bonding max_bonds=0
 mkdir -p /var/run
@@ -18,7 +19,7 @@ await() {
   done
 }
 
-for space in lan a b ct; do
+for space in lan a ct; do
   ip netns add $space
   ip -n $space link set lo up
   ip netns exec $space sysctl -qw net.ipv6.conf.default.disable_ipv6=1
@@ -28,12 +29,12 @@ for i in 0 1; do
   ip -n lan link add a$i up type veth peer name eth$i netns a
   ip -n a link set eth$i master bond0
 done
-ip -n lan link add trunk up type veth peer name eth0 netns b
-ip -n b link set eth0 up
-ip -n lan link add b0 link trunk up type vlan id 7
-ip -n b link add eth0.7 link eth0 up type vlan id 7
-ip -n a link add eth2 up type veth peer name eth2 netns b
-ip -n b link set eth2 up
+ip -n lan link add second up type veth peer name eth2 netns a
+ip netns exec a sysctl -qw net.ipv4.conf.all.arp_ignore=1
+ip -n lan link add trunk up type veth peer name eth3 netns a
+ip -n a link set eth3 up
+ip -n lan link add trunk.7 link trunk up type vlan id 7
+ip -n a link add eth3.7 link eth3 up type vlan id 7
 
 # switch SPACE NUMBER PORT...: a bridge with an address in VLAN 10.
 switch() {
@@ -48,9 +49,9 @@ switch() {
   ip -n "$space" link add vmbr0.10 link vmbr0 up type vlan id 10
   ip -n "$space" address add "10.10.0.$number/24" dev vmbr0.10
 }
-switch lan 1 a0 a1 b0
+switch lan 1 a0 a1 second trunk.7
 switch a 2 bond0
-switch b 3 eth0.7
+ip -n a route add default via 10.10.0.1
 bridge -n lan vlan add dev vmbr0 vid 20 self
 ip -n lan link add vmbr0.20 link vmbr0 up type vlan id 20
 ip -n lan address add 10.20.0.1/24 dev vmbr0.20
@@ -63,23 +64,13 @@ ip -n ct address add 10.20.0.2/24 dev eth0
 ip -n ct neighbour add 10.20.0.1 lladdr 02:00:00:00:00:01 dev eth0
 ip -n lan neighbour add 10.20.0.2 lladdr 02:00:00:00:00:20 dev vmbr0.20
 
-number=1
-for node in a b; do
-  number=$((number + 1))
-  ip -n $node route add default via 10.10.0.1
-  ip -n $node address add 10.99.0.$number/24 dev eth2
-  cat >/run/$node.yaml <<END
-node: $node
-nics: {lan: {packet: auto}}
-bridges: {vmbr0: {ccm: 1s, flap: 0}} # the processor is emulated
-fabric: {listen: "10.99.0.$number:7440", ca: ca.pem, cert: $node.pem, key: $node.key}
-directory: {kind: file}
-control: /run/$node.sock
+cat >/run/a.yaml <<END
+nics: {second: {packet: eth2}}
+bridges: {vmbr0: {flap: 0}}
+control: /run/a.sock
 END
-  /sbin/ip netns exec $node /app/bin/braid node --config /run/$node.yaml 2>&1 | tee /run/$node.log >/dev/console 2>&1 &
-done
+sh -c '/sbin/ip netns exec a /app/bin/braid node --config /run/a.yaml 2>&1 | tee /run/a.log' >/dev/console 2>&1 &
 
-shows() { braid status | grep -E "$1"; }
 # follow PORT: the switch has the container there, and the container and the host answer.
 follow() {
   await sh -c "bridge -n lan fdb show | grep '02:00:00:00:00:20 dev $1 vlan 20'"
@@ -88,18 +79,27 @@ follow() {
 }
 
 patience=900
-await grep 'member b/vmbr0-up holding -> up' /run/a.log
+await grep 'member second holding -> up' /run/a.log
 patience=240 # less than a switch keeps an address
-await shows 'vmbr0 +active-backup.* vmbr0-up, b/vmbr0-up$'
 await ip netns exec lan /bin/ping -c 1 -W 2 10.20.0.2
+await sh -c 'bridge -n a -compressvlans vlan show dev brd-vmbr0-up | grep 2-100'
 
 ip -n lan link set a0 down
 await ip netns exec lan /bin/ping -c 1 -W 2 10.20.0.2
-shows 'vmbr0 +protected +bond0'
+follow a1
 ip -n lan link set a1 down
-follow b0
+follow second
 ip -n lan link set a1 up
 follow a1
+await grep 'node is ready' /run/a.log
 braid drill
 follow a1
+
+ip -n a link delete bond0
+follow second
+ip -n a link set eth3.7 master vmbr0
+bridge -n a vlan add dev eth3.7 vid 2-100
+follow trunk.7
+ip -n lan link set trunk down
+follow second
 echo all stations followed
