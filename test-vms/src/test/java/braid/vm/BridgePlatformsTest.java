@@ -106,18 +106,6 @@ class BridgePlatformsTest {
       QemuVm vm =
           QemuVm.builder("hosts").memory(1536).processors(2).braid(AppDisk.braid()).start(testbed);
       vm.awaitReady(Guest.BOOT);
-      Path pki = testbed.directory().resolve("pki");
-      Testbed.run(BraidProgram.command("certs", "init", "--out", pki.toString()));
-      for (String node : List.of("a", "b")) {
-        Path out = pki.resolve(node);
-        Testbed.run(
-            BraidProgram.command(
-                "certs", "issue", "--ca", pki.toString(), "--node", node, "--out", out.toString()));
-        for (String file : List.of("ca.pem", node + ".pem", node + ".key")) {
-          vm.check(
-              "umask 077; echo '%s' >/run/%s".formatted(Files.readString(out.resolve(file)), file));
-        }
-      }
 
       String said =
           vm.agent()
