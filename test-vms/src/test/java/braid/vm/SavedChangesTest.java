@@ -152,10 +152,22 @@ class SavedChangesTest {
     refuses("braid protect vmbr1", "spanning tree");
 
     host.shell("braid nic add second=packet:eth1 --save; braid protect vmbr0");
+    host.shell("sed -i -E 's/^# (metrics|ui):/\\1:/' " + Machine.CONFIGURATION);
     restart();
     assertThat(host.run("braid drill")).contains("second", "passed");
     lan.unplug("to-0");
     awaitPing("10.77.0.11");
+    assertThat(get("9440/metrics")).contains("braid_bridge_failed_over{bridge=\"vmbr0\"} 1");
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(get("9441/events"))
+                    .contains("\"key\":\"guest tapb-vmbr0\"", "forwards through second"));
+    assertThat(host.run("braid top --once")).containsPattern("vmbr0 +bridge +failed-over");
+  }
+
+  private String get(String place) {
+    return host.shell("timeout 2 busybox wget -Y off -qO- http://127.0.0.1:" + place + " || true");
   }
 
   @Test

@@ -169,6 +169,7 @@ final class BridgeFailover {
     links = next == null ? links : next;
     BridgeLinks at = links;
     if (at == null) {
+      watched = watchdog.feed(0);
       return now + IDLE_NANOS;
     }
     Choice elected = choice;

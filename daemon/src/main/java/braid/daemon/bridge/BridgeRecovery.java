@@ -37,7 +37,7 @@ public final class BridgeRecovery {
           now < end && System.in.available() == 0;
           now = Clock.SYSTEM.nanos()) {
         BridgeCheck host = new BridgeCheck(args[0], netlink.links(), "bridge " + args[0]);
-        Link standby = netlink.link(args[1]).orElse(null);
+        Link standby = netlink.link(args[1]).filter(link -> link.master() != 0).orElse(null);
         if (standby == null
             ? begun && announcer.announced() && Supervisor.here().listens()
             : standby.index() != Integer.parseInt(args[2])) {

@@ -163,6 +163,10 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
                   .map(fd -> BridgeLease.of(fd, spec.name()))
                   .orElseGet(() -> BridgeLease.open(spec.name())));
       Watchdog watchdog = undo.own(new Watchdog(spec));
+      if (old.isEmpty()) {
+        // A dead node's watchdog ends when this TAP joins the bridge, so ours is armed before.
+        boolean _ = watchdog.feed(netlink.requireLink(spec.standby()).index());
+      }
       long mac =
           old.isPresent()
               ? netlink.requireLink(spec.standby()).mac()

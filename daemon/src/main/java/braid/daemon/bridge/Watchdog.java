@@ -6,7 +6,9 @@ import braid.port.Failures;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 /// A small process beside the node that runs [BridgeRecovery] when the node, while it is armed,
 /// ends or is silent for a second.
@@ -41,6 +43,7 @@ final class Watchdog implements AutoCloseable {
                 SCRIPT,
                 "braid-watchdog",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                classArchive(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-Xmx96m",
@@ -58,6 +61,21 @@ final class Watchdog implements AutoCloseable {
           bridge.toString(),
           "its watchdog cannot be started: " + Failures.words(e),
           "Install setsid and bash");
+    }
+  }
+
+  /// The node's own option, if it has one: the bridge waits for the start of this JVM.
+  private static String classArchive() {
+    String none = "-Xshare:auto";
+    try {
+      String words =
+          new String(Files.readAllBytes(Path.of("/proc/self/cmdline")), StandardCharsets.UTF_8);
+      return Stream.of(words.split("\0"))
+          .filter(word -> word.startsWith("-XX:SharedArchiveFile="))
+          .findFirst()
+          .orElse(none);
+    } catch (IOException _) {
+      return none;
     }
   }
 
