@@ -2,6 +2,7 @@ package braid.daemon.bridge;
 
 import braid.kernel.net.Netlink;
 import braid.port.Clock;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ final class AnnounceLoop implements AutoCloseable {
   record Route(BridgeLinks links, boolean borrowing, int rate, long sinceNanos) {}
 
   private final Netlink netlink = new Netlink();
-  private final BridgeAnnouncer announcer = new BridgeAnnouncer(netlink);
+  private final BridgeAnnouncer announcer;
   private final BooleanSupplier confirmed;
   private final TimedLoop loop;
   private volatile @Nullable Route wanted;
@@ -29,7 +30,9 @@ final class AnnounceLoop implements AutoCloseable {
   private long settlesAt;
 
   /// @param confirmed whether the uplink is known to forward
-  AnnounceLoop(String bridge, BooleanSupplier confirmed) {
+  /// @param recent    the file of the [RecentStations]
+  AnnounceLoop(String bridge, BooleanSupplier confirmed, Path recent) {
+    this.announcer = new BridgeAnnouncer(netlink, recent);
     this.confirmed = confirmed;
     this.loop = new TimedLoop("announce-" + bridge, this::turn);
   }

@@ -9,6 +9,7 @@ import braid.port.Frame;
 import braid.port.Rarp;
 import braid.port.VlanTag;
 import braid.ssi.announce.ProxyReport;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -27,8 +28,10 @@ final class BridgeAnnouncer implements AutoCloseable {
   /// After this time switches have forgotten an address by themselves (IEEE 802.1Q's default).
   static final long AGEING_NANOS = 300 * SECOND;
 
-  /// How long the stations of one reading are taken to be behind their ports.
-  private static final long FRESH_NANOS = 2_500 * MS;
+  /// How long after a change frames that took the former way may come back from the LAN.
+  private static final long REPAIR_NANOS = 5 * SECOND;
+
+  private static final long READ_NANOS = 1_500 * MS;
 
   private static final long[] GAPS = {100 * MS, 200 * MS, 700 * MS};
   private static final int SLOW_RATE = 20;
@@ -42,10 +45,12 @@ final class BridgeAnnouncer implements AutoCloseable {
   private long gap;
   private long dueAt;
   private long hostAt;
-  private long freshUntil = Long.MIN_VALUE;
+  private long readAt;
+  private long repairUntil;
 
-  BridgeAnnouncer(Netlink netlink) {
-    this.stations = new BridgeStations(netlink);
+  /// @param recent the file of the [RecentStations]
+  BridgeAnnouncer(Netlink netlink, Path recent) {
+    this.stations = new BridgeStations(netlink, new RecentStations(recent));
   }
 
   /// The way to the LAN has changed.
@@ -54,14 +59,15 @@ final class BridgeAnnouncer implements AutoCloseable {
     rounds = 0;
     dueAt = now;
     hostAt = now;
+    repairUntil = now + REPAIR_NANOS;
   }
 
   /// Notes where the stations are, unless that is recent, so that the rounds after a change can
   /// repair the FDB.
   void remember(BridgeLinks at, long now) {
-    if (!quick() && now + FRESH_NANOS - SECOND >= freshUntil) {
-      List<BridgeStations.Notice> _ = stations.read(at, false);
-      freshUntil = now + FRESH_NANOS;
+    if (!quick() && now >= readAt) {
+      List<BridgeStations.Notice> _ = stations.read(at, false, now);
+      readAt = now + READ_NANOS;
     }
   }
 
@@ -92,8 +98,8 @@ final class BridgeAnnouncer implements AutoCloseable {
     }
     if (now >= dueAt) {
       if (queue.isEmpty()) {
-        queue.addAll(stations.read(at, quick() && now < freshUntil));
-        freshUntil = now + FRESH_NANOS;
+        queue.addAll(stations.read(at, quick() || now < repairUntil, now));
+        readAt = now + READ_NANOS;
         gap =
             rounds < GAPS.length
                 ? GAPS[rounds]

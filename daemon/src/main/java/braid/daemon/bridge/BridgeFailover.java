@@ -82,7 +82,7 @@ final class BridgeFailover {
     this.lease = lease;
     this.standby = standby;
     this.watchdog = watchdog;
-    this.announcements = new AnnounceLoop(bridge, confirmed);
+    this.announcements = new AnnounceLoop(bridge, confirmed, watchdog.stations());
     this.changed = changed;
     this.loop = new TimedLoop("bridge-" + bridge, this::turn);
   }

@@ -11,6 +11,7 @@ import braid.kernel.process.Supervisor;
 import braid.port.Clock;
 import braid.ssi.announce.AnnounceConfig;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 
 /// The program that a [Watchdog] runs. The kernel has unblocked the uplink by itself; this clears
@@ -25,12 +26,13 @@ public final class BridgeRecovery {
   private BridgeRecovery() {}
 
   /// Runs it. Bytes on standard input are the node's sign of life, and are left there.
+  /// Descriptor 3 is the file of the [RecentStations].
   ///
   /// @param args the bridge, its standby port, and that port's interface index
   public static void main(String[] args) throws IOException {
     try (Netlink netlink = new Netlink();
         BridgeLease lease = BridgeLease.open(args[0]);
-        BridgeAnnouncer announcer = new BridgeAnnouncer(netlink)) {
+        BridgeAnnouncer announcer = new BridgeAnnouncer(netlink, Path.of("/proc/self/fd/3"))) {
       long end = Clock.SYSTEM.nanos() + BridgeAnnouncer.AGEING_NANOS;
       boolean begun = false;
       for (long now = Clock.SYSTEM.nanos();

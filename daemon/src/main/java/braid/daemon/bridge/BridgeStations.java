@@ -32,12 +32,13 @@ final class BridgeStations {
   record Notice(long mac, int tag, BridgeDatabase.@Nullable MdbEntry group) {}
 
   private final Netlink netlink;
-  private List<BridgeDatabase.FdbEntry> stations = List.of();
+  private final RecentStations recent;
   private List<Notice> host = List.of();
   private List<BridgePorts.Vlans> vlans = List.of();
   private int vlanType;
 
-  BridgeStations(Netlink netlink) {
+  BridgeStations(Netlink netlink, RecentStations recent) {
+    this.recent = recent;
     this.netlink = netlink;
   }
 
@@ -48,9 +49,8 @@ final class BridgeStations {
 
   /// Everything to announce: the host, the stations of the ports with the fewest, then groups.
   ///
-  /// @param repair frames of the stations of the last call may have come back from the LAN, and
-  ///     moved their FDB entries: these are put back
-  List<Notice> read(BridgeLinks at, boolean repair) {
+  /// @param repair [RecentStations] that the FDB has lost are put back
+  List<Notice> read(BridgeLinks at, boolean repair, long now) {
     List<Link> links = netlink.links();
     Set<Integer> ports =
         links.stream()
@@ -64,12 +64,13 @@ final class BridgeStations {
     readHost(at, links);
     BridgeDatabase database = new BridgeDatabase(netlink, at.bridge().index());
     List<BridgeDatabase.FdbEntry> entries = new ArrayList<>(database.stations(ports));
+    List<BridgeDatabase.FdbEntry> lost = recent.update(entries, now);
     if (repair) {
-      entries.addAll(repaired(database, entries, ports));
+      entries.addAll(repaired(database, lost, ports));
     }
-    stations = fewestFirst(entries.stream(), BridgeDatabase.FdbEntry::port);
     Set<Notice> all = new LinkedHashSet<>(host);
-    stations.forEach(entry -> add(all, entry.mac(), entry.vlan(), null));
+    fewestFirst(entries.stream(), BridgeDatabase.FdbEntry::port)
+        .forEach(entry -> add(all, entry.mac(), entry.vlan(), null));
     Stream<BridgeDatabase.MdbEntry> groups =
         database.groups().stream()
             .filter(entry -> ports.contains(entry.port()) || entry.port() == at.bridge().index());
@@ -91,12 +92,11 @@ final class BridgeStations {
         .toList();
   }
 
-  private List<BridgeDatabase.FdbEntry> repaired(
-      BridgeDatabase database, List<BridgeDatabase.FdbEntry> now, Set<Integer> ports) {
-    Set<Long> inside = now.stream().map(BridgeStations::key).collect(Collectors.toSet());
+  private static List<BridgeDatabase.FdbEntry> repaired(
+      BridgeDatabase database, List<BridgeDatabase.FdbEntry> lost, Set<Integer> ports) {
     List<BridgeDatabase.FdbEntry> back = new ArrayList<>();
-    for (BridgeDatabase.FdbEntry before : stations) {
-      if (ports.contains(before.port()) && !inside.contains(key(before))) {
+    for (BridgeDatabase.FdbEntry before : lost) {
+      if (ports.contains(before.port())) {
         try {
           database.learn(before);
           back.add(before);
@@ -106,10 +106,6 @@ final class BridgeStations {
       }
     }
     return back;
-  }
-
-  private static long key(BridgeDatabase.FdbEntry entry) {
-    return (long) entry.vlan() << 48 | entry.mac();
   }
 
   private void readHost(BridgeLinks at, List<Link> links) {

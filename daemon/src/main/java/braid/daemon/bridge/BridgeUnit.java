@@ -123,18 +123,20 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
           open.standby.restore(netlink, present, bridge, Math.max(bridge.mtu(), uplink.mtu()));
       Link standby = rejoined || present == null ? netlink.requireLink(spec.standby()) : present;
       copiesVlans = details.vlanType() != 0;
+      boolean newVlans = false;
       if (copiesVlans && all.contains(uplink)) {
         Stream<Link> lender =
             named(all, nic.spec().interfaceName())
                 .filter(tap -> nic.spec().auto() && tap.master() == bridge.index())
                 .stream();
-        new BridgePorts(netlink)
-            .copyVlans(
-                uplink.index(),
-                Stream.concat(Stream.of(standby), lender).map(Link::index).toList());
+        newVlans =
+            new BridgePorts(netlink)
+                .copyVlans(
+                    uplink.index(),
+                    Stream.concat(Stream.of(standby), lender).map(Link::index).toList());
       }
       configure(new BridgeLinks(bridge, uplink, standby), nic, "");
-      if (rejoined) {
+      if (rejoined || newVlans) {
         open.failover.announce();
       }
     } catch (ConfigException e) {

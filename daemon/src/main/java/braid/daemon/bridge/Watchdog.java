@@ -2,6 +2,7 @@ package braid.daemon.bridge;
 
 import braid.daemon.config.BridgeSpec;
 import braid.daemon.config.ConfigException;
+import braid.kernel.MemFd;
 import braid.port.Failures;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,6 +21,7 @@ final class Watchdog implements AutoCloseable {
   private static final String SCRIPT =
       """
       trap '' HUP INT TERM
+      exec 3>&1 >/dev/null
       while read -r port; do
         while [ "$port" != 0 ]; do
           read -r -t 1 next || { "$@" "$port"; next=0; }
@@ -28,6 +30,7 @@ final class Watchdog implements AutoCloseable {
       done
       """;
 
+  private final MemFd stations = MemFd.createUnsealed("braid-stations", 0);
   private final ProcessBuilder command;
   private Process shell;
 
@@ -51,17 +54,24 @@ final class Watchdog implements AutoCloseable {
                 BridgeRecovery.class.getName(),
                 bridge.name(),
                 bridge.standby())
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            // Java passes no other descriptors than the standard three.
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(stations().toFile()))
             .redirectError(ProcessBuilder.Redirect.INHERIT);
     command.environment().put("CLASSPATH", System.getProperty("java.class.path"));
     try {
       shell = command.start();
     } catch (IOException e) {
+      stations.close();
       throw new ConfigException(
           bridge.toString(),
           "its watchdog cannot be started: " + Failures.words(e),
           "Install setsid and bash");
     }
+  }
+
+  /// The file of the [RecentStations] that it shares with the node, until it is closed.
+  Path stations() {
+    return Path.of("/proc/self/fd/" + stations.fd().number());
   }
 
   /// The node's own option, if it has one: the bridge waits for the start of this JVM.
@@ -102,7 +112,7 @@ final class Watchdog implements AutoCloseable {
   /// Lets it end; if it is armed, after the recovery.
   @Override
   public void close() {
-    try {
+    try (stations) {
       shell.getOutputStream().close();
     } catch (IOException _) {
       // It has ended already.

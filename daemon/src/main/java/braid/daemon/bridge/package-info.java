@@ -2,8 +2,8 @@
 ///
 /// ```
 ///   VMs, containers, the host ── bridge ─┬─ uplink ── LAN
-///                                        ├─ TAP of a NIC: lends the uplink, and its beacons watch
-/// it                                        └─ standby TAP ── StandbyGate ── bond ── other NICs
+///                                        ├─ TAP of a NIC: lends and watches the uplink
+///                                        └─ standby TAP ── StandbyGate ── bond ── other NICs
 /// ```
 /// An ordinary bond elects the uplink or another NIC. [BridgeFailover] makes the kernel follow by a
 /// [braid.kernel.net.BridgeLease], and [BridgeAnnouncer] the LAN. If the node dies or hangs

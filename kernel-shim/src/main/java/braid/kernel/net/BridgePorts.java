@@ -102,7 +102,9 @@ public record BridgePorts(Netlink netlink) {
 
   /// Gives each of `ports` exactly the VLANs of the port `model`. Those that stay are not
   /// interrupted.
-  public void copyVlans(int model, List<Integer> ports) {
+  ///
+  /// @return whether a port lacked one
+  public boolean copyVlans(int model, List<Integer> ports) {
     Map<Integer, List<Vlans>> all = vlans();
     List<Vlans> wanted = all.getOrDefault(model, List.of());
     for (int port : ports) {
@@ -116,6 +118,7 @@ public record BridgePorts(Netlink netlink) {
       surplus.stream()
           .forEach(vlan -> change(Sys.RTM_DELLINK(), port, new Vlans(vlan, vlan, false, false)));
     }
+    return ports.stream().anyMatch(port -> !all.getOrDefault(port, List.of()).containsAll(wanted));
   }
 
   private void change(int type, int port, Vlans range) {

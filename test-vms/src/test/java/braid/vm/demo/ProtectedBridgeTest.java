@@ -159,6 +159,31 @@ class ProtectedBridgeTest {
     }
   }
 
+  /// A station's frame that a lender sends late comes back by the uplink, and moves its FDB entry.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aStationWhoseOwnFrameCameBackIsStillAnnounced(boolean nodeHangs) {
+    String mac = BridgeCluster.mac(container, "eth0");
+    String move = "bridge fdb replace " + mac + " dev eth0 master dynamic";
+    BridgeCluster.use(alpha, "beta/lan");
+    await().until(() -> cluster.nodes().lan().portOf(mac).equals("to-beta"));
+    if (nodeHangs) {
+      alpha.node().signal("STOP");
+      try {
+        alpha.run(move);
+        awaitAlpha();
+      } finally {
+        alpha.node().signal("CONT");
+        BridgeCluster.use(alpha, "");
+      }
+    } else {
+      // After the rounds that follow the change, and for longer than between two readings.
+      alpha.shell("sleep 6; " + move + "; sleep 3");
+      BridgeCluster.use(alpha, "");
+      await().until(() -> cluster.nodes().lan().portOf(mac).equals("to-alpha"));
+    }
+  }
+
   @Test
   void aDrillTriesEachStandbyAndReturnsWithoutItsClient() {
     for (String name : List.of("vmbr0", "all")) {
