@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import braid.vm.Child;
+import braid.vm.Deadline;
 import braid.vm.Guest;
 import braid.vm.Lan;
 import braid.vm.Namespace;
@@ -144,6 +145,7 @@ class ProtectedBridgeTest {
     awaitAlpha();
 
     alpha.node().signal(signal);
+    misplaceContainer();
     await().until(() -> !host().contains("elements"));
     cluster.set(alpha, UplinkFault.NO_TRANSMIT, false);
 
@@ -160,28 +162,28 @@ class ProtectedBridgeTest {
   }
 
   /// A station's frame that a lender sends late comes back by the uplink, and moves its FDB entry.
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aStationWhoseOwnFrameCameBackIsStillAnnounced(boolean nodeHangs) {
-    String mac = BridgeCluster.mac(container, "eth0");
-    String move = "bridge fdb replace " + mac + " dev eth0 master dynamic";
-    BridgeCluster.use(alpha, "beta/lan");
-    await().until(() -> cluster.nodes().lan().portOf(mac).equals("to-beta"));
-    if (nodeHangs) {
-      alpha.node().signal("STOP");
-      try {
-        alpha.run(move);
-        awaitAlpha();
-      } finally {
-        alpha.node().signal("CONT");
-        BridgeCluster.use(alpha, "");
-      }
-    } else {
-      // After the rounds that follow the change, and for longer than between two readings.
-      alpha.shell("sleep 6; " + move + "; sleep 3");
-      BridgeCluster.use(alpha, "");
-      await().until(() -> cluster.nodes().lan().portOf(mac).equals("to-alpha"));
-    }
+  private static void misplaceContainer() {
+    alpha.run(
+        "bridge fdb replace " + BridgeCluster.mac(container, "eth0") + " dev eth0 master dynamic");
+  }
+
+  @Test
+  void aStationWhoseOwnFrameCameBackIsStillAnnounced() {
+    cluster.set(alpha, UplinkFault.NO_TRANSMIT, true);
+    awaitAlpha();
+    // After the rounds that follow the change, and for longer than between two readings.
+    Deadline.pause(Duration.ofSeconds(6));
+    misplaceContainer();
+    Deadline.pause(Duration.ofSeconds(2));
+    cluster.set(alpha, UplinkFault.NO_TRANSMIT, false);
+    await()
+        .until(
+            () ->
+                cluster
+                    .nodes()
+                    .lan()
+                    .portOf(BridgeCluster.mac(container, "eth0"))
+                    .equals("to-alpha"));
   }
 
   @Test
