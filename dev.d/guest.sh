@@ -47,6 +47,7 @@ need_guests() {
 need_bench() {
   need_packages "the comparison with DPDK" dpdk-dev iproute2 iperf3
   need_packages "the processors' standstills" rt-tests
+  need_packages "the comparison with an encrypted tunnel" wireguard-go wireguard-tools
   need_openvswitch
 }
 

@@ -89,6 +89,8 @@ final class Bench {
           + "\n"
           + FailoverOptions.USAGE
           + "\n"
+          + PathBench.USAGE
+          + "\n"
           + BridgeBench.USAGE
           + "\n"
           + RestartBench.Options.USAGE;
@@ -118,6 +120,9 @@ final class Bench {
       case "gso" -> args -> new GsoBench(TurnOptions.parse(args), System.out)::run;
       case "guest" -> args -> new GuestBench(TurnOptions.parse(args), System.out)::run;
       case "bridge" -> args -> new BridgeBench(TurnOptions.parse(args, 5, 2), System.out)::run;
+      case "path" -> args -> new PathBench(TurnOptions.parse(args, 3, 2), System.out)::run;
+      case "workers" -> args -> new WorkersBench(TurnOptions.parse(args, 3, 2), System.out)::run;
+      case "fairness" -> args -> new FairnessBench(TurnOptions.parse(args, 3, 2), System.out)::run;
       case "node" -> Bench::node;
       case "fabric" -> args -> new FabricBench(FabricBench.Options.parse(args), System.out)::run;
       case "restart" -> args -> new RestartBench(RestartBench.Options.parse(args), System.out)::run;

@@ -5,6 +5,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The resources of a process, as the kernel counts them.
 ///
@@ -17,6 +20,25 @@ record ProcessUse(long pid) {
     String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
     String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
     return 10 * (Long.parseLong(fields[11]) + Long.parseLong(fields[12]));
+  }
+
+  /// How long each worker of a node has run, by its thread's name.
+  Map<String, Long> workerNanos() throws IOException {
+    Map<String, Long> workers = new TreeMap<>();
+    try (Stream<Path> tasks = Files.list(Path.of("/proc/" + pid + "/task"))) {
+      for (Path task : tasks.toList()) {
+        try {
+          String name = Files.readString(task.resolve("comm")).strip();
+          if (name.matches("braid(-[0-9]+)?")) {
+            workers.put(
+                name, Long.valueOf(Files.readString(task.resolve("schedstat")).split(" ", 2)[0]));
+          }
+        } catch (IOException _) {
+          // Another thread has ended.
+        }
+      }
+    }
+    return workers;
   }
 
   /// All of its memory, MiB.

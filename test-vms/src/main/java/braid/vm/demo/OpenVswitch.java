@@ -70,12 +70,24 @@ public final class OpenVswitch {
       List<String> links,
       List<String> edges) {
     OpenVswitch made = new OpenVswitch(testbed, name, space);
-    made.set("clear", "Open_vSwitch", ".", "other_config");
+
     made.set("set", "bridge", "br0", "rstp_enable=true", "other_config:rstp-priority=" + priority);
     links.forEach(port -> made.set("add-port", "br0", port));
     edges.forEach(
         port -> made.set("add-port", "br0", port, "other_config:rstp-port-admin-edge=true"));
-    made.launch(name, "lib/openvswitch-switch/ovs-vswitchd")
+    made.startWithoutDpdk(name);
+  }
+
+  /// Starts one without DPDK that switches between kernel interfaces in user space.
+  public static void userSpace(Testbed testbed, String name, Namespace space, List<String> ports) {
+    OpenVswitch made = new OpenVswitch(testbed, name, space);
+    ports.forEach(port -> made.set("add-port", "br0", port));
+    made.startWithoutDpdk(name);
+  }
+
+  private void startWithoutDpdk(String name) {
+    set("clear", "Open_vSwitch", ".", "other_config");
+    launch(name, "lib/openvswitch-switch/ovs-vswitchd")
         .console()
         .await(Pattern.compile("bridge br0: using datapath ID"), WAIT);
   }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,9 +52,15 @@ public final class DefaultCluster {
   ///
   /// The working directory must be in the source tree, which has the packaged configuration.
   public static DefaultCluster start(Testbed testbed, Topology topology) {
+    return start(testbed, topology, _ -> {});
+  }
+
+  /// The same, with `edit` applied to each host after the configuration is installed.
+  public static DefaultCluster start(Testbed testbed, Topology topology, Consumer<Machine> edit) {
     Path configuration = packagedConfiguration();
     DefaultCluster cluster = new DefaultCluster(testbed, topology);
     cluster.hosts.forEach(host -> host.install(configuration));
+    cluster.hosts.forEach(edit);
     cluster.startNodes();
     cluster.form();
     cluster.hosts.forEach(Machine::stopNode);

@@ -1,0 +1,72 @@
+package braid.bench;
+
+import braid.vm.JavaProcess;
+import braid.vm.Namespace;
+import braid.vm.Testbed;
+import braid.vm.wiring.DefaultCluster;
+import braid.vm.wiring.Machine;
+import braid.vm.wiring.Topology;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// Two hosts with the packaged configuration and a direct cable, whose guests are namespaces.
+///
+/// One thread; failures are [braid.vm.TestbedException].
+final class PathRig {
+  private final Testbed testbed;
+  private final DefaultCluster cluster;
+  private int guests;
+
+  /// Starts it.
+  ///
+  /// @param workers of each node; with 1 the configuration is not edited
+  PathRig(Testbed testbed, int workers) {
+    this.testbed = testbed;
+    this.cluster =
+        DefaultCluster.start(
+            testbed,
+            Topology.TWO_HOSTS,
+            host -> {
+              if (workers > 1) {
+                host.shell("echo 'workers: " + workers + "' >>" + Machine.CONFIGURATION);
+              }
+            });
+  }
+
+  DefaultCluster cluster() {
+    return cluster;
+  }
+
+  /// Lets the guests of the first host use its own NIC, or that of the second.
+  void use(boolean remote) {
+    cluster.awaitAllMembers();
+    cluster.use(remote ? cluster.beta() : cluster.alpha());
+  }
+
+  PathClient tapGuest(Machine host) {
+    String name = "guest" + ++guests;
+    Namespace guest = testbed.namespace(name);
+    host.run("braid guests add " + name + " tap=" + name);
+    host.network().ip("link", "set", name, "netns", guest.name());
+    return connect(guest, name);
+  }
+
+  /// Our driver at the first host's packaged socket; once.
+  PathClient vhostGuest() {
+    String name = "guest" + ++guests;
+    Namespace guest = testbed.namespace(name);
+    String socket = cluster.alpha().file("/run/braid/vm1.sock").toString();
+    testbed
+        .start(name, guest, JavaProcess.line(TapGuest.class, List.of(), socket, name))
+        .console()
+        .await(Pattern.compile("^ready$"), Duration.ofSeconds(TapGuest.PATIENCE_SECONDS));
+    return connect(guest, name);
+  }
+
+  private PathClient connect(Namespace guest, String link) {
+    guest.ip("link", "set", link, "up");
+    guest.address(link, "10.77.0." + (100 + guests) + "/24");
+    return PathClient.connect(testbed, guest, cluster.lan(), 5200 + guests);
+  }
+}

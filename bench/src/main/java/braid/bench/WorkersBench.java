@@ -1,0 +1,51 @@
+package braid.bench;
+
+import braid.vm.Testbed;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.Map;
+
+/// How a node's work is divided among its workers. It measures processor time and not the rate, so
+/// it needs no processor for each.
+record WorkersBench(TurnOptions options, PrintStream out) {
+  private static final String FLOWS = "-P 128 --bidir";
+
+  int run() throws IOException {
+    ResultTable table = new ResultTable();
+    for (int workers : List.of(1, 2, 4)) {
+      try (Testbed testbed = Testbed.open(Path.of("target", "bench-workers-logs"))) {
+        PathRig rig = new PathRig(testbed, workers);
+        PathClient guest = rig.tapGuest(rig.cluster().alpha());
+        ProcessUse node = new ProcessUse(rig.cluster().alpha().node().pid());
+        for (boolean remote : List.of(false, true)) {
+          rig.use(remote);
+          measure(table, (remote ? "remote" : "own") + " NIC, workers: " + workers, guest, node);
+        }
+      }
+    }
+    table.report("workers", out, options.json());
+    return 0;
+  }
+
+  private void measure(ResultTable table, String row, PathClient guest, ProcessUse node)
+      throws IOException {
+    int seconds = (int) Math.ceil(options.seconds());
+    PathClient.Transfer _ = guest.transfer(options.rounds() * seconds, FLOWS); // warms up
+    for (int round = 0; round < options.rounds(); round++) {
+      Map<String, Long> before = node.workerNanos();
+      PathClient.Transfer got = guest.transfer(seconds, FLOWS);
+      DoubleSummaryStatistics cost =
+          node.workerNanos().entrySet().stream()
+              .mapToDouble(
+                  worker ->
+                      (worker.getValue() - before.getOrDefault(worker.getKey(), 0L)) / got.bytes())
+              .summaryStatistics();
+      table.add(row, "Gbit/s", got.gigabitsPerSecond());
+      table.add(row, "busiest worker, CPU s/GB", cost.getMax());
+      table.add(row, "all workers, CPU s/GB", cost.getSum());
+    }
+  }
+}
