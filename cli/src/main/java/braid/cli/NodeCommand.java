@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -70,9 +71,9 @@ final class NodeCommand implements Callable<Integer> {
 
   @Option(
       names = "--workers",
+      converter = WorkerCount.class,
       paramLabel = "N",
-      description =
-          "Threads that move frames, 1-64; default 1. The first has the NICs, the others guests.")
+      description = "Threads that move frames, 1-64, or auto for half the processors; default 1.")
   private @Nullable Integer workers;
 
   @Option(
@@ -192,5 +193,18 @@ final class NodeCommand implements Callable<Integer> {
           option + " " + value, "out of range", "Give " + least + " to " + most + " " + unit);
     }
     return value;
+  }
+
+  /// Reads `--workers`.
+  static final class WorkerCount implements CommandLine.ITypeConverter<Integer> {
+    @Override
+    public Integer convert(String text) {
+      try {
+        return text.equals("auto") ? NodeConfig.autoWorkers() : Integer.parseInt(text);
+      } catch (NumberFormatException _) {
+        throw new CommandLine.TypeConversionException(
+            "'" + text + "' is neither a number nor auto");
+      }
+    }
   }
 }

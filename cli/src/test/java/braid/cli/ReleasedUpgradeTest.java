@@ -87,7 +87,7 @@ class ReleasedUpgradeTest {
         guests: {one: {socket: one.sock, nic: a0}, two: {socket: two.sock, nic: a0}}
         control: a.control
         """);
-    RunningHost.Typed newer = start("braid", "a", "");
+    RunningHost.Typed newer = start("braid", "a", "--workers 2");
     guests.add(new TestGuest(folder.resolve("one.sock")));
     guests.add(new TestGuest(folder.resolve("two.sock")));
     eachGuestReachesTheNext();
@@ -147,7 +147,8 @@ class ReleasedUpgradeTest {
     theClusterIsWhole();
 
     for (String node : NODES) {
-      start("braid", node, "--takeover");
+      // The first has several workers while its peers know one connection only.
+      start("braid", node, node.equals("a") ? "--takeover --workers 4" : "--takeover");
       assertThat(old.get(NODES.indexOf(node)).end()).isZero();
       theClusterIsWhole();
       RunningHost.Typed voters =

@@ -57,6 +57,7 @@ public final class Connection {
   private boolean consumed;
 
   private boolean shared;
+  private int queue;
 
   /// A connection that is open.
   ///
@@ -155,6 +156,15 @@ public final class Connection {
   /// @param session its number, which only the two ends know
   void established(long session) {
     established.accept(session);
+  }
+
+  /// Its number among [SessionQueues], which chooses the worker that carries its bytes.
+  int queue() {
+    return queue;
+  }
+
+  void queue(int number) {
+    queue = number;
   }
 
   /// Its bytes go through memory that both nodes map.

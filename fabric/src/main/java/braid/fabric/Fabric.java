@@ -10,6 +10,7 @@ import java.lang.foreign.MemorySegment;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
@@ -34,7 +35,11 @@ public final class Fabric implements AutoCloseable {
   private final EventLog log;
   private final FabricSessions sessions;
   private final @Nullable SharedMemory memory;
-  private final WorkerWires wires = new WorkerWires();
+  private final WorkerWires wires;
+
+  /// The other workers, and the connections that they carry.
+  private final Map<Worker, WorkerWires> carriers = new LinkedHashMap<>();
+
   private final Sockets sockets;
   private final List<FabricPort> dialing = new ArrayList<>();
   private boolean closed;
@@ -43,11 +48,20 @@ public final class Fabric implements AutoCloseable {
       FabricSettings settings,
       Worker worker,
       Waiter waiter,
+      List<Worker> others,
       RandomGenerator random,
       FabricListener events) {
     this.settings = settings;
     this.worker = worker;
-    this.log = new EventLog(worker.clock(), events);
+    this.wires = new WorkerWires(others.stream().map(this::carrier).toList());
+    this.log =
+        new EventLog(
+            worker.clock(),
+            event -> {
+              if (SessionQueues.number(event.nic()) == 0) {
+                events.event(event);
+              }
+            });
     this.environment =
         new SessionContext(
             settings.node(), settings.window(), settings.timing(), worker.clock(), random, log);
@@ -56,13 +70,19 @@ public final class Fabric implements AutoCloseable {
     WorkerSide side =
         new WorkerSide(worker.clock(), waiter, wire -> worker.submit(() -> wires.add(wire)));
     try {
-      this.sockets = new Sockets(settings, side, new Landing(), links(side));
+      this.sockets = new Sockets(settings, side, new Landing(), links(side), !others.isEmpty());
     } catch (RuntimeException e) {
       if (memory != null) {
         memory.close();
       }
       throw e;
     }
+  }
+
+  private WorkerSide carrier(Worker other) {
+    WorkerWires its = new WorkerWires(List.of());
+    carriers.put(other, its);
+    return new WorkerSide(other.clock(), other.waiter(), wire -> other.submit(() -> its.add(wire)));
   }
 
   private static @Nullable SharedMemory shared(FabricSettings settings, RandomGenerator random) {
@@ -100,7 +120,21 @@ public final class Fabric implements AutoCloseable {
       Waiter waiter,
       RandomGenerator random,
       FabricListener events) {
-    Fabric made = new Fabric(settings, worker, waiter, random, events);
+    return open(settings, worker, waiter, List.of(), random, events);
+  }
+
+  /// The same with `others`, running workers that wait in an io_uring. A port then has a connection
+  /// for each worker, 8 at most, which that worker encrypts. Only the first one's events are passed
+  /// on.
+  public static Fabric open(
+      FabricSettings settings,
+      Worker worker,
+      Waiter waiter,
+      List<Worker> others,
+      RandomGenerator random,
+      FabricListener events) {
+    Fabric made = new Fabric(settings, worker, waiter, others, random, events);
+    made.carriers.forEach((other, its) -> other.submit(() -> other.add(its)));
     worker.submit(() -> worker.add(made.wires)); // first, so that sessions see bytes at once
     worker.submit(() -> worker.add(made.sessions));
     try {
@@ -117,12 +151,13 @@ public final class Fabric implements AutoCloseable {
   ///
   /// @param user   on whose behalf: the name of a bond; with the remote NIC it names the session
   /// @param remote the NIC
-  /// @param memory for received frames, [Window#memoryBytes] long, 64-byte aligned; native, and
+  /// @param memory for received frames, [#memoryBytes] long, 64-byte aligned; native, and
   ///               alive until all frames are back ([FabricPort#outstanding])
   /// @return a port that is down until the session is established; the cable that it is connected
   ///     to drives it
   public FabricPort connect(String user, RemoteNic remote, MemorySegment memory) {
-    FabricPort port = FabricPort.multipath(user, remote, environment, memory, sockets::dial);
+    FabricPort port =
+        FabricPort.multipath(user, remote, environment, memory, sockets::dial, queues());
     dialing.removeIf(FabricPort::closed);
     dialing.add(port);
     return port;
@@ -130,7 +165,11 @@ public final class Fabric implements AutoCloseable {
 
   /// Bytes of memory for [#connect].
   public long memoryBytes() {
-    return settings.window().memoryBytes();
+    return (queues() - 1) * FabricPort.stride(settings.window()) + settings.window().memoryBytes();
+  }
+
+  private int queues() {
+    return Math.min(SessionQueues.MAX, carriers.size() + 1);
   }
 
   /// Lets other nodes use a NIC of ours. On the worker, or before it starts.
@@ -203,18 +242,19 @@ public final class Fabric implements AutoCloseable {
       return;
     }
     closed = true;
-    onWorker(this::farewell);
+    on(worker, this::farewell);
     if (worker.ended()) {
       wires.close(); // nobody moves their bytes any more
     }
     sockets.close();
-    onWorker(this::removeWires);
+    removeWires(worker, wires);
+    carriers.forEach(Fabric::removeWires);
     if (memory != null) {
       memory.close();
     }
   }
 
-  private void onWorker(Runnable action) {
+  private static void on(Worker worker, Runnable action) {
     try {
       worker.run(action::run);
     } catch (IllegalStateException e) {
@@ -222,9 +262,13 @@ public final class Fabric implements AutoCloseable {
     }
   }
 
-  private void removeWires() {
-    worker.remove(wires);
-    wires.close();
+  private static void removeWires(Worker worker, WorkerWires wires) {
+    on(
+        worker,
+        () -> {
+          worker.remove(wires);
+          wires.close();
+        });
   }
 
   private void farewell() {

@@ -8,6 +8,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Another node's NIC as a port, or, on the NIC's own node, the remote user's end of that session.
 ///
@@ -28,16 +29,25 @@ import java.util.function.Function;
 /// [#counters] any.
 public final class FabricPort implements Port, PathDialer.Outcome {
   private final String name;
-  private final PortCounters counters = new PortCounters();
+  private final PortCounters counters;
+  private final SessionContext context;
   private final FabricSession session;
+
+  /// The session, or its [SessionQueues].
+  private Port traffic;
+  private @Nullable QueueDialer further;
 
   private FabricPort(
       String name,
       SessionContext context,
       MemorySegment memory,
+      PortCounters counters,
       Function<FabricPort, SessionNames> parties) {
     this.name = name;
     this.session = new FabricSession(parties.apply(this), context, memory, counters);
+    this.context = context;
+    this.counters = counters;
+    this.traffic = session;
   }
 
   /// The end that dials. [Fabric#connect] makes it over TLS; a simulation has its own dialer.
@@ -51,6 +61,7 @@ public final class FabricPort implements Port, PathDialer.Outcome {
         remote + " (" + user + ")",
         context,
         memory,
+        new PortCounters(),
         port ->
             new SessionNames(remote.node(), user, remote.nic(), () -> dialer.dial(remote, port)));
   }
@@ -66,27 +77,82 @@ public final class FabricPort implements Port, PathDialer.Outcome {
       SessionContext context,
       MemorySegment memory,
       PathDialer dialer) {
+    return multipath(user, remote, context, memory, dialer, 1);
+  }
+
+  /// The same with up to so many [SessionQueues], and so many times the memory.
+  static FabricPort multipath(
+      String user,
+      RemoteNic remote,
+      SessionContext context,
+      MemorySegment memory,
+      PathDialer dialer,
+      int queues) {
     Names.check("user", user);
+    FabricPort first = overPaths(user, remote, context, memory, dialer, new PortCounters());
+    if (queues > 1) {
+      first.further =
+          new QueueDialer(
+              first,
+              queues,
+              number ->
+                  overPaths(
+                      user,
+                      new RemoteNic(
+                          remote.node(), SessionQueues.nic(remote.nic(), number), remote.address()),
+                      context,
+                      memory.asSlice(number * stride(context.window())),
+                      dialer,
+                      first.counters));
+    }
+    return first;
+  }
+
+  /// Bytes from one queue's memory to the next.
+  static long stride(Window window) {
+    return (window.memoryBytes() + 63) & ~63L;
+  }
+
+  private static FabricPort overPaths(
+      String user,
+      RemoteNic remote,
+      SessionContext context,
+      MemorySegment memory,
+      PathDialer dialer,
+      PortCounters counters) {
     PathSet paths = new PathSet(remote, context, dialer);
     return new FabricPort(
         remote + " (" + user + ")",
         context,
         memory,
+        counters,
         port ->
             new SessionNames(remote.node(), user, remote.nic(), () -> paths.dialOnly(port), paths));
   }
 
   /// The end that answers, for [FabricSessions].
-  static FabricPort answering(PeerInfo peer, SessionContext context, MemorySegment memory) {
+  static FabricPort answering(
+      PeerInfo peer, SessionContext context, MemorySegment memory, PortCounters counters) {
     return new FabricPort(
         peer.nic() + " (" + peer.node() + "/" + peer.user() + ")",
         context,
         memory,
+        counters,
         port -> new SessionNames(peer.node(), peer.user(), peer.nic(), null));
   }
 
   FabricSession session() {
     return session;
+  }
+
+  /// Sets one of its further [SessionQueues]; null for none.
+  void queue(int number, @Nullable FabricPort port) {
+    SessionQueues queues =
+        traffic instanceof SessionQueues present
+            ? present
+            : new SessionQueues(session, context.clock());
+    queues.set(number, port == null ? null : port.session);
+    traffic = queues;
   }
 
   /// The dialer has made a connection, which the session owns from now on.
@@ -109,6 +175,9 @@ public final class FabricPort implements Port, PathDialer.Outcome {
   /// @throws IllegalStateException unless the port is of [#multipath] or [Fabric#connect]
   public void paths(List<FabricPath> paths) {
     session.paths(paths);
+    if (further != null) {
+      further.paths(paths);
+    }
   }
 
   /// The paths, best first; none on the end that answers.
@@ -124,13 +193,14 @@ public final class FabricPort implements Port, PathDialer.Outcome {
 
   /// Frames that [#send] accepted and that neither reached the far NIC nor were taken back.
   public int inFlight() {
-    return session.inFlight();
+    return traffic.pending();
   }
 
   /// Frames that [#receive] gave out and that are not released: while there are any, the memory
   /// must stay.
   public int outstanding() {
-    return session.out();
+    return session.out()
+        + (further == null ? 0 : further.all().mapToInt(FabricPort::outstanding).sum());
   }
 
   /// The session is established; the far NIC may still be without carrier.
@@ -159,6 +229,9 @@ public final class FabricPort implements Port, PathDialer.Outcome {
   }
 
   void close(Goodbye bye) {
+    if (further != null) {
+      further.all().forEach(port -> port.close(bye));
+    }
     if (session.state() != SessionState.CLOSED) {
       session.close(bye);
     }
@@ -176,42 +249,51 @@ public final class FabricPort implements Port, PathDialer.Outcome {
 
   @Override
   public int receive(Frame[] into, int max) {
-    return session.receive(into, max);
+    int count = traffic.receive(into, max);
+    if (further != null) {
+      further.turn();
+    }
+    return count;
   }
 
   @Override
   public void send(Frame[] frames, int count) {
-    session.send(frames, count);
+    traffic.send(frames, count);
   }
 
   @Override
   public int room() {
-    return session.room();
+    return traffic.room();
+  }
+
+  @Override
+  public int byteRoom() {
+    return traffic.byteRoom();
   }
 
   @Override
   public void flush() {
-    session.flush();
+    traffic.flush();
   }
 
   @Override
   public LinkState link() {
-    return session.link();
+    return traffic.link();
   }
 
   @Override
   public boolean arm() {
-    return session.arm();
+    return traffic.arm();
   }
 
   @Override
   public long deadline() {
-    return session.deadline();
+    return traffic.deadline();
   }
 
   @Override
   public int recall(Frame[] into, int max) {
-    return session.recall(into, max);
+    return traffic.recall(into, max);
   }
 
   @Override
@@ -221,7 +303,7 @@ public final class FabricPort implements Port, PathDialer.Outcome {
 
   @Override
   public boolean blocked() {
-    return session.blocked();
+    return traffic.blocked();
   }
 
   @Override

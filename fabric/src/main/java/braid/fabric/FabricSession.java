@@ -28,11 +28,12 @@ import org.jspecify.annotations.Nullable;
 /// one, so that the peer sees no cut at all.
 ///
 /// **Thread**: the worker's. **Never**: an exception because of a peer's data.
-final class FabricSession {
+final class FabricSession implements Port {
   /// A connection that lasted this many initial back-offs resets the back-off.
   private static final int GOOD = 10;
 
   private final SessionNames names;
+  private final PortCounters counters;
   private final @Nullable PathSet paths;
   private final SessionContext context;
   private final Clock clock;
@@ -63,6 +64,10 @@ final class FabricSession {
 
   private LinkState announced;
   private LinkState link = LinkState.DOWN;
+
+  /// See [#queuesOffered].
+  private int queuesOffered;
+
   private long redialAt;
   private long greetBy;
   private long upAt;
@@ -74,6 +79,7 @@ final class FabricSession {
   FabricSession(
       SessionNames names, SessionContext context, MemorySegment memory, PortCounters counters) {
     this.names = names;
+    this.counters = counters;
     this.paths = names.paths();
     this.context = context;
     this.clock = context.clock();
@@ -92,28 +98,49 @@ final class FabricSession {
 
   // The port's methods
 
-  int receive(Frame[] into, int max) {
+  @Override
+  public int receive(Frame[] into, int max) {
     turn();
     return receiver.receive(into, max);
   }
 
-  void send(Frame[] frames, int count) {
+  @Override
+  public void send(Frame[] frames, int count) {
     transmitter.send(frames, count);
   }
 
-  int room() {
+  @Override
+  public int room() {
     return transmitter.room();
   }
 
-  int recall(Frame[] into, int max) {
+  @Override
+  public int byteRoom() {
+    return transmitter.byteRoom();
+  }
+
+  @Override
+  public String name() {
+    return names.nic();
+  }
+
+  @Override
+  public PortCounters counters() {
+    return counters;
+  }
+
+  @Override
+  public int recall(Frame[] into, int max) {
     return transmitter.recall(into, max);
   }
 
-  LinkState link() {
+  @Override
+  public LinkState link() {
     return link;
   }
 
-  long excuse(long patience) {
+  @Override
+  public long excuse(long patience) {
     Connection at = connection;
     long now = clock.nanos();
     if (at == null) {
@@ -125,7 +152,8 @@ final class FabricSession {
   }
 
   /// Writes the records that are due into the ring and calls the I/O thread, once.
-  void flush() {
+  @Override
+  public void flush() {
     Connection to = connection;
     if (to == null) {
       return;
@@ -142,7 +170,8 @@ final class FabricSession {
     to.flush();
   }
 
-  boolean arm() {
+  @Override
+  public boolean arm() {
     boolean standby = paths != null && paths.arm();
     return armConnection() || standby;
   }
@@ -156,10 +185,13 @@ final class FabricSession {
       outbox.answer(at.outgoing(), receiver);
       at.flush();
     }
-    return at.arm(reader.rest(), transmitter.ringFull()) || receiver.waiting();
+    return at.arm(
+            reader.rest(), transmitter.ringFull() || (state == SessionState.UP && byteRoom() <= 0))
+        || receiver.waiting();
   }
 
-  long deadline() {
+  @Override
+  public long deadline() {
     long at =
         switch (state) {
           case IDLE -> canDial() ? redialAt : Long.MAX_VALUE;
@@ -202,12 +234,23 @@ final class FabricSession {
     return state == SessionState.UP || left != null;
   }
 
+  /// How many [SessionQueues] the peer takes, as of its last greeting; 0 for this session alone.
+  int queuesOffered() {
+    return queuesOffered;
+  }
+
+  /// When the present connection was established.
+  long upAt() {
+    return upAt;
+  }
+
   long id() {
     return id;
   }
 
   /// Frames that are sent and not acknowledged.
-  int inFlight() {
+  @Override
+  public int pending() {
     return transmitter.held();
   }
 
@@ -217,7 +260,8 @@ final class FabricSession {
   }
 
   /// Frames that are out leave the far end no credit for another.
-  boolean blocked() {
+  @Override
+  public boolean blocked() {
     return receiver.blocked();
   }
 
@@ -504,7 +548,9 @@ final class FabricSession {
       return "a session that continues from a number that never was";
     }
     up(from, hello, known);
-    from.established(id);
+    if (from.queue() == 0) {
+      from.established(id);
+    }
     return null;
   }
 
@@ -544,6 +590,8 @@ final class FabricSession {
     over = null;
     upAt = now;
     link = hello.link();
+    queuesOffered = at.shared() ? 0 : hello.queues();
+    at.queue(SessionQueues.number(names.nic()));
     liveness.begin(now);
     outbox.ping();
     String what = known ? "the session goes on" : "a session begins";

@@ -1,6 +1,7 @@
 package braid.fabric;
 
 import braid.kernel.Mapping;
+import braid.port.PortCounters;
 import braid.port.Pump;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -49,7 +50,12 @@ public final class FabricSessions implements Pump {
       this.handler = handler;
       // An arena would write zeroes into every page, and frames wait meanwhile.
       this.memory = Mapping.anonymous(context.window().memoryBytes());
-      this.port = FabricPort.answering(peer, context, memory.segment());
+      this.port =
+          FabricPort.answering(
+              peer,
+              context,
+              memory.segment(),
+              handler instanceof FurtherQueue queue ? queue.first.counters() : new PortCounters());
     }
 
     boolean of(Hello hello) {
@@ -65,6 +71,19 @@ public final class FabricSessions implements Pump {
       }
       memory.close();
       return true;
+    }
+  }
+
+  /// Adds a session to the [SessionQueues] of its user's first one.
+  private record FurtherQueue(FabricPort first, int number) implements SessionHandler {
+    @Override
+    public void opened(FabricPort session, PeerInfo peer) {
+      first.queue(number, session);
+    }
+
+    @Override
+    public void closed(FabricPort session, PeerInfo peer, String reason) {
+      first.queue(number, null);
     }
   }
 
@@ -240,7 +259,7 @@ public final class FabricSessions implements Pump {
   }
 
   private void greeted(Connection connection, Hello hello, boolean standby) {
-    SessionHandler handler = served.get(hello.nic());
+    SessionHandler handler = handlerOf(hello);
     Goodbye refusal = refusal(connection, hello);
     if (refusal != null || handler == null) {
       refuse(connection, hello.user(), hello.nic(), refusal);
@@ -273,6 +292,21 @@ public final class FabricSessions implements Pump {
     }
   }
 
+  private @Nullable SessionHandler handlerOf(Hello hello) {
+    int number = SessionQueues.number(hello.nic());
+    for (Lodging first : lodgings) {
+      PeerInfo peer = first.peer;
+      if (number > 0
+          && served.containsKey(peer.nic())
+          && SessionQueues.nic(peer.nic(), number).equals(hello.nic())
+          && peer.node().equals(hello.node())
+          && peer.user().equals(hello.user())) {
+        return served.getOrDefault(hello.nic(), new FurtherQueue(first.port, number));
+      }
+    }
+    return served.get(hello.nic());
+  }
+
   private @Nullable Lodging find(Hello hello) {
     for (Lodging lodging : lodgings) {
       if (lodging.of(hello)) {
@@ -299,7 +333,7 @@ public final class FabricSessions implements Pump {
               + String.join(", ", connection.names())
               + ": issue one with its name");
     }
-    if (!served.containsKey(hello.nic())) {
+    if (handlerOf(hello) == null) {
       return new Goodbye(Goodbye.NO_NIC, context.node() + " offers no NIC " + hello.nic());
     }
     long others =
@@ -324,6 +358,12 @@ public final class FabricSessions implements Pump {
   }
 
   private void end(Lodging lodging, Goodbye bye) {
+    // Its further queues came later, so the indices before its own stay.
+    for (Lodging other : List.copyOf(lodgings)) {
+      if (other.handler instanceof FurtherQueue queue && queue.first.equals(lodging.port)) {
+        end(other, bye);
+      }
+    }
     lodgings.remove(lodging);
     lodging.handler.closed(lodging.port, lodging.peer, bye.text());
     lodging.port.close(bye);

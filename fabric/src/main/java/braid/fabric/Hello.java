@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param node         its name
 /// @param user         the user of the NIC
 /// @param nic          which one
+/// @param queues       how many [SessionQueues] it takes; 0 from a node that has none
 record Hello(
     int lowest,
     int highest,
@@ -33,9 +34,41 @@ record Hello(
     LinkState link,
     String node,
     String user,
-    String nic) {
+    String nic,
+    int queues) {
+
   private static final int KNOWN = 1;
   private static final int CARRIER = 2;
+
+  /// One that offers no queues.
+  Hello(
+      int lowest,
+      int highest,
+      long session,
+      int next,
+      int done,
+      int creditFrames,
+      int creditBytes,
+      boolean known,
+      LinkState link,
+      String node,
+      String user,
+      String nic) {
+    this(
+        lowest,
+        highest,
+        session,
+        next,
+        done,
+        creditFrames,
+        creditBytes,
+        known,
+        link,
+        node,
+        user,
+        nic,
+        0);
+  }
 
   /// The greeting of a session's end.
   ///
@@ -56,7 +89,8 @@ record Hello(
         link,
         node,
         names.user(),
-        names.nic());
+        names.nic(),
+        SessionQueues.MAX);
   }
 
   /// The fault of an answer to a greeting of that session; null when it is correct.
@@ -93,7 +127,7 @@ record Hello(
     Memory.putByte(to + 40, (byte) nodeBytes.length);
     Memory.putByte(to + 41, (byte) userBytes.length);
     Memory.putByte(to + 42, (byte) nicBytes.length);
-    Memory.putByte(to + 43, (byte) 0);
+    Memory.putByte(to + 43, (byte) queues);
     to += Records.HELLO_BYTES;
     Memory.write(nodeBytes, 0, to, nodeBytes.length);
     Memory.write(userBytes, 0, to + nodeBytes.length, userBytes.length);
@@ -138,7 +172,8 @@ record Hello(
         (flags & CARRIER) != 0 ? new LinkState(true, speed) : LinkState.DOWN,
         node,
         user,
-        nic);
+        nic,
+        Memory.getByte(at + 43) & 0xff);
   }
 
   private static @Nullable String name(long at, int length) {

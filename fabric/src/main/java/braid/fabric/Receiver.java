@@ -91,10 +91,10 @@ final class Receiver {
     this.controlPool = new FramePool(memory.asSlice(at, controlBytes), Window.SLOT_BYTES, 0);
     this.store = memory.address() + at + controlBytes;
     this.counters = counters;
-    this.duplicates = counters.counter("rx_duplicates");
-    this.dropHeader = counters.counter("rx_drop_header_invalid");
-    this.dropControl = counters.counter("rx_drop_control_full");
-    this.controlReceived = counters.counter("rx_control");
+    this.duplicates = counters.shared("rx_duplicates");
+    this.dropHeader = counters.shared("rx_drop_header_invalid");
+    this.dropControl = counters.shared("rx_drop_control_full");
+    this.controlReceived = counters.shared("rx_control");
   }
 
   /// Takes a FRAME out of the byte ring.

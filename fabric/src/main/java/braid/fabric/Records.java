@@ -22,7 +22,7 @@ import braid.port.Frame;
 ///           20 u32 numbers done      24 u32 frames of credit 28 u32 bytes of credit
 ///           32 u8  flags: 1 = session known, 2 = carrier      33 u8, u16 0
 ///           36 u32 speed in Mbit/s
-///           40 u8 length of node  41 u8 of user  42 u8 of nic  43 u8 0
+///           40 u8 length of node  41 u8 of user  42 u8 of nic  43 u8 queues
 ///           44 node, user, nic in UTF-8
 /// 2 FRAME    0 u32 number             4 virtio_net_hdr, 12 bytes
 ///           16 Ethernet frame, 14 to 65597 bytes, GSO frames uncut
@@ -39,6 +39,9 @@ import braid.port.Frame;
 /// **PROBE** comes only before HELLO, and only to a node that publishes several addresses. It is
 /// answered by one of the same length. Such a connection is a standby on another path, until a
 /// HELLO moves the session to it ([PathSet]).
+///
+/// **Queues.** If the answer offers more than one, the user may open further sessions for the NIC
+/// names `NIC#1`, `NIC#2` and so on. Both sides may send a flow on any of them ([SessionQueues]).
 ///
 /// **Numbers.** FRAMEs of one direction are numbered from 0 without gaps, modulo 2^32, across the
 /// connections of a session. *Next number wanted* is how many the receiver's user has taken;

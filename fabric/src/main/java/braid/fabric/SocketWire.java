@@ -9,6 +9,7 @@ import io.netty.channel.unix.FileDescriptor;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Carries the bytes of a [Connection] through its TLS connection, on the worker
@@ -50,10 +51,10 @@ final class SocketWire implements WorkerWire {
   private final Fd socket;
   private final FileDescriptor calls;
   private final ByteBuf early;
-  private final Surroundings around;
+  private volatile Surroundings around;
   private final SendQueueLimit limit;
-  private final Readiness input;
-  private final Readiness output;
+  private Readiness input;
+  private Readiness output;
   private volatile @Nullable CloseReason gone;
 
   /// Why it has to end; a call of the session leaves that to the next turn.
@@ -64,6 +65,9 @@ final class SocketWire implements WorkerWire {
 
   /// Bytes that the last turn left waiting for more.
   private int gathered;
+
+  /// Its worker is not the session's.
+  private boolean apart;
 
   private boolean armed;
   private boolean closing;
@@ -87,7 +91,27 @@ final class SocketWire implements WorkerWire {
 
   @Override
   public void begin() {
-    connection.carry(this::called);
+    if (!apart) {
+      connection.carry(this::called);
+    }
+  }
+
+  /// See [Connection#queue].
+  int queue() {
+    return connection.queue();
+  }
+
+  /// Leaves the session's worker for another, which takes the part of an I/O thread.
+  void moveTo(WorkerSide other) {
+    IoUring ring = Objects.requireNonNull(other.ring());
+    input.close();
+    output.close();
+    input = Readiness.toRead(ring, socket);
+    output = Readiness.toWrite(ring, socket);
+    around = new Surroundings(ring, other.clock(), around.close);
+    apart = true;
+    connection.carry(ring::wake);
+    other.begin().accept(this);
   }
 
   @Override
@@ -127,7 +151,9 @@ final class SocketWire implements WorkerWire {
       end(CloseReason.GIVEN_UP);
       return true;
     }
-    connection.awake();
+    if (!apart) {
+      connection.awake();
+    }
     if (why != null || broken != null) {
       input.ready(true); // a goodbye may have come before
     }
@@ -252,10 +278,16 @@ final class SocketWire implements WorkerWire {
   @Override
   public boolean arm() {
     armed = true;
+    if (apart) {
+      // Only now: a worker that is awake needs no call.
+      connection.look();
+    }
     boolean unwatched = !watch();
     return unwatched
         || due()
-        || (cipher.hungry() ? input.ready() : connection.incoming().free() > 0)
+        || (cipher.hungry()
+            ? input.ready()
+            : (apart ? !connection.wantSpace() : connection.incoming().free() > 0))
         || (output.ready() && cipher.unsent());
   }
 

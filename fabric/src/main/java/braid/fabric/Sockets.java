@@ -102,10 +102,15 @@ final class Sockets implements AutoCloseable {
   private final Listeners listeners;
 
   /// @param links through shared memory, null when there is none
+  /// @param workers there are several, so that no processor is left for I/O threads
   /// @throws braid.pki.PkiException naming the file that cannot be used
   /// @throws FabricException for a transport that cannot be used
   Sockets(
-      FabricSettings settings, WorkerSide worker, Landing landing, @Nullable MemoryLinks links) {
+      FabricSettings settings,
+      WorkerSide worker,
+      Landing landing,
+      @Nullable MemoryLinks links,
+      boolean workers) {
     this.settings = settings;
     this.wakeWorker = worker.waiter()::wake;
     this.landing = landing;
@@ -114,7 +119,7 @@ final class Sockets implements AutoCloseable {
         Transport.choose(
             settings.transport(),
             SocketHandover.obstacle(worker),
-            Runtime.getRuntime().availableProcessors());
+            workers ? 1 : Runtime.getRuntime().availableProcessors());
     this.transport = Transport.open(kind, settings.ioThreads(), settings.ioStart());
     this.memory = new RingPool(settings.window().ringBytes());
     this.links = links;

@@ -70,13 +70,13 @@ final class Transmitter {
     this.slots = new Frame[frames];
     this.mask = frames - 1;
     this.counters = counters;
-    this.dropDown = counters.counter("tx_drop_link_down");
-    this.dropCredit = counters.counter("tx_drop_no_credit");
-    this.dropSize = counters.counter("tx_drop_size");
-    this.dropControl = counters.counter("tx_drop_control_full");
-    this.dropExpired = counters.counter("tx_drop_expired");
-    this.repeated = counters.counter("tx_repeated");
-    this.controlSent = counters.counter("tx_control");
+    this.dropDown = counters.shared("tx_drop_link_down");
+    this.dropCredit = counters.shared("tx_drop_no_credit");
+    this.dropSize = counters.shared("tx_drop_size");
+    this.dropControl = counters.shared("tx_drop_control_full");
+    this.dropExpired = counters.shared("tx_drop_expired");
+    this.repeated = counters.shared("tx_repeated");
+    this.controlSent = counters.shared("tx_control");
   }
 
   /// Frames accepted and neither acknowledged nor taken back.
@@ -96,6 +96,11 @@ final class Transmitter {
     long numbers = Math.min(numberLimit, acked + slots.length) - queued;
     long bytes = (byteLimit - bytesWritten - bytesWaiting) / Frame.BYTES_MAX;
     return (int) Math.max(0, Math.min(numbers, bytes));
+  }
+
+  /// Half of the byte ring keeps the socket busy.
+  int byteRoom() {
+    return ring == null ? 0 : ring.size() / 2 - ring.unread();
   }
 
   void send(Frame[] frames, int count) {

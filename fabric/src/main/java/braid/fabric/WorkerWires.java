@@ -10,9 +10,13 @@ final class WorkerWires implements Pump {
       new CloseReason(FabricEvent.Kind.LOST, "the fabric was closed");
 
   private final List<WorkerWire> wires = new ArrayList<>();
+  private final List<WorkerSide> others;
   private boolean closed;
 
-  WorkerWires() {}
+  /// @param others workers that get the connections of further [SessionQueues]
+  WorkerWires(List<WorkerSide> others) {
+    this.others = others;
+  }
 
   /// From now on the worker moves its bytes.
   void add(WorkerWire wire) {
@@ -38,6 +42,12 @@ final class WorkerWires implements Pump {
       }
       if (wire.ended()) {
         wires.remove(i);
+      } else if (!others.isEmpty() && wire instanceof SocketWire socket) {
+        int worker = socket.queue() % (others.size() + 1);
+        if (worker > 0) {
+          wires.remove(i);
+          socket.moveTo(others.get(worker - 1));
+        }
       }
     }
     return moved;

@@ -57,6 +57,7 @@ public final class KernelPort implements UplinkPort {
   private final IoUring ring;
   private final Clock clock;
   private final FrameReads reads;
+  private final SendLimit limit;
   private final PortCounters counters = new PortCounters();
   private final Counter dropFull = counters.counter("tx_drop_full");
   private final Counter dropBusy = counters.counter("tx_drop_busy");
@@ -116,6 +117,7 @@ public final class KernelPort implements UplinkPort {
     this.uso = cutsUdp ? null : new UsoWriter();
     this.ring = ring;
     this.clock = clock;
+    this.limit = new SendLimit(ring, clock, counters.counter("tx_blocked"));
     this.reads = new FrameReads(file, ring, memory, frameBytes, counters);
     for (int i = 0; i < WRITES_MAX; i++) {
       writes[i] = new Write(vectors.address() + i * WRITE_BYTES);
@@ -163,7 +165,7 @@ public final class KernelPort implements UplinkPort {
   /// Frames return to the pool without notice, so look again soon when the file may have some.
   @Override
   public long deadline() {
-    return reads.starved() ? clock.nanos() + STARVED_NANOS : Long.MAX_VALUE;
+    return reads.starved() ? clock.nanos() + STARVED_NANOS : limit.deadline();
   }
 
   // Into the kernel
@@ -176,6 +178,7 @@ public final class KernelPort implements UplinkPort {
   }
 
   private void send(Frame frame) {
+    limit.sent(frame);
     Write write = writes[(int) (queued % WRITES_MAX)];
     if (uso != null && UsoWriter.wanted(frame) && inFlight() < WRITES_MAX) {
       cut(frame, uso, write);
@@ -210,9 +213,21 @@ public final class KernelPort implements UplinkPort {
     return Math.min(WRITES_MAX - inFlight(), ring.available());
   }
 
-  /// Nothing to do: the worker submits for all ports at once.
   @Override
-  public void flush() {}
+  public int byteRoom() {
+    return limit.room();
+  }
+
+  /// How much it leaves in the kernel's queues; no limit at first.
+  public SendLimit sendLimit() {
+    return limit;
+  }
+
+  /// The worker submits for all ports at once.
+  @Override
+  public void flush() {
+    limit.flush(file.writeFd());
+  }
 
   /// Frames that were sent and are not released yet.
   public int inFlight() {
@@ -314,7 +329,9 @@ public final class KernelPort implements UplinkPort {
 
   private void detach() {
     reads.stop();
-    for (int i = 0; i < DRAIN_WAITS && reads.inFlight() > 0; i++) {
+    limit.cancel();
+    limit.resume(0, () -> {});
+    for (int i = 0; i < DRAIN_WAITS && (reads.inFlight() > 0 || limit.polling()); i++) {
       ring.await(DRAIN_NANOS);
     }
     drain();
@@ -348,8 +365,9 @@ public final class KernelPort implements UplinkPort {
       boolean whole = file.writtenHeaderBytes() == Frame.HEADER_BYTES;
       long operation =
           whole && next.pieces() == 0
-              ? ring.write(file.fd(), next.base(), Frame.HEADER_BYTES + next.headLength(), this)
-              : ring.writev(file.fd(), vector, describe(next, whole), this);
+              ? ring.write(
+                  file.writeFd(), next.base(), Frame.HEADER_BYTES + next.headLength(), this)
+              : ring.writev(file.writeFd(), vector, describe(next, whole), this);
       if (operation == IoUring.NONE) {
         return false;
       }

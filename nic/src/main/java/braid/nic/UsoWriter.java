@@ -44,7 +44,7 @@ final class UsoWriter {
       Memory.settle();
       // All zeros, so that a header of any length may begin in it.
       Memory.putInt(segment.base() + NetHeader.CSUM_OFFSET, 0);
-      written = Linux.write(file.fd(), segment.head() - before, before + segment.length());
+      written = Linux.write(file.writeFd(), segment.head() - before, before + segment.length());
       segmenter.advance();
     }
     return (int) written;

@@ -20,6 +20,7 @@ import braid.port.offload.Segmenter;
 import braid.virtio.net.NetHeader;
 import java.lang.foreign.MemorySegment;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// An interface as a port, by an AF_XDP socket ([XdpSocket]).
@@ -147,6 +148,11 @@ public final class XdpPort implements UplinkPort, FrameSource {
   /// @throws braid.kernel.LinuxException as [XdpSocket#open]
   public static XdpSocket open(Link link, MemorySegment memory) {
     return XdpSocket.open(link, memory, RECEIVES, SENDS);
+  }
+
+  /// The same for each of the interface's queues, of which it may have `most`.
+  public static XdpSocket open(Link link, Supplier<MemorySegment> memory, int most) {
+    return XdpSocket.open(link, memory, RECEIVES, SENDS, most);
   }
 
   @Override

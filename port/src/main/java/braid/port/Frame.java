@@ -53,7 +53,7 @@ public final class Frame {
   private static final long[] NO_ADDRESSES = {};
   private static final int[] NO_LENGTHS = {};
 
-  private final FrameSource source;
+  private FrameSource source;
   private final long base;
   private final int capacity;
   private final int piecesMax;
@@ -65,6 +65,7 @@ public final class Frame {
   private int pieces;
   private int piecesBytes;
   private int token;
+  private int origin;
   private boolean held;
 
   /// Makes an empty frame over the maker's memory.
@@ -89,6 +90,7 @@ public final class Frame {
   public Frame open(int token) {
     assert !held : "frame handed out twice";
     this.token = token;
+    this.origin = 0;
     this.headLength = 0;
     this.pieces = 0;
     this.piecesBytes = 0;
@@ -121,6 +123,12 @@ public final class Frame {
     return source;
   }
 
+  /// It is held, and its release goes to `next`; for a [FrameChannel].
+  void returnTo(FrameSource next) {
+    source = next;
+    held = true;
+  }
+
   /// The frame is held.
   public boolean held() {
     return held;
@@ -139,6 +147,16 @@ public final class Frame {
   /// The holder's own number for it, as long as it holds it.
   public void token(int number) {
     token = number;
+  }
+
+  /// The number of the switch port by which it entered this node's first switch; 0 before that.
+  public int origin() {
+    return origin;
+  }
+
+  /// Sets that number.
+  public void origin(int port) {
+    origin = port;
   }
 
   /// Native address of the virtio_net_hdr; the head follows at `+HEADER_BYTES`.
@@ -211,6 +229,12 @@ public final class Frame {
   /// Bytes of the whole frame, without the virtio_net_hdr.
   public int length() {
     return headLength + piecesBytes;
+  }
+
+  /// Bytes that it takes in a queue of the kernel at most, which rounds its buffers up.
+  public int footprint() {
+    int length = length();
+    return length + Math.min(length, 4096) + 1024;
   }
 
   /// Unsigned byte `offset` of the head.

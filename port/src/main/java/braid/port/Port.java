@@ -27,6 +27,14 @@ public interface Port {
   /// How many frames [#send] takes now without a drop; it may take more.
   int room();
 
+  /// How much more the port should get now, as a sum of [Frame#footprint]s, so that frames wait
+  /// where they can be scheduled and not in a FIFO. While it is above 0 one more frame of any
+  /// length is welcome. More than that is not dropped. When it is 0 or less, [#arm] waits for it as
+  /// for room.
+  default int byteRoom() {
+    return Integer.MAX_VALUE;
+  }
+
   /// Ends a batch: one doorbell, one submit, for all that [#receive] and [#send] did since the last
   /// call.
   void flush();

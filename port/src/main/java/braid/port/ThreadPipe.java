@@ -2,7 +2,7 @@ package braid.port;
 
 import java.lang.foreign.MemorySegment;
 
-/// Gives a port of one worker to another worker: the one way for frames from thread to thread.
+/// Gives a port of one worker to another worker by copies; a [FrameChannel] makes none.
 ///
 /// **Theory of operation.**
 /// ```
@@ -71,10 +71,10 @@ public final class ThreadPipe implements Pump {
     this.memory = memory;
     this.wakeInner = wakeInner;
     this.wakeOther = wakeOther;
-    Ring inward = new Ring(frames);
-    Ring inwardBack = new Ring(frames);
-    Ring outward = new Ring(frames);
-    Ring outwardBack = new Ring(frames);
+    SpscRing<Frame> inward = new SpscRing<>(frames);
+    SpscRing<Frame> inwardBack = new SpscRing<>(frames);
+    SpscRing<Frame> outward = new SpscRing<>(frames);
+    SpscRing<Frame> outwardBack = new SpscRing<>(frames);
     near = new End(outward, outwardBack, inward, inwardBack, lost(inner), wakeOther);
     Counter lost = counters.shared("tx_drop_pipe_full");
     far = new End(inward, inwardBack, outward, outwardBack, lost, () -> this.wakeInner.run());
@@ -155,69 +155,6 @@ public final class ThreadPipe implements Pump {
     return "ThreadPipe[" + name + "]";
   }
 
-  /// Frames on their way from one thread to another: room for all there are, so that only emptiness
-  /// has to be asked.
-  private static final class Ring {
-    private final Frame[] slots;
-
-    /// How many were put in, ever.
-    private volatile int tail;
-
-    Ring(int frames) {
-      slots = new Frame[frames];
-    }
-  }
-
-  /// The writer's side of a ring: an object of its own, so that the two threads do not write to the
-  /// same cache line for each frame.
-  private static final class Writer {
-    private final Ring ring;
-    private int written;
-    private int published;
-
-    Writer(Ring ring) {
-      this.ring = ring;
-    }
-
-    void put(Frame frame) {
-      ring.slots[written++ & (ring.slots.length - 1)] = frame;
-    }
-
-    /// Shows the reader what was put in.
-    ///
-    /// @return false when that was nothing
-    boolean publish() {
-      if (written == published) {
-        return false;
-      }
-      published = written;
-      ring.tail = written;
-      return true;
-    }
-  }
-
-  /// The reader's side.
-  private static final class Reader {
-    private final Ring ring;
-    private int read;
-    private int seen;
-
-    Reader(Ring ring) {
-      this.ring = ring;
-    }
-
-    int waiting() {
-      if (read == seen) {
-        seen = ring.tail;
-      }
-      return seen - read;
-    }
-
-    Frame take() {
-      return ring.slots[read++ & (ring.slots.length - 1)];
-    }
-  }
-
   /// What one of the two workers has of the pipe. Frames that it receives come back to it when they
   /// are released, and it sends them home.
   private final class End implements Port, FrameSource {
@@ -225,10 +162,10 @@ public final class ThreadPipe implements Pump {
     private static final int FRAMES = 1;
     private static final int FRAMES_AND_ROOM = 2;
 
-    private final Writer out;
-    private final Reader outBack;
-    private final Reader in;
-    private final Writer inBack;
+    private final SpscRing.Writer<Frame> out;
+    private final SpscRing.Reader<Frame> outBack;
+    private final SpscRing.Reader<Frame> in;
+    private final SpscRing.Writer<Frame> inBack;
     private Counter dropFull;
     private final Runnable wakeOther;
     private final Frame[] free;
@@ -244,14 +181,20 @@ public final class ThreadPipe implements Pump {
     @SuppressWarnings("NullAway.Init") // by join()
     private End other;
 
-    End(Ring out, Ring outBack, Ring in, Ring inBack, Counter dropFull, Runnable wakeOther) {
-      this.out = new Writer(out);
-      this.outBack = new Reader(outBack);
-      this.in = new Reader(in);
-      this.inBack = new Writer(inBack);
+    End(
+        SpscRing<Frame> out,
+        SpscRing<Frame> outBack,
+        SpscRing<Frame> in,
+        SpscRing<Frame> inBack,
+        Counter dropFull,
+        Runnable wakeOther) {
+      this.out = new SpscRing.Writer<>(out);
+      this.outBack = new SpscRing.Reader<>(outBack);
+      this.in = new SpscRing.Reader<>(in);
+      this.inBack = new SpscRing.Writer<>(inBack);
       this.dropFull = dropFull;
       this.wakeOther = wakeOther;
-      this.free = new Frame[out.slots.length];
+      this.free = new Frame[out.size()];
     }
 
     /// @param memory for the frames that this end sends

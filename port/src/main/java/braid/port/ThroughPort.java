@@ -41,6 +41,11 @@ public class ThroughPort implements Port {
   }
 
   @Override
+  public int byteRoom() {
+    return inner.byteRoom();
+  }
+
+  @Override
   public void flush() {
     inner.flush();
   }

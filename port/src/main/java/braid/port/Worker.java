@@ -193,6 +193,11 @@ public final class Worker implements AutoCloseable {
     return () -> now;
   }
 
+  /// Where it sleeps.
+  public Waiter waiter() {
+    return waiter;
+  }
+
   /// Posts a command that runs between two batches. Any thread; keeps the order of one caller.
   /// After the worker has ended it is not run.
   public void submit(Runnable command) {

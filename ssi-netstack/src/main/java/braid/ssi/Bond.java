@@ -382,6 +382,12 @@ public final class Bond implements Port, AutoCloseable {
     return forwarder.sender().room();
   }
 
+  /// That of the member that has most.
+  @Override
+  public int byteRoom() {
+    return inUse.byteRoom();
+  }
+
   @Override
   public void flush() {
     forwarder.flush();

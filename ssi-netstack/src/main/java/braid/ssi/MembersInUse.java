@@ -92,4 +92,13 @@ final class MembersInUse {
     }
     return most;
   }
+
+  /// The same in bytes; without a member frames are dropped, and need none.
+  int byteRoom() {
+    int most = size == 0 ? Integer.MAX_VALUE : 0;
+    for (int i = 0; i < size; i++) {
+      most = Math.max(most, members[i].port().byteRoom());
+    }
+    return most;
+  }
 }

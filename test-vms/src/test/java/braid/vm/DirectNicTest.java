@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -230,5 +231,47 @@ class DirectNicTest {
     assertThat(node.stop(WAIT)).isZero();
     assertThat(node.console().lines()).noneMatch(line -> line.contains(" is gone"));
     assertThat(state()).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "packet: eth0",
+        "macvtap: eth0",
+        "xdp: eth0",
+        "tap: brd-a0, bridge: br0, uplink: eth0"
+      })
+  void eachWorkerHasAQueueAlsoAfterTheInterfaceWasGone(String nic) throws IOException {
+    open("queues-" + nic.split(":", -1)[0]);
+    host.ip("link", "del", "eth0");
+    configure(nic);
+    Files.writeString(file("braid.yaml"), "workers: 2\n", StandardOpenOption.APPEND);
+    attachTwoQueues();
+    Child node = node();
+    UmlVm vm = guest();
+    Iperf.serve(testbed, lan.namespace());
+
+    for (int i = 0; i < 2; i++) {
+      reached(vm);
+      assertThat(vm.agent().check("iperf3 -t 1 -P 16 -b 1M -l 4K --bidir -c " + LAN, WAIT))
+          .contains("receiver");
+      assertThat(ask("status", "-o", "json")).containsPattern("tx_queue_1_frames\" *: *[1-9]");
+      host.ip("link", "del", "eth0");
+      carrier(vm, 0);
+      attachTwoQueues();
+    }
+
+    assertThat(node.stop(WAIT)).isZero();
+  }
+
+  private void attachTwoQueues() {
+    String queues = " numrxqueues 2 numtxqueues 2";
+    String script =
+        "ip link add p0 up master br0"
+            + queues
+            + " type veth peer name eth0"
+            + queues
+            + "; ethtool -K eth0 rxvlan off; ip link set eth0 netns $0 up";
+    lan.namespace().run("sh", "-ec", script, host.name());
   }
 }

@@ -102,6 +102,7 @@ public final class BondUnit implements BondListener {
             threads.targets());
     this.point = new CapturePort(bond);
     this.vlanUse = new VlanUse(point);
+    hub.feed(bond, false);
     this.cable = new Cable(hub.uplink(), vlanUse);
     this.watch = new LinkWatch(bond, this::linkChanged);
   }
@@ -398,6 +399,7 @@ public final class BondUnit implements BondListener {
     threads.run(
         () -> {
           threads.worker().remove(cable);
+          users.hub().discard();
           threads.worker().remove(watch);
         });
     control.retire(threads);

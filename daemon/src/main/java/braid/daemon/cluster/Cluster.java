@@ -16,6 +16,7 @@ import braid.daemon.guest.GuestUnit;
 import braid.daemon.path.HostNetwork;
 import braid.daemon.path.NodePaths;
 import braid.daemon.runtime.NodeThreads;
+import braid.daemon.runtime.NodeWorker;
 import braid.daemon.uplink.NicUnit;
 import braid.directory.Directory;
 import braid.directory.Endpoint;
@@ -29,7 +30,6 @@ import braid.fabric.Fabric;
 import braid.fabric.FabricEvent;
 import braid.fabric.FabricException;
 import braid.fabric.RemoteNic;
-import braid.fabric.Window;
 import braid.kernel.SocketFolder;
 import braid.pki.NodeIdentity;
 import braid.pki.PkiException;
@@ -68,7 +68,7 @@ public final class Cluster implements AutoCloseable {
   private final String node;
   private final Peers peers;
   private final Map<String, NicExport> lenders = new LinkedHashMap<>();
-  private final Window window;
+
   private final FabricEndpoints endpoints = new FabricEndpoints();
   private final NodePaths addresses;
   private final ClusterPaths paths;
@@ -101,7 +101,7 @@ public final class Cluster implements AutoCloseable {
     if (directory != null) {
       directory.members().forEach((name, at) -> hosts.put(at.host(), name));
     }
-    this.window = config.fabric() == null ? Window.DEFAULT : config.fabric().window();
+
     this.addresses = new NodePaths(config);
     this.paths = new ClusterPaths(threads, addresses);
     this.lends = config.fabricListen() != null;
@@ -138,6 +138,7 @@ public final class Cluster implements AutoCloseable {
             spec.settings(node, listen),
             threads.worker(),
             threads.ring(),
+            threads.workers().stream().skip(1).map(NodeWorker::worker).toList(),
             new Random(),
             this::fabricEvent);
     return fabric;
@@ -451,7 +452,7 @@ public final class Cluster implements AutoCloseable {
     }
     RemoteNic remote = new RemoteNic(nic.node(), nic.nic(), at.socketAddress());
     RemoteMember member =
-        new RemoteMember(open, bond, remote, config, window.memoryBytes(), endpoints);
+        new RemoteMember(open, bond, remote, config, open.memoryBytes(), endpoints);
     paths.add(member, nic);
     return member;
   }

@@ -273,4 +273,10 @@ public record NodeConfig(
             bond -> bond.members().stream().anyMatch(member -> member.fitsOwn(node, nic.name())))
         .isPresent();
   }
+
+  /// What `workers: auto` means on this host: one for every two processors, 1 to 8. The launcher
+  /// sizes the heap by the same rule.
+  public static int autoWorkers() {
+    return Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8);
+  }
 }

@@ -6,6 +6,7 @@ import braid.daemon.config.ConfigException;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.config.MacAddresses;
 import braid.daemon.host.SocketReach;
+import braid.daemon.queues.QueueDescriptors;
 import braid.daemon.runtime.ClosingStack;
 import braid.daemon.runtime.ControlFrames;
 import braid.daemon.runtime.CounterText;
@@ -121,7 +122,10 @@ public final class GuestUnit {
             ? new VhostAttachment(
                 threads, from, spec, spec.deviceMac(node), this::mayTake, this::hangsUpOnLinkDown)
             : new KernelAttachment(
-                threads, spec, spec.deviceMac(node), inherited.apply(KernelAttachment.key(spec)));
+                threads,
+                spec,
+                spec.deviceMac(node),
+                QueueDescriptors.tap(KernelAttachment.key(spec), spec.tap(), inherited));
     Port port = attachment.port();
     ControlFrames control = ControlFrames.of(CONTROL_FRAMES);
     undo.own(() -> control.retire(threads));

@@ -2,18 +2,16 @@ package braid.daemon.guest;
 
 import braid.daemon.config.GuestSpec;
 import braid.daemon.host.Uplinks;
+import braid.daemon.queues.InterfaceQueues;
 import braid.daemon.runtime.NodeThreads;
-import braid.kernel.Fd;
 import braid.kernel.LinuxException;
-import braid.kernel.Mapping;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
 import braid.kernel.net.Tap;
-import braid.nic.KernelPort;
+import braid.nic.UplinkPort;
 import braid.port.Counter;
 import braid.port.LinkState;
 import braid.port.Port;
-import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,7 +24,6 @@ import java.util.Set;
 /// **Thread**: the control thread, except where a method names another. Errors are
 /// [LinuxException].
 public final class KernelAttachment implements Attachment {
-  private static final int FRAMES = 128;
 
   /// Begins the altname of a TAP that a node has made.
   private static final String MADE = "braid-guest-";
@@ -34,8 +31,8 @@ public final class KernelAttachment implements Attachment {
   private final NodeThreads threads;
   private final GuestSpec spec;
   private final long mac;
-  private final MemorySegment memory = NodeThreads.memory(KernelPort.memoryFor(FRAMES));
-  private final KernelPort port;
+  private final InterfaceQueues queues;
+  private final UplinkPort port;
   private Tap tap;
   private boolean made;
   private boolean up;
@@ -46,14 +43,15 @@ public final class KernelAttachment implements Attachment {
   /// Opens the TAP. It has no carrier until [#follow], and is not read until [#hold] ends.
   ///
   /// @param inherited from the node that this one replaces
-  KernelAttachment(NodeThreads threads, GuestSpec spec, long mac, Optional<Fd> inherited) {
+  KernelAttachment(NodeThreads threads, GuestSpec spec, long mac, Optional<Tap> inherited) {
     this.threads = threads;
     this.spec = spec;
     this.mac = mac;
-    this.tap = open(inherited);
-    Mapping.keepSparse(memory);
-    this.port = new KernelPort(spec.name(), tap, threads.ring(), threads.clock(), memory);
-    threads.run(() -> port.hold(true));
+    this.tap = open(inherited, threads.workers().size());
+    this.queues = new InterfaceQueues(threads, spec.name(), tap, false);
+    this.port = queues.port();
+    queues.hold(true);
+    threads.run(port::begin);
   }
 
   /// Names the descriptor of a guest's TAP in a takeover.
@@ -61,14 +59,14 @@ public final class KernelAttachment implements Attachment {
     return "tap:" + guest.tap();
   }
 
-  private Tap open(Optional<Fd> inherited) {
+  private Tap open(Optional<Tap> inherited, int count) {
     try (Netlink netlink = new Netlink()) {
       Optional<Link> before = netlink.link(spec.tap());
       made = before.map(link -> link.altnames().contains(MADE + spec.tap())).orElse(true);
       if (inherited.isPresent()) {
-        return Tap.of(inherited.get(), spec.tap());
+        return inherited.get();
       }
-      Tap opened = Tap.open(spec.tap());
+      Tap opened = Tap.open(spec.tap(), count);
       try {
         opened.carrier(false);
         int index = netlink.requireLink(spec.tap()).index();
@@ -83,7 +81,7 @@ public final class KernelAttachment implements Attachment {
         }
         return opened;
       } catch (RuntimeException e) {
-        opened.close();
+        opened.queues().forEach(Tap::close);
         throw e;
       }
     }
@@ -97,8 +95,13 @@ public final class KernelAttachment implements Attachment {
   public void follow(List<Link> links, Set<String> ours) {
     try {
       if (threads.call(port::gone)) {
-        tap = open(Optional.empty());
-        threads.run(() -> port.attach(tap));
+        Tap next = open(Optional.empty(), queues.size());
+        if (!queues.attach(next)) {
+          next.close();
+          obstacle = spec.tap() + " was made again with one queue. Delete it, or restart the node";
+          return;
+        }
+        tap = next;
       }
     } catch (LinuxException e) {
       obstacle = String.valueOf(e.getMessage());
@@ -144,18 +147,18 @@ public final class KernelAttachment implements Attachment {
   /// Leaves frames and carrier to another process, or takes them.
   public void hold(boolean on) {
     held = on;
-    threads.run(() -> port.hold(on));
+    queues.hold(on);
     showCarrier();
   }
 
-  /// On the worker: no frame that was read is still to be passed on.
+  /// No frame that was read is still to be passed on.
   public boolean quiet() {
-    return port.quiet();
+    return queues.quiet();
   }
 
   /// For another process to go on with; stays owned by this.
-  public Fd fd() {
-    return tap.fd();
+  public Tap file() {
+    return tap;
   }
 
   /// No guest needs the TAP any more: if a node has made it, it goes with [#close].
@@ -213,6 +216,6 @@ public final class KernelAttachment implements Attachment {
   @Override
   public void close() {
     threads.run(port::close);
-    threads.retire(memory, () -> port.outstanding() == 0);
+    queues.retire();
   }
 }

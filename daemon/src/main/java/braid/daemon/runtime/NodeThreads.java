@@ -98,6 +98,11 @@ public final class NodeThreads implements AutoCloseable {
     return main.ring();
   }
 
+  /// All workers.
+  public List<NodeWorker> workers() {
+    return List.copyOf(workers);
+  }
+
   /// The workers that guests are spread over: all but the first, if there are others.
   public List<NodeWorker> guestWorkers() {
     return oneWorker() ? workers : workers.subList(1, workers.size());

@@ -8,6 +8,7 @@ import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.guest.KernelAttachment;
+import braid.daemon.queues.QueueDescriptors;
 import braid.daemon.runtime.PrivateFolder;
 import braid.directory.NicRecord;
 import braid.host.session.Inherited;
@@ -16,8 +17,6 @@ import braid.kernel.LinuxException;
 import braid.kernel.UnixListener;
 import braid.kernel.UnixSocket;
 import braid.kernel.net.FrameFile;
-import braid.kernel.net.PacketSocket;
-import braid.kernel.net.Tap;
 import braid.kernel.process.Supervisor;
 import braid.port.Failures;
 import braid.port.Threads;
@@ -138,14 +137,10 @@ public final class Predecessor implements AutoCloseable {
 
   /// What the frames of a NIC go through, if the old node has it too; hold them until [#go]. Once.
   public Optional<FrameFile> wire(NicSpec spec) {
-    Fd fd = wires.remove(key(spec));
-    if (fd == null) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        spec.kind() == NicSpec.Kind.PACKET
-            ? PacketSocket.of(fd, spec.interfaceName())
-            : Tap.of(fd, String.valueOf(spec.made())));
+    return spec.kind() == NicSpec.Kind.PACKET
+        ? QueueDescriptors.socket(key(spec), spec.interfaceName(), this::descriptor)
+        : QueueDescriptors.tap(key(spec), String.valueOf(spec.made()), this::descriptor)
+            .map(tap -> tap);
   }
 
   /// The descriptor of that name, of a bridge or a `tap` guest; the caller's from now on. Once.

@@ -4,6 +4,7 @@ import braid.control.RefusedException;
 import braid.daemon.bridge.BridgeUnit;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.guest.KernelAttachment;
+import braid.daemon.queues.QueueDescriptors;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.uplink.NicUnit;
 import braid.directory.NicRecord;
@@ -11,6 +12,7 @@ import braid.host.session.Departure;
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
 import braid.kernel.UnixSocket;
+import braid.kernel.net.FrameFile;
 import braid.port.Clock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -130,7 +132,7 @@ public final class Successor implements AutoCloseable {
     }
     bridges.forEach(bridge -> bridge.descriptors().forEach(this::offer));
     for (GuestUnit guest : guests) {
-      guest.tap().ifPresent(tap -> offer(KernelAttachment.key(guest.spec()), tap.fd()));
+      guest.tap().ifPresent(tap -> offer(KernelAttachment.key(guest.spec()), tap.file()));
       guest
           .vhost()
           .flatMap(vhost -> vhost.server().depart())
@@ -138,6 +140,10 @@ public final class Successor implements AutoCloseable {
     }
     to.say(List.of(), List.of("ready"));
     HandOverSocket.Line _ = to.hear();
+  }
+
+  private void offer(String key, FrameFile file) {
+    QueueDescriptors.of(key, file).forEach(this::offer);
   }
 
   private void offer(String key, Fd descriptor) {
@@ -193,7 +199,7 @@ public final class Successor implements AutoCloseable {
     bridges.forEach(BridgeUnit::handOver);
     taps().forEach(tap -> tap.hold(true));
     nics.forEach(nic -> nic.hold(true));
-    for (int i = 0; i < LOOKS_MAX && !threads.call(this::quiet); i++) {
+    for (int i = 0; i < LOOKS_MAX && !quiet(); i++) {
       Thread.onSpinWait();
     }
     leaving.forEach(one -> one.guest.depart());

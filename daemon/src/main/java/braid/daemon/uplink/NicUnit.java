@@ -9,20 +9,19 @@ import braid.daemon.host.HostView;
 import braid.daemon.host.Preflight;
 import braid.daemon.host.Speeds;
 import braid.daemon.hostpath.HostAccess;
+import braid.daemon.queues.InterfaceQueues;
+import braid.daemon.queues.SendLimitControl;
 import braid.daemon.runtime.ControlFrames;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.SwitchUsers;
 import braid.daemon.vtd.VfioUplink;
-import braid.kernel.Fd;
 import braid.kernel.LinuxException;
-import braid.kernel.Mapping;
 import braid.kernel.net.FrameFile;
 import braid.kernel.net.Link;
 import braid.kernel.net.PacketSocket;
 import braid.kernel.net.Tap;
 import braid.kernel.net.Wire;
 import braid.kernel.net.XdpSocket;
-import braid.nic.KernelPort;
 import braid.nic.UplinkPort;
 import braid.nic.XdpPort;
 import braid.port.Cable;
@@ -62,7 +61,7 @@ import org.slf4j.LoggerFactory;
 /// **Thread**: the control thread, except [#linkEvent] and methods marked as the worker's.
 public final class NicUnit {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
-  private static final int TAP_FRAMES = 128;
+
   private static final int ARP_ANSWERS = 64;
   private static final int EPERM = 1;
 
@@ -80,8 +79,8 @@ public final class NicUnit {
   private final ControlFrames arpAnswers = ControlFrames.of(ARP_ANSWERS);
   private volatile UplinkPort port;
 
-  /// Of the frames that [#port] receives.
-  private MemorySegment memory = MemorySegment.NULL;
+  private InterfaceQueues queues;
+  private SendLimitControl sendLimit;
 
   private final AutoUplink auto = new AutoUplink();
   private NodeConfig config;
@@ -111,42 +110,21 @@ public final class NicUnit {
     this.configured = spec;
     this.spec = spec;
     this.mtu = config.mtuOf(spec);
-    this.port = new AbsentPort(spec.name());
+    this.queues = absent(threads, spec);
+    this.port = queues.port();
+    this.sendLimit = new SendLimitControl(threads, queues);
     Switch hub = new Switch(spec.name() + "/switch", SwitchConfig.NIC, threads.clock());
     this.host = new HostAccess(threads, hub, port);
     this.point = new CapturePort(host.path());
     this.users = new SwitchUsers(hub, host.path()::local);
     this.beacons = new BeaconFilter(point);
     this.arp = new ArpLimiter(beacons, arpAnswers.pool(), threads.clock());
+    hub.feed(arp, true);
     this.cable = new Cable(hub.uplink(), arp);
   }
 
-  private static MemorySegment memoryOf(Wire wire) {
-    // not sealed: VfioUplink is no class of the kernel's module
-    return switch (wire) {
-      case FrameFile _ -> {
-        MemorySegment frames = NodeThreads.memory(KernelPort.nicMemoryFor(TAP_FRAMES));
-        Mapping.keepSparse(frames);
-        yield frames;
-      }
-      case XdpSocket socket -> socket.umem();
-      case VfioUplink device -> device.memory();
-      default -> throw new AssertionError(wire);
-    };
-  }
-
-  private UplinkPort port(Wire wire, MemorySegment frames) {
-    String name = spec.name();
-    // not sealed: VfioUplink is no class of the kernel's module
-    return switch (wire) {
-      case FrameFile file -> KernelPort.ofNic(name, file, threads.ring(), threads.clock(), frames);
-      case XdpSocket socket -> {
-        LOG.info("{}: {}", spec, socket); // says whether frames are copied
-        yield new XdpPort(name, socket, threads.ring(), threads.clock());
-      }
-      case VfioUplink device -> device;
-      default -> throw new AssertionError(wire);
-    };
+  private static InterfaceQueues absent(NodeThreads threads, NicSpec spec) {
+    return new InterfaceQueues(threads, new AbsentPort(spec.name()), MemorySegment.NULL);
   }
 
   /// Connects it with the host's interfaces, and with a switch that has no user yet.
@@ -216,7 +194,7 @@ public final class NicUnit {
       try {
         bridges.in(spec, mtu);
       } catch (RuntimeException e) {
-        wire.close();
+        wire.queues().forEach(Wire::close);
         throw e;
       }
       attach(wire);
@@ -239,7 +217,7 @@ public final class NicUnit {
       state = LinkState.DOWN;
     }
     host.close();
-    replace(new AbsentPort(spec.name()), MemorySegment.NULL);
+    replace(absent(threads, spec));
     bridges.out(spec);
   }
 
@@ -254,16 +232,19 @@ public final class NicUnit {
 
   /// Opens what the frames go through. A TAP is there afterwards, and is still to be connected.
   private Wire wire(NicSpec spec, int mtu) {
+    int count = threads.workers().size();
     if (spec.kind() == NicSpec.Kind.TAP) {
-      return Tap.open(spec.interfaceName());
+      return Tap.open(spec.interfaceName(), count);
     }
     bridges.in(spec, mtu);
     try {
       String uplink = spec.interfaceName();
       return switch (spec.kind()) {
-        case TAP, MACVTAP -> Tap.of(bridges.require(String.valueOf(spec.made())));
-        case PACKET -> PacketSocket.open(bridges.require(uplink));
-        case XDP -> XdpPort.open(bridges.require(uplink), NodeThreads.memory(XdpPort.MEMORY_BYTES));
+        case TAP, MACVTAP -> Tap.of(bridges.require(String.valueOf(spec.made())), count);
+        case PACKET -> PacketSocket.open(bridges.require(uplink), count);
+        case XDP ->
+            XdpPort.open(
+                bridges.require(uplink), () -> NodeThreads.memory(XdpPort.MEMORY_BYTES), count);
         case VFIO -> VfioUplink.open(threads, spec.name(), uplink, this::deviceChanged);
       };
     } catch (RuntimeException e) {
@@ -526,7 +507,8 @@ public final class NicUnit {
     }
     if (made == null || !bridges.present(made) || threads.call(port::gone)) {
       if (spec.kind() == NicSpec.Kind.XDP) {
-        threads.run(port::close); // an interface has one AF_XDP socket
+        threads.run(port::close); // a queue has one AF_XDP socket
+        port.giveBack();
       }
       attach(wire(spec, mtu));
     }
@@ -565,6 +547,9 @@ public final class NicUnit {
       if (!waiting) {
         followHost(now);
       }
+      if (!waiting && !held) {
+        sendLimit.update(spec);
+      }
     } catch (LinuxException | ConfigException e) {
       LOG.warn("{}: {}", this, e.getMessage());
     }
@@ -572,9 +557,7 @@ public final class NicUnit {
 
   private void followHost(HostView now) {
     PacketSocket socket =
-        port instanceof KernelPort kernel && kernel.file() instanceof PacketSocket packets
-            ? packets
-            : null;
+        queues.file().orElse(null) instanceof PacketSocket packets ? packets : null;
     host.update(spec, config, socket, state.up(), now);
   }
 
@@ -584,33 +567,34 @@ public final class NicUnit {
   }
 
   private void attach(Wire wire) {
-    UplinkPort before = port;
-    if (wire instanceof FrameFile file && before instanceof KernelPort stays) {
-      threads.run(
-          () -> {
-            stays.attach(file);
-            tell(state);
-          });
-      return;
+    sendLimit.lift();
+    if (queues.attach(wire)) {
+      threads.run(() -> tell(state));
+    } else if (wire instanceof VfioUplink device) {
+      replace(new InterfaceQueues(threads, device, device.memory()));
+    } else {
+      if (wire instanceof XdpSocket) {
+        LOG.info("{}: {}", spec, wire); // says whether frames are copied
+      }
+      replace(new InterfaceQueues(threads, spec.name(), wire, true));
     }
-    MemorySegment frames = memoryOf(wire);
-    replace(port(wire, frames), frames);
   }
 
-  private void replace(UplinkPort next, MemorySegment frames) {
-    UplinkPort before = port;
-    threads.retire(memory, () -> before.outstanding() == 0);
-    memory = frames;
-    port = next;
+  private void replace(InterfaceQueues next) {
+    InterfaceQueues before = queues;
+    sendLimit.lift();
+    sendLimit = new SendLimitControl(threads, next);
+    queues = next;
+    port = next.port();
     hold(held);
     threads.run(
         () -> {
-          before.close();
-          host.path().attach(next);
+          before.port().close();
+          host.path().attach(port);
           tell(state);
-          next.begin();
+          port.begin();
         });
-    before.giveBack();
+    before.retire();
   }
 
   private Wire successor(NicSpec next, int nextMtu) {
@@ -684,18 +668,20 @@ public final class NicUnit {
   /// Removes it; its users were removed before.
   public void close() {
     closed = true;
+    sendLimit.lift();
     host.close();
     threads.run(
         () -> {
           threads.worker().remove(cable);
           // Sends the last frames of its former users.
-          cable.pump();
+          while (cable.pump() > 0 && users.hub().uplink().arm()) {
+            threads.ring().poll();
+          }
+          users.hub().discard();
           port.close();
         });
-    UplinkPort last = port;
-    threads.retire(memory, () -> last.outstanding() == 0);
+    queues.retire();
     arpAnswers.retire(threads);
-    last.giveBack();
   }
 
   /// The device, if it is one that we drive ourselves; any thread.
@@ -704,21 +690,22 @@ public final class NicUnit {
   }
 
   /// What its frames go through, if another process can go on with it; stays owned by this.
-  public Optional<Fd> wire() {
-    return port instanceof KernelPort kernel ? Optional.of(kernel.file().fd()) : Optional.empty();
+  public Optional<FrameFile> wire() {
+    return queues.file();
   }
 
   /// Lets frames from the network wait in the kernel, or takes them again.
   public void hold(boolean on) {
     held = on;
-    if (port instanceof KernelPort kernel) {
-      threads.run(() -> kernel.hold(on));
+    if (on) {
+      sendLimit.lift();
     }
+    queues.hold(on);
   }
 
-  /// On the worker: none that was read is still to be passed on.
+  /// None that was read is still to be passed on.
   public boolean quiet() {
-    return !(port instanceof KernelPort kernel) || kernel.quiet();
+    return queues.quiet();
   }
 
   /// The port that counts, for the log.

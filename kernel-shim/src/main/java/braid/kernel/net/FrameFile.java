@@ -2,6 +2,7 @@ package braid.kernel.net;
 
 import braid.kernel.Fd;
 import braid.kernel.uring.IoUring;
+import java.util.List;
 
 /// A descriptor of the kernel that gives one Ethernet frame with each read and takes one with each
 /// write: a [Tap], or a [PacketSocket].
@@ -17,6 +18,21 @@ public sealed interface FrameFile extends Wire permits Tap, PacketSocket {
 
   /// The descriptor, non-blocking; stays owned by this.
   Fd fd();
+
+  /// The descriptor to write to, which may be another one.
+  default Fd writeFd() {
+    return fd();
+  }
+
+  @Override
+  List<? extends FrameFile> queues();
+
+  /// Makes it writable only while less than `bytes` of its frames wait in the kernel; a write waits
+  /// from twice as much on. It may wait for the kernel's lock of all interfaces.
+  ///
+  /// @param bytes 0 for no limit
+  /// @return false when it cannot have a limit, or its interface is gone
+  boolean limitSending(int bytes);
 
   /// How many bytes of the header go before each frame that is written: all of them, or only those
   /// before num_buffers.

@@ -105,6 +105,11 @@ final class HostUnicastFilter {
     return program(arena, code);
   }
 
+  /// A `struct sock_fprog` that passes no frame.
+  static MemorySegment nothing(Arena arena) {
+    return program(arena, new long[] {statement(RETURN, 0)});
+  }
+
   /// The stations of a [#program], from its instructions.
   static int[] stations(long[] code) {
     return Arrays.stream(code)

@@ -5,6 +5,8 @@ import braid.kernel.jextract.ifinfomsg;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 
 /// What rtnetlink tells of one interface beyond a [Link].
 ///
@@ -12,13 +14,19 @@ import java.util.ArrayList;
 /// @param vlanType     of a bridge that filters VLANs: the EtherType of their tags; otherwise 0
 /// @param vlanId       of a VLAN device; otherwise 0
 /// @param packets      sent and received so far
-public record LinkDetails(boolean spanningTree, int vlanType, int vlanId, long packets) {
+/// @param tapQueues    of a multi-queue TAP: those that a process reads; otherwise 0
+public record LinkDetails(
+    boolean spanningTree, int vlanType, int vlanId, long packets, int tapQueues) {
   // linux/if_link.h
   private static final int IFLA_STATS64 = 23;
   private static final int IFLA_BR_STP_STATE = 5;
   private static final int IFLA_BR_VLAN_FILTERING = 7;
   private static final int IFLA_BR_VLAN_PROTOCOL = 8;
   private static final int IFLA_VLAN_ID = 1;
+  private static final int IFLA_QDISC = 6;
+  private static final int IFLA_TUN_NUM_QUEUES = 8;
+
+  private static final Set<String> SHAPERS = Set.of("htb", "tbf", "hfsc", "cake", "netem");
 
   /// Asks the kernel; any thread.
   ///
@@ -31,6 +39,21 @@ public record LinkDetails(boolean spanningTree, int vlanType, int vlanId, long p
             ArrayList<LinkDetails>::new,
             (found, body) -> found.add(parse(link.kind(), body.asSlice(ifinfomsg.sizeof()))))
         .getFirst();
+  }
+
+  /// The interfaces whose queueing discipline can limit their rate; any thread.
+  public static List<Link> shaped(Netlink netlink) {
+    return netlink.list(
+        NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_DUMP(), 0),
+        "list interfaces",
+        ArrayList<Link>::new,
+        (found, body) -> {
+          if (SHAPERS.contains(
+              NetlinkMessage.string(
+                  NetlinkMessage.find(body.asSlice(ifinfomsg.sizeof()), IFLA_QDISC)))) {
+            found.add(NetlinkMessage.parseLink(body));
+          }
+        });
   }
 
   private static LinkDetails parse(String kind, MemorySegment attributes) {
@@ -47,6 +70,7 @@ public record LinkDetails(boolean spanningTree, int vlanType, int vlanId, long p
             : 0,
         kind.equals("vlan") ? NetlinkMessage.unsigned(data, IFLA_VLAN_ID) : 0,
         counts.get(ValueLayout.JAVA_LONG_UNALIGNED, 0)
-            + counts.get(ValueLayout.JAVA_LONG_UNALIGNED, Long.BYTES));
+            + counts.get(ValueLayout.JAVA_LONG_UNALIGNED, Long.BYTES),
+        kind.equals("tun") ? NetlinkMessage.unsigned(data, IFLA_TUN_NUM_QUEUES) : 0);
   }
 }

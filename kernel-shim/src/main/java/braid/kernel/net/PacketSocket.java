@@ -17,6 +17,7 @@ import braid.port.Memory;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
 import java.util.List;
 
 /// A packet socket (packet(7)) on an existing interface, beside the host's own use of it.
@@ -52,6 +53,10 @@ public final class PacketSocket implements FrameFile {
 
   private static final int PRIORITY_CONTROL = 7;
 
+  /// `PACKET_FANOUT`, and its value for a new group by flow hash (linux/if_packet.h).
+  private static final int FANOUT = 18;
+  private static final int NEW_GROUP = 0x2000 << 16;
+
   /// Nothing but the version tells. A vendor may have put USO into an older kernel; there it is not
   /// used, which only costs time.
   private static final boolean CUTS_UDP = since(6, 2);
@@ -77,6 +82,7 @@ public final class PacketSocket implements FrameFile {
 
   private final Message[] messages = new Message[READS_MAX];
 
+  private final List<PacketSocket> queues = new ArrayList<>(List.of(this));
   private long overruns;
 
   private PacketSocket(Fd fd, String name) {
@@ -106,6 +112,41 @@ public final class PacketSocket implements FrameFile {
   public static PacketSocket open(Link link) {
     String tried = "exchange frames with interface " + link.name();
     return bind(promiscuous(link, tried), link, tried);
+  }
+
+  /// The same with so many [#queues]: a fanout group, over which the kernel spreads the flows.
+  public static PacketSocket open(Link link, int queues) {
+    if (queues == 1) {
+      return open(link);
+    }
+    String tried = "exchange frames with interface " + link.name();
+    List<Fd> all = new ArrayList<>();
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment group = arena.allocateFrom(ValueLayout.JAVA_INT, NEW_GROUP);
+      MemorySegment length = arena.allocateFrom(ValueLayout.JAVA_INT, Integer.BYTES);
+      while (all.size() < queues) {
+        Fd fd = promiscuous(link, tried);
+        all.add(fd);
+        // Until it has joined it would get a copy of every frame.
+        set(
+            fd,
+            Sys.SOL_SOCKET(),
+            HostUnicastFilter.ATTACH,
+            HostUnicastFilter.nothing(arena),
+            tried);
+        set(bind(fd, link, tried).fd, Sys.SOL_PACKET(), FANOUT, group, tried);
+        Linux.check(
+            LinuxSocket.getsockopt(fd, Sys.SOL_PACKET(), FANOUT, group.address(), length.address()),
+            "getsockopt",
+            tried);
+      }
+      PacketSocket first = of(all, link.name());
+      first.receiveHostUnicast(true);
+      return first;
+    } catch (RuntimeException e) {
+      all.forEach(Fd::close);
+      throw e;
+    }
   }
 
   /// Opens a socket for a node's own probes on `link`. It receives only ARP and Local Experimental
@@ -181,8 +222,11 @@ public final class PacketSocket implements FrameFile {
   private void filter(boolean hostUnicast, long host, int[] stations) {
     String tried = "filter frames of " + name;
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment program = HostUnicastFilter.program(arena, hostUnicast, host, stations);
-      set(fd, Sys.SOL_SOCKET(), HostUnicastFilter.ATTACH, program, tried);
+      // A fanout group does not heed PACKET_IGNORE_OUTGOING.
+      MemorySegment program =
+          HostUnicastFilter.program(arena, hostUnicast, stations.length == 0 ? 0 : host, stations);
+      queues.forEach(
+          queue -> set(queue.fd, Sys.SOL_SOCKET(), HostUnicastFilter.ATTACH, program, tried));
     }
     set(fd, Sys.SOL_PACKET(), Sys.PACKET_IGNORE_OUTGOING(), stations.length == 0 ? 1 : 0, tried);
   }
@@ -208,6 +252,13 @@ public final class PacketSocket implements FrameFile {
   /// @param name of the interface
   public static PacketSocket of(Fd fd, String name) {
     return new PacketSocket(fd, name);
+  }
+
+  /// The same for all its [#queues].
+  public static PacketSocket of(List<Fd> queues, String name) {
+    PacketSocket first = of(queues.getFirst(), name);
+    queues.stream().skip(1).forEach(queue -> first.queues.add(of(queue, name)));
+    return first;
   }
 
   /// Two ends of a wire that is inside this process: no interface, and no rights needed.
@@ -262,6 +313,23 @@ public final class PacketSocket implements FrameFile {
   @Override
   public Fd fd() {
     return fd;
+  }
+
+  @Override
+  public List<PacketSocket> queues() {
+    return List.copyOf(queues);
+  }
+
+  /// The kernel doubles the value.
+  @Override
+  public boolean limitSending(int bytes) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment value =
+          arena.allocateFrom(ValueLayout.JAVA_INT, bytes == 0 ? SEND_BYTES : bytes);
+      return LinuxSocket.setsockopt(
+              fd, Sys.SOL_SOCKET(), Sys.SO_SNDBUFFORCE(), value.address(), Integer.BYTES)
+          >= 0;
+    }
   }
 
   @Override

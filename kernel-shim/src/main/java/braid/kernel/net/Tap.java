@@ -10,8 +10,11 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// A TAP: an Ethernet interface of the kernel whose other end is a file descriptor.
 ///
@@ -33,15 +36,21 @@ public final class Tap implements FrameFile {
   /// IFF_MULTI_QUEUE, which has to be as it was when a persistent TAP was made.
   private static final int IFF_MULTI_QUEUE = 0x100;
 
+  private static final int IFF_DETACH_QUEUE = 0x400;
+  private static final long TUNSETQUEUE = 0x400454d9;
+  private static final long TUNSETSNDBUF = 0x400454d4;
   private static final long TUNSETPERSIST = 0x400454cb;
   private static final long TUNSETOWNER = 0x400454cc;
   private static final int EACCES = 13;
   private static final int UDEV_WAITS = 150;
   private static final long UDEV_WAIT_NANOS = 20_000_000;
 
-  private final Fd fd;
+  private Fd fd;
   private final String name;
   private final boolean uso;
+  private final List<Tap> queues = new ArrayList<>(List.of(this));
+  private @Nullable Fd writer;
+  private boolean multiQueue;
 
   /// False before Linux 6.4, where only a read(2) of our own returns when there is no frame.
   private boolean ringKnowsWhenEmpty = true;
@@ -60,6 +69,58 @@ public final class Tap implements FrameFile {
   /// @param name interface name, 1 to 15 bytes; with `%d` the kernel puts the first free number
   /// @throws LinuxException EBUSY when another process holds it, EPERM without CAP_NET_ADMIN
   public static Tap open(String name) {
+    return open(name, 1);
+  }
+
+  /// The same with so many [#queues]; a persistent TAP that was made for one queue has one.
+  ///
+  /// Linux moves a flow to the queue that its last answer was written to, which can reorder it. It
+  /// does not for a detached queue, so each has one of those to write to.
+  public static Tap open(String name, int queues) {
+    if (queues > 1) {
+      checkUnused(name);
+    }
+    Tap first = openQueue(name, queues > 1);
+    try {
+      for (int i = 0; first.multiQueue && queues > 1 && i < queues; i++) {
+        if (i > 0) {
+          first.queues.add(openQueue(first.name, true));
+        }
+        Tap queue = first.queues.get(i);
+        detach(queue.fd, first.name);
+        Fd reader = openQueue(first.name, true).fd;
+        queue.writer = queue.fd;
+        queue.fd = reader;
+      }
+      return first;
+    } catch (RuntimeException e) {
+      first.queues.forEach(Tap::close);
+      throw e;
+    }
+  }
+
+  /// The kernel lets any process add a queue, which would take a part of the frames.
+  private static void checkUnused(String name) {
+    try (Netlink netlink = new Netlink()) {
+      if (netlink
+          .link(name)
+          .filter(
+              link -> link.kind().equals("tun") && LinkDetails.of(netlink, link).tapQueues() > 0)
+          .isPresent()) {
+        throw new LinuxException("ioctl TUNSETIFF", Sys.EBUSY(), "make TAP " + name);
+      }
+    }
+  }
+
+  private static void detach(Fd queue, String name) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment request = ifreq.allocate(arena);
+      ifreq.ifr_ifru.ifru_flags(ifreq.ifr_ifru(request), (short) IFF_DETACH_QUEUE);
+      control(queue, TUNSETQUEUE, "TUNSETQUEUE", request.address(), "add a queue to TAP " + name);
+    }
+  }
+
+  private static Tap openQueue(String name, boolean multiQueue) {
     byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
     if (bytes.length == 0 || bytes.length > NAME_BYTES_MAX) {
       throw new IllegalArgumentException(
@@ -70,13 +131,17 @@ public final class Tap implements FrameFile {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment request = ifreq.allocate(arena);
       MemorySegment.copy(bytes, 0, request, ValueLayout.JAVA_BYTE, 0, bytes.length);
-      int flags = Sys.IFF_TAP() | Sys.IFF_NO_PI() | Sys.IFF_VNET_HDR();
+      int flags =
+          Sys.IFF_TAP() | Sys.IFF_NO_PI() | Sys.IFF_VNET_HDR() | (multiQueue ? IFF_MULTI_QUEUE : 0);
       int result = attach(fd, request, flags);
       if (result == -Sys.EINVAL()) {
-        result = attach(fd, request, flags | IFF_MULTI_QUEUE);
+        flags ^= IFF_MULTI_QUEUE;
+        result = attach(fd, request, flags);
       }
       Linux.check(result, "ioctl TUNSETIFF", tried);
-      return ready(new Tap(fd, request.getString(0)));
+      Tap tap = new Tap(fd, request.getString(0));
+      tap.multiQueue = (flags & IFF_MULTI_QUEUE) != 0;
+      return ready(tap);
     } catch (RuntimeException e) {
       fd.close();
       throw e;
@@ -117,6 +182,20 @@ public final class Tap implements FrameFile {
     }
   }
 
+  /// The same with so many [#queues].
+  public static Tap of(Link macvtap, int queues) {
+    Tap first = of(macvtap);
+    try {
+      while (first.queues.size() < queues) {
+        first.queues.add(of(macvtap));
+      }
+      return first;
+    } catch (RuntimeException e) {
+      first.queues.forEach(Tap::close);
+      throw e;
+    }
+  }
+
   /// The kernel makes the device file for root only; udev gives it its group a moment later.
   ///
   /// @param open gives a descriptor, or a negative errno
@@ -135,6 +214,18 @@ public final class Tap implements FrameFile {
   /// @throws LinuxException when it is none
   public static Tap of(Fd fd, String name) {
     return ready(new Tap(fd, name));
+  }
+
+  /// The same for all its [#queues].
+  ///
+  /// @param writers one for each queue, or none
+  public static Tap of(List<Fd> readers, List<Fd> writers, String name) {
+    Tap first = of(readers.getFirst(), name);
+    readers.stream().skip(1).forEach(reader -> first.queues.add(of(reader, name)));
+    for (int i = 0; i < writers.size(); i++) {
+      first.queues.get(i).writer = writers.get(i);
+    }
+    return first;
   }
 
   private static Tap ready(Tap tap) {
@@ -218,6 +309,26 @@ public final class Tap implements FrameFile {
   }
 
   @Override
+  public Fd writeFd() {
+    return writer == null ? fd : writer;
+  }
+
+  @Override
+  public List<Tap> queues() {
+    return List.copyOf(queues);
+  }
+
+  /// The kernel changes no detached queue's limit.
+  @Override
+  public boolean limitSending(int bytes) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment value =
+          arena.allocateFrom(ValueLayout.JAVA_INT, bytes == 0 ? Integer.MAX_VALUE : 2 * bytes);
+      return writer == null && Linux.ioctl(fd, TUNSETSNDBUF, value.address()) >= 0;
+    }
+  }
+
+  @Override
   public int writtenHeaderBytes() {
     return HEADER_BYTES;
   }
@@ -267,6 +378,9 @@ public final class Tap implements FrameFile {
   @Override
   public void close() {
     fd.close();
+    if (writer != null) {
+      writer.close();
+    }
   }
 
   @Override

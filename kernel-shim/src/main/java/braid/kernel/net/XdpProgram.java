@@ -45,9 +45,9 @@ final class XdpProgram implements AutoCloseable {
   ///
   /// @throws LinuxException EBUSY or EEXIST when the interface has another program, EPERM without
   ///     CAP_NET_ADMIN and CAP_BPF
-  static XdpProgram attach(Link to) {
+  static XdpProgram attach(Link to, int queues) {
     String tried = "attach an XDP program to " + to.name();
-    Fd sockets = map(tried);
+    Fd sockets = map(queues, tried);
     try (Fd program = load(sockets, tried)) {
       int link = link(program, to, Sys.XDP_FLAGS_DRV_MODE());
       boolean generic = link < 0 && !taken(link);
@@ -77,13 +77,13 @@ final class XdpProgram implements AutoCloseable {
     return result == -Sys.EBUSY() || result == -Sys.EEXIST();
   }
 
-  private static Fd map(String tried) {
+  private static Fd map(int queues, String tried) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment map = arena.allocate(ATTRIBUTE_BYTES, Long.BYTES);
       map.set(ValueLayout.JAVA_INT, 0, Sys.BPF_MAP_TYPE_XSKMAP());
       map.set(ValueLayout.JAVA_INT, 4, Integer.BYTES); // key_size
       map.set(ValueLayout.JAVA_INT, 8, Integer.BYTES); // value_size
-      map.set(ValueLayout.JAVA_INT, 12, 1); // max_entries
+      map.set(ValueLayout.JAVA_INT, 12, queues); // max_entries
       return new Fd(Linux.check(bpf(Sys.BPF_MAP_CREATE(), map), "bpf BPF_MAP_CREATE", tried));
     }
   }
@@ -125,14 +125,15 @@ final class XdpProgram implements AutoCloseable {
     }
   }
 
-  /// From now on the frames of queue 0 go to `socket`, which is bound to it, until that is closed.
+  /// From now on the frames of `queue` go to `socket`, which is bound to it, until that is closed.
   ///
   /// @throws LinuxException when the kernel refuses
-  void redirect(Fd socket) {
+  void redirect(int queue, Fd socket) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment entry = arena.allocate(ATTRIBUTE_BYTES, Long.BYTES);
       entry.set(ValueLayout.JAVA_INT, 0, sockets.number());
-      entry.set(ValueLayout.JAVA_LONG, 8, arena.allocateFrom(ValueLayout.JAVA_INT, 0).address());
+      entry.set(
+          ValueLayout.JAVA_LONG, 8, arena.allocateFrom(ValueLayout.JAVA_INT, queue).address());
       MemorySegment value = arena.allocateFrom(ValueLayout.JAVA_INT, socket.number());
       entry.set(ValueLayout.JAVA_LONG, 16, value.address());
       Linux.check(

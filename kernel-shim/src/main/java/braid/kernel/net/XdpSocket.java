@@ -19,6 +19,8 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// An AF_XDP socket, which takes over what arrives at an interface: the host gets none of it.
 ///
@@ -33,8 +35,8 @@ import java.util.List;
 /// interface's frames here; a packet socket beside it keeps the interface promiscuous. Where the
 /// driver can, the NIC itself reads and writes the UMEM; otherwise the kernel copies.
 ///
-/// The socket has one receive queue, because AF_XDP binds to one, so the interface must not spread
-/// frames over more. Checksums, segmentation and VLAN tags that driver and stack exchange beside a
+/// A socket has one receive queue, so the interface must not spread frames over more than there are
+/// sockets. Checksums, segmentation and VLAN tags that driver and stack exchange beside a
 /// frame do not pass: frames are as on the wire, both ways.
 ///
 /// **Thread**: [#open] the control thread; the rest the worker's. **Ownership**: the UMEM is the
@@ -76,17 +78,27 @@ public final class XdpSocket implements Wire {
   private final XdpRing rx;
   private final XdpRing tx;
   private final String mode;
+  private final XdpProgram program;
+  private final List<XdpSocket> queues = new ArrayList<>(List.of(this));
   private final MemorySegment statistics = xdp_statistics.allocate(Arena.ofAuto());
   private final MemorySegment length = Arena.ofAuto().allocate(ValueLayout.JAVA_INT);
 
-  private XdpSocket(Link link, MemorySegment umem, int receives, int sends) {
+  /// @param first the socket of queue 0, which owns the program; null for that one
+  private XdpSocket(
+      Link link,
+      MemorySegment umem,
+      int receives,
+      int sends,
+      int count,
+      @Nullable XdpSocket first) {
+    int queue = first == null ? 0 : first.queues.size();
     this.name = link.name();
     this.tried = use(name);
     this.umem = umem;
     try {
       part(PacketSocket.promiscuous(link, tried));
-      check(link);
-      XdpProgram program = part(XdpProgram.attach(link));
+      check(link, count);
+      this.program = first == null ? part(XdpProgram.attach(link, count)) : first.program;
       int type = Sys.SOCK_RAW() | Sys.SOCK_CLOEXEC();
       int socket = LinuxSocket.socket(Sys.AF_XDP(), type, 0);
       this.fd = part(new Fd(Linux.check(socket, "socket AF_XDP", tried)));
@@ -107,8 +119,8 @@ public final class XdpSocket implements Wire {
         this.rx = ring(xdp_mmap_offsets.rx(at), Sys.XDP_PGOFF_RX_RING(), receives, frame, false);
         this.tx = ring(xdp_mmap_offsets.tx(at), XDP_PGOFF_TX_RING, sends, frame, true);
       }
-      bind(link, program.generic());
-      program.redirect(fd);
+      bind(link, queue, program.generic());
+      program.redirect(queue, fd);
       this.mode = program.generic() ? "generic" : copies() ? "native" : "zero-copy";
     } catch (RuntimeException e) {
       close();
@@ -124,7 +136,27 @@ public final class XdpSocket implements Wire {
   /// @param sends    most chunks to send from, a power of two
   /// @throws LinuxException when the interface cannot be used so, with the remedy
   public static XdpSocket open(Link link, MemorySegment umem, int receives, int sends) {
-    return new XdpSocket(link, umem, receives, sends);
+    return open(link, () -> umem, receives, sends, 1);
+  }
+
+  /// The same with one of its [#queues] for each of the interface, which may have `most`.
+  public static XdpSocket open(
+      Link link, Supplier<MemorySegment> umem, int receives, int sends, int most) {
+    XdpSocket first = new XdpSocket(link, umem.get(), receives, sends, most, null);
+    try {
+      while (first.queues.size() < DriverSettings.of(link).queues()) {
+        first.queues.add(new XdpSocket(link, umem.get(), receives, sends, most, first));
+      }
+      return first;
+    } catch (RuntimeException e) {
+      first.queues.forEach(XdpSocket::close);
+      throw e;
+    }
+  }
+
+  @Override
+  public List<XdpSocket> queues() {
+    return List.copyOf(queues);
   }
 
   private <T extends AutoCloseable> T part(T made) {
@@ -136,17 +168,23 @@ public final class XdpSocket implements Wire {
   ///
   /// @throws LinuxException with the remedy
   public static void check(Link link) {
+    check(link, 1);
+  }
+
+  private static void check(Link link, int sockets) {
     String name = link.name();
     DriverSettings driver = DriverSettings.of(link);
-    if (driver.queues() > 1) {
+    if (driver.queues() > sockets) {
       throw refused(
           name,
           "its driver spreads frames over "
               + driver.queues()
-              + " queues, and AF_XDP gets those of one; set one ('ethtool -L "
+              + " queues, and AF_XDP gets those of one for each worker; raise 'workers', or set fewer ('ethtool -L "
               + name
               + (driver.combined() > 0 ? " combined" : " rx")
-              + " 1')");
+              + " "
+              + sockets
+              + "')");
     }
     if (driver.untags()) {
       throw refused(
@@ -223,13 +261,14 @@ public final class XdpSocket implements Wire {
     return new XdpRing(memory.segment(), offsets, size, entryBytes, writer);
   }
 
-  private void bind(Link link, boolean copy) {
+  private void bind(Link link, int queue, boolean copy) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment address = sockaddr_xdp.allocate(arena);
       sockaddr_xdp.sxdp_family(address, (short) Sys.AF_XDP());
       int flags = Sys.XDP_USE_NEED_WAKEUP() | (copy ? Sys.XDP_COPY() : 0);
       sockaddr_xdp.sxdp_flags(address, (short) flags);
       sockaddr_xdp.sxdp_ifindex(address, link.index());
+      sockaddr_xdp.sxdp_queue_id(address, queue);
       int bytes = (int) address.byteSize();
       int result = LinuxSocket.bind(fd, address.address(), bytes);
       for (int i = 0; i < BUSY_TRIES && result == -Sys.EBUSY(); i++) {

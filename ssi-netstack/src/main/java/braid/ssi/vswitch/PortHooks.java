@@ -26,7 +26,7 @@ public final class PortHooks {
   /// Makes a way into the switch for the node's own frames, which it then owns. They are forwarded
   /// as from a trunk, but nothing is learned from them and nothing comes back.
   public static Consumer<Frame> injector(Switch hub) {
-    SwitchPort from = new SwitchPort(hub.name(), hub, 0, SwitchPortConfig.OPEN, hub.now());
+    SwitchPort from = new SwitchPort(hub.name(), 0, hub, 0, SwitchPortConfig.OPEN, hub.now());
     return frame -> hub.inject(from, frame);
   }
 

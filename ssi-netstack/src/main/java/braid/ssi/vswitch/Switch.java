@@ -16,6 +16,7 @@ import braid.ssi.station.StationTable;
 import braid.ssi.wire.LocalAddresses;
 import braid.ssi.wire.Macs;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
@@ -54,6 +55,8 @@ import org.jspecify.annotations.Nullable;
 /// than stalling the others, and with a single guest the uplink is back-pressured instead of
 /// dropping.
 ///
+/// **Fairness.** The ports take turns at the uplink ([SwitchUplink]).
+///
 /// **Borrowed buffers.** Frames are passed by reference, so a guest that takes none would keep the
 /// buffers of those that send to it, and so stop all their traffic. With more than one port, a
 /// frame that was not taken after a millisecond is copied and its buffer released, unless it is
@@ -80,7 +83,7 @@ public final class Switch implements LocalAddresses {
   private final CopyPool copies;
   private final StationTable stations;
   private final IngressFilter filter;
-  private final SwitchPort top;
+  private final SwitchUplink top;
   private final List<SwitchPort> ports = new ArrayList<>();
   private final Counter flooded = new Counter("unknown_flooded");
   private final Counter copied = new Counter("copies");
@@ -103,8 +106,7 @@ public final class Switch implements LocalAddresses {
     this.counters =
         Stream.concat(stations.counters().stream(), Stream.of(flooded, copied)).toList();
     this.filter = new IngressFilter(stations);
-    this.top =
-        new SwitchPort(name, this, config.queueFrames(), SwitchPortConfig.OPEN, clock.nanos());
+    this.top = new SwitchUplink(this, config, clock.nanos());
   }
 
   /// Of the switch and its uplink.
@@ -115,6 +117,19 @@ public final class Switch implements LocalAddresses {
   /// The port towards the network.
   public Port uplink() {
     return top;
+  }
+
+  /// Lets the uplink give no more than the [Port#byteRoom] of the port that its cable leads to.
+  ///
+  /// @param nic that is a NIC: frames that wait too long for it are dropped, and senders are not
+  /// held back
+  public void feed(Port next, boolean nic) {
+    top.feed(next, nic);
+  }
+
+  /// Drops the frames that wait for the uplink; after its cable was removed.
+  public void discard() {
+    top.discard();
   }
 
   /// Makes a port. Connect it by a cable of the same worker, and pump that: otherwise its frames
@@ -131,7 +146,11 @@ public final class Switch implements LocalAddresses {
       throw new IllegalArgumentException("switch " + name + " has " + PORTS_MAX + " ports already");
     }
     checkFree(portName, settings);
-    SwitchPort made = new SwitchPort(portName, this, config.queueFrames(), settings, clock.nanos());
+    BitSet numbers = new BitSet();
+    ports.forEach(port -> numbers.set(port.inUplink.number));
+    SwitchPort made =
+        new SwitchPort(
+            portName, numbers.nextClearBit(1), this, config.queueFrames(), settings, clock.nanos());
     ports.add(made);
     stations.configure(made.stations, made.macs(), settings.vlan(), clock.nanos());
     return made;
@@ -308,7 +327,7 @@ public final class Switch implements LocalAddresses {
 
   // For the ports
 
-  SwitchPort top() {
+  SwitchUplink top() {
     return top;
   }
 
@@ -324,27 +343,14 @@ public final class Switch implements LocalAddresses {
     return clock.nanos();
   }
 
-  /// How long a frame may wait at `port` when it [#hurries].
-  long patience(SwitchPort port) {
-    return port == top ? config.gapNanos() : config.staleNanos();
+  /// How long a frame may wait at a port when the switch [#hurries].
+  long patience() {
+    return config.staleNanos();
   }
 
-  /// Frames must not wait here without limit: they may lie in another port's buffers, or the
-  /// network may be gone.
-  boolean hurries(SwitchPort port) {
-    return port == top ? !link.up() : ports.size() > 1;
-  }
-
-  /// Frames may come out of this port: those of the uplink wait for its carrier.
-  boolean opens(SwitchPort port) {
-    return port != top || link.up();
-  }
-
-  /// The turn of a port: that of the uplink also does rare maintenance.
-  void turn(SwitchPort port, long now) {
-    if (port == top) {
-      stations.expire(now);
-    }
+  /// Frames must not wait at a port without limit: they may lie in another port's buffers.
+  boolean hurries() {
+    return ports.size() > 1;
   }
 
   /// How many frames `sender` may send without a drop for lack of room at the far side.

@@ -10,14 +10,13 @@ import braid.port.offload.WireLength;
 import braid.ssi.station.PortStations;
 import braid.ssi.station.StationPort;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One port of a [Switch]: a queue of frames for the other end of its cable, and its limits. The
 /// switch forwards frames that are sent into it.
 ///
 /// It needs no wake-ups: the same worker pumps both sides.
-final class SwitchPort implements Port, StationPort {
+sealed class SwitchPort implements Port, StationPort permits SwitchUplink {
   /// How long borrowed buffers lie here before they are copied and released.
   private static final long LENT_NANOS = 1_000_000;
 
@@ -32,9 +31,9 @@ final class SwitchPort implements Port, StationPort {
   private final Switch hub;
   private final PortCounters counters = new PortCounters();
   private final Counter dropFull = counters.counter("rx_drop_full");
-  private final Counter dropStale = counters.counter("rx_drop_stale");
+  final Counter dropStale = counters.counter("rx_drop_stale");
   private final Counter dropDetached = counters.counter("rx_drop_detached");
-  private final Counter dropDown = counters.counter("rx_drop_link_down");
+  final Counter dropDown = counters.counter("rx_drop_link_down");
   private final Counter recalled = counters.counter("recalled");
   private final Counter dropFlood = counters.counter("rx_drop_flood_limit");
   final Drops drops = new Drops(counters);
@@ -58,10 +57,7 @@ final class SwitchPort implements Port, StationPort {
   private int settled;
 
   /// Frames of this port that wait for the uplink.
-  private int inUplink;
-
-  /// Of the uplink only, see [PortHooks#observe].
-  Consumer<Frame> observer = _ -> {};
+  final FairQueue.Sender inUplink;
 
   private boolean attached = true;
 
@@ -113,7 +109,9 @@ final class SwitchPort implements Port, StationPort {
     }
   }
 
-  SwitchPort(String name, Switch hub, int queueFrames, SwitchPortConfig config, long now) {
+  SwitchPort(
+      String name, int number, Switch hub, int queueFrames, SwitchPortConfig config, long now) {
+    this.inUplink = new FairQueue.Sender(number);
     this.name = name;
     this.hub = hub;
     this.queue = new Frame[queueFrames];
@@ -265,12 +263,6 @@ final class SwitchPort implements Port, StationPort {
     return queue.length - waiting;
   }
 
-  /// How many frames a sender may have here: as many as it leaves free. One alone gets half, two
-  /// get a third each, and the next one always finds some.
-  int share(SwitchPort sender) {
-    return Math.max(0, (free() - sender.inUplink + 1) / 2);
-  }
-
   /// Counts the frames that found no room here.
   Counter full() {
     return dropFull;
@@ -283,7 +275,7 @@ final class SwitchPort implements Port, StationPort {
 
   /// There is room for one more; otherwise drops `frame`.
   boolean takes(Frame frame) {
-    if (waiting < queue.length) {
+    if (free() > 0) {
       return true;
     }
     dropFull.add(1);
@@ -293,7 +285,7 @@ final class SwitchPort implements Port, StationPort {
 
   /// There is room for one more; otherwise counts a drop.
   boolean takesOne() {
-    if (waiting < queue.length) {
+    if (free() > 0) {
       return true;
     }
     dropFull.add(1);
@@ -307,11 +299,7 @@ final class SwitchPort implements Port, StationPort {
     from[at] = sender;
     since[at] = now;
     waiting++;
-    if (this == hub.top()) {
-      sender.inUplink++;
-    } else {
-      copies += hub.isCopy(frame) ? 1 : 0;
-    }
+    copies += hub.isCopy(frame) ? 1 : 0;
   }
 
   /// Queues a copy, so that a guest that takes no frames holds none of the bond's.
@@ -331,27 +319,23 @@ final class SwitchPort implements Port, StationPort {
 
   private Frame pull() {
     Frame frame = Objects.requireNonNull(queue[head]);
-    SwitchPort sender = Objects.requireNonNull(from[head]);
+
     queue[head] = null;
     from[head] = null;
     head = place(1);
     waiting--;
-    if (this == hub.top()) {
-      sender.inUplink--;
-    } else {
-      copies -= hub.isCopy(frame) ? 1 : 0;
-      settled = Math.max(0, settled - 1);
-    }
+    copies -= hub.isCopy(frame) ? 1 : 0;
+    settled = Math.max(0, settled - 1);
     return frame;
   }
 
   @Override
   public int receive(Frame[] into, int max) {
     long now = hub.now();
-    hub.turn(this, now);
+
     int count = 0;
     long bytes = 0;
-    while (count < max && waiting > 0 && opens(now)) {
+    while (count < max && waiting > 0 && receiving.open(now)) {
       Frame frame = pull();
       if (receiving.limits()) {
         receiving.take(wire.of(frame), now);
@@ -359,7 +343,7 @@ final class SwitchPort implements Port, StationPort {
       bytes += frame.length();
       into[count++] = frame;
     }
-    if (waiting > 0 && hub.hurries(this)) {
+    if (waiting > 0 && hub.hurries()) {
       expire(now);
       giveBack(now);
     }
@@ -368,15 +352,10 @@ final class SwitchPort implements Port, StationPort {
     return count;
   }
 
-  /// A waiting frame may come out.
-  private boolean opens(long now) {
-    return hub.opens(this) && receiving.open(now);
-  }
-
   private void expire(long now) {
-    Counter reason = hub.opens(this) ? dropStale : dropDown;
-    while (waiting > 0 && now - since[head] >= hub.patience(this)) {
-      reason.add(1);
+
+    while (waiting > 0 && now - since[head] >= hub.patience()) {
+      dropStale.add(1);
       pull().release();
     }
   }
@@ -385,7 +364,7 @@ final class SwitchPort implements Port, StationPort {
   /// returns buffers in order, so a single frame for a stalled port would stop all that the guest
   /// sends. When there are no more copies for this port its oldest frame is dropped.
   private void giveBack(long now) {
-    while (this != hub.top() && settled < waiting && now - since[place(settled)] >= LENT_NANOS) {
+    while (settled < waiting && now - since[place(settled)] >= LENT_NANOS) {
       int at = place(settled);
       Frame frame = Objects.requireNonNull(queue[at]);
       if (from[at] == hub.top() || hub.isCopy(frame) || !hub.canCopy(frame)) {
@@ -419,33 +398,7 @@ final class SwitchPort implements Port, StationPort {
 
   @Override
   public int pending() {
-    return inUplink;
-  }
-
-  /// Takes frames of `sender` out of the queue, oldest first; the others keep their order.
-  int takeBack(SwitchPort sender, Frame[] into, int max) {
-    int count = 0;
-    int kept = 0;
-    int were = waiting;
-    for (int i = 0; i < were; i++) {
-      int at = place(i);
-      Frame frame = queue[at];
-      SwitchPort whose = from[at];
-      long when = since[at];
-      queue[at] = null;
-      from[at] = null;
-      if (frame != null && whose == sender && count < max) {
-        into[count++] = frame;
-      } else {
-        int to = place(kept++);
-        queue[to] = frame;
-        from[to] = whose;
-        since[to] = when;
-      }
-    }
-    waiting = kept;
-    sender.inUplink -= count;
-    return count;
+    return inUplink.size;
   }
 
   /// The port was removed: drops the waiting frames.
@@ -459,7 +412,7 @@ final class SwitchPort implements Port, StationPort {
 
   @Override
   public boolean arm() {
-    return waiting > 0 && opens(hub.now());
+    return waiting > 0 && receiving.open(hub.now());
   }
 
   @Override
@@ -468,8 +421,8 @@ final class SwitchPort implements Port, StationPort {
     long at = sending.open(now) ? Long.MAX_VALUE : sending.opensAt();
     if (waiting > 0) {
       at = receiving.open(now) ? at : Math.min(at, receiving.opensAt());
-      at = hub.hurries(this) ? Math.min(at, since[head] + hub.patience(this)) : at;
-      boolean lent = this != hub.top() && hub.hurries(this) && settled < waiting;
+      at = hub.hurries() ? Math.min(at, since[head] + hub.patience()) : at;
+      boolean lent = hub.hurries() && settled < waiting;
       at = lent ? Math.min(at, since[place(settled)] + LENT_NANOS) : at;
     }
     return at;

@@ -1,0 +1,107 @@
+package braid.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import braid.vm.Testbed;
+import braid.vm.wiring.Machine;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Two nodes with the packaged configuration and `workers: 4`.
+@Tag("real")
+class WorkersPathTest {
+  private static final String UDP = "-u -P 64 -b 500K -l 500";
+
+  private static Testbed testbed;
+  private static PathRig rig;
+  private static Machine alpha;
+  private static PathClient guest;
+
+  @BeforeAll
+  static void start() {
+    testbed = Testbed.open(Path.of("target", "logs", "workers-path"));
+    rig = new PathRig(testbed, 4);
+    alpha = rig.cluster().alpha();
+    guest = rig.tapGuest(alpha);
+  }
+
+  @AfterAll
+  static void stop() {
+    testbed.close();
+  }
+
+  private static long counter(Machine host, String port, String name) {
+    return host.ask("status")
+        .required("ports")
+        .valueStream()
+        .filter(each -> each.required("name").stringValue().equals(port))
+        .findFirst()
+        .orElseThrow()
+        .required("counters")
+        .path(name)
+        .longValue(0);
+  }
+
+  private static List<Long> queues(Machine host, String port) {
+    return IntStream.range(0, 4)
+        .mapToObj(queue -> counter(host, port, "tx_queue_" + queue + "_frames"))
+        .toList();
+  }
+
+  /// @return the packets that came out of order
+  private static long sendOnAllQueues(Machine host, String port, String options) {
+    List<Long> before = queues(host, port);
+    PathClient.Transfer got = guest.transfer(1, options);
+    assertThat(got.bytes()).isPositive();
+    assertThat(queues(host, port))
+        .as(port)
+        .zipSatisfy(before, (now, then) -> assertThat(now).isGreaterThan(then + 10));
+    return got.reordered();
+  }
+
+  @Test
+  void eachWorkerHasItsQueuesAndItsConnectionAndFlowsKeepTheirOrder() {
+    rig.use(false);
+    assertThat(sendOnAllQueues(alpha, "lan", UDP)).isZero();
+    assertThat(sendOnAllQueues(alpha, "guest1", UDP + " -R")).isZero();
+
+    rig.use(true);
+    assertThat(sendOnAllQueues(alpha, "beta/lan (all)", UDP)).isZero();
+    assertThat(sendOnAllQueues(rig.cluster().beta(), "lan (alpha/all)", UDP + " -R")).isZero();
+  }
+
+  @Test
+  void connectionsOutlastAFailoverAndATakeoverKeepsTheQueues() {
+    rig.use(true);
+    long before = counter(alpha, "guest1", "rx_frames");
+    CompletableFuture<PathClient.Transfer> streams = guest.start(3, "-P 16 -b 5M -l 4K --bidir");
+    rig.cluster().await("traffic", () -> counter(alpha, "guest1", "rx_frames") > before + 500);
+    rig.cluster().lan().unplug("to-beta");
+    assertThat(streams.join().bytes()).isPositive();
+    rig.cluster().lan().plug("to-beta");
+
+    alpha.upgradeNode();
+
+    rig.use(false);
+    assertThat(sendOnAllQueues(alpha, "lan", UDP)).isZero();
+  }
+
+  @Test
+  void theQueueOfASlowUplinkFormsInTheNode() {
+    rig.use(false);
+    long before = counter(alpha, "lan", "tx_blocked");
+    FairnessBench.shape(alpha.network(), "eth0", "100mbit");
+    try {
+      assertThat(guest.transfer(3, "-P 8").bytes()).isPositive();
+    } finally {
+      alpha.run("tc qdisc delete dev eth0 root");
+    }
+    assertThat(counter(alpha, "lan", "tx_blocked")).isGreaterThan(before);
+  }
+}

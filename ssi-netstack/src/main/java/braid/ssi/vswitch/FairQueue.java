@@ -1,0 +1,182 @@
+package braid.ssi.vswitch;
+
+import braid.port.Counter;
+import braid.port.Ethernet;
+import braid.port.Frame;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The frames that wait for a switch's uplink. Each port gets an equal share of the bytes, and
+/// divides it equally among its guests: those of a bond by [Frame#origin], others by source
+/// address. Guests are hashed into 128 queues a port. The frames of a station keep their order.
+///
+/// **Thread**: the worker's. Entries and queues are made at their first use.
+final class FairQueue {
+  private static final int HASH_BITS = 7;
+  private static final int GUESTS = 1 << HASH_BITS;
+
+  /// What one port has here.
+  static final class Sender extends DeficitRoundRobin.Queue {
+    final int number;
+    private final @Nullable Guest[] guests = new Guest[2 * GUESTS];
+    private final DeficitRoundRobin<Guest> turns = new DeficitRoundRobin<>();
+
+    /// @param number of the port; its frames' origin
+    Sender(int number) {
+      this.number = number;
+    }
+
+    private Guest guestOf(Frame frame) {
+      int index = GUESTS + (frame.origin() & (GUESTS - 1));
+      if (frame.origin() == 0) {
+        index =
+            (int)
+                ((frame.mac(Ethernet.SOURCE) * 0x9e37_79b9_7f4a_7c15L) >>> (Long.SIZE - HASH_BITS));
+        frame.origin(number);
+      }
+      Guest guest = guests[index];
+      if (guest == null) {
+        guest = new Guest(this);
+        guests[index] = guest;
+      }
+      return guest;
+    }
+  }
+
+  private static final class Guest extends DeficitRoundRobin.Queue {
+    final Sender sender;
+    final CoDel delay = new CoDel();
+    int first;
+    int last;
+
+    Guest(Sender sender) {
+      this.sender = sender;
+    }
+  }
+
+  /// A frame's place, linked by index with the next of its guest or the next free one, and in a
+  /// ring by age.
+  private static final class Entry {
+    @Nullable Frame frame;
+    @Nullable Guest guest;
+    long since;
+    int next;
+    int older;
+    int newer;
+  }
+
+  private final DeficitRoundRobin<Sender> turns = new DeficitRoundRobin<>();
+
+  /// Entry 0, which has no frame and closes the ring.
+  private final Entry anchor = new Entry();
+  private Entry[] entries = {anchor};
+  private int free;
+  private int size;
+  private long footprint;
+
+  int size() {
+    return size;
+  }
+
+  /// The sum of its frames' [Frame#footprint]s.
+  long footprint() {
+    return footprint;
+  }
+
+  void add(Frame frame, Sender sender, long now) {
+    footprint += frame.footprint();
+    if (free == 0) {
+      grow();
+    }
+    int at = free;
+    Entry entry = entries[at];
+    Guest guest = sender.guestOf(frame);
+    free = entry.next;
+    entry.frame = frame;
+    entry.guest = guest;
+    entry.since = now;
+    entry.older = anchor.older;
+    entry.newer = 0;
+    entries[anchor.older].newer = at;
+    anchor.older = at;
+    if (guest.size == 0) {
+      guest.delay.reset();
+      guest.first = at;
+    } else {
+      entries[guest.last].next = at;
+    }
+    guest.last = at;
+    sender.turns.added(guest);
+    turns.added(sender);
+    size++;
+  }
+
+  private void grow() {
+    int before = entries.length;
+    entries = Arrays.copyOf(entries, 2 * before);
+    for (int i = before; i < entries.length; i++) {
+      entries[i] = new Entry();
+      entries[i].next = free;
+      free = i;
+    }
+  }
+
+  /// Takes the frame whose turn it is, while there is one.
+  ///
+  /// @param late counts the frames that [CoDel] drops; null to drop none
+  Frame next(@Nullable Counter late, long now) {
+    Guest guest = turns.next().turns.next();
+    while (guest.delay.drops(
+        late == null || guest.size == 1 ? 0 : now - entries[guest.first].since, now)) {
+      Objects.requireNonNull(late).add(1);
+      remove(guest.first).release();
+    }
+    Frame frame = remove(guest.first);
+    guest.deficit -= frame.length();
+    guest.sender.deficit -= frame.length();
+    return frame;
+  }
+
+  /// When the oldest frame came, while there is one.
+  long oldestSince() {
+    return entries[anchor.newer].since;
+  }
+
+  /// Takes that frame.
+  Frame oldest() {
+    return remove(anchor.newer);
+  }
+
+  /// Takes frames of one sender, oldest first.
+  int takeBack(Sender sender, Frame[] into, int max) {
+    int count = 0;
+    for (int at = anchor.newer; sender.size > 0 && count < max; at = entries[at].newer) {
+      if (Objects.requireNonNull(entries[at].guest).sender == sender) {
+        into[count++] = remove(at);
+      }
+    }
+    return count;
+  }
+
+  /// @param at the first of its guest
+  private Frame remove(int at) {
+    Entry entry = entries[at];
+    Frame frame = Objects.requireNonNull(entry.frame);
+    Guest guest = Objects.requireNonNull(entry.guest);
+    entries[entry.older].newer = entry.newer;
+    entries[entry.newer].older = entry.older;
+    guest.first = entry.next;
+    guest.size--;
+    guest.sender.size--;
+    size--;
+    footprint -= frame.footprint();
+    if (size == 0) {
+      turns.clear();
+    }
+    entry.frame = null;
+    entry.next = free;
+    free = at;
+    return frame;
+  }
+}
