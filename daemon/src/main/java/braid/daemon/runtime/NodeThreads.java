@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
 /// What the parts of a running node share: the workers that own all ports, the control thread that
 /// plugs them in and out, memory, and where news goes.
 ///
-/// **Threads.** A *worker* runs what touches a port. The first, *the* worker, has the NICs, bonds
-/// and switches; guests are its too, unless there are others ([#guestWorkers]), from which
+/// **Threads.** A *worker* runs what touches a port. The first, *the* worker, has the bonds, the
+/// switches and each interface's first queue; vhost-user guests are its too, unless there are others ([#guestWorkers]), from which
 /// [ThreadPipe]s lead to it. The *control thread* runs everything that changes the wiring, one
 /// thing at a time, and may wait for the worker, never the other way round. Any other thread
 /// (netlink, directory, a socket's) posts to one of them.
