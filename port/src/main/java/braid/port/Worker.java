@@ -15,11 +15,14 @@ import org.slf4j.LoggerFactory;
 
 /// One thread that owns some cables and everything plugged into them.
 ///
-/// **Theory of operation.** A turn of the loop runs the posted commands, pumps each cable once,
+/// **Theory of operation.** A turn of the loop runs the posted commands, pumps the cables,
 /// lets the waiter submit and handle completions, and starts again while anything moved. When
 /// nothing moved for the spin time, every port is armed (it must wake us from now on), a last look
 /// catches what came in between, and the thread waits in the one place where all its file
 /// descriptors are: the waiter. Time is read once a turn; ports read it from [#clock].
+///
+/// After a turn of more than half the spin time it does not spin: beside such work a wake-up costs
+/// little, and the receiver of those frames needs a processor.
 ///
 /// **Quiet cables.** While some cables are busy, those that moved nothing for a millisecond get a
 /// twentieth of the time between them. So hundreds of idle guests cost a busy one little, and each
@@ -298,12 +301,17 @@ public final class Worker implements AutoCloseable {
     try {
       waiter.start();
       long lastWork = source.nanos();
+      long spinsFrom = Long.MIN_VALUE;
       while (running) {
+        long before = now;
         now = source.nanos();
+        if (lastWork == before && now - before > spinNanos / 2) {
+          spinsFrom = now + 2 * spinNanos;
+        }
         try {
           if (turn() > 0 || spinNanos == Long.MAX_VALUE) {
             lastWork = now;
-          } else if (now - lastWork < spinNanos) {
+          } else if (now - lastWork < spinNanos && now >= spinsFrom) {
             Thread.onSpinWait();
           } else {
             rest();
@@ -336,6 +344,12 @@ public final class Worker implements AutoCloseable {
     }
     if (moved == 0) {
       return pumpQuiet();
+    }
+    // And back, so that frames of either direction pass all cables before the system call. A pump
+    // may
+    // remove others.
+    for (int i = busy.size() - 2; i >= 0 && i < busy.size(); i--) {
+      moved += busy.get(i).pump(now);
     }
     if (now - lap >= 0) {
       long began = source.nanos();

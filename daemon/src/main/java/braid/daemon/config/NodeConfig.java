@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param control    Unix socket for the operator's commands; null: the default place
 /// @param metrics    where metrics are read; null: nowhere
 /// @param ui         where browsers get the live page; null: nowhere
-/// @param workers    threads that move frames, 1 to [#WORKERS_MAX]: the first has the NICs and
-///                   bonds, the others guests
+/// @param workers    threads that move frames, 1 to [#WORKERS_MAX]
 /// @param spinMicros how long a worker polls before it sleeps, µs; 0 sleeps at once
 /// @param bridges    those that it protects, in the order given
 /// @param state      the file for changes that commands save; null: the default place

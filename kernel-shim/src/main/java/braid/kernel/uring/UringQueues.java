@@ -31,6 +31,11 @@ final class UringQueues implements AutoCloseable {
   private static final VarHandle INT = ValueLayout.JAVA_INT.varHandle();
   private static final long SQE_BYTES = io_uring_sqe.sizeof();
   private static final long CQE_BYTES = io_uring_cqe.sizeof();
+  /// Linux 6.15. Without them a host shows a sleeping worker's processor as waiting for a disk.
+  private static final int FEAT_NO_IOWAIT = 1 << 17;
+
+  private static final int ENTER_NO_IOWAIT = 1 << 7;
+
   private static final long SECOND = 1_000_000_000L;
 
   /// The best set of setup flags first; a kernel that does not know one returns EINVAL.
@@ -52,6 +57,7 @@ final class UringQueues implements AutoCloseable {
 
   private final Fd fd;
   private final int setup;
+  private final int waitFlags;
   private final Mapping rings;
   private final Mapping entries;
   private final MemorySegment ring;
@@ -84,6 +90,9 @@ final class UringQueues implements AutoCloseable {
     MemorySegment params = io_uring_params.allocate(arena);
     fd = new Fd(setUp(params, submissions, completions));
     setup = io_uring_params.flags(params);
+    waitFlags =
+        Sys.IORING_ENTER_GETEVENTS()
+            | ((io_uring_params.features(params) & FEAT_NO_IOWAIT) == 0 ? 0 : ENTER_NO_IOWAIT);
     int needed = Sys.IORING_FEAT_SINGLE_MMAP() | Sys.IORING_FEAT_EXT_ARG();
     if ((io_uring_params.features(params) & needed) != needed) {
       fd.close();
@@ -186,15 +195,12 @@ final class UringQueues implements AutoCloseable {
   /// @return entries taken, or a negative error number; -ETIME when the time was over
   long submitAndWait(long nanos) {
     if (nanos == Long.MAX_VALUE) {
-      return enter(1, Sys.IORING_ENTER_GETEVENTS(), 0, 0);
+      return enter(1, waitFlags, 0, 0);
     }
     __kernel_timespec.tv_sec(timeout, nanos / SECOND);
     __kernel_timespec.tv_nsec(timeout, nanos % SECOND);
     return enter(
-        1,
-        Sys.IORING_ENTER_GETEVENTS() | Sys.IORING_ENTER_EXT_ARG(),
-        wait.address(),
-        io_uring_getevents_arg.sizeof());
+        1, waitFlags | Sys.IORING_ENTER_EXT_ARG(), wait.address(), io_uring_getevents_arg.sizeof());
   }
 
   private long enter(int complete, int flags, long argument, long size) {
