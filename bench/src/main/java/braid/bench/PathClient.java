@@ -107,4 +107,13 @@ record PathClient(Namespace guest, Child server, int port) {
             .toArray();
     return 1000 * times[(int) Math.ceil(quantile * times.length) - 1];
   }
+
+  /// What the guest has sent and received so far.
+  long interfaceBytes() {
+    return guest
+        .run("sh", "-c", "cat /sys/class/net/*/statistics/?x_bytes")
+        .lines()
+        .mapToLong(Long::parseLong)
+        .sum();
+  }
 }

@@ -36,14 +36,16 @@ record WorkersBench(TurnOptions options, PrintStream out) {
     PathClient.Transfer _ = guest.transfer(options.rounds() * seconds, FLOWS); // warms up
     for (int round = 0; round < options.rounds(); round++) {
       Map<String, Long> before = node.workerNanos();
-      PathClient.Transfer got = guest.transfer(seconds, FLOWS);
+      long start = guest.interfaceBytes();
+      PathClient.Transfer _ = guest.transfer(seconds, FLOWS);
+      // iperf3 does not count what is still in its 256 sockets at the end.
+      double bytes = (double) (guest.interfaceBytes() - start);
       DoubleSummaryStatistics cost =
           node.workerNanos().entrySet().stream()
               .mapToDouble(
-                  worker ->
-                      (worker.getValue() - before.getOrDefault(worker.getKey(), 0L)) / got.bytes())
+                  worker -> (worker.getValue() - before.getOrDefault(worker.getKey(), 0L)) / bytes)
               .summaryStatistics();
-      table.add(row, "Gbit/s", got.gigabitsPerSecond());
+
       table.add(row, "busiest worker, CPU s/GB", cost.getMax());
       table.add(row, "all workers, CPU s/GB", cost.getSum());
     }

@@ -39,10 +39,10 @@ import org.slf4j.LoggerFactory;
 /// plugs them in and out, memory, and where news goes.
 ///
 /// **Threads.** A *worker* runs what touches a port. The first, *the* worker, has the bonds, the
-/// switches and each interface's first queue; vhost-user guests are its too, unless there are others ([#guestWorkers]), from which
-/// [ThreadPipe]s lead to it. The *control thread* runs everything that changes the wiring, one
-/// thing at a time, and may wait for the worker, never the other way round. Any other thread
-/// (netlink, directory, a socket's) posts to one of them.
+/// switches and each interface's first queue; vhost-user guests are its too, unless there are
+/// others ([#guestWorkers]), from which [ThreadPipe]s lead to it. The *control thread* runs
+/// everything that changes the wiring, one thing at a time, and may wait for the worker, never the
+/// other way round. Any other thread (netlink, directory, a socket's) posts to one of them.
 public final class NodeThreads implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
   private static final long END_SECONDS = 5;
@@ -72,12 +72,14 @@ public final class NodeThreads implements AutoCloseable {
   /// @param spinMicros how long a worker looks again before it sleeps
   public NodeThreads(int count, int spinMicros, EventHub events) {
     this.events = events;
+    // Without a processor each, one that spins delays the one that it waits for.
+    int spin = count > 1 && count >= Runtime.getRuntime().availableProcessors() ? 0 : spinMicros;
     List<GuestPool> pools =
         GuestPool.forWorkers(Math.max(1, count - 1), Runtime.getRuntime().maxMemory());
     for (int i = 0; i < count; i++) {
       // The first of several workers has no guests, and does not use the pool that it gets.
       GuestPool pool = pools.get(Math.max(0, i - 1));
-      workers.add(new NodeWorker(i == 0 ? "braid" : "braid-" + i, spinMicros, pool));
+      workers.add(new NodeWorker(i == 0 ? "braid" : "braid-" + i, spin, pool));
     }
     this.main = workers.getFirst();
     this.control = new ScheduledThreadPoolExecutor(1, Threads.factory(CONTROL));
