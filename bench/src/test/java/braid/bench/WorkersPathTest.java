@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /// Two nodes with the packaged configuration and `workers: 4`.
 @Tag("real")
 class WorkersPathTest {
-  private static final String UDP = "-u -P 64 -b 500K -l 500";
+  private static final String UDP = "-u -P 128 -b 250K -l 500";
 
   private static Testbed testbed;
   private static PathRig rig;

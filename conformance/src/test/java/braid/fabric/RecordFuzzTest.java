@@ -83,9 +83,9 @@ class RecordFuzzTest {
       }
       session.close(new Goodbye(Goodbye.CLOSED, "over"));
       release(received.size());
-      if (session.out() != 0 || session.inFlight() != 0) {
+      if (session.out() != 0 || session.pending() != 0) {
         throw new AssertionError(
-            session.out() + " frames out, " + session.inFlight() + " in flight");
+            session.out() + " frames out, " + session.pending() + " in flight");
       }
     }
 

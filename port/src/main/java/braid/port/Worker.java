@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,6 +84,9 @@ public final class Worker implements AutoCloseable {
 
   private static final long LAP_NANOS = 1_000_000;
 
+  /// So much work between two sleeps is a stream of frames, not a request and its answer.
+  private static final int COALESCED = 32;
+
   /// How often in a row the handler may itself meet memory that is gone.
   private static final int HANDLED_MAX = 8;
 
@@ -108,6 +112,7 @@ public final class Worker implements AutoCloseable {
   private long sorted;
 
   private FaultHandler faults = fault -> false;
+  private long coalesceNanos;
   private long now;
   private @Nullable InternalError reported;
   private final List<Frame> suspects = new ArrayList<>();
@@ -189,6 +194,12 @@ public final class Worker implements AutoCloseable {
   public Worker faults(FaultHandler handler) {
     faults = handler;
     return this;
+  }
+
+  /// Under load it pauses for so long instead of being woken for each frame, as a NIC coalesces
+  /// interrupts; before [#start].
+  public void coalesce(long nanos) {
+    coalesceNanos = nanos;
   }
 
   /// The time of this turn, for ports of this worker: a field read.
@@ -301,6 +312,7 @@ public final class Worker implements AutoCloseable {
     try {
       waiter.start();
       long lastWork = source.nanos();
+      long batch = 0;
       long spinsFrom = Long.MIN_VALUE;
       while (running) {
         long before = now;
@@ -309,12 +321,19 @@ public final class Worker implements AutoCloseable {
           spinsFrom = now + 2 * spinNanos;
         }
         try {
-          if (turn() > 0 || spinNanos == Long.MAX_VALUE) {
+          int moved = turn();
+          batch += moved;
+          if (moved > 0 || spinNanos == Long.MAX_VALUE) {
             lastWork = now;
           } else if (now - lastWork < spinNanos && now >= spinsFrom) {
             Thread.onSpinWait();
           } else {
-            rest();
+            if (batch >= COALESCED && coalesceNanos > 0) {
+              LockSupport.parkNanos(coalesceNanos);
+            } else {
+              rest();
+            }
+            batch = 0;
           }
         } catch (Throwable fault) {
           if (!handled(fault)) {

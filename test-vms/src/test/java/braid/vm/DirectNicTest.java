@@ -253,7 +253,7 @@ class DirectNicTest {
 
     for (int i = 0; i < 2; i++) {
       reached(vm);
-      assertThat(vm.agent().check("iperf3 -t 1 -P 16 -b 1M -l 4K --bidir -c " + LAN, WAIT))
+      assertThat(vm.agent().check("iperf3 -t 1 -P 32 -b 500K -l 4K --bidir -c " + LAN, WAIT))
           .contains("receiver");
       assertThat(ask("status", "-o", "json")).containsPattern("tx_queue_1_frames\" *: *[1-9]");
       host.ip("link", "del", "eth0");

@@ -122,10 +122,11 @@ public final class InterfaceQueues {
     each(queue -> queue.sendLimit().pause());
     int limit = files.stream().allMatch(queue -> queue.file().limitSending(bytes)) ? bytes : 0;
     each(queue -> queue.sendLimit().resume(limit, stalled));
-    threads.run(
-        () ->
-            others.forEach(
-                queue -> queue.channel().limit(limit == 0 ? Integer.MAX_VALUE : 2 * limit)));
+  }
+
+  /// Sets how much may be on its way to each other worker's queue.
+  void limitChannels(int bytes) {
+    others.forEach(queue -> threads.worker().submit(() -> queue.channel().limit(bytes)));
   }
 
   /// The longest of the queues' mean waits for room since the last call, in nanoseconds.

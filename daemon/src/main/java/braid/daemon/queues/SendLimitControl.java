@@ -41,6 +41,7 @@ public final class SendLimitControl {
       return;
     }
     long wait = queues.takeMeanWait();
+    queues.limitChannels(wait > 0 ? bytes : MOST_BYTES / 2);
     if (bytes == 0) {
       set(FIRST_BYTES);
     } else if (wait > 0 && mayWaitElsewhere(nic)) {
@@ -68,6 +69,7 @@ public final class SendLimitControl {
 
   /// Ends the limit until the next [#update]; also before the queues are closed or handed over.
   public void lift() {
+    queues.limitChannels(Integer.MAX_VALUE);
     set(0);
   }
 

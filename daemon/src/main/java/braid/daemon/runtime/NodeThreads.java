@@ -51,6 +51,9 @@ public final class NodeThreads implements AutoCloseable {
   /// Frames on their way to another worker, each way.
   private static final int PIPE_FRAMES = 256;
 
+  /// All other workers wake the first, which would spend most of its time on turns for one frame.
+  private static final long COALESCE_NANOS = 200_000;
+
   /// The control thread.
   public static final String CONTROL = "braid-wiring";
 
@@ -82,6 +85,7 @@ public final class NodeThreads implements AutoCloseable {
       workers.add(new NodeWorker(i == 0 ? "braid" : "braid-" + i, spin, pool));
     }
     this.main = workers.getFirst();
+    main.worker().coalesce(count > 1 ? COALESCE_NANOS : 0);
     this.control = new ScheduledThreadPoolExecutor(1, Threads.factory(CONTROL));
     control.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }

@@ -72,7 +72,8 @@ public class MultiQueuePort extends ThroughPort {
   protected final void spread(Predicate<Port> usable) {
     queues.stream().skip(1).forEach(queue -> queue.inUse = usable.test(queue.port));
     List<Queue> used = queues.stream().filter(queue -> queue.inUse).toList();
-    Arrays.setAll(table, bucket -> used.get(bucket % used.size()));
+    // Half a share for queue 0, whose worker also serves this port.
+    Arrays.setAll(table, bucket -> used.get((bucket % (2 * used.size() - 1) + 1) / 2));
   }
 
   /// Gives a queue's flows to queue 0; no other flow moves.
