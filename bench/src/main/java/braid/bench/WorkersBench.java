@@ -1,9 +1,11 @@
 package braid.bench;
 
+import braid.vm.Deadline;
 import braid.vm.Testbed;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +35,10 @@ record WorkersBench(TurnOptions options, PrintStream out) {
   private void measure(ResultTable table, String row, PathClient guest, ProcessUse node)
       throws IOException {
     int seconds = (int) Math.ceil(options.seconds());
-    PathClient.Transfer _ = guest.transfer(options.rounds() * seconds, FLOWS); // warms up
+    for (int round = 0; round < options.rounds(); round++) {
+      PathClient.Transfer _ = guest.transfer(seconds, FLOWS);
+      Deadline.pause(Duration.ofSeconds(1)); // busy workers leave the JIT no processor
+    }
     for (int round = 0; round < options.rounds(); round++) {
       Map<String, Long> before = node.workerNanos();
       long start = guest.interfaceBytes();
