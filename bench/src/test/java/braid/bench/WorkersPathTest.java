@@ -104,4 +104,29 @@ class WorkersPathTest {
     }
     assertThat(counter(alpha, "lan", "tx_blocked")).isGreaterThan(before);
   }
+
+  @Test
+  void aQueueThatStallsIsNotWaitedFor() {
+    Machine beta = rig.cluster().beta();
+    PathClient other = rig.tapGuest(beta);
+    // Only UDP goes into the slow class.
+    beta.shell(
+        """
+        tc qdisc add dev eth0 root handle 1: htb
+        tc class add dev eth0 parent 1: classid 1:1 htb rate 8bit
+        tc filter add dev eth0 parent 1: protocol ip u32 match ip protocol 17 0xff flowid 1:1
+        """);
+    try {
+      other
+          .guest()
+          .run(
+              "bash",
+              "-c",
+              "ip route add default dev guest2; dd if=/dev/zero bs=1400 count=900 >/dev/udp/224.0.0.9/9");
+
+      assertThat(other.transfer(1, "-P 8 -b 1M").bytes()).isPositive();
+    } finally {
+      beta.run("tc qdisc delete dev eth0 root");
+    }
+  }
 }

@@ -302,6 +302,11 @@ public final class FabricPort implements Port, PathDialer.Outcome {
   }
 
   @Override
+  public int sinceOldestPending() {
+    return traffic.sinceOldestPending();
+  }
+
+  @Override
   public boolean blocked() {
     return traffic.blocked();
   }

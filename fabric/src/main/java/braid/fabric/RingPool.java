@@ -1,5 +1,6 @@
 package braid.fabric;
 
+import braid.kernel.Mapping;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
@@ -23,7 +24,7 @@ final class RingPool implements AutoCloseable {
   synchronized MemorySegment take() {
     out++;
     MemorySegment used = free.poll();
-    return used == null ? arena.allocate(ringBytes, 4096) : used;
+    return used == null ? Mapping.sparse(ringBytes, arena) : used;
   }
 
   /// Returns it after use.

@@ -106,6 +106,22 @@ class SessionQueuesTest {
     }
   }
 
+  /// A bond moves a flow to another member only when its frames are complete.
+  @Test
+  void framesThatOvertakeDoNotMakeAnOlderOneComplete() {
+    run(200);
+    Lab.Wire slow = wires.remove("n0#2");
+    stream(port, 0, 3 * FLOWS);
+    run(200);
+    int oldest =
+        IntStream.range(0, FLOWS).filter(number -> !got.contains(number)).min().orElseThrow();
+
+    assertThat(port.sinceOldestPending()).isGreaterThanOrEqualTo(3 * FLOWS - oldest);
+    wires.put("n0#2", slow);
+    run(200);
+    assertThat(port.sinceOldestPending()).isZero();
+  }
+
   @Test
   void aLostQueueGivesItsFramesBackAndTheOthersTakeItsFlows() {
     run(200);

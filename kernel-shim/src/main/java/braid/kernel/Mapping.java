@@ -102,6 +102,13 @@ public final class Mapping implements AutoCloseable {
     return ofNoFile(0, length, "get " + length + " bytes of memory");
   }
 
+  /// Zeroed memory that takes room only where it is used, and lasts as long as `arena`.
+  public static MemorySegment sparse(long length, Arena arena) {
+    Mapping pages = anonymous(length);
+    keepSparse(pages.segment());
+    return MemorySegment.ofAddress(pages.address()).reinterpret(length, arena, _ -> pages.close());
+  }
+
   /// Keeps transparent huge pages out of anonymous memory of which only scattered parts are used,
   /// so that the rest takes no room. Without such pages in the kernel it does nothing.
   ///

@@ -1,6 +1,7 @@
 package braid.nic;
 
 import braid.kernel.LinuxException;
+import braid.kernel.Mapping;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.iovec;
 import braid.kernel.net.FrameFile;
@@ -66,8 +67,7 @@ public final class KernelPort implements UplinkPort {
   private final Counter dropLong = counters.counter("tx_drop_too_long");
   private final Counter dropError = counters.counter("tx_drop_error");
 
-  private final MemorySegment vectors =
-      Arena.ofAuto().allocate(WRITES_MAX * WRITE_BYTES, Long.BYTES);
+  private final MemorySegment vectors = Mapping.sparse(WRITES_MAX * WRITE_BYTES, Arena.ofAuto());
   private final Write[] writes = new Write[WRITES_MAX];
 
   /// Writes so far; the next one uses slot `queued % WRITES_MAX`.

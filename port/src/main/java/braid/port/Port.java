@@ -74,6 +74,12 @@ public interface Port {
     return 0;
   }
 
+  /// How many frames [#send] accepted from the oldest that may be [#pending] on: all before that
+  /// are complete. More than are pending only where flows overtake each other.
+  default int sinceOldestPending() {
+    return pending();
+  }
+
   /// True when every receive buffer is held by frames that were handed out and not yet released;
   /// silence then means nothing about the far end. False for a port whose frames wait elsewhere
   /// meanwhile.

@@ -76,6 +76,11 @@ public class ThroughPort implements Port {
   }
 
   @Override
+  public int sinceOldestPending() {
+    return Math.max(pending(), inner.sinceOldestPending());
+  }
+
+  @Override
   public boolean blocked() {
     return inner.blocked();
   }

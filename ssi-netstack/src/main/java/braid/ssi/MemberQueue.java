@@ -111,7 +111,7 @@ final class MemberQueue {
 
   /// The device has completed the first `count` frames queued here.
   boolean completed(int count) {
-    return sent - queued - port.pending() - heldCount - count >= 0;
+    return sent - queued - port.sinceOldestPending() - heldCount - count >= 0;
   }
 
   Load load() {

@@ -47,7 +47,7 @@ public final class KernelAttachment implements Attachment {
     this.threads = threads;
     this.spec = spec;
     this.mac = mac;
-    this.tap = open(inherited, threads.workers().size());
+    this.tap = open(inherited, InterfaceQueues.wanted(threads));
     this.queues = new InterfaceQueues(threads, spec.name(), tap, false);
     this.port = queues.port();
     queues.hold(true);

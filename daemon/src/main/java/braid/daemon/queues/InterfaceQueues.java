@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 /// **Thread**: the control thread; [#port] is the first worker's, which begins and closes it.
 public final class InterfaceQueues {
   private static final int FRAMES = 128;
+  private static final int QUEUES_MAX = 8;
 
   private final NodeThreads threads;
   private final List<MemorySegment> memory = new ArrayList<>();
@@ -53,6 +54,11 @@ public final class InterfaceQueues {
               workerOf(i), open(name, queues.get(i), workerOf(i), nic), threads.worker()));
     }
     this.port = others.isEmpty() ? first : new SpreadUplink(threads, first, others);
+  }
+
+  /// How many a new interface gets: one for each worker, 8 at most.
+  public static int wanted(NodeThreads threads) {
+    return Math.min(QUEUES_MAX, threads.workers().size());
   }
 
   /// After a takeover there may be more queues than workers.

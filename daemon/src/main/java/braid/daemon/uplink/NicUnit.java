@@ -232,7 +232,7 @@ public final class NicUnit {
 
   /// Opens what the frames go through. A TAP is there afterwards, and is still to be connected.
   private Wire wire(NicSpec spec, int mtu) {
-    int count = threads.workers().size();
+    int count = InterfaceQueues.wanted(threads);
     if (spec.kind() == NicSpec.Kind.TAP) {
       return Tap.open(spec.interfaceName(), count);
     }

@@ -27,9 +27,26 @@ public class MultiQueuePort extends ThroughPort {
     int count;
     boolean inUse;
 
+    /// Of the whole port's frames, this queue has completed its part of the first `complete`. It
+    /// will have of the first `mark` when it has completed `ownMark` of its own.
+    long complete;
+    long mark;
+    long ownMark;
+
     Queue(Port port, Counter sent) {
       this.port = port;
       this.sent = sent;
+    }
+
+    /// @param accepted by the whole port
+    long complete(long accepted) {
+      int pending = port.pending();
+      if (sent.get() - pending >= ownMark) {
+        complete = pending == 0 ? accepted : mark;
+        mark = accepted;
+        ownMark = sent.get();
+      }
+      return complete;
     }
 
     void post() {
@@ -49,6 +66,8 @@ public class MultiQueuePort extends ThroughPort {
 
   /// The queue that is asked first for frames.
   private int next;
+
+  private long accepted;
 
   /// One with queue 0.
   ///
@@ -107,6 +126,7 @@ public class MultiQueuePort extends ThroughPort {
 
   @Override
   public void send(Frame[] frames, int count) {
+    accepted += count;
     for (int i = 0; i < count; i++) {
       Frame frame = frames[i];
       int type = Ethernet.innerType(frame);
@@ -119,6 +139,7 @@ public class MultiQueuePort extends ThroughPort {
     }
     for (int i = 0; i < queues.size(); i++) {
       queues.get(i).post();
+      long _ = queues.get(i).complete(accepted);
     }
   }
 
@@ -183,6 +204,15 @@ public class MultiQueuePort extends ThroughPort {
       sum += queues.get(i).port.pending();
     }
     return sum;
+  }
+
+  @Override
+  public int sinceOldestPending() {
+    long complete = accepted;
+    for (int i = 0; i < queues.size(); i++) {
+      complete = Math.min(complete, queues.get(i).complete(accepted));
+    }
+    return (int) Math.min(Integer.MAX_VALUE, accepted - complete);
   }
 
   @Override
