@@ -358,8 +358,11 @@ public final class Worker implements AutoCloseable {
 
   private int pump() {
     int moved = 0;
+    int last = 0;
     for (int i = 0; i < busy.size(); i++) {
-      moved += busy.get(i).pump(now);
+      int some = busy.get(i).pump(now);
+      moved += some;
+      last = some > 0 ? i : last;
     }
     if (moved == 0) {
       return pumpQuiet();
@@ -367,7 +370,7 @@ public final class Worker implements AutoCloseable {
     // And back, so that frames of either direction pass all cables before the system call. A pump
     // may
     // remove others.
-    for (int i = busy.size() - 2; i >= 0 && i < busy.size(); i--) {
+    for (int i = last - 1; i >= 0 && i < busy.size(); i--) {
       moved += busy.get(i).pump(now);
     }
     if (now - lap >= 0) {

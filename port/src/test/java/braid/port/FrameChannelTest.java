@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +18,7 @@ class FrameChannelTest {
   private static final int FLOWS = 64;
   private static final int FRAMES = 100_000;
 
-  private final Worker first = new Worker("first", Clock.SYSTEM, new Sleep(), 0);
+  private final Worker first = new Worker("first", Clock.SYSTEM, new ParkWaiter(), 0);
   private final List<Worker> workers = new ArrayList<>(List.of(first));
   private final FramePool pool =
       new FramePool(Arena.ofAuto().allocate(FramePool.bytesFor(2048, 64), 64), 64, 0);
@@ -27,33 +26,6 @@ class FrameChannelTest {
   private int sent;
   private int wanted;
   private int inOrder;
-
-  private static final class Sleep implements Waiter {
-    private volatile Thread thread;
-
-    @Override
-    public void start() {
-      thread = Thread.currentThread();
-    }
-
-    @Override
-    public int poll() {
-      return 0;
-    }
-
-    @Override
-    public void await(long nanos) {
-      LockSupport.parkNanos(nanos);
-    }
-
-    @Override
-    public void wake() {
-      LockSupport.unpark(thread);
-    }
-
-    @Override
-    public void close() {}
-  }
 
   /// Gives back what it is sent.
   private static Port mirror() {
@@ -75,7 +47,7 @@ class FrameChannelTest {
     Queues() {
       super(mirror(), new PortCounters());
       for (int i = 1; i < 4; i++) {
-        Worker worker = new Worker("queue" + i, Clock.SYSTEM, new Sleep(), 0);
+        Worker worker = new Worker("queue" + i, Clock.SYSTEM, new ParkWaiter(), 0);
         Port port = mirror();
         FrameChannel channel = new FrameChannel(port, worker::wake, first::wake);
         worker.add(new Cable(port, channel.other()));
