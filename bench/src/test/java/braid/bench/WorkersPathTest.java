@@ -103,6 +103,7 @@ class WorkersPathTest {
       alpha.run("tc qdisc delete dev eth0 root");
     }
     assertThat(counter(alpha, "lan", "tx_blocked")).isGreaterThan(before);
+    assertThat(alpha.ask("status").findValues("tx_drop_queue_delay")).isNotEmpty();
   }
 
   @Test

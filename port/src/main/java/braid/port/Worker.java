@@ -9,7 +9,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,6 +112,11 @@ public final class Worker implements AutoCloseable {
 
   private FaultHandler faults = fault -> false;
   private long coalesceNanos;
+  private long coalescesUntil = Long.MIN_VALUE;
+
+  /// Work since the last sleep began.
+  private long batch;
+
   private long now;
   private @Nullable InternalError reported;
   private final List<Frame> suspects = new ArrayList<>();
@@ -196,8 +200,8 @@ public final class Worker implements AutoCloseable {
     return this;
   }
 
-  /// Under load it pauses for so long instead of being woken for each frame, as a NIC coalesces
-  /// interrupts; before [#start].
+  /// Under load it sleeps for so long without arming its ports, as a NIC coalesces interrupts.
+  /// Commands and completions still wake it. Before [#start].
   public void coalesce(long nanos) {
     coalesceNanos = nanos;
   }
@@ -312,7 +316,7 @@ public final class Worker implements AutoCloseable {
     try {
       waiter.start();
       long lastWork = source.nanos();
-      long batch = 0;
+
       long spinsFrom = Long.MIN_VALUE;
       while (running) {
         long before = now;
@@ -328,12 +332,7 @@ public final class Worker implements AutoCloseable {
           } else if (now - lastWork < spinNanos && now >= spinsFrom) {
             Thread.onSpinWait();
           } else {
-            if (batch >= COALESCED && coalesceNanos > 0) {
-              LockSupport.parkNanos(coalesceNanos);
-            } else {
-              rest();
-            }
-            batch = 0;
+            rest();
           }
         } catch (Throwable fault) {
           if (!handled(fault)) {
@@ -367,9 +366,8 @@ public final class Worker implements AutoCloseable {
     if (moved == 0) {
       return pumpQuiet();
     }
-    // And back, so that frames of either direction pass all cables before the system call. A pump
-    // may
-    // remove others.
+    // And back, so that frames of either direction pass all cables before the system call.
+    // A pump may remove others.
     for (int i = last - 1; i >= 0 && i < busy.size(); i--) {
       moved += busy.get(i).pump(now);
     }
@@ -410,7 +408,14 @@ public final class Worker implements AutoCloseable {
   }
 
   private void rest() {
-    if (!armed()) {
+    if (now >= coalescesUntil) {
+      coalescesUntil = batch >= COALESCED ? now + coalesceNanos : now;
+      batch = 0;
+    }
+    if (now < coalescesUntil) {
+      waiter.await(coalescesUntil - now);
+      throwReported();
+    } else if (!armed()) {
       long deadline = deadline();
       waiter.await(deadline == Long.MAX_VALUE ? deadline : Math.max(0, deadline - now));
       throwReported();

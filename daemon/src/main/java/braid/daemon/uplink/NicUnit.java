@@ -119,7 +119,7 @@ public final class NicUnit {
     this.users = new SwitchUsers(hub, host.path()::local);
     this.beacons = new BeaconFilter(point);
     this.arp = new ArpLimiter(beacons, arpAnswers.pool(), threads.clock());
-    hub.feed(arp, true);
+
     this.cable = new Cable(hub.uplink(), arp);
   }
 
@@ -591,6 +591,7 @@ public final class NicUnit {
         () -> {
           before.port().close();
           host.path().attach(port);
+          users.hub().feed(port, true);
           tell(state);
           port.begin();
         });

@@ -18,7 +18,7 @@ class AutoWorkersTest {
   void theConfigurationTakesIt() throws IOException {
     Path file =
         Files.writeString(
-            home.resolve("braid.yaml"), "node: a\nworkers: auto\nnics: {a0: {tap: brd-a0}}\n");
+            home.resolve("braid.yaml"), "node: a\nworkers: AUTO\nnics: {a0: {tap: brd-a0}}\n");
 
     assertThat(NodeYaml.written(file).config().workers())
         .isEqualTo(NodeConfig.autoWorkers())

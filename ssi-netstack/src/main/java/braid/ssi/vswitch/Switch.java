@@ -121,8 +121,7 @@ public final class Switch implements LocalAddresses {
 
   /// Lets the uplink give no more than the [Port#byteRoom] of the port that its cable leads to.
   ///
-  /// @param nic that is a NIC: frames that wait too long for it are dropped, and senders are not
-  /// held back
+  /// @param nic that is a NIC: frames that wait too long for it are dropped and counted there
   public void feed(Port next, boolean nic) {
     top.feed(next, nic);
   }

@@ -31,7 +31,7 @@ sealed class SwitchPort implements Port, StationPort permits SwitchUplink {
   private final Switch hub;
   private final PortCounters counters = new PortCounters();
   private final Counter dropFull = counters.counter("rx_drop_full");
-  final Counter dropStale = counters.counter("rx_drop_stale");
+  private final Counter dropStale = counters.counter("rx_drop_stale");
   private final Counter dropDetached = counters.counter("rx_drop_detached");
   final Counter dropDown = counters.counter("rx_drop_link_down");
   private final Counter recalled = counters.counter("recalled");

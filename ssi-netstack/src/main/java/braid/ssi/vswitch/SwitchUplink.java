@@ -36,7 +36,7 @@ final class SwitchUplink extends SwitchPort {
 
   void feed(Port next, boolean nic) {
     byteRoom = next::byteRoom;
-    dropDelay = nic ? counters().shared("rx_drop_queue_delay") : null;
+    dropDelay = nic ? next.counters().shared("tx_drop_queue_delay") : null;
   }
 
   private boolean congested() {
@@ -69,7 +69,7 @@ final class SwitchUplink extends SwitchPort {
     }
     int count = link().up() ? dequeue(into, max, now) : 0;
     while (now >= deadline()) {
-      (link().up() ? dropStale : dropDown).add(1);
+      (link().up() && dropDelay != null ? dropDelay : dropDown).add(1);
       queue.oldest().release();
     }
     return count;

@@ -99,7 +99,7 @@ class FairQueueTest {
   }
 
   private long late() {
-    return nic.uplink().counters().shared("rx_drop_queue_delay").get();
+    return member.counters().shared("tx_drop_queue_delay").get();
   }
 
   @Test
