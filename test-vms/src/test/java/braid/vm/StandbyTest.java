@@ -39,7 +39,8 @@ class StandbyTest {
             "--nic",
             "a0=tap:brd-a0,bridge=br0",
             "--guest",
-            "vm1=" + socket + ",nic=a0");
+            // Anti-spoofing would not learn an address that the other NIC uses on the LAN.
+            "vm1=" + socket + ",nic=a0,mac=" + MAC);
     host.address("br0", HOST + "/24");
     host.tap("own");
     host.ip("link", "set", "own", "master", "br0", "up");
