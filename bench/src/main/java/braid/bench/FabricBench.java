@@ -254,6 +254,14 @@ final class FabricBench {
           Line.rate("64 KiB GSO frames", "fabric_gso", r -> r.gso.gbps(GSO_FRAME), ""),
           Line.rate("TLS alone", "tls_alone", Round::tls, "no fabric"),
           new Line(
+              "1514 B beside it",
+              "fabric_1514_to_tls",
+              "Gbit/s",
+              r -> r.mtu.gbps(MTU_FRAME),
+              "TLS",
+              Round::tls,
+              "aim 0.9"),
+          new Line(
               "64-byte frames",
               "fabric_64",
               "Mpps",

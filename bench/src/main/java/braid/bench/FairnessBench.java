@@ -4,6 +4,7 @@ import braid.vm.Deadline;
 import braid.vm.Namespace;
 import braid.vm.Testbed;
 import braid.vm.wiring.Machine;
+import braid.vm.wiring.Topology;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -37,6 +38,17 @@ final class FairnessBench {
       measure("remote NIC", beta.network(), "eth0", busy, quiet);
       measure("the lender's own guest", beta.network(), "eth0", busy, lenders);
       measure("link between the nodes", alpha.network(), "eth1", busy, quiet);
+    }
+    try (Testbed testbed = Testbed.open(Path.of("target", "bench-fairness-bridge-logs"))) {
+      PathRig rig = new PathRig(testbed, Topology.BRIDGE, 1);
+      Machine alpha = rig.cluster().alpha();
+      rig.use(false);
+      measure(
+          "own NIC, in a bridge",
+          alpha.network(),
+          "eth0",
+          rig.tapGuest(alpha),
+          rig.tapGuest(alpha));
     }
     table.report("fairness", out, options.json());
     return 0;

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Two hosts with the packaged configuration and a direct cable, whose guests are namespaces.
+/// Hosts with the packaged configuration, whose guests are namespaces.
 ///
 /// One thread; failures are [braid.vm.TestbedException].
 final class PathRig {
@@ -18,15 +18,20 @@ final class PathRig {
   private final DefaultCluster cluster;
   private int guests;
 
+  /// Starts two with a direct cable.
+  PathRig(Testbed testbed, int workers) {
+    this(testbed, Topology.TWO_HOSTS, workers);
+  }
+
   /// Starts it.
   ///
   /// @param workers of each node; with 1 the configuration is not edited
-  PathRig(Testbed testbed, int workers) {
+  PathRig(Testbed testbed, Topology topology, int workers) {
     this.testbed = testbed;
     this.cluster =
         DefaultCluster.start(
             testbed,
-            Topology.TWO_HOSTS,
+            topology,
             host -> {
               if (workers > 1) {
                 host.shell("echo 'workers: " + workers + "' >>" + Machine.CONFIGURATION);

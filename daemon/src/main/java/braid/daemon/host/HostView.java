@@ -113,7 +113,7 @@ public record HostView(List<Link> links, List<IpAddress> addresses, List<IpRoute
   }
 
   /// The interface of that name, also one of its other names.
-  Optional<Link> link(String name) {
+  public Optional<Link> link(String name) {
     return links.stream().filter(link -> named(link, name)).findFirst();
   }
 

@@ -2,6 +2,7 @@ package braid.daemon.host;
 
 import braid.kernel.net.Link;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -67,5 +68,17 @@ public final class Uplinks {
         .or(() -> ports.stream().filter(_ -> routed).findFirst())
         .stream()
         .toList();
+  }
+
+  /// The indexes of a bridge's uplinks, and of the bonds and NICs below them.
+  public static Set<Integer> layers(Link bridge, List<Link> links) {
+    Set<Integer> all = new HashSet<>();
+    for (Link uplink : of(bridge, links, true)) {
+      Link base = base(uplink, links);
+      all.add(uplink.index());
+      all.add(base.index());
+      of(base, links, false).forEach(port -> all.add(port.index()));
+    }
+    return all;
   }
 }

@@ -6,5 +6,5 @@
 ///                           └─ …
 /// ```
 /// [InterfaceQueues] makes and ends them, [QueueDescriptors] hands them to another process, and
-/// [SendLimitControl] sets how much they leave in the kernel.
+/// [SendLimitControl] sets how much they leave in the kernel, by a limit or by a [PacingRate].
 package braid.daemon.queues;

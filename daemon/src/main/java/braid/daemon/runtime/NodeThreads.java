@@ -250,8 +250,13 @@ public final class NodeThreads implements AutoCloseable {
 
   /// Changes the wiring on the control thread, soon. What it throws is logged.
   public void later(Runnable change) {
+    after(0, change);
+  }
+
+  /// The same after a delay.
+  public void after(long millis, Runnable change) {
     try {
-      control.execute(() -> guarded(change));
+      var _ = control.schedule(() -> guarded(change), millis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException _) {
       // The node is going down: there is nothing left to change.
     }

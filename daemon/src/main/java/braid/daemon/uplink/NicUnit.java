@@ -548,7 +548,7 @@ public final class NicUnit {
         followHost(now);
       }
       if (!waiting && !held) {
-        sendLimit.update(spec);
+        sendLimit.update(spec, now);
       }
     } catch (LinuxException | ConfigException e) {
       LOG.warn("{}: {}", this, e.getMessage());
@@ -590,8 +590,8 @@ public final class NicUnit {
     threads.run(
         () -> {
           before.port().close();
-          host.path().attach(port);
-          users.hub().feed(port, true);
+          host.path().attach(sendLimit.port());
+          users.hub().feed(sendLimit.port(), true);
           tell(state);
           port.begin();
         });

@@ -5,8 +5,6 @@ import braid.kernel.jextract.ifinfomsg;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
 
 /// What rtnetlink tells of one interface beyond a [Link].
 ///
@@ -23,10 +21,7 @@ public record LinkDetails(
   private static final int IFLA_BR_VLAN_FILTERING = 7;
   private static final int IFLA_BR_VLAN_PROTOCOL = 8;
   private static final int IFLA_VLAN_ID = 1;
-  private static final int IFLA_QDISC = 6;
   private static final int IFLA_TUN_NUM_QUEUES = 8;
-
-  private static final Set<String> SHAPERS = Set.of("htb", "tbf", "hfsc", "cake", "netem");
 
   /// Asks the kernel; any thread.
   ///
@@ -39,21 +34,6 @@ public record LinkDetails(
             ArrayList<LinkDetails>::new,
             (found, body) -> found.add(parse(link.kind(), body.asSlice(ifinfomsg.sizeof()))))
         .getFirst();
-  }
-
-  /// The interfaces whose queueing discipline can limit their rate; any thread.
-  public static List<Link> shaped(Netlink netlink) {
-    return netlink.list(
-        NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_DUMP(), 0),
-        "list interfaces",
-        ArrayList<Link>::new,
-        (found, body) -> {
-          if (SHAPERS.contains(
-              NetlinkMessage.string(
-                  NetlinkMessage.find(body.asSlice(ifinfomsg.sizeof()), IFLA_QDISC)))) {
-            found.add(NetlinkMessage.parseLink(body));
-          }
-        });
   }
 
   private static LinkDetails parse(String kind, MemorySegment attributes) {

@@ -1,0 +1,92 @@
+package braid.daemon.datapath;
+
+import braid.port.Clock;
+import braid.port.Counter;
+import braid.port.Frame;
+import braid.port.Port;
+import braid.port.ThroughPort;
+
+/// Lowers a NIC's [Port#byteRoom] to a rate, by a token bucket. It holds and drops no frame.
+///
+/// **Thread**: the worker's.
+public final class Pacer extends ThroughPort {
+  /// A rate that is not renewed ends, so a control thread that hangs slows nobody down.
+  private static final long VALID_NANOS = 250_000_000;
+
+  private static final long BURST_NANOS = 2_000_000;
+
+  /// Room is collected for so long before the worker wakes.
+  private static final long BATCH_NANOS = 250_000;
+
+  /// With timestamps.
+  private static final int TCP_HEADER_BYTES = 32;
+
+  private final Clock clock;
+  private final Counter paced;
+  private double bytesPerNano;
+  private long validUntil;
+
+  /// When all that was sent has left, at the rate.
+  private long busyUntil = Long.MIN_VALUE;
+
+  /// Without a rate at first.
+  public Pacer(Port nic, Clock clock) {
+    super(nic);
+    this.clock = clock;
+    this.paced = nic.counters().shared("tx_paced");
+  }
+
+  /// Sets the rate for the next 250 ms.
+  ///
+  /// @param bytesPerSecond with the headers of each segment; 0 for none
+  public void rate(double bytesPerSecond) {
+    bytesPerNano = bytesPerSecond / 1e9;
+    validUntil = clock.nanos() + VALID_NANOS;
+  }
+
+  private boolean on() {
+    return bytesPerNano > 0 && clock.nanos() < validUntil;
+  }
+
+  private long freeSince() {
+    return Math.max(busyUntil, clock.nanos() - BURST_NANOS);
+  }
+
+  @Override
+  public void send(Frame[] frames, int count) {
+    if (on()) {
+      long bytes = 0;
+      for (int i = 0; i < count; i++) {
+        bytes += segmentedBytes(frames[i]);
+      }
+      busyUntil = Math.min(validUntil, freeSince() + (long) (bytes / bytesPerNano));
+      paced.add(count);
+    }
+    inner().send(frames, count);
+  }
+
+  private static long segmentedBytes(Frame frame) {
+    int headers = frame.checksumStart() + TCP_HEADER_BYTES;
+    long further =
+        frame.gsoType() == 0 ? 0 : (frame.length() - headers - 1) / Math.max(1, frame.gsoSize());
+    // A guest's header may claim anything, and the other guests would wait for it.
+    return frame.length() + Math.clamp(further * headers, 0, frame.length());
+  }
+
+  @Override
+  public int byteRoom() {
+    if (!on()) {
+      return inner().byteRoom();
+    }
+    long free = clock.nanos() - freeSince();
+    return free < BATCH_NANOS
+        ? 0
+        : Math.min(inner().byteRoom(), (int) Math.ceil(free * bytesPerNano));
+  }
+
+  @Override
+  public long deadline() {
+    long due = busyUntil + BATCH_NANOS;
+    return Math.min(inner().deadline(), on() && due > clock.nanos() ? due : Long.MAX_VALUE);
+  }
+}
