@@ -37,7 +37,11 @@ final class SocketWire implements WorkerWire {
   private static final int BURST = 2 << 10;
 
   /// Bytes that are worth a write.
-  private static final int GATHERED = 32 << 10;
+  private static final int GATHERED = 128 << 10;
+
+  /// A turn has to bring this fraction of what waits, so that a steady trickle is not held for
+  // long.
+  private static final int TURNS_MAX = 16;
 
   /// What lies beside the socket.
   ///
@@ -225,7 +229,10 @@ final class SocketWire implements WorkerWire {
 
   private boolean gathers() {
     int waiting = connection.outgoing().readable();
-    return waiting < GATHERED && waiting - gathered >= BURST && !due() && output.ready();
+    return waiting < GATHERED
+        && waiting - gathered >= Math.max(BURST, waiting / TURNS_MAX)
+        && !due()
+        && output.ready();
   }
 
   private boolean gather() {
