@@ -40,7 +40,7 @@ final class SocketWire implements WorkerWire {
   private static final int GATHERED = 128 << 10;
 
   /// A turn has to bring this fraction of what waits, so that a steady trickle is not held for
-  // long.
+  /// long.
   private static final int TURNS_MAX = 16;
 
   /// What lies beside the socket.

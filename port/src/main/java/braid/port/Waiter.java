@@ -19,6 +19,11 @@ public interface Waiter extends AutoCloseable {
   /// @param nanos how long at most; [Long#MAX_VALUE] for no limit
   void await(long nanos);
 
+  /// As [#await], but a few completions or a [#wake] need not end the wait. For short times only.
+  default void awaitBatch(long nanos) {
+    await(nanos);
+  }
+
   /// Ends a wait, present or next. Any thread.
   void wake();
 

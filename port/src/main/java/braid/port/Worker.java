@@ -83,8 +83,8 @@ public final class Worker implements AutoCloseable {
 
   private static final long LAP_NANOS = 1_000_000;
 
-  /// So much work between two sleeps is a stream of frames, not a request and its answer.
-  private static final int COALESCED = 32;
+  /// So much work between two sleeps is more than that of a single frame.
+  private static final int COALESCED = 8;
 
   /// How often in a row the handler may itself meet memory that is gone.
   private static final int HANDLED_MAX = 8;
@@ -201,7 +201,7 @@ public final class Worker implements AutoCloseable {
   }
 
   /// Under load it sleeps for so long without arming its ports, as a NIC coalesces interrupts.
-  /// Commands and completions still wake it. Before [#start].
+  /// Commands can wait as long. Before [#start].
   public void coalesce(long nanos) {
     coalesceNanos = nanos;
   }
@@ -413,7 +413,7 @@ public final class Worker implements AutoCloseable {
       batch = 0;
     }
     if (now < coalescesUntil) {
-      waiter.await(coalescesUntil - now);
+      waiter.awaitBatch(coalescesUntil - now);
       throwReported();
     } else if (!armed()) {
       long deadline = deadline();

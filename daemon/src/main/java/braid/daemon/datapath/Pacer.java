@@ -65,7 +65,7 @@ public final class Pacer extends ThroughPort {
     inner().send(frames, count);
   }
 
-  private static long segmentedBytes(Frame frame) {
+  private static int segmentedBytes(Frame frame) {
     int headers = frame.checksumStart() + TCP_HEADER_BYTES;
     long further =
         frame.gsoType() == 0 ? 0 : (frame.length() - headers - 1) / Math.max(1, frame.gsoSize());

@@ -6,14 +6,12 @@ import java.util.Deque;
 /// Finds the rate at which a NIC keeps a saturated uplink busy and its queue short.
 ///
 /// Pacing begins when the uplink has had a queue of 8 ms for 200 ms. Its *capacity* is the most
-// that
-/// it has sent in 200 ms since then. The rate is 1.05 times that with an empty queue, and falls to
-/// 0.75 times as the queue grows. So the NIC is never held far below what the whole link has
-/// carried, whoever else fills the queue.
+/// that it has sent in 200 ms since then. The rate is 1.05 times that with an empty queue, and
+/// falls to 0.75 times as the queue grows. So the NIC is never held far below what the whole link
+/// has carried, whoever else fills the queue.
 ///
 /// Every 500 ms pacing ends if the link is no longer saturated. If it does not shorten the queue,
-// or
-/// holds back frames that are not for the uplink, it ends for 30 s.
+/// or holds back frames that are not for the uplink, it ends for 30 s.
 ///
 /// No I/O; time is an argument. **Thread**: one.
 final class PacingRate {

@@ -15,9 +15,8 @@ import java.util.Set;
 /// rate. The rest waits in the NIC's switch, where guests take turns.
 ///
 /// The limit counts frames wherever they wait, and one stuck receiver must not hold up all guests.
-// So
-/// it is lifted for a minute when the queue stalls. In a bridge any VM may be a slow receiver, and
-/// bridge netfilter can hide the queue; such a NIC gets a [PacingControl] instead.
+/// So it is lifted for a minute when the queue stalls. In a bridge any VM may be a slow receiver,
+/// and bridge netfilter can hide the queue; such a NIC gets a [PacingControl] instead.
 ///
 /// **Thread**: the control thread.
 public final class SendLimitControl {

@@ -6,6 +6,7 @@ import braid.kernel.LinuxException;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.io_uring_cqe;
 import braid.kernel.jextract.io_uring_sqe;
+import braid.port.Cable;
 import braid.port.Memory;
 import braid.port.Waiter;
 import java.lang.foreign.Arena;
@@ -341,10 +342,19 @@ public final class IoUring implements Waiter {
 
   @Override
   public void await(long nanos) {
+    await(1, nanos);
+  }
+
+  private void await(int count, long nanos) {
     if (reap() == 0) {
-      check(queues.submitAndWait(nanos));
+      check(queues.submitAndWait(count, nanos));
       reap();
     }
+  }
+
+  @Override
+  public void awaitBatch(long nanos) {
+    await(Math.min(Cable.BATCH, completions.length), nanos);
   }
 
   private static void check(long result) {

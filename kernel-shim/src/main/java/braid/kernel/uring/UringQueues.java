@@ -189,18 +189,21 @@ final class UringQueues implements AutoCloseable {
     return enter(0, 0, 0, 0);
   }
 
-  /// As [#submit], then waits for one completion.
+  /// As [#submit], then waits for so many completions.
   ///
   /// @param nanos how long at most; [Long#MAX_VALUE] for no limit
   /// @return entries taken, or a negative error number; -ETIME when the time was over
-  long submitAndWait(long nanos) {
+  long submitAndWait(int completions, long nanos) {
     if (nanos == Long.MAX_VALUE) {
-      return enter(1, waitFlags, 0, 0);
+      return enter(completions, waitFlags, 0, 0);
     }
     __kernel_timespec.tv_sec(timeout, nanos / SECOND);
     __kernel_timespec.tv_nsec(timeout, nanos % SECOND);
     return enter(
-        1, waitFlags | Sys.IORING_ENTER_EXT_ARG(), wait.address(), io_uring_getevents_arg.sizeof());
+        completions,
+        waitFlags | Sys.IORING_ENTER_EXT_ARG(),
+        wait.address(),
+        io_uring_getevents_arg.sizeof());
   }
 
   private long enter(int complete, int flags, long argument, long size) {

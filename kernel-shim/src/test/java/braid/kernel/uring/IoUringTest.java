@@ -308,4 +308,15 @@ class IoUringTest {
     }
     assertThat(ran).hasValue(threads * each);
   }
+
+  @Test
+  void aWaitForABatchThatNeverComesEndsAndHandlesWhatThereIs() {
+    ring.start();
+    try (EventFd event = EventFd.create()) {
+      event.signal();
+      ring.read(event.fd(), arena.allocate(ValueLayout.JAVA_LONG).address(), 8, this::record);
+      ring.awaitBatch(5_000_000);
+      assertThat(results).containsExactly(8);
+    }
+  }
 }
