@@ -1,6 +1,5 @@
 package braid.daemon.bridge;
 
-import braid.daemon.host.HostMark;
 import braid.kernel.LinuxException;
 import braid.kernel.net.BridgeDatabase;
 import braid.kernel.net.BridgePorts;
@@ -52,15 +51,7 @@ final class BridgeStations {
   /// @param repair [RecentStations] that the FDB has lost are put back
   List<Notice> read(BridgeLinks at, boolean repair, long now) {
     List<Link> links = netlink.links();
-    Set<Integer> ports =
-        links.stream()
-            .filter(
-                link ->
-                    link.master() == at.bridge().index()
-                        && !at.outward(link.index())
-                        && HostMark.of(link).isEmpty())
-            .map(Link::index)
-            .collect(Collectors.toSet());
+    Set<Integer> ports = at.stationPorts(links);
     readHost(at, links);
     BridgeDatabase database = new BridgeDatabase(netlink, at.bridge().index());
     List<BridgeDatabase.FdbEntry> entries = new ArrayList<>(database.stations(ports));

@@ -106,7 +106,10 @@ public record BridgePorts(Netlink netlink) {
   /// @return whether a port lacked one
   public boolean copyVlans(int model, List<Integer> ports) {
     Map<Integer, List<Vlans>> all = vlans();
-    List<Vlans> wanted = all.getOrDefault(model, List.of());
+    List<Vlans> wanted = all.get(model);
+    if (wanted == null) {
+      return false; // it has just left the bridge, and the others carry its traffic now
+    }
     for (int port : ports) {
       List<Vlans> present = all.getOrDefault(port, List.of());
       wanted.stream()
