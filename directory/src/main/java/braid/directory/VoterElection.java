@@ -1,5 +1,6 @@
 package braid.directory;
 
+import java.util.List;
 import java.util.stream.Stream;
 import org.jgroups.Address;
 import org.jgroups.Message;
@@ -26,8 +27,8 @@ final class VoterElection extends ELECTION {
   /// The last news of a leader that no view explains yet.
   private volatile @Nullable Message early;
 
-  /// There was no leader at the last call of [#recover].
-  private boolean leaderless;
+  /// Calls of [#recover] in a row that found no leader.
+  private int leaderless;
 
   /// Uses the number of the protocol that it replaces, so that the messages are the same.
   VoterElection() {
@@ -83,16 +84,27 @@ final class VoterElection extends ELECTION {
     super.runVotingProcess();
   }
 
-  /// Holds the election that the coordinator does not, because it was absent while the voters
-  /// changed and waits for the old ones. To be called every few seconds, by one thread.
+  /// Holds the election that the coordinator does not. That may have been absent while the voters
+  /// changed, and wait for the old ones. Or only this node lacks a leader: it raised its term while
+  /// it was cut off, and ignores the leader of an older one without telling it.
+  ///
+  /// To be called every few seconds, by one thread.
   void recover() {
     View now = view;
     Address leader = raft.leader();
-    boolean before = leaderless;
-    leaderless = now != null && (leader == null || !now.containsMember(leader));
-    if (before && leaderless && voters().findFirst().filter(raft.raftId()::equals).isPresent()) {
+    if (now == null || (leader != null && now.containsMember(leader)) || !votersAreEnough()) {
+      leaderless = 0;
+    } else if (++leaderless > rank(now)) {
+      leaderless = 0;
       VoterElection _ = startVotingThread();
     }
+  }
+
+  /// From 1 on, voters first, so that nodes do not all ask for votes at once.
+  private int rank(View now) {
+    List<String> voters = voters().toList();
+    int index = voters.indexOf(raft.raftId());
+    return 1 + (index >= 0 ? index : voters.size() + now.getMembers().indexOf(local_addr));
   }
 
   private Stream<String> voters() {

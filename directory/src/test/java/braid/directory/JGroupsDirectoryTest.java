@@ -21,6 +21,8 @@ import org.jgroups.Message;
 import org.jgroups.protocols.DISCARD;
 import org.jgroups.protocols.TP;
 import org.jgroups.protocols.pbcast.GMS;
+import org.jgroups.protocols.raft.RAFT;
+import org.jgroups.raft.util.Utils;
 import org.jgroups.stack.Protocol;
 import org.jgroups.stack.ProtocolStack;
 import org.jspecify.annotations.Nullable;
@@ -178,6 +180,26 @@ class JGroupsDirectoryTest {
       soon().until(() -> cluster.get("a").map().of("c").size() == 1);
       assertThatThrownBy(() -> cluster.get("c").claim(MAC).join())
           .hasMessageContaining("belongs to a guest of node b");
+    }
+  }
+
+  @Test
+  void aNodeWhoseElectionsNobodyHeardFollowsTheLogAgain() throws Exception {
+    try (Cluster cluster = new Cluster(folder.resolve("pki"), null, "a", "b", "c")) {
+      cluster.openAll();
+      cluster.get("a").claim(MAC).join();
+      soon().until(() -> cluster.get("a").map().members().size() == 3);
+      List<String> order =
+          cluster.get("a").channel().getView().getMembers().stream()
+              .map(Utils::extractRaftId)
+              .toList();
+      String leader = leader(cluster);
+      JGroupsDirectory late = cluster.get(order.get(order.get(1).equals(leader) ? 2 : 1));
+      RAFT raft = late.channel().getProtocolStack().findProtocol(RAFT.class);
+      raft.currentTerm(raft.currentTerm() + 5);
+
+      Ownership owned = cluster.get(leader).claim(MAC + 1).join();
+      soon().untilAsserted(() -> assertThat(late.owner(MAC + 1)).contains(owned));
     }
   }
 
