@@ -29,7 +29,7 @@ final class Cluster implements AutoCloseable {
       new ClusterTimings(
           Duration.ofMillis(200),
           Duration.ofMillis(1500),
-          Duration.ofMillis(200),
+          Duration.ofSeconds(1), // a suspect may need a TLS handshake on a busy machine to answer
           Duration.ofMillis(900),
           Duration.ofMillis(700),
           Duration.ofMillis(500),
