@@ -5,19 +5,20 @@ import java.util.Deque;
 
 /// Finds the rate at which a NIC keeps a saturated uplink busy and its queue short.
 ///
-/// Pacing begins when the uplink has had a queue of 8 ms for 200 ms. Its *capacity* is the most
-/// that it has sent in 200 ms since then. The rate is 1.05 times that with an empty queue, and
-/// falls to 0.75 times as the queue grows. So the NIC is never held far below what the whole link
-/// has carried, whoever else fills the queue.
+/// Pacing begins when the uplink has had a queue for 200 ms: one of 8 ms, or one that overflows.
+/// Its *capacity* is the most that it has sent in 200 ms since then. The rate is 1.05 times that
+/// with an empty queue, and falls to 0.75 times as the queue grows. So the NIC is never held far
+/// below what the whole link has carried, whoever else fills the queue.
 ///
 /// Every 500 ms pacing ends if the link is no longer saturated. If it does not shorten the queue,
-/// or holds back frames that are not for the uplink, it ends for 30 s.
+/// or holds back frames that are not for the uplink, it ends for 1 s, and on a repeat for 30 s.
 ///
 /// No I/O; time is an argument. **Thread**: one.
 final class PacingRate {
   private static final double SPAN_SECONDS = 0.2;
   private static final double REVIEW_SECONDS = 0.5;
   private static final double HOLD_OFF_SECONDS = 30;
+  private static final double REPEAT_SECONDS = 3;
   private static final double STANDING_SECONDS = 0.008;
 
   /// Well below that, because less traffic also leaves less in a fixed delay.
@@ -25,6 +26,9 @@ final class PacingRate {
 
   /// The time in which a queue is to be sent; above that between two samples, or it oscillates.
   private static final double DRAIN_SECONDS = 0.04;
+
+  /// Bytes written for each one sent, from which on a short queue counts as overflowing.
+  private static final double OVERLOAD = 1.4;
 
   private static final double GAIN_MAX = 1.05;
   private static final double GAIN_MIN = 0.75;
@@ -55,13 +59,16 @@ final class PacingRate {
   ///
   /// @return the rate in bytes a second, 0 for none
   double next(Sample now) {
+    if (active() && now.sent < span.getLast().sent) {
+      stop(); // the qdisc was replaced
+    }
     if (capacity == 0 && (now.backlog == 0 || now.seconds < heldOffUntil)) {
       span.clear();
       return 0;
     }
     span.add(now);
     while (now.seconds - span.getFirst().seconds >= SPAN_SECONDS) {
-      measure(now.rateSince(span.removeFirst()));
+      measure(span.removeFirst(), now);
     }
     if (capacity > 0) {
       sinceReview.add(now);
@@ -78,10 +85,12 @@ final class PacingRate {
     return !span.isEmpty();
   }
 
-  private void measure(double rate) {
-    if (capacity > 0
-        || (rate >= BYTES_PER_SECOND_MIN
-            && span.stream().allMatch(each -> each.backlog >= rate * STANDING_SECONDS))) {
+  private void measure(Sample first, Sample last) {
+    double rate = last.rateSince(first);
+    boolean standing =
+        last.written - first.written > OVERLOAD * (last.sent - first.sent)
+            || span.stream().allMatch(each -> each.backlog >= rate * STANDING_SECONDS);
+    if (capacity > 0 || (standing && rate >= BYTES_PER_SECOND_MIN)) {
       capacity = Math.max(capacity, rate);
     }
   }
@@ -100,11 +109,17 @@ final class PacingRate {
     boolean saturated =
         sent >= possible * GAIN_MIN && sinceReview.stream().anyMatch(each -> each.backlog > 0);
     if (useless || elsewhere) {
-      heldOffUntil = last.seconds + HOLD_OFF_SECONDS;
+      boolean repeat = last.seconds - heldOffUntil < REPEAT_SECONDS;
+      heldOffUntil = last.seconds + (repeat ? HOLD_OFF_SECONDS : 1);
     }
     if (useless || elsewhere || !saturated) {
-      capacity = 0;
-      span.clear();
+      stop();
     }
+  }
+
+  private void stop() {
+    capacity = 0;
+    span.clear();
+    sinceReview.clear();
   }
 }

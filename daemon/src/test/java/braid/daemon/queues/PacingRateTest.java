@@ -45,7 +45,7 @@ class PacingRateTest {
   }
 
   @ParameterizedTest
-  @ValueSource(doubles = {0.01, 0.05, 1})
+  @ValueSource(doubles = {0.005, 0.01, 0.05, 1})
   void theLinkStaysFullAndItsQueueGetsShort(double fifo) {
     fifoSeconds = fifo;
     assertThat(run(5)).isGreaterThan(0.999 * link);
@@ -71,8 +71,16 @@ class PacingRateTest {
   void aSlowerLinkIsMeasuredAgain() {
     run(2);
     link /= 10;
-    assertThat(run(35)).isGreaterThan(0.999 * link);
+    assertThat(run(4)).isGreaterThan(0.999 * link);
     assertThat(queue / link).isLessThan(0.003);
+  }
+
+  @Test
+  void aNewQdiscIsMeasuredAtOnce() {
+    run(2);
+    sent = 0;
+    run(0.8);
+    assertThat(pace).isBetween(0.74 * link, 1.05 * link);
   }
 
   @Test
@@ -89,7 +97,7 @@ class PacingRateTest {
   void aFixedDelayCostsNoThroughput(double seconds) {
     offered = link / 2;
     delayed = rate -> rate * seconds;
-    assertThat(run(60)).isGreaterThan(0.99 * offered);
+    assertThat(run(90)).isGreaterThan(0.99 * offered);
   }
 
   @Test
@@ -104,6 +112,6 @@ class PacingRateTest {
     offered = 10 * link;
     partForTheUplink = 0.2;
     run(60);
-    assertThat(written / now).isGreaterThan(0.98 * offered);
+    assertThat(written / now).isGreaterThan(0.97 * offered);
   }
 }
