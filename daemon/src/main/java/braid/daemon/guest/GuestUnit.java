@@ -282,6 +282,7 @@ public final class GuestUnit {
     if (cable != null) {
       threads.worker().remove(cable);
       if (!on) {
+        int _ = watch.pump(); // or the switch may take it for absent when the first frames come
         threads.worker().add(cable);
       }
     }
@@ -331,7 +332,8 @@ public final class GuestUnit {
   /// On the worker: its driver came or went.
   private void deviceChanged(LinkState state) {
     boolean up = state.up();
-    users.hub().occupied(endName(), up);
+    // In a takeover it still receives the frames that are under way.
+    users.hub().occupied(endName(), up || departing);
     // A refused driver may only have reacted to its link going down: only another front-end can
     // bring another guest.
     if (!up && !refused() && !departing) {
