@@ -59,6 +59,15 @@ public final class Iperf {
     return parse(guest.agent().check(script, PATIENCE));
   }
 
+  /// Mbit/s of one brief flow, to show that TCP works. An emulated guest that is short of processor
+  /// time can stand still for a whole second, so a run without a byte is followed by a longer one.
+  ///
+  /// @param inward from the peer to the guest
+  public static double sample(Guest guest, String address, boolean inward) {
+    double rate = run(guest, address, 1, 1, inward).total();
+    return rate > 0 ? rate : run(guest, address, 1, 15, inward).total();
+  }
+
   /// Receives one flow from each of several servers at the same time.
   ///
   /// @param guest     receives

@@ -93,8 +93,8 @@ class LegacyGuestTest {
     assertThat(features.charAt(GUEST_ANNOUNCE)).as(features).isEqualTo('1');
     new Pings(100, 5, HOST).assertAnswered(vm);
     Iperf.serve(testbed, host);
-    assertThat(Iperf.run(vm, HOST, 1, 1, false).total()).isPositive();
-    assertThat(Iperf.run(vm, HOST, 1, 1, true).total()).isPositive();
+    assertThat(Iperf.sample(vm, HOST, false)).isPositive();
+    assertThat(Iperf.sample(vm, HOST, true)).isPositive();
   }
 
   private List<String> nic(String properties) {

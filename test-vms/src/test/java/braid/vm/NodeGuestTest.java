@@ -274,8 +274,8 @@ class NodeGuestTest {
   /// A second in each direction. `./dev bench guest` measures.
   private void moveTcp(Guest vm) {
     Iperf.serve(testbed, host);
-    assertThat(Iperf.run(vm, HOST, 1, 1, false).total()).isPositive();
-    assertThat(Iperf.run(vm, HOST, 1, 1, true).total()).isPositive();
+    assertThat(Iperf.sample(vm, HOST, false)).isPositive();
+    assertThat(Iperf.sample(vm, HOST, true)).isPositive();
   }
 
   /// The node logs at its end what went through its ports: frames far above the MTU were not cut,

@@ -190,8 +190,8 @@ public final class VtdDemo {
       Iperf.serve(testbed, lan);
       serving = true;
     }
-    double away = tcp(host, false);
-    double here = tcp(host, true);
+    double away = Iperf.sample(host, Scene.PEER, false);
+    double here = Iperf.sample(host, Scene.PEER, true);
     ok &= away > 0 && here > 0;
     timeline.say(
         nic,
@@ -202,12 +202,6 @@ public final class VtdDemo {
             PINGS,
             away,
             here));
-  }
-
-  /// Mbit/s. An emulated host that is short of processor time can stand still for a whole second.
-  private static double tcp(Guest host, boolean reverse) {
-    double rate = Iperf.run(host, Scene.PEER, 1, 1, reverse).total();
-    return rate > 0 ? rate : Iperf.run(host, Scene.PEER, 1, 15, reverse).total();
   }
 
   /// The third NIC reads where it must not.
