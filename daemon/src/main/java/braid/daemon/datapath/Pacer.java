@@ -5,6 +5,7 @@ import braid.port.Counter;
 import braid.port.Frame;
 import braid.port.Port;
 import braid.port.ThroughPort;
+import braid.port.offload.WireLength;
 
 /// Lowers a NIC's [Port#byteRoom] to a rate, by a token bucket. It holds and drops no frame.
 ///
@@ -18,9 +19,7 @@ public final class Pacer extends ThroughPort {
   /// Room is collected for so long before the worker wakes.
   private static final long BATCH_NANOS = 250_000;
 
-  /// With timestamps.
-  private static final int TCP_HEADER_BYTES = 32;
-
+  private final WireLength wire = new WireLength();
   private final Clock clock;
   private final Counter paced;
   private double bytesPerNano;
@@ -57,20 +56,13 @@ public final class Pacer extends ThroughPort {
     if (on()) {
       long bytes = 0;
       for (int i = 0; i < count; i++) {
-        bytes += segmentedBytes(frames[i]);
+        // A guest may ask for tiny segments, and the other guests would wait for their headers.
+        bytes += Math.min(wire.of(frames[i]), 2L * frames[i].length());
       }
       busyUntil = Math.min(validUntil, freeSince() + (long) (bytes / bytesPerNano));
       paced.add(count);
     }
     inner().send(frames, count);
-  }
-
-  private static int segmentedBytes(Frame frame) {
-    int headers = frame.checksumStart() + TCP_HEADER_BYTES;
-    long further =
-        frame.gsoType() == 0 ? 0 : (frame.length() - headers - 1) / Math.max(1, frame.gsoSize());
-    // A guest's header may claim anything, and the other guests would wait for it.
-    return frame.length() + Math.clamp(further * headers, 0, frame.length());
   }
 
   @Override

@@ -17,6 +17,7 @@ import java.util.Deque;
 final class PacingRate {
   private static final double SPAN_SECONDS = 0.2;
   private static final double REVIEW_SECONDS = 0.5;
+  private static final double FIRST_HOLD_OFF_SECONDS = 1;
   private static final double HOLD_OFF_SECONDS = 30;
   private static final double REPEAT_SECONDS = 3;
   private static final double STANDING_SECONDS = 0.008;
@@ -63,7 +64,7 @@ final class PacingRate {
       stop(); // the qdisc was replaced
     }
     if (capacity == 0 && (now.backlog == 0 || now.seconds < heldOffUntil)) {
-      span.clear();
+      stop();
       return 0;
     }
     span.add(now);
@@ -110,7 +111,7 @@ final class PacingRate {
         sent >= possible * GAIN_MIN && sinceReview.stream().anyMatch(each -> each.backlog > 0);
     if (useless || elsewhere) {
       boolean repeat = last.seconds - heldOffUntil < REPEAT_SECONDS;
-      heldOffUntil = last.seconds + (repeat ? HOLD_OFF_SECONDS : 1);
+      heldOffUntil = last.seconds + (repeat ? HOLD_OFF_SECONDS : FIRST_HOLD_OFF_SECONDS);
     }
     if (useless || elsewhere || !saturated) {
       stop();
