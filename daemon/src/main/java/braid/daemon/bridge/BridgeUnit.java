@@ -41,8 +41,12 @@ import org.slf4j.LoggerFactory;
 ///
 /// **Thread**: the control thread; methods that only read any; the listener's the worker.
 public final class BridgeUnit implements ProtectedBridge, BondListener {
-  /// Packets a second, besides beacons, from which on silence is looked for quickly.
+  /// Packets a second, besides the cluster's own, from which on silence is looked for quickly.
   private static final int BUSY_PACKETS = 100;
+
+  /// Packets a second of the fabric's and the directory's heartbeats with one other node. They are
+  /// TCP of the host, so no counter of the uplink tells them from other traffic.
+  private static final int HEARTBEAT_PACKETS = 60;
 
   private record Parts(StandbyTap standby, BridgeFailover failover) {}
 
@@ -237,10 +241,20 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
               .sum();
       long before = packets;
       packets = LinkDetails.of(netlink, at.uplink()).packets() - beacons;
-      busy = packets - before >= BUSY_PACKETS;
+      busy = packets - before >= BUSY_PACKETS + HEARTBEAT_PACKETS * otherNodes();
     } catch (LinuxException _) {
       busy = false; // the uplink is gone
     }
+  }
+
+  /// Their members are named `NODE/NIC`.
+  private long otherNodes() {
+    return bond.members().stream()
+        .map(member -> member.name().split("/", 2))
+        .filter(name -> name.length == 2)
+        .map(name -> name[0])
+        .distinct()
+        .count();
   }
 
   /// Whether this change of an interface cannot wait for the next periodic [#follow].

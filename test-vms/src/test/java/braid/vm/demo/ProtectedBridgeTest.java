@@ -90,6 +90,14 @@ class ProtectedBridgeTest {
     cluster.set(alpha, fault, false);
   }
 
+  /// At the beacons' higher rate the hosts send 50 kB a second, at the lower one 21.
+  @Test
+  void theClustersOwnHeartbeatsLeaveBeaconsAtTheirIdleRate() {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> cluster.nodes().measureLanLoad(Duration.ofSeconds(5)), load -> load < 30_000);
+  }
+
   @Test
   void aFailoverIsShownAndOutlastsWhatAdministratorsDo() {
     cluster.set(alpha, UplinkFault.SILENT, true);
