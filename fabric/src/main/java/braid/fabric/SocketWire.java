@@ -70,6 +70,9 @@ final class SocketWire implements WorkerWire {
   /// Bytes that the last turn left waiting for more.
   private int gathered;
 
+  /// The last turn found a new burst.
+  private boolean grew;
+
   /// Its worker is not the session's.
   private boolean apart;
 
@@ -236,8 +239,12 @@ final class SocketWire implements WorkerWire {
   }
 
   private boolean gather() {
-    boolean more = gathers();
-    gathered = more ? connection.outgoing().readable() : 0;
+    int waiting = connection.outgoing().readable();
+    // The worker pumps there and back, so two turns may follow with no cable between them.
+    boolean again = grew && waiting > 0 && waiting == gathered && !due();
+    grew = gathers();
+    boolean more = grew || again;
+    gathered = more ? waiting : 0;
     return more;
   }
 

@@ -162,14 +162,23 @@ class SocketWireTest {
   }
 
   /// A read of the JDK's socket gives one record of TLS.
-  @Test
-  void burstsOfSeveralTurnsLeaveTogether() throws Exception {
-    int frames = 4 * Cable.BATCH;
+  ///
+  /// @param before single frames ahead of the bursts, after which the worker counts the pumps as
+  ///               busy and calls them in another order
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 20, 60})
+  void burstsOfSeveralTurnsLeaveTogether(int before) throws Exception {
+    int frames = 3 * Cable.BATCH;
     int length = 60;
     int each = Records.HEADER_BYTES + Records.FRAME_BYTES + length;
     try (Socket plain = new Socket();
         SSLSocket peer = greeted(plain)) {
-      assertThat(b.send(b.session(), 0, frames, length)).isEqualTo(frames);
+      TestNode.Plug session = b.session();
+      for (int i = 0; i < before; i++) {
+        assertThat(b.send(session, i, i + 1, length)).isEqualTo(i + 1);
+        assertThat(record(peer, Records.FRAME).getInt()).isEqualTo(i);
+      }
+      assertThat(b.send(session, 0, frames, length)).isEqualTo(frames);
       byte[] record = new byte[16 << 10];
       int longest = 0;
       for (int left = frames * each; left > 0; ) {
@@ -178,7 +187,7 @@ class SocketWireTest {
         longest = Math.max(longest, bytes);
         left -= bytes;
       }
-      assertThat(longest / each).isGreaterThanOrEqualTo(2 * Cable.BATCH);
+      assertThat(longest / each).isEqualTo(frames);
     }
   }
 
