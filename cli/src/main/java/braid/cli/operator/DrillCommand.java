@@ -19,8 +19,8 @@ import tools.jackson.databind.JsonNode;
     description = {
       "Fails over on purpose, and asks the gateway through each standby member.",
       "",
-      "Real traffic takes each path for a moment. The node returns to the first member by itself, also"
-          + " when this command is killed."
+      "Real traffic takes each path for a moment. The node returns by itself to the member"
+          + " that was in use, also when this command is killed."
     },
     footer = {
       "",
