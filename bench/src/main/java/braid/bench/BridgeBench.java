@@ -32,11 +32,14 @@ final class BridgeBench {
       """
       usage: bench bridge [--json FILE] [--rounds N] [--seconds S]
       A protected bridge: TCP beside a plain bridge, the node's cost, and outages beside Open
-      vSwitch's RSTP. N pairs of S seconds, and N faults of each kind (default 5 and 2).
+      vSwitch's RSTP. 5 N pairs of S seconds, and N faults of each kind (default 5 and 2).
       """;
 
   private static final String CONTAINER = "10.77.0.21";
   private static final Duration IDLE = Duration.ofSeconds(10);
+
+  /// One pair of TCP streams varies by more than the difference that is looked for.
+  private static final int PAIRS_PER_ROUND = 5;
 
   /// Longer than a bond takes a failure for flapping.
   private static final Duration CALM = Duration.ofSeconds(6);
@@ -113,8 +116,12 @@ final class BridgeBench {
         BridgeCluster.bridge(cluster.nodes().alpha()).required("failovers").longValue();
     report(
         "TCP, ratio to a plain bridge",
-        IntStream.range(0, options.rounds())
-            .mapToObj(_ -> rate(container, seconds) / rate(peer, seconds))
+        IntStream.range(0, PAIRS_PER_ROUND * options.rounds())
+            .mapToObj(
+                pair ->
+                    pair % 2 == 0
+                        ? ratio(container, peer, seconds)
+                        : 1 / ratio(peer, container, seconds))
             .toList());
     cost(
         "protected under TCP",
@@ -125,6 +132,10 @@ final class BridgeBench {
         List.of(
             BridgeCluster.bridge(cluster.nodes().alpha()).required("failovers").doubleValue()
                 - (double) failovers));
+  }
+
+  private static double ratio(Namespace first, Namespace second, int seconds) {
+    return rate(first, seconds) / rate(second, seconds);
   }
 
   private static double rate(Namespace from, int seconds) {
