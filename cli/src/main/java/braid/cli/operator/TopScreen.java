@@ -197,7 +197,7 @@ record TopScreen(
     for (TopRow row : wanted.subList(from, Math.min(wanted.size(), from + room))) {
       StringBuilder line = new StringBuilder(pad(shortened(label(row), name), name)).append(' ');
       line.append(kinds ? pad(row.kind(), FIGURE + 1) : "");
-      line.append(pad(shortened(row.state(), STATE - 1), STATE));
+      line.append(pad(shortened(row.state(), STATE), STATE));
       columns.forEach(column -> line.append(' ').append(right(column.figure.of(row))));
       all.add(new Line(line.toString(), row.drops() > 0 || row.wrong() ? Mood.BAD : Mood.PLAIN));
     }

@@ -124,6 +124,15 @@ class TopScreenTest {
   }
 
   @Test
+  void theDefaultModeIsShownWhole() {
+    TopRow bond = new TopRow("bond", "all", "", "active-backup", false, 0, 0, 0, 0, 0);
+    TopScreen screen =
+        new TopScreen(node(12), List.of(bond), List.of(), NOW, ZoneOffset.UTC, "", TopView.START);
+
+    assertThat(text(screen, 80, 24)).contains(" active-backup ");
+  }
+
+  @Test
   void ratesAreZeroUntilTheSameProcessWasSeenTwice() {
     assertThat(TopRow.of(node(12), null, Duration.ofSeconds(1)))
         .allMatch(row -> row.bitsIn() == 0 && row.drops() == 0);
