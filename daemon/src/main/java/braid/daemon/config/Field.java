@@ -153,6 +153,15 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
     return value == null ? otherwise : wholeNumber(key, value.replaceFirst(" *%$", ""), min, 100);
   }
 
+  /// A whole number from 1, which is the default, or `auto` for the word "auto".
+  int numberOrAuto(String key, int max, int auto) {
+    String value = text(key, "1");
+    return value.equalsIgnoreCase("auto")
+        ? auto
+        : whole(Spelling.number(value.strip()), 1, max)
+            .orElseThrow(() -> bad(key, value, range(1, max) + ", or auto"));
+  }
+
   /// A bit rate in Mbit/s from 1 on, or `otherwise`.
   int megabits(String key, int max, int otherwise) {
     String value = text(key);

@@ -171,9 +171,7 @@ public final class NodeYaml {
         one("control", "socket", NodeYaml::control),
         one("metrics", "listen", field -> listen(field, "127.0.0.1:9440")),
         one("ui", "listen", field -> listen(field, "127.0.0.1:9441")),
-        scalars.text("workers", "").equalsIgnoreCase("auto")
-            ? NodeConfig.autoWorkers()
-            : scalars.number("workers", 1, NodeConfig.WORKERS_MAX, 1),
+        scalars.numberOrAuto("workers", NodeConfig.WORKERS_MAX, NodeConfig.autoWorkers()),
         scalars.micros("spin", NodeConfig.SPIN_MAX_MICROS, NodeConfig.SPIN_DEFAULT_MICROS),
         each("bridges", "bridge", BridgeSpec::read),
         one(

@@ -1,6 +1,7 @@
 package braid.daemon.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +24,18 @@ class AutoWorkersTest {
     assertThat(NodeYaml.written(file).config().workers())
         .isEqualTo(NodeConfig.autoWorkers())
         .isBetween(1, 8);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0", "65", "automatic"})
+  void theErrorForAnotherValueNamesIt(String value) throws IOException {
+    Path file =
+        Files.writeString(
+            home.resolve("braid.yaml"), "node: a\nnics: {a0: {tap: brd-a0}}\nworkers: " + value);
+
+    assertThatThrownBy(() -> NodeYaml.written(file).config())
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining("Give a whole number from 1 to 64, or auto");
   }
 
   @ParameterizedTest
