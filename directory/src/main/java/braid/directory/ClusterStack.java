@@ -135,7 +135,8 @@ final class ClusterStack {
     tcp.setBindAddress(bind);
     tcp.setBindPort(settings.bind().port());
     tcp.setPortRange(0);
-    tcp.useVirtualThreads(true);
+    // Its few threads mostly wake for heartbeats, which costs more with virtual threads.
+    tcp.useVirtualThreads(false);
     tcp.setSockConnTimeout(CONNECT_MILLIS);
     tcp.setPeerAddrReadTimeout(TlsSockets.HANDSHAKE_MILLIS);
     tcp.setMaxLength(MESSAGE_MAX);
