@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -181,10 +182,7 @@ public final class VtdDemo {
 
   /// Pings, and TCP for a second each way.
   private void traffic(Testbed testbed, Namespace lan, Guest host, String nic) {
-    String pings =
-        host.agent().run("/bin/ping -c %d -i 0.02 -q %s".formatted(PINGS, Scene.PEER), WAIT).text();
-    Matcher received = Pattern.compile("(\\d+) received").matcher(pings);
-    int answers = received.find() ? Integer.parseInt(received.group(1)) : 0;
+    int answers = answeredPings(host, nic);
     ok &= answers == PINGS;
     if (!serving) {
       Iperf.serve(testbed, lan);
@@ -202,6 +200,23 @@ public final class VtdDemo {
             PINGS,
             away,
             here));
+  }
+
+  /// Without a deadline, ping waits only two round trips for its last replies. With one it sends
+  /// further requests meanwhile, which do not count.
+  private int answeredPings(Guest host, String nic) {
+    String command = "/bin/ping -n -c %d -i 0.02 -w 60 %s".formatted(PINGS, Scene.PEER);
+    String replies = host.agent().run(command, WAIT).text();
+    List<Integer> missing =
+        IntStream.rangeClosed(1, PINGS)
+            .filter(sequence -> !replies.contains("icmp_seq=" + sequence + " ttl="))
+            .boxed()
+            .toList();
+    if (!missing.isEmpty()) {
+      timeline.say(nic, "no reply to the pings " + missing);
+      out.println(host.check("cat " + log("node")));
+    }
+    return PINGS - missing.size();
   }
 
   /// The third NIC reads where it must not.
