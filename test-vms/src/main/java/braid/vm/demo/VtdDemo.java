@@ -2,6 +2,7 @@ package braid.vm.demo;
 
 import braid.vm.Agent;
 import braid.vm.AppDisk;
+import braid.vm.EchoRequests;
 import braid.vm.Environment;
 import braid.vm.Guest;
 import braid.vm.Iperf;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -202,16 +202,10 @@ public final class VtdDemo {
             here));
   }
 
-  /// Without a deadline, ping waits only two round trips for its last replies. With one it sends
-  /// further requests meanwhile, which do not count.
   private int answeredPings(Guest host, String nic) {
-    String command = "/bin/ping -n -c %d -i 0.02 -w 60 %s".formatted(PINGS, Scene.PEER);
-    String replies = host.agent().run(command, WAIT).text();
+    EchoRequests pings = new EchoRequests(PINGS, 20, Scene.PEER);
     List<Integer> missing =
-        IntStream.rangeClosed(1, PINGS)
-            .filter(sequence -> !replies.contains("icmp_seq=" + sequence + " ttl="))
-            .boxed()
-            .toList();
+        pings.unanswered(host.agent().run("/bin/" + pings.command(), WAIT).text());
     if (!missing.isEmpty()) {
       timeline.say(nic, "no reply to the pings " + missing);
       out.println(host.check("cat " + log("node")));
