@@ -48,7 +48,7 @@ class GuestBootTest {
     assertThat(vm.check("cat /sys/class/net/eth0/address")).isEqualTo(MAC);
     assertThat(vm.check("basename $(readlink /sys/class/net/eth0/device/driver)"))
         .isEqualTo("virtio_net");
-    assertThat(vm.check("/bin/ping -c 3 -i 0.2 10.9.0.1")).contains("3 received");
+    new Pings(3, 200, "10.9.0.1").assertAnswered(vm);
     assertThat(vm.check("iperf3 --version")).startsWith("iperf");
 
     vm.qmp().setLink("nic0", false);

@@ -132,9 +132,9 @@ class NodeGuestTest {
     pingAThousandTimes(vm);
     String interrupts = "awk '/virtio0-input.%d/ { print $2 + $3 }' /proc/interrupts";
     for (int i = 0; i < 2; i++) {
-      String pinned = "taskset -c %d /bin/ping -c 50 -i 0.01 -q %s".formatted(i, HOST);
+      Pings pings = new Pings(50, 10, HOST);
       long before = Long.parseLong(vm.check(interrupts.formatted(i)));
-      assertThat(vm.check(pinned)).contains(" 50 received");
+      pings.assertAnswered(vm.check("taskset -c %d /bin/%s".formatted(i, pings.command())));
       assertThat(Long.parseLong(vm.check(interrupts.formatted(i))) - before)
           .as("interrupts of receive queue " + i)
           .isGreaterThanOrEqualTo(40);
@@ -180,7 +180,7 @@ class NodeGuestTest {
               .address(GUEST + "/24")
               .start(testbed);
       vm.awaitReady(Guest.BOOT);
-      assertThat(vm.check("/bin/ping -c 3 -i 0.2 " + HOST)).contains("3 received");
+      new Pings(3, 200, HOST).assertAnswered(vm);
       vm.process().kill();
     }
     assertThat(node.alive()).isTrue();
@@ -200,7 +200,7 @@ class NodeGuestTest {
     vm.awaitReady(Guest.BOOT);
     String features = vm.check("cat $(dirname /sys/bus/virtio/devices/*/net)/features");
     assertThat(features.charAt(RING_PACKED)).isEqualTo(packed.equals("on") ? '1' : '0');
-    assertThat(vm.check("/bin/ping -c 3 -i 0.2 " + HOST)).contains("3 received");
+    new Pings(3, 200, HOST).assertAnswered(vm);
     UdpProbe probe = UdpProbe.start(testbed, "udp", vm, host, GUEST, HOST, UDP_PORT);
     List<UdpProbe.Mark> marks = new ArrayList<>();
     for (int i = 0; i < KILLS; i++) {
@@ -213,7 +213,7 @@ class NodeGuestTest {
       // What waits for the peer's address when the guest gives its search up gets an error, and so
       // does a ping: the search may have begun while the link was down.
       vm.pingUntilAnswered(HOST);
-      assertThat(vm.check("/bin/ping -c 20 -i 0.1 " + HOST)).contains("20 received");
+      new Pings(20, 100, HOST).assertAnswered(vm);
     }
     marks.add(probe.mark());
     UdpReport peer = probe.finish().peer();

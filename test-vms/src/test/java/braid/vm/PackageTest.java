@@ -115,7 +115,7 @@ class PackageTest {
               new UmlVm.Options(
                   "uml", 192, List.of(box.file("/run/braid/vm1.sock")), GUEST + "/24"));
       vm.awaitReady(Guest.BOOT);
-      assertThat(vm.check("ping -c 3 -i 0.2 " + PEER)).contains("3 received");
+      new Pings(3, 200, PEER).assertAnswered(vm);
       upgrade(testbed, vm, lan, box);
       aSecondWay(vm, host);
 
@@ -234,7 +234,7 @@ class PackageTest {
           """
               .formatted(debianPackage().getFileName()));
       assertThat(mainProcess(box)).isNotEqualTo(before);
-      assertThat(vm.check("/bin/ping -c 5 -i 0.2 " + PEER)).contains("5 received");
+      new Pings(5, 200, PEER).assertAnswered(vm);
       assertThat(box.run("dpkg-query", "--show", "braid")).contains("0.0.1");
     }
   }
@@ -270,7 +270,7 @@ class PackageTest {
     String changes = vm.check("cat /sys/class/net/eth0/carrier_changes");
     Files.writeString(box.file("/etc/braid/braid.yaml"), firstPage("yaml").getFirst());
     assertThat(follow(box, 4)).contains("uplinks", "left", "right");
-    assertThat(vm.check("ping -c 3 -i 0.2 " + PEER)).contains("3 received");
+    new Pings(3, 200, PEER).assertAnswered(vm);
     await()
         .atMost(WAIT)
         .untilAsserted(
@@ -287,7 +287,7 @@ class PackageTest {
 
   private static void assertReachesPeer(Guest vm) {
     vm.pingUntilAnswered(PEER);
-    assertThat(vm.check("/bin/ping -c 5 -i 0.2 " + PEER)).contains("5 received");
+    new Pings(5, 200, PEER).assertAnswered(vm);
   }
 
   private static String mainProcess(DebianBox box) {

@@ -52,7 +52,7 @@ class RelayedGuestTest {
               .address("10.9.0.2/24")
               .start(testbed);
       vm.awaitReady(Guest.BOOT);
-      assertThat(vm.check("/bin/ping -c 50 -i 0.01 -q " + HOST)).contains(" 50 received");
+      new Pings(50, 10, HOST).assertAnswered(vm);
       vm.close();
       relay.stop();
 

@@ -17,7 +17,7 @@ class StandbyTest {
   private static final String MAC = "02:00:00:00:00:01";
   private static final String HOST = "10.9.0.1";
 
-  private static final String PING = "/bin/ping -c 20 -i 0.05 " + HOST;
+  private static final Pings PINGS = new Pings(20, 50, HOST);
 
   private Testbed testbed;
 
@@ -63,13 +63,13 @@ class StandbyTest {
     vm.check("modprobe e1000e; until dmesg | grep -q 'failover primary slave'; do sleep 0.1; done");
     vm.check("until [ \"$(cat /sys/class/net/eth2/carrier)\" = 1 ]; do sleep 0.1; done");
     long before = sent(vm);
-    assertThat(vm.check(PING)).contains(" 20 received");
+    PINGS.assertAnswered(vm);
     assertThat(sent(vm) - before).as("frames through us, while it has its own NIC").isLessThan(10);
 
     vm.qmp().execute("device_del", JsonNodeFactory.instance.objectNode().put("id", "primary"));
     vm.check("while [ -e /sys/class/net/eth2 ]; do sleep 0.1; done");
     before = sent(vm);
-    assertThat(vm.check(PING)).contains(" 20 received");
+    PINGS.assertAnswered(vm);
     assertThat(sent(vm) - before).as("frames through us").isGreaterThanOrEqualTo(20);
   }
 

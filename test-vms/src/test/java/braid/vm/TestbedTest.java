@@ -111,7 +111,7 @@ class TestbedTest {
       lan.attach("pb", b, "eth0");
       a.address("eth0", "10.8.0.1/24");
       b.address("eth0", "10.8.0.2/24");
-      assertThat(a.run("ping", "-c", "2", "-i", "0.2", "10.8.0.2")).contains("2 received");
+      new Pings(2, 200, "10.8.0.2").assertAnswered(a);
 
       lan.silence("pb");
       assertThat(b.run("cat", "/sys/class/net/eth0/carrier")).isEqualTo("1\n");

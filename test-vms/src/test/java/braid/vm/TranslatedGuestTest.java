@@ -56,14 +56,16 @@ class TranslatedGuestTest {
     assertThat(vm.check("cat /sys/kernel/iommu_groups/*/type | sort | uniq"))
         .isEqualTo(strict ? "DMA" : "DMA-FQ");
 
-    String said = vm.agent().check("/bin/ping -c %d -i 0.001 -q %s".formatted(FRAMES, HOST), WAIT);
+    Pings pings = new Pings(FRAMES, 1, HOST);
+    // The last deadline on the command line counts.
+    String said = vm.agent().check("/bin/" + pings.command() + " -w " + WAIT.toSeconds(), WAIT);
     System.out.printf(
         Locale.ROOT,
         "%s: %s; the guest's IOMMU reported %s faults%n",
         mode,
-        said.lines().skip(3).toList(),
+        said.lines().dropWhile(line -> !line.contains("transmitted")).toList(),
         vm.check("dmesg | grep -c 'DMAR.*fault addr' || true"));
-    assertThat(said).contains("%1$d packets transmitted, %1$d received".formatted(FRAMES));
+    pings.assertAnswered(said);
     assertThat(said).doesNotContain("duplicates");
     // The compiler may still be at work for a while; a node that polls never gets there.
     await("an idle node rests").pollInSameThread().until(() -> busyWhileIdle(node) < 0.25);
@@ -89,7 +91,8 @@ class TranslatedGuestTest {
     Namespace host = testbed.namespace("host");
     node(host);
     QemuVm vm = start(false);
-    assertThat(vm.check("/bin/ping -c 200 -i 0.005 -s 1400 -q " + HOST)).contains(" 200 received");
+    Pings pings = new Pings(200, 5, HOST);
+    pings.assertAnswered(vm.check("/bin/" + pings.command() + " -s 1400"));
     Child server = testbed.start("iperf3", host, List.of("iperf3", "-s", "--forceflush"));
     server.console().await(Pattern.compile("Server listening"), WAIT);
     for (String way : List.of("", "-R ")) {
