@@ -20,11 +20,15 @@ import braid.port.Worker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Our driver on our device over a socket, each with a worker that sleeps when it has nothing to
 /// do: kicks, calls, configuration changes and hang-ups are all that wakes them.
@@ -44,6 +48,7 @@ class DriverMeetsDeviceTest {
   private final PipePort hostPipe = new PipePort("near", "echo", 256);
   private final PipePort guestPipe = new PipePort("near", "test", 256);
   private final Frame[] batch = new Frame[64];
+  private final Semaphore notifications = new Semaphore(0);
   private VhostUserEndpoint server;
   private VirtioNetPort driver;
 
@@ -56,7 +61,7 @@ class DriverMeetsDeviceTest {
     server = serve();
     VhostUserTransport transport =
         VhostUserTransport.connect(
-            folder.resolve("s"), memory, 1, guest::submit, Duration.ofSeconds(20));
+            folder.resolve("s"), memory, 1, this::notifyDriver, Duration.ofSeconds(20));
     driver =
         new VirtioNetPort(
             "driver", transport, memory, guest.clock(), new VirtioNetPort.Options(256, 128, 0));
@@ -101,6 +106,15 @@ class DriverMeetsDeviceTest {
       assertThat(System.nanoTime() - end).as(what).isNegative();
       Thread.onSpinWait();
     }
+  }
+
+  private void notifyDriver(Runnable event) {
+    guest.submit(event);
+    notifications.release();
+  }
+
+  private void awaitNotifications(int count) throws InterruptedException {
+    assertThat(notifications.tryAcquire(count, 30, TimeUnit.SECONDS)).isTrue();
   }
 
   private void link(boolean up) {
@@ -156,6 +170,36 @@ class DriverMeetsDeviceTest {
     server.link(LinkState.DOWN);
     link(false);
     server.link(LinkState.UP);
+    link(true);
+    echo(64);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aDeviceThatRestartsWhileTheDriverIsBusyIsUsedAgain(int restarts) throws Exception {
+    awaitNotifications(1);
+    link(true);
+    echo(64);
+    guest.run(
+        () -> {
+          for (int i = 0; i < restarts; i++) {
+            server.close();
+            server = serve();
+            awaitNotifications(2); // disconnected, and connected again
+          }
+        });
+    link(true);
+    echo(64);
+  }
+
+  @Test
+  void aDeviceThatRestartsWhileTheLinkIsDownIsUsedAgain() {
+    link(true);
+    echo(64);
+    server.link(LinkState.DOWN);
+    link(false);
+    server.close();
+    server = serve();
     link(true);
     echo(64);
   }

@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
 ///   connection:  lost ───► connected, features known ─────────┘
 /// ```
 /// A lost connection is link down, as it is for QEMU's guest. The driver then resets; only after
-/// that may a new back-end start, since its rings begin at 0.
+/// that may a new back-end start, since its rings begin at 0. If one connects before that, the
+/// status has NEEDS_RESET: the driver may have seen no change of the link.
 ///
 /// A back-end that offers CONFIG has the configuration (MAC, MTU, link status) itself and reports
 /// changes on its own channel. For one that does not, such as DPDK's, the MAC given here is used.
@@ -199,10 +200,6 @@ public final class VhostUserTransport implements VirtioTransport {
     }
     // Addresses are not translated here, and dirty pages not logged.
     offered = features & ~Features.of(Feature.ACCESS_PLATFORM, Feature.LOG_ALL);
-    if ((taken & ~offered) != 0) {
-      // The new back-end supports less: the driver has to negotiate again.
-      status |= DeviceStatus.NEEDS_RESET;
-    }
   }
 
   private void lost(VhostUserChannel ended) {
@@ -211,7 +208,7 @@ public final class VhostUserTransport implements VirtioTransport {
         return;
       }
       channel = null;
-      stale = started;
+      stale |= started;
       started = false;
       backendConfig = null;
     }
@@ -250,13 +247,17 @@ public final class VhostUserTransport implements VirtioTransport {
 
   // Starting and stopping the back-end.
 
+  /// The present back-end cannot go on with the driver's rings, or supports less than was agreed.
+  private synchronized boolean needsReset() {
+    return channel != null && (stale || (taken & ~offered) != 0);
+  }
+
   private synchronized void startIfReady() throws ProtocolException {
     VhostUserChannel present = channel;
     RingAreas rx = rings[0];
     RingAreas tx = rings[1];
-    boolean ready = (status & DeviceStatus.DRIVER_OK_BIT) != 0 && !stale && !started;
-    boolean agreed = (status & DeviceStatus.NEEDS_RESET) == 0;
-    if (present == null || rx == null || tx == null || !ready || !agreed) {
+    boolean ready = (status & DeviceStatus.DRIVER_OK_BIT) != 0 && !started;
+    if (present == null || rx == null || tx == null || !ready || needsReset()) {
       return;
     }
     present.setFeatures(taken);
@@ -312,7 +313,7 @@ public final class VhostUserTransport implements VirtioTransport {
 
   @Override
   public synchronized int status() {
-    return status;
+    return needsReset() ? status | DeviceStatus.NEEDS_RESET : status;
   }
 
   @Override

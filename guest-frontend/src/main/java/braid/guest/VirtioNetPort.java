@@ -198,7 +198,8 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
       receiver.detach();
       broken("the device is gone");
     } else if ((status & DeviceStatus.NEEDS_RESET) != 0) {
-      faults.add(1);
+      // After a lost link, a new back-end is expected to ask.
+      faults.add(link.up() ? 1 : 0);
       restart("the device asks for a reset");
     } else {
       config = transport.config();
