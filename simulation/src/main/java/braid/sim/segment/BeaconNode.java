@@ -6,6 +6,7 @@ import braid.port.FramePool;
 import braid.ssi.Bond;
 import braid.ssi.BondConfig;
 import braid.ssi.MemberConfig;
+import braid.ssi.beacon.GatewayComparison;
 import braid.ssi.beacon.HomeLan;
 import braid.ssi.beacon.MemberRanking;
 import braid.ssi.beacon.NicFacts;
@@ -40,6 +41,7 @@ final class BeaconNode {
   private final SegmentWorld world;
   private final Map<String, BeaconNic> members = new LinkedHashMap<>();
   private final Frame[] batch = new Frame[1];
+  private GatewayComparison gateways = new GatewayComparison();
   private HomeLan home = new HomeLan();
 
   BeaconNode(SegmentWorld world, String name) {
@@ -66,6 +68,7 @@ final class BeaconNode {
 
   void restart() {
     nics.forEach(BeaconNic::restart);
+    gateways = new GatewayComparison();
     home = new HomeLan();
   }
 
@@ -74,8 +77,11 @@ final class BeaconNode {
   }
 
   /// Adds, removes and ranks the members as the daemon does.
-  void follow(Map<BeaconNic, NicFacts> map) {
-    List<NicFacts> own = nics.stream().map(BeaconNic::facts).toList();
+  void follow(Map<BeaconNic, NicFacts> published) {
+    gateways.update(published.values(), world.clock.nanos());
+    Map<BeaconNic, NicFacts> map = new LinkedHashMap<>(published);
+    map.replaceAll((_, facts) -> gateways.apply(facts));
+    List<NicFacts> own = nics.stream().map(BeaconNic::facts).map(gateways::apply).toList();
     home.update(own, List.copyOf(map.values()), world.clock.nanos());
     MemberRanking ranking = new MemberRanking(home, use, guestMtu, world.vlans);
     List<NicFacts> seated = new ArrayList<>();

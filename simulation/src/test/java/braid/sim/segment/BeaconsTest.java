@@ -125,6 +125,20 @@ class BeaconsTest {
   }
 
   @Test
+  void aNicThatFallsSilentBeforeItHasHeardAnotherIsLeft() {
+    BeaconNic b0 = remote(LAN);
+    gateway();
+    b0.jack.silent(true);
+    world.run(2 * SECOND);
+    a0.jack.silent(true);
+    b0.jack.silent(false);
+    movesTo(b0, 6 * SECOND);
+    staysOn(b0, 100 * SECOND);
+    a0.jack.silent(false);
+    movesTo(a0, 3 * SECOND);
+  }
+
+  @Test
   void aPortThatSpanningTreeBlocksIsNotUsedUntilItForwards() {
     BeaconNic b0 = remote(LAN);
     world.run(2 * SECOND);
@@ -226,6 +240,8 @@ class BeaconsTest {
     assertThat(a.verdicts.values())
         .hasSize(3)
         .allMatch(verdict -> verdict.standing() == Standing.NORMAL);
+    gateway.silent(false);
+    staysOn(a0, 20 * SECOND);
   }
 
   @ParameterizedTest

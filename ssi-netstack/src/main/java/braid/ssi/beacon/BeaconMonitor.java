@@ -195,7 +195,9 @@ public final class BeaconMonitor implements Pump {
 
     peers.probe(turn, settings.busy() || now < busyUntil, judge.suspectedAt(), segment.id());
     boolean needed = judge.reach() == Reach.SILENT || (witnesses.isEmpty() && segment.id() != 0);
-    hosts.probe(turn, needed ? SECOND : HOST_NANOS * peers.scale(), judge.hostSuspectedAt());
+    boolean alone = witnesses.isEmpty() || judge.reach() != Reach.CONFIRMED;
+    long interval = (alone ? SECOND : HOST_NANOS) * peers.scale();
+    hosts.probe(turn, needed ? SECOND : interval, judge.hostSuspectedAt());
     if (judge.reach() == Reach.CONFIRMED) {
       checks.probe(turn, witnesses, settings.mtu());
     }

@@ -75,8 +75,8 @@ final class Judge {
       doubt(segment, now);
     } else if (host == null && lost > 0 && lost == peers.size()) {
       doubt(lost > 1, now);
-    } else if (confirmedAt == NEVER && hosts.gatewayLost()) {
-      doubt(true, now);
+    } else if (hosts.gatewayLost() && (confirmedAt == NEVER || (host == null && peers.isEmpty()))) {
+      doubt(confirmedAt == NEVER, now);
     } else if (confirmedAt > doubtedAt) {
       reach = Reach.CONFIRMED;
       blockedUntil = Long.MAX_VALUE;

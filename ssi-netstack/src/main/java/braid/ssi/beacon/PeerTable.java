@@ -117,7 +117,12 @@ final class PeerTable {
 
   /// By how much the intervals of what all NICs send to all, or to one host, are stretched.
   int scale() {
-    return Math.ceilDiv(all.length, SEARCHES_PER_SECOND);
+    return scale(all.length);
+  }
+
+  /// The same with so many other NICs.
+  static int scale(int peers) {
+    return Math.ceilDiv(peers, SEARCHES_PER_SECOND);
   }
 
   boolean has(long mac) {

@@ -9,6 +9,7 @@ package braid.ssi.beacon;
 /// | no LAN host is known, and two or more peers are all lost | SILENT |
 /// | no LAN host is known, and the only peer is lost | UNCONFIRMED: either port may be at fault |
 /// | nothing has ever answered, not even the default gateway | SILENT |
+/// | no witness is left, and the default gateway does not answer | UNCONFIRMED |
 /// | a witness has answered | CONFIRMED |
 /// | otherwise | UNCONFIRMED |
 public enum Reach {
