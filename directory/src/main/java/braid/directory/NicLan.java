@@ -18,6 +18,7 @@ import tools.jackson.core.JsonGenerator;
 /// @param vlans        VLANs that its node's guests use, at most [#VLANS_MAX]
 /// @param missingVlans VLANs in use on its segment that it does not carry, at most [#VLANS_MAX]
 /// @param beacon       where it takes beacons; null when they are off
+/// @param withheld     it has carrier, and its record has none only so that other nodes avoid it
 public record NicLan(
     String network,
     int segment,
@@ -26,13 +27,14 @@ public record NicLan(
     int gateway,
     List<Integer> vlans,
     List<Integer> missingVlans,
-    @Nullable Address beacon) {
+    @Nullable Address beacon,
+    boolean withheld) {
   /// Most VLANs in one list.
   public static final int VLANS_MAX = 64;
 
   /// Of a NIC whose node publishes none of this.
   public static final NicLan UNKNOWN =
-      new NicLan("", 0, State.UNCONFIRMED, 0, 0, List.of(), List.of(), null);
+      new NicLan("", 0, State.UNCONFIRMED, 0, 0, List.of(), List.of(), null, false);
 
   private static final int VLAN_ID_MAX = 4094;
 
@@ -95,6 +97,9 @@ public record NicLan(
     if (beacon != null) {
       json.writeNumberProperty("mac", beacon.mac).writeStringProperty("key", beacon.key.toString());
     }
+    if (withheld) {
+      json.writeBooleanProperty("withheld", true);
+    }
     json.writeEndObject();
   }
 
@@ -127,7 +132,8 @@ public record NicLan(
             ? new Address(
                 JsonFields.get(lan, "mac", Long.class),
                 UUID.fromString(JsonFields.get(lan, "key", String.class)))
-            : null);
+            : null,
+        lan.containsKey("withheld") && JsonFields.get(lan, "withheld", Boolean.class));
   }
 
   private static List<Integer> ids(Map<?, ?> lan, String name) {

@@ -22,7 +22,8 @@ class NicLanTest {
           0xc0a8_0001,
           List.of(10, 20),
           List.of(20),
-          new NicLan.Address(0x0200_0000_0001L, KEY));
+          new NicLan.Address(0x0200_0000_0001L, KEY),
+          true);
 
   private static String text(NicLan lan) {
     return new String(

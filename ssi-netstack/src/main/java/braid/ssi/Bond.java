@@ -191,6 +191,11 @@ public final class Bond implements Port, AutoCloseable {
   /// @param memberName empty: the bond chooses by its own rules again
   /// @return false when there is no such member or it is not healthy
   public boolean setActive(String memberName) {
+    return setActive(memberName, Reason.MANUAL);
+  }
+
+  /// The same, with the reason that the change to that member is reported with.
+  public boolean setActive(String memberName, Reason reason) {
     if (memberName.isEmpty()) {
       election.pin(null);
       changeover.choose(config, clock.nanos(), Reason.FAIL_BACK);
@@ -201,7 +206,7 @@ public final class Bond implements Port, AutoCloseable {
       return false;
     }
     election.pin(member);
-    changeover.choose(config, clock.nanos(), Reason.MANUAL);
+    changeover.choose(config, clock.nanos(), reason);
     return true;
   }
 

@@ -138,7 +138,8 @@ final class NicBeacons {
         route.gateway(),
         vlans,
         report.missingVlans(),
-        address);
+        address,
+        nic.link().up() && (nic.draining() || nic.borrowing()));
   }
 
   void close() {

@@ -78,7 +78,7 @@ public final class NodeBeacons {
     List<BeaconPeer> peers = new ArrayList<>();
     nics.forEach(nic -> add(peers, lan(nic), nic.link().up()));
     List<NicRecord> remote = map.nics().stream().filter(nic -> !nic.node().equals(node)).toList();
-    remote.forEach(nic -> add(peers, nic.lan(), nic.carrier()));
+    remote.forEach(nic -> add(peers, nic.lan(), nic.carrier() || nic.lan().withheld()));
     all.forEach((nic, beacons) -> beacons.configure(peers, tested(lan(nic).segment(), remote)));
   }
 

@@ -71,6 +71,7 @@ public final class BondUnit implements BondListener {
   private final LinkWatch watch;
   private final RemoteSeats seats;
   private final MemberLans lans;
+  private final LenderWatch lender = new LenderWatch();
   private final VlanUse vlanUse;
   private final Map<String, Standing> standings = new HashMap<>();
   private List<Integer> vlansSent = List.of();
@@ -234,6 +235,18 @@ public final class BondUnit implements BondListener {
     if (!changes.isEmpty()) {
       standings.putAll(changes);
       threads.run(() -> changes.forEach(bond::standing));
+    }
+    if (members.get(spec.settings().choice().primary()) instanceof UplinkMember uplink) {
+      leaveUnconfirmedLender(uplink);
+    }
+  }
+
+  private void leaveUnconfirmedLender(UplinkMember uplink) {
+    boolean mayReturn = uplink.confirmed() && uplink.nic().borrowing();
+    String active = mayReturn ? threads.call(bond::activeMember) : "";
+    if (lender.expired(lans.unconfirmed(active) ? active : "", Clock.SYSTEM.nanos())
+        && threads.call(() -> bond.setActive(uplink.name(), Reason.FAIL_BACK))) {
+      LOG.info("{}: back on its uplink, because no beacons confirm {}", spec.name(), active);
     }
   }
 

@@ -7,6 +7,7 @@ import braid.directory.NicRecord;
 import braid.port.Clock;
 import braid.ssi.BondConfig;
 import braid.ssi.beacon.BeaconReport;
+import braid.ssi.beacon.GatewayComparison;
 import braid.ssi.beacon.HomeLan;
 import braid.ssi.beacon.HomeLan.Relation;
 import braid.ssi.beacon.MemberRanking;
@@ -35,8 +36,12 @@ import org.jspecify.annotations.Nullable;
 public final class MemberLans {
   private final String node;
   private final Clock clock;
+  private final GatewayComparison gateways = new GatewayComparison();
   private final HomeLan home = new HomeLan();
   private final Map<String, NicFacts> known = new LinkedHashMap<>();
+
+  /// NICs whose records may be out of date, because the directory does not see their nodes.
+  private final Set<String> unseen = new HashSet<>();
 
   /// Of a bridge's bond: the NICs that have been found on its LAN. Null for other bonds.
   private @Nullable Set<String> proven;
@@ -60,16 +65,24 @@ public final class MemberLans {
   void update(
       BondSpec bond, Collection<NicRecord> own, NicMap map, int guestMtu, List<Integer> vlans) {
     known.clear();
+    unseen.clear();
     own.stream()
         .filter(nic -> bond.members().stream().anyMatch(each -> each.fitsOwn(node, nic.nic())))
         .sorted(Comparator.comparing(NicRecord::nic))
-        .forEach(nic -> known.put(nic.nic(), facts(nic.nic(), nic)));
+        .forEach(nic -> known.put(nic.nic(), facts(nic.nic(), nic, nic.carrier())));
     List<NicFacts> preferred = new ArrayList<>(known.values());
+    // Other nodes avoid a NIC that is drained or borrows, but this bond can still return to it.
+    own.stream()
+        .filter(nic -> nic.lan().withheld() && nic.lan().state() == NicLan.State.CONFIRMED)
+        .forEach(nic -> known.replace(nic.nic(), facts(nic.nic(), nic, true)));
     Set<String> named = bond.named();
     Predicate<NicRecord> open = MemberSelection.open(bond, node);
     for (NicRecord nic : map.nics()) {
       if (open.test(nic) || (!nic.node().equals(node) && named.contains(nic.name()))) {
-        known.put(nic.name(), facts(nic.name(), nic));
+        known.put(nic.name(), facts(nic.name(), nic, nic.carrier()));
+        if (!map.seen(nic)) {
+          unseen.add(nic.name());
+        }
       }
     }
     named.stream().map(known::get).filter(Objects::nonNull).forEach(preferred::add);
@@ -77,6 +90,11 @@ public final class MemberLans {
     preferred.sort(
         Comparator.comparing((NicFacts nic) -> !nic.name().equals(primary))
             .thenComparingInt(nic -> -bond.priority(nic.name())));
+    gateways.update(
+        known.values().stream().filter(nic -> !unseen.contains(nic.name())).toList(),
+        clock.nanos());
+    known.replaceAll((_, nic) -> gateways.apply(nic));
+    preferred.replaceAll(gateways::apply);
     home.update(preferred, List.copyOf(known.values()), clock.nanos());
     use = use(bond.settings());
     mtu = guestMtu;
@@ -122,12 +140,12 @@ public final class MemberLans {
     return settings.aggregated() ? Use.NONE : target ? Use.CAPABILITIES : Use.ALL;
   }
 
-  private static NicFacts facts(String name, NicRecord nic) {
+  private static NicFacts facts(String name, NicRecord nic, boolean up) {
     NicLan lan = nic.lan();
     Reach reach = Reach.valueOf(lan.state().name());
     return new NicFacts(
         name,
-        nic.carrier(),
+        up,
         lan.beacon() != null,
         lan.network(),
         lan.gateway(),
@@ -138,6 +156,14 @@ public final class MemberLans {
   public boolean excludes(String member) {
     NicFacts nic = known.get(member);
     return proven == null ? nic != null && ranking.excludes(nic) : !proven.contains(member);
+  }
+
+  /// The NIC of this member name takes beacons, and no current record says that they confirm it.
+  boolean unconfirmed(String member) {
+    NicFacts nic = known.get(member);
+    return nic != null
+        && nic.beacons()
+        && (nic.report().reach() != Reach.CONFIRMED || unseen.contains(member));
   }
 
   /// The verdicts on those of `members` that have a record.
