@@ -116,7 +116,7 @@ public final class MultipathTransport extends TCP {
     this.settings = settings;
     this.book = new AddressBook(settings.book());
     this.listener = new PathListener(settings.identity(), settings.listening(), this::greet);
-    this.handshake = new PathHandshake(settings.tls(), this::own, book);
+    this.handshake = new PathHandshake(settings.tls(), this::own, book, this::dialledBy);
     // The number of the protocol that it replaces, so that the messages are the same.
     setId(ClassConfigurator.getProtocolId(TCP.class));
     setExternalAddr(settings.identity().getAddress());
@@ -315,9 +315,6 @@ public final class MultipathTransport extends TCP {
         return Optional.of(PathSocket.failed(plain, e));
       }
       PathSocket made = handshake.exchange(plain, secure);
-      if (made.peer != null && hasConnectionTo(identity(made))) {
-        replacing.put(identity(made), Clock.SYSTEM.nanos());
-      }
       if (PathHandshake.chosen(made)) {
         retireOlder(made);
       }
@@ -331,8 +328,12 @@ public final class MultipathTransport extends TCP {
     }
   }
 
-  private boolean hasConnectionTo(Address node) {
-    return watched.stream().anyMatch(old -> !old.isClosed() && identity(old).equals(node));
+  /// The other node may close its old connection as soon as it has our answer on the new one.
+  private void dialledBy(Entry peer) {
+    Address node = new IpAddress(peer.identity());
+    if (watched.stream().anyMatch(old -> !old.isClosed() && identity(old).equals(node))) {
+      replacing.put(node, Clock.SYSTEM.nanos());
+    }
   }
 
   /// JGroups would refuse the new connection for the old one. A young one stays: both nodes have

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -46,14 +47,21 @@ final class PathHandshake {
   private final Supplier<SSLContext> context;
   private final Supplier<Entry> own;
   private final AddressBook book;
+  private final Consumer<Entry> dialledBy;
 
   /// Gets each socket after its TLS handshake.
   volatile Consumer<SSLSocket> secured = _ -> {};
 
-  PathHandshake(Supplier<SSLContext> context, Supplier<Entry> own, AddressBook book) {
+  /// @param dialledBy gets the node that dials, before that is answered
+  PathHandshake(
+      Supplier<SSLContext> context,
+      Supplier<Entry> own,
+      AddressBook book,
+      Consumer<Entry> dialledBy) {
     this.context = context;
     this.own = own;
     this.book = book;
+    this.dialledBy = dialledBy;
   }
 
   /// TLS on a connected socket.
@@ -86,6 +94,7 @@ final class PathHandshake {
       } else {
         // In this order, of two nodes that connect at once at least one learns of the other.
         hear(made, secure);
+        dialledBy.accept(Objects.requireNonNull(made.peer));
         tell(made);
       }
     }

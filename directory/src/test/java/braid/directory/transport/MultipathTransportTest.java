@@ -2,6 +2,9 @@ package braid.directory.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.mock;
 
 import braid.pki.Certificates;
 import braid.pki.Identity;
@@ -30,6 +33,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import org.jgroups.Event;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
@@ -39,6 +43,7 @@ import org.jgroups.protocols.UNICAST3;
 import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.protocols.pbcast.NAKACK2;
 import org.jgroups.stack.Protocol;
+import org.jgroups.util.Util;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -151,8 +156,40 @@ class MultipathTransportTest {
     return NodeIdentity.load(TlsFiles.in(folder, node), Instant.now()).sslContext(_ -> {});
   }
 
+  /// TLS whose accepting end is delayed after it has sent its addresses, as on a busy machine.
+  private static SSLContext delayed(SSLContext tls) throws IOException {
+    SSLSocketFactory factory =
+        mock(
+            SSLSocketFactory.class,
+            call ->
+                delayed(
+                    (SSLSocket)
+                        call.getMethod().invoke(tls.getSocketFactory(), call.getArguments())));
+    mock(SSLSocket.class).close(); // The first mock takes longer than a handshake may.
+    return mock(SSLContext.class, _ -> factory);
+  }
+
+  private static SSLSocket delayed(SSLSocket real) throws IOException {
+    OutputStream slow =
+        new FilterOutputStream(real.getOutputStream()) {
+          @Override
+          public void write(byte[] bytes, int offset, int length) throws IOException {
+            out.write(bytes, offset, length);
+            if (length > SMALL_MTU && !real.getUseClientMode()) {
+              Util.sleep(200);
+            }
+          }
+        };
+    SSLSocket socket = mock(SSLSocket.class, delegatesTo(real));
+    doReturn(slow).when(socket).getOutputStream();
+    return socket;
+  }
+
   private JChannel open(String node, int host) throws Exception {
-    SSLContext tls = tls(node);
+    return open(node, host, tls(node));
+  }
+
+  private JChannel open(String node, int host, SSLContext tls) throws Exception {
     List<InetAddress> addresses =
         List.of(InetAddress.ofLiteral("127.0.1." + host), InetAddress.ofLiteral("127.0.2." + host));
     MultipathTransport transport =
@@ -193,8 +230,8 @@ class MultipathTransportTest {
 
   @Test
   void messagesArriveInOrderWhenThePathInUseFallsSilent() throws Exception {
-    JChannel a = open("a", 1);
-    JChannel b = open("b", 2);
+    JChannel a = open("a", 1, delayed(tls("a")));
+    JChannel b = open("b", 2, delayed(tls("b")));
     assertThat(b.getView().size()).isEqualTo(2);
 
     for (int i = 0; i < 20; i++) {
@@ -251,7 +288,7 @@ class MultipathTransportTest {
     InetSocketAddress at = new InetSocketAddress("127.0.1.1", port);
     var own = new AddressBook.Entry("b", new InetSocketAddress("127.0.1.2", port), List.of());
     AddressBook book = new AddressBook(null);
-    PathHandshake handshake = new PathHandshake(() -> tls, () -> own, book);
+    PathHandshake handshake = new PathHandshake(() -> tls, () -> own, book, _ -> {});
 
     // A busy machine may miss the handshake's time limit.
     await()
