@@ -61,6 +61,9 @@ class AttachedGuestsTest {
       JGroupsDirectory c = join(cluster, "c");
       assertThat(claim(c)).isEqualTo("granted");
       Ownership granted = c.owner(MAC).orElseThrow();
+      // As a node does each second. Without the token b may win by its name: it drops c's first
+      // report if that arrives before the view with c.
+      c.attached(Set.of(MAC));
       cluster.stop("a");
       await().until(() -> b.map().stale() && c.map().stale());
 
