@@ -139,7 +139,7 @@ final class NicBeacons {
         vlans,
         report.missingVlans(),
         address,
-        nic.link().up() && (nic.draining() || nic.borrowing()));
+        nic.link().up() && nic.withheld());
   }
 
   void close() {

@@ -332,7 +332,12 @@ public final class NicUnit {
 
   /// Other nodes should not use it, because it is drained, borrows, or has no network; any thread.
   public boolean shunned() {
-    return draining || borrowing() || !unconnected.isEmpty();
+    return withheld() || !unconnected.isEmpty();
+  }
+
+  /// It is not lent even if it works, because it is drained or its bridge borrows; any thread.
+  public boolean withheld() {
+    return draining || borrowing();
   }
 
   /// The protected bridge that its frames go through, or null; any thread.

@@ -559,7 +559,7 @@ public final class Wiring {
     }
     NicUnit nic = unit(nics, seat.name());
     bond.add(new LocalMember(bond.spec().name(), nic, config));
-    if (nic.draining() || nic.borrowing()) {
+    if (nic.withheld()) {
       bond.drain(seat.name(), true);
     }
   }
@@ -579,7 +579,7 @@ public final class Wiring {
   void steer(NicUnit nic) {
     for (BondUnit bond : bonds()) {
       if (bond.member(nic.spec().name()) instanceof LocalMember) {
-        bond.drain(nic.spec().name(), nic.draining() || nic.borrowing());
+        bond.drain(nic.spec().name(), nic.withheld());
       }
     }
     cluster.refresh(nic);
