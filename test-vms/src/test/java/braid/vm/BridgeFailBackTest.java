@@ -79,12 +79,12 @@ class BridgeFailBackTest {
 
   @Test
   void aManualChoiceLastsUntilTheLenderIsSilent() {
-    inject(alpha, UplinkFault.CABLE);
-    cluster.awaitLender(alpha);
     BridgeCluster.use(beta, "gamma/lan");
     awaitGammaLendsTo(beta);
     // Longer than a lender may stay unconfirmed.
     await().during(Duration.ofSeconds(3)).until(() -> via(beta).equals("gamma/lan"));
+    inject(alpha, UplinkFault.CABLE);
+    cluster.awaitLender(alpha);
 
     inject(gamma, UplinkFault.NO_RECEIVE);
 
