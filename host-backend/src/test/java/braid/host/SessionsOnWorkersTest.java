@@ -89,6 +89,14 @@ class SessionsOnWorkersTest {
   }
 
   @Nested
+  class SessionState extends SessionStateTest {
+    @Override
+    public int workers() {
+      return workers;
+    }
+  }
+
+  @Nested
   class TranslatedSession extends TranslatedSessionTest {
     @Override
     public int workers() {

@@ -246,6 +246,17 @@ public final class GuestAddresses implements AddressSpace {
     }
   }
 
+  /// Discards all translations and all open requests for them; no ring may be running. Front-ends
+  /// send no invalidations to a stopped device and do not answer its requests, so nothing that was
+  /// learned or requested before the stop can be relied on afterwards. Pages that are known to have
+  /// arrived in a post-copy migration are not translations, and stay.
+  public void forgetTranslations() {
+    if (translated()) {
+      invalidate(0, -1);
+      misses.clear();
+    }
+  }
+
   /// When to look again for what is missing: see [IotlbMisses#again].
   public long again() {
     return misses.again();

@@ -231,6 +231,9 @@ final class GuestRings {
     int base = device.at(ring.index()).call(part -> part.stop(ring.index()));
     device.runs(ring.index(), false);
     ring.stopped(ring.running() && base >= 0 ? base : ring.base());
+    if (!running()) {
+      device.each(part -> part.space().forgetTranslations());
+    }
     return ring.base();
   }
 
