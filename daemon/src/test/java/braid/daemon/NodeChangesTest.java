@@ -73,6 +73,7 @@ class NodeChangesTest {
     guests:
       vm1: {socket: vm1.sock, bond: bond0}
     control: node.sock
+    state: state.json
     """;
   }
 
@@ -144,6 +145,22 @@ class NodeChangesTest {
     assertThat(node.events().subscribe(256)).isNotNull();
     write(base().replace("vm1.sock, bond", "vm1.sock, mtu: 1400, bond"));
     assertThat(node.reload()).containsExactly("guest vm1 changed");
+  }
+
+  @Test
+  void viewIsOnForAddedGuestsAndChangesWithoutTheGuestNoticing() throws IOException {
+    Map<String, String> socket = Map.of("socket", dir.resolve("vm2.sock").toString());
+    assertThat(node.provisioning().addGuest("vm2", socket)).isTrue();
+    assertThat(node.config().guest("vm2").orElseThrow().view()).isTrue();
+    assertThat(node.provisioning().setGuest("vm2", Map.of("view", ""))).isTrue();
+    assertThat(node.provisioning().addGuest("vm2", socket)).isFalse();
+    assertThat(node.config().guests()).noneMatch(guest -> guest.view());
+
+    List<?> units = List.copyOf(node.wiring.guests());
+    write(base().replace("vm1.sock, bond", "vm1.sock, view: on, bond"));
+    assertThat(node.reload()).containsExactly("guest vm1 changed");
+    assertThat(List.copyOf(node.wiring.guests())).isEqualTo(units);
+    assertThat(node.wiring.guests()).filteredOn(guest -> guest.spec().view()).hasSize(1);
   }
 
   @Test

@@ -46,7 +46,8 @@ public final class GuestsCommand extends CommandGroup {
       description = {
         "Adds a guest.",
         "",
-        "By default its socket is /run/braid/NAME.sock, and it uses the node's only bond or NIC."
+        "By default its socket is /run/braid/NAME.sock, and it uses the node's only bond or NIC.",
+        "It may list its bond's NICs unless you give view=off."
       },
       footer = {
         "",

@@ -19,6 +19,7 @@ public record AutoGuestSpec(Map<String, String> settings) {
           "vlan",
           "rate",
           "anti-spoof",
+          "view",
           SocketSpec.OWNER,
           SocketSpec.GROUP,
           SocketSpec.MODE);

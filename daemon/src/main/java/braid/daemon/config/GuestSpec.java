@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param pcap      file that all its frames are written to; null for none
 /// @param drop      percent of frames dropped on purpose, for debugging; 0 normally
 /// @param tap       the kernel interface that it is, in place of a socket; empty for none
+/// @param view      it gets the list of its bond's NICs when it asks for it
 public record GuestSpec(
     String name,
     Path socket,
@@ -37,7 +38,30 @@ public record GuestSpec(
     List<Long> allow,
     @Nullable Path pcap,
     int drop,
-    String tap) {
+    String tap,
+    boolean view) {
+  /// A guest that gets no list of NICs.
+  public GuestSpec(
+      String name,
+      Path socket,
+      SocketSpec access,
+      Behind behind,
+      Mode mode,
+      long mac,
+      int mtu,
+      int queues,
+      int vlan,
+      int rateMbps,
+      boolean antiSpoof,
+      List<Long> allow,
+      @Nullable Path pcap,
+      int drop,
+      String tap) {
+    this(
+        name, socket, access, behind, mode, mac, mtu, queues, vlan, rateMbps, antiSpoof, allow,
+        pcap, drop, tap, false);
+  }
+
   /// A guest on a vhost-user socket.
   public GuestSpec(
       String name,
@@ -79,6 +103,7 @@ public record GuestSpec(
           "rate",
           "anti-spoof",
           "allow",
+          "view",
           "pcap",
           "drop");
   private static final int QUEUES_MAX = 8;
@@ -139,7 +164,8 @@ public record GuestSpec(
         field.macs("allow"),
         field.path("pcap"),
         field.percent("drop", 0, 0),
-        kernel ? field.interfaceName("tap", field.required("tap", "braid0")) : "");
+        kernel ? field.interfaceName("tap", field.required("tap", "braid0")) : "",
+        field.flag("view", false));
   }
 
   private static SocketSpec access(Field field, Mode mode) {
@@ -197,7 +223,7 @@ public record GuestSpec(
   public GuestSpec access(SocketSpec other) {
     return new GuestSpec(
         name, socket, other, behind, mode, mac, mtu, queues, vlan, rateMbps, antiSpoof, allow, pcap,
-        drop, tap);
+        drop, tap, view);
   }
 
   /// Only parts outside the device differ, so the guest need not notice.

@@ -534,6 +534,12 @@ public final class GuestUnit {
     return address;
   }
 
+  /// The cluster's name of the one NIC that this device stands for, such as `beta/lan`; empty for a
+  /// device that uses a whole bond. Any thread.
+  public String dedicatedNic() {
+    return "";
+  }
+
   /// Its present configuration; any thread.
   public GuestSpec spec() {
     return spec;

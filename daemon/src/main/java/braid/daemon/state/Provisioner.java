@@ -51,9 +51,13 @@ public final class Provisioner implements Provisioning {
   public boolean addGuest(String name, Map<String, String> given) {
     return threads.onRequest(
         () -> {
-          Map<String, String> settings = guestSettings(name, Map.of(), given);
           Optional<GuestSpec> present =
               config.lasting().guest(name).or(() -> config.running().guest(name));
+          // The node sets this default, because an older node would refuse the key from a newer
+          // command. Repeating the command that an older release carried out still does nothing.
+          boolean view = present.map(GuestSpec::view).orElse(true);
+          Map<String, String> settings =
+              guestSettings(name, view ? Map.of("view", "on") : Map.of(), given);
           if (present.isEmpty()) {
             return put(Section.GUEST, name, settings);
           }

@@ -14,7 +14,9 @@ import braid.daemon.wiring.Bonds;
 import braid.daemon.wiring.Nics;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -22,10 +24,17 @@ import tools.jackson.databind.node.ObjectNode;
 /// Immutable.
 ///
 /// ```json
-/// {"format": 1, "guests": {"vm2": {"socket": "/run/braid/vm2.sock", "bond": "all"}}}
+/// {"format": 1, "guests": {"vm2": {"socket": "/run/braid/vm2.sock", "bond": "all"}},
+///  "guest-options": {"vm2": {"view": "on"}}}
 /// ```
+///
+/// Older releases reject a guest with a key that they do not know, but keep and ignore an unknown
+/// section. The newer keys of a guest are therefore stored in `guest-options`, so that an older
+/// release can still take the guest over.
 record SavedState(ObjectNode json) {
   private static final int FORMAT = 1;
+  private static final String GUEST_OPTIONS = "guest-options";
+  private static final List<String> OPTION_KEYS = List.of("view");
 
   static final SavedState EMPTY = new SavedState(Json.object().put("format", FORMAT));
 
@@ -79,8 +88,9 @@ record SavedState(ObjectNode json) {
     if (!(json instanceof ObjectNode object) || json.path("format").intValue(0) != FORMAT) {
       throw new IllegalArgumentException("it is not of format " + FORMAT);
     }
-    for (Section section : Section.values()) {
-      JsonNode entries = json.path(section.key());
+    Stream<String> sections = Stream.of(Section.values()).map(Section::key);
+    for (String key : Stream.concat(sections, Stream.of(GUEST_OPTIONS)).toList()) {
+      JsonNode entries = json.path(key);
       if (!entries.isMissingNode()
           && !(entries.isObject()
               && entries
@@ -88,7 +98,7 @@ record SavedState(ObjectNode json) {
                   .allMatch(
                       entry ->
                           entry.isObject() && entry.valueStream().allMatch(JsonNode::isString)))) {
-        throw new IllegalArgumentException("'" + section.key() + "' is not names with texts");
+        throw new IllegalArgumentException("'" + key + "' is not names with texts");
       }
     }
     return new SavedState(object);
@@ -100,8 +110,16 @@ record SavedState(ObjectNode json) {
 
   /// A copy of an entry's settings; empty when there is no such entry.
   Map<String, String> settings(Section section, String name) {
+    Map<String, String> settings = entry(section.key(), name);
+    if (section == Section.GUEST && !settings.isEmpty()) {
+      settings.putAll(entry(GUEST_OPTIONS, name));
+    }
+    return settings;
+  }
+
+  private Map<String, String> entry(String section, String name) {
     Map<String, String> settings = new LinkedHashMap<>();
-    json.path(section.key())
+    json.path(section)
         .path(name)
         .forEachEntry((key, value) -> settings.put(key, value.stringValue()));
     return settings;
@@ -109,14 +127,36 @@ record SavedState(ObjectNode json) {
 
   SavedState with(Section section, String name, Map<String, String> settings) {
     ObjectNode next = json.deepCopy();
-    settings.forEach(next.withObjectProperty(section.key()).putObject(name)::put);
+    ObjectNode entry = next.withObjectProperty(section.key()).putObject(name);
+    settings.forEach(entry::put);
+    if (section != Section.GUEST) {
+      return new SavedState(next);
+    }
+    entry.remove(OPTION_KEYS);
+    Map<String, String> options = new LinkedHashMap<>(settings);
+    options.keySet().retainAll(OPTION_KEYS);
+    return new SavedState(next).withGuestOptions(name, options);
+  }
+
+  private SavedState withGuestOptions(String name, Map<String, String> options) {
+    ObjectNode next = json.deepCopy();
+    ObjectNode all = next.withObjectProperty(GUEST_OPTIONS);
+    if (options.isEmpty()) {
+      all.remove(name);
+    } else {
+      options.forEach(all.putObject(name)::put);
+    }
+    if (all.isEmpty()) {
+      next.remove(GUEST_OPTIONS);
+    }
     return new SavedState(next);
   }
 
   SavedState without(Section section, String name) {
     ObjectNode next = json.deepCopy();
     next.withObjectProperty(section.key()).remove(name);
-    return new SavedState(next);
+    SavedState rest = new SavedState(next);
+    return section == Section.GUEST ? rest.withGuestOptions(name, Map.of()) : rest;
   }
 
   /// `file` with all entries that fit. Of two things with one name, the file's counts.

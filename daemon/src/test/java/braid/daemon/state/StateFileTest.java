@@ -53,6 +53,19 @@ class StateFileTest {
     assertThat(unfit).containsOnlyKeys("guest lost");
   }
 
+  @Test
+  void aGuestsViewIsStoredWhereOlderReleasesIgnoreIt() {
+    Map<String, String> settings = Map.of("socket", "/run/a.sock", "bond", "all", "view", "on");
+
+    SavedState state = SavedState.EMPTY.with(SavedState.Section.GUEST, "a", settings);
+
+    assertThat(state.json().at("/guests/a").propertyNames()).containsOnly("socket", "bond");
+    assertThat(SavedState.of(state.json()).settings(SavedState.Section.GUEST, "a"))
+        .isEqualTo(settings);
+    assertThat(state.without(SavedState.Section.GUEST, "a").json().toString())
+        .doesNotContain("view");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
