@@ -19,6 +19,8 @@ module braid.daemon {
 
   exports braid.daemon;
   exports braid.daemon.config;
+  exports braid.daemon.frontend to
+      braid.cli;
   exports braid.daemon.host;
   exports braid.daemon.path to
       braid.cli;

@@ -16,6 +16,8 @@ module braid.ssi {
   exports braid.ssi.monitor;
   exports braid.ssi.station to
       braid.daemon;
+  exports braid.ssi.view to
+      braid.daemon;
   exports braid.ssi.vswitch;
   exports braid.ssi.wire;
 }

@@ -25,6 +25,13 @@ public final class MacAddresses {
     return of("guest " + node + "/" + guest);
   }
 
+  /// The address from which a front-end's bond sends its own frames through a device of the per-NIC
+  /// layout. It differs from the device's, which may be that of `ssi0` and in use on another
+  /// device.
+  public static long ofMember(long device) {
+    return of("member " + text(device));
+  }
+
   /// In the usual notation.
   public static String text(long mac) {
     StringBuilder text = new StringBuilder();

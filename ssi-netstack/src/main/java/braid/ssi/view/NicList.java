@@ -1,0 +1,170 @@
+package braid.ssi.view;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// The NICs behind one device of a guest. It holds no addresses.
+///
+/// Format 1, in network byte order. A name is a length (1 byte) and that many ASCII characters.
+///
+/// | part | fields |
+/// |---|---|
+/// | head | flags (1; bit 0: dedicated), VLAN (2), the node's name, number of NICs (1) |
+/// | each NIC | length of the rest (1), state (1), cause (1), Mbit/s (4), MTU (2), name |
+///
+/// A reader skips further bytes of a NIC and of the list, so that later releases can add fields.
+///
+/// @param node      the node that serves the device
+/// @param dedicated the device stands for exactly one NIC, as in the per-NIC layout
+/// @param vlan      the guest's VLAN, 0 for none
+/// @param nics      at most [#NICS_MAX]
+public record NicList(String node, boolean dedicated, int vlan, List<Nic> nics) {
+  /// As many as a bond can have members.
+  public static final int NICS_MAX = 64;
+
+  /// The longest encoded list.
+  public static final int BYTES_MAX = 9 * 1024;
+
+  /// What the configuration allows as a name. No such name can control a terminal.
+  private static final String NAME = "[A-Za-z0-9][A-Za-z0-9_.-]{0,62}";
+
+  private static final Pattern NODE = Pattern.compile(NAME);
+  private static final Pattern NIC = Pattern.compile(NAME + "/" + NAME);
+  private static final int NIC_FIXED_BYTES = 9;
+  private static final int DEDICATED = 1;
+  private static final int VLAN_MAX = 4094;
+  private static final int MTU_MAX = 65_535;
+
+  /// The use of a NIC, best first. The order is part of the format.
+  public enum State {
+    /// It carries the guest's traffic.
+    ACTIVE,
+    /// It can take over.
+    STANDBY,
+    /// It cannot be used.
+    DOWN
+  }
+
+  /// Why a NIC is in its state. The order is part of the format.
+  public enum Cause {
+    /// There is nothing to say, or the reader does not know the cause's number.
+    NONE(""),
+    /// The NIC has no link.
+    NO_CARRIER("no carrier"),
+    /// The node that has the NIC cannot be reached.
+    HOST_UNREACHABLE("its host does not answer"),
+    /// Beacons or probes get no reply through the NIC.
+    SILENT("the LAN does not answer"),
+    /// An operator keeps traffic off the NIC.
+    DRAINED("drained"),
+    /// The NIC works again, and waits for its hold time.
+    RECOVERING("recovering"),
+    /// The NIC may lead to another LAN, or lacks an MTU or a VLAN.
+    LIMITED("used last");
+
+    private final String text;
+
+    Cause(String text) {
+      this.text = text;
+    }
+
+    /// The cause in words; empty for [#NONE].
+    public String text() {
+      return text;
+    }
+  }
+
+  /// One NIC.
+  ///
+  /// @param name      `NODE/NIC`
+  /// @param speedMbps its line rate, 0 when unknown
+  /// @param mtu       bytes of payload, 0 when unknown
+  public record Nic(String name, State state, Cause cause, int speedMbps, int mtu) {
+    /// @throws IllegalArgumentException for a name or number that the format does not allow
+    public Nic {
+      if (!NIC.matcher(name).matches() || speedMbps < 0 || mtu < 0 || mtu > MTU_MAX) {
+        throw new IllegalArgumentException("a NIC has an invalid name, speed or MTU");
+      }
+    }
+  }
+
+  /// @throws IllegalArgumentException for a name or number that the format does not allow
+  public NicList {
+    nics = List.copyOf(nics);
+    if (!NODE.matcher(node).matches() || vlan < 0 || vlan > VLAN_MAX || nics.size() > NICS_MAX) {
+      throw new IllegalArgumentException("a list has an invalid node, VLAN or length");
+    }
+  }
+
+  /// The list in format 1.
+  public byte[] encode() {
+    ByteBuffer out = ByteBuffer.allocate(BYTES_MAX);
+    out.put((byte) (dedicated ? DEDICATED : 0)).putShort((short) vlan);
+    putName(out, node);
+    out.put((byte) nics.size());
+    for (Nic nic : nics) {
+      out.put((byte) (NIC_FIXED_BYTES + nic.name.length()));
+      out.put(code(nic.state)).put(code(nic.cause));
+      out.putInt(nic.speedMbps).putShort((short) nic.mtu);
+      putName(out, nic.name);
+    }
+    byte[] bytes = new byte[out.position()];
+    out.get(0, bytes);
+    return bytes;
+  }
+
+  @SuppressWarnings("EnumOrdinal") // the format is defined by the order of the constants
+  private static byte code(Enum<?> constant) {
+    return (byte) constant.ordinal();
+  }
+
+  private static void putName(ByteBuffer out, String name) {
+    out.put((byte) name.length()).put(name.getBytes(StandardCharsets.US_ASCII));
+  }
+
+  /// Reads a list from any bytes.
+  ///
+  /// @return empty when they are not a valid list
+  public static Optional<NicList> decode(byte[] bytes) {
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    try {
+      boolean dedicated = (in.get() & DEDICATED) != 0;
+      int vlan = Short.toUnsignedInt(in.getShort());
+      String node = name(in);
+      List<Nic> nics = new ArrayList<>();
+      for (int left = Byte.toUnsignedInt(in.get()); left > 0; left--) {
+        nics.add(nic(ByteBuffer.wrap(counted(in))));
+      }
+      return Optional.of(new NicList(node, dedicated, vlan, nics));
+    } catch (BufferUnderflowException | IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static Nic nic(ByteBuffer in) {
+    State state = constant(State.values(), in.get(), State.DOWN);
+    Cause cause = constant(Cause.values(), in.get(), Cause.NONE);
+    int speed = in.getInt();
+    int mtu = Short.toUnsignedInt(in.getShort());
+    return new Nic(name(in), state, cause, speed, mtu);
+  }
+
+  private static <T> T constant(T[] all, byte code, T unknown) {
+    return code >= 0 && code < all.length ? all[code] : unknown;
+  }
+
+  private static String name(ByteBuffer in) {
+    return new String(counted(in), StandardCharsets.US_ASCII);
+  }
+
+  private static byte[] counted(ByteBuffer in) {
+    byte[] bytes = new byte[Byte.toUnsignedInt(in.get())];
+    in.get(bytes);
+    return bytes;
+  }
+}

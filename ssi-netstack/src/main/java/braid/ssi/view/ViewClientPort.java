@@ -1,0 +1,128 @@
+package braid.ssi.view;
+
+import braid.port.Clock;
+import braid.port.Frame;
+import braid.port.FramePool;
+import braid.port.Port;
+import braid.port.ThroughPort;
+import java.lang.foreign.Arena;
+import org.jspecify.annotations.Nullable;
+
+/// The guest's end of the list of NICs: wraps the port of a device, and asks the node behind it.
+///
+/// A node that does not answer is of an older release, or does not allow this guest the list. It is
+/// then asked every five seconds.
+///
+/// **Thread**: the worker of the wrapped port.
+public final class ViewClientPort extends ThroughPort {
+  private static final long PERIOD_NANOS = 1_000_000_000;
+  private static final long FIRST_PERIOD_NANOS = 200_000_000;
+  private static final long SLOW_PERIOD_NANOS = 5_000_000_000L;
+
+  /// After so many requests without an answer, the list is out of date.
+  private static final int UNANSWERED_MAX = 5;
+
+  /// Lists that are accepted between two requests: twice as many as a node sends.
+  private static final int LISTS_MAX = 20;
+
+  private static final int FRAMES = 2;
+
+  /// Gets the lists, on the worker.
+  @FunctionalInterface
+  public interface Listener {
+    /// The list has changed.
+    ///
+    /// @param encoded for [NicList#decode], and not validated; null when the node has stopped
+    ///     answering
+    void changed(byte @Nullable [] encoded);
+  }
+
+  private final long mac;
+  private final Clock clock;
+  private final Listener listener;
+  private final ViewReader reader = new ViewReader();
+  private final Frame[] one = new Frame[1];
+  private final FramePool frames =
+      new FramePool(
+          Arena.ofAuto().allocate(FramePool.bytesFor(FRAMES, ViewMessage.FRAME_BYTES), 64),
+          ViewMessage.FRAME_BYTES,
+          0);
+  private int version;
+  private int unanswered;
+  private int lists;
+  private long askAt;
+
+  /// @param mac   source address of the requests
+  /// @param clock the worker's
+  public ViewClientPort(Port device, long mac, Clock clock, Listener listener) {
+    super(device);
+    this.mac = mac;
+    this.clock = clock;
+    this.listener = listener;
+  }
+
+  @Override
+  public int receive(Frame[] into, int max) {
+    int got = super.receive(into, max);
+    int kept = 0;
+    for (int i = 0; i < got; i++) {
+      Frame frame = into[i];
+      if (ViewMessage.isAnswer(frame)) {
+        read(frame);
+        frame.release();
+      } else {
+        into[kept++] = frame;
+      }
+    }
+    long now = clock.nanos();
+    if (!link().up()) {
+      // A node is asked as soon as the link is back. The last list stays until then, because QEMU
+      // also takes the link down when all NICs in it are down.
+      unanswered = 0;
+      askAt = now;
+    } else if (now >= askAt) {
+      ask(now);
+    }
+    return kept;
+  }
+
+  private void read(Frame answer) {
+    if (version != 0 && ViewMessage.version(answer) == version) {
+      unanswered = 0;
+      return;
+    }
+    byte[] list = lists < LISTS_MAX ? reader.accept(answer) : null;
+    if (list != null) {
+      lists++;
+      unanswered = 0;
+      version = reader.version();
+      listener.changed(list);
+    }
+  }
+
+  private void ask(long now) {
+    if (unanswered < UNANSWERED_MAX) {
+      unanswered++;
+      askAt = now + (version == 0 ? FIRST_PERIOD_NANOS : PERIOD_NANOS);
+    } else {
+      askAt = now + SLOW_PERIOD_NANOS;
+      if (version != 0) {
+        version = 0;
+        listener.changed(null);
+      }
+    }
+    lists = 0;
+    Frame frame = room() > 0 ? frames.take() : null;
+    if (frame != null) {
+      ViewMessage.request(frame, mac, version);
+      one[0] = frame;
+      super.send(one, 1);
+      super.flush();
+    }
+  }
+
+  @Override
+  public long deadline() {
+    return link().up() ? Math.min(super.deadline(), askAt) : super.deadline();
+  }
+}
