@@ -196,8 +196,9 @@ final class Checks implements TargetProbe.User {
   private long transitUntil(TargetProbe silent) {
     // Twice, because a full queue may have dropped the first.
     long left = silent.askedSince() + 2 * queued;
-    long every = mep == null ? Long.MAX_VALUE : mep.beat().everyNanos();
-    return path == null ? left : Math.max(left, path.silenceCounts(silent.askedSince(), every));
+    return path == null
+        ? left
+        : Math.max(left, path.silenceCounts(silent.askedSince(), mep != null));
   }
 
   /// How long the target has been silent.

@@ -65,11 +65,12 @@ final class ProbePath {
 
   /// From when on the target's silence counts, as far as is known now.
   ///
-  /// @param every how often the node speaks: of one that speaks rarely the probes are the first to
-  ///              show that it hangs, so it is hardly waited for; [Long#MAX_VALUE] for never
-  long silenceCounts(long asked, long every) {
+  /// @param viaNode another process, which has a continuity check, passes the probes on. That check
+  ///                decides whether the process hangs. Without one only the probes can show that a
+  ///                NIC is stuck, so it is hardly waited for
+  long silenceCounts(long asked, boolean viaNode) {
     // A node that passes nothing on for as long as one that hangs is as bad as a silent target.
-    long latest = asked + (every > interval / 2 ? interval / 2 : Mep.HUNG_NANOS);
+    long latest = asked + (viaNode ? Mep.HUNG_NANOS : interval / 2);
     return asked == since && reached == PROOFS ? Math.min(reachedAt, latest) : latest;
   }
 }

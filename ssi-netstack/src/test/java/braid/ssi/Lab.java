@@ -56,6 +56,10 @@ public final class Lab implements BondListener {
   final Set<Integer> removed = new HashSet<>();
   boolean peerAnswers = true;
   int hostRoom = 64;
+
+  /// False while the bond's worker gets no processor.
+  boolean hostRuns = true;
+
   private final Map<Long, Node> learned = new HashMap<>();
   private final Frame[] batch = new Frame[256];
   private int hostNumber;
@@ -152,12 +156,14 @@ public final class Lab implements BondListener {
 
   /// One turn of everything.
   void turn() {
-    int count = bond.receive(batch, hostRoom);
-    for (int i = 0; i < count; i++) {
-      hostGot.add(batch[i].toBytes());
+    if (hostRuns) {
+      int count = bond.receive(batch, hostRoom);
+      for (int i = 0; i < count; i++) {
+        hostGot.add(batch[i].toBytes());
+      }
+      release(count);
+      bond.flush();
     }
-    release(count);
-    bond.flush();
     for (Node node : nodes) {
       node.pump();
     }

@@ -9,12 +9,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// A probe each 10 ms through a node that speaks each 3 ms. Times in ms, the probe is sent at 100.
+/// A probe each 10 ms. Times in ms, the probe is sent at 100.
 class ProbePathTest {
   private static final long MS = 1_000_000;
   private static final long ASKED = 100 * MS;
-  private static final long OFTEN = 3 * MS;
-  private static final long RARELY = 10 * MS;
+  private static final boolean VIA_NODE = true;
+  private static final boolean OWN_NIC = false;
 
   @RegisterExtension final Pools pools = new Pools();
 
@@ -43,8 +43,8 @@ class ProbePathTest {
     path.look(at * MS);
   }
 
-  private long counts(long every) {
-    return path.silenceCounts(ASKED, every) / MS;
+  private long counts(boolean viaNode) {
+    return path.silenceCounts(ASKED, viaNode) / MS;
   }
 
   @Test
@@ -54,23 +54,23 @@ class ProbePathTest {
     probe(104);
     taken(105);
     taken(105);
-    assertThat(counts(OFTEN)).as("all three may have left together").isEqualTo(250);
+    assertThat(counts(VIA_NODE)).as("all three may have left together").isEqualTo(250);
     probe(105);
     path.look(106 * MS);
-    assertThat(counts(OFTEN)).as("the answer may wait for the node").isEqualTo(250);
+    assertThat(counts(VIA_NODE)).as("the answer may wait for the node").isEqualTo(250);
     taken(107);
-    assertThat(counts(OFTEN)).isEqualTo(107);
+    assertThat(counts(VIA_NODE)).isEqualTo(107);
   }
 
   @Test
   void aNodeThatPassesNothingOnIsNotWaitedForForEver() {
     path.look(130 * MS);
-    assertThat(counts(OFTEN)).isEqualTo(250);
+    assertThat(counts(VIA_NODE)).isEqualTo(250);
   }
 
   @Test
-  void oneThatSpeaksRarelyIsHardlyWaitedFor() {
-    assertThat(counts(RARELY)).isEqualTo(105);
+  void aNicOfOurOwnIsHardlyWaitedFor() {
+    assertThat(counts(OWN_NIC)).isEqualTo(105);
   }
 
   @Test
@@ -78,9 +78,9 @@ class ProbePathTest {
     taken(101);
     probe(102);
     taken(103);
-    assertThat(counts(OFTEN)).isEqualTo(103);
-    assertThat(path.silenceCounts(200 * MS, OFTEN)).isEqualTo(350 * MS);
+    assertThat(counts(VIA_NODE)).isEqualTo(103);
+    assertThat(path.silenceCounts(200 * MS, VIA_NODE)).isEqualTo(350 * MS);
     path.probed(200 * MS, 200 * MS);
-    assertThat(path.silenceCounts(200 * MS, OFTEN)).isEqualTo(350 * MS);
+    assertThat(path.silenceCounts(200 * MS, VIA_NODE)).isEqualTo(350 * MS);
   }
 }

@@ -8,7 +8,8 @@ import braid.ssi.silence.Silence;
 ///
 /// With a "remote defect indication" (RDI) the peer reports that it does not hear us. It counts
 /// only after we ourselves have sent without a pause for as long as the peer takes to notice loss:
-/// after a pause of our own, the first messages in the queue only report that pause.
+/// after a pause of our own, the first messages in the queue only report that pause. Nor does it
+/// count while frames wait to be read, because the message that withdraws it may be among them.
 ///
 /// **Excuses.** A process that gets no processor is silent, and alive. So silence and RDI do not
 /// count as long as the port has an excuse for them ([Port#excuse]). Where a port can have none,
@@ -25,7 +26,7 @@ public final class Mep {
     LOST,
     /// The peer reports that it does not hear us.
     REMOTE_DEFECT,
-    /// The peer reports that its own interface is down.
+    /// The peer's last message said that its own interface is down.
     PEER_DOWN
   }
 
@@ -49,6 +50,12 @@ public final class Mep {
   private long missed;
   private int sequence;
   private long sendingSince;
+
+  /// How much later than planned our last message was written.
+  private long lastDelay;
+
+  /// Received frames wait to be read.
+  private boolean unread;
 
   /// The idle interval is in use, or announced.
   private boolean slow;
@@ -111,6 +118,8 @@ public final class Mep {
     askedAt = now;
     excused = false;
     sendingSince = now;
+    lastDelay = 0;
+    unread = false;
     eagerUntil = now + EAGER_NANOS;
   }
 
@@ -210,6 +219,7 @@ public final class Mep {
   ///
   /// @param read everything received was handled
   public boolean lost(boolean read, long now) {
+    unread = !read;
     Silence state = Silence.of(now, beat.lossAt(), read, Silence.NONE, lateUntil());
     if (state == Silence.PEER_LATE && !excused) {
       excused = true;
@@ -272,18 +282,20 @@ public final class Mep {
   /// @param extra how much longer than it ought to have been
   public void stalled(long gap, long extra, long now) {
     beat.stalled(extra);
-    // Less than this the peer tolerates without noticing a loss.
-    if (gap > interval.lossNanos() - interval.nanos()) {
+    // Less than this the peer tolerates without noticing a loss. A message leaves at the end of its
+    // turn, so the pauses before and after it was written add up.
+    if (lastDelay + gap > interval.lossNanos() - interval.nanos()) {
       sendingSince = now;
     }
   }
 
   public Verdict verdict(long now) {
-    if (!beat.hearing()) {
-      return everHeard ? Verdict.LOST : Verdict.UNHEARD;
-    }
+    // Before silence, because a bond uses a silent member as a last resort.
     if (peerStatus != Ccm.STATUS_ABSENT && peerStatus != Ccm.STATUS_UP) {
       return Verdict.PEER_DOWN;
+    }
+    if (!beat.hearing()) {
+      return everHeard ? Verdict.LOST : Verdict.UNHEARD;
     }
     // Once it counts, it stays until the peer withdraws it.
     defect |= peerRdi && now >= believesAt();
@@ -292,7 +304,8 @@ public final class Mep {
 
   /// From when on a remote defect counts.
   private long believesAt() {
-    return Math.max(countsAt(), Math.min(excusedUntil, defectSince + HUNG_NANOS));
+    long latest = defectSince + HUNG_NANOS;
+    return Math.max(countsAt(), unread ? latest : Math.min(excusedUntil, latest));
   }
 
   /// The same without an excuse.
@@ -314,6 +327,7 @@ public final class Mep {
     int status = interfaceUp ? Ccm.STATUS_UP : Ccm.STATUS_DOWN;
     Ccm.stamp(frame, sequence++, interval, rdi, status);
     long late = now - beat.nextSend();
+    lastDelay = Math.max(0, late);
     // A longer pause (a debugger, a machine that moved) says nothing about the next.
     lateness.add(late < HUNG_NANOS ? late : 0, now);
     Ccm.lateness(frame, lateness.longest(now));

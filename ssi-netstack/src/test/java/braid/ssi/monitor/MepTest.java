@@ -131,6 +131,22 @@ class MepTest {
     assertThat(mep.verdict(LOSS)).isEqualTo(Verdict.REMOTE_DEFECT);
   }
 
+  /// A message that was written late may leave only after the next pause.
+  @Test
+  void twoShortPausesAroundOneMessageExcuseARemoteDefect() {
+    long start = 10 * LOSS;
+    mep.beat().sendAt(start);
+    says(start);
+    mep.stalled(2 * INTERVAL, INTERVAL, start + 2 * INTERVAL);
+    says(start + 2 * INTERVAL);
+    long resumed = start + 4 * INTERVAL;
+    mep.stalled(2 * INTERVAL, INTERVAL, resumed);
+
+    assertThat(hear(resumed, Continuity.NODE, true, 1)).isTrue();
+
+    assertThat(mep.verdict(resumed)).isEqualTo(Verdict.HEALTHY);
+  }
+
   @Test
   void timeInWhichWeStoodStillIsNotSilence() {
     hear(0);
