@@ -1,6 +1,5 @@
 package braid.vm.demo;
 
-import braid.vm.Deadline;
 import braid.vm.Environment;
 import braid.vm.Testbed;
 import braid.vm.TestbedException;
@@ -15,8 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -28,15 +25,11 @@ import tools.jackson.databind.node.ObjectNode;
 /// back to node A. Packets are counted between marks taken before the fault, after the move, before
 /// the repair and after the move back.
 public final class FailoverDemo {
-  private static final Duration WAIT = Duration.ofSeconds(90);
-  private static final Duration POLL = Duration.ofMillis(5);
   private static final Duration SETTLE = Duration.ofMillis(700);
   /// Traffic of a demo in each direction during the faults.
   static final int TCP_MEGABYTES = 105;
 
   private static final String FLOOR = "no fault (floor)";
-  private static final Pattern CHANGE = Pattern.compile("ssi0: (\\S+) -> (\\S+) .*");
-  private static final Pattern SILENCE = Pattern.compile("silence ([0-9.]+) ms");
 
   /// A way to break the path through node A, and to repair it.
   private record Kind(
@@ -65,9 +58,6 @@ public final class FailoverDemo {
   private final int rate;
   private final Timeline timeline;
   private final List<FaultWindow> windows = new ArrayList<>();
-  private int changes;
-  private double silence;
-  private String active = "none";
 
   /// A demo that has not run.
   ///
@@ -103,20 +93,21 @@ public final class FailoverDemo {
           "traffic",
           "UDP %1$d packets/s and TCP %1$d kB/s each way; a round of faults warms up the guest's JVM"
               .formatted(rate));
-      awaitActive(rig, "n0");
-      Deadline.pause(Duration.ofSeconds(10));
+      FailoverLog log = new FailoverLog(timeline, rig.stack()::lines);
+      log.await("n0");
+      log.pause(Duration.ofSeconds(10));
       for (Kind kind : KINDS) {
-        round(rig, traffic, kind, false);
+        round(rig, log, traffic, kind, false);
       }
       for (int i = 0; i < rounds; i++) {
         for (Kind kind : KINDS) {
-          round(rig, traffic, kind, true);
+          round(rig, log, traffic, kind, true);
         }
       }
       traffic.awaitBytes(tcpBytes);
       List<GuestTraffic.Stream> streams = traffic.endTcp();
       Traffic.Reports seen = traffic.endUdp();
-      say("end", "SIGTERM to braid guest: exit status " + rig.stopStack());
+      log.say("end", "SIGTERM to braid guest: exit status " + rig.stopStack());
       keep(logs.resolve("braid-guest.log"), rig.stack().lines());
       return report(rounds, streams, seen);
     }
@@ -130,24 +121,28 @@ public final class FailoverDemo {
     }
   }
 
-  private void round(FailoverRig rig, GuestTraffic traffic, Kind kind, boolean counts) {
-    awaitSteady(rig, "n0");
+  private void round(
+      FailoverRig rig, FailoverLog log, GuestTraffic traffic, Kind kind, boolean counts) {
+    awaitSteady(log);
     UdpProbe.Mark calm = traffic.mark();
-    Deadline.pause(Duration.ofSeconds(1));
+    log.pause(Duration.ofSeconds(1));
     UdpProbe.Mark calmEnd = traffic.mark();
     Recovery afterCalm = traffic.awaitRecovery();
+    // On an overloaded host the bond may have moved meanwhile, and the fault must hit its member.
+    log.await("n0");
     UdpProbe.Mark before = traffic.mark();
-    say("fault", kind.what);
+    log.say("fault", kind.what);
     kind.fault.accept(rig);
-    double detection = awaitActive(rig, "n1");
-    Deadline.pause(SETTLE);
+    log.await("n1");
+    double detection = log.silenceMillis();
+    log.pause(SETTLE);
     UdpProbe.Mark after = traffic.mark();
     Recovery afterFault = traffic.awaitRecovery();
     UdpProbe.Mark repair = traffic.mark();
-    say("repair", kind.name + " ends");
+    log.say("repair", kind.name + " ends");
     kind.repair.accept(rig);
-    awaitActive(rig, "n0");
-    Deadline.pause(SETTLE);
+    log.await("n0");
+    log.pause(SETTLE);
     UdpProbe.Mark end = traffic.mark();
     if (counts) {
       windows.add(new FaultWindow(FLOOR, 0, calm, calmEnd, afterCalm));
@@ -157,49 +152,14 @@ public final class FailoverDemo {
     }
   }
 
-  /// Waits until the bond uses `member`.
-  ///
-  /// @return the silence before the change to it, ms; 0 when it was reported
-  private double awaitActive(FailoverRig rig, String member) {
-    Deadline deadline = Deadline.in(WAIT);
-    while (!showChanges(rig).equals(member)) {
-      if (deadline.passed()) {
-        throw new TestbedException(
-            "the bond did not go to %s within %d s; braid guest said last:%n%s"
-                .formatted(member, WAIT.toSeconds(), String.join("\n", rig.stack().tail(20))));
-      }
-      Deadline.pause(POLL);
-    }
-    return silence;
-  }
-
-  /// Waits until the bond has used `member` for a second without a change.
-  private void awaitSteady(FailoverRig rig, String member) {
+  /// Waits until the bond has used its first member for a second without a change.
+  private static void awaitSteady(FailoverLog log) {
     int before;
     do {
-      awaitActive(rig, member);
-      before = changes;
-      Deadline.pause(Duration.ofSeconds(1));
-    } while (!showChanges(rig).equals(member) || changes != before);
-  }
-
-  /// Shows the changes that were not shown yet.
-  ///
-  /// @return the member in use
-  private String showChanges(FailoverRig rig) {
-    List<String> all =
-        rig.stack().lines().stream().filter(line -> CHANGE.matcher(line).find()).toList();
-    for (String line : all.subList(changes, all.size())) {
-      Matcher change = CHANGE.matcher(line);
-      if (change.find()) {
-        say("guest", change.group());
-        active = change.group(2);
-      }
-      Matcher told = SILENCE.matcher(line);
-      silence = told.find() ? Double.parseDouble(told.group(1)) : 0;
-    }
-    changes = all.size();
-    return active;
+      log.await("n0");
+      before = log.changes();
+      log.pause(Duration.ofSeconds(1));
+    } while (log.changes() != before || !log.active().equals("n0"));
   }
 
   private ObjectNode report(int rounds, List<GuestTraffic.Stream> streams, Traffic.Reports seen) {

@@ -13,12 +13,17 @@ final class Timeline {
     this.out = out;
   }
 
+  /// Seconds since the beginning.
+  double seconds() {
+    return (System.nanoTime() - began) / 1e9;
+  }
+
   /// One line.
   ///
   /// @param who  the part it is about
   /// @param what happened
   void say(String who, String what) {
-    out.printf(Locale.ROOT, "[%8.3f] %-8s %s%n", (System.nanoTime() - began) / 1e9, who, what);
+    out.printf(Locale.ROOT, "[%8.3f] %-8s %s%n", seconds(), who, what);
     out.flush();
   }
 }
