@@ -38,10 +38,20 @@ final class ClusterTrouble {
 
   /// The meaning of a line.
   ///
-  /// @param host  the IP address of the other end, empty when that is not known
-  /// @param text  the fault and, as a second sentence, the remedy
-  /// @param mixed the other is a node of braid, and of another cluster or version
-  record Told(String host, String text, boolean mixed) {}
+  /// @param host the IP address of the other end, empty when that is not known
+  /// @param text the fault and, as a second sentence, the remedy
+  record Told(String host, String text, Cause cause) {}
+
+  /// What a line proves.
+  enum Cause {
+    /// The other end is a node of braid, but of another cluster or version.
+    MIXED,
+    /// One end gave up during the handshake. A busy host is enough for that, so it proves nothing
+    /// unless it goes on.
+    UNFINISHED,
+    /// Any other fault.
+    OTHER
+  }
 
   /// Explains a line.
   ///
@@ -59,7 +69,7 @@ final class ClusterTrouble {
             .findFirst()
             .orElse(null);
     return switch (number) {
-      case 6 -> told(from(args), accepted(from(args), failure));
+      case 6 -> accepted(from(args), failure);
       case 10 -> version(text);
       case 12, 13 -> mixed(text);
       // The probe finds out why a member cannot be reached.
@@ -76,7 +86,7 @@ final class ClusterTrouble {
         "",
         "a second node calls itself '%s' and is turned away. Give it another name ('node' in its configuration, and a certificate for that name)"
             .formatted(words.find() ? words.group(1) : "?"),
-        false);
+        Cause.OTHER);
   }
 
   private static @Nullable Told unnumbered(String text, @Nullable Throwable failure) {
@@ -95,7 +105,7 @@ final class ClusterTrouble {
         host(who),
         "a node runs another version of JGroups (%s) and is not heard. Run the same version of braid on all nodes"
             .formatted(who.isEmpty() ? "unknown" : words.group(2) + ", here " + words.group(3)),
-        true);
+        Cause.MIXED);
   }
 
   private static Told mixed(String text) {
@@ -107,11 +117,11 @@ final class ClusterTrouble {
                 : "it is of another cluster than this node")
             + ": they do not mix. Give both the same 'cluster' in 'directory', or take each other"
             + " out of 'members'",
-        true);
+        Cause.MIXED);
   }
 
   private static @Nullable Told told(String host, @Nullable String text) {
-    return text == null ? null : new Told(host, text, false);
+    return text == null ? null : new Told(host, text, Cause.OTHER);
   }
 
   /// The other end of the socket that JGroups passes.
@@ -141,13 +151,26 @@ final class ClusterTrouble {
   }
 
   /// A peer connected to our port, and failed.
-  private static @Nullable String accepted(String who, @Nullable Throwable failure) {
-    if (failure instanceof SocketTimeoutException) {
-      return who
-          + " connected to the directory's port and did not become a node within a second. It may"
-          + " have certificates of another CA (see its own log), hang, or not be a node of braid";
+  private static @Nullable Told accepted(String who, @Nullable Throwable failure) {
+    if (failure == null || quiet(failure)) {
+      return null;
     }
-    return failure == null || quiet(failure) ? null : handshake(who, failure);
+    if (unfinished(failure)) {
+      return new Told(
+          who,
+          who
+              + " connects to the directory's port again and again without finishing the handshake."
+              + " See whether that host or this one is overloaded, and whether it is a node of braid",
+          Cause.UNFINISHED);
+    }
+    return told(who, handshake(who, failure));
+  }
+
+  /// This end's time ran out, or the other end closed the connection without a TLS alert.
+  private static boolean unfinished(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return failure instanceof SocketTimeoutException
+        || (cause != null && (quiet(cause) || unfinished(cause)));
   }
 
   private static @Nullable String handshake(String who, Throwable failure) {

@@ -98,7 +98,7 @@ public final class MemberProbe {
       String judged = refused.get();
       return judged != null
           ? judged
-          : "it refuses this node's certificate, or is going down: it cuts the connection at %s. Its log says why"
+          : "it refuses this node's certificate, or is overloaded or going down: it cuts the connection at %s. Its log says why"
               .formatted(at);
     } catch (SocketTimeoutException _) {
       return "the program that listens at %s sends nothing. See whether braid hangs there, or the port %s is another program's"

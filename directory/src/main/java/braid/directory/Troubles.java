@@ -1,11 +1,13 @@
 package braid.directory;
 
+import braid.directory.ClusterTrouble.Cause;
 import braid.directory.ClusterTrouble.Told;
 import braid.pki.NodeIdentity;
 import braid.pki.RefusedPeer;
 import braid.port.Clock;
 import braid.port.Threads;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +34,12 @@ final class Troubles {
   /// The same for another cluster or version, which JGroups reports again after a minute.
   private static final Duration MIXED = Duration.ofMinutes(3);
 
+  /// How long a host's handshakes must keep failing to finish before that is reported.
+  private static final Duration UNFINISHED = Duration.ofMinutes(1);
+
+  /// Further hosts with unfinished handshakes are not followed.
+  private static final int UNFINISHED_HOSTS_MAX = 64;
+
   private static final Pattern FIGURES = Pattern.compile("[0-9]+");
 
   private final ClusterSettings settings;
@@ -41,6 +49,7 @@ final class Troubles {
   private final Map<String, String> last = new ConcurrentHashMap<>();
   private final Map<String, String> hosts = new ConcurrentHashMap<>();
   private final Set<String> asked = ConcurrentHashMap.newKeySet();
+  private final Map<String, Streak> unfinished = new HashMap<>();
   private volatile Map<String, Endpoint> voters = Map.of();
   private volatile MemberProbe probe;
   private volatile Set<String> present = Set.of();
@@ -48,6 +57,9 @@ final class Troubles {
   private volatile @Nullable Heard mixed;
 
   private record Heard(String text, long at) {}
+
+  /// The first and the last of a host's unfinished handshakes, with no gap of [#TRYING] between.
+  private record Streak(long first, long last) {}
 
   /// @param told gets refused nodes, few lines
   Troubles(ClusterSettings settings, Clock clock, Consumer<String> told) {
@@ -156,13 +168,29 @@ final class Troubles {
 
   /// A warning of JGroups.
   void heard(Told told) {
-    if (told.mixed()) {
+    if (told.cause() == Cause.UNFINISHED && !goesOn(told.host())) {
+      return;
+    }
+    if (told.cause() == Cause.MIXED) {
       mixed = new Heard(told.text(), clock.nanos());
       if (voters.keySet().stream().anyMatch(this::absent)) {
         return; // most likely that one, which is reported by name
       }
     }
     heard(told.host(), told.text());
+  }
+
+  /// Records an unfinished handshake, and returns whether that host has had them for long enough.
+  private synchronized boolean goesOn(String host) {
+    long now = clock.nanos();
+    unfinished.values().removeIf(streak -> now - streak.last >= TRYING.toNanos());
+    Streak before = unfinished.get(host);
+    if (before == null && unfinished.size() >= UNFINISHED_HOSTS_MAX) {
+      return false;
+    }
+    long first = before == null ? now : before.first;
+    unfinished.put(host, new Streak(first, now));
+    return now - first >= UNFINISHED.toNanos();
   }
 
   private void heard(String host, String text) {

@@ -26,7 +26,10 @@ class ClusterTroubleTest {
 
   static Stream<Arguments> causes() {
     return Stream.of(
-        accept(new SocketTimeoutException("Read timed out"), "another CA"),
+        accept(new SocketTimeoutException("Read timed out"), "without finishing the handshake"),
+        accept(
+            new SSLHandshakeException("Remote host terminated the handshake", new EOFException()),
+            "without finishing the handshake"),
         accept(
             new SSLHandshakeException(
                 "(certificate_unknown) Received fatal alert: bad_certificate"),
@@ -99,7 +102,7 @@ class ClusterTroubleTest {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         Socket socket = new Socket(server.getInetAddress(), server.getLocalPort())) {
       assertThat(told("AcceptError", "us", socket, new SocketTimeoutException()))
-          .startsWith("127.0.0.1 connected to the directory's port and did not");
+          .startsWith("127.0.0.1 connects to the directory's port");
     }
   }
 
