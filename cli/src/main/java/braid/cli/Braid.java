@@ -53,8 +53,14 @@ import picocli.CommandLine.Spec;
     description = "One network interface made of every NIC in the cluster.",
     footer = {
       "",
-      "Exit codes: 0 done, 1 the system refused, 2 wrong input.",
-      "Start with 'braid node --help'."
+      "First commands to try:",
+      "  braid doctor                  # can this host run a node?",
+      "  braid status                  # is all well, and what carries the traffic?",
+      "  braid protect vmbr0 --dry-run # what would it take to protect this bridge?",
+      "  braid guest-config vm1        # what does a virtual machine need?",
+      "",
+      "'braid COMMAND --help' has the options and an example.",
+      "Exit codes: 0 done, 1 the system refused, 2 wrong input."
     })
 public final class Braid implements Runnable {
   private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
@@ -173,6 +179,7 @@ public final class Braid implements Runnable {
             braid.addSubcommand(name, command);
           }
         });
+    CommandsByTask.install(braid);
     return withErrors(braid);
   }
 

@@ -62,6 +62,18 @@ class HelpTest {
         .hasSizeGreaterThan(20);
   }
 
+  @Test
+  void eachCommandIsListedUnderOneTask() {
+    CommandLine braid = Braid.commandLine();
+    assertThat(CommandsByTask.TASKS.stream().flatMap(task -> task.commands().stream()))
+        .containsExactlyInAnyOrderElementsOf(
+            braid.getSubcommands().keySet().stream()
+                .filter(name -> !command(name).getCommandSpec().usageMessage().hidden())
+                .toList());
+    assertThat(braid.getUsageMessage(Ansi.OFF))
+        .containsSubsequence("Protect a Linux bridge:\n  protect ", "First commands to try:");
+  }
+
   @ParameterizedTest
   @MethodSource("commands")
   void theFirstLineIsOneSentence(String name) {
