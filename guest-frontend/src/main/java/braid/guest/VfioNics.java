@@ -1,6 +1,8 @@
 package braid.guest;
 
+import braid.kernel.EventFd;
 import braid.kernel.LinuxException;
+import braid.kernel.uring.IoUring;
 import braid.kernel.vfio.PciFunction;
 import braid.kernel.vfio.VfioContainer;
 import braid.kernel.vfio.VfioDevice;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// With one address space each device can access the frames of the others. They all belong to the
 /// same host, so this adds no risk.
 ///
-/// **Thread**: one control thread; [#lend] and [#takeBack] any.
+/// **Thread**: one control thread; [#lend] and [#takeBack] any; [#watchRequest] the worker.
 ///
 /// **Order at the end**: ports (each closes its transport), this, the DMA memory.
 public final class VfioNics implements AutoCloseable {
@@ -45,7 +47,8 @@ public final class VfioNics implements AutoCloseable {
     this.memory = memory;
   }
 
-  /// Takes the functions over. If one fails, all are given back.
+  /// Takes the functions over. If one fails, all are given back. None is taken from the kernel
+  /// unless all are behind an IOMMU and VFIO is there.
   ///
   /// @param functions at least one
   /// @param memory    mapped for them at [DmaMemory#IOVA] until [#close]
@@ -62,16 +65,19 @@ public final class VfioNics implements AutoCloseable {
   }
 
   private void take() {
-    for (PciFunction function : functions) {
-      PciFunction.Loan loan = function.lendToVfio();
-      undo.push(loan::close);
-    }
+    // The IOMMU comes first: without it, no advice about modules helps.
+    List<Integer> groupNumbers = functions.stream().map(PciFunction::iommuGroup).toList();
     VfioContainer container = VfioContainer.open();
     undo.push(container::close);
+    for (PciFunction function : functions) {
+      // This checks that vfio-pci is loaded before it unbinds anything.
+      PciFunction.Loan loan = function.lendToVfio();
+      undo.push(() -> giveBack(loan));
+    }
     Map<Integer, VfioGroup> groups = new HashMap<>();
     List<VfioGroup> groupOf = new ArrayList<>();
-    for (PciFunction function : functions) {
-      groupOf.add(groups.computeIfAbsent(function.iommuGroup(), n -> enter(container, n)));
+    for (int number : groupNumbers) {
+      groupOf.add(groups.computeIfAbsent(number, n -> enter(container, n)));
     }
     // After the first group, because the address space exists only then.
     container.map(memory.memory(), DmaMemory.IOVA);
@@ -81,6 +87,26 @@ public final class VfioNics implements AutoCloseable {
       VfioDevice device = groupOf.get(i).device(functions.get(i).address());
       undo.push(device::close);
       devices.add(device);
+    }
+  }
+
+  /// A function that was unplugged has no driver to return to.
+  private static void giveBack(PciFunction.Loan loan) {
+    try {
+      loan.close();
+    } catch (LinuxException e) {
+      if (present(loan.function())) {
+        throw e;
+      }
+    }
+  }
+
+  private static boolean present(PciFunction function) {
+    try {
+      int _ = function.vendor();
+      return true;
+    } catch (LinuxException gone) {
+      return false;
     }
   }
 
@@ -126,6 +152,29 @@ public final class VfioNics implements AutoCloseable {
     }
   }
 
+  /// Runs `asked` on the worker when the kernel wants a function back, because it is being
+  /// unplugged or unbound from vfio-pci. The kernel waits until the function's port is closed, and
+  /// asks again every ten seconds. Call this on the worker, before that port is closed.
+  ///
+  /// @param number of the function as given to [#open], from 0
+  /// @param ring   where the worker waits
+  /// @return to be closed on the worker, or when it has ended; `asked` may close it
+  /// @throws LinuxException when the kernel refuses
+  public IoUring.Watch watchRequest(int number, IoUring ring, Runnable asked) {
+    EventFd event = EventFd.create();
+    try {
+      devices.get(number).signalRequests(event);
+      IoUring.Watch watch = ring.watch(event.fd(), asked);
+      return () -> {
+        watch.close();
+        event.close();
+      };
+    } catch (RuntimeException e) {
+      event.close();
+      throw e;
+    }
+  }
+
   /// Lets the devices read memory of others. Its pages are brought in and stay: for gigabytes this
   /// takes seconds. The ports are told by [VirtioNetPort#lend].
   ///
@@ -160,7 +209,7 @@ public final class VfioNics implements AutoCloseable {
     }
   }
 
-  /// Unmaps the memory and gives every function back to the driver that had it.
+  /// Unmaps the memory and gives every function that still exists back to the driver that had it.
   @Override
   public synchronized void close() {
     @Nullable RuntimeException first = null;

@@ -19,6 +19,7 @@ import static braid.virtio.pci.CommonConfig.QUEUE_SELECT;
 import static braid.virtio.pci.CommonConfig.QUEUE_SIZE;
 
 import braid.kernel.EventFd;
+import braid.kernel.LinuxException;
 import braid.kernel.uring.IoUring;
 import braid.kernel.vfio.VfioDevice;
 import braid.virtio.Feature;
@@ -34,6 +35,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A modern virtio-pci device, driven through VFIO (VIRTIO 1.3, 4.1).
 ///
@@ -48,6 +51,8 @@ import java.util.concurrent.locks.LockSupport;
 /// The device must translate its addresses (ACCESS_PLATFORM): one that does not would bypass the
 /// IOMMU and write to guest-physical addresses, where other data lies.
 public final class VirtioPciTransport implements VirtioTransport {
+  private static final Logger LOG = LoggerFactory.getLogger(VirtioPciTransport.class);
+
   private static final int ISR_QUEUE = 1;
   private static final int ISR_CONFIG = 2;
   private static final int PCI_CONFIG_BYTES = 256;
@@ -174,8 +179,12 @@ public final class VirtioPciTransport implements VirtioTransport {
     status(0);
     for (int i = 0; i < RESET_READS_MAX; i++) {
       // 4.1.4.3.2: the reset is over when the status reads 0.
-      if (status() == 0) {
+      int status = status();
+      if (status == 0) {
         return;
+      }
+      if (status == GONE) {
+        throw new TransportException(device.address() + " is gone");
       }
       LockSupport.parkNanos(RESET_READ_NANOS);
     }
@@ -293,6 +302,9 @@ public final class VirtioPciTransport implements VirtioTransport {
     try (device) {
       device.busMaster(false);
       device.interruptsOff();
+    } catch (LinuxException gone) {
+      // An unplugged function refuses both. For any other, the kernel does them when it is closed.
+      LOG.debug("{}: {}", device.address(), gone.getMessage());
     } finally {
       events.forEach(EventFd::close);
     }

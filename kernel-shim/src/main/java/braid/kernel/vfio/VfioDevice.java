@@ -183,6 +183,19 @@ public final class VfioDevice implements AutoCloseable {
         List.of());
   }
 
+  /// Signals `event` when the kernel wants the function back, because it is being unplugged or
+  /// unbound from vfio-pci. The kernel then waits for [#close], and repeats the signal every ten
+  /// seconds. [#interruptsOff] does not affect this.
+  ///
+  /// @param event stays the caller's, and may be closed at any time
+  public void signalRequests(EventFd event) {
+    setIrqs(
+        Sys.VFIO_PCI_REQ_IRQ_INDEX(),
+        Sys.VFIO_IRQ_SET_DATA_EVENTFD() | Sys.VFIO_IRQ_SET_ACTION_TRIGGER(),
+        1,
+        List.of(event));
+  }
+
   /// Turns off what [#msix] or [#intx] turned on.
   public void interruptsOff() {
     if (enabled != NO_INTERRUPTS) {
