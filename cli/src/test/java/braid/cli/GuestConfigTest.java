@@ -72,6 +72,29 @@ class GuestConfigTest {
   }
 
   @Test
+  void aFrontEndGetsAnIommuAndIsToldWhenViewIsOff() throws IOException {
+    String file =
+        Files.writeString(
+                directory.resolve("braid.yaml"),
+                """
+                nics: {a0: {tap: brd-a0}}
+                guests:
+                  vm1: {socket: vm1.sock, nic: a0, view: on, queues: 2}
+                  vm2: {socket: vm2.sock, nic: a0}
+                """)
+            .toString();
+    assertThat(run("vm1", "--config", file, "--ssi")).isZero();
+    assertThat(out.toString())
+        .contains("<iommu model='intel'>", "<driver queues='2' iommu='on' ats='on'/>", "iommu=pt");
+    assertThat(err.toString()).isEmpty();
+    assertThat(run("vm2", "--config", file, "--ssi", "--format", "qemu")).isZero();
+    assertThat(out.toString())
+        .containsSubsequence("q35", "intel-iommu", "pcie-root-port", "iommu_platform=on,ats=on");
+    assertThat(err.toString()).contains("'view' is off for guest vm2");
+    refused(run("vm1", "--config", file, "--ssi", "--format", "cloud-hypervisor"), "Leave it out");
+  }
+
+  @Test
   void withoutANodeItsFileWillDo() throws IOException {
     Path file =
         Files.writeString(

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class LibvirtTest {
   private static final Pattern COMMAND = Pattern.compile("(?m)^target/app/bin/braid (node .*)$");
   private static final Pattern PIECE =
-      Pattern.compile("(?s)<!-- In <(domain|devices)>: .*?(?=<!-- In|$)");
+      Pattern.compile("(?s)<!-- In <(domain|devices|os|features)>: .*?(?=<!-- In|\\nbraid: |$)");
   private static final Pattern READY = Pattern.compile("node is ready");
   private static final Duration WAIT = Duration.ofMinutes(2);
   private static final String PEER = "10.77.0.1";
@@ -129,6 +129,40 @@ class LibvirtTest {
 
       target.run("virsh", "destroy", "vm1");
       await().until(() -> !braid(target, "guests", "list").contains("web"));
+    }
+  }
+
+  @Test
+  void aDomainForTheFrontEndHasItsDeviceInAnIommuGroupOfItsOwn() throws Exception {
+    try (Testbed testbed = Testbed.open(Path.of("target", "logs", "libvirt-ssi"))) {
+      Lan lan = Lan.create(testbed, "lan");
+      lan.address(PEER + "/24");
+      LibvirtHost host = packagedHost(testbed, lan, 11);
+      String printed = braid(host, "guest-config", "vm1", "--ssi", "--no-kvm");
+      host.define(
+          domain(printed)
+              .replaceFirst("<type .*</type>", pieces(printed, "os"))
+              .replace("</features>", pieces(printed, "features") + "</features>")
+              .replace("</cmdline>", " intel_iommu=on iommu=pt loglevel=7</cmdline>"));
+
+      host.run("virsh", "start", "vm1");
+      pings(lan);
+
+      // Devices behind root ports are on other buses than 00.
+      String log = host.run("cat", "/var/log/vm1.log");
+      List<String> groups =
+          Pattern.compile("pci 0000:(?!00)\\S+ (Adding to iommu group \\d+)")
+              .matcher(log)
+              .results()
+              .map(found -> found.group(1))
+              .toList();
+      assertThat(groups)
+          .isNotEmpty()
+          .allSatisfy(
+              group -> assertThat(log.lines()).filteredOn(line -> line.endsWith(group)).hasSize(1));
+      assertThat(host.run("virsh", "qemu-monitor-command", "vm1", "--hmp", "info qtree"))
+          .contains("iommu_platform = true", "ats = true");
+      host.run("virsh", "destroy", "vm1");
     }
   }
 

@@ -17,6 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -36,6 +37,7 @@ import tools.jackson.databind.node.ObjectNode;
       "Examples:",
       "  braid guest-config vm1                       # XML, for 'virsh edit'",
       "  braid guest-config vm1 --format qemu --memory 4G",
+      "  braid guest-config vm1 --ssi                 # for a guest that runs 'braid guest enable'",
       "  braid guest-config vm1 --config /etc/braid/braid.yaml"
     })
 public final class GuestConfigCommand implements Runnable {
@@ -49,6 +51,12 @@ public final class GuestConfigCommand implements Runnable {
       paramLabel = "VMM",
       description = "What runs it: libvirt (default), qemu or cloud-hypervisor.")
   private Vmm vmm = Vmm.LIBVIRT;
+
+  @Option(
+      names = "--ssi",
+      description =
+          "The guest will run Braid's front-end: adds an IOMMU, and PCIe root ports for hot-plug.")
+  private boolean ssi;
 
   @Option(
       names = "--memory",
@@ -83,30 +91,53 @@ public final class GuestConfigCommand implements Runnable {
       throw new RefusedException(
           INVALID, "--memory " + memory + " is no size", "Give one such as 512M or 4G.");
     }
-    GuestDevice device = config == null ? asked() : read(config);
+    if (ssi && vmm == Vmm.CLOUD_HYPERVISOR) {
+      throw new RefusedException(
+          INVALID,
+          "--ssi needs QEMU's Intel IOMMU, which cloud-hypervisor does not have",
+          "Leave it out: the front-end then uses the kernel's driver.");
+    }
     Qemu qemu = vmm == Vmm.CLOUD_HYPERVISOR ? Qemu.unknown(true) : qemu();
-    operator.print(
-        operator.json()
-            ? Json.line(json(vmm.pieces(device, qemu, memory), qemu))
-            : vmm.text(device, qemu, memory));
+    Found found = config == null ? asked() : read(config);
+    List<Vmm.Piece> pieces =
+        ssi
+            ? vmm.frontEndPieces(List.of(found.device), qemu, memory)
+            : vmm.pieces(found.device, qemu, memory);
+    operator.print(operator.json() ? Json.line(json(pieces, qemu)) : vmm.text(pieces));
+    if (ssi && !found.view) {
+      say(
+          "'view' is off for guest %s, so 'braid status' in it will not list the cluster's NICs."
+                  .formatted(guest)
+              + " Set 'view: on' in the node's configuration, or run 'braid guests set %s view=on'."
+                  .formatted(guest));
+    }
   }
 
-  private GuestDevice asked() {
-    List<NodeView.Guest> guests =
-        Json.read(NodeView.Status.class, operator.ask("status", Json.object())).guests();
-    return guests.stream()
-        .filter(each -> each.name().equals(guest))
-        .findFirst()
-        .map(each -> vhost(each.tap(), GuestDevice.of(each)))
-        .orElseThrow(() -> unknown(guests.stream().map(NodeView.Guest::name).toList()));
+  /// A guest's device, and whether the guest may list its bond's NICs.
+  private record Found(GuestDevice device, boolean view) {}
+
+  private void say(String sentence) {
+    operator.err().println("braid: " + sentence);
   }
 
-  private GuestDevice read(Path file) {
+  private Found asked() {
+    JsonNode guests = operator.ask("status", Json.object()).path("guests");
+    for (JsonNode each : guests) {
+      NodeView.Guest known = Json.read(NodeView.Guest.class, each);
+      if (known.name().equals(guest)) {
+        return new Found(
+            vhost(known.tap(), GuestDevice.of(known)), each.path("view").booleanValue(false));
+      }
+    }
+    throw unknown(guests.findValuesAsString("name"));
+  }
+
+  private Found read(Path file) {
     NodeConfig node = NodeYaml.read(file);
     return node.guests().stream()
         .filter(each -> each.name().equals(guest))
         .findFirst()
-        .map(each -> vhost(each.tap(), GuestDevice.of(each, node.node())))
+        .map(each -> new Found(vhost(each.tap(), GuestDevice.of(each, node.node())), each.view()))
         .orElseThrow(() -> unknown(node.guests().stream().map(each -> each.name()).toList()));
   }
 

@@ -85,7 +85,14 @@ public record Qemu(int major, int minor, boolean kvm) {
     return !kvm && !since(10, 0);
   }
 
-  /// It would have to, if the guest ran without KVM after all.
+  /// The guest runs without KVM, and QEMU can give it x2APIC if the IOMMU has `eim=on`. Without
+  /// x2APIC, QEMU 10.0 can lose a processor's timer while another changes the memory map. With KVM,
+  /// QEMU turns `eim` on by itself, and 7.2 refuses it without.
+  boolean emulatesX2apic() {
+    return !kvm && since(10, 0);
+  }
+
+  /// The device would have to do without MSI-X, if the guest ran without KVM after all.
   boolean noMsiXWithoutKvm() {
     return kvm && new Qemu(major, minor, false).noMsiX();
   }

@@ -5,6 +5,7 @@ import braid.daemon.config.NodeConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// The virtual machine monitors that we know what to tell.
@@ -20,6 +21,7 @@ public enum Vmm {
   public static final String MEMORY = "1G";
 
   private static final String DOMAIN = "<domain>";
+  static final String DEVICES = "<devices>";
 
   /// A guest has it without being told.
   private static final int USUAL_MTU = 1500;
@@ -51,7 +53,41 @@ public enum Vmm {
 
   /// The pieces with their places and notes as comments.
   public String text(GuestDevice device, Qemu qemu, String memory) {
-    return pieces(device, qemu, memory).stream().map(this::commented).collect(Collectors.joining());
+    return text(pieces(device, qemu, memory));
+  }
+
+  /// These pieces with their places and notes as comments.
+  public String text(List<Piece> pieces) {
+    return pieces.stream().map(this::commented).collect(Collectors.joining());
+  }
+
+  /// What to paste for a machine that runs Braid's front-end: the devices behind an IOMMU, and room
+  /// to hot-plug more.
+  ///
+  /// @param devices of one guest; at least one
+  /// @throws UnsupportedOperationException for [#CLOUD_HYPERVISOR], which has no Intel IOMMU
+  public List<Piece> frontEndPieces(List<GuestDevice> devices, Qemu qemu, String memory) {
+    return switch (this) {
+      case LIBVIRT -> FrontEndMachine.libvirt(devices, qemu);
+      case QEMU -> List.of(FrontEndMachine.qemu(devices, qemu, memory));
+      case CLOUD_HYPERVISOR -> throw new UnsupportedOperationException(toString());
+    };
+  }
+
+  /// What adds one device to a running machine that was made of [#frontEndPieces].
+  ///
+  /// @param index of the device among the guest's, counted from 0
+  /// @throws UnsupportedOperationException for [#CLOUD_HYPERVISOR]
+  public Piece hotPlugPiece(GuestDevice device, int index, Qemu qemu) {
+    return switch (this) {
+      case LIBVIRT ->
+          new Piece(
+              DEVICES,
+              List.of("Save this in a file, and give that to 'virsh attach-device'."),
+              element(device, true));
+      case QEMU -> FrontEndMachine.monitor(device, index, qemu);
+      case CLOUD_HYPERVISOR -> throw new UnsupportedOperationException(toString());
+    };
   }
 
   /// What `braid node` prints when it is ready: for each guest, arguments for the QEMU of this
@@ -77,60 +113,86 @@ public enum Vmm {
   }
 
   private static List<Piece> libvirt(GuestDevice device, Qemu qemu) {
-    String alias = "ua-" + device.name().replace('.', '_');
+    List<Piece> pieces = new ArrayList<>(List.of(sharedMemory()));
+    pieces.addAll(interfaces(List.of(device), qemu, false));
+    return pieces;
+  }
+
+  static Piece sharedMemory() {
+    return new Piece(
+        DOMAIN,
+        List.of("The node reads and writes the guest's memory."),
+        """
+        <memoryBacking>
+          <source type='memfd'/>
+          <access mode='shared'/>
+        </memoryBacking>
+        """);
+  }
+
+  /// The elements of one guest's devices, and the properties for which libvirt has no element.
+  ///
+  /// @param translated the devices are behind an IOMMU
+  static List<Piece> interfaces(List<GuestDevice> devices, Qemu qemu, boolean translated) {
     List<Piece> pieces = new ArrayList<>();
-    pieces.add(
-        new Piece(
-            DOMAIN,
-            List.of("The node reads and writes the guest's memory."),
-            """
-            <memoryBacking>
-              <source type='memfd'/>
-              <access mode='shared'/>
-            </memoryBacking>
-            """));
-    List<String> note = new ArrayList<>(List.of("The network interface."));
+    List<String> note = new ArrayList<>();
+    note.add(devices.size() == 1 ? "The network interface." : "The network interfaces.");
     if (qemu.noMsiXWithoutKvm()) {
       note.add("A domain of type 'qemu' needs more: ask for it with the option no-kvm.");
     }
-    pieces.add(new Piece("<devices>", note, element(device, alias)));
+    pieces.add(new Piece(DEVICES, note, each(devices, device -> element(device, translated))));
     note.clear();
     StringBuilder properties = new StringBuilder();
     if (qemu.noMsiX()) {
       note.add("Without KVM, QEMU 7.2 crashes unless the device has no MSI-X vectors.");
       properties.append(property("vectors", 0));
     }
-    if (device.mtu() != USUAL_MTU) {
+    if (devices.getFirst().mtu() != USUAL_MTU) {
       note.add("The MTU, which libvirt 9 cannot set by its own element here.");
-      properties.append(property("host_mtu", device.mtu()));
+      properties.append(property("host_mtu", devices.getFirst().mtu()));
     }
     if (!note.isEmpty()) {
       pieces.add(
           new Piece(
               DOMAIN,
               note,
-              """
-              <qemu:override xmlns:qemu='http://libvirt.org/schemas/domain/qemu/1.0'>
-                <qemu:device alias='%s'>
-                  <qemu:frontend>
-              %s    </qemu:frontend>
-                </qemu:device>
-              </qemu:override>
-              """
-                  .formatted(alias, properties)));
+              "<qemu:override xmlns:qemu='http://libvirt.org/schemas/domain/qemu/1.0'>\n"
+                  + each(devices, device -> override(device, properties.toString()))
+                  + "</qemu:override>\n"));
     }
     return pieces;
+  }
+
+  private static String each(List<GuestDevice> devices, Function<GuestDevice, String> text) {
+    return devices.stream().map(text).collect(Collectors.joining());
+  }
+
+  private static String override(GuestDevice device, String properties) {
+    return """
+      <qemu:device alias='%s'>
+        <qemu:frontend>
+    %s    </qemu:frontend>
+      </qemu:device>
+    """
+        .formatted(alias(device), properties);
   }
 
   private static String property(String name, int value) {
     return "      <qemu:property name='%s' type='unsigned' value='%d'/>\n".formatted(name, value);
   }
 
-  private static String element(GuestDevice device, String alias) {
+  private static String alias(GuestDevice device) {
+    return "ua-" + device.name().replace('.', '_').replace(":", "-nic");
+  }
+
+  private static String element(GuestDevice device, boolean translated) {
     String source =
         device.vmmListens()
             ? "mode='server'/>"
             : "mode='client'>\n    <reconnect enabled='yes' timeout='1'/>\n  </source>";
+    String driver =
+        (device.queues() == 1 ? "" : " queues='" + device.queues() + "'")
+            + (translated ? " iommu='on' ats='on'" : "");
     return """
     <interface type='vhostuser'>
       <mac address='%s'/>
@@ -143,8 +205,8 @@ public enum Vmm {
             device.mac(),
             escaped(device.socket()),
             source,
-            device.queues() == 1 ? "" : "  <driver queues='" + device.queues() + "'/>\n",
-            alias);
+            driver.isEmpty() ? "" : "  <driver" + driver + "/>\n",
+            alias(device));
   }
 
   private static Piece qemu(GuestDevice device, Qemu qemu, String memory) {
@@ -154,15 +216,64 @@ public enum Vmm {
       note.add(
           "With status=off at the virtio-net-pci a Linux guest goes on sooner after a restart of");
       note.add("the node, but never sees that its network is down.");
-      if (!qemu.known()) {
-        note.add("QEMU before 9.2 needs reconnect=1 in place of the option in milliseconds.");
-      }
+    }
+    note.addAll(versionNotes(device, qemu));
+    List<String> lines = new ArrayList<>(List.of(memory(memory, "")));
+    lines.addAll(arguments(device, qemu, ""));
+    return new Piece(Qemu.PROGRAM, note, continued(lines));
+  }
+
+  static List<String> versionNotes(GuestDevice device, Qemu qemu) {
+    List<String> note = new ArrayList<>();
+    if (!device.vmmListens() && !qemu.known()) {
+      note.add("QEMU before 9.2 needs reconnect=1 in place of the option in milliseconds.");
     }
     if (qemu.noMsiXWithoutKvm()) {
       note.add("Without -accel kvm add vectors=0 to the virtio-net-pci, or QEMU 7.2 crashes.");
     }
-    String id = "braid-" + device.name();
-    String socket = device.socket().replace(",", ",,");
+    return note;
+  }
+
+  /// The lines as one command of a shell.
+  static String continued(List<String> lines) {
+    return String.join(" \\\n", lines) + "\n";
+  }
+
+  /// QEMU's arguments for shared memory.
+  ///
+  /// @param machine further options of `-machine`, each followed by a comma
+  static String memory(String size, String machine) {
+    return "-object memory-backend-memfd,id=mem,size=%1$s,share=on -machine %2$smemory-backend=mem -m %1$s"
+        .formatted(size, machine);
+  }
+
+  /// QEMU's arguments for a device, in lines.
+  ///
+  /// @param more further options of `-device`, each preceded by a comma
+  static List<String> arguments(GuestDevice device, Qemu qemu, String more) {
+    return List.of(
+        "-chardev " + word(chardev(device, qemu)),
+        "-netdev " + netdev(device),
+        "-device " + nic(device, qemu) + more);
+  }
+
+  static String id(GuestDevice device) {
+    return "braid-" + device.name().replace(":", "-nic");
+  }
+
+  static String chardev(GuestDevice device, Qemu qemu) {
+    return "socket,id=%s,path=%s,%s"
+        .formatted(
+            id(device),
+            shown(device.socket()).replace(",", ",,"),
+            device.vmmListens() ? "server=on" : qemu.reconnect());
+  }
+
+  static String netdev(GuestDevice device) {
+    return "vhost-user,id=%1$s,chardev=%1$s,queues=%2$d".formatted(id(device), device.queues());
+  }
+
+  static String nic(GuestDevice device, Qemu qemu) {
     String vectors =
         qemu.noMsiX()
             ? ",vectors=0"
@@ -170,26 +281,12 @@ public enum Vmm {
             : device.queues() == 1 ? "" : ",vectors=" + (2 * device.queues() + 2);
     // ctrl_guest_offloads: QEMU would confirm a guest's change of offloads without telling the
     // node.
-    return new Piece(
-        Qemu.PROGRAM,
-        note,
-        """
-        -object memory-backend-memfd,id=mem,size=%1$s,share=on -machine memory-backend=mem -m %1$s \\
-        -chardev %2$s \\
-        -netdev vhost-user,id=%3$s,chardev=%3$s,queues=%4$d \\
-        -device virtio-net-pci,netdev=%3$s,ctrl_guest_offloads=off,mac=%5$s%6$s%7$s
-        """
-            .formatted(
-                memory,
-                word(
-                    "socket,id=%s,path=%s,%s"
-                        .formatted(
-                            id, socket, device.vmmListens() ? "server=on" : qemu.reconnect())),
-                id,
-                device.queues(),
-                device.mac(),
-                device.mtu() == USUAL_MTU ? "" : ",host_mtu=" + device.mtu(),
-                (device.queues() == 1 ? "" : ",mq=on") + vectors));
+    return "virtio-net-pci,netdev=%s,ctrl_guest_offloads=off,mac=%s%s%s"
+        .formatted(
+            id(device),
+            device.mac(),
+            device.mtu() == USUAL_MTU ? "" : ",host_mtu=" + device.mtu(),
+            (device.queues() == 1 ? "" : ",mq=on") + vectors);
   }
 
   private static Piece cloudHypervisor(GuestDevice device, String memory) {

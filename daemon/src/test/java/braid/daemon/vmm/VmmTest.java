@@ -57,6 +57,18 @@ class VmmTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"7, true, true, false", "7, false, false, false", "10, false, false, true"})
+  void theIommuHasWhatTheAcceleratorNeeds(int major, boolean kvm, boolean split, boolean eim) {
+    List<GuestDevice> devices = List.of(device("/run/x.sock", 1, false));
+    Qemu qemu = new Qemu(major, 2, kvm);
+    String arguments = Vmm.QEMU.text(Vmm.QEMU.frontEndPieces(devices, qemu, "1G"));
+    assertThat(arguments.contains("kernel-irqchip=split")).isEqualTo(split);
+    assertThat(arguments.contains("eim=on")).isEqualTo(eim);
+    assertThat(Vmm.LIBVIRT.text(Vmm.LIBVIRT.frontEndPieces(devices, qemu, "1G")).contains("eim="))
+        .isEqualTo(eim);
+  }
+
   @Test
   void anUnusualMtuIsTold() throws Exception {
     GuestDevice jumbo = new GuestDevice("vm1", "/run/x.sock", MAC, 9000, 1, false);
