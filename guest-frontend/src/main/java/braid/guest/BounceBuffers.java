@@ -14,6 +14,9 @@ final class BounceBuffers {
   private static final int BYTES = 4096;
   private static final int COUNT = 64;
 
+  /// The DMA memory that they take.
+  static final long MEMORY_BYTES = (long) COUNT * BYTES;
+
   private final long base;
   private final int[] next = new int[COUNT];
   private int free;
@@ -22,7 +25,7 @@ final class BounceBuffers {
 
   /// Lays them out in `memory`.
   BounceBuffers(DmaMemory memory) {
-    base = memory.take((long) COUNT * BYTES, BYTES).address();
+    base = memory.take(MEMORY_BYTES, BYTES).address();
     for (int i = 0; i < COUNT; i++) {
       next[i] = i + 1 < COUNT ? i + 1 : NONE;
     }

@@ -54,6 +54,11 @@ final class FramePlaces {
     this.copied = counters.counter("tx_copied_bytes");
   }
 
+  /// The DMA memory that the constructor takes, without alignment.
+  static long bytes(int slots) {
+    return (long) slots * HEAD_STRIDE + BounceBuffers.MEMORY_BYTES;
+  }
+
   /// @param deviceDelta what to add to a native address of our memory for the device
   void delta(long deviceDelta) {
     delta = deviceDelta;

@@ -32,6 +32,19 @@ final class Negotiation {
           Feature.RING_PACKED,
           Feature.IN_ORDER);
 
+  /// What a driver that uses the control queue accepts in addition. The driver never changes the
+  /// address; CTRL_MAC_ADDR assures the device of that, so that it can filter unicast.
+  static final long CONTROL_FEATURES =
+      Features.of(
+          Feature.CTRL_VQ,
+          Feature.CTRL_RX,
+          Feature.CTRL_MAC_ADDR,
+          Feature.GUEST_ANNOUNCE,
+          Feature.SPEED_DUPLEX);
+
+  /// With either of these a device has several queue pairs (VIRTIO 1.3, 5.1.2).
+  static final long MULTIQUEUE_FEATURES = Features.of(Feature.MQ, Feature.RSS);
+
   /// Features that are useless without merged receive buffers: ours hold 4 KiB.
   private static final long MERGING_ONLY =
       Features.of(
@@ -46,10 +59,11 @@ final class Negotiation {
 
   /// Agrees with the device, up to FEATURES_OK.
   ///
+  /// @param offered  by the device
+  /// @param optional what to accept besides [#DRIVER_FEATURES]
   /// @return the feature bits in use
   /// @throws TransportException when the device lacks what we need, or refuses
-  static long agree(VirtioTransport transport) {
-    long offered = transport.deviceFeatures();
+  static long agree(VirtioTransport transport, long offered, long optional) {
     long required = Feature.VERSION_1.mask() | transport.requiredFeatures();
     if ((offered & required) != required) {
       throw new TransportException(
@@ -58,8 +72,14 @@ final class Negotiation {
               + Features.names(required & ~offered)
               + "; QEMU: -device virtio-net-pci,disable-legacy=on,iommu_platform=on,ats=on");
     }
-    long taken = chosen(offered);
+    long taken = chosen(offered, optional);
     transport.driverFeatures(taken);
+    if ((taken & MULTIQUEUE_FEATURES) != 0
+        && transport.config().maxPairs() > DriverQueues.DEVICE_PAIRS_MAX) {
+      // There is no memory for so many unused rings.
+      taken &= ~MULTIQUEUE_FEATURES;
+      transport.driverFeatures(taken);
+    }
     transport.status(DeviceStatus.FEATURES_OK.bits());
     if ((transport.status() & DeviceStatus.FEATURES_OK_BIT) == 0) {
       throw new TransportException(
@@ -69,8 +89,8 @@ final class Negotiation {
   }
 
   /// The offered features that we accept: no bit without those it depends on (VIRTIO 1.3, 5.1.3.1).
-  static long chosen(long offered) {
-    long wanted = offered & DRIVER_FEATURES;
+  static long chosen(long offered, long optional) {
+    long wanted = offered & (DRIVER_FEATURES | optional);
     if (!Feature.RING_PACKED.in(offered)) {
       // Our half of a split ring wants every used element written.
       wanted &= ~Feature.IN_ORDER.mask();

@@ -14,7 +14,7 @@ import braid.virtio.ring.DriverQueue;
 import braid.virtio.ring.RingFault;
 import org.jspecify.annotations.Nullable;
 
-/// The receive half of a [VirtioNetPort]: a fixed set of buffers that circulate between the device
+/// A receive queue of a [VirtioNetPort]: a fixed set of buffers that circulate between the device
 /// and the holders of their frames.
 ///
 /// **Theory of operation.** Each buffer has one [Frame] over it that never changes. The device
@@ -87,7 +87,7 @@ final class ReceiveQueue implements FrameSource {
     follower = new int[buffers];
     idle = new int[buffers];
     back = new Burst(buffers);
-    long base = memory.take((long) buffers * STRIDE, 64).address();
+    long base = memory.take(bytes(buffers), 64).address();
     for (int i = 0; i < buffers; i++) {
       frames[i] =
           new Frame(this, base + (long) i * STRIDE, BUFFER_BYTES, BUFFERS_PER_FRAME_MAX - 1);
@@ -96,9 +96,14 @@ final class ReceiveQueue implements FrameSource {
     }
     rxFrames = counters.rxFrames;
     rxBytes = counters.rxBytes;
-    dropShort = counters.counter("rx_drop_short");
-    dropMerge = counters.counter("rx_drop_merge");
-    dropHeader = counters.counter("rx_drop_header");
+    dropShort = counters.shared("rx_drop_short");
+    dropMerge = counters.shared("rx_drop_merge");
+    dropHeader = counters.shared("rx_drop_header");
+  }
+
+  /// The DMA memory that so many buffers take.
+  static long bytes(int buffers) {
+    return (long) buffers * STRIDE;
   }
 
   /// Works on a new, empty ring from now on.
@@ -141,21 +146,21 @@ final class ReceiveQueue implements FrameSource {
     idleCount -= added;
   }
 
-  /// Takes up to `max` frames.
+  /// Takes up to `max` frames, and puts them into `into` from index `from` on.
   ///
   /// The headers that the device wrote lie in another processor's cache, and fetching a line takes
   /// as long as all other work on a frame. So they are touched before the first is looked at: the
   /// fetches then overlap.
   ///
-  /// @return how many, or [#BROKEN] (frames taken before are then in `into[0..taken())`)
-  int receive(Frame[] into, int max) {
+  /// @return how many, or [#BROKEN] ([#taken] then counts the frames taken before)
+  int receive(Frame[] into, int from, int max) {
     DriverQueue ring = queue;
     taken = 0;
     if (ring == null) {
       return 0;
     }
     // Idle turns end here: they must not count in the profile of what follows.
-    boolean whole = !collect(ring, max) || open(ring, into);
+    boolean whole = !collect(ring, max) || open(ring, into, from);
     return whole && ring.fault() == RingFault.NONE ? taken : BROKEN;
   }
 
@@ -171,7 +176,7 @@ final class ReceiveQueue implements FrameSource {
   /// Makes frames of the buffers that came back.
   ///
   /// @return false when the device broke the rules
-  private boolean open(DriverQueue ring, Frame[] into) {
+  private boolean open(DriverQueue ring, Frame[] into, int from) {
     long sum = 0;
     for (int i = 0; i < backCount; i++) {
       sum += Memory.getByte(frames[back.head(i)].base());
@@ -184,7 +189,7 @@ final class ReceiveQueue implements FrameSource {
       Frame frame = alone();
       if (frame != null) {
         bytes += frame.length();
-        into[count++] = frame;
+        into[from + count++] = frame;
         continue;
       }
       frame = first();
@@ -197,7 +202,7 @@ final class ReceiveQueue implements FrameSource {
         whole = false;
       } else if (sound(frame)) {
         bytes += frame.length();
-        into[count++] = frame;
+        into[from + count++] = frame;
       } else {
         frame.release();
         dropHeader.add(1);

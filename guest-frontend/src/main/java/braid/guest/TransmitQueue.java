@@ -6,6 +6,7 @@ import braid.port.Frame;
 import braid.port.FrameSource;
 import braid.port.Memory;
 import braid.port.PortCounters;
+import braid.port.flow.FlowKey;
 import braid.virtio.net.NetHeader;
 import braid.virtio.ring.Burst;
 import braid.virtio.ring.DriverQueue;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 /// rest in place. The slot is free when both the device and the view's holder are done. After a
 /// reset the device has no frames any more: originals that were not recalled wait in `orphans`,
 /// oldest first, to be recalled or sent again.
+///
+/// **Several queue pairs** share the slots, so the limit and the order of a recall hold for the
+/// whole port. Each flow keeps to one ring ([#steer]).
 ///
 /// **Thread**: the port's worker. **Never** here: allocation after construction, exceptions.
 final class TransmitQueue {
@@ -77,7 +81,15 @@ final class TransmitQueue {
   private final Counter dropOrphan;
   private final Counter recalled;
 
+  private final FlowKey flow = new FlowKey();
+  private DriverQueue[] rings = {};
+
+  /// How many of the rings the device has enabled.
+  private int enabled = 1;
+
+  /// The ring that gets the next frame.
   private @Nullable DriverQueue queue;
+
   private long delta;
   private int descriptorsPerFrame;
   private int inFlight;
@@ -117,15 +129,42 @@ final class TransmitQueue {
     return (bytes + 63) & ~63;
   }
 
-  /// Works on a new, empty ring from now on.
+  /// The DMA memory that the constructor takes, without alignment.
+  static long bytes(int slots) {
+    return (long) slots * roundUp(VIEW_BYTES) + FramePlaces.bytes(slots);
+  }
+
+  /// Works on new, empty rings from now on. Only the first gets frames until [#enableAll].
   ///
   /// @param deviceDelta what to add to a native address for the device
   /// @param perFrame    descriptors that a frame may take: 1 with indirect tables
-  void attach(DriverQueue fresh, long deviceDelta, int perFrame) {
-    queue = fresh;
+  void attach(DriverQueue[] fresh, long deviceDelta, int perFrame) {
+    rings = fresh;
+    enabled = 1;
+    queue = fresh[0];
     delta = deviceDelta;
     places.delta(deviceDelta);
     descriptorsPerFrame = perFrame;
+  }
+
+  /// The device has enabled all rings. Frames that it still has on the first may be overtaken.
+  void enableAll() {
+    enabled = rings.length;
+  }
+
+  /// How many rings get frames.
+  int enabled() {
+    return enabled;
+  }
+
+  /// Selects the ring of this frame's flow for the next `give`. Frames that are not IP take the
+  /// first ring.
+  void steer(Frame next) {
+    if (enabled > 1) {
+      int type = next.headLength() < Ethernet.HEADER_BYTES ? 0 : Ethernet.innerType(next);
+      boolean ip = type == Ethernet.TYPE_IPV4 || type == Ethernet.TYPE_IPV6;
+      queue = rings[ip ? (int) (((flow.of(next) >>> 32) * enabled) >>> 32) : 0];
+    }
   }
 
   /// Where frames lie that are given to the device.
@@ -147,6 +186,7 @@ final class TransmitQueue {
   /// The device was reset or is gone, and accesses nothing any more. Its frames become orphans.
   void detach() {
     queue = null;
+    enabled = 1;
     for (int slot = oldest(); slot >= 0; slot = oldest()) {
       inFlight--;
       switch (state[slot]) {
@@ -163,10 +203,27 @@ final class TransmitQueue {
     }
   }
 
-  /// How many frames can be given now.
+  /// How many frames can be given now, even if they all take the fullest ring.
   int room() {
     DriverQueue ring = queue;
-    return ring == null ? 0 : Math.min(freeSlotCount, ring.free() / descriptorsPerFrame);
+    if (ring == null) {
+      return 0;
+    }
+    int free = ring.free();
+    if (enabled > 1) {
+      for (DriverQueue each : rings) {
+        free = Math.min(free, each.free());
+      }
+    }
+    return Math.min(freeSlotCount, free / descriptorsPerFrame);
+  }
+
+  /// How many frames were given from the oldest that the device still has on.
+  int sinceOldestInFlight() {
+    if (enabled == 1 || inFlight == 0) {
+      return inFlight;
+    }
+    return (int) Math.min(Integer.MAX_VALUE, given - order[oldest()]);
   }
 
   /// How many frames the device has.
@@ -332,8 +389,8 @@ final class TransmitQueue {
     freeSlots[freeSlotCount++] = slot;
   }
 
-  /// The oldest slot that the device still has, -1 for none. Reads all slots, so only after
-  /// failures.
+  /// The oldest slot that the device still has, -1 for none. Reads all slots, so not for each
+  /// frame.
   private int oldest() {
     int oldest = -1;
     for (int slot = 0; slot < slots; slot++) {

@@ -141,8 +141,31 @@ public final class VfioNics implements AutoCloseable {
                   .formatted(function, function.vendor(), function.device())
               + " 82574L");
     }
-    VirtioNetPort port =
-        new VirtioNetPort(name, new VirtioPciTransport(device, memory), memory, clock, MANY);
+    return opened(
+        new VirtioNetPort(name, new VirtioPciTransport(device, memory), memory, clock, MANY));
+  }
+
+  /// Starts the driver for a virtio-net function, with its control queue and as many of its queue
+  /// pairs as allowed. It takes [VirtioNetPort#memoryBytes] of the DMA memory.
+  ///
+  /// @param number   of the function as given to [#open], from 0
+  /// @param name     of the port, unique within the process
+  /// @param clock    of its worker
+  /// @param pairsMax 1 to [VirtioNetPort#PAIRS_MAX]
+  /// @return to be closed before this
+  /// @throws TransportException when it is not a modern virtio-net device behind the IOMMU
+  public VirtioNetPort driveVirtio(
+      int number, String name, Clock clock, VirtioNetPort.Options options, int pairsMax) {
+    VirtioTransport transport = new VirtioPciTransport(devices.get(number), memory);
+    try {
+      return opened(new VirtioNetPort(name, transport, memory, clock, options, pairsMax));
+    } catch (IllegalArgumentException | IllegalStateException noPort) {
+      transport.close();
+      throw noPort;
+    }
+  }
+
+  private static VirtioNetPort opened(VirtioNetPort port) {
     try {
       port.open();
       return port;

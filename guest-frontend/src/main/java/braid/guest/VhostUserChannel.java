@@ -48,13 +48,17 @@ final class VhostUserChannel implements AutoCloseable {
 
   private static final long WANTED =
       ProtocolFeature.of(
+          ProtocolFeature.MQ,
           ProtocolFeature.REPLY_ACK,
           ProtocolFeature.BACKEND_REQ,
           ProtocolFeature.CONFIG,
           ProtocolFeature.STATUS);
 
   /// MAC, status, pairs, MTU.
-  private static final int CONFIG_BYTES = 12;
+  private static final int BASIC_CONFIG_BYTES = 12;
+
+  /// Up to the hash types of RSS.
+  private static final int RSS_CONFIG_BYTES = 24;
 
   private record Answer(VhostUserHeader header, ByteBuffer payload) {}
 
@@ -220,12 +224,20 @@ final class VhostUserChannel implements AutoCloseable {
     return ProtocolFeature.CONFIG.in(protocol);
   }
 
-  /// The configuration as the back-end has it.
+  /// The back-end may be given more than one pair of rings.
+  boolean hasMultiqueue() {
+    return ProtocolFeature.MQ.in(protocol);
+  }
+
+  /// The configuration as the back-end has it. Only fields that its features imply are asked for.
   NetConfig config(long offered) throws ProtocolException {
-    VhostUserReply reply = ask(new FrontendMessage.GetConfig(0, CONFIG_BYTES, 0));
+    int bytes =
+        Feature.RSS.in(offered)
+            ? RSS_CONFIG_BYTES
+            : Feature.SPEED_DUPLEX.in(offered) ? NetConfig.DUPLEX + 1 : BASIC_CONFIG_BYTES;
+    VhostUserReply reply = ask(new FrontendMessage.GetConfig(0, bytes, 0));
     if (reply instanceof VhostUserReply.Config config) {
-      long known = offered & ~(Feature.MQ.mask() | Feature.SPEED_DUPLEX.mask());
-      return NetConfig.parse(config.bytes().toArray(), known);
+      return NetConfig.parse(config.bytes().toArray(), offered);
     }
     throw new ProtocolException("Virtio device config space", "the back-end refuses GET_CONFIG");
   }
@@ -264,11 +276,12 @@ final class VhostUserChannel implements AutoCloseable {
     tell(new FrontendMessage.SetVringKick(queue, true), kick);
   }
 
-  /// Lets the two rings run.
-  void enable(int status) throws ProtocolException {
+  /// Lets the rings run. Which pairs are in use is up to the back-end's control queue.
+  void enable(int queues, int status) throws ProtocolException {
     if (Feature.PROTOCOL_FEATURES.in(features)) {
-      tell(new FrontendMessage.SetVringEnable(0, true));
-      tell(new FrontendMessage.SetVringEnable(1, true));
+      for (int i = 0; i < queues; i++) {
+        tell(new FrontendMessage.SetVringEnable(i, true));
+      }
     }
     if (ProtocolFeature.STATUS.in(protocol)) {
       tell(new FrontendMessage.SetStatus(status));

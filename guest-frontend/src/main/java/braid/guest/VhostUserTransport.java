@@ -16,6 +16,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +45,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// A back-end that offers CONFIG has the configuration (MAC, MTU, link status) itself and reports
 /// changes on its own channel. For one that does not, such as DPDK's, the MAC given here is used.
+/// Such a back-end expects the front-end to serve the control queue, so the device then has no
+/// control queue and one pair.
 ///
 /// **Threads**: a connector thread of its own connects, and connects again; the driver's calls come
 /// from its worker. Both hold this object's lock while they talk to the back-end, so a call waits
@@ -55,22 +60,36 @@ public final class VhostUserTransport implements VirtioTransport {
   private static final long RETRY_NANOS = 20_000_000;
   private static final int QUEUE_SIZE_MAX = 1024;
 
+  private static final int QUEUES_MAX = 2 * DriverQueues.DEVICE_PAIRS_MAX + 1;
+
   /// Features that depend on the back-end's configuration space: only with CONFIG.
-  private static final long CONFIG_FEATURES = Features.of(Feature.MAC, Feature.STATUS, Feature.MTU);
+  private static final long CONFIG_FEATURES =
+      Features.of(Feature.MAC, Feature.STATUS, Feature.MTU, Feature.CTRL_VLAN)
+          | Negotiation.CONTROL_FEATURES
+          | Negotiation.MULTIQUEUE_FEATURES;
+
+  /// The part of the configuration that decides how a driver lays out its queues.
+  private record QueueLimits(int pairs, NetConfig.Scaling scaling) {
+    static final QueueLimits ONE_PAIR = new QueueLimits(1, NetConfig.Scaling.NONE);
+  }
 
   private final Path path;
   private final boolean listens;
   private final DmaMemory memory;
   private final long mac;
   private final Executor worker;
-  private final EventFd[] kick = {EventFd.create(), EventFd.create()};
+
+  /// One for each queue that was ever set up. Only the driver's calls add to it, under the lock.
+  private final List<EventFd> kick = new ArrayList<>();
+
+  /// Queues with even and with odd numbers share one each.
   private final EventFd[] call = {EventFd.create(), EventFd.create()};
   private final List<IoUring.Watch> watches = new ArrayList<>();
   private final Thread connector;
   private final CountDownLatch firstConnection = new CountDownLatch(1);
 
   // All fields below are guarded by this object's lock.
-  private final @Nullable RingAreas[] rings = new RingAreas[2];
+  private final SortedMap<Integer, RingAreas> rings = new TreeMap<>();
   private @Nullable UnixListener listener;
   private @Nullable VhostUserChannel channel;
   private @Nullable Events events;
@@ -78,6 +97,12 @@ public final class VhostUserTransport implements VirtioTransport {
   private long offered;
   private long taken;
   private int status;
+
+  /// Of the back-end that connected last.
+  private QueueLimits backendLimits = QueueLimits.ONE_PAIR;
+
+  /// What the driver is told. It changes only at a reset, although back-ends come and go.
+  private QueueLimits limits = QueueLimits.ONE_PAIR;
 
   /// The rings were in use by a back-end that is gone; the driver has not reset them yet.
   private boolean stale;
@@ -193,8 +218,13 @@ public final class VhostUserTransport implements VirtioTransport {
   private synchronized void greet(VhostUserChannel fresh) throws ProtocolException {
     fresh.negotiate();
     long features = fresh.features();
+    if (!fresh.hasMultiqueue()) {
+      features &= ~Negotiation.MULTIQUEUE_FEATURES;
+    }
     if (fresh.hasConfig()) {
-      backendConfig = fresh.config(features);
+      NetConfig told = fresh.config(features);
+      backendConfig = told;
+      backendLimits = new QueueLimits(told.maxPairs(), told.scaling());
     } else {
       features = (features & ~CONFIG_FEATURES) | Features.of(Feature.MAC, Feature.STATUS);
     }
@@ -249,26 +279,27 @@ public final class VhostUserTransport implements VirtioTransport {
 
   /// The present back-end cannot go on with the driver's rings, or supports less than was agreed.
   private synchronized boolean needsReset() {
-    return channel != null && (stale || (taken & ~offered) != 0);
+    boolean otherQueues =
+        (taken & Negotiation.MULTIQUEUE_FEATURES) != 0 && !limits.equals(backendLimits);
+    return channel != null && (stale || (taken & ~offered) != 0 || otherQueues);
   }
 
   private synchronized void startIfReady() throws ProtocolException {
     VhostUserChannel present = channel;
-    RingAreas rx = rings[0];
-    RingAreas tx = rings[1];
     boolean ready = (status & DeviceStatus.DRIVER_OK_BIT) != 0 && !started;
-    if (present == null || rx == null || tx == null || !ready || needsReset()) {
+    if (present == null || rings.size() < 2 || !ready || needsReset()) {
       return;
     }
     present.setFeatures(taken);
     present.setMemory(memory);
-    present.setQueue(0, rx, kick[0].fd(), call[0].fd());
-    present.setQueue(1, tx, kick[1].fd(), call[1].fd());
-    present.enable(status);
+    for (Map.Entry<Integer, RingAreas> ring : rings.entrySet()) {
+      int queue = ring.getKey();
+      present.setQueue(queue, ring.getValue(), kick.get(queue).fd(), call[queue % 2].fd());
+    }
+    present.enable(rings.size(), status);
     started = true;
     // For buffers that were offered before the back-end started.
-    kick[0].signal();
-    kick[1].signal();
+    rings.keySet().forEach(this::notifyQueue);
   }
 
   @Override
@@ -276,7 +307,7 @@ public final class VhostUserTransport implements VirtioTransport {
     VhostUserChannel present = channel;
     if (started && present != null) {
       try {
-        present.stop(2);
+        present.stop(rings.size());
       } catch (ProtocolException | LinuxException e) {
         throw new TransportException(path + " does not stop its rings: " + e.getMessage(), e);
       }
@@ -285,8 +316,8 @@ public final class VhostUserTransport implements VirtioTransport {
     stale = false;
     status = 0;
     taken = 0;
-    rings[0] = null;
-    rings[1] = null;
+    rings.clear();
+    limits = backendLimits;
   }
 
   // The device as the driver sees it.
@@ -331,17 +362,20 @@ public final class VhostUserTransport implements VirtioTransport {
 
   @Override
   public int queueSizeMax(int queue) {
-    return queue < rings.length ? QUEUE_SIZE_MAX : 0;
+    return queue < QUEUES_MAX ? QUEUE_SIZE_MAX : 0;
   }
 
   @Override
   public synchronized void queue(int queue, RingAreas ring) {
-    rings[queue] = ring;
+    rings.put(queue, ring);
+    while (kick.size() <= queue) {
+      kick.add(EventFd.create());
+    }
   }
 
   @Override
   public void notifyQueue(int queue) {
-    kick[queue].signal();
+    kick.get(queue).signal();
   }
 
   @Override
@@ -350,11 +384,21 @@ public final class VhostUserTransport implements VirtioTransport {
     // With a new back-end the link is there again; the driver has to begin anew to use it.
     boolean there = started || (stale && channel != null);
     int up = there ? NetConfig.LINK_UP : 0;
+    QueueLimits queues =
+        (taken & Negotiation.MULTIQUEUE_FEATURES) != 0 ? limits : QueueLimits.ONE_PAIR;
     if (told == null) {
-      return new NetConfig(mac, up, 1, 1500, NetConfig.UNKNOWN_SPEED, NetConfig.UNKNOWN_DUPLEX);
+      told = new NetConfig(mac, up, 1, 1500, NetConfig.UNKNOWN_SPEED, NetConfig.UNKNOWN_DUPLEX);
     }
+    boolean speed = Feature.SPEED_DUPLEX.in(taken);
+    int announce = started && Feature.GUEST_ANNOUNCE.in(taken) ? NetConfig.ANNOUNCE : 0;
     return new NetConfig(
-        told.mac(), told.status() & up, 1, told.mtu(), told.speed(), told.duplex());
+        told.mac(),
+        told.status() & (up | announce),
+        queues.pairs,
+        told.mtu(),
+        speed ? told.speed() : NetConfig.UNKNOWN_SPEED,
+        speed ? told.duplex() : NetConfig.UNKNOWN_DUPLEX,
+        queues.scaling);
   }
 
   @Override
@@ -399,9 +443,9 @@ public final class VhostUserTransport implements VirtioTransport {
     if (interrupted) {
       Thread.currentThread().interrupt();
     }
-    for (int i = 0; i < 2; i++) {
-      kick[i].close();
-      call[i].close();
+    kick.forEach(EventFd::close);
+    for (EventFd each : call) {
+      each.close();
     }
   }
 }

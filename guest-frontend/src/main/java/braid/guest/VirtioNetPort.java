@@ -13,20 +13,18 @@ import braid.virtio.Feature;
 import braid.virtio.Features;
 import braid.virtio.net.NetConfig;
 import braid.virtio.net.NetHeader;
-import braid.virtio.ring.DriverQueue;
 import braid.virtio.ring.RingFault;
 import braid.virtio.ring.SplitRing;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A virtio-net device as a [Port]: the driver.
 ///
 /// **Theory of operation.** [#open] follows VIRTIO 1.3, 3.1.1: reset, ACKNOWLEDGE, DRIVER, then
-/// features, FEATURES_OK read back, both queues set up, DRIVER_OK. It needs both queues, because
-/// QEMU starts its back-end at DRIVER_OK with all queues, and gives up for good when one has no
-/// address.
+/// features, FEATURES_OK read back, all queues set up ([DriverQueues]), DRIVER_OK.
 ///
 /// Then frames move by [ReceiveQueue] and [TransmitQueue]; [#flush] publishes a batch with at most
 /// one doorbell write per queue. Interrupts only wake the worker, except the configuration
@@ -49,6 +47,10 @@ import org.slf4j.LoggerFactory;
 /// its continuity check. The port must not reset the device then: QEMU would ask the hanging
 /// back-end for its ring positions and stop the whole guest until it answers. [#recall] gives views
 /// instead.
+///
+/// **The control queue** enables further queue pairs, sets the receive filter and acknowledges
+/// requests for announcements ([DeviceSettings]). The worker never waits for an answer: frames move
+/// on the first pair meanwhile. All settings are made again after each reset.
 ///
 /// **Trust.** The device is trusted only with its own frames: everything that it writes is checked
 /// before use, and a broken ring is reset.
@@ -76,6 +78,9 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
     }
   }
 
+  /// The most queue pairs that a port uses.
+  public static final int PAIRS_MAX = 16;
+
   private static final long RETRY_NANOS = 1_000_000_000L;
 
   private static final Logger LOG = LoggerFactory.getLogger(VirtioNetPort.class);
@@ -95,9 +100,13 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
   private final Counter dropHeader = counters.counter("tx_drop_header");
   private final Counter restarts = counters.counter("device_restarts");
   private final Counter faults = counters.counter("device_faults");
-  private final ReceiveQueue receiver;
+  private final Counter refusals = counters.counter("control_refused");
   private final TransmitQueue transmitter;
   private final DriverQueues queues;
+  private final DeviceSettings settings = new DeviceSettings();
+
+  /// Features that are accepted besides the basic ones.
+  private final long optional;
 
   private State state = State.CLOSED;
   private LinkState link = LinkState.DOWN;
@@ -105,11 +114,19 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
   private boolean armed;
   private boolean closed;
   private long retryAt;
+  private long offered;
+  private Runnable announce = () -> {};
+
+  /// The control queue while the device has a command, otherwise null.
+  private @Nullable ControlRing awaited;
+
+  private volatile int pairs = 1;
   private volatile long features;
   private volatile NetConfig config =
       new NetConfig(0, 0, 1, 1500, NetConfig.UNKNOWN_SPEED, NetConfig.UNKNOWN_DUPLEX);
 
-  /// A port that is not open yet.
+  /// A port that is not open yet. It uses one queue pair and no control queue, and does not ask for
+  /// the speed.
   ///
   /// @param name      unique within the process
   /// @param transport to the device; closed by the port
@@ -117,13 +134,64 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
   /// @param clock     the worker's
   public VirtioNetPort(
       String name, VirtioTransport transport, DmaMemory memory, Clock clock, Options options) {
+    this(name, transport, memory, clock, options, 1, 0);
+  }
+
+  /// A port that is not open yet, and uses as much of the following as the device offers: several
+  /// queue pairs, RSS, the receive [#filter], requests for announcements ([#onAnnounce]), and speed
+  /// and duplex. The other parameters are those of the constructor without `pairsMax`.
+  ///
+  /// @param memory   with at least [#memoryBytes] left
+  /// @param options  the limit of frames in flight is for all pairs together
+  /// @param pairsMax the most queue pairs to use, 1 to [#PAIRS_MAX]. Of a device with more than 127
+  ///     pairs only one is used
+  public VirtioNetPort(
+      String name,
+      VirtioTransport transport,
+      DmaMemory memory,
+      Clock clock,
+      Options options,
+      int pairsMax) {
+    this(
+        name,
+        transport,
+        memory,
+        clock,
+        options,
+        checked(pairsMax),
+        Negotiation.CONTROL_FEATURES | (pairsMax > 1 ? Negotiation.MULTIQUEUE_FEATURES : 0));
+  }
+
+  private VirtioNetPort(
+      String name,
+      VirtioTransport transport,
+      DmaMemory memory,
+      Clock clock,
+      Options options,
+      int pairsMax,
+      long optional) {
     this.name = name;
     this.transport = transport;
     this.clock = clock;
     this.options = options;
-    queues = new DriverQueues(options.queueSize(), memory);
-    receiver = new ReceiveQueue(memory, options.queueSize(), counters);
-    transmitter = new TransmitQueue(memory, options.framesInFlight(), counters);
+    this.optional = optional;
+    queues = new DriverQueues(options, pairsMax, memory, counters);
+    transmitter = queues.transmitter();
+  }
+
+  /// The bytes of [DmaMemory] that a port takes at most, however many pairs its device has.
+  ///
+  /// @param pairsMax 1 to [#PAIRS_MAX]
+  public static long memoryBytes(Options options, int pairsMax) {
+    return DriverQueues.memoryBytes(options, checked(pairsMax));
+  }
+
+  private static int checked(int pairsMax) {
+    if (pairsMax < 1 || pairsMax > PAIRS_MAX) {
+      throw new IllegalArgumentException(
+          "a port uses 1 to " + PAIRS_MAX + " queue pairs, not " + pairsMax);
+    }
+    return pairsMax;
   }
 
   /// Brings the device to DRIVER_OK.
@@ -156,13 +224,62 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
     return transmitter.reads(range);
   }
 
+  /// Sets what runs on the worker when the device asks for announcements, as it does after a live
+  /// migration. It should send gratuitous ARP or the like for every address behind this port; the
+  /// driver then acknowledges the request. Call this before [#watch].
+  public void onAnnounce(Runnable listener) {
+    announce = listener;
+  }
+
+  /// Sets the receive filter, before [#open] or on the worker. It takes effect when the device has
+  /// answered ([#settled]), and is restored after every reset. What the device cannot filter
+  /// passes.
+  ///
+  /// A device that has negotiated a VLAN filter cannot switch it off. So a change between all VLANs
+  /// and some resets a running device, which loses the frames that it is receiving.
+  ///
+  /// @throws IllegalStateException when the port was made without `pairsMax`
+  public void filter(RxFilter wanted) {
+    if (optional == 0) {
+      throw new IllegalStateException(
+          name + " has no control queue; use the constructor that takes a number of pairs");
+    }
+    settings.filter(wanted);
+    if (state != State.RUNNING) {
+      return;
+    }
+    if (Feature.CTRL_VLAN.in(features ^ Negotiation.chosen(offered, accepted()))) {
+      restart("the VLAN filter is switched " + (wanted.filtersVlans() ? "on" : "off"));
+    } else {
+      submitCommand();
+    }
+  }
+
+  /// The device runs and has answered every command for its settings. The counter
+  /// `control_refused` tells whether it refused any.
+  public boolean settled() {
+    return state == State.RUNNING && awaited == null;
+  }
+
+  /// The queue pairs in use: 1 until the device has enabled more; any thread.
+  public int pairs() {
+    return pairs;
+  }
+
+  /// CTRL_VLAN is accepted only when it is needed, because it starts by dropping every VLAN.
+  private long accepted() {
+    return optional | (settings.filter().filtersVlans() ? Feature.CTRL_VLAN.mask() : 0);
+  }
+
   private void initialise() {
     transport.reset();
     transport.status(DeviceStatus.ACKNOWLEDGE.bits());
     transport.status(DeviceStatus.DRIVER.bits());
     try {
-      features = Negotiation.agree(transport);
-      queues.open(transport, features, receiver, transmitter);
+      offered = transport.deviceFeatures();
+      features = Negotiation.agree(transport, offered, accepted());
+      boolean multiqueue = (features & Negotiation.MULTIQUEUE_FEATURES) != 0;
+      queues.open(transport, features, multiqueue ? devicePairs() : 1);
     } catch (TransportException | LinuxException e) {
       transport.status(transport.status() | DeviceStatus.FAILED_BIT);
       throw e;
@@ -172,11 +289,78 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
     armed = true;
     config = transport.config();
     link = linkOf(config);
+    settings.reset(features, queues.pairs(), config.scaling());
     flush();
+    submitCommand();
+  }
+
+  private int devicePairs() {
+    int count = transport.config().maxPairs();
+    if (count > DriverQueues.DEVICE_PAIRS_MAX) {
+      throw new TransportException(transport.name() + " changes its number of queue pairs");
+    }
+    return count;
   }
 
   private LinkState linkOf(NetConfig read) {
-    return !Feature.STATUS.in(features) || read.linkUp() ? LinkState.UP : LinkState.DOWN;
+    if (Feature.STATUS.in(features) && !read.linkUp()) {
+      return LinkState.DOWN;
+    }
+    boolean known = Feature.SPEED_DUPLEX.in(features) && read.speed() > 0;
+    return known ? new LinkState(true, read.speed()) : LinkState.UP;
+  }
+
+  /// Gives the device the next command for its settings, unless it still has one.
+  private void submitCommand() {
+    ControlRing control = queues.control();
+    if (state != State.RUNNING || control == null || awaited != null) {
+      return;
+    }
+    ControlCommand command = settings.next();
+    if (command != null) {
+      awaited = control;
+      control.submit(command);
+    }
+  }
+
+  private void takeAnswer(ControlRing control) {
+    ControlCommand command = control.command();
+    switch (control.poll()) {
+      case NONE -> {
+        return;
+      }
+      case BROKEN -> fault("control ring: " + control.fault());
+      case REFUSED -> refused(command);
+      case OK -> {
+        if (command.enablesPairs()) {
+          transmitter.enableAll();
+          pairs = transmitter.enabled();
+          LOG.info("{}: {} queue pairs by {}", name, pairs, command.type());
+        }
+      }
+    }
+    awaited = null;
+    submitCommand();
+  }
+
+  private void refused(ControlCommand command) {
+    // QEMU refuses a second acknowledgement of one request, which does no harm.
+    if (command.type() == ControlCommand.Type.ANNOUNCE_ACK) {
+      return;
+    }
+    if (refusals.get() == 0) {
+      LOG.warn(
+          "{}: the device refuses {}; further refusals are only counted", name, command.type());
+    }
+    refusals.add(1);
+    settings.refused(command);
+  }
+
+  /// The device was reset or is gone: every buffer is ours again.
+  private void detach() {
+    queues.detach();
+    awaited = null;
+    pairs = 1;
   }
 
   @Override
@@ -194,8 +378,7 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
   private void look() {
     int status = transport.status();
     if (status == VirtioTransport.GONE) {
-      transmitter.detach();
-      receiver.detach();
+      detach();
       broken("the device is gone");
     } else if ((status & DeviceStatus.NEEDS_RESET) != 0) {
       // After a lost link, a new back-end is expected to ask.
@@ -204,11 +387,19 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
     } else {
       config = transport.config();
       linkChanged(linkOf(config));
+      if (Feature.GUEST_ANNOUNCE.in(features)
+          && config.announce()
+          && settings.announcementRequested()) {
+        announce.run();
+        submitCommand();
+      }
     }
   }
 
   private void linkChanged(LinkState now) {
     if (now.up() == link.up()) {
+      // The speed may have changed.
+      link = now;
       return;
     }
     if (now.up() && mendAt != Long.MAX_VALUE) {
@@ -245,8 +436,7 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
     attempt(
         () -> {
           transport.reset();
-          transmitter.detach();
-          receiver.detach();
+          detach();
           initialise();
         });
     if (link.up()) {
@@ -288,8 +478,11 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
     if (mendAt != Long.MAX_VALUE) {
       mend();
     }
-    DriverQueue queue = queues.receive();
-    if (state != State.RUNNING || queue == null) {
+    ControlRing control = awaited;
+    if (control != null && state == State.RUNNING) {
+      takeAnswer(control);
+    }
+    if (state != State.RUNNING) {
       if (state == State.BROKEN) {
         retry();
       }
@@ -300,23 +493,21 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
       queues.disarm();
     }
     complete();
-    int count = receiver.receive(into, max);
-    if (count == ReceiveQueue.BROKEN) {
-      fault("receive ring: " + queue.fault());
-      return receiver.taken();
+    int count = queues.receive(into, max);
+    if (queues.receiveBroken()) {
+      fault("receive ring: " + queues.receiveFault());
     }
     return count;
   }
 
   /// Releases the frames that the device has transmitted.
   private void complete() {
-    DriverQueue queue = queues.transmit();
-    if (state != State.RUNNING || queue == null) {
+    if (state != State.RUNNING) {
       return;
     }
-    transmitter.complete(queue);
-    if (queue.fault() != RingFault.NONE) {
-      fault("transmit ring: " + queue.fault());
+    RingFault found = queues.complete();
+    if (found != RingFault.NONE) {
+      fault("transmit ring: " + found);
     }
   }
 
@@ -339,11 +530,22 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
       dropDown.add(count);
       return;
     }
-    int done = transmitter.give(frames, 0, count);
-    while (done < count) {
+    if (transmitter.enabled() == 1) {
+      give(frames, 0, count);
+      return;
+    }
+    for (int i = 0; i < count; i++) {
+      transmitter.steer(frames[i]);
+      give(frames, i, i + 1);
+    }
+  }
+
+  private void give(Frame[] frames, int from, int to) {
+    int done = from + transmitter.give(frames, from, to);
+    while (done < to) {
       sendOne(frames[done]);
       done++;
-      done += transmitter.give(frames, done, count);
+      done += transmitter.give(frames, done, to);
     }
   }
 
@@ -367,19 +569,8 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
 
   @Override
   public void flush() {
-    DriverQueue fromDevice = queues.receive();
-    DriverQueue toDevice = queues.transmit();
-    if (state != State.RUNNING || fromDevice == null || toDevice == null) {
-      return;
-    }
-    receiver.post();
-    fromDevice.publish();
-    if (fromDevice.kickNeeded()) {
-      transport.notifyQueue(DriverQueues.RECEIVE);
-    }
-    toDevice.publish();
-    if (toDevice.kickNeeded()) {
-      transport.notifyQueue(DriverQueues.TRANSMIT);
+    if (state == State.RUNNING) {
+      queues.flush(transport);
     }
   }
 
@@ -390,19 +581,15 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
 
   @Override
   public boolean arm() {
-    DriverQueue fromDevice = queues.receive();
-    DriverQueue toDevice = queues.transmit();
-    if (state != State.RUNNING || fromDevice == null || toDevice == null) {
+    if (state != State.RUNNING) {
       return false;
     }
     armed = true;
-    boolean more = fromDevice.arm();
     // Completions need an interrupt only when their frames or their room are needed.
     int pressing = Math.max(1, options.framesInFlight() / 2);
-    if (transmitter.inFlight() >= pressing || transmitter.room() == 0) {
-      more |= toDevice.arm();
-    }
-    return more;
+    boolean more = queues.arm(transmitter.inFlight() >= pressing || transmitter.room() == 0);
+    ControlRing control = awaited;
+    return (control != null && control.arm()) || more;
   }
 
   @Override
@@ -431,7 +618,7 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
     return Offloads.of(features);
   }
 
-  /// The device's configuration as read last: MAC, MTU; any thread.
+  /// The device's configuration as read last: MAC, MTU, speed and duplex; any thread.
   public NetConfig config() {
     return config;
   }
@@ -442,8 +629,13 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
   }
 
   @Override
+  public int sinceOldestPending() {
+    return transmitter.sinceOldestInFlight();
+  }
+
+  @Override
   public int heldBuffers() {
-    return receiver.held();
+    return queues.held();
   }
 
   /// Resets the device and gives everything back; on the worker, or when it has ended.
@@ -459,9 +651,8 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
     }
     state = State.CLOSED;
     LOG.info("{} ends: {}", name, nonZero());
-    transmitter.detach();
+    detach();
     transmitter.dropOrphans();
-    receiver.detach();
     transport.close();
   }
 

@@ -46,7 +46,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// **Interrupts** come as eventfds: MSI-X with one vector each for configuration, receive and
 /// transmit (fewer when the device has fewer), or the pin interrupt, whose cause is in the ISR
-/// register.
+/// register. One worker serves all queues, so further pairs and the control queue share these
+/// vectors, and a device needs no more of them for more queues.
 ///
 /// The device must translate its addresses (ACCESS_PLATFORM): one that does not would bypass the
 /// IOMMU and write to guest-physical addresses, where other data lies.
@@ -72,7 +73,7 @@ public final class VirtioPciTransport implements VirtioTransport {
   private final MemorySegment isr;
   private final MemorySegment deviceConfig;
   private final PciCaps caps;
-  private final long[] notifyAt = new long[2];
+  private final long[] notifyAt = new long[2 * DriverQueues.DEVICE_PAIRS_MAX + 1];
   private final List<EventFd> events = new ArrayList<>();
   private final List<IoUring.Watch> watches = new ArrayList<>();
   private final int vectors;
@@ -228,7 +229,7 @@ public final class VirtioPciTransport implements VirtioTransport {
 
   /// Vector 0 is for the configuration, and for everything when it is the only one.
   private int vectorOf(int queue) {
-    return Math.min(queue + 1, vectors - 1);
+    return Math.min(queue % 2 + 1, vectors - 1);
   }
 
   private void route(int register, int vector) {

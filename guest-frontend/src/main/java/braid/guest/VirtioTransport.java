@@ -54,7 +54,8 @@ public interface VirtioTransport extends AutoCloseable {
 
   /// Sets the place of a queue and enables it.
   ///
-  /// @param queue 0 receive, 1 transmit (VIRTIO 1.3, 5.1.2)
+  /// @param queue 0 receive, 1 transmit; with the features for them, further pairs and the control
+  ///     queue follow (VIRTIO 1.3, 5.1.2)
   /// @param ring  in DMA memory, empty
   void queue(int queue, RingAreas ring);
 

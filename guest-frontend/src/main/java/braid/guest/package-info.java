@@ -1,7 +1,8 @@
 /// Drivers in user space, above all of virtio-net: a device becomes a [braid.port.Port].
 ///
 /// **Reading order**: [VirtioNetPort] (the life of a driver: opening, link down, silence), then
-/// [ReceiveQueue] and [TransmitQueue] (the states of buffers), [VirtioTransport] (the operations of
+/// [ReceiveQueue] and [TransmitQueue] (the states of buffers), [DriverQueues] (the queue pairs),
+/// [DeviceSettings] (what goes through the control queue), [VirtioTransport] (the operations of
 /// VIRTIO) and its two ways to a device: [VirtioPciTransport] over VFIO, inside a guest, and
 /// [VhostUserTransport], where this process is the front-end itself. [DmaMemory] is the memory that
 /// devices may access; [VfioNics] takes functions over from the kernel and gives them back.

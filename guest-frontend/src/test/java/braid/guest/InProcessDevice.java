@@ -14,16 +14,20 @@ import braid.virtio.ring.IndirectScratch;
 import braid.virtio.ring.RingAreas;
 import braid.virtio.ring.RingFormat;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The far side of a driver in the same process: a device made of two [DeviceQueue]s, worked by the
+/// The far side of a driver in the same process: a device made of [DeviceQueue]s, worked by the
 /// test's own hand.
 final class InProcessDevice implements VirtioTransport {
+  private static final int QUEUES = 256;
+
   final DmaMemory memory;
   final List<String> calls = new ArrayList<>();
-  final RingAreas[] rings = new RingAreas[2];
-  final @Nullable DeviceQueue[] queues = new DeviceQueue[2];
+  final RingAreas[] rings = new RingAreas[QUEUES];
+  final @Nullable DeviceQueue[] queues = new DeviceQueue[QUEUES];
   long offered;
   long taken;
   int status;
@@ -31,6 +35,14 @@ final class InProcessDevice implements VirtioTransport {
   boolean resetWorks = true;
   boolean configFails;
   int kicks;
+  int pairs = 1;
+  int speed = NetConfig.UNKNOWN_SPEED;
+  boolean announce;
+  NetConfig.Scaling scaling = new NetConfig.Scaling(40, 128, 0x1ff);
+
+  /// The pair that [#take], [#complete] and [#give] use.
+  int pair;
+
   private final Chain chain = new Chain(64);
   private final AddressSpace space;
 
@@ -52,10 +64,14 @@ final class InProcessDevice implements VirtioTransport {
   ///
   /// @return header and frame, null when there is none
   byte @Nullable [] take(int[] head) {
-    if (queues[1].next(chain) != DeviceQueue.TAKEN) {
+    if (queues[2 * pair + 1].next(chain) != DeviceQueue.TAKEN) {
       return null;
     }
     head[0] = chain.head();
+    return readable();
+  }
+
+  private byte[] readable() {
     byte[] bytes = new byte[(int) chain.readableBytes()];
     int at = 0;
     for (int i = 0; i < chain.readablePieces(); i++) {
@@ -65,14 +81,32 @@ final class InProcessDevice implements VirtioTransport {
     return bytes;
   }
 
+  /// The control queue, which follows the last pair.
+  DeviceQueue control() {
+    return queues[(taken & Negotiation.MULTIQUEUE_FEATURES) == 0 ? 2 : 2 * pairs];
+  }
+
+  /// Takes one command and answers it.
+  ///
+  /// @return the command in hexadecimal, null when there is none
+  @Nullable String answer(boolean ok) {
+    if (control().next(chain) != DeviceQueue.TAKEN) {
+      return null;
+    }
+    Memory.putByte(chain.address(chain.readablePieces()), (byte) (ok ? 0 : 1));
+    control().complete(chain.head(), 1);
+    control().publish();
+    return HexFormat.of().formatHex(readable());
+  }
+
   /// Native address of the last chain's first byte.
   long firstAddress() {
     return chain.address(0);
   }
 
   void complete(int head) {
-    queues[1].complete(head, 0);
-    queues[1].publish();
+    queues[2 * pair + 1].complete(head, 0);
+    queues[2 * pair + 1].publish();
   }
 
   /// Takes and completes one transmitted frame.
@@ -90,7 +124,7 @@ final class InProcessDevice implements VirtioTransport {
   /// @param chains most chains to use
   /// @return how many chains were used
   int give(byte[] headerAndFrame, int numBuffers, int chains) {
-    DeviceQueue rx = queues[0];
+    DeviceQueue rx = queues[2 * pair];
     int at = 0;
     int used = 0;
     long header = 0;
@@ -156,7 +190,7 @@ final class InProcessDevice implements VirtioTransport {
       throw new AssertionError(e);
     }
     if (bits == DeviceStatus.DRIVER_OK.bits()) {
-      for (int i = 0; i < 2; i++) {
+      for (int i = 0; i < QUEUES && rings[i] != null; i++) {
         RingFormat format = RingFormat.of(taken);
         queues[i] = format.device(rings[i], taken, space, format.firstBase, new IndirectScratch());
         queues[i].arm();
@@ -171,10 +205,9 @@ final class InProcessDevice implements VirtioTransport {
     }
     calls.add("reset");
     status = 0;
-    queues[0] = null;
-    queues[1] = null;
-    rings[0] = null;
-    rings[1] = null;
+    announce = false;
+    Arrays.fill(queues, null);
+    Arrays.fill(rings, null);
   }
 
   @Override
@@ -201,7 +234,8 @@ final class InProcessDevice implements VirtioTransport {
     if (configFails) {
       throw new TransportException("never stands still");
     }
-    return new NetConfig(0x020000000001L, link ? NetConfig.LINK_UP : 0, 1, 1500, -1, 0xff);
+    int bits = (link ? NetConfig.LINK_UP : 0) | (announce ? NetConfig.ANNOUNCE : 0);
+    return new NetConfig(0x020000000001L, bits, pairs, 1500, speed, NetConfig.FULL_DUPLEX, scaling);
   }
 
   @Override

@@ -80,7 +80,7 @@ class VirtioNetPortTest extends DriverFixture {
 
   @Test
   void withoutMergingNoBitIsTakenThatNeedsIt() {
-    long left = Negotiation.chosen(offered & ~Feature.MRG_RXBUF.mask());
+    long left = Negotiation.chosen(offered & ~Feature.MRG_RXBUF.mask(), 0);
     assertThat(left & Features.of(Feature.GUEST_TSO4, Feature.GUEST_ECN, Feature.MTU)).isZero();
     assertThat(Feature.GUEST_CSUM.in(left)).isTrue();
   }

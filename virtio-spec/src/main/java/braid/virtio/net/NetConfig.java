@@ -12,8 +12,8 @@ import java.nio.ByteOrder;
 ///  12 speed u32  16 duplex u8   17 rss_max_key_size u8   18 rss_max_indirection_table_length u16
 ///  20 supported_hash_types u32  24 supported_tunnel_types u32
 /// ```
-/// Little-endian. What the last field describes is not offered here: it is written as 0. The fields
-/// from 17 on are not read.
+/// Little-endian. What the last field describes is not offered here: it is written as 0, and not
+/// read.
 ///
 /// @param mac      MAC address in the low 48 bits, first byte highest
 /// @param status   [#LINK_UP] and [#ANNOUNCE]
@@ -138,7 +138,8 @@ public record NetConfig(
     for (int i = 0; i < 6; i++) {
       mac = mac << 8 | (in.get(MAC + i) & 0xff);
     }
-    int pairs = Feature.MQ.in(features) ? in.getShort(MAX_PAIRS) & 0xffff : 1;
+    boolean rss = Feature.RSS.in(features) && bytes.length >= HASH_TYPES + Integer.BYTES;
+    int pairs = Feature.MQ.in(features) || rss ? in.getShort(MAX_PAIRS) & 0xffff : 1;
     int mtu = Feature.MTU.in(features) ? in.getShort(MTU) & 0xffff : 1500;
     if (pairs < 1 || pairs > 0x8000 || mtu < MTU_MIN) {
       throw new ProtocolException(
@@ -151,7 +152,11 @@ public record NetConfig(
         pairs,
         mtu,
         speed ? in.getInt(SPEED) : UNKNOWN_SPEED,
-        speed ? in.get(DUPLEX) & 0xff : UNKNOWN_DUPLEX);
+        speed ? in.get(DUPLEX) & 0xff : UNKNOWN_DUPLEX,
+        rss
+            ? new Scaling(
+                in.get(RSS_KEY) & 0xff, in.getShort(RSS_TABLE) & 0xffff, in.getInt(HASH_TYPES))
+            : Scaling.NONE);
   }
 
   /// The link is up.
