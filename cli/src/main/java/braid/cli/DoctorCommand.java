@@ -1,9 +1,9 @@
 package braid.cli;
 
 import braid.cli.operator.Printing;
+import braid.cli.operator.Problems;
 import braid.cli.operator.Table;
 import braid.cli.operator.Table.Mood;
-import braid.cli.operator.Units;
 import braid.control.ControlClient;
 import braid.control.Json;
 import braid.control.NodeView;
@@ -18,15 +18,13 @@ import braid.daemon.host.HostChecks;
 import braid.daemon.host.Speeds;
 import braid.daemon.host.SwitchCheck;
 import braid.daemon.host.UplinkWays;
-import braid.daemon.host.UplinkWays.Uplink;
-import braid.daemon.host.UplinkWays.Way;
+import braid.daemon.path.HostNetwork;
 import braid.daemon.vmm.Qemu;
 import braid.directory.NicMap;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.logging.Logger;
@@ -35,8 +33,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /// `braid doctor`: what this host has for a node.
 @Command(
@@ -48,8 +44,8 @@ import tools.jackson.databind.node.ObjectNode;
       "It also looks at what lies between the nodes: ports, the size of packets, clocks. The node that"
           + " runs here does so; where none runs, the configuration names the others.",
       "",
-      "Below it are the interfaces that can be NICs: each way to the wire, the fastest first, with the"
-          + " option that 'braid node' needs for it or with what stands against it. Nothing is changed.",
+      "Below that are the interfaces that are of use, each with the option or command for it. Nothing"
+          + " is changed.",
       "",
       "With --test-iommu a NIC is told to read memory that it must not reach, and the IOMMU has to"
           + " stop it. The NIC is without its driver for a few seconds.",
@@ -62,6 +58,7 @@ import tools.jackson.databind.node.ObjectNode;
       "",
       "Examples:",
       "  braid doctor",
+      "  braid doctor --wide",
       "  braid doctor -o json",
       "  braid doctor --test-iommu 0000:03:00.0",
       "  braid doctor --test-switch eth0,eth1",
@@ -96,6 +93,11 @@ final class DoctorCommand implements Callable<Integer> {
       description = "Configuration of this host's node; default /etc/braid/braid.yaml.")
   private Path config = Path.of("/etc/braid/braid.yaml");
 
+  @Option(
+      names = "--wide",
+      description = "List every condition, and every interface with each NIC type or its obstacle.")
+  private boolean wide;
+
   /// Made by picocli.
   DoctorCommand() {}
 
@@ -119,16 +121,21 @@ final class DoctorCommand implements Callable<Integer> {
       printing.print(printing.json() ? Json.line(Json.of(found)) : text(List.of(found)));
       return found.level() == Level.OK ? 0 : 1;
     }
+    return examine();
+  }
+
+  private int examine() {
     List<Finding> checks = new ArrayList<>(HostChecks.all());
     checks.add(qemu(Qemu.ask(Qemu.PROGRAM, Qemu.kvmHere())));
-    checks.addAll(node(ControlClient.defaultPath(), config));
-    List<Uplink> uplinks = UplinkWays.all();
+    checks.addAll(node(ControlClient.defaultPath(), config, wide || printing.json()));
+    DoctorInterfaces interfaces =
+        new DoctorInterfaces(HostNetwork.now(), UplinkWays.all(), Speeds::of);
     printing.print(
         printing.json()
-            ? Json.line(json(uplinks).set("checks", Json.of(checks)))
-            : text(checks) + "\n" + ways(uplinks));
+            ? Json.line(interfaces.json().set("checks", Json.of(checks)))
+            : text(checks) + "\n" + (wide ? interfaces.wide() : interfaces.brief()));
     boolean runs = checks.stream().noneMatch(check -> check.level() == Level.FAULT);
-    return runs && uplinks.stream().anyMatch(uplink -> uplink.fastest().isPresent()) ? 0 : 1;
+    return runs && interfaces.anyUsable() ? 0 : 1;
   }
 
   private static Finding lan(String pair) {
@@ -160,7 +167,8 @@ final class DoctorCommand implements Callable<Integer> {
   /// What is wrong with the node that runs here, and between it and the others.
   ///
   /// @param config names the others where no node runs
-  static List<Finding> node(Path socket, Path config) {
+  /// @param each   lists each condition by itself, and not each cause once
+  static List<Finding> node(Path socket, Path config, boolean each) {
     List<Finding> found = new ArrayList<>();
     try (ControlClient client = ControlClient.connect(socket)) {
       NodeView.Status status =
@@ -169,9 +177,13 @@ final class DoctorCommand implements Callable<Integer> {
       if (status.conditions().isEmpty()) {
         found.add(Finding.good(name, "runs, and nothing is wrong"));
       }
-      status
-          .conditions()
-          .forEach(one -> found.add(new Finding(name, one.level(), one.text(), one.remedy())));
+      if (each) {
+        status
+            .conditions()
+            .forEach(one -> found.add(new Finding(name, one.level(), one.text(), one.remedy())));
+      } else {
+        Problems.of(status).forEach(problem -> found.add(problem.finding(name)));
+      }
       for (JsonNode one : client.ask("peers.check", Json.object())) {
         found.add(Json.read(Finding.class, one));
       }
@@ -213,61 +225,5 @@ final class DoctorCommand implements Callable<Integer> {
       }
     }
     return table.toString();
-  }
-
-  private static String ways(List<Uplink> uplinks) {
-    if (uplinks.isEmpty()) {
-      return "this host has no network interface that leads anywhere: 'ip link' shows those there are";
-    }
-    Table table = new Table("INTERFACE", "LINK", ">SPEED", "KIND", "CAN BE", "");
-    for (Uplink uplink : uplinks) {
-      Optional<Way> fastest = uplink.fastest();
-      for (Way way : uplink.ways()) {
-        table.row();
-        if (way.equals(uplink.ways().getFirst())) {
-          table
-              .cell(uplink.name())
-              .cell(uplink.carrier() ? "up" : "down", uplink.carrier() ? Mood.GOOD : Mood.BAD)
-              .cell(Units.speed(Speeds.of(uplink.name())));
-        } else {
-          table.cell("").cell("").cell("");
-        }
-        table
-            .cell(word(way))
-            .cell(
-                Optional.of(way).equals(fastest) ? "fastest" : way.possible() ? "yes" : "no",
-                way.possible() ? Mood.GOOD : Mood.PLAIN)
-            .cell(way.possible() ? "--nic " + way.option() : way.problem());
-      }
-    }
-    return table.toString().stripTrailing();
-  }
-
-  private static String word(Way way) {
-    return way.kind().name().toLowerCase(Locale.ROOT);
-  }
-
-  private static ObjectNode json(List<Uplink> uplinks) {
-    ObjectNode json = Json.object();
-    ArrayNode interfaces = json.putArray("interfaces");
-    for (Uplink uplink : uplinks) {
-      ObjectNode entry =
-          interfaces
-              .addObject()
-              .put("name", uplink.name())
-              .put("up", uplink.carrier())
-              .put("mbps", Speeds.of(uplink.name()));
-      uplink.fastest().ifPresent(way -> entry.put("fastest", word(way)));
-      ArrayNode ways = entry.putArray("ways");
-      for (Way way : uplink.ways()) {
-        ObjectNode one = ways.addObject().put("kind", word(way)).put("possible", way.possible());
-        if (way.possible()) {
-          one.put("nic", way.option());
-        } else {
-          one.put("problem", way.problem());
-        }
-      }
-    }
-    return json;
   }
 }

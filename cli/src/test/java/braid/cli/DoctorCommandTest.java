@@ -48,7 +48,7 @@ class DoctorCommandTest {
     boolean usable = false;
     for (JsonNode one : interfaces) {
       assertThat(one.get("ways")).as("ways to use %s", one.get("name")).hasSize(4);
-      usable |= one.has("fastest");
+      usable |= one.has("fastest") || !one.get("bridge").stringValue().isEmpty();
     }
     assertThat(code).isEqualTo(usable ? 0 : 1);
   }
@@ -73,20 +73,21 @@ class DoctorCommandTest {
   void whatIsWrongWithTheRunningNodeIsListed(@TempDir Path folder) {
     Path socket = folder.resolve("node.sock");
     Path config = folder.resolve("braid.yaml");
-    assertThat(DoctorCommand.node(socket, config))
+    assertThat(DoctorCommand.node(socket, config, false))
         .singleElement()
         .satisfies(one -> assertThat(one.text()).startsWith("no node listens at "));
     try (TestNode node = new TestNode();
         ControlServer _ = ControlServer.open(socket, node)) {
-      assertThat(DoctorCommand.node(socket, config).getFirst().text()).contains("nothing is wrong");
+      assertThat(DoctorCommand.node(socket, config, false).getFirst().text())
+          .contains("nothing is wrong");
       node.conditions.add(
           Condition.of(Kind.CERTIFICATE, "a.pem", Level.WARNING, "a.pem ends soon", "Renew it"));
-      assertThat(DoctorCommand.node(socket, config))
+      assertThat(DoctorCommand.node(socket, config, false))
           .containsExactly(
               new Finding("node node-a", Level.WARNING, "a.pem ends soon", "Renew it"));
       Finding away = new Finding("b fabric", Level.WARNING, "nobody listens at b:7440", "Start it");
       node.between.add(away);
-      assertThat(DoctorCommand.node(socket, config)).hasSize(2).contains(away);
+      assertThat(DoctorCommand.node(socket, config, false)).hasSize(2).contains(away);
     }
   }
 
@@ -96,7 +97,7 @@ class DoctorCommandTest {
     Path config = folder.resolve("braid.yaml");
     Path socket = folder.resolve("node.sock");
     Files.writeString(config, "node: a\nnics: 5\n");
-    assertThat(DoctorCommand.node(socket, config))
+    assertThat(DoctorCommand.node(socket, config, false))
         .last()
         .satisfies(
             wrong -> {
@@ -124,7 +125,7 @@ class DoctorCommandTest {
         """
             .replace("OWN", String.valueOf(LoopbackPorts.reserve()))
             .replace("PORT", String.valueOf(nobody)));
-    assertThat(DoctorCommand.node(socket, config))
+    assertThat(DoctorCommand.node(socket, config, false))
         .anySatisfy(
             one -> {
               assertThat(one.subject()).isEqualTo("b directory");

@@ -27,7 +27,7 @@ final class Screens {
 
   private Screens() {}
 
-  /// `braid status`.
+  /// `braid status` in a pipe or with `--wide`; programs read it, so it may only gain fields.
   static String status(NodeView.Status node, Instant now) {
     StringBuilder out = new StringBuilder();
     Table head = new Table("", "");
@@ -160,11 +160,11 @@ final class Screens {
     return table;
   }
 
-  private static String state(NodeView.Guest guest) {
+  static String state(NodeView.Guest guest) {
     return !guest.refusal().isEmpty() ? "REFUSED" : guest.attached() ? "attached" : "absent";
   }
 
-  private static Mood mood(NodeView.Guest guest) {
+  static Mood mood(NodeView.Guest guest) {
     return !guest.refusal().isEmpty() ? Mood.BAD : guest.attached() ? Mood.GOOD : Mood.PLAIN;
   }
 

@@ -5,23 +5,35 @@ import braid.control.NodeView;
 import java.time.Instant;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
 /// `braid status`.
 @Command(
     name = "status",
     mixinStandardHelpOptions = true,
-    description = "Shows the state of the node.",
+    description = {
+      "Shows whether all is well, what carries the traffic and what stands by.",
+      "",
+      "On a terminal this is one screen, with each cause of a problem once. A pipe gets all that"
+          + " --wide shows."
+    },
     footer = {
       "",
-      "Example:",
+      "Examples:",
       "  braid status",
+      "  braid status --wide",
       "",
       "DROPS are losses, without the copies that a switch sends to members not in use. All ports but the",
       "ends of switches are what 'braid capture' takes."
     })
 public final class StatusCommand implements Runnable {
   @Mixin private final Operator operator = new Operator();
+
+  @Option(
+      names = "--wide",
+      description = "Show every condition, the other nodes, the paths and the ports' counters.")
+  private boolean wide;
 
   /// Made by picocli.
   public StatusCommand() {}
@@ -30,8 +42,11 @@ public final class StatusCommand implements Runnable {
   public void run() {
     JsonNode result = operator.ask("status", Json.object());
     operator.print(
-        operator.json()
-            ? Json.line(result)
-            : Screens.status(Json.read(NodeView.Status.class, result), Instant.now()));
+        operator.json() ? Json.line(result) : screen(Json.read(NodeView.Status.class, result)));
+  }
+
+  private String screen(NodeView.Status node) {
+    Instant now = Instant.now();
+    return wide || !Terminal.present() ? Screens.status(node, now) : Overview.of(node, now);
   }
 }

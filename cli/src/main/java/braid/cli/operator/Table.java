@@ -39,6 +39,7 @@ public final class Table {
   private final boolean colours;
   private final List<List<Cell>> rows = new ArrayList<>();
   private final List<Boolean> right = new ArrayList<>();
+  private int columns = COLUMNS;
 
   /// A table with a heading.
   ///
@@ -57,6 +58,12 @@ public final class Table {
     if (row.stream().anyMatch(cell -> !cell.text.isEmpty())) {
       rows.add(row);
     }
+  }
+
+  /// Limits the lines to fewer than [#COLUMNS].
+  Table within(int columns) {
+    this.columns = columns;
+    return this;
   }
 
   /// Begins a row.
@@ -103,9 +110,9 @@ public final class Table {
   }
 
   /// Takes from the widest column until a line fits.
-  private static void fit(int[] widths) {
+  private void fit(int[] widths) {
     int line = Arrays.stream(widths).sum() + GAP.length() * (widths.length - 1);
-    while (line > COLUMNS) {
+    while (line > columns) {
       int widest = 0;
       for (int i = 1; i < widths.length; i++) {
         widest = widths[i] > widths[widest] ? i : widest;

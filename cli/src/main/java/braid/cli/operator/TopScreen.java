@@ -2,7 +2,6 @@ package braid.cli.operator;
 
 import braid.cli.operator.Table.Mood;
 import braid.control.NodeView;
-import braid.control.health.Condition;
 import braid.control.health.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -143,11 +142,11 @@ record TopScreen(
       lines.add(new Line("LOST     " + Table.clean(trouble), Mood.BAD));
       return lines;
     }
-    List<Condition> conditions = status.conditions();
+    List<Problem> conditions = Problems.of(status);
     if (conditions.isEmpty()) {
       lines.add(new Line("healthy", Mood.GOOD));
     }
-    for (Condition each : conditions.subList(0, Math.min(CONDITIONS, conditions.size()))) {
+    for (Problem each : conditions.subList(0, Math.min(CONDITIONS, conditions.size()))) {
       String mark = each.level() == Level.FAULT ? "FAULT    " : "WARNING  ";
       lines.add(new Line(mark + Table.clean(each.text()), Mood.BAD));
     }

@@ -53,7 +53,7 @@ public final class VotersCommand implements Runnable {
   /// The voters for `braid status`, with a suggestion while there could be three and are fewer.
   static String summary(NodeView.Directory directory) {
     String voters = String.join(" ", directory.voters());
-    if (directory.voters().size() >= ADVISED || directory.nodes().size() < ADVISED) {
+    if (!tooFew(directory)) {
       return voters;
     }
     String three =
@@ -62,6 +62,12 @@ public final class VotersCommand implements Runnable {
             .limit(ADVISED)
             .collect(Collectors.joining(" "));
     return voters + "; three would survive the loss of any one: braid cluster voters " + three;
+  }
+
+  /// The cluster has enough nodes to survive the loss of a voter, but not enough voters.
+  static boolean tooFew(NodeView.Directory directory) {
+    int voters = directory.voters().size();
+    return voters > 0 && voters < ADVISED && directory.nodes().size() >= ADVISED;
   }
 
   /// An array of names as words.

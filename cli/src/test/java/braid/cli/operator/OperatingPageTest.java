@@ -111,7 +111,13 @@ class OperatingPageTest {
             "member beta/b0 of bond0 is down: no answer comes through it",
             "See the network to it, and its node's log");
     String screen = Screens.status(TopScreenTest.node(12, down), TopScreenTest.NOW);
-    assertShown("braid status", screen.substring(0, screen.indexOf("\nPORT")));
+    assertShown("braid status --wide", screen.substring(0, screen.indexOf("\nPORT")));
+  }
+
+  @Test
+  void theOverview() throws IOException {
+    assertShown("braid status", OverviewTest.screen(OverviewTest.healthy()));
+    assertShown("braid status", OverviewTest.screen(OverviewTest.silentPort()));
   }
 
   @Test

@@ -104,6 +104,16 @@ class ProtectedBridgeTest {
     Machine lender = cluster.awaitLender(alpha);
     assertThat(alpha.run("braid status"))
         .containsPattern("vmbr0 +failed-over +eth0 +" + lender.name() + "/lan");
+    String screen = alpha.shell("NO_COLOR=1 script -qec 'braid status' /dev/null");
+    assertThat(screen.lines()).hasSizeLessThanOrEqualTo(24);
+    assertThat(screen)
+        .containsPattern("bridge vmbr0 +failed-over +" + lender.name() + "/lan")
+        .containsOnlyOnce("nic lan is down")
+        .doesNotContain("@lan", "member lan of");
+    assertThat(alpha.run("braid doctor"))
+        .containsPattern("eth0 .* braid protect vmbr0")
+        .containsPattern("eth1 .* as the link to the other hosts")
+        .doesNotContain("veth");
     assertThat(alpha.run("braid trace vmbr0 --to 10.77.0.1"))
         .contains("tapb-vmbr0", lender.name() + "/lan");
     assertThat(alpha.run("braid events --bond vmbr0")).contains("vmbr0: lan -> ");
