@@ -1,6 +1,5 @@
 package braid.guest;
 
-import braid.guest.ControlCommand.Type;
 import braid.virtio.Feature;
 import braid.virtio.net.NetConfig;
 import java.util.BitSet;
@@ -72,7 +71,7 @@ final class DeviceSettings {
 
   /// The device has refused a command.
   void refused(ControlCommand command) {
-    pairsDue |= command.type() == Type.MQ_RSS_CONFIG && Feature.MQ.in(features);
+    pairsDue |= command.type() == ControlCommand.Type.MQ_RSS_CONFIG && Feature.MQ.in(features);
   }
 
   /// The next command, which counts as told from now on; null when there is no difference.
@@ -96,11 +95,11 @@ final class DeviceSettings {
     }
     if (filter.promiscuous() == on && (toldPromiscuous == null || toldPromiscuous != on)) {
       toldPromiscuous = on;
-      return ControlCommand.mode(Type.RX_PROMISC, on);
+      return ControlCommand.mode(ControlCommand.Type.RX_PROMISC, on);
     }
     if (filter.allMulticast() == on && (toldAllMulticast == null || toldAllMulticast != on)) {
       toldAllMulticast = on;
-      return ControlCommand.mode(Type.RX_ALLMULTI, on);
+      return ControlCommand.mode(ControlCommand.Type.RX_ALLMULTI, on);
     }
     return null;
   }

@@ -143,7 +143,7 @@ final class E1000Sender {
       Memory.putLong(at(next) + 8, context.second());
       next = after(next);
     }
-    context.prepare(places.addresses()[0] - delta + Frame.HEADER_BYTES);
+    context.prepare(places.head() + Frame.HEADER_BYTES);
     describe(parts, context.options());
     txFrames.add(1);
     txBytes.add(frame.length());

@@ -11,7 +11,7 @@ import java.util.List;
 ///
 /// | header and head | pieces | |
 /// |---|---|---|
-/// | in our [DmaMemory] | there too, or [Lent] | all of it stays where it is |
+/// | in our [DmaMemory] or [Lent] | the same | all of it stays where it is |
 /// | elsewhere, short | none, or as above | the first is copied to memory of its slot |
 /// | | elsewhere | all of it is copied to [BounceBuffers] |
 ///
@@ -38,6 +38,7 @@ final class FramePlaces {
   private final int[] lengths = new int[Frame.PIECES_MAX + 2];
   private Lent[] lent = {};
   private long delta;
+  private long head;
 
   /// Lays out what is copied in `memory`.
   ///
@@ -75,17 +76,18 @@ final class FramePlaces {
   /// @return how many parts it has, [#NOWHERE] when there is no memory for a copy
   int describe(Frame frame, int slot) {
     int first = Frame.HEADER_BYTES + frame.headLength();
-    boolean own = memory.contains(frame.base(), first);
-    if ((!own && first > HEAD_BYTES) || !pieces(frame)) {
+    head = frame.base();
+    long at = reached(head, first);
+    if ((at == 0 && first > HEAD_BYTES) || !pieces(frame)) {
       return bounce(frame, slot);
     }
-    long at = frame.base();
-    if (!own) {
-      at = heads + (long) slot * HEAD_STRIDE;
-      Memory.copy(frame.base(), at, first);
+    if (at == 0) {
+      head = heads + (long) slot * HEAD_STRIDE;
+      Memory.copy(frame.base(), head, first);
       copied.add(first);
+      at = head + delta;
     }
-    addresses[0] = at + delta;
+    addresses[0] = at;
     lengths[0] = first;
     return frame.pieces() + 1;
   }
@@ -130,6 +132,7 @@ final class FramePlaces {
     bounced.add(1);
     copied.add(Frame.HEADER_BYTES + frame.length());
     bounceOf[slot] = bounces.first();
+    head = addresses[0];
     for (int i = 0; i < count; i++) {
       addresses[i] += delta;
     }
@@ -156,7 +159,12 @@ final class FramePlaces {
     return addresses;
   }
 
-  /// Their bytes.
+  /// The native address of the first part, which begins with the header.
+  long head() {
+    return head;
+  }
+
+  /// The bytes of the parts.
   int[] lengths() {
     return lengths;
   }

@@ -8,14 +8,20 @@ import braid.port.Frame;
 /// @param bytes   in all
 /// @param iova    where devices see the first byte
 public record Lent(long address, long bytes, long iova) {
-  /// A piece of the frame lies there.
+  /// The head or a piece of the frame lies there.
   boolean has(Frame frame) {
+    if (contains(frame.base())) {
+      return true;
+    }
     for (int i = 0; i < frame.pieces(); i++) {
-      long offset = frame.pieceAddress(i) - address;
-      if (offset >= 0 && offset < bytes) {
+      if (contains(frame.pieceAddress(i))) {
         return true;
       }
     }
     return false;
+  }
+
+  private boolean contains(long at) {
+    return at - address >= 0 && at - address < bytes;
   }
 }

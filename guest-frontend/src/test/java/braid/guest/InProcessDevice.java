@@ -35,6 +35,7 @@ final class InProcessDevice implements VirtioTransport {
   boolean resetWorks = true;
   boolean configFails;
   int kicks;
+  @Nullable Lent lent;
   int pairs = 1;
   int speed = NetConfig.UNKNOWN_SPEED;
   boolean announce;
@@ -52,7 +53,9 @@ final class InProcessDevice implements VirtioTransport {
     this.space =
         (address, length, write, into) -> {
           long here = address - memory.iovaDelta();
-          if (!memory.contains(here, length)) {
+          if (lent != null && address >= lent.iova()) {
+            here = address - lent.iova() + lent.address();
+          } else if (!memory.contains(here, length)) {
             return AddressSpace.FAULT;
           }
           into.append(here, length);

@@ -395,4 +395,22 @@ class VirtioNetPortTest extends DriverFixture {
     }
     held.forEach(Frame::release);
   }
+
+  @Test
+  void aLongHeadInLentMemoryIsSentInPlace() {
+    port.open();
+    Frame frame = foreign.take();
+    frame.write(bytes(1, 60_000));
+    Lent lent = new Lent(frame.base(), 66_000, 1L << 40);
+    device.lent = lent;
+    port.lend(List.of(lent));
+    batch[0] = frame;
+    port.send(batch, 1);
+    port.flush();
+    assertThat(port.reads(lent)).isTrue();
+    assertThat(transmitted()).isEqualTo(bytes(1, 60_000));
+    assertThat(count("tx_copied_bytes")).isZero();
+    port.receive(batch, 0);
+    assertThat(port.reads(lent)).isFalse();
+  }
 }
