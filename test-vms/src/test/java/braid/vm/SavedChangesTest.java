@@ -106,6 +106,8 @@ class SavedChangesTest {
 
     assertThat(host.run("braid guests remove vm2")).contains("removed");
     assertThat(host.run("braid guests remove vm2")).contains("does not exist");
+    assertThat(host.run("braid guests remove vn1")).contains("does not exist. Did you mean 'vm1'?");
+    assertThat(host.run("braid unprotect vmbr")).contains("This node protects no bridge");
     host.run("braid bond set all primary= --save");
     host.run("braid nic remove second --save --force");
     assertThat(host.ask("reload").required("changes")).isEmpty();

@@ -5,13 +5,18 @@ import static braid.control.RefusedException.Kind.INVALID;
 import braid.control.Json;
 import braid.control.NodeView;
 import braid.control.RefusedException;
+import braid.daemon.config.DidYouMean;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.config.NodeYaml;
+import braid.daemon.config.PerNicSpec;
 import braid.daemon.vmm.GuestDevice;
 import braid.daemon.vmm.Qemu;
 import braid.daemon.vmm.Vmm;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,6 +43,7 @@ import tools.jackson.databind.node.ObjectNode;
       "  braid guest-config vm1                       # XML, for 'virsh edit'",
       "  braid guest-config vm1 --format qemu --memory 4G",
       "  braid guest-config vm1 --ssi                 # for a guest that runs 'braid guest enable'",
+      "  braid guest-config vm1 --ssi --per-nic",
       "  braid guest-config vm1 --config /etc/braid/braid.yaml"
     })
 public final class GuestConfigCommand implements Runnable {
@@ -57,6 +63,19 @@ public final class GuestConfigCommand implements Runnable {
       description =
           "The guest will run Braid's front-end: adds an IOMMU, and PCIe root ports for hot-plug.")
   private boolean ssi;
+
+  @Option(
+      names = "--per-nic",
+      description =
+          "With --ssi: one device for each NIC of the guest's bond, so that the guest's own bond"
+              + " chooses. Saves per-nic=on for the guest.")
+  private boolean perNic;
+
+  @Option(
+      names = "--hot-plug",
+      paramLabel = "NODE/NIC",
+      description = "Only the device for this NIC, to add it to a running --per-nic machine.")
+  private @Nullable String hotPlug;
 
   @Option(
       names = "--memory",
@@ -91,54 +110,142 @@ public final class GuestConfigCommand implements Runnable {
       throw new RefusedException(
           INVALID, "--memory " + memory + " is no size", "Give one such as 512M or 4G.");
     }
-    if (ssi && vmm == Vmm.CLOUD_HYPERVISOR) {
+    boolean frontEnd = ssi || perNic || hotPlug != null;
+    if (frontEnd && vmm == Vmm.CLOUD_HYPERVISOR) {
       throw new RefusedException(
           INVALID,
           "--ssi needs QEMU's Intel IOMMU, which cloud-hypervisor does not have",
           "Leave it out: the front-end then uses the kernel's driver.");
     }
     Qemu qemu = vmm == Vmm.CLOUD_HYPERVISOR ? Qemu.unknown(true) : qemu();
-    Found found = config == null ? asked() : read(config);
+    List<Device> devices = config == null ? asked() : read(config);
+    if (perNic && devices.getFirst().nic.isEmpty()) {
+      devices = turnOnPerNic();
+    }
+    List<GuestDevice> all = devices.stream().map(Device::device).toList();
     List<Vmm.Piece> pieces =
-        ssi
-            ? vmm.frontEndPieces(List.of(found.device), qemu, memory)
-            : vmm.pieces(found.device, qemu, memory);
+        hotPlug != null
+            ? List.of(plugged(devices, hotPlug, qemu))
+            : frontEnd
+                ? vmm.frontEndPieces(all, qemu, memory)
+                : vmm.pieces(all.getFirst(), qemu, memory);
     operator.print(operator.json() ? Json.line(json(pieces, qemu)) : vmm.text(pieces));
-    if (ssi && !found.view) {
-      say(
-          "'view' is off for guest %s, so 'braid status' in it will not list the cluster's NICs."
-                  .formatted(guest)
-              + " Set 'view: on' in the node's configuration, or run 'braid guests set %s view=on'."
-                  .formatted(guest));
+    if (hotPlug == null) {
+      advise(devices, frontEnd);
     }
   }
 
-  /// A guest's device, and whether the guest may list its bond's NICs.
-  private record Found(GuestDevice device, boolean view) {}
+  /// One device of the guest.
+  ///
+  /// @param nic  the only NIC that it uses, as `NODE/NIC`; empty if it uses a whole bond
+  /// @param view the guest may list its bond's NICs
+  private record Device(GuestDevice device, String nic, boolean view) {}
+
+  private void advise(List<Device> devices, boolean frontEnd) {
+    Device first = devices.getFirst();
+    if (!first.nic.isEmpty() && frontEnd) {
+      say(
+          "the devices use %s. When another NIC has joined, 'braid guest-config %s --hot-plug NODE/NIC' prints its device."
+              .formatted(String.join(", ", nics(devices)), guest));
+    } else if (!first.nic.isEmpty()) {
+      say(
+          "guest %1$s has a device for each NIC, and this one uses only %2$s. Add --per-nic for all of them, or run 'braid guests set %1$s per-nic=off'."
+              .formatted(guest, first.nic));
+    }
+    if (frontEnd && !first.view) {
+      say(
+          "'view' is off for guest %1$s, so 'braid status' in it will not list the cluster's NICs. Set 'view: on' in the node's configuration, or run 'braid guests set %1$s view=on'."
+              .formatted(guest));
+    }
+  }
 
   private void say(String sentence) {
     operator.err().println("braid: " + sentence);
   }
 
-  private Found asked() {
-    JsonNode guests = operator.ask("status", Json.object()).path("guests");
-    for (JsonNode each : guests) {
-      NodeView.Guest known = Json.read(NodeView.Guest.class, each);
-      if (known.name().equals(guest)) {
-        return new Found(
-            vhost(known.tap(), GuestDevice.of(known)), each.path("view").booleanValue(false));
-      }
-    }
-    throw unknown(guests.findValuesAsString("name"));
+  private static List<String> nics(List<Device> devices) {
+    return devices.stream().map(Device::nic).toList();
   }
 
-  private Found read(Path file) {
+  private Vmm.Piece plugged(List<Device> devices, String nic, Qemu qemu) {
+    boolean single = devices.getFirst().nic.isEmpty();
+    int index = single ? -1 : nics(devices).indexOf(nic);
+    if (index < 0) {
+      throw new RefusedException(
+          INVALID,
+          "guest " + guest + " has no device for '" + nic + "'",
+          single
+              ? "It has one device, which uses new NICs without a hot-plug."
+              : DidYouMean.didYouMean(nic, nics(devices)));
+    }
+    return vmm.hotPlugPiece(devices.get(index).device, index, qemu);
+  }
+
+  private List<Device> turnOnPerNic() {
+    if (config != null) {
+      throw new RefusedException(
+          INVALID,
+          "the file does not list the 'devices' of guest " + guest,
+          "Leave out --config: the running node knows the cluster's NICs.");
+    }
+    if (!operator.ask("guests", Json.object()).path(0).has("nic")) {
+      throw new RefusedException(
+          INVALID, "the running node is too old for --per-nic", "Upgrade it first.");
+    }
+    ObjectNode arguments = Json.object().put("name", guest);
+    arguments.putObject("settings").put("per-nic", "on");
+    if (operator.ask("guest.set", arguments).path("changed").booleanValue(true)) {
+      say(
+          "saved per-nic=on for guest %1$s. A machine with the old definition uses only the first NIC from now on; 'braid guests set %1$s per-nic=off' undoes this."
+              .formatted(guest));
+    }
+    List<Device> devices = asked();
+    if (devices.getFirst().nic.isEmpty()) {
+      throw new RefusedException(
+          RefusedException.Kind.CONFLICT,
+          "the bond of guest " + guest + " has no member yet",
+          "See 'braid status', and try again.");
+    }
+    return devices;
+  }
+
+  private List<Device> asked() {
+    JsonNode guests = operator.ask("status", Json.object()).path("guests");
+    Map<String, Device> all = new LinkedHashMap<>();
+    for (JsonNode each : guests) {
+      NodeView.Guest one = Json.read(NodeView.Guest.class, each);
+      GuestDevice device = GuestDevice.of(one);
+      all.put(
+          one.name(),
+          new Device(
+              one.name().equals(guest) ? vhost(one.tap(), device) : device,
+              each.path("nic").stringValue(""),
+              each.path("view").booleanValue(false)));
+    }
+    if (!all.containsKey(guest) || guest.contains(":")) {
+      throw unknown(all.keySet().stream().filter(name -> !name.contains(":")).toList());
+    }
+    return IntStream.rangeClosed(1, PerNicSpec.DEVICES_MAX)
+        .mapToObj(number -> PerNicSpec.name(guest, number))
+        .filter(all::containsKey)
+        .map(all::get)
+        .toList();
+  }
+
+  private List<Device> read(Path file) {
     NodeConfig node = NodeYaml.read(file);
-    return node.guests().stream()
-        .filter(each -> each.name().equals(guest))
-        .findFirst()
-        .map(each -> new Found(vhost(each.tap(), GuestDevice.of(each, node.node())), each.view()))
-        .orElseThrow(() -> unknown(node.guests().stream().map(each -> each.name()).toList()));
+    return node
+        .guest(guest)
+        .orElseThrow(() -> unknown(node.guests().stream().map(each -> each.name()).toList()))
+        .devices(node.node())
+        .stream()
+        .map(
+            each ->
+                new Device(
+                    vhost(each.tap(), GuestDevice.of(each, node.node())),
+                    each.perNic().nic(node.node()),
+                    each.view()))
+        .toList();
   }
 
   private GuestDevice vhost(String tap, GuestDevice device) {

@@ -2,6 +2,7 @@ package braid.cli.operator;
 
 import braid.control.Json;
 import braid.control.NodeView;
+import braid.daemon.config.DidYouMean;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -73,7 +74,11 @@ public final class GuestsCommand extends CommandGroup {
   @Command(
       name = "set",
       mixinStandardHelpOptions = true,
-      description = "Changes settings of an added guest.",
+      description = {
+        "Changes settings of an added guest.",
+        "",
+        "'view', 'per-nic' and 'devices' can also be set for a guest of the configuration file."
+      },
       footer = {"", "Example:", "  braid guests set vm2 rate=100 vlan="})
   void set(
       @Mixin Operator operator,
@@ -99,11 +104,22 @@ public final class GuestsCommand extends CommandGroup {
   void remove(
       @Mixin Operator operator,
       @Parameters(paramLabel = "NAME", description = "An added guest.") String name) {
-    operator.changed(
-        operator.ask("guest.remove", Json.object().put("name", name)),
-        "guest " + name,
-        "removed",
-        "does not exist");
+    JsonNode result = operator.ask("guest.remove", Json.object().put("name", name));
+    operator.done(
+        result,
+        "guest "
+            + name
+            + ": "
+            + (result.path("changed").booleanValue(true) ? "removed" : absent(operator, name)));
+  }
+
+  private static String absent(Operator operator, String name) {
+    List<String> known =
+        operator.ask("guests", Json.object()).findValuesAsString("name").stream()
+            .filter(guest -> !guest.contains(":")) // not the further devices of a per-NIC guest
+            .toList();
+    return "does not exist. "
+        + (known.isEmpty() ? "This node has no guest." : DidYouMean.didYouMean(name, known));
   }
 
   private static ObjectNode arguments(String name, List<String> settings) {

@@ -1,9 +1,12 @@
 package braid.cli.operator;
 
 import braid.control.Json;
+import braid.daemon.config.DidYouMean;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 /// `braid unprotect`.
 @Command(
@@ -26,10 +29,17 @@ public final class UnprotectCommand implements Runnable {
 
   @Override
   public void run() {
-    operator.changed(
-        operator.ask("bridge.unprotect", Json.object().put("name", bridge)),
-        "bridge " + bridge,
-        "no longer protected",
-        "was not protected");
+    JsonNode result = operator.ask("bridge.unprotect", Json.object().put("name", bridge));
+    boolean changed = result.path("changed").booleanValue(true);
+    operator.done(result, "bridge " + bridge + ": " + (changed ? "no longer protected" : absent()));
+  }
+
+  private String absent() {
+    List<String> known =
+        operator.ask("status", Json.object()).path("bridges").findValuesAsString("name");
+    return "was not protected. "
+        + (known.isEmpty()
+            ? "This node protects no bridge."
+            : "There is no protected bridge of that name. " + DidYouMean.didYouMean(bridge, known));
   }
 }

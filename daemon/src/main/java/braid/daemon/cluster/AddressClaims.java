@@ -61,7 +61,7 @@ final class AddressClaims {
 
   /// A guest's driver is ready, or gone.
   void attached(GuestUnit guest, boolean up) {
-    long mac = guest.address();
+    long mac = guest.ownerAddress();
     Claim before = claims.get(guest);
     if (!up) {
       forget(guest);

@@ -2,6 +2,8 @@ package braid.daemon.config;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A guest's device as configured.
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param drop      percent of frames dropped on purpose, for debugging; 0 normally
 /// @param tap       the kernel interface that it is, in place of a socket; empty for none
 /// @param view      it gets the list of its bond's NICs when it asks for it
+/// @param perNic    whether it has one device for each NIC of its bond
 public record GuestSpec(
     String name,
     Path socket,
@@ -39,8 +42,9 @@ public record GuestSpec(
     @Nullable Path pcap,
     int drop,
     String tap,
-    boolean view) {
-  /// A guest that gets no list of NICs.
+    boolean view,
+    PerNicSpec perNic) {
+  /// A guest with one device that gets no list of NICs.
   public GuestSpec(
       String name,
       Path socket,
@@ -58,8 +62,23 @@ public record GuestSpec(
       int drop,
       String tap) {
     this(
-        name, socket, access, behind, mode, mac, mtu, queues, vlan, rateMbps, antiSpoof, allow,
-        pcap, drop, tap, false);
+        name,
+        socket,
+        access,
+        behind,
+        mode,
+        mac,
+        mtu,
+        queues,
+        vlan,
+        rateMbps,
+        antiSpoof,
+        allow,
+        pcap,
+        drop,
+        tap,
+        false,
+        PerNicSpec.OFF);
   }
 
   /// A guest on a vhost-user socket.
@@ -86,6 +105,9 @@ public record GuestSpec(
   private static final List<String> VHOST_KEYS =
       List.of("socket", SocketSpec.OWNER, SocketSpec.GROUP, SocketSpec.MODE, "mode", "queues");
 
+  /// The keys that [#with] takes.
+  public static final List<String> FRONT_END_KEYS = List.of("view", "per-nic", "devices");
+
   static final List<String> KEYS =
       List.of(
           "socket",
@@ -104,6 +126,8 @@ public record GuestSpec(
           "anti-spoof",
           "allow",
           "view",
+          "per-nic",
+          "devices",
           "pcap",
           "drop");
   private static final int QUEUES_MAX = 8;
@@ -165,7 +189,8 @@ public record GuestSpec(
         field.path("pcap"),
         field.percent("drop", 0, 0),
         kernel ? field.interfaceName("tap", field.required("tap", "braid0")) : "",
-        field.flag("view", false));
+        field.flag("view", false),
+        PerNicSpec.OFF.with(field));
   }
 
   private static SocketSpec access(Field field, Mode mode) {
@@ -216,14 +241,79 @@ public record GuestSpec(
 
   /// Its address is learned from its first frame.
   public boolean learns() {
-    return antiSpoof && mac == 0;
+    return antiSpoof && mac == 0 && perNic.device() == 0;
   }
 
   /// The same with other rights for the socket.
   public GuestSpec access(SocketSpec other) {
     return new GuestSpec(
         name, socket, other, behind, mode, mac, mtu, queues, vlan, rateMbps, antiSpoof, allow, pcap,
-        drop, tap, view);
+        drop, tap, view, perNic);
+  }
+
+  /// The same with those of `view`, `per-nic` and `devices` that `field` has.
+  ///
+  /// @throws ConfigException when a value is wrong, or `field` has another key
+  public GuestSpec with(Field field) {
+    field.only(FRONT_END_KEYS);
+    return new GuestSpec(
+        name,
+        socket,
+        access,
+        behind,
+        mode,
+        mac,
+        mtu,
+        queues,
+        vlan,
+        rateMbps,
+        antiSpoof,
+        allow,
+        pcap,
+        drop,
+        tap,
+        field.flag("view", view),
+        perNic.with(field));
+  }
+
+  /// Its devices as the node serves them: the guest itself, or one for each NIC of [#perNic]. The
+  /// first has the guest's name, socket and address; the second of `vm1` is named `vm1:2`.
+  ///
+  /// @param node this node's name
+  public List<GuestSpec> devices(String node) {
+    return perNic.nics().isEmpty()
+        ? List.of(this)
+        : IntStream.rangeClosed(1, perNic.nics().size())
+            .mapToObj(
+                number -> device(new PerNicSpec(true, perNic.nics(), number, deviceMac(node))))
+            .toList();
+  }
+
+  private GuestSpec device(PerNicSpec layout) {
+    int number = layout.device();
+    return new GuestSpec(
+        PerNicSpec.name(name, number),
+        PerNicSpec.file(socket, number),
+        access,
+        behind,
+        mode,
+        number == 1 ? mac : layout.deviceMac(),
+        mtu,
+        queues,
+        vlan,
+        rateMbps,
+        antiSpoof,
+        allow,
+        pcap == null ? null : PerNicSpec.file(pcap, number),
+        drop,
+        tap,
+        view,
+        layout);
+  }
+
+  /// Of a device of a per-NIC guest: the addresses that may move between the guest's devices.
+  public List<Long> sharedMacs() {
+    return Stream.concat(perNic.macs(), allow.stream()).distinct().toList();
   }
 
   /// Only parts outside the device differ, so the guest need not notice.

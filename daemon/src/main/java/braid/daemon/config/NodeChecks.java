@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// Checks a configuration as a whole: names are unique, references exist, nothing is used twice,
 /// and options that need each other are there.
 public final class NodeChecks {
+  /// With those of all its devices, a device's addresses must fit one port of a switch.
+  private static final int PER_NIC_ALLOW_MAX = 32;
+
   private final NodeConfig config;
   private final SourceLocations places;
 
@@ -39,6 +42,7 @@ public final class NodeChecks {
     checks.nics();
     checks.bonds();
     checks.guests();
+    checks.perNicGuests();
     checks.taps();
     checks.bridges();
     checks.fabric();
@@ -285,6 +289,69 @@ public final class NodeChecks {
     }
   }
 
+  private void perNicGuests() {
+    config.guests().stream().filter(guest -> guest.perNic().on()).forEach(this::perNic);
+    // Addresses move between switches while frames flow, when a conflict can no longer be refused.
+    Map<Long, GuestSpec> owners = new HashMap<>();
+    for (GuestSpec guest : config.guests()) {
+      for (long mac : addresses(guest)) {
+        GuestSpec other = owners.put(mac, guest);
+        if (other != null && (guest.perNic().on() || other.perNic().on())) {
+          throw wrong(
+              guest,
+              other + " and " + guest + " may both use the MAC " + MacAddresses.text(mac),
+              "Change one: a guest with 'per-nic' shares no address with another");
+        }
+      }
+    }
+  }
+
+  private Set<Long> addresses(GuestSpec guest) {
+    Set<Long> macs = new HashSet<>(guest.allow());
+    for (GuestSpec device : guest.devices(config.node())) {
+      macs.add(device.deviceMac(config.node()));
+      if (guest.perNic().on()) {
+        macs.add(MacAddresses.ofMember(device.deviceMac(config.node())));
+      }
+    }
+    return macs;
+  }
+
+  private void perNic(GuestSpec guest) {
+    String has = guest + " has 'per-nic'";
+    if (!guest.vhost() || !guest.behind().bond()) {
+      throw wrong(guest, has + " without a 'socket' and a 'bond'", "Give it both, or remove it");
+    }
+    if (!guest.antiSpoof()) {
+      throw wrong(
+          guest,
+          has + " without 'anti-spoof', which keeps each address on one NIC",
+          "Turn that on, and list further addresses in 'allow'");
+    }
+    if (config.bond(guest.behind().name()).orElseThrow().settings().aggregated()) {
+      throw wrong(
+          guest,
+          has + ", but the switch treats the NICs of " + guest.behind() + " as one link",
+          "Use one device, or a bond that is no link aggregation");
+    }
+    if (guest.allow().size() > PER_NIC_ALLOW_MAX) {
+      throw wrong(
+          guest,
+          has + " and more than " + PER_NIC_ALLOW_MAX + " addresses in 'allow'",
+          "Remove some, or use one device");
+    }
+    List<String> nics = guest.perNic().nics();
+    if (nics.stream().map(nic -> PerNicSpec.clusterName(config.node(), nic)).distinct().count()
+        < nics.size()) {
+      throw wrong(guest, "'devices' of " + guest + " has a NIC of this node twice", "Keep one");
+    }
+    String last = PerNicSpec.file(guest.socket(), PerNicSpec.DEVICES_MAX).toString();
+    String what = "the devices of " + guest;
+    var _ =
+        Field.ofTexts(what, places.of(guest.toString()), Map.of("socket", last))
+            .socket("socket", last, 0);
+  }
+
   private void autoGuests() {
     AutoGuestSpec auto = config.autoGuests();
     if (auto != null) {
@@ -399,8 +466,10 @@ public final class NodeChecks {
   private void places() {
     Map<Path, Object> files = new HashMap<>();
     for (GuestSpec guest : config.guests()) {
-      once(files, guest, guest.vhost() ? guest.socket() : null);
-      once(files, guest, guest.pcap());
+      for (GuestSpec device : guest.devices(config.node())) {
+        once(files, device, device.vhost() ? device.socket() : null);
+        once(files, device, device.pcap());
+      }
     }
     once(files, "control", config.control());
     Map<Integer, Object> ports = new HashMap<>();

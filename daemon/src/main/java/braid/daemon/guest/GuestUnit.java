@@ -53,6 +53,8 @@ import org.slf4j.LoggerFactory;
 ///   Attachment ── MepPort ── (FaultyPort) ── CapturePort ── Cable ── GuardPort ── SwitchPort
 /// ```
 ///
+/// Each device of a per-NIC guest is a unit of its own, with a [DevicePort] before its switch port.
+///
 /// **Thread**: the control thread, except methods marked as the worker's.
 public final class GuestUnit {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
@@ -66,6 +68,7 @@ public final class GuestUnit {
 
   private final NodeThreads threads;
   private final String node;
+  private final DeviceGroups groups;
   private final ClosingStack undo = new ClosingStack(LOG);
   private final Attachment attachment;
   private final MepPort mep;
@@ -99,6 +102,7 @@ public final class GuestUnit {
   private SwitchUsers users;
   private @Nullable Cable cable;
   private @Nullable GuardPort guard;
+  private @Nullable DevicePort devicePort;
 
   /// The debt of its rate limit when it was unplugged, see [PortHooks]; the worker's.
   private long paidUntil = Long.MIN_VALUE;
@@ -109,9 +113,11 @@ public final class GuestUnit {
       String node,
       GuestSpec spec,
       SwitchUsers users,
+      DeviceGroups groups,
       BiConsumer<GuestUnit, Boolean> attached,
       Function<String, Optional<Fd>> inherited) {
     this.threads = threads;
+    this.groups = groups;
     this.node = node;
     this.spec = spec;
     this.users = users;
@@ -162,13 +168,14 @@ public final class GuestUnit {
 
   /// On a worker: the guest's driver may change its address to that.
   private boolean mayTake(long mac) {
-    return addresses.settings().allows(mac);
+    return addresses.settings().allows(mac) || (dedicated(spec) && spec.sharedMacs().contains(mac));
   }
 
   /// Makes the device and connects it; front-ends cannot connect yet.
   ///
   /// @param from     index of the guests' worker that gets its first pair of queues
   /// @param node     this node's name
+  /// @param groups   of this node's per-NIC guests
   /// @param attached called on the control thread when the guest's driver is ready and its address
   ///                 known, and when it is gone
   /// @param inherited gives descriptors of the node that this one replaces
@@ -179,9 +186,10 @@ public final class GuestUnit {
       String node,
       GuestSpec spec,
       SwitchUsers users,
+      DeviceGroups groups,
       BiConsumer<GuestUnit, Boolean> attached,
       Function<String, Optional<Fd>> inherited) {
-    GuestUnit unit = new GuestUnit(threads, from, node, spec, users, attached, inherited);
+    GuestUnit unit = new GuestUnit(threads, from, node, spec, users, groups, attached, inherited);
     try {
       unit.record();
       unit.configure(spec);
@@ -251,8 +259,23 @@ public final class GuestUnit {
   }
 
   private void configure(GuestSpec next) {
-    SwitchPortConfig end = endOf(next, next.learns() ? 0 : next.deviceMac(node));
-    changeSwitch(() -> addresses.configure(end, next.learns()));
+    SwitchPortConfig end =
+        dedicated(next)
+            ? endOf(next, List.of(DevicePort.ownMac(next)))
+            : endOf(next, next.learns() ? 0 : next.deviceMac(node));
+    changeSwitch(
+        () -> {
+          if (devicePort == null) {
+            addresses.configure(end, next.learns());
+          } else {
+            devicePort.configure(next);
+          }
+          addresses.reserve(dedicated(next) ? next.sharedMacs() : List.of());
+        });
+  }
+
+  private static boolean dedicated(GuestSpec spec) {
+    return spec.perNic().device() != 0;
   }
 
   private void plugIn() {
@@ -263,6 +286,11 @@ public final class GuestUnit {
           into.hub().occupied(endName(), ready());
           PortHooks.oweUntil(into.hub(), endName(), paidUntil);
           Clock clock = threads.clock();
+          if (dedicated(spec)) {
+            DeviceGroup group = groups.of(spec.perNic().guestMac());
+            devicePort = new DevicePort(end, into.hub(), group, spec, addresses, clock);
+            end = devicePort;
+          }
           guard = new GuardPort(end, into.lan(clock), addresses, LoopProbe.GROUP, clock);
           cable = new Cable(point, guard);
           threads.worker().add(cable);
@@ -293,12 +321,16 @@ public final class GuestUnit {
         () -> {
           if (cable != null && guard != null) {
             threads.worker().remove(cable);
+            if (devicePort != null) {
+              devicePort.close();
+            }
             guard.close();
             paidUntil = PortHooks.paidUntil(users.hub(), endName());
             users.unplug(endName());
           }
           cable = null;
           guard = null;
+          devicePort = null;
         });
   }
 
@@ -311,6 +343,11 @@ public final class GuestUnit {
       macs.add(address);
       spec.allow().stream().filter(mac -> mac != address).forEach(macs::add);
     }
+    return endOf(spec, macs);
+  }
+
+  /// The settings of the guest's switch port with these addresses.
+  static SwitchPortConfig endOf(GuestSpec spec, List<Long> macs) {
     RateLimit sending =
         spec.rateMbps() == 0 ? RateLimit.NONE : RateLimit.of(spec.rateMbps() * MEGABIT);
     SwitchPortConfig end =
@@ -338,6 +375,9 @@ public final class GuestUnit {
     // bring another guest.
     if (!up && !refused() && !departing) {
       addresses.forget();
+      if (devicePort != null) {
+        devicePort.release();
+      }
     }
     threads
         .events()
@@ -466,7 +506,11 @@ public final class GuestUnit {
         () -> {
           long now = threads.clock().nanos();
           long until = guard == null ? paidUntil : PortHooks.paidUntil(users.hub(), endName());
-          return new GuardState(addresses.learned(), Math.max(now, until) - now);
+          SourceAddresses.Learned used =
+              devicePort == null
+                  ? addresses.learned()
+                  : new SourceAddresses.Learned(devicePort.held(), true);
+          return new GuardState(used, Math.max(now, until) - now);
         });
   }
 
@@ -476,6 +520,9 @@ public final class GuestUnit {
         () -> {
           if (attachment.connection() != 0) {
             addresses.restore(state.addresses());
+            if (devicePort != null) {
+              devicePort.restore(state.addresses().learned());
+            }
           }
           if (guard != null) {
             long until = threads.clock().nanos() + state.debtNanos();
@@ -537,7 +584,13 @@ public final class GuestUnit {
   /// The cluster's name of the one NIC that this device stands for, such as `beta/lan`; empty for a
   /// device that uses a whole bond. Any thread.
   public String dedicatedNic() {
-    return "";
+    return spec.perNic().nic(node);
+  }
+
+  /// The address that the cluster knows its machine by, 0 while it is not known; any thread. All
+  /// devices of a per-NIC guest have the same.
+  public long ownerAddress() {
+    return dedicated(spec) ? spec.perNic().guestMac() : address;
   }
 
   /// Its present configuration; any thread.

@@ -21,6 +21,8 @@ public final class SwitchUsers {
   private final UnaryOperator<Port> wrapper;
   private final List<Plugged> plugged = new ArrayList<>();
   private LinkState link = LinkState.DOWN;
+  private LinkState reported = LinkState.DOWN;
+  private boolean withheld;
   private @Nullable LanStations lan;
 
   /// For all ports of `hub`.
@@ -59,6 +61,17 @@ public final class SwitchUsers {
 
   /// The link of the bond or NIC has changed.
   public void link(LinkState state) {
+    reported = state;
+    show(withheld ? LinkState.DOWN : state);
+  }
+
+  /// While this is on, the users see no link, whatever the bond or NIC reports.
+  public void withhold(boolean on) {
+    withheld = on;
+    link(reported);
+  }
+
+  private void show(LinkState state) {
     if (!state.equals(link)) {
       link = state;
       hub.carrier(state);

@@ -4,6 +4,7 @@ import braid.daemon.config.AutoGuestSpec;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.config.NodeConfig;
+import braid.daemon.config.PerNicSpec;
 import braid.daemon.host.SocketFiles;
 import braid.port.Failures;
 import java.io.IOException;
@@ -52,7 +53,13 @@ record AutoGuests(Path sockets, Path domains) {
       return List.of();
     }
     Map<Path, Map<String, String>> found = interfaces();
-    config.guests().forEach(guest -> found.remove(guest.socket().toAbsolutePath().normalize()));
+    for (GuestSpec guest : config.guests()) {
+      // Also the sockets of devices whose NICs this node has not seen yet.
+      int devices = guest.perNic().on() ? PerNicSpec.DEVICES_MAX : 1;
+      for (int number = 1; number <= devices; number++) {
+        found.remove(PerNicSpec.file(guest.socket(), number).toAbsolutePath().normalize());
+      }
+    }
     List<GuestSpec> guests = new ArrayList<>();
     found.forEach(
         (socket, own) -> {

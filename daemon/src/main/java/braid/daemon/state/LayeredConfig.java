@@ -1,6 +1,7 @@
 package braid.daemon.state;
 
 import braid.control.ControlClient;
+import braid.control.RefusedException;
 import braid.control.health.Condition;
 import braid.control.health.Kind;
 import braid.control.health.Level;
@@ -9,6 +10,7 @@ import braid.daemon.config.ConfigException;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.config.NodeChecks;
 import braid.daemon.config.NodeConfig;
+import braid.daemon.config.PerNicSpec;
 import braid.daemon.config.SourceLocations;
 import braid.daemon.config.Written;
 import braid.daemon.host.SocketFiles;
@@ -19,6 +21,7 @@ import braid.daemon.wiring.Reconfiguration;
 import braid.kernel.LinuxException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -128,7 +131,11 @@ public final class LayeredConfig {
     for (Section section : Section.values()) {
       for (String name : next.saved.names(section)) {
         String why = next.unfit.get(section.subject(name));
-        if (why != null && section.in(layers.config, name)) {
+        boolean inForce =
+            section == Section.OVERRIDE
+                ? !layers.unfit.containsKey(section.subject(name))
+                : section.in(layers.config, name);
+        if (why != null && inForce) {
           throw new ConfigException(
               store.path().toString(),
               why + "; or first change or remove the saved " + section.subject(name));
@@ -190,13 +197,64 @@ public final class LayeredConfig {
     List<String> _ = changes.apply(new Written(NodeChecks.consistent(next, places), places), from);
   }
 
-  /// Once a second: adds and removes automatic guests, each by itself.
-  public void followDomains() {
-    if (bystander || layers.config.autoGuests() == null) {
-      unfitGuests = Map.of();
+  /// The section in which commands save settings of this guest.
+  Section sectionOf(String guest) {
+    return layers.file.guest(guest).isPresent() ? Section.OVERRIDE : Section.GUEST;
+  }
+
+  /// The running configuration with a guest as these saved settings would make it.
+  NodeConfig withGuest(String name, Map<String, String> settings) {
+    NodeConfig base =
+        layers.file.guest(name).map(guest -> running().withGuest(name, guest)).orElse(running());
+    return sectionOf(name).apply(base, name, settings);
+  }
+
+  /// Replaces what is saved for a guest of the file or of `guests add`, and applies it.
+  ///
+  /// @return false when it is so already
+  boolean saveGuest(String name, Map<String, String> settings) {
+    Section section = sectionOf(name);
+    return commit(
+        section.subject(name),
+        settings.isEmpty() ? saved().without(section, name) : saved().with(section, name, settings),
+        withGuest(name, settings));
+  }
+
+  /// Gives a per-NIC guest a device for each member of its bond that has none. The list is saved
+  /// and never shortened: a machine's definition names each device's socket, and QEMU does not
+  /// start without it.
+  void addDevices(String name) {
+    GuestSpec guest = running().guest(name).orElse(null);
+    if (guest == null || !guest.perNic().on()) {
       return;
     }
+    Map<String, String> nics = new LinkedHashMap<>();
+    Stream.concat(guest.perNic().nics().stream(), changes.members(guest.behind().name()).stream())
+        .forEach(nic -> nics.putIfAbsent(PerNicSpec.clusterName(running().node(), nic), nic));
+    List<String> devices = nics.values().stream().limit(PerNicSpec.DEVICES_MAX).toList();
+    if (!devices.equals(guest.perNic().nics())) {
+      Map<String, String> settings = saved().settings(sectionOf(name), name);
+      settings.put("devices", String.join("+", devices));
+      boolean _ = saveGuest(name, settings);
+    }
+  }
+
+  /// Once a second: adds and removes automatic guests, and adds devices to per-NIC guests, each by
+  /// itself.
+  public void followDomains() {
     Map<String, String> unfit = new TreeMap<>();
+    if (!bystander) {
+      for (GuestSpec guest : running().guests()) {
+        attempt(unfit, "devices of " + guest, () -> addDevices(guest.name()));
+      }
+      if (layers.config.autoGuests() != null) {
+        followDomains(unfit);
+      }
+    }
+    unfitGuests = unfit;
+  }
+
+  private void followDomains(Map<String, String> unfit) {
     attempt(
         unfit,
         AUTO,
@@ -222,13 +280,12 @@ public final class LayeredConfig {
             }
           }
         });
-    unfitGuests = unfit;
   }
 
   private static void attempt(Map<String, String> unfit, String subject, Runnable change) {
     try {
       change.run();
-    } catch (ConfigException | LinuxException e) {
+    } catch (ConfigException | LinuxException | RefusedException e) {
       unfit.put(subject, String.valueOf(e.getMessage()));
     }
   }

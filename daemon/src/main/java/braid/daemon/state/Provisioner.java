@@ -8,8 +8,10 @@ import braid.control.RefusedException.Kind;
 import braid.daemon.config.BridgeSpec;
 import braid.daemon.config.Field;
 import braid.daemon.config.GuestSpec;
+import braid.daemon.config.MacAddresses;
 import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
+import braid.daemon.guest.GuestUnit;
 import braid.daemon.host.BridgeCheck;
 import braid.daemon.host.HostView;
 import braid.daemon.runtime.NodeThreads;
@@ -59,8 +61,13 @@ public final class Provisioner implements Provisioning {
           Map<String, String> settings =
               guestSettings(name, view ? Map.of("view", "on") : Map.of(), given);
           if (present.isEmpty()) {
-            return put(Section.GUEST, name, settings);
+            return saveGuest(name, settings);
           }
+          // The node has added these, so they are no difference.
+          present
+              .map(guest -> String.join("+", guest.perNic().nics()))
+              .filter(nics -> !nics.isEmpty())
+              .ifPresent(nics -> settings.putIfAbsent("devices", nics));
           if (!present.equals(Section.GUEST.apply(config.running(), name, settings).guest(name))) {
             refuseUnlessSaved(Section.GUEST, name);
             throw new RefusedException(
@@ -76,6 +83,12 @@ public final class Provisioner implements Provisioning {
   public boolean setGuest(String name, Map<String, String> given) {
     return threads.onRequest(
         () -> {
+          if (config.sectionOf(name) == Section.OVERRIDE
+              && given.keySet().stream()
+                  .map(Field::canonical)
+                  .allMatch(GuestSpec.FRONT_END_KEYS::contains)) {
+            return saveGuest(name, merged(config.saved().settings(Section.OVERRIDE, name), given));
+          }
           refuseUnlessSaved(Section.GUEST, name);
           List<String> known = List.copyOf(config.saved().names(Section.GUEST));
           if (!known.contains(name)) {
@@ -84,11 +97,40 @@ public final class Provisioner implements Provisioning {
                 "there is no guest '" + name + "'",
                 Bonds.remedy(name, known, "added guest"));
           }
-          return put(
-              Section.GUEST,
-              name,
-              guestSettings(name, config.saved().settings(Section.GUEST, name), given));
+          return saveGuest(
+              name, guestSettings(name, config.saved().settings(Section.GUEST, name), given));
         });
+  }
+
+  private boolean saveGuest(String name, Map<String, String> settings) {
+    GuestSpec next = config.withGuest(name, settings).guest(name).orElseThrow();
+    if (!next.perNic().on()) {
+      settings.remove("devices");
+    } else {
+      refuseOtherAddress(next);
+    }
+    boolean changed = config.saveGuest(name, settings);
+    config.addDevices(name);
+    return changed;
+  }
+
+  /// A per-NIC guest learns no address, so a running one that uses another would lose its network.
+  private void refuseOtherAddress(GuestSpec next) {
+    for (GuestUnit unit : wiring.guests()) {
+      long used = unit.address();
+      if (unit.spec().name().equals(next.name())
+          && unit.spec().learns()
+          && used != 0
+          && used != next.deviceMac(config.running().node())) {
+        throw new RefusedException(
+            Kind.CONFLICT,
+            next
+                + " is running with the MAC "
+                + MacAddresses.text(used)
+                + ", which 'per-nic' would not allow",
+            "Set its 'mac' to that address, or shut it down first.");
+      }
+    }
   }
 
   /// With the defaults written out, so that they do not change when a bond is added.
@@ -284,6 +326,12 @@ public final class Provisioner implements Provisioning {
             without.apply(config.running()));
   }
 
+  private boolean isDevice(String name) {
+    return wiring.guests().stream()
+        .map(GuestUnit::spec)
+        .anyMatch(guest -> guest.name().equals(name) && guest.perNic().device() > 1);
+  }
+
   /// Commands do not change what the file or a libvirt domain has.
   private void refuseUnlessSaved(Section section, String name) {
     if (section.in(config.file(), name)) {
@@ -291,6 +339,12 @@ public final class Provisioner implements Provisioning {
           Kind.CONFLICT,
           section.subject(name) + " is in the node's configuration",
           "Change it there, and reload.");
+    }
+    if (section == Section.GUEST && isDevice(name)) {
+      throw new RefusedException(
+          Kind.CONFLICT,
+          name + " is a device of guest " + name.substring(0, name.indexOf(':')),
+          "Change or remove that guest.");
     }
     if (section == Section.GUEST
         && section.in(config.running(), name)

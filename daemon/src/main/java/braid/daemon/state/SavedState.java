@@ -14,7 +14,6 @@ import braid.daemon.wiring.Bonds;
 import braid.daemon.wiring.Nics;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -34,7 +33,6 @@ import tools.jackson.databind.node.ObjectNode;
 record SavedState(ObjectNode json) {
   private static final int FORMAT = 1;
   private static final String GUEST_OPTIONS = "guest-options";
-  private static final List<String> OPTION_KEYS = List.of("view");
 
   static final SavedState EMPTY = new SavedState(Json.object().put("format", FORMAT));
 
@@ -43,6 +41,8 @@ record SavedState(ObjectNode json) {
     NIC,
     BOND,
     GUEST,
+    /// [GuestSpec#FRONT_END_KEYS] for a guest of the configuration file.
+    OVERRIDE,
     BRIDGE;
 
     private String key() {
@@ -51,14 +51,14 @@ record SavedState(ObjectNode json) {
 
     /// An entry in messages: `guest vm2`.
     String subject(String name) {
-      return Field.word(this) + " " + name;
+      return Field.word(this == OVERRIDE ? GUEST : this) + " " + name;
     }
 
-    /// Whether `config` has something of this kind and name. Options of a bond are never that.
+    /// Whether `config` has something of this kind and name. Options and overrides never are.
     boolean in(NodeConfig config, String name) {
       return switch (this) {
         case NIC -> config.nic(name).isPresent();
-        case BOND -> false;
+        case BOND, OVERRIDE -> false;
         case GUEST -> config.guest(name).isPresent();
         case BRIDGE -> config.bridge(name).isPresent();
       };
@@ -75,9 +75,14 @@ record SavedState(ObjectNode json) {
             case NIC -> Nics.added(config, new NodeView.NicSpec(name, settings));
             case BOND -> Bonds.with(config, name, settings);
             case GUEST -> config.withGuest(name, GuestSpec.read(name, field));
+            case OVERRIDE -> overridden(config, name, field);
             case BRIDGE -> config.withBridge(name, BridgeSpec.read(name, field));
           };
       return NodeChecks.consistent(next, new SourceLocations(subject(name)));
+    }
+
+    private static NodeConfig overridden(NodeConfig config, String name, Field field) {
+      return config.withGuest(name, config.guest(name).orElseThrow().with(field));
     }
   }
 
@@ -132,9 +137,9 @@ record SavedState(ObjectNode json) {
     if (section != Section.GUEST) {
       return new SavedState(next);
     }
-    entry.remove(OPTION_KEYS);
+    entry.remove(GuestSpec.FRONT_END_KEYS);
     Map<String, String> options = new LinkedHashMap<>(settings);
-    options.keySet().retainAll(OPTION_KEYS);
+    options.keySet().retainAll(GuestSpec.FRONT_END_KEYS);
     return new SavedState(next).withGuestOptions(name, options);
   }
 
@@ -166,9 +171,11 @@ record SavedState(ObjectNode json) {
     NodeConfig config = file;
     for (Section section : Section.values()) {
       for (String name : names(section)) {
-        // Options go with their bond.
+        // Options go with their bond, and overrides with their guest.
         boolean skipped =
-            section.in(file, name) || (section == Section.BOND && file.bond(name).isEmpty());
+            section.in(file, name)
+                || (section == Section.BOND && file.bond(name).isEmpty())
+                || (section == Section.OVERRIDE && file.guest(name).isEmpty());
         try {
           config = skipped ? config : section.apply(config, name, settings(section, name));
         } catch (ConfigException | RefusedException e) {

@@ -50,11 +50,11 @@ final class Lans {
 
   /// The configuration, the host or the directory may have changed.
   void follow() {
-    wiring.bonds().forEach(BondUnit::readVlans);
+    wiring.allBonds().forEach(BondUnit::readVlans);
     beacons.follow(
         wiring.nics(),
         map(),
-        wiring.bonds().stream().flatMap(bond -> bond.vlans(guests(bond)).stream()));
+        wiring.allBonds().stream().flatMap(bond -> bond.vlans(guests(bond)).stream()));
   }
 
   /// Ranks the members of all bonds.
@@ -62,6 +62,7 @@ final class Lans {
     for (BondUnit bond : wiring.bonds()) {
       locate(bond);
       bond.rank();
+      wiring.dedicated().follow(bond);
     }
   }
 

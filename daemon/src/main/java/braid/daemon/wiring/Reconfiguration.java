@@ -2,6 +2,7 @@ package braid.daemon.wiring;
 
 import braid.control.EventHub;
 import braid.control.NodeEvent;
+import braid.daemon.bond.MemberUnit;
 import braid.daemon.config.ConfigDiff;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.NodeConfig;
@@ -10,6 +11,7 @@ import braid.daemon.host.Preflight;
 import braid.kernel.LinuxException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,12 +68,13 @@ public final class Reconfiguration {
   ///
   /// @return what failed
   public List<String> first(NodeConfig wanted, Runnable awaitWarmUp) {
-    ConfigDiff all = ConfigDiff.between(config, wanted);
-    wiring.openFirst(all, wanted);
+    NodeConfig devices = devices(wanted);
+    ConfigDiff all = ConfigDiff.between(config, devices);
+    wiring.openFirst(all, devices);
     // After this the guests' sockets answer.
     awaitWarmUp.run();
     settle.run();
-    List<String> wrong = wiring.apply(all, wanted);
+    List<String> wrong = wiring.apply(all, devices);
     config = wanted;
     return wrong;
   }
@@ -82,12 +85,12 @@ public final class Reconfiguration {
   /// @throws ConfigException when that is impossible; nothing has changed then
   /// @throws LinuxException  when the kernel refuses a new thing; nothing has changed then
   public List<String> apply(Written wanted, String from) {
-    NodeConfig next = wanted.config();
-    ConfigDiff diff = ConfigDiff.between(config, next).requirePossible(from);
+    NodeConfig next = devices(wanted.config());
+    ConfigDiff diff = ConfigDiff.between(devices(config), next).requirePossible(from);
     if (diff.isEmpty()) {
       return List.of();
     }
-    Preflight.check(next, config, wanted.places());
+    Preflight.check(next, devices(config), wanted.places());
     wiring.openNew(diff, next);
     settle.run();
     List<String> wrong = wiring.apply(diff, next);
@@ -95,7 +98,7 @@ public final class Reconfiguration {
       throw new ConfigException(from, wrong.getFirst(), backFrom(next));
     }
     problems = List.of();
-    config = next;
+    config = wanted.config();
     appliedAt = Instant.now();
     publish.run();
     List<String> changes = diff.lines();
@@ -103,16 +106,31 @@ public final class Reconfiguration {
     return changes;
   }
 
+  /// What the wiring is made of: each device of a per-NIC guest is a guest there.
+  private static NodeConfig devices(NodeConfig config) {
+    return config.guests(
+        config.guests().stream().flatMap(guest -> guest.devices(config.node()).stream()).toList());
+  }
+
+  /// The names of a bond's present members: this node's NICs first, and then by name.
+  public List<String> members(String bond) {
+    return Bonds.require(wiring, bond).members().stream()
+        .map(MemberUnit::name)
+        .sorted(
+            Comparator.comparing((String name) -> name.contains("/")).thenComparing(name -> name))
+        .toList();
+  }
+
   /// Goes back from a half-applied `next` to the configuration before.
   ///
   /// @return the result for the operator
   private String backFrom(NodeConfig next) {
     NodeConfig before = config;
-    ConfigDiff back = ConfigDiff.between(next, before);
+    ConfigDiff back = ConfigDiff.between(next, devices(before));
     List<String> left = new ArrayList<>();
     try {
-      wiring.openNew(back, before);
-      left.addAll(wiring.apply(back, before));
+      wiring.openNew(back, devices(before));
+      left.addAll(wiring.apply(back, devices(before)));
     } catch (ConfigException | LinuxException e) {
       left.add(String.valueOf(e.getMessage()));
     }

@@ -15,6 +15,7 @@ import braid.daemon.config.GuestSpec;
 import braid.daemon.config.MacAddresses;
 import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
+import braid.daemon.guest.DeviceGroups;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.guest.HostMacs;
 import braid.daemon.guest.KernelAttachment;
@@ -75,6 +76,8 @@ public final class Wiring {
   private final Map<String, NicUnit> nics = new ConcurrentHashMap<>();
   private final Map<String, BondUnit> bonds = new ConcurrentHashMap<>();
   private final Map<String, GuestUnit> guests = new ConcurrentHashMap<>();
+  private final DedicatedBonds dedicated;
+  private final DeviceGroups groups = new DeviceGroups();
   private final PairBalance balance = new PairBalance();
   private final Lending lending = new Lending();
 
@@ -90,6 +93,7 @@ public final class Wiring {
     this.bridges = bridges;
     this.cluster = cluster;
     this.lans = new Lans(threads, this, cluster, neighbours);
+    this.dedicated = new DedicatedBonds(threads, cluster);
     this.protection = new Protection(threads, this, cluster);
   }
 
@@ -114,6 +118,21 @@ public final class Wiring {
   public Collection<BondUnit> bonds() {
     return Stream.concat(bonds.values().stream(), protection.all().stream().map(BridgeUnit::bond))
         .toList();
+  }
+
+  /// Those of [#bonds], and the bonds of one NIC behind the devices of per-NIC guests.
+  public Collection<BondUnit> allBonds() {
+    return Stream.concat(bonds().stream(), dedicated.units()).toList();
+  }
+
+  /// The bond that carries the frames of a guest that uses a bond; any thread.
+  public BondUnit bondOf(GuestUnit guest) {
+    BondUnit configured = unit(bonds, guest.spec().behind().name());
+    return dedicated.find(configured, guest.dedicatedNic()).orElse(configured);
+  }
+
+  DedicatedBonds dedicated() {
+    return dedicated;
   }
 
   @Nullable BondUnit bond(String name) {
@@ -218,6 +237,7 @@ public final class Wiring {
     }
     ready(problems, diff);
     diff.guests().changed().forEach(change -> move(problems, change.after()));
+    dedicated.retain(next.guests());
     diff.bonds().removed().forEach(bond -> closeBond(bond.name()));
     List<String> unprotected = protection.apply(next);
     // At the start a bridge waits for the host instead.
@@ -331,8 +351,14 @@ public final class Wiring {
 
   // Guests
 
-  private SwitchUsers outlet(GuestSpec.Behind behind) {
-    return behind.bond() ? unit(bonds, behind.name()).outlet() : unit(nics, behind.name()).outlet();
+  private SwitchUsers outlet(GuestSpec guest) {
+    GuestSpec.Behind behind = guest.behind();
+    if (!behind.bond()) {
+      return unit(nics, behind.name()).outlet();
+    }
+    BondUnit bond = unit(bonds, behind.name());
+    String nic = guest.perNic().nic(cluster.node());
+    return (nic.isEmpty() ? bond : dedicated.open(bond, nic)).outlet();
   }
 
   private GuestUnit open(GuestSpec guest) {
@@ -342,7 +368,8 @@ public final class Wiring {
             home(),
             cluster.node(),
             guest,
-            outlet(guest.behind()),
+            outlet(guest),
+            groups,
             cluster::attached,
             this::inherited);
     guests.put(guest.name(), unit);
@@ -420,8 +447,17 @@ public final class Wiring {
   private void move(List<String> problems, GuestSpec guest) {
     GuestUnit unit = guests.get(guest.name());
     if (unit != null) {
-      attempt(problems, guest, () -> unit.rewire(guest, outlet(guest.behind())));
+      attempt(problems, guest, () -> unit.rewire(guest, readyOutlet(guest)));
     }
+  }
+
+  /// The outlet for a guest that runs. It must not see the link of a new dedicated bond go down.
+  private SwitchUsers readyOutlet(GuestSpec guest) {
+    String nic = guest.perNic().nic(cluster.node());
+    if (!nic.isEmpty()) {
+      dedicated.prepare(unit(bonds, guest.behind().name()), nic);
+    }
+    return outlet(guest);
   }
 
   private void close(String guest) {
@@ -514,6 +550,7 @@ public final class Wiring {
       }
     }
     bond.rank();
+    attempt(problems, bond, () -> dedicated.follow(bond));
   }
 
   private static boolean connected(BondUnit bond, NicUnit nic) {
@@ -580,6 +617,7 @@ public final class Wiring {
     for (BondUnit bond : bonds()) {
       if (bond.member(nic.spec().name()) instanceof LocalMember) {
         bond.drain(nic.spec().name(), nic.withheld());
+        dedicated.follow(bond);
       }
     }
     cluster.refresh(nic);
@@ -626,6 +664,7 @@ public final class Wiring {
   public void close() {
     protection.close();
     List.copyOf(guests.keySet()).forEach(this::close);
+    dedicated.retain(List.of());
     List.copyOf(bonds.keySet()).forEach(this::closeBond);
     List.copyOf(nics.keySet()).forEach(this::closeNic);
   }

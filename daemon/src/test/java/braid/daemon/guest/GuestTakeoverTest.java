@@ -55,6 +55,7 @@ class GuestTakeoverTest {
               "a",
               spec,
               new SwitchUsers(hub),
+              new DeviceGroups(),
               (_, up) -> attached.add(up),
               _ -> Optional.empty());
     }

@@ -73,6 +73,7 @@ public final class SourceAddresses {
   private boolean learns;
   private SwitchPortConfig configured = SwitchPortConfig.OPEN;
   private long[] given = {};
+  private long[] reserved = {};
   private volatile SwitchPortConfig settings = SwitchPortConfig.OPEN;
   private @Nullable LanStations lan;
   private String port = "";
@@ -126,6 +127,11 @@ public final class SourceAddresses {
       count = 0;
       conflict = null;
     }
+  }
+
+  /// Keeps other guests from learning these addresses, though its switch port may not have them.
+  public void reserve(List<Long> macs) {
+    reserved = macs.stream().mapToLong(Long::longValue).toArray();
   }
 
   private SwitchPortConfig withLearned(SwitchPortConfig base) {
@@ -316,14 +322,18 @@ public final class SourceAddresses {
 
   // For the registry and the LAN's hosts
 
-  /// The address is configured for it, or learned.
+  /// The address is configured or reserved for it, or learned.
   boolean uses(long mac) {
-    for (long each : given) {
+    return among(given, mac) || among(reserved, mac) || indexOf(mac) >= 0;
+  }
+
+  private static boolean among(long[] macs, long mac) {
+    for (long each : macs) {
       if (each == mac) {
         return true;
       }
     }
-    return indexOf(mac) >= 0;
+    return false;
   }
 
   boolean offered(long mac) {

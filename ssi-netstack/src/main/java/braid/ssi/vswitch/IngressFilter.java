@@ -89,7 +89,7 @@ final class IngressFilter {
     if (!SourceGuard.among(source, from.macs())) {
       return from.drops.spoofed;
     }
-    boolean honest = !from.config().neighbours() || SourceGuard.honest(frame, from.macs());
+    boolean honest = !from.config().neighbours() || SourceGuard.honest(frame, from.stated());
     return honest ? null : from.drops.neighbour;
   }
 

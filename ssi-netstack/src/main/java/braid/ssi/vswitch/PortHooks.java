@@ -40,6 +40,12 @@ public final class PortHooks {
     TokenBucket _ = port(hub, portName).sending().owing(time);
   }
 
+  /// Lets ARP and neighbour discovery from a guarded port state these addresses besides its own.
+  /// They are its guest's, but are in use at another port.
+  public static void allowStated(Switch hub, String portName, long... macs) {
+    port(hub, portName).alsoStated(macs.clone());
+  }
+
   /// By name, because its user may hold it only inside other ports.
   private static SwitchPort port(Switch hub, String name) {
     return Objects.requireNonNull(hub.find(name), name);

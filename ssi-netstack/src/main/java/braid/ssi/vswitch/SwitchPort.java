@@ -10,6 +10,7 @@ import braid.port.offload.WireLength;
 import braid.ssi.station.PortStations;
 import braid.ssi.station.StationPort;
 import java.util.Objects;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// One port of a [Switch]: a queue of frames for the other end of its cable, and its limits. The
@@ -44,6 +45,8 @@ sealed class SwitchPort implements Port, StationPort permits SwitchUplink {
   private final long[] since;
   private SwitchPortConfig config;
   private long[] macs;
+  private long[] alsoStated = {};
+  private long[] stated;
   private TokenBucket sending;
   private TokenBucket receiving;
   private @Nullable FloodLimit floodLimit;
@@ -119,6 +122,7 @@ sealed class SwitchPort implements Port, StationPort permits SwitchUplink {
     this.since = new long[queueFrames];
     this.config = config;
     this.macs = macs(config);
+    this.stated = macs;
     this.sending = new TokenBucket(config.sending(), now);
     this.receiving = new TokenBucket(config.receiving(), now);
     this.stations = hub.stations().add(this);
@@ -132,6 +136,7 @@ sealed class SwitchPort implements Port, StationPort permits SwitchUplink {
   void configure(SwitchPortConfig other, long now) {
     config = other;
     macs = macs(other);
+    alsoStated(alsoStated);
     sending = new TokenBucket(other.sending(), now).owing(sending.paidUntil());
     receiving = new TokenBucket(other.receiving(), now).owing(receiving.paidUntil());
   }
@@ -161,6 +166,17 @@ sealed class SwitchPort implements Port, StationPort permits SwitchUplink {
   /// The addresses of a guarded port.
   long[] macs() {
     return macs;
+  }
+
+  /// The addresses that ARP and neighbour discovery from a guarded port may state.
+  long[] stated() {
+    return stated;
+  }
+
+  /// See [PortHooks#allowStated].
+  void alsoStated(long[] others) {
+    alsoStated = others;
+    stated = LongStream.concat(LongStream.of(macs), LongStream.of(others)).toArray();
   }
 
   /// Frames of this VLAN may come out here.
@@ -232,7 +248,7 @@ sealed class SwitchPort implements Port, StationPort permits SwitchUplink {
   private boolean forward(Frame frame, long now) {
     if (macs.length == 0) {
       hub.top().observer.accept(frame);
-    } else if (config.neighbours() && SourceGuard.needsCopy(frame, macs)) {
+    } else if (config.neighbours() && SourceGuard.needsCopy(frame, stated)) {
       Frame copy = hub.copyOf(frame, this);
       frame.release();
       return copy != null && hub.forward(this, copy, now);

@@ -1,0 +1,172 @@
+package braid.daemon.guest;
+
+import braid.daemon.config.GuestSpec;
+import braid.daemon.config.MacAddresses;
+import braid.port.Clock;
+import braid.port.Counter;
+import braid.port.Ethernet;
+import braid.port.Frame;
+import braid.port.Port;
+import braid.port.ThroughPort;
+import braid.ssi.guard.SourceAddresses;
+import braid.ssi.vswitch.PortHooks;
+import braid.ssi.vswitch.Switch;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Wraps the switch port of one device of a per-NIC guest, and applies the rules of its
+/// [DeviceGroup].
+///
+/// The switch port is given only the addresses that this device holds now. So the switch checks
+/// them as for any guest, and the bond behind it never announces an address that has moved to
+/// another device. Frames from any of the guest's addresses are not passed to the guest: they left
+/// by another of its devices, and the LAN has brought them back.
+///
+/// **Rate.** After each batch the port owes what all devices have sent until then, and it waits
+/// only for that. The devices thus take turns, and one that is busy cannot starve another's
+/// continuity check. The price is that each device may send one burst ahead.
+///
+/// **Thread**: the worker's. Allocates only when an address moves.
+final class DevicePort extends ThroughPort {
+  private final Switch hub;
+  private final DeviceGroup group;
+  private final SourceAddresses addresses;
+  private final Clock clock;
+  private final Counter dropHeld;
+  private final Counter dropOwn;
+  private GuestSpec spec;
+
+  /// Joins `group`, and holds no shared address yet.
+  ///
+  /// @param port      of `hub`
+  /// @param spec      one of [GuestSpec#devices]
+  /// @param addresses those of `port`
+  DevicePort(
+      Port port,
+      Switch hub,
+      DeviceGroup group,
+      GuestSpec spec,
+      SourceAddresses addresses,
+      Clock clock) {
+    super(port);
+    this.hub = hub;
+    this.group = group;
+    this.spec = spec;
+    this.addresses = addresses;
+    this.clock = clock;
+    this.dropHeld = port.counters().shared("tx_drop_other_device");
+    this.dropOwn = port.counters().shared("rx_drop_own");
+    group.devices.add(this);
+    configureGroup();
+  }
+
+  /// The address that a device has for itself, whatever else it holds.
+  static long ownMac(GuestSpec device) {
+    return MacAddresses.ofMember(device.perNic().deviceMac());
+  }
+
+  /// Applies other settings of the same device.
+  void configure(GuestSpec next) {
+    spec = next;
+    configureGroup();
+    applyAddresses();
+  }
+
+  private void configureGroup() {
+    // With balance-tlb, neighbour discovery names the bond's address on any device.
+    PortHooks.allowStated(hub, name(), spec.sharedMacs().stream().mapToLong(mac -> mac).toArray());
+    group.configure(spec.sharedMacs(), spec.perNic().macs().map(MacAddresses::ofMember).toList());
+  }
+
+  /// Gives the switch port the addresses that this device holds.
+  void applyAddresses() {
+    List<Long> macs = Stream.concat(Stream.of(ownMac(spec)), held().stream()).toList();
+    addresses.configure(GuestUnit.endOf(spec, macs), false);
+  }
+
+  /// The shared addresses that this device holds.
+  List<Long> held() {
+    return group.heldBy(this).map(address -> address.mac).toList();
+  }
+
+  /// Holds the addresses that this device held in another process, as far as they are the guest's.
+  void restore(List<Long> macs) {
+    for (long mac : macs) {
+      DeviceGroup.Address address = group.find(mac);
+      if (address != null) {
+        address.moveTo(this, clock.nanos());
+      }
+    }
+  }
+
+  /// Gives up all shared addresses, because the device's driver has left.
+  void release() {
+    group.heldBy(this).forEach(address -> address.holder = null);
+    applyAddresses();
+  }
+
+  /// Leaves the group; before the port is removed from its switch.
+  void close() {
+    release();
+    group.devices.remove(this);
+  }
+
+  @Override
+  public void send(Frame[] frames, int count) {
+    long now = clock.nanos();
+    int kept = 0;
+    for (int i = 0; i < count; i++) {
+      Frame frame = frames[i];
+      if (mayUse(source(frame), now)) {
+        frames[kept++] = frame;
+      } else {
+        dropHeld.add(1);
+        frame.release();
+      }
+    }
+    if (spec.rateMbps() == 0 || kept == 0) {
+      super.send(frames, kept);
+      return;
+    }
+    PortHooks.oweUntil(hub, name(), group.paidUntil);
+    super.send(frames, kept);
+    group.paidUntil = PortHooks.paidUntil(hub, name());
+  }
+
+  /// False only for an address that another device keeps; the switch judges all the others.
+  private boolean mayUse(long mac, long now) {
+    DeviceGroup.Address address = group.find(mac);
+    if (address == null) {
+      return true;
+    }
+    if (address.holder == this) {
+      address.sentAt = now;
+      return true;
+    }
+    if (!address.yieldsTo(this, now)) {
+      return false;
+    }
+    address.moveTo(this, now);
+    return true;
+  }
+
+  @Override
+  public int receive(Frame[] into, int max) {
+    int got = super.receive(into, max);
+    int kept = 0;
+    for (int i = 0; i < got; i++) {
+      Frame frame = into[i];
+      if (group.owns(source(frame))) {
+        dropOwn.add(1);
+        frame.release();
+      } else {
+        into[kept++] = frame;
+      }
+    }
+    return kept;
+  }
+
+  private static long source(Frame frame) {
+    return frame.headLength() < Ethernet.HEADER_BYTES ? 0 : frame.mac(Ethernet.SOURCE);
+  }
+}
