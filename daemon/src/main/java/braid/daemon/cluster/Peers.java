@@ -66,6 +66,10 @@ public final class Peers implements FabricListener {
   @Override
   public void event(FabricEvent event) {
     count(event);
+    if (event.kind() == FabricEvent.Kind.LOST && event.nic().isEmpty()) {
+      // No session was lost: a caller hung up before it asked for one, as it does on a spare path.
+      return;
+    }
     boolean said =
         switch (event.kind()) {
           case BLOCKED -> full(event, true);

@@ -30,6 +30,12 @@ class PeersTest {
   }
 
   @Test
+  void aCallerThatHangsUpDuringTheHandshakeIsNoLostNode() {
+    peers.event(new FabricEvent(FabricEvent.Kind.LOST, "10.0.0.2", "", "", "closed"));
+    assertThat(peers.view()).isEmpty();
+  }
+
+  @Test
   void aRefusalThatGoesOnIsShownAndOneThatIsOverIsNot() {
     for (int second = 0; second < 3600; second++) {
       now = START.plusSeconds(second);
