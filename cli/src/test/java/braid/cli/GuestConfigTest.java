@@ -95,6 +95,33 @@ class GuestConfigTest {
   }
 
   @Test
+  void aPerNicGuestGetsEachDeviceOnItsOwnPort() throws IOException {
+    String file =
+        Files.writeString(
+                directory.resolve("braid.yaml"),
+                """
+                node: alpha
+                nics: {lan: {tap: brd-a0}}
+                bonds: {all: {members: ["*"]}}
+                guests:
+                  vm1: {socket: vm1.sock, bond: all, per-nic: on, devices: [lan, beta/lan]}
+                  vm2: {socket: vm2.sock, bond: all}
+                """)
+            .toString();
+    assertThat(run("vm1", "--config", file, "--ssi", "--per-nic", "--format", "qemu")).isZero();
+    assertThat(out.toString())
+        .containsSubsequence("/vm1.sock", "bus=braid.port1", "/vm1@2.sock", "bus=braid.port2");
+    assertThat(err.toString()).contains("use alpha/lan, beta/lan", "--hot-plug NODE/NIC");
+    assertThat(run("vm1", "--config", file, "--hot-plug", "beta/lan")).isZero();
+    assertThat(out.toString()).containsOnlyOnce("<interface").contains("/vm1@2.sock");
+    assertThat(run("vm1", "--config", file)).isZero();
+    assertThat(err.toString()).contains("this one uses only alpha/lan");
+    refused(run("vm1", "--config", file, "--hot-plug", "bta/lan"), "Did you mean 'beta/lan'?");
+    refused(run("vm2", "--config", file, "--hot-plug", "beta/lan"), "It has one device");
+    refused(run("vm2", "--config", file, "--per-nic"), "Leave out --config");
+  }
+
+  @Test
   void withoutANodeItsFileWillDo() throws IOException {
     Path file =
         Files.writeString(
