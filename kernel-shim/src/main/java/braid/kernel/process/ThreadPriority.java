@@ -21,14 +21,19 @@ public final class ThreadPriority {
   private static final long OTHERS_SLICE_NANOS = 400_000;
   private static final String COLLECTOR = "VM Thread";
 
+  /// On one processor a busy data path above the other threads starves the JIT compilers, and so
+  /// stays interpreted and busy. There all threads of the process get the same share.
+  private static final boolean ONE_PROCESSOR = Runtime.getRuntime().availableProcessors() == 1;
+
   private ThreadPriority() {}
 
   /// Puts the calling thread before others (nice -20). Without the right to do so (CAP_SYS_NICE)
-  /// it gets only the short slice.
+  /// it gets only the short slice, as it does on a machine with one processor.
   ///
   /// @return whether the kernel agreed
   public static boolean raise() {
-    return raise(LinuxThread.SELF, MOST_URGENT, SLICE_NANOS);
+    int nice = ONE_PROCESSOR ? LinuxThread.nice(LinuxThread.SELF) : MOST_URGENT;
+    return raise(LinuxThread.SELF, nice, SLICE_NANOS);
   }
 
   /// Shortens the waits of all threads that the process has, and of those that they start later.

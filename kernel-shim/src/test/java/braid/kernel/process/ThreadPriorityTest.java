@@ -56,4 +56,30 @@ class ThreadPriorityTest {
       }
     }
   }
+
+  @Test
+  void onOneProcessorTheDataPathNeverRanksAboveTheCompilers() throws Exception {
+    Process child =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:ActiveProcessorCount=1",
+                "--enable-native-access=ALL-UNNAMED",
+                "-cp",
+                System.getProperty("java.class.path"),
+                OneProcessor.class.getName())
+            .redirectErrorStream(true)
+            .start();
+
+    assertThat(child.inputReader().lines()).containsExactly("0", "0");
+  }
+
+  /// Prints by how much a data path ranks above a compiler, after each way to raise it.
+  static final class OneProcessor {
+    static void main() throws IOException {
+      ThreadPriority.raise();
+      System.out.println(nice("C1 CompilerThre") - LinuxThread.nice(LinuxThread.SELF));
+      ThreadPriority.raiseProcess();
+      System.out.println(nice("C1 CompilerThre") - LinuxThread.nice(LinuxThread.SELF));
+    }
+  }
 }
