@@ -29,6 +29,9 @@ public final class ControlClient implements AutoCloseable {
   /// The default socket of a node: not in the directory of guests' sockets, which QEMU may enter.
   public static final Path DEFAULT = Path.of("/run/braid/control/node.sock");
 
+  /// The socket of the front-end in a guest.
+  private static final Path FRONT_END = Path.of("/run/braid-guest/node.sock");
+
   /// The default socket of older versions: such a node may still run after an update.
   static final Path BEFORE = Path.of("/run/braid/node.sock");
 
@@ -236,10 +239,15 @@ public final class ControlClient implements AutoCloseable {
     }
   }
 
-  /// The path of the socket from the environment variable BRAID_SOCKET, or the usual one.
+  /// The path of the socket from the environment variable BRAID_SOCKET, or the usual one. In a
+  /// guest without that, it is the front-end's.
   public static Path defaultPath() {
     @Nullable String named = System.getenv("BRAID_SOCKET");
-    return named == null || named.isEmpty() ? usual() : Path.of(named);
+    if (named != null && !named.isEmpty()) {
+      return Path.of(named);
+    }
+    Path host = usual();
+    return Files.notExists(host) && !Files.notExists(FRONT_END) ? FRONT_END : host;
   }
 
   /// The default socket of a running node: [#DEFAULT], or that of an older version.

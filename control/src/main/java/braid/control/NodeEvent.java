@@ -16,6 +16,7 @@ public sealed interface NodeEvent
         NodeEvent.MemberChanged,
         NodeEvent.ActiveChanged,
         NodeEvent.MemberLeft,
+        NodeEvent.UplinkChanged,
         NodeEvent.LinkChanged,
         NodeEvent.GuestAttached,
         NodeEvent.GuestDetached,
@@ -169,6 +170,30 @@ public sealed interface NodeEvent
     @Override
     public boolean warning() {
       return dropped > 0;
+    }
+  }
+
+  /// In a guest: other NICs of the cluster carry the traffic of the front-end.
+  ///
+  /// @param interfaceName the front-end's interface
+  /// @param from          the NICs before, joined by `+`; `none` when there was none
+  /// @param to            the NICs now, in the same form
+  /// @param reason        why
+  record UplinkChanged(String interfaceName, String from, String to, String reason)
+      implements NodeEvent {
+    @Override
+    public String repeats() {
+      return "uplink " + interfaceName;
+    }
+
+    @Override
+    public String text() {
+      return "%s: %s -> %s (%s)".formatted(interfaceName, from, to, reason);
+    }
+
+    @Override
+    public boolean warning() {
+      return to.equals("none");
     }
   }
 

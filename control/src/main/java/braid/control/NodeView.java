@@ -46,6 +46,7 @@ public final class NodeView {
   /// @param certificates  its own certificate and the CA's; empty without a fabric
   /// @param bridges       those that it protects
   /// @param unsaved       changes by commands that the next reload undoes, a line each
+  /// @param frontEnd      its devices if it runs in a guest, otherwise [FrontEnd#NONE]
   public record Status(
       String node,
       String version,
@@ -64,7 +65,8 @@ public final class NodeView {
       List<Port> ports,
       List<CertificateFile> certificates,
       List<Bridge> bridges,
-      List<String> unsaved) {
+      List<String> unsaved,
+      FrontEnd frontEnd) {
     /// Copies the lists.
     public Status {
       conditions = List.copyOf(conditions);
@@ -77,6 +79,48 @@ public final class NodeView {
       certificates = List.copyOf(certificates);
       bridges = List.copyOf(bridges);
       unsaved = List.copyOf(unsaved);
+    }
+
+    /// One without a front-end.
+    public Status(
+        String node,
+        String version,
+        long pid,
+        Instant startedAt,
+        String config,
+        Instant configApplied,
+        boolean ready,
+        List<Condition> conditions,
+        List<String> failures,
+        List<String> warnings,
+        Directory directory,
+        List<Guest> guests,
+        List<Bond> bonds,
+        List<Peer> peers,
+        List<Port> ports,
+        List<CertificateFile> certificates,
+        List<Bridge> bridges,
+        List<String> unsaved) {
+      this(
+          node,
+          version,
+          pid,
+          startedAt,
+          config,
+          configApplied,
+          ready,
+          conditions,
+          failures,
+          warnings,
+          directory,
+          guests,
+          bonds,
+          peers,
+          ports,
+          certificates,
+          bridges,
+          unsaved,
+          FrontEnd.NONE);
     }
 
     /// One without bridges and unsaved changes.
@@ -119,6 +163,58 @@ public final class NodeView {
     }
   }
 
+  /// The front-end of a node that runs in a guest.
+  ///
+  /// @param interfaceName the interface that it presents; empty when the node has no front-end
+  /// @param bond          the bond of its devices
+  /// @param mac           the interface's address
+  /// @param mtu           the interface's MTU, bytes
+  /// @param devices       the guest's NICs that it uses
+  /// @param nics          the cluster's NICs behind them; empty when no node lists them
+  public record FrontEnd(
+      String interfaceName,
+      String bond,
+      String mac,
+      int mtu,
+      List<Device> devices,
+      List<ClusterNic> nics) {
+    /// That of a node on a host.
+    public static final FrontEnd NONE = new FrontEnd("", "", "", 0, List.of(), List.of());
+
+    /// Copies the lists.
+    public FrontEnd {
+      devices = List.copyOf(devices);
+      nics = List.copyOf(nics);
+    }
+  }
+
+  /// A NIC of a guest that its front-end uses.
+  ///
+  /// @param name    in the bond: `n0`, or `NODE/NIC` in the per-NIC layout
+  /// @param address its PCI address, or else its interface
+  /// @param mac     its own address
+  /// @param driver  `vfio` for Braid's, or `kernel`
+  /// @param state   `active`, `standby` or `down`
+  /// @param node    the node that serves it; empty when that sends no list
+  /// @param note    why Braid's driver cannot have it, with the remedy; otherwise empty
+  public record Device(
+      String name,
+      String address,
+      String mac,
+      String driver,
+      String state,
+      String node,
+      String note) {}
+
+  /// A NIC of the cluster, as a guest uses it.
+  ///
+  /// @param name      `NODE/NIC`
+  /// @param state     `active`, `standby` or `down`
+  /// @param speedMbps its line rate, 0 when unknown
+  /// @param mtu       bytes of payload, 0 when unknown
+  /// @param reason    why it is down, or used last; otherwise empty
+  public record ClusterNic(String name, String state, long speedMbps, int mtu, String reason) {}
+
   /// How a protected bridge forwards.
   public enum BridgeState {
     /// Through its uplink, and no other NIC can take over.
@@ -156,6 +252,9 @@ public final class NodeView {
   /// @param queues   pairs of queues
   /// @param mode     `server`: the node makes the socket; `client`: the front-end does
   /// @param tap      the kernel interface that it is, in place of a socket
+  /// @param view     it may list the NICs of its bond
+  /// @param nic      the one NIC that this device of a `per-nic` guest uses, as `NODE/NIC`; else
+  ///     empty
   public record Guest(
       String name,
       String socket,
@@ -166,7 +265,24 @@ public final class NodeView {
       String refusal,
       int queues,
       String mode,
-      String tap) {
+      String tap,
+      boolean view,
+      String nic) {
+    /// One that uses a whole bond or NIC, and gets no list of NICs.
+    public Guest(
+        String name,
+        String socket,
+        boolean attached,
+        String mac,
+        int mtu,
+        String uplink,
+        String refusal,
+        int queues,
+        String mode,
+        String tap) {
+      this(name, socket, attached, mac, mtu, uplink, refusal, queues, mode, tap, false, "");
+    }
+
     /// One on a vhost-user socket.
     public Guest(
         String name,

@@ -1,6 +1,6 @@
 package braid.daemon;
 
-import braid.daemon.inguest.InGuestBond;
+import braid.daemon.frontend.ForegroundStack;
 import braid.ssi.ActiveChange;
 import braid.ssi.BondConfig;
 import braid.ssi.BondListener;
@@ -23,9 +23,9 @@ public final class GuestStack implements AutoCloseable, BondListener {
   public record Options(
       String name, List<String> nics, List<Path> sockets, BondConfig bond, long spinNanos) {}
 
-  private final InGuestBond running;
+  private final ForegroundStack running;
 
-  private GuestStack(InGuestBond running) {
+  private GuestStack(ForegroundStack running) {
     this.running = running;
   }
 
@@ -36,8 +36,8 @@ public final class GuestStack implements AutoCloseable, BondListener {
   /// @throws braid.kernel.LinuxException when the kernel refuses
   public static GuestStack start(Options options, Runnable failed) {
     return new GuestStack(
-        InGuestBond.start(
-            new InGuestBond.Options(
+        ForegroundStack.start(
+            new ForegroundStack.Options(
                 options.name, options.nics, options.sockets, options.bond, options.spinNanos),
             failed));
   }
@@ -49,12 +49,12 @@ public final class GuestStack implements AutoCloseable, BondListener {
 
   @Override
   public void activeChanged(ActiveChange change) {
-    running.activeChanged(change);
+    running.listener().activeChanged(change);
   }
 
   @Override
   public void memberChanged(String member, MemberState from, MemberState to) {
-    running.memberChanged(member, from, to);
+    running.listener().memberChanged(member, from, to);
   }
 
   /// Takes everything down in reverse order; the NICs go back to the kernel's driver.

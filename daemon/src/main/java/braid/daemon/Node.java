@@ -26,11 +26,13 @@ import braid.daemon.diagnosis.Diagnosis;
 import braid.daemon.diagnosis.HealthEvents;
 import braid.daemon.diagnosis.NodeViews;
 import braid.daemon.drill.Drill;
+import braid.daemon.frontend.FrontEnd;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.guest.VhostAttachment;
 import braid.daemon.host.Preflight;
 import braid.daemon.host.SocketFiles;
 import braid.daemon.runtime.ClosingStack;
+import braid.daemon.runtime.HangDetector;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.NodeWorker;
 import braid.daemon.start.WaitingGuests;
@@ -42,6 +44,7 @@ import braid.daemon.takeover.Successor;
 import braid.daemon.uplink.BridgeWiring;
 import braid.daemon.uplink.NicLoads;
 import braid.daemon.uplink.NicUnit;
+import braid.daemon.view.NicListPublisher;
 import braid.daemon.vmm.Vmm;
 import braid.daemon.warmup.GuestRehearsal;
 import braid.daemon.wiring.Bonds;
@@ -90,7 +93,6 @@ public final class Node implements NodeControl, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
   private static final long TICK_MILLIS = 1_000;
   private static final String CLUSTER = "cluster";
-  private static final long HANG_SECONDS = 15;
 
   private final Source source;
   private final Instant startedAt = Instant.now();
@@ -102,6 +104,8 @@ public final class Node implements NodeControl, AutoCloseable {
   final Wiring wiring;
   private final NicLoads loads;
   private final NodeViews views;
+  private final NicListPublisher lists;
+  private final Optional<FrontEnd> frontEnd;
   private final MapWatchers watchers = new MapWatchers();
   private @Nullable LinkReports links;
 
@@ -116,7 +120,7 @@ public final class Node implements NodeControl, AutoCloseable {
   private final Diagnosis diagnosis;
   private volatile String refused = "";
   private volatile String door = "";
-  private volatile long tickNanos = Clock.SYSTEM.nanos();
+  private final HangDetector hangs;
   private final Runnable over;
   private volatile @Nullable Successor successor;
 
@@ -132,6 +136,7 @@ public final class Node implements NodeControl, AutoCloseable {
     this.over = over;
     undo.own(events);
     this.threads = undo.own(new NodeThreads(config.workers(), config.spinMicros(), events));
+    this.hangs = new HangDetector(Clock.SYSTEM, threads::later);
     threads.onFailure(over);
     // Before the directory, which sends events at once.
     threads.start(this::onFault);
@@ -146,6 +151,10 @@ public final class Node implements NodeControl, AutoCloseable {
       throw e;
     }
     this.wiring = new Wiring(threads, bridges, cluster);
+    this.lists = new NicListPublisher(threads, wiring, cluster);
+    this.frontEnd =
+        Optional.ofNullable(config.frontEnd())
+            .map(spec -> new FrontEnd(threads, wiring, config.node(), spec));
     this.loads = new NicLoads();
     this.changes =
         new Reconfiguration(
@@ -198,6 +207,12 @@ public final class Node implements NodeControl, AutoCloseable {
       LOG.info("no node runs at {}, so there is none to take over from", control);
       return start(wanted, source, over);
     }
+    if (config.frontEnd() != null) {
+      throw new RefusedException(
+          RefusedException.Kind.CONFLICT,
+          "a front-end cannot hand its devices to another process",
+          "Restart it instead: its interface keeps its addresses.");
+    }
     try (WarmUp warmUp = WarmUp.begin(config)) {
       warmUp.await();
       GuestRehearsal.thorough();
@@ -225,7 +240,7 @@ public final class Node implements NodeControl, AutoCloseable {
 
   private void open(Written written, WarmUp warmUp, @Nullable Predecessor before) {
     NodeConfig wanted = layers.first(written, before);
-    links = undo.own(new LinkReports(wiring, () -> threads.later(this::publishUnlessEnding)));
+    links = undo.own(new LinkReports(wiring, this::linksChanged));
     undo.own(() -> threads.onControl(this::takeDown));
     List<String> failures =
         threads.onControl(
@@ -233,10 +248,15 @@ public final class Node implements NodeControl, AutoCloseable {
               cluster.onChange(
                   map -> {
                     wiring.follow();
-                    watchers.tell(views::nics);
+                    watchers.tell(this::nics);
                   });
               List<String> wrong = changes.first(wanted, warmUp::await);
               links().watch();
+              if (wrong.isEmpty()) {
+                frontEnd.ifPresent(FrontEnd::start);
+              }
+              lists.publish();
+              hangs.alive();
               if (wanted.fabric() != null) {
                 // The first look takes long; with the first tick other nodes' traffic is here.
                 List<Condition> _ = diagnosis.look(about(), Instant.now());
@@ -251,6 +271,7 @@ public final class Node implements NodeControl, AutoCloseable {
       replace(before, written);
     }
     threads.later(layers::followDomains);
+    hangs.alive();
     threads.every(TICK_MILLIS, this::tick);
     serve(wanted);
     LOG.info("node is ready: {}", wiring.describe());
@@ -367,9 +388,11 @@ public final class Node implements NodeControl, AutoCloseable {
     wiring.follow();
     wiring.balance();
     wiring.lend();
+    lists.publish();
+    frontEnd.ifPresent(FrontEnd::follow);
     threads.sweep();
     publish();
-    tickNanos = Clock.SYSTEM.nanos();
+    hangs.alive();
     List<Condition> _ = conditions(about());
   }
 
@@ -377,20 +400,21 @@ public final class Node implements NodeControl, AutoCloseable {
     List<Condition> found = new ArrayList<>(diagnosis.look(about, Instant.now()));
     found.addAll(waiting.conditions());
     found.addAll(layers.conditions());
+    frontEnd.ifPresent(devices -> found.addAll(devices.conditions()));
     return health.update(found);
   }
 
   private Diagnosis.About about() {
-    long silent = (Clock.SYSTEM.nanos() - tickNanos) / 1_000_000_000;
-    String hangs =
-        silent < HANG_SECONDS
-            ? ""
-            : "the control thread has done nothing for " + silent + " s: nothing can be changed";
-    return new Diagnosis.About(changes.problems(), refused, door, threads.failure(), hangs);
+    return new Diagnosis.About(changes.problems(), refused, door, threads.failure(), hangs.hang());
   }
 
   private LinkReports links() {
     return Objects.requireNonNull(links);
+  }
+
+  private void linksChanged() {
+    threads.later(this::publishUnlessEnding);
+    frontEnd.ifPresent(FrontEnd::followSoon);
   }
 
   private void publishUnlessEnding() {
@@ -530,7 +554,8 @@ public final class Node implements NodeControl, AutoCloseable {
             changes.appliedAt(),
             Diagnosis.ready(about),
             conditions(about),
-            layers.unsaved()));
+            layers.unsaved(),
+            frontEnd.map(FrontEnd::view).orElse(NodeView.FrontEnd.NONE)));
   }
 
   @Override
@@ -540,12 +565,12 @@ public final class Node implements NodeControl, AutoCloseable {
 
   @Override
   public NodeView.NicMap nics() {
-    return views.nics();
+    return frontEnd.map(devices -> NodeViews.nics(devices.view())).orElseGet(views::nics);
   }
 
   @Override
   public Watch watchNics(Consumer<NodeView.NicMap> listener) {
-    return watchers.add(listener, views.nics());
+    return watchers.add(listener, nics());
   }
 
   @Override
@@ -576,6 +601,7 @@ public final class Node implements NodeControl, AutoCloseable {
   private boolean takeDown() {
     ending = true;
     events.publish(new NodeEvent.NodeChanged(config().node(), "stopping", ""));
+    frontEnd.ifPresent(FrontEnd::close);
     wiring.close();
     return true;
   }

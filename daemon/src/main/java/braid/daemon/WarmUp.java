@@ -2,6 +2,7 @@ package braid.daemon;
 
 import braid.control.Json;
 import braid.control.health.Resources;
+import braid.daemon.config.GuestSpec;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.warmup.GuestRehearsal;
 import braid.port.Threads;
@@ -53,6 +54,9 @@ public final class WarmUp implements AutoCloseable {
   static WarmUp begin(NodeConfig config) {
     WarmUp early = EARLY.getAndSet(null);
     WarmUp first = early == null ? begun() : early;
+    // A front-end serves no vhost-user session, and its guest has no network until it has started.
+    first.enough =
+        config.frontEnd() != null && config.guests().stream().noneMatch(GuestSpec::vhost);
     if (config.fabric() == null || CLUSTERED.getAndSet(true)) {
       return first;
     }

@@ -210,6 +210,13 @@ public final class Bond implements Port, AutoCloseable {
     return true;
   }
 
+  /// Announces the hosts' addresses again, as after a failover. A device asks for that when its
+  /// machine has moved to another host.
+  public void announce() {
+    stations.announce(clock.nanos());
+    health.wake();
+  }
+
   /// The member of [#setActive], empty while the bond chooses by its own rules.
   public String pinned() {
     return election.pinned();

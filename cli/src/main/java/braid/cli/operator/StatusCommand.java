@@ -47,6 +47,9 @@ public final class StatusCommand implements Runnable {
 
   private String screen(NodeView.Status node) {
     Instant now = Instant.now();
+    if (FrontEndScreen.fits(node)) {
+      return FrontEndScreen.status(node) + (wide ? "\n" + Screens.status(node, now) : "");
+    }
     return wide || !Terminal.present() ? Screens.status(node, now) : Overview.of(node, now);
   }
 }

@@ -79,6 +79,7 @@ public final class BondUnit implements BondListener {
   private final Map<String, MemberUnit> members = new ConcurrentHashMap<>();
   private volatile BondSpec spec;
   private volatile @Nullable BondListener follower;
+  private volatile Runnable changed = () -> {};
   private volatile LinkState link = LinkState.DOWN;
   private final CountDownLatch firstLink = new CountDownLatch(1);
 
@@ -134,6 +135,12 @@ public final class BondUnit implements BondListener {
   /// Sets who else is told of the active member and the members' states, on the worker.
   public void follower(BondListener listener) {
     follower = listener;
+  }
+
+  /// Sets what runs, on the worker, when the active member or a member's state has changed; any
+  /// thread.
+  public void onChange(Runnable action) {
+    changed = action;
   }
 
   /// Its present configuration; any thread.
@@ -346,6 +353,7 @@ public final class BondUnit implements BondListener {
     if (closing) {
       return;
     }
+    changed.run();
     BondListener also = follower;
     if (also != null) {
       also.activeChanged(change);
@@ -386,6 +394,7 @@ public final class BondUnit implements BondListener {
 
   @Override
   public void memberChanged(String member, MemberState from, MemberState to) {
+    changed.run();
     BondListener also = follower;
     if (also != null) {
       also.memberChanged(member, from, to);

@@ -6,7 +6,7 @@ import braid.port.Port;
 import braid.ssi.MemberConfig;
 
 /// A NIC as a member of a bond.
-public sealed interface MemberUnit permits LocalMember, RemoteMember, UplinkMember {
+public sealed interface MemberUnit permits DeviceMember, LocalMember, RemoteMember, UplinkMember {
   /// Its name in the bond.
   String name();
 

@@ -88,6 +88,7 @@ public record ConfigDiff(
     fixed(refused, "metrics", before.metrics(), after.metrics());
     fixed(refused, "ui", before.ui(), after.ui());
     fixed(refused, "state", before.state(), after.state());
+    fixed(refused, FrontEndSpec.KEY, before.frontEnd(), after.frontEnd());
     fixed(refused, "workers", before.workers(), after.workers());
     fixed(refused, "spin", before.spinMicros(), after.spinMicros());
     return new ConfigDiff(

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param bridges    those that it protects, in the order given
 /// @param state      the file for changes that commands save; null: the default place
 /// @param autoGuests for libvirt's domains; null: none are added
+/// @param frontEnd   the devices of the guest that it runs in; null: it runs on a host
 public record NodeConfig(
     String node,
     List<NicSpec> nics,
@@ -36,7 +37,8 @@ public record NodeConfig(
     int spinMicros,
     List<BridgeSpec> bridges,
     @Nullable Path state,
-    @Nullable AutoGuestSpec autoGuests) {
+    @Nullable AutoGuestSpec autoGuests,
+    @Nullable FrontEndSpec frontEnd) {
   public static final int WORKERS_MAX = 64;
   public static final int SPIN_DEFAULT_MICROS = 50;
   public static final int SPIN_MAX_MICROS = 1_000_000;
@@ -46,6 +48,40 @@ public record NodeConfig(
     bonds = List.copyOf(bonds);
     guests = List.copyOf(guests);
     bridges = List.copyOf(bridges);
+  }
+
+  /// One without a front-end.
+  public NodeConfig(
+      String node,
+      List<NicSpec> nics,
+      List<BondSpec> bonds,
+      List<GuestSpec> guests,
+      @Nullable FabricSpec fabric,
+      @Nullable DirectorySpec directory,
+      @Nullable Path control,
+      @Nullable HostPort metrics,
+      @Nullable HostPort ui,
+      int workers,
+      int spinMicros,
+      List<BridgeSpec> bridges,
+      @Nullable Path state,
+      @Nullable AutoGuestSpec autoGuests) {
+    this(
+        node,
+        nics,
+        bonds,
+        guests,
+        fabric,
+        directory,
+        control,
+        metrics,
+        ui,
+        workers,
+        spinMicros,
+        bridges,
+        state,
+        autoGuests,
+        null);
   }
 
   /// One without bridges and automatic guests.
@@ -153,7 +189,8 @@ public record NodeConfig(
         spinMicros,
         others,
         state,
-        autoGuests);
+        autoGuests,
+        frontEnd);
   }
 
   /// The same with other NICs.
@@ -172,7 +209,8 @@ public record NodeConfig(
         spinMicros,
         bridges,
         state,
-        autoGuests);
+        autoGuests,
+        frontEnd);
   }
 
   /// The same with other bonds.
@@ -191,7 +229,8 @@ public record NodeConfig(
         spinMicros,
         bridges,
         state,
-        autoGuests);
+        autoGuests,
+        frontEnd);
   }
 
   /// The same with other guests.
@@ -210,7 +249,8 @@ public record NodeConfig(
         spinMicros,
         bridges,
         state,
-        autoGuests);
+        autoGuests,
+        frontEnd);
   }
 
   /// The same with another spin time.
@@ -229,7 +269,8 @@ public record NodeConfig(
         micros,
         bridges,
         state,
-        autoGuests);
+        autoGuests,
+        frontEnd);
   }
 
   /// The same with another number of workers.
@@ -248,7 +289,8 @@ public record NodeConfig(
         spinMicros,
         bridges,
         state,
-        autoGuests);
+        autoGuests,
+        frontEnd);
   }
 
   /// The largest packet of the guests that may go through a NIC, unless it has an MTU of its own.

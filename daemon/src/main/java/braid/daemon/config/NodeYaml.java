@@ -53,6 +53,7 @@ public final class NodeYaml {
           "guests",
           AutoGuestSpec.KEY,
           "bridges",
+          FrontEndSpec.KEY,
           "state",
           "fabric",
           "directory",
@@ -101,6 +102,9 @@ public final class NodeYaml {
   static Written written(Path file, String text) {
     SourceLocations places = new SourceLocations(file.toString());
     NodeConfig config = new NodeYaml(file, text, places).parse();
+    if (config.frontEnd() != null) {
+      config.frontEnd().check(config, places.of(FrontEndSpec.KEY));
+    }
     return new Written(NodeChecks.checked(config, places), places);
   }
 
@@ -159,12 +163,13 @@ public final class NodeYaml {
     Field scalars = topLevel(root());
     FabricSpec fabric = one("fabric", "", FabricSpec::read);
     DirectorySpec directory = one("directory", "", DirectorySpec::read);
+    FrontEndSpec frontEnd = one(FrontEndSpec.KEY, "", FrontEndSpec::read);
     return new NodeConfig(
         scalars.has("node")
             ? scalars.named("node", scalars.text("node", ""))
             : HostName.get(scalars),
         each("nics", "nic", NicSpec::read),
-        each("bonds", "bond", BondSpec::read),
+        each("bonds", "bond", frontEnd == null ? BondSpec::read : frontEnd::readBond),
         each("guests", "guest", GuestSpec::read),
         fabric,
         directory,
@@ -178,7 +183,8 @@ public final class NodeYaml {
             "state",
             "file",
             field -> field.only(List.of("file")).path("file", "/var/lib/braid/state.json")),
-        one(AutoGuestSpec.KEY, "", AutoGuestSpec::read));
+        one(AutoGuestSpec.KEY, "", AutoGuestSpec::read),
+        frontEnd);
   }
 
   private static Path control(Field field) {

@@ -7,6 +7,7 @@ import braid.control.health.Level;
 import braid.control.health.Repeats;
 import braid.control.health.Resources;
 import braid.daemon.bond.BondUnit;
+import braid.daemon.bond.DeviceMember;
 import braid.daemon.bond.LocalMember;
 import braid.daemon.bond.MemberUnit;
 import braid.daemon.bond.RemoteMember;
@@ -346,7 +347,9 @@ public final class Diagnosis {
     }
     for (MemberStatus member : members) {
       unit.lans().note(member.name()).condition(bond, member.name()).ifPresent(found::add);
-      boolean told = !(unit.member(member.name()) instanceof RemoteMember) && !member.link().up();
+      MemberUnit of = unit.member(member.name());
+      boolean told =
+          !(of instanceof RemoteMember || of instanceof DeviceMember) && !member.link().up();
       boolean down = member.state() == MemberState.DOWN || member.state() == MemberState.PROBING;
       if (down && !told) {
         found.add(
@@ -355,13 +358,16 @@ public final class Diagnosis {
                 bond + " " + member.name(),
                 Level.WARNING,
                 "member " + member.name() + " of " + bond + " is down" + why(bond, member),
-                unit.member(member.name()) instanceof RemoteMember
+                of instanceof RemoteMember
                     ? "See the network to it, and its node's log"
-                    : "See its cable and switch port"));
+                    : of instanceof DeviceMember
+                        ? "'braid status' on the host says more"
+                        : "See its cable and switch port"));
       }
     }
     for (MemberPattern pattern : unit.spec().members()) {
-      if (nothingFits(pattern)) {
+      if (nothingFits(pattern)
+          && unit.members().stream().noneMatch(DeviceMember.class::isInstance)) {
         found.add(
             Condition.of(
                 Kind.PATTERN_EMPTY,

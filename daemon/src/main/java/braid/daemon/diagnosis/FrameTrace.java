@@ -9,6 +9,7 @@ import braid.control.FrameWay;
 import braid.control.FrameWay.Place;
 import braid.control.RefusedException;
 import braid.daemon.bond.BondUnit;
+import braid.daemon.bond.DeviceMember;
 import braid.daemon.bond.LocalMember;
 import braid.daemon.bond.MemberUnit;
 import braid.daemon.bond.RemoteMember;
@@ -190,7 +191,7 @@ public final class FrameTrace {
   }
 
   private Stream<Map.Entry<InetAddress, Long>> shown() {
-    return wiring.bonds().stream().flatMap(bond -> bond.bond().addresses().stream());
+    return wiring.allBonds().stream().flatMap(bond -> bond.bond().addresses().stream());
   }
 
   private long macOf(InetAddress ip) {
@@ -224,7 +225,7 @@ public final class FrameTrace {
     GuestSpec.Behind behind = spec.behind();
     long source = frame.mac(Ethernet.SOURCE);
     if (behind.bond()) {
-      BondUnit bond = Bonds.require(wiring, behind.name());
+      BondUnit bond = wiring.bondOf(guest);
       SwitchPassage passage = bond.outlet().hub().ask(guest.endName(), frame);
       if (enters(guest, source, passage) && leaves(behind.name(), bond.outlet(), frame, passage)) {
         through(bond, frame);
@@ -315,6 +316,10 @@ public final class FrameTrace {
         }
         case UplinkMember uplink -> out(uplink.nic());
         case RemoteMember remote -> over(remote, frame);
+        case DeviceMember _ ->
+            steps.add(
+                new FrameWay.Step(
+                    Place.NIC, picked, "device", "goes to the host's node", List.of()));
         case null -> dropped(Place.BOND, name, "gone", picked + " is being taken out");
       }
     }
@@ -388,7 +393,7 @@ public final class FrameTrace {
         return;
       }
     }
-    for (BondUnit bond : wiring.bonds()) {
+    for (BondUnit bond : wiring.allBonds()) {
       for (MemberUnit member : bond.members()) {
         if (member instanceof LocalMember local && local.endName().equals(port)) {
           up(bond, member.name(), frame);

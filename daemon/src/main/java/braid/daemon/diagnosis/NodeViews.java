@@ -8,6 +8,7 @@ import braid.control.health.Condition;
 import braid.control.health.Health;
 import braid.control.health.Level;
 import braid.daemon.bond.BondUnit;
+import braid.daemon.bond.DeviceMember;
 import braid.daemon.bond.MemberUnit;
 import braid.daemon.bond.RemoteMember;
 import braid.daemon.cluster.Cluster;
@@ -57,6 +58,7 @@ public final class NodeViews {
   /// @param ready      it can serve guests at all
   /// @param conditions what is wrong
   /// @param unsaved   changes that the next reload undoes
+  /// @param frontEnd  its devices, if it runs in a guest
   public record About(
       NodeConfig config,
       String source,
@@ -64,7 +66,8 @@ public final class NodeViews {
       Instant appliedAt,
       boolean ready,
       List<Condition> conditions,
-      List<String> unsaved) {}
+      List<String> unsaved,
+      NodeView.FrontEnd frontEnd) {}
 
   private final NodeThreads threads;
   private final Wiring wiring;
@@ -102,7 +105,8 @@ public final class NodeViews {
         wiring.protection().all().stream()
             .map(bridge -> BridgeViews.of(bridge, cluster.host()))
             .toList(),
-        about.unsaved);
+        about.unsaved,
+        about.frontEnd);
   }
 
   private NodeView.Directory directory(@Nullable DirectorySpec spec) {
@@ -135,7 +139,9 @@ public final class NodeViews {
                     guest.refusal(),
                     guest.spec().queues(),
                     Field.word(guest.spec().mode()),
-                    guest.spec().tap()))
+                    guest.spec().tap(),
+                    guest.spec().view(),
+                    guest.dedicatedNic()))
         .toList();
   }
 
@@ -208,13 +214,14 @@ public final class NodeViews {
     List<Listed> ports = new ArrayList<>();
     wiring.guests().forEach(one -> ports.add(new Listed(one.point(), PortKind.GUEST)));
     standbyPorts().forEach(point -> ports.add(new Listed(point, PortKind.GUEST)));
-    for (BondUnit bond : wiring.bonds()) {
+    for (BondUnit bond : wiring.allBonds()) {
       ports.add(new Listed(bond.point(), PortKind.BOND));
       bond.outlet().hub().ports().forEach(inside -> ports.add(new Listed(inside, PortKind.SWITCH)));
       for (MemberUnit member : bond.members()) {
         CapturePort point = member.point();
         if (point != null) {
-          ports.add(new Listed(point, PortKind.REMOTE));
+          ports.add(
+              new Listed(point, member instanceof DeviceMember ? PortKind.NIC : PortKind.REMOTE));
         }
       }
     }
@@ -269,7 +276,7 @@ public final class NodeViews {
           standbyPorts().forEach(point -> taps.put(point.name(), point));
           wiring.guests().forEach(one -> taps.put(one.point().name(), one.point()));
           wiring.nics().forEach(one -> taps.put(one.point().name(), one.point()));
-          for (BondUnit bond : wiring.bonds()) {
+          for (BondUnit bond : wiring.allBonds()) {
             taps.put(bond.point().name(), bond.point());
             for (MemberUnit member : bond.members()) {
               CapturePort point = member.point();
@@ -297,6 +304,19 @@ public final class NodeViews {
         staleness == null ? "" : staleness.reason(),
         staleness == null ? Instant.now() : staleness.since(),
         records.stream().map(NodeViews::nic).toList());
+  }
+
+  /// In a guest: the cluster's NICs, as far as its front-end is told of them.
+  public static NodeView.NicMap nics(NodeView.FrontEnd frontEnd) {
+    List<NodeView.Nic> nics = new ArrayList<>();
+    for (NodeView.ClusterNic nic : frontEnd.nics()) {
+      String[] name = nic.name().split("/", 2);
+      boolean up = !nic.state().equals("down");
+      nics.add(
+          new NodeView.Nic(
+              name[0], name[1], "", "", up, nic.speedMbps(), nic.mtu(), List.of(), 0, "", ""));
+    }
+    return new NodeView.NicMap(0, false, "", Instant.now(), nics);
   }
 
   private static NodeView.Nic nic(NicRecord nic) {

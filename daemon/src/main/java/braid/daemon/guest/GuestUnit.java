@@ -30,6 +30,7 @@ import braid.ssi.guard.GuardPort;
 import braid.ssi.guard.SourceAddresses;
 import braid.ssi.monitor.Continuity;
 import braid.ssi.monitor.MepPort;
+import braid.ssi.view.ViewPort;
 import braid.ssi.vswitch.PortHooks;
 import braid.ssi.vswitch.RateLimit;
 import braid.ssi.vswitch.SwitchPortConfig;
@@ -50,7 +51,7 @@ import org.slf4j.LoggerFactory;
 /// A guest in the running wiring: its [Attachment], and the way to the bond or NIC behind it.
 ///
 /// ```
-///   Attachment ── MepPort ── (FaultyPort) ── CapturePort ── Cable ── GuardPort ── SwitchPort
+///   Attachment ─ ViewPort ─ MepPort ─ (FaultyPort) ─ CapturePort ─ Cable ─ GuardPort ─ SwitchPort
 /// ```
 ///
 /// Each device of a per-NIC guest is a unit of its own, with a [DevicePort] before its switch port.
@@ -71,6 +72,7 @@ public final class GuestUnit {
   private final DeviceGroups groups;
   private final ClosingStack undo = new ClosingStack(LOG);
   private final Attachment attachment;
+  private final ViewPort view;
   private final MepPort mep;
   private final SourceAddresses addresses;
   private final CapturePort point;
@@ -136,7 +138,8 @@ public final class GuestUnit {
     ControlFrames control = ControlFrames.of(CONTROL_FRAMES);
     undo.own(() -> control.retire(threads));
     long own = MacAddresses.of(node + "/" + spec.name() + "@" + spec.behind());
-    this.mep = new MepPort(port, Continuity.NODE, own, control.pool(), threads.clock());
+    this.view = new ViewPort(port, own, threads.clock());
+    this.mep = new MepPort(view, Continuity.NODE, own, control.pool(), threads.clock());
     this.addresses =
         new SourceAddresses(threads.addresses(), new AddressUser(), spec.deviceMac(node), own);
     this.point = new CapturePort(wrapped(mep));
@@ -611,6 +614,11 @@ public final class GuestUnit {
   /// Its attachment, if that is a kernel interface; any thread.
   public Optional<KernelAttachment> tap() {
     return attachment instanceof KernelAttachment tap ? Optional.of(tap) : Optional.empty();
+  }
+
+  /// What answers its requests for the list of NICs.
+  public ViewPort viewPort() {
+    return view;
   }
 
   /// Where its frames can be captured.

@@ -4,6 +4,7 @@ import braid.daemon.config.GuestSpec;
 import braid.daemon.host.Uplinks;
 import braid.daemon.queues.InterfaceQueues;
 import braid.daemon.runtime.NodeThreads;
+import braid.guest.Offloads;
 import braid.kernel.LinuxException;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
@@ -12,11 +13,13 @@ import braid.nic.UplinkPort;
 import braid.port.Counter;
 import braid.port.LinkState;
 import braid.port.Port;
+import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// A guest that is a TAP interface of the kernel. Its carrier follows the bond or NIC behind it.
+/// A guest that is a TAP interface of the kernel. Its carrier and speed follow the bond or NIC
+/// behind it.
 ///
 /// A TAP that the node makes outlives the process, with its addresses and its place in a bridge,
 /// and goes when the guest is removed. One that was there before stays.
@@ -28,6 +31,9 @@ public final class KernelAttachment implements Attachment {
   /// Begins the altname of a TAP that a node has made.
   private static final String MADE = "braid-guest-";
 
+  /// Begins the altname that records the MTU which a node has last configured for such a TAP.
+  private static final String CONFIGURED_MTU = "braid-mtu-";
+
   private final NodeThreads threads;
   private final GuestSpec spec;
   private final long mac;
@@ -35,7 +41,9 @@ public final class KernelAttachment implements Attachment {
   private final UplinkPort port;
   private Tap tap;
   private boolean made;
-  private boolean up;
+  private LinkState link = LinkState.DOWN;
+  private int shownSpeed = -1;
+  private Offloads offloads = Offloads.ALL;
   private boolean held = true;
   private boolean checked;
   private volatile String obstacle = "";
@@ -73,7 +81,7 @@ public final class KernelAttachment implements Attachment {
         if (before.isEmpty() || spec.mac() != 0) {
           netlink.setMac(index, mac);
         }
-        netlink.setMtu(index, spec.mtu());
+        setMtu(netlink, index, before.map(Link::altnames).orElse(List.of()));
         netlink.setUp(index, true);
         if (before.isEmpty()) {
           netlink.addName(index, MADE + spec.tap());
@@ -85,6 +93,35 @@ public final class KernelAttachment implements Attachment {
         throw e;
       }
     }
+  }
+
+  /// A TAP that a node has made keeps an MTU that was set by other means, until the configured one
+  /// changes. Lowering it for a moment would lower that of its VLAN interfaces for good.
+  private void setMtu(Netlink netlink, int index, List<String> altnames) {
+    String mark = CONFIGURED_MTU + spec.mtu() + "-" + spec.tap();
+    if (altnames.contains(mark)) {
+      return;
+    }
+    netlink.setMtu(index, spec.mtu());
+    if (made) {
+      altnames.stream()
+          .filter(name -> name.startsWith(CONFIGURED_MTU))
+          .forEach(name -> netlink.removeName(index, name));
+      netlink.addName(index, mark);
+    }
+  }
+
+  /// Sets what the kernel may leave undone in the frames that it sends.
+  public void offload(Offloads can) {
+    if (!can.equals(offloads)) {
+      tap.offload(can.checksum(), can.tso4(), can.tso6(), can.ecn(), can.uso());
+      offloads = can;
+    }
+  }
+
+  /// The memory in which the frames lie that the kernel sends.
+  public List<MemorySegment> frames() {
+    return queues.memory();
   }
 
   /// Makes a deleted TAP again, and keeps the carrier off while its bridge has another way to the
@@ -102,6 +139,8 @@ public final class KernelAttachment implements Attachment {
           return;
         }
         tap = next;
+        offloads = Offloads.ALL;
+        shownSpeed = -1;
       }
     } catch (LinuxException e) {
       obstacle = String.valueOf(e.getMessage());
@@ -137,7 +176,11 @@ public final class KernelAttachment implements Attachment {
   private void showCarrier() {
     try {
       if (checked && !held && tap.fd().isOpen()) {
-        tap.carrier(up && obstacle.isEmpty());
+        tap.carrier(link.up() && obstacle.isEmpty());
+        if (link.up() && link.speedMbps() != shownSpeed) {
+          shownSpeed = link.speedMbps();
+          tap.speed(shownSpeed);
+        }
       }
     } catch (LinuxException _) {
       // The interface was deleted; the next one gets the carrier.
@@ -182,7 +225,7 @@ public final class KernelAttachment implements Attachment {
 
   @Override
   public void link(LinkState state) {
-    up = state.up();
+    link = state;
     showCarrier();
   }
 

@@ -2,7 +2,6 @@ package braid.daemon.queues;
 
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.NodeWorker;
-import braid.kernel.Mapping;
 import braid.kernel.net.FrameFile;
 import braid.kernel.net.Wire;
 import braid.kernel.net.XdpSocket;
@@ -73,8 +72,9 @@ public final class InterfaceQueues {
     }
     FrameFile file = (FrameFile) queue;
     MemorySegment frames =
-        NodeThreads.memory(nic ? KernelPort.nicMemoryFor(FRAMES) : KernelPort.memoryFor(FRAMES));
-    Mapping.keepSparse(frames);
+        nic
+            ? NodeThreads.sparseMemory(KernelPort.nicMemoryFor(FRAMES))
+            : threads.tapMemory(KernelPort.memoryFor(FRAMES));
     memory.add(frames);
     files.add(
         nic
@@ -86,6 +86,11 @@ public final class InterfaceQueues {
   /// All queues as one.
   public UplinkPort port() {
     return port;
+  }
+
+  /// The memory of the frames that they receive.
+  public List<MemorySegment> memory() {
+    return List.copyOf(memory);
   }
 
   /// How many there are.

@@ -31,6 +31,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +69,7 @@ public final class NodeThreads implements AutoCloseable {
   private final TargetWatch targets = new TargetWatch();
   private final NodeAddresses addresses = new NodeAddresses();
   private volatile Runnable failed = () -> {};
+  private LongFunction<MemorySegment> tapMemory = NodeThreads::sparseMemory;
 
   /// Threads that have not started.
   ///
@@ -76,7 +78,7 @@ public final class NodeThreads implements AutoCloseable {
   public NodeThreads(int count, int spinMicros, EventHub events) {
     this.events = events;
     // Without a processor each, one that spins delays the one that it waits for.
-    int spin = count > 1 && count >= Runtime.getRuntime().availableProcessors() ? 0 : spinMicros;
+    int spin = count >= Runtime.getRuntime().availableProcessors() ? 0 : spinMicros;
     List<GuestPool> pools =
         GuestPool.forWorkers(Math.max(1, count - 1), Runtime.getRuntime().maxMemory());
     for (int i = 0; i < count; i++) {
@@ -291,16 +293,39 @@ public final class NodeThreads implements AutoCloseable {
         .reinterpret(bytes, Arena.ofAuto(), _ -> pages.close());
   }
 
+  /// The same without huge pages, for frames that are mostly short.
+  public static MemorySegment sparseMemory(long bytes) {
+    MemorySegment frames = memory(bytes);
+    Mapping.keepSparse(frames);
+    return frames;
+  }
+
+  /// At least so many bytes for the frames that a `tap` guest sends; control thread.
+  public MemorySegment tapMemory(long bytes) {
+    return tapMemory.apply(bytes);
+  }
+
+  /// Sets where that memory comes from, for devices that send from it in place. Before any guest is
+  /// opened.
+  public void tapMemory(LongFunction<MemorySegment> source) {
+    tapMemory = source;
+  }
+
   /// Keeps memory until all frames in it are back; control thread.
   ///
   /// @param back asked on the worker
   public void retire(MemorySegment memory, BooleanSupplier back) {
-    retired.add(new Retired(memory, back, () -> {}));
+    retire(memory, back, () -> {});
+  }
+
+  /// The same for memory that `free` gives back then.
+  public void retire(MemorySegment memory, BooleanSupplier back, Runnable free) {
+    retired.add(new Retired(memory, back, free));
   }
 
   /// The same for what comes and goes too often to wait for a full collection: unmaps it then.
   public void retire(Mapping memory, BooleanSupplier back) {
-    retired.add(new Retired(memory.segment(), back, memory::close));
+    retire(memory.segment(), back, memory::close);
   }
 
   /// Lets go of memory whose frames are back; control thread.

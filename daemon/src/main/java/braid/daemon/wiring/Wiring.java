@@ -1,6 +1,7 @@
 package braid.daemon.wiring;
 
 import braid.daemon.bond.BondUnit;
+import braid.daemon.bond.DeviceMember;
 import braid.daemon.bond.LocalMember;
 import braid.daemon.bond.MemberSelection;
 import braid.daemon.bond.MemberUnit;
@@ -537,7 +538,7 @@ public final class Wiring {
     for (MemberUnit member : bond.members()) {
       boolean goes =
           switch (member) {
-            case UplinkMember _ -> false;
+            case UplinkMember _, DeviceMember _ -> false;
             case LocalMember local -> !wanted.containsKey(local.name());
             case RemoteMember remote ->
                 !wanted.containsKey(remote.name())

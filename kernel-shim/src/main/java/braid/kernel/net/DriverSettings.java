@@ -19,19 +19,23 @@ import java.nio.charset.StandardCharsets;
 /// @param receive  queues that only receive
 /// @param untags   it takes VLAN tags out of frames and tells them apart from these
 record DriverSettings(int combined, int receive, boolean untags) {
+  private static final int ETHTOOL_SSET = 2;
+  private static final int ETHTOOL_CMD_BYTES = 44;
+  private static final int SPEED_UNKNOWN = -1;
+  private static final byte DUPLEX_FULL = 1;
+
   /// Asks the driver, in the network namespace of the calling thread.
   ///
   /// @throws LinuxException ENODEV when the interface is gone
   static DriverSettings of(Link link) {
-    int opened = LinuxSocket.socket(Sys.AF_UNIX(), Sys.SOCK_DGRAM() | Sys.SOCK_CLOEXEC(), 0);
-    try (Fd socket = new Fd(Linux.check(opened, "socket", "ask the driver of " + link.name()));
+    try (Fd socket = socket(link.name());
         Arena arena = Arena.ofConfined()) {
       MemorySegment channels = ethtool_channels.allocate(arena);
       ethtool_channels.cmd(channels, Sys.ETHTOOL_GCHANNELS());
-      ask(link, socket, channels, arena);
+      ask(link.name(), socket, channels, arena);
       MemorySegment flags = ethtool_value.allocate(arena);
       ethtool_value.cmd(flags, Sys.ETHTOOL_GFLAGS());
-      ask(link, socket, flags, arena);
+      ask(link.name(), socket, flags, arena);
       return new DriverSettings(
           ethtool_channels.combined_count(channels),
           ethtool_channels.rx_count(channels),
@@ -39,15 +43,37 @@ record DriverSettings(int combined, int receive, boolean untags) {
     }
   }
 
+  /// Sets the speed that a virtual interface reports, with full duplex.
+  ///
+  /// @param mbps 0 for unknown
+  static void setSpeed(String link, int mbps) {
+    int speed = mbps == 0 ? SPEED_UNKNOWN : mbps;
+    try (Fd socket = socket(link);
+        Arena arena = Arena.ofConfined()) {
+      // struct ethtool_cmd of linux/ethtool.h: cmd at 0, speed at 12, duplex at 14, speed_hi at 28.
+      MemorySegment settings = arena.allocate(ETHTOOL_CMD_BYTES, Integer.BYTES);
+      settings.set(ValueLayout.JAVA_INT, 0, ETHTOOL_SSET);
+      settings.set(ValueLayout.JAVA_SHORT, 12, (short) speed);
+      settings.set(ValueLayout.JAVA_BYTE, 14, DUPLEX_FULL);
+      settings.set(ValueLayout.JAVA_SHORT, 28, (short) (speed >>> 16));
+      ask(link, socket, settings, arena);
+    }
+  }
+
+  private static Fd socket(String link) {
+    int opened = LinuxSocket.socket(Sys.AF_UNIX(), Sys.SOCK_DGRAM() | Sys.SOCK_CLOEXEC(), 0);
+    return new Fd(Linux.check(opened, "socket", "ask the driver of " + link));
+  }
+
   /// A driver that does not know a question has nothing to set there: the answer stays 0.
-  private static void ask(Link link, Fd socket, MemorySegment question, Arena arena) {
+  private static void ask(String link, Fd socket, MemorySegment question, Arena arena) {
     MemorySegment request = ifreq.allocate(arena);
-    byte[] name = link.name().getBytes(StandardCharsets.UTF_8);
+    byte[] name = link.getBytes(StandardCharsets.UTF_8);
     MemorySegment.copy(name, 0, request, ValueLayout.JAVA_BYTE, 0, name.length);
     ifreq.ifr_ifru.ifru_data(ifreq.ifr_ifru(request), question);
     int result = Linux.ioctl(socket, Sys.SIOCETHTOOL(), request.address());
     if (result != -Sys.EOPNOTSUPP()) {
-      Linux.check(result, "ioctl SIOCETHTOOL", "ask the driver of " + link.name());
+      Linux.check(result, "ioctl SIOCETHTOOL", "ask the driver of " + link);
     }
   }
 

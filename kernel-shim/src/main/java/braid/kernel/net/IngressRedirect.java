@@ -16,7 +16,7 @@ public final class IngressRedirect {
   private static final int RTM_NEWQDISC = 36;
   private static final int RTM_NEWTFILTER = 44;
   private static final int TCA_KIND = 1;
-  private static final int TCA_OPTIONS = 2;
+  static final int TCA_OPTIONS = 2;
   private static final int TC_H_INGRESS = 0xffff_fff1;
   private static final int INGRESS_HANDLE = 0xffff_0000;
 
@@ -45,11 +45,9 @@ public final class IngressRedirect {
   ///     `act_mirred`
   public static void add(Netlink netlink, Link from, Link to) {
     String tried = "redirect " + from.name() + " to " + to.name();
-    netlink.request(message(RTM_NEWQDISC, from, INGRESS_HANDLE, TC_H_INGRESS, 0, "ingress"), tried);
+    netlink.request(qdisc(from, "ingress"), tried);
 
-    int everyProtocol = Short.reverseBytes((short) Sys.ETH_P_ALL()) & 0xffff;
-    NetlinkMessage filter =
-        message(RTM_NEWTFILTER, from, 0, INGRESS_HANDLE, PRIORITY << 16 | everyProtocol, "u32");
+    NetlinkMessage filter = filter(from, INGRESS_HANDLE, PRIORITY, "u32");
     byte[] everyFrame = new byte[SELECTOR_BYTES];
     everyFrame[0] = TC_U32_TERMINAL;
     everyFrame[2] = 1; // one key, whose mask is 0
@@ -62,6 +60,17 @@ public final class IngressRedirect {
     int[] mirred = {0, 0, TC_ACT_STOLEN, 0, 0, TCA_INGRESS_REDIR, to.index()};
     filter.attribute(TCA_MIRRED_PARMS, MemorySegment.ofArray(mirred));
     netlink.request(filter.close(settings).close(action).close(actions).close(options), tried);
+  }
+
+  /// The request for a qdisc of the kind `ingress` or `clsact`.
+  static NetlinkMessage qdisc(Link link, String kind) {
+    return message(RTM_NEWQDISC, link, INGRESS_HANDLE, TC_H_INGRESS, 0, kind);
+  }
+
+  /// The request for a filter of all protocols; its options are to follow.
+  static NetlinkMessage filter(Link link, int parent, int priority, String kind) {
+    int everyProtocol = Short.reverseBytes((short) Sys.ETH_P_ALL()) & 0xffff;
+    return message(RTM_NEWTFILTER, link, 0, parent, priority << 16 | everyProtocol, kind);
   }
 
   private static NetlinkMessage message(

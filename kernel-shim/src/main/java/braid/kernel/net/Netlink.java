@@ -150,17 +150,31 @@ public final class Netlink implements AutoCloseable {
   /// @param prefix length of the network part in bits
   /// @throws LinuxException when the kernel refuses
   public void addAddress(int index, InetAddress address, int prefix) {
-    byte[] bytes = address.getAddress();
-    NetlinkMessage message =
-        new NetlinkMessage(
-            Sys.RTM_NEWADDR(), Sys.NLM_F_ACK() | Sys.NLM_F_CREATE() | Sys.NLM_F_REPLACE());
+    int flags = Sys.NLM_F_ACK() | Sys.NLM_F_CREATE() | Sys.NLM_F_REPLACE();
+    request(
+        about(new IpAddress(index, address, prefix), Sys.RTM_NEWADDR(), flags),
+        "give interface " + index + " the address " + address.getHostAddress() + "/" + prefix);
+  }
+
+  /// Takes an address from its interface. One that is gone already is no error.
+  public void removeAddress(IpAddress address) {
+    try {
+      request(about(address, Sys.RTM_DELADDR(), Sys.NLM_F_ACK()), "remove address " + address);
+    } catch (LinuxException e) {
+      if (e.errno() != Sys.EADDRNOTAVAIL()) {
+        throw e;
+      }
+    }
+  }
+
+  private static NetlinkMessage about(IpAddress address, int type, int flags) {
+    byte[] bytes = address.address().getAddress();
+    NetlinkMessage message = new NetlinkMessage(type, flags);
     MemorySegment body = message.body(ifaddrmsg.sizeof());
     ifaddrmsg.ifa_family(body, (byte) (bytes.length == 4 ? Sys.AF_INET() : Sys.AF_INET6()));
-    ifaddrmsg.ifa_prefixlen(body, (byte) prefix);
-    ifaddrmsg.ifa_index(body, index);
-    request(
-        message.attribute(Sys.IFA_LOCAL(), bytes).attribute(Sys.IFA_ADDRESS(), bytes),
-        "give interface " + index + " the address " + address.getHostAddress() + "/" + prefix);
+    ifaddrmsg.ifa_prefixlen(body, (byte) address.prefix());
+    ifaddrmsg.ifa_index(body, address.link());
+    return message.attribute(Sys.IFA_LOCAL(), bytes).attribute(Sys.IFA_ADDRESS(), bytes);
   }
 
   /// All IP addresses of this host.

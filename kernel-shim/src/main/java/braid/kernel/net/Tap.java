@@ -297,6 +297,14 @@ public final class Tap implements FrameFile {
     setNumber(Sys.TUNSETCARRIER(), "TUNSETCARRIER", up ? 1 : 0);
   }
 
+  /// Sets the speed that the interface reports, if it is in the caller's network namespace.
+  ///
+  /// @param mbps Mbit/s, 0 for unknown
+  /// @throws LinuxException when the kernel refuses
+  public void speed(int mbps) {
+    DriverSettings.setSpeed(name, mbps);
+  }
+
   /// The interface's name as it was made.
   @Override
   public String name() {

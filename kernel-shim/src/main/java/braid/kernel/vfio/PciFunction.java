@@ -216,7 +216,14 @@ public final class PciFunction {
 
   /// Gives a function back that was lent to a process which was killed.
   public void takeBack() {
-    hand("");
+    try {
+      hand("");
+    } catch (LinuxException e) {
+      if (Files.isDirectory(entry(""))) {
+        throw e;
+      }
+      // It was unplugged, and the next function at this address is not ours.
+    }
     note(false);
   }
 

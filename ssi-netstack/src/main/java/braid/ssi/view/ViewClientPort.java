@@ -76,8 +76,7 @@ public final class ViewClientPort extends ThroughPort {
     }
     long now = clock.nanos();
     if (!link().up()) {
-      // A node is asked as soon as the link is back. The last list stays until then, because QEMU
-      // also takes the link down when all NICs in it are down.
+      // The node is asked as soon as the link is back.
       unanswered = 0;
       askAt = now;
     } else if (now >= askAt) {
@@ -96,6 +95,7 @@ public final class ViewClientPort extends ThroughPort {
       lists++;
       unanswered = 0;
       version = reader.version();
+      askAt = Math.min(askAt, clock.nanos() + PERIOD_NANOS);
       listener.changed(list);
     }
   }

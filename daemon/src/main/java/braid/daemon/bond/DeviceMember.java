@@ -1,0 +1,24 @@
+package braid.daemon.bond;
+
+import braid.port.CapturePort;
+import braid.port.Port;
+import braid.ssi.MemberConfig;
+
+/// A device of a guest's front-end in a bond. The front-end adds and removes it, and owns its port.
+///
+/// @param config how it ranks
+/// @param point  the device's port
+public record DeviceMember(MemberConfig config, CapturePort point) implements MemberUnit {
+  @Override
+  public String name() {
+    return config.name();
+  }
+
+  @Override
+  public Port plug() {
+    return point;
+  }
+
+  @Override
+  public void unplug() {}
+}

@@ -1,0 +1,176 @@
+package braid.daemon.frontend;
+
+import braid.daemon.bond.BondUnit;
+import braid.daemon.bond.DeviceMember;
+import braid.daemon.config.MacAddresses;
+import braid.daemon.runtime.NodeThreads;
+import braid.port.CapturePort;
+import braid.port.LinkState;
+import braid.port.Port;
+import braid.port.ThroughPort;
+import braid.ssi.MemberConfig;
+import braid.ssi.view.NicList;
+import braid.ssi.view.ViewClientPort;
+import braid.ssi.wire.LocalAddresses;
+import braid.ssi.wire.Macs;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// One device of the front-end, and its place in the bond.
+///
+/// ```
+///   Bond ── CapturePort ── NamedPort ── ViewClientPort ── the driver's port
+/// ```
+/// It is named `n0`, `n1` and so on. One that its node dedicates to a NIC takes that NIC's name.
+///
+/// **Thread**: the control thread.
+final class Device {
+  private final NodeThreads threads;
+  private final int number;
+  private final Candidate origin;
+  private final DeviceDriver driver;
+  private final String note;
+  private final NamedPort port;
+  private final CapturePort point;
+  private @Nullable NicList list;
+  private @Nullable MemberConfig member;
+
+  /// It is dedicated to a NIC of another host.
+  private boolean remote;
+
+  /// @param note    why the kernel's driver has it; empty when ours has, or that was configured
+  /// @param changed runs on the control thread after each change of its list
+  Device(
+      NodeThreads threads,
+      int number,
+      Candidate origin,
+      DeviceDriver driver,
+      String note,
+      Runnable changed) {
+    this.threads = threads;
+    this.number = number;
+    this.origin = origin;
+    this.driver = driver;
+    this.note = note;
+    ViewClientPort.Listener listener =
+        encoded ->
+            threads.later(
+                () -> {
+                  list = Optional.ofNullable(encoded).flatMap(NicList::decode).orElse(null);
+                  changed.run();
+                });
+    this.port = new NamedPort(new ViewClientPort(driver.port(), mac(), threads.clock(), listener));
+    this.point = new CapturePort(port);
+  }
+
+  /// The name of the device with this number.
+  static String nameOf(int number) {
+    return "n" + number;
+  }
+
+  int number() {
+    return number;
+  }
+
+  Candidate origin() {
+    return origin;
+  }
+
+  DeviceDriver driver() {
+    return driver;
+  }
+
+  String note() {
+    return note;
+  }
+
+  /// What its node has last said of its NICs; null when it says nothing.
+  @Nullable NicList list() {
+    return list;
+  }
+
+  /// Its name in the bond.
+  String name() {
+    return member == null ? nameOf(number) : member.name();
+  }
+
+  /// The device's address; one that has none gets one that depends on its place.
+  private long mac() {
+    return Macs.station(driver.mac()) ? driver.mac() : MacAddresses.of(origin.key());
+  }
+
+  /// Adds it to the bond, or adds it again if its name, address or rank is to change.
+  ///
+  /// @param interfaceMac the address of the interface above the bond
+  /// @param all          the front-end's devices
+  void join(BondUnit bond, long interfaceMac, Collection<Device> all) {
+    MemberConfig wanted = wanted(bond, interfaceMac, all);
+    if (!wanted.equals(member)) {
+      leave(bond);
+      port.name = wanted.name();
+      bond.add(new DeviceMember(wanted, point));
+      member = wanted;
+    }
+    int speed = list == null ? 0 : ClusterNics.speedInUse(list);
+    if (speed != port.up.speedMbps()) {
+      port.up = new LinkState(true, speed);
+      threads.worker().wake();
+    }
+  }
+
+  private MemberConfig wanted(BondUnit bond, long interfaceMac, Collection<Device> all) {
+    NicList now = list;
+    Predicate<Predicate<MemberConfig>> taken =
+        test ->
+            all.stream().anyMatch(it -> it != this && it.member != null && test.test(it.member));
+    // A device keeps its NIC's name while its node is silent, so that it is not added again.
+    String nic = now == null ? name() : ClusterNics.dedicatedName(now).orElse(nameOf(number));
+    String name = taken.test(other -> other.name().equals(nic)) ? nameOf(number) : nic;
+    boolean dedicated = !name.equals(nameOf(number));
+    long own =
+        dedicated
+            ? MacAddresses.ofMember(mac())
+            : Macs.probe(mac(), LocalAddresses.of(interfaceMac));
+    long mac =
+        taken.test(other -> other.mac() == own) ? MacAddresses.of(own + " " + origin.key()) : own;
+    if (now != null) {
+      remote = dedicated && !name.startsWith(now.node() + "/");
+    }
+    // The NIC of the guest's own host is preferred, because its frames cross no fabric.
+    int priority = bond.spec().priorities().getOrDefault(name, remote ? -1 : 0);
+    return new MemberConfig(name, mac, priority, 0);
+  }
+
+  /// Takes it out of the bond; its frames go through the other members.
+  void leave(BondUnit bond) {
+    if (member != null) {
+      bond.remove(member.name());
+      member = null;
+    }
+  }
+
+  /// Gives the device's port its name in the bond, and the speed of the NICs behind it.
+  private static final class NamedPort extends ThroughPort {
+    private volatile String name;
+    private volatile LinkState up = LinkState.UP;
+
+    NamedPort(Port inner) {
+      super(inner);
+      this.name = inner.name();
+    }
+
+    @Override
+    public String name() {
+      return name;
+    }
+
+    @Override
+    public LinkState link() {
+      LinkState own = super.link();
+      LinkState told = up;
+      return own.up() && told.speedMbps() > 0 ? told : own;
+    }
+  }
+}

@@ -1,0 +1,295 @@
+package braid.daemon.frontend;
+
+import braid.control.NodeEvent;
+import braid.control.NodeView;
+import braid.control.health.Condition;
+import braid.daemon.bond.BondUnit;
+import braid.daemon.config.ConfigException;
+import braid.daemon.config.Field;
+import braid.daemon.config.FrontEndSpec;
+import braid.daemon.config.FrontEndSpec.Driver;
+import braid.daemon.config.MacAddresses;
+import braid.daemon.guest.GuestUnit;
+import braid.daemon.guest.KernelAttachment;
+import braid.daemon.runtime.CoalescedTask;
+import braid.daemon.runtime.NodeThreads;
+import braid.daemon.wiring.Wiring;
+import braid.guest.Offloads;
+import braid.guest.TransportException;
+import braid.kernel.LinuxException;
+import braid.kernel.net.Link;
+import braid.kernel.net.Netlink;
+import braid.kernel.vfio.PciFunction;
+import braid.port.Clock;
+import braid.ssi.MemberStatus;
+import braid.ssi.view.NicList;
+import braid.ssi.view.NicList.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The front-end of a node that runs in a guest: keeps the machine's devices in a bond as they are
+/// plugged in and out, and shows the cluster's NICs behind them.
+///
+/// **Thread**: the control thread; [#followSoon], [#view] and [#conditions] any.
+public final class FrontEnd {
+  private static final Logger LOG = LoggerFactory.getLogger("braid.guest");
+
+  /// As many as a bond can have members.
+  private static final int DEVICES_MAX = 64;
+
+  private final NodeThreads threads;
+  private final Wiring wiring;
+  private final String node;
+  private final FrontEndSpec spec;
+  private final CoalescedTask soon;
+  private final DeviceScan scan;
+  private final List<Device> devices = new ArrayList<>();
+
+  /// Why a NIC could not be taken or adapted, by its key.
+  private final Map<String, String> failures = new TreeMap<>();
+
+  /// Null before the start and after the end.
+  private @Nullable Netlink netlink;
+
+  private ClusterNics nics = ClusterNics.NONE;
+  private volatile NodeView.FrontEnd view = NodeView.FrontEnd.NONE;
+  private volatile List<Condition> conditions = List.of();
+
+  /// A front-end without devices. It must exist before the wiring opens its interface.
+  ///
+  /// @param node this node's name
+  public FrontEnd(NodeThreads threads, Wiring wiring, String node, FrontEndSpec spec) {
+    this.threads = threads;
+    this.wiring = wiring;
+    this.node = node;
+    this.spec = spec;
+    this.soon = new CoalescedTask(threads, this::follow);
+    this.scan = new DeviceScan(spec, Clock.SYSTEM, soon);
+    threads.tapMemory(_ -> InterfaceMemory.allocate());
+  }
+
+  /// Takes the devices that are there, after the wiring has opened the bond and the interface.
+  ///
+  /// @throws ConfigException when there are devices and none can be taken
+  public void start() {
+    Netlink opened = new Netlink();
+    netlink = opened;
+    bond().onChange(soon);
+    scan.first(opened.links()).forEach(found -> take(opened, found));
+    if (devices.isEmpty() && !failures.isEmpty()) {
+      throw new ConfigException("front-end", failures.values().iterator().next());
+    }
+    follow();
+  }
+
+  /// Requests a call of [#follow].
+  public void followSoon() {
+    soon.run();
+  }
+
+  /// Follows the machine's NICs, the configuration and the nodes' lists. Called once a second, and
+  /// after each change of them.
+  public void follow() {
+    Netlink open = netlink;
+    if (open == null) {
+      return;
+    }
+    List<Link> links = open.links();
+    for (Device device : List.copyOf(devices)) {
+      if (!device.driver().present(links)) {
+        remove(device);
+      }
+    }
+    scan.next(links, devices.stream().map(it -> it.origin().key()).collect(Collectors.toSet()))
+        .forEach(found -> take(open, found));
+    failures.keySet().removeIf(key -> !scan.sees(key));
+    guest().ifPresent(guest -> adapt(guest, links));
+  }
+
+  private BondUnit bond() {
+    return wiring.bonds().stream()
+        .filter(bond -> bond.spec().name().equals(spec.bond()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private Optional<GuestUnit> guest() {
+    return wiring.guests().stream().filter(guest -> spec.presents(guest.spec())).findFirst();
+  }
+
+  private void take(Netlink open, DeviceScan.Found found) {
+    Candidate nic = found.nic();
+    if (onOtherVlan(found.list())) {
+      scan.refuse(nic);
+      LOG.info(
+          "{} is in another VLAN than the front-end's devices, so it is left alone", nic.label());
+      return;
+    }
+    try {
+      Device device = open(open, nic, freeNumber());
+      devices.add(device);
+      failures.remove(nic.key());
+      threads.events().publish(new NodeEvent.NicChanged(device.name(), NodeEvent.NicChange.ADDED));
+      soon.run();
+    } catch (LinuxException | TransportException | ConfigException e) {
+      scan.postpone(nic);
+      failures.put(nic.key(), "device " + nic.label() + " cannot be used: " + e.getMessage());
+    }
+  }
+
+  private boolean onOtherVlan(@Nullable NicList list) {
+    return list != null
+        && devices.stream()
+            .map(Device::list)
+            .filter(Objects::nonNull)
+            .anyMatch(other -> other.vlan() != list.vlan());
+  }
+
+  private int freeNumber() {
+    return IntStream.range(0, DEVICES_MAX)
+        .filter(number -> devices.stream().noneMatch(device -> device.number() == number))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new ConfigException(
+                    "front-end", "it has " + DEVICES_MAX + " devices already", "Unplug one"));
+  }
+
+  private Device open(Netlink open, Candidate nic, int number) {
+    String name = Device.nameOf(number);
+    String obstacle = nic.vfioObstacle();
+    Link link = nic.link();
+    if (obstacle.isEmpty()) {
+      PciFunction function = PciFunction.at(PciFunction.SYSFS_PCI, nic.address());
+      try {
+        if (spec.driver() != Driver.KERNEL) {
+          DeviceDriver driver = VfioDriver.open(threads, name, function, soon, this::announce);
+          return new Device(threads, number, nic, driver, "", this::follow);
+        }
+      } catch (LinuxException | TransportException e) {
+        obstacle = String.valueOf(e.getMessage());
+      }
+      if (function.interfaces().isEmpty()) {
+        function.takeBack();
+      }
+      // The kernel's driver may have made a new interface.
+      link = function.interfaces().stream().findFirst().flatMap(open::link).orElse(null);
+    }
+    if (link == null || spec.driver() == Driver.VFIO) {
+      throw new TransportException(
+          obstacle.isEmpty() ? "the kernel has no driver for it" : obstacle);
+    }
+    String note = spec.driver() == Driver.KERNEL ? "" : obstacle;
+    return new Device(
+        threads, number, nic, new KernelDriver(threads, open, name, link), note, this::follow);
+  }
+
+  /// On the worker: a device asks for announcements, as after a live migration.
+  private void announce() {
+    bond().bond().announce();
+  }
+
+  private void remove(Device device) {
+    String name = device.name();
+    devices.remove(device);
+    device.leave(bond());
+    try {
+      device.driver().close();
+    } catch (LinuxException e) {
+      // Expected of a device that is being unplugged.
+      LOG.debug("{} does not go back to the kernel: {}", name, e.getMessage());
+    }
+    threads.events().publish(new NodeEvent.NicChanged(name, NodeEvent.NicChange.REMOVED));
+  }
+
+  /// Makes the devices, the bond and the interface agree.
+  private void adapt(GuestUnit guest, List<Link> links) {
+    KernelAttachment tap = guest.tap().orElseThrow();
+    Optional<Link> shown =
+        links.stream().filter(link -> link.name().equals(tap.location())).findFirst();
+    int mtu = shown.map(Link::mtu).orElse(guest.spec().mtu());
+    long mac = shown.map(Link::mac).orElse(guest.spec().deviceMac(node));
+    tap.offload(
+        devices.stream().map(it -> it.driver().offloads()).reduce(Offloads.ALL, Offloads::and));
+    for (Device device : devices) {
+      try {
+        device.driver().follow(mtu, tap.frames());
+      } catch (LinuxException | TransportException e) {
+        failures.put(device.origin().key(), "device " + device.name() + ": " + e.getMessage());
+      }
+      device.join(bond(), mac, devices);
+    }
+    show(tap.location(), mac, mtu);
+  }
+
+  private void show(String interfaceName, long mac, int mtu) {
+    BondUnit bond = bond();
+    Map<String, State> states =
+        threads.call(bond.bond()::members).stream()
+            .collect(Collectors.toMap(MemberStatus::name, FrontEnd::stateOf));
+    List<ClusterNics.Source> sources = new ArrayList<>();
+    List<NodeView.Device> shown = new ArrayList<>();
+    for (Device device : devices) {
+      State state = states.getOrDefault(device.name(), State.DOWN);
+      NicList list = device.list();
+      if (list != null) {
+        sources.add(new ClusterNics.Source(list, state));
+      }
+      shown.add(
+          new NodeView.Device(
+              device.name(),
+              device.origin().label(),
+              MacAddresses.text(device.driver().mac()),
+              Field.word(device.driver() instanceof VfioDriver ? Driver.VFIO : Driver.KERNEL),
+              Field.word(state),
+              list == null ? "" : list.node(),
+              device.note()));
+    }
+    ClusterNics next = ClusterNics.of(sources);
+    next.changeFrom(nics, interfaceName).ifPresent(threads.events()::publish);
+    nics = next;
+    view =
+        new NodeView.FrontEnd(
+            interfaceName, spec.bond(), MacAddresses.text(mac), mtu, shown, next.all());
+    conditions = FrontEndConditions.of(view, failures);
+  }
+
+  private static State stateOf(MemberStatus member) {
+    return switch (member.fitness()) {
+      case UP, HOLDING, LAST, DRAINING -> member.inUse() ? State.ACTIVE : State.STANDBY;
+      // The bond tries such a member when it has no better one.
+      case DOUBTFUL, DRAINING_DOUBTFUL, SILENT -> member.inUse() ? State.ACTIVE : State.DOWN;
+      case DEAD -> State.DOWN;
+    };
+  }
+
+  /// Its devices and the cluster's NICs, as of the last [#follow].
+  public NodeView.FrontEnd view() {
+    return view;
+  }
+
+  /// What is wrong with it.
+  public List<Condition> conditions() {
+    return conditions;
+  }
+
+  /// Gives all devices back to the kernel, before the wiring closes.
+  public void close() {
+    Netlink open = netlink;
+    if (open != null) {
+      netlink = null;
+      scan.awaitProbes();
+      List.copyOf(devices).reversed().forEach(this::remove);
+      open.close();
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package braid.kernel.net;
+
+import braid.kernel.LinuxException;
+import braid.kernel.jextract.Sys;
+import java.lang.foreign.MemorySegment;
+
+/// Keeps all that an interface receives from the kernel's protocols, as
+///
+/// ```
+/// tc qdisc add dev LINK clsact
+/// tc filter add dev LINK ingress pref 47009 bpf direct-action bytecode '1,6 0 0 2'
+/// ```
+/// Packet sockets for all protocols still get every frame. Other filters stay as they are.
+///
+/// **Thread**: that of the [Netlink]. **Errors**: [LinuxException] when the kernel refuses; it
+/// needs `sch_ingress` and `cls_bpf`.
+public final class IngressDrop {
+  // linux/rtnetlink.h, linux/pkt_sched.h, linux/pkt_cls.h and linux/bpf_common.h.
+  private static final int RTM_DELTFILTER = 45;
+  private static final int CLSACT_INGRESS = 0xffff_fff2;
+  private static final int TCA_BPF_OPS_LEN = 4;
+  private static final int TCA_BPF_OPS = 5;
+  private static final int TCA_BPF_FLAGS = 8;
+  private static final int TCA_BPF_FLAG_ACT_DIRECT = 1;
+  private static final int BPF_RET_K = 6;
+  private static final int TC_ACT_SHOT = 2;
+
+  /// Identifies our filter; tc itself assigns priorities from 49152 down.
+  private static final int PRIORITY = 47_009;
+
+  private IngressDrop() {}
+
+  /// Adds the filter, in place of one that an earlier process has left.
+  public static void add(Netlink netlink, Link link) {
+    String tried = "drop what " + link.name() + " receives";
+    try {
+      netlink.request(IngressRedirect.qdisc(link, "clsact"), tried);
+    } catch (LinuxException e) {
+      if (e.errno() != Sys.EEXIST()) {
+        throw e;
+      }
+      remove(netlink, link);
+    }
+    NetlinkMessage filter = IngressRedirect.filter(link, CLSACT_INGRESS, PRIORITY, "bpf");
+    int options = filter.open(IngressRedirect.TCA_OPTIONS);
+    // One struct sock_filter: the code with two jump offsets of 0, and the operand.
+    filter
+        .attribute(TCA_BPF_OPS_LEN, MemorySegment.ofArray(new short[] {1}))
+        .attribute(TCA_BPF_OPS, MemorySegment.ofArray(new int[] {BPF_RET_K, TC_ACT_SHOT}))
+        .attribute(TCA_BPF_FLAGS, MemorySegment.ofArray(new int[] {TCA_BPF_FLAG_ACT_DIRECT}));
+    netlink.request(filter.close(options), tried);
+  }
+
+  /// Removes the filter if it is there. The qdisc stays, and does nothing without filters.
+  public static void remove(Netlink netlink, Link link) {
+    NetlinkMessage message = new NetlinkMessage(RTM_DELTFILTER, Sys.NLM_F_ACK());
+    MemorySegment body =
+        MemorySegment.ofArray(new int[] {0, link.index(), 0, CLSACT_INGRESS, PRIORITY << 16});
+    message.body(body.byteSize()).copyFrom(body);
+    try {
+      netlink.request(message, "let " + link.name() + " receive again");
+    } catch (LinuxException e) {
+      // EINVAL: the interface has no such qdisc, or that has no filters.
+      if (e.errno() != Sys.ENOENT() && e.errno() != Sys.EINVAL()) {
+        throw e;
+      }
+    }
+  }
+}
