@@ -33,6 +33,7 @@ class TranslatedGuestTest {
   private static final String LARGE_RINGS = ",rx_queue_size=1024,tx_queue_size=1024";
 
   private static final int FRAMES = Integer.getInteger("braid.iommu.frames", 1500);
+  private static final int RELOADS = 10;
   private static final Duration IDLE = Duration.ofSeconds(3);
 
   private Testbed testbed;
@@ -100,6 +101,28 @@ class TranslatedGuestTest {
       assertThat(said).containsPattern("[1-9][0-9.]* [KMG]bits/sec.*receiver");
       System.out.println(said.lines().filter(line -> line.contains("receiver")).toList());
     }
+  }
+
+  /// Each load of the driver puts its rings on other pages, often at the same I/O virtual
+  /// addresses, and QEMU reports no invalidation between two loads.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theNicWorksAfterEachReloadOfItsDriver(boolean strict) {
+    testbed = Testbed.open(Path.of("target", "logs", "translated-reload-" + strict));
+    testbed.endsFirst();
+    Child node = node(testbed.namespace("host"));
+    QemuVm vm = start(strict);
+    vm.pingUntilAnswered(HOST);
+
+    for (int reload = 1; reload <= RELOADS; reload++) {
+      vm.check(
+          "rmmod virtio_net && sleep 0.1 && modprobe virtio_net && ip link set eth0 up"
+              + (" && ip address add " + GUEST + "/24 dev eth0"));
+      String said = vm.check("/bin/ping -c 20 -i 0.01 -w 30 " + HOST + " || true");
+      assertThat(said).as("after reload %d", reload).containsPattern(" 2\\d received");
+    }
+
+    assertThat(node.console().lines()).noneMatch(line -> line.contains("the guest broke"));
   }
 
   private QemuVm start(boolean strict) {
