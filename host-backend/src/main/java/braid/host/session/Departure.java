@@ -76,7 +76,7 @@ public final class Departure {
   public List<byte[]> stop() {
     silence();
     halted.addAll(session.rings().halt(false));
-    return session.rings().device().orders();
+    return session.rings().standingOrders();
   }
 
   /// Tells the other process where the rings stand: it starts them.

@@ -130,6 +130,12 @@ final class FrontEndStream implements AutoCloseable {
     return connection.isPresent();
   }
 
+  /// Whether the present message comes from the process that had the session before, and not from
+  /// the front-end.
+  boolean retold() {
+    return inherited != null;
+  }
+
   /// What came behind the header.
   MemorySegment payload() {
     return buffer.asSlice(VhostUserHeader.BYTES, payloadBytes);

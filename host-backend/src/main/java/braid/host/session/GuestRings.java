@@ -24,6 +24,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The part of a session that the data path sees: memory, rings, IOTLB. It collects the front-end's
@@ -78,9 +79,7 @@ final class GuestRings {
   /// The ring with that number. Without MQ and RSS there is one pair, and the control queue, if it
   /// is ours, follows that one (VIRTIO 5.1.2).
   Vring ring(int number, String clause) throws ProtocolException {
-    boolean several = (features & NetDevice.SEVERAL_PAIRS) != 0;
-    boolean control = number == 2 && Feature.CTRL_VQ.in(features) && !several;
-    int index = control ? rings.length - 1 : number;
+    int index = number == 2 && controlQueueIsThird() ? rings.length - 1 : number;
     if (index < 0 || index >= rings.length) {
       throw new ProtocolException(
           clause,
@@ -92,13 +91,34 @@ final class GuestRings {
 
   /// The number that [#ring] takes for it.
   int number(Vring ring) {
-    boolean third = ring.index() == rings.length - 1 && (features & NetDevice.SEVERAL_PAIRS) == 0;
-    return third ? 2 : ring.index();
+    return ring.index() == rings.length - 1 && controlQueueIsThird() ? 2 : ring.index();
   }
 
-  /// All rings, that of the driver's orders last.
+  private boolean controlQueueIsThird() {
+    return Feature.CTRL_VQ.in(features) && (features & NetDevice.SEVERAL_PAIRS) == 0;
+  }
+
+  /// The rings that the front-end can name with the present features, the control queue last.
   List<Vring> all() {
-    return List.of(rings);
+    return controlQueueIsThird()
+        ? List.of(rings[0], rings[1], rings[rings.length - 1])
+        : List.of(rings);
+  }
+
+  /// Whether SET_FEATURES has come.
+  boolean negotiated() {
+    return negotiated;
+  }
+
+  /// The driver's commands that hold, including those that came with a takeover and still wait for
+  /// the control queue to start.
+  List<byte[]> standingOrders() {
+    return Stream.concat(orders.get().stream(), device.orders().stream()).toList();
+  }
+
+  /// Discards the commands that came with a takeover: their driver is gone.
+  void forgetInheritedOrders() {
+    orders = List::of;
   }
 
   /// SET_FEATURES, as it came.
@@ -148,6 +168,11 @@ final class GuestRings {
 
   private boolean running() {
     return Arrays.stream(rings).anyMatch(Vring::running);
+  }
+
+  /// No ring runs, and none waits for its memory or its translations.
+  private boolean stopped() {
+    return Arrays.stream(rings).noneMatch(ring -> ring.running() || ring.ready());
   }
 
   /// Pages are being noted for a migration, or are about to be. The feature alone does not say so:
@@ -231,7 +256,7 @@ final class GuestRings {
     int base = device.at(ring.index()).call(part -> part.stop(ring.index()));
     device.runs(ring.index(), false);
     ring.stopped(ring.running() && base >= 0 ? base : ring.base());
-    if (!running()) {
+    if (Feature.ACCESS_PLATFORM.in(features) && stopped()) {
       device.each(part -> part.space().forgetTranslations());
     }
     return ring.base();

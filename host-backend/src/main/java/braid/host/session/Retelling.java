@@ -3,7 +3,6 @@ package braid.host.session;
 import braid.host.memory.Region;
 import braid.kernel.Fd;
 import braid.kernel.UnixSocket;
-import braid.virtio.Feature;
 import braid.virtio.vhostuser.FrontendMessage;
 import braid.virtio.vhostuser.FrontendMessage.*;
 import braid.virtio.vhostuser.MemoryRegion;
@@ -54,7 +53,9 @@ final class Retelling {
     if (channel != null) {
       say(new SetBackendReqFd(), channel);
     }
-    say(new SetFeatures(rings.features()));
+    if (rings.negotiated()) {
+      say(new SetFeatures(rings.features()));
+    }
     memory(rings.regions(), protocol == null ? 0 : protocol);
     rings.all().forEach(ring -> settings(rings, ring));
   }
@@ -80,11 +81,28 @@ final class Retelling {
       var at = ring.place(rings.format());
       say(new SetVringAddr(index, 0, at.descriptor(), at.device(), at.driver(), 0));
     }
-    say(new SetVringCall(index, ring.call() != null), ring.call());
-    say(new SetVringErr(index, ring.error() != null), ring.error());
-    if (Feature.PROTOCOL_FEATURES.in(rings.features())) {
-      say(new SetVringEnable(index, ring.enabled()));
+    // The position of a ring that runs follows in start().
+    if (!ring.kicked() && ring.base() != 0) {
+      say(new SetVringBase(index, rings.format().toldBase(ring.base())));
     }
+    if (ring.call() != null) {
+      say(new SetVringCall(index, true), ring.call());
+    }
+    if (ring.error() != null) {
+      say(new SetVringErr(index, true), ring.error());
+    }
+    if (ring.enabled()) {
+      say(new SetVringEnable(index, true));
+    }
+  }
+
+  /// Whether a message only states what holds for a ring that was never set up. Releases up to
+  /// 66bed8d0 send such messages for their unused control queue under the number 2, which is a
+  /// receive queue when the front-end keeps the control queue, so the successor ignores them.
+  static boolean statesDefault(FrontendMessage.AboutRing message) {
+    return (message instanceof SetVringCall call && !call.hasFd())
+        || (message instanceof SetVringErr error && !error.hasFd())
+        || (message instanceof SetVringEnable enable && !enable.enabled());
   }
 
   /// Starts the rings where they were stopped.

@@ -275,6 +275,9 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
 
   private @Nullable VhostUserReply serveRing(FrontendMessage.AboutRing message, List<Fd> fds)
       throws ProtocolException {
+    if (stream.retold() && Retelling.statesDefault(message)) {
+      return null;
+    }
     String clause = "VHOST_USER_" + message.request();
     Vring ring = rings.ring(message.index(), clause);
     switch (message) {
@@ -316,7 +319,6 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
     status = bits & ~DeviceStatus.NEEDS_RESET;
     if (bits == 0) {
       needsReset = false;
-      config.announcing(false);
       rings.stopAll();
       newDriver();
     }
@@ -325,7 +327,11 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
 
   /// The device is reset: nothing is set through the control queue any more.
   private void newDriver() {
+    config.announcing(false);
     rings.newDriver(owner.device().mac());
+    if (!stream.retold()) {
+      rings.forgetInheritedOrders();
+    }
   }
 
   /// With STATUS negotiated no buffer is touched before DRIVER_OK (VIRTIO 3.1.1).
