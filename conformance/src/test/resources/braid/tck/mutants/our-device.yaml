@@ -43,3 +43,5 @@ mutants:
   - {package: braid.host.session, in: GuestRings, change: [["return format().toldBase(stop(ring));", "return stop(ring);"]], breaks: [GET_VRING_BASE-2]}
   - {package: braid.host.session, in: GuestRings, change: [["return ring.enabled() || !Feature.PROTOCOL_FEATURES.in(features);", "return ring.enabled();"]], breaks: [Ring states-7]}
   - {package: braid.host.session, in: ConfigSpace, change: [["bytes < NetConfig.MTU_MIN || bytes >", "bytes >"]], breaks: [NET_SET_MTU-2]}
+  - {package: braid.host.session, in: GuestRings, change: [["device.each(part -> part.space().forgetTranslations());", ""]], breaks: [IOMMU support-2, IOMMU support-3]}
+  - {package: braid.host.session, in: GuestRings, change: [["ring.running() && base >= 0 ? base : ring.base()", "Math.max(base, 0)"]], breaks: [GET_VRING_BASE-4]}

@@ -46,6 +46,9 @@ mutants:
   - {in: GuestMap, change: [["throw new Breach(\"no such region to remove\");", "return;"]], breaks: [GET_MAX_MEM_SLOTS-1, ADD_MEM_REG-1, REM_MEM_REG-1]}
   - {in: GuestMap, change: [["1 << page % 8", "1 << page % 7"]], breaks: [Migration-1, Migration-2, Migration-3, SET_LOG_BASE-1]}
   - {in: RingPlaces, change: [["return (session.features & Bits.ACCESS_PLATFORM) != 0;", "return false;"]], breaks: [IOMMU support-1, IOTLB_MSG-1, Back-end communication-1, SET_BACKEND_REQ_FD-1]}
+  - {in: BackEnd, change: [["noneMatch(other -> other.started)", "noneMatch(other -> true)"]], breaks: [IOMMU support-2]}
+  - {in: GuestMap, change: [["translations.clear();", ""]], breaks: [IOMMU support-3]}
+  - {in: QueueSide, change: [["    base = at;", "    base = 0;"]], breaks: [GET_VRING_BASE-4]}
   - {in: BackEnd, change: [["new Reply(message.payload(), List.of(file.fd()))", "new Reply(message.payload(), List.of())"]], breaks: [GET_INFLIGHT_FD-1, SET_INFLIGHT_FD-1, Inflight I/O tracking-1]}
   - {in: Announcement, change: [["0x8035", "0x0806"]], breaks: [SEND_RARP-1]}
   - {in: BackEnd, change: [["message.u64() >= 68 &&", "message.u64() >= 0 &&"]], breaks: [NET_SET_MTU-1, NET_SET_MTU-2]}

@@ -278,6 +278,7 @@ final class BackEnd implements AutoCloseable {
   private void reset() {
     status = 0;
     card.reset();
+    memory.forgetTranslations();
     for (QueueSide queue : queues) {
       queue.stop();
       queue.close();
@@ -394,6 +395,9 @@ final class BackEnd implements AutoCloseable {
       case Request.SET_VRING_ADDR -> places.address(queue, message.data());
       default -> {
         long base = queue.stop();
+        if (queues.stream().noneMatch(other -> other.started)) {
+          memory.forgetTranslations();
+        }
         return new Reply(new PayloadBytes().u32(queue.index).u32(base).done(), List.of());
       }
     }

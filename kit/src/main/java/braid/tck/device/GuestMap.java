@@ -135,6 +135,11 @@ final class GuestMap {
     }
   }
 
+  /// The device has stopped, and gets no invalidations from now on.
+  void forgetTranslations() {
+    translations.clear();
+  }
+
   /// The first page of a range that has no translation.
   ///
   /// @return -1 when there is none

@@ -7,7 +7,9 @@ import braid.tck.wire.PayloadBytes;
 import braid.tck.wire.Request;
 import braid.tck.wire.WireMessage;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The back-end's own requests: it misses a translation, or its configuration has changed.
@@ -22,6 +24,10 @@ public final class Channel implements AutoCloseable {
   private static final int READ_WRITE = 3;
 
   private final Session driver;
+
+  /// Addresses of the pages whose translations were sent; at most those of [DriverMemory].
+  private final Set<Long> answered = new HashSet<>();
+
   private @Nullable MessageSocket socket;
   private int misses;
 
@@ -61,6 +67,7 @@ public final class Channel implements AutoCloseable {
       return;
     }
     misses++;
+    answered.add(data.getLong(0) & -PAGE);
     byte[] update =
         new PayloadBytes()
             .u64(data.getLong(0) & -PAGE)
@@ -75,6 +82,24 @@ public final class Channel implements AutoCloseable {
   /// Translations that the device asked for.
   public int misses() {
     return misses;
+  }
+
+  /// Whether the device has asked for the page of this I/O virtual address, since
+  /// [#forgetAnswers].
+  public boolean answered(long address) {
+    return answered.contains(address & -PAGE);
+  }
+
+  /// Discards the requests that have come and are not answered, as QEMU does while a device is
+  /// stopped, and begins anew to note which pages the device asks for.
+  public void forgetAnswers() {
+    MessageSocket open = socket;
+    if (open != null) {
+      for (WireMessage message = open.next(); message != null; message = open.next()) {
+        message.closeFds();
+      }
+    }
+    answered.clear();
   }
 
   @Override

@@ -22,6 +22,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// Memory, its log and its translations, and the messages of a migration or a restart.
 final class MemoryTests {
@@ -128,6 +129,46 @@ final class MemoryTests {
       driver.sent();
       Broken.unless(
           driver.channel().misses() > misses, "another one after all were taken back", misses);
+    }
+  }
+
+  @Clause("IOMMU support-2")
+  static void translationsAreAskedForAgainAfterAllRingsWereStopped(Subject subject, Setup setup) {
+    translationsEnd(subject, setup, driver -> driver.rings().forEach(driver::stop));
+  }
+
+  @Clause("IOMMU support-3")
+  static void translationsAreAskedForAgainAfterTheStatusWasSetToZero(Subject subject, Setup setup) {
+    translationsEnd(subject, setup.protocol(Bits.P_STATUS), driver -> driver.status(0));
+  }
+
+  @Clause("IOMMU support-3")
+  static void translationsAreAskedForAgainAfterResetDevice(Subject subject, Setup setup) {
+    translationsEnd(
+        subject,
+        setup.protocol(Bits.P_RESET_DEVICE),
+        driver -> driver.must(Request.RESET_DEVICE, new byte[0]));
+  }
+
+  /// A guest loads its driver again. The new transmit ring has the address of the old one, which
+  /// may lead to another page by now, so a device that uses it without asking uses a stale
+  /// translation.
+  private static void translationsEnd(Subject subject, Setup setup, Consumer<NetDriver> stop) {
+    Setup translated = setup.must(Bits.ACCESS_PLATFORM).protocol(Bits.P_BACKEND_REQ);
+    try (NetDriver driver = NetDriver.attach(subject, translated)) {
+      driver.send(Packet.of(new byte[100]));
+      driver.sent();
+      byte[] addresses = driver.addresses(driver.tx(0), 0);
+      long descriptors = ByteBuffer.wrap(addresses).order(ByteOrder.LITTLE_ENDIAN).getLong(8);
+      stop.accept(driver);
+      driver.channel().forgetAnswers();
+      driver.again();
+      driver.send(Packet.of(new byte[100]));
+      driver.sent();
+      Broken.unless(
+          driver.channel().answered(descriptors),
+          "a new request for the ring's translation",
+          "that the old translation was used");
     }
   }
 

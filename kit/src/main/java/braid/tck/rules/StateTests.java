@@ -137,6 +137,17 @@ final class StateTests {
     stopped(subject, setup);
   }
 
+  @Clause("GET_VRING_BASE-4")
+  static void aStoppedRingStillKnowsItsPosition(Subject subject, Setup setup) {
+    try (NetDriver driver = NetDriver.attach(subject, setup)) {
+      driver.send(Packet.of(new byte[60]));
+      driver.sent();
+      long first = driver.stop(driver.tx(0));
+      long second = driver.stop(driver.tx(0));
+      Broken.unless(second == first, Long.toHexString(first), Long.toHexString(second));
+    }
+  }
+
   /// After an odd number of laps a packed ring stands at entry 0 with both wrap counters 0.
   @Clause(
       packed = {"GET_VRING_BASE-2", "SET_VRING_BASE-1"},

@@ -84,6 +84,8 @@ sections:
     side: back-end
     clauses:
       - [is, "with ACCESS_PLATFORM, all addresses go through the IOTLB, and a missing one is asked for"]
+      - [should, "discard translations when all rings are stopped; the document does not say so, but QEMU sends no invalidations then"]
+      - [should, "discard translations at a reset, for the same reason"]
   - section: Back-end communication
     side: back-end
     clauses:
@@ -157,6 +159,7 @@ sections:
       - [is, it answers with the next available entry]
       - [is, "for a packed ring, it answers with both positions and wrap counters"]
       - [is, a ring that is started again at its answer goes on without loss]
+      - [is, a ring that is stopped already answers with the same position]
   - section: Reserved number
     side: front-end
     clauses:
