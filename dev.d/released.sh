@@ -1,22 +1,33 @@
-# The last release, built from this repository's history, for the upgrade tests. Sourced, not run.
+# The releases, built from this repository's history, for the upgrade tests. Sourced, not run.
 # shellcheck shell=bash
 
-RELEASED_COMMIT=995bdbcc7d9369d6940fc5a8243a92149811725f
+RELEASED_COMMITS=(
+  995bdbcc7d9369d6940fc5a8243a92149811725f
+  66bed8d097b7e5e5dc73994b9399357b4899b04a
+)
 
-# Builds it into the cache once, and names its launcher in BRAID_RELEASED.
+# Builds each into the cache once, and names their launchers in BRAID_RELEASED, separated by colons.
 need_released() {
-  local app=$CACHE/released-${RELEASED_COMMIT:0:8}
-  export BRAID_RELEASED=$app/bin/braid
-  [ ! -x "$BRAID_RELEASED" ] || return 0
-  git -C "$ROOT" cat-file -e "$RELEASED_COMMIT^{commit}" 2>/dev/null ||
-    die "the released commit ${RELEASED_COMMIT:0:8} is not in this clone, and the upgrade tests build it" \
+  local commit app launchers=
+  for commit in "${RELEASED_COMMITS[@]}"; do
+    app=$CACHE/released-${commit:0:8}
+    [ -x "$app/bin/braid" ] || build_release "$commit" "$app"
+    launchers+=:$app/bin/braid
+  done
+  export BRAID_RELEASED=${launchers#:}
+}
+
+# build_release COMMIT DIRECTORY
+build_release() {
+  local commit=$1 app=$2 checkout
+  git -C "$ROOT" cat-file -e "$commit^{commit}" 2>/dev/null ||
+    die "the released commit ${commit:0:8} is not in this clone, and the upgrade tests build it" \
       "fetch the history: git fetch --unshallow"
-  say "build the release ${RELEASED_COMMIT:0:8} (once, some minutes)"
-  local checkout
+  say "build the release ${commit:0:8} (once, some minutes)"
   mkdir -p "$CACHE"
   checkout=$(mktemp -d "$app.XXXXXX")
   quiet git clone --quiet --shared --no-checkout "$ROOT" "$checkout"
-  quiet git -C "$checkout" checkout --quiet --detach "$RELEASED_COMMIT"
+  quiet git -C "$checkout" checkout --quiet --detach "$commit"
   quiet "$checkout/dev" build
   # The class archive names the jars by their old paths.
   rm -f "$checkout/target/app/braid.jsa"

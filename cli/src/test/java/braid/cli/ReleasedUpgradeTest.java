@@ -23,24 +23,37 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
-/// Running nodes of the released build hand over to this one, and work beside it. `./dev test
-/// --all` builds the release and names its launcher in `BRAID_RELEASED`.
+/// Running nodes of each released build hand over to this one, and work beside it. `./dev test
+/// --all` builds the releases and names their launchers in `BRAID_RELEASED`, separated by colons.
 @Tag("real")
 @Tag("long")
+@ParameterizedClass
+@MethodSource("launchers")
 class ReleasedUpgradeTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final List<String> NODES = List.of("a", "b", "c");
 
   @TempDir Path folder;
   private final List<TestGuest> guests = new ArrayList<>();
-  private final String released = System.getenv("BRAID_RELEASED");
+  private final String released;
   private RunningHost host;
+
+  ReleasedUpgradeTest(String released) {
+    this.released = released;
+  }
+
+  static List<String> launchers() {
+    String all = System.getenv("BRAID_RELEASED");
+    assertThat(all).as("BRAID_RELEASED, which ./dev test --all sets").isNotNull();
+    return List.of(all.split(":"));
+  }
 
   @BeforeEach
   void makeHost() throws IOException {
-    assertThat(released).as("BRAID_RELEASED, which ./dev test --all sets").isNotNull();
     host = new RunningHost(folder.resolve("logs"));
   }
 
@@ -134,12 +147,13 @@ class ReleasedUpgradeTest {
   @Test
   void aClusterUpgradesNodeByNode() throws Exception {
     configureCluster();
+    boolean changesVoters = host.run(released + " cluster --help").contains("voters");
     List<RunningHost.Typed> old = new ArrayList<>();
     for (String node : NODES) {
       old.add(start(released, node, ""));
     }
     for (String node : NODES) {
-      // The release listens for a guest only once its link is up.
+      // Release 995bdbcc listens for a guest only once its link is up.
       Path socket = folder.resolve(node + ".sock");
       await().atMost(PATIENCE).until(() -> Files.exists(socket));
       guests.add(new TestGuest(socket));
@@ -153,9 +167,9 @@ class ReleasedUpgradeTest {
       theClusterIsWhole();
       RunningHost.Typed voters =
           host.type("braid cluster voters a b --socket " + folder.resolve("a.control"));
-      boolean mixed = !node.equals(NODES.getLast());
-      assertThat(voters.end()).isEqualTo(mixed ? 1 : 0);
-      assertThat(voters.text()).contains(mixed ? "an older version" : "voters: a b");
+      boolean refused = !changesVoters && !node.equals(NODES.getLast());
+      assertThat(voters.end()).isEqualTo(refused ? 1 : 0);
+      assertThat(voters.text()).contains(refused ? "an older version" : "voters: a b");
     }
   }
 

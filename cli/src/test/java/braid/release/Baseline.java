@@ -15,16 +15,13 @@ final class Baseline {
   /// The root of this checkout; tests run in their module's directory.
   static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
 
-  /// Where the baselines of the last release are kept.
-  static final Path RELEASED = CHECKOUT.resolve("cli/src/test/resources/released");
-
   private final SortedMap<String, SortedSet<String>> facts = new TreeMap<>();
 
-  /// Reads a file of [#RELEASED].
-  static Baseline released(String name) throws IOException {
+  /// Reads a file that [#write] wrote.
+  static Baseline read(Path file) throws IOException {
     Baseline baseline = new Baseline();
     String subject = "";
-    for (String line : Files.readAllLines(RELEASED.resolve(name))) {
+    for (String line : Files.readAllLines(file)) {
       if (line.startsWith(" ")) {
         baseline.add(subject, line.strip());
       } else {

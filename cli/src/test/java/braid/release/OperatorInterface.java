@@ -71,6 +71,8 @@ final class OperatorInterface {
           "nics", "NicSpec.KEYS",
           "bonds", "BondKeys.ALL",
           "guests", "GuestSpec.KEYS",
+          "auto-guests", "AutoGuestSpec.KEYS",
+          "bridges", "BridgeSpec.KEYS",
           "fabric", "FabricSpec.KEYS",
           "directory", "DirectorySpec.KEYS");
 

@@ -9,21 +9,27 @@ import java.nio.file.Path;
 /// in the directory `cli` of this checkout, whose tests are compiled:
 /// ```
 /// mvn -q dependency:copy-dependencies -DexcludeGroupIds=braid -DoutputDirectory=target/libraries
-/// r=RELEASE
+/// r=$(realpath RELEASE)
 /// java -cp "$r/target/app/lib/*:$r/control/target/*:$r/daemon/target/*:target/test-classes:\
-/// target/libraries/*" braid.release.RecordRelease $r
+/// target/libraries/*" braid.release.RecordRelease $r COMMIT
 /// ```
-/// Then name the commit in `dev.d/released.sh`. A baseline is never edited by hand, and is recorded
-/// only from a release. Keep the earlier `stored.zip` under another name, with its tests: users
-/// skip releases.
+/// `COMMIT` is the first eight digits. Then add it to [Release#all] and to `dev.d/released.sh`. A
+/// baseline is never edited by hand, and is recorded only from a release.
 final class RecordRelease {
   private RecordRelease() {}
 
   public static void main(String[] arguments) throws Exception {
-    Path release = Path.of(arguments[0]);
+    Path checkout = Path.of(arguments[0]);
+    Release release = new Release(arguments[1]);
+    String version = OperatorInterface.commandLine().getCommandSpec().version()[0];
+    if (!version.contains("commit " + release + " ") || version.contains("modified")) {
+      throw new IllegalStateException(
+          "the build on the class path is '" + version + "', not the release " + release);
+    }
     Path scratch = Files.createTempDirectory("braid-release");
-    PublicApi.of(release).write(Baseline.RELEASED.resolve("api.txt"));
-    OperatorInterface.ofThisBuild(scratch).write(Baseline.RELEASED.resolve("interface.txt"));
-    StoredFiles.record(release.resolve("target/app/bin/braid"), scratch);
+    Files.createDirectories(release.file(""));
+    PublicApi.of(checkout).write(release.file("api.txt"));
+    OperatorInterface.ofThisBuild(scratch).write(release.file("interface.txt"));
+    StoredFiles.record(release, scratch);
   }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A program written against the release still compiles and links. [RecordRelease] says how the
+/// A program written against a release still compiles and links. [RecordRelease] says how the
 /// baseline is made for the next release.
 class ReleasedApiTest {
   private static final String MODULE = "module braid.m { exports braid.m; }";
@@ -31,12 +31,15 @@ class ReleasedApiTest {
 
   @Test
   void everyReleasedTypeAndMemberIsStillThereAndNoPackageIsNewlyExported() throws IOException {
-    Baseline released = Baseline.released("api.txt");
-    assertThat(released.subjects()).hasSizeGreaterThan(400);
+    Baseline now = PublicApi.of(Baseline.CHECKOUT);
+    for (Release release : Release.all()) {
+      Baseline released = Baseline.read(release.file("api.txt"));
+      assertThat(released.subjects()).hasSizeGreaterThan(400);
 
-    assertThat(PublicApi.breaks(released, PublicApi.of(Baseline.CHECKOUT)))
-        .as("add and deprecate; never rename or remove what is released")
-        .isEmpty();
+      assertThat(PublicApi.breaks(released, now))
+          .as("add and deprecate; never rename or remove what %s has", release)
+          .isEmpty();
+    }
   }
 
   @ParameterizedTest

@@ -31,15 +31,25 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/// Files that the release wrote open whole. [RecordRelease] says how they are made for the next
+/// Files that a release wrote open whole. [RecordRelease] says how they are made for the next
 /// release.
+@ParameterizedClass
+@MethodSource("braid.release.Release#all")
 class ReleasedFilesTest {
+  private final Release release;
+
   @TempDir Path stored;
+
+  ReleasedFilesTest(Release release) {
+    this.release = release;
+  }
 
   @BeforeEach
   void unpack() throws IOException {
-    StoredFiles.unpack(stored);
+    StoredFiles.unpack(release, stored);
   }
 
   @Test

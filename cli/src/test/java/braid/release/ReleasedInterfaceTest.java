@@ -9,22 +9,26 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// A script written against the release still works. [RecordRelease] says how the baseline is made
+/// A script written against a release still works. [RecordRelease] says how the baseline is made
 /// for the next release.
 class ReleasedInterfaceTest {
   @Test
   void everyReleasedCommandKeyOperationFieldRouteAndMetricIsStillThere(@TempDir Path scratch)
       throws Exception {
-    Baseline released = Baseline.released("interface.txt");
-    assertThat(released.subjects().stream().map(subject -> subject.split(" ", 2)[0]))
-        .contains("command", "configuration", "event", "metric", "operation", "route", "run");
+    Baseline now = OperatorInterface.ofThisBuild(scratch);
+    for (Release release : Release.all()) {
+      Baseline released = Baseline.read(release.file("interface.txt"));
+      assertThat(released.subjects().stream().map(subject -> subject.split(" ", 2)[0]))
+          .contains("command", "configuration", "event", "metric", "operation", "route", "run");
 
-    released.add("metric braid_port_speed_bits_per_second", "label port");
-    released.add("metric braid_bond_speed_bits_per_second", "label bond");
+      // The first release had these, and the second did not.
+      released.add("metric braid_port_speed_bits_per_second", "label port");
+      released.add("metric braid_bond_speed_bits_per_second", "label bond");
 
-    assertThat(OperatorInterface.breaks(released, OperatorInterface.ofThisBuild(scratch)))
-        .as("add and deprecate; never rename or remove what is released")
-        .isEmpty();
+      assertThat(OperatorInterface.breaks(released, now))
+          .as("add and deprecate; never rename or remove what %s has", release)
+          .isEmpty();
+    }
   }
 
   @Test

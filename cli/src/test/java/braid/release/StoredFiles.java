@@ -40,16 +40,26 @@ final class StoredFiles {
               did -> new HostMark(HostMark.Did.valueOf(did), 9, did.length() == 4, "k3x", 4, "a.b"))
           .toList();
 
-  private static final Path ARCHIVE = Baseline.RELEASED.resolve("stored.zip");
+  /// Makes a host with a bridge and two more interfaces, and starts the node of `node.yaml` on it.
+  static final String BRIDGED_HOST =
+      """
+      ip link add vmbr0 up type bridge
+      for n in 0 1 2; do ip link add eth$n up type veth peer name lan$n; ip link set lan$n up; done
+      ip link set eth0 master vmbr0
+      ip address add 10.0.0.1/24 dev vmbr0
+      start_node node.yaml
+      export BRAID_SOCKET=/run/node.sock
+      """;
+
+  private static final String ARCHIVE = "stored.zip";
 
   private StoredFiles() {}
 
-  /// Writes the archive.
-  ///
-  /// @param braid the launcher of the same build
-  static void record(Path braid, Path scratch) throws Exception {
+  /// Writes a release's archive; that release is on the class path.
+  static void record(Release release, Path scratch) throws Exception {
     Path files = Files.createDirectories(scratch.resolve("stored"));
-    clusterInit(braid, files.resolve("etc/braid.yaml"));
+    cluster(files);
+    savedChanges(files.resolve("saved"));
     raftLog(files.resolve("raft"));
     try (FileDirectory directory =
         FileDirectory.open(files.resolve("directory"), "alpha", Clock.sinceEpoch())) {
@@ -70,7 +80,7 @@ final class StoredFiles {
                 Clock.SYSTEM)) {
       new TestGuest(relayed).close();
     }
-    try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(ARCHIVE));
+    try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(release.file(ARCHIVE)));
         Stream<Path> all = Files.walk(files)) {
       for (Path file : all.filter(Files::isRegularFile).sorted().toList()) {
         zip.putNextEntry(new ZipEntry(files.relativize(file).toString()));
@@ -80,8 +90,8 @@ final class StoredFiles {
   }
 
   /// Unpacks the archive, with keys that only their owner may read.
-  static void unpack(Path into) throws IOException {
-    try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(ARCHIVE))) {
+  static void unpack(Release release, Path into) throws IOException {
+    try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(release.file(ARCHIVE)))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         Path file = into.resolve(entry.getName());
         Files.createDirectories(file.getParent());
@@ -120,23 +130,47 @@ final class StoredFiles {
     }
   }
 
-  private static void clusterInit(Path braid, Path config) throws Exception {
-    String script =
+  /// The files of `braid cluster init`, and the roster after a node was removed.
+  private static void cluster(Path files) throws Exception {
+    ScriptedHost.run(
+        files,
         """
         ip link add eth0 up type veth peer name lan
         ip link set lan up
         ip address add 10.0.0.1/24 dev eth0
         ip route add default via 10.0.0.254
-        exec "$0" cluster init --node alpha --config "$1"
-        """;
-    Files.createDirectories(config.getParent());
-    Process init =
-        new ProcessBuilder(
-                "unshare", "--net", "sh", "-ec", script, braid.toString(), config.toString())
-            .inheritIO()
-            .start();
-    if (init.waitFor() != 0) {
-      throw new IOException("braid cluster init failed");
-    }
+        mount -t tmpfs tmpfs /var/lib
+        mkdir etc roster /var/lib/braid
+        braid cluster init --node alpha --config "$PWD/etc/braid.yaml"
+        cp -a etc /run/etc
+        start_node /run/etc/braid.yaml
+        braid cluster remove gamma
+        cp /var/lib/braid/raft/alpha.roster roster
+        """);
+  }
+
+  /// A configuration, the changes that commands saved on top of it, and the status with them.
+  private static void savedChanges(Path folder) throws Exception {
+    Files.writeString(
+        Files.createDirectories(folder).resolve("node.yaml"),
+        """
+        node: alpha
+        nics: {lan: {packet: eth1}}
+        bonds: {all: {members: ["*"]}}
+        guests: {vm1: {socket: /run/vm1.sock, bond: all, mac: "02:00:00:00:00:01"}}
+        control: /run/node.sock
+        state: state.json
+        """);
+    ScriptedHost.run(
+        folder,
+        BRIDGED_HOST
+            + """
+            braid nic add second=packet:eth2 --save
+            braid bond set all primary=second hold=7s --save
+            braid guests add vm2 mac=02:00:00:00:00:02 vlan=20 mtu=1400 queues=2 rate=100
+            braid guests add containers tap=braid0 mac=02:00:00:00:00:03
+            braid protect vmbr0 hold=5s
+            braid status -o json >status.json
+            """);
   }
 }
