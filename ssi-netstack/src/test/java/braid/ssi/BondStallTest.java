@@ -45,7 +45,7 @@ class BondStallTest {
   }
 
   private void settle() {
-    traffic(700 * MS);
+    traffic(1200 * MS);
     assertThat(lab.bond.activeMember()).isEqualTo("m0");
     lab.changes.clear();
   }
@@ -89,6 +89,27 @@ class BondStallTest {
     lab.hostRuns = true;
     lab.hostRoom = 1;
     lab.run(200 * MS);
+
+    assertThat(lab.changes).isEmpty();
+  }
+
+  /// A node that has lately stalled may be silent for as long again, so it can withdraw its report
+  /// only late.
+  @Test
+  void aRemoteDefectFromOurOwnStallDoesNotCountWhileTheNodeStalls() {
+    settle();
+    primary.running = false;
+    traffic(100 * MS);
+    primary.running = true;
+    settle();
+    lab.hostRuns = false;
+    traffic(60 * MS);
+
+    lab.hostRuns = true;
+    primary.running = false;
+    traffic(60 * MS);
+    primary.running = true;
+    traffic(100 * MS);
 
     assertThat(lab.changes).isEmpty();
   }

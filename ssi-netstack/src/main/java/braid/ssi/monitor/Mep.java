@@ -7,9 +7,9 @@ import braid.ssi.silence.Silence;
 /// One end of a continuity check (a maintenance end point). No I/O; time is an argument.
 ///
 /// With a "remote defect indication" (RDI) the peer reports that it does not hear us. It counts
-/// only after we ourselves have sent without a pause for as long as the peer takes to notice loss:
-/// after a pause of our own, the first messages in the queue only report that pause. Nor does it
-/// count while frames wait to be read, because the message that withdraws it may be among them.
+/// only in a message that arrives after we have sent without a pause for as long as the peer takes
+/// to notice loss: earlier messages may only report a pause of our own. Nor does it count while
+/// frames wait to be read, because the message that withdraws it may be among them.
 ///
 /// **Excuses.** A process that gets no processor is silent, and alive. So silence and RDI do not
 /// count as long as the port has an excuse for them ([Port#excuse]). Where a port can have none,
@@ -75,6 +75,7 @@ public final class Mep {
 
   private long askedAt;
   private long defectSince;
+  private long lastMessageAt;
 
   /// The present silence would count as loss without an excuse.
   private boolean excused;
@@ -262,6 +263,7 @@ public final class Mep {
     boolean rdi = Ccm.rdi(frame);
     defectSince = rdi && !peerRdi ? now : defectSince;
     peerRdi = rdi;
+    lastMessageAt = now;
     defect &= rdi;
     peerStatus = status;
     peerLateness = Ccm.lateness(frame);
@@ -302,8 +304,11 @@ public final class Mep {
     return defect ? Verdict.REMOTE_DEFECT : Verdict.HEALTHY;
   }
 
-  /// From when on a remote defect counts.
+  /// From when on a remote defect counts; [Long#MAX_VALUE] if a further message must confirm it.
   private long believesAt() {
+    if (lastMessageAt < countsAt()) {
+      return Long.MAX_VALUE;
+    }
     long latest = defectSince + HUNG_NANOS;
     return Math.max(countsAt(), unread ? latest : Math.min(excusedUntil, latest));
   }

@@ -100,7 +100,7 @@ class MepTest {
   void aRemoteDefectIsBelievedOnlyAfterWeSentLongEnoughWithoutAPause() {
     assertThat(hear(10, Continuity.NODE, true, 1)).isTrue();
     assertThat(mep.verdict(10)).isEqualTo(Verdict.HEALTHY);
-    assertThat(mep.changesAt(10)).isEqualTo(LOSS);
+    assertThat(mep.verdict(LOSS)).as("without a further message").isEqualTo(Verdict.HEALTHY);
     assertThat(hear(LOSS, Continuity.NODE, true, 1)).isTrue();
     assertThat(mep.verdict(LOSS)).isEqualTo(Verdict.REMOTE_DEFECT);
 
