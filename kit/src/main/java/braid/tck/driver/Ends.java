@@ -40,7 +40,7 @@ public final class Ends implements AutoCloseable {
     if (subject.far() == null && !subject.echo()) {
       throw new LeftOut("no far end");
     }
-    NetDriver near = NetDriver.attach(subject, setup);
+    NetDriver near = NetDriver.attach(subject, subject.echo() ? both(setup, farSetup) : setup);
     NetDriver far;
     try {
       far = subject.echo() ? near : NetDriver.attach(subject.farEnd(), farSetup);
@@ -56,6 +56,11 @@ public final class Ends implements AutoCloseable {
       ends.close();
       throw e;
     }
+  }
+
+  /// The one driver of a device that echoes also needs the features that the far end would use.
+  private static Setup both(Setup near, Setup far) {
+    return near.must(far.must() & ~Setup.SPLIT.must()).may(far.may() & ~Setup.SPLIT.may());
   }
 
   /// Waits until frames go both ways.
