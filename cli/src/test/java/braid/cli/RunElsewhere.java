@@ -14,6 +14,11 @@ record RunElsewhere(String begin, String page, String test, String why) {
 
   static final List<RunElsewhere> ALL =
       List.of(
+          new RunElsewhere(
+              "",
+              "docs/library.md",
+              "cli/src/test/java/braid/library/LibraryExamplesTest.java",
+              "needs the jars installed"),
           by("./dev package", "PackageTest", "./dev test --all builds it so, for that test"),
           by("./dev demo bridge", "demo/BridgeDemoTest", "takes minutes"),
           by("./dev demo wiring", "demo/WiringDemoTest", "takes minutes"),
