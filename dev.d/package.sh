@@ -55,7 +55,7 @@ package_version() {
 package_program() {
   local app=$1/usr/lib/braid
   mkdir -p "$app/bin" "$1/usr/bin"
-  install -m 755 "$APP/bin/braid" "$PACKAGING/debian/reload" "$app/bin/"
+  install -m 755 "$APP/bin/braid" "$PACKAGING"/debian/{reload,guest-network} "$app/bin/"
   cp -r "$APP/lib" "$app/lib"
   quiet "$JAVA_HOME/bin/jlink" --module-path "$app/lib" --ignore-signing-information \
     --add-modules "$PACKAGE_MODULES,$PACKAGE_CASTLE" --strip-debug --no-header-files \
@@ -68,7 +68,9 @@ package_documents() {
   local doc=$1/usr/share/doc/braid braid=$1/usr/lib/braid/bin/braid
   mkdir -p "$doc" "$1"/etc/braid "$1"/usr/lib/{systemd/system,udev/rules.d}
   install -D -m 644 "$PACKAGING/debian/braid.yaml" "$1/usr/share/braid/braid.yaml"
-  install -m 644 "$PACKAGING/debian/braid.service" "$1/usr/lib/systemd/system/"
+  install -m 644 "$PACKAGING"/debian/*.service "$1/usr/lib/systemd/system/"
+  install -D -m 644 "$PACKAGING/debian/ifup-hotplug.conf" "$1/usr/lib/systemd/system/ifup@.service.d/braid.conf"
+  install -D -m 644 "$PACKAGING/debian/ifup-all.conf" "$1/usr/lib/systemd/system/networking.service.d/braid.conf"
   # No link and no conffile: AppArmor lets libvirtd run only what is there, and it goes with the package.
   install -D -m 755 "$PACKAGING/debian/libvirt-hook" "$1/etc/libvirt/hooks/qemu.d/braid"
   install -m 644 "$PACKAGING/debian/60-braid.rules" "$1/usr/lib/udev/rules.d/"

@@ -1,5 +1,7 @@
 package braid.cli;
 
+import braid.cli.frontend.DisableCommand;
+import braid.cli.frontend.EnableCommand;
 import braid.daemon.GuestStack;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.Spelling;
@@ -23,8 +25,12 @@ import picocli.CommandLine.Option;
     name = "guest",
     mixinStandardHelpOptions = true,
     sortOptions = false,
+    subcommands = {EnableCommand.class, DisableCommand.class},
     description = {
       "Makes one interface, ssi0, of all virtio NICs of this virtual machine.",
+      "",
+      "'braid guest enable' makes ssi0 a service and moves the network settings to it. Without a"
+          + " subcommand, it runs in the foreground and configures no address.",
       "",
       "With --socket it is of the devices that nodes serve on this host: a host or a container gets"
           + " its interface as a guest does, without a virtual machine."
