@@ -17,3 +17,49 @@ need_debians() {
     mv "$DEBIANS/$release.new" "$DEBIANS/$release"
   done
 }
+
+# A Debian 13 virtual machine with its stock kernel and three ways to configure a network, none of them
+# in use. Braid is not installed: tests do that. braid.vm.debian.DebianVm boots these files:
+#   disk.img   the root file system; each machine writes to an overlay of its own
+#   vmlinux    the kernel, unpacked
+#   initrd     only what mounts the disk
+DEBIAN_VM=$DEBIANS/vm
+DEBIAN_VM_PACKAGES=systemd,systemd-sysv,udev,dbus,kmod,procps,adduser,gawk,tiny-initramfs,linux-image-amd64
+DEBIAN_VM_PACKAGES+=,iproute2,iputils-ping,ethtool,nftables,ifupdown,dhcpcd-base,netplan.io,openssh-server
+
+need_debian_vm() {
+  need_packages "the Debian virtual machine" mmdebstrap debian-archive-keyring e2fsprogs openssh-client dnsmasq-base
+  made "$DEBIAN_VM" "$GUEST_SOURCE"/{agent,debian-agent.service} "$GUEST/traffic" \
+    <(declare -f debian_vm_root && echo "$DEBIAN_VM_PACKAGES") && return 0
+  say "make a Debian 13 virtual machine in $DEBIAN_VM (about 600 MB)"
+  local work=$DEBIAN_VM.new
+  rm -rf "$work"
+  mkdir -p "$work"
+  debian_vm_root "$work/root"
+  unpack_vmlinux "$work"/root/boot/vmlinuz-* "$work/vmlinux"
+  mv "$work/root/boot/initrd" "$work/initrd"
+  quiet mkfs.ext4 -q -d "$work/root" "$work/disk.img" 2G
+  rm -rf "$work/root" "$DEBIAN_VM"
+  mv "$work" "$DEBIAN_VM"
+  done_making "$DEBIAN_VM"
+}
+
+debian_vm_root() {
+  local root=$1
+  quiet mmdebstrap --variant=minbase --include="$DEBIAN_VM_PACKAGES" \
+    --dpkgopt='path-exclude=/usr/share/locale/*' \
+    --keyring=/usr/share/keyrings/debian-archive-keyring.gpg trixie "$root" "$DEBIAN_MIRROR/debian"
+  quiet chroot "$root" mktirfs -o /boot/initrd -m no -M no \
+    --include-modules=virtio_blk,crc32c_generic,ext4 "$(ls "$root/lib/modules")"
+  echo debian >"$root/etc/hostname"
+  echo '/dev/vda / ext4 defaults 0 0' >"$root/etc/fstab"
+  rm -f "$root/etc/resolv.conf"
+  install -m 755 "$GUEST_SOURCE/agent" "$GUEST/traffic" "$root/usr/bin/"
+  install -m 644 "$GUEST_SOURCE/debian-agent.service" "$root/etc/systemd/system/"
+  quiet chroot "$root" systemctl enable debian-agent
+  quiet chroot "$root" systemctl disable ssh
+  # Each of these costs seconds under emulation.
+  quiet chroot "$root" systemctl mask {apt-daily,apt-daily-upgrade,dpkg-db-backup,fstrim}.timer \
+    serial-getty@ttyS0 getty@tty1 getty-static
+  quiet chroot "$root" /usr/lib/systemd/systemd-update-done
+}
