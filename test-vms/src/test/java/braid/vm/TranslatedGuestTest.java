@@ -116,7 +116,7 @@ class TranslatedGuestTest {
 
     for (int reload = 1; reload <= RELOADS; reload++) {
       vm.check(
-          "rmmod virtio_net && sleep 0.1 && modprobe virtio_net && ip link set eth0 up"
+          "rmmod virtio_net && modprobe virtio_net && ip link set eth0 up"
               + (" && ip address add " + GUEST + "/24 dev eth0"));
       String said = vm.check("/bin/ping -c 20 -i 0.01 -w 30 " + HOST + " || true");
       assertThat(said).as("after reload %d", reload).containsPattern(" 2\\d received");
