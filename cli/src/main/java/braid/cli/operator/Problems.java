@@ -176,7 +176,7 @@ public final class Problems {
   private static String inBonds(Condition cause, List<String> bonds) {
     String names =
         (bonds.size() == 1 ? "bond " : "bonds ")
-            + Overview.few(bonds.stream().map(bond -> "'" + bond + "'").toList());
+            + StatusScreen.few(bonds.stream().map(bond -> "'" + bond + "'").toList());
     if (OF_NODE.contains(cause.kind())) {
       return names + " cannot use its NICs";
     }

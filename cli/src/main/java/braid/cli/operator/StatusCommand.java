@@ -50,6 +50,6 @@ public final class StatusCommand implements Runnable {
     if (FrontEndScreen.fits(node)) {
       return FrontEndScreen.status(node) + (wide ? "\n" + Screens.status(node, now) : "");
     }
-    return wide || !Terminal.present() ? Screens.status(node, now) : Overview.of(node, now);
+    return wide || !Terminal.present() ? Screens.status(node, now) : StatusScreen.of(node, now);
   }
 }

@@ -116,8 +116,8 @@ class OperatingPageTest {
 
   @Test
   void theOverview() throws IOException {
-    assertShown("braid status", OverviewTest.screen(OverviewTest.healthy()));
-    assertShown("braid status", OverviewTest.screen(OverviewTest.silentPort()));
+    assertShown("braid status", StatusScreenTest.screen(StatusScreenTest.healthy()));
+    assertShown("braid status", StatusScreenTest.screen(StatusScreenTest.silentPort()));
   }
 
   @Test

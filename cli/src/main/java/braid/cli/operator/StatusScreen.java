@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 /// `braid status` on a terminal: whether all is well and what to do if not, what carries the
 /// traffic, and what stands by. It fits into 80 columns and 24 lines; a list that is too long is
 /// cut, and says how much is left out. Pure.
-final class Overview {
+final class StatusScreen {
   static final int COLUMNS = 80;
   static final int LINES = 24;
 
@@ -35,7 +35,7 @@ final class Overview {
   private final List<NodeView.Bond> bonds;
   private final List<NodeView.Guest> guests;
 
-  private Overview(NodeView.Status node, Instant now) {
+  private StatusScreen(NodeView.Status node, Instant now) {
     this.node = node;
     this.now = now;
     this.problems = Problems.of(node);
@@ -51,7 +51,7 @@ final class Overview {
 
   /// The screen, with a line end after each line.
   static String of(NodeView.Status node, Instant now) {
-    return new Overview(node, now).fitted();
+    return new StatusScreen(node, now).fitted();
   }
 
   /// The first names of a list, and how many more it has.
@@ -190,8 +190,9 @@ final class Overview {
           .cell((bridge.isPresent() ? "bridge " : "bond ") + bond.name())
           .cell(state, fine(node, bond) ? Mood.GOOD : Mood.BAD)
           .cell(
-              cell(names(bond, NodeView.Member::active)) + bridge.map(Overview::uplink).orElse(""))
-          .cell(cell(names(bond, Overview::standsBy)))
+              cell(names(bond, NodeView.Member::active))
+                  + bridge.map(StatusScreen::uplink).orElse(""))
+          .cell(cell(names(bond, StatusScreen::standsBy)))
           .cell(cell(unusable), unusable.isEmpty() ? Mood.PLAIN : Mood.BAD);
     }
     return section(table, rows, bonds.size(), "bridges and bonds") + risks();

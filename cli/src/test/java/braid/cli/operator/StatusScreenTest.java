@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /// `braid status` on a terminal, for one of three hosts with a protected bridge. The conditions are
 /// worded as such a node words them.
-class OverviewTest {
+class StatusScreenTest {
   private static final Instant NOW = Instant.parse("2026-01-02T08:04:05Z");
   private static final List<String> NODES = List.of("alpha", "beta", "gamma");
 
@@ -123,7 +123,7 @@ class OverviewTest {
   }
 
   static String screen(NodeView.Status node) {
-    return Overview.of(node, NOW);
+    return StatusScreen.of(node, NOW);
   }
 
   @Test
