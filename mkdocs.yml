@@ -13,6 +13,7 @@ nav:
       - Concepts: concepts.md
       - Limits: limits.md
   - Guides:
+      - The front-end: front-end.md
       - Protecting a bridge: bridges.md
       - NIC types: nics.md
       - Bonds: bonds.md
@@ -25,6 +26,7 @@ nav:
       - The live page: page.md
       - Tuning: tuning.md
       - Integrations: integrations.md
+      - The driver pair as a library: library.md
       - Troubleshooting: troubleshooting.md
   - Reference:
       - Configuration: configuration.md

@@ -94,6 +94,20 @@ class DocumentedCommandsTest {
         .noneMatch(one -> RunElsewhere.of(one).filter(by -> by.test().isEmpty()).isPresent());
   }
 
+  /// A table cannot hold a code block, so its commands must be those that another page has in one.
+  @Test
+  void thoseInTheReadmesSentencesAndTablesAreRunToo() throws IOException {
+    List<String> run =
+        DocumentedCommand.all().stream()
+            .filter(one -> RunElsewhere.of(one).filter(by -> by.test().isEmpty()).isEmpty())
+            .map(DocumentedCommand::text)
+            .toList();
+    assertThat(DocumentedCommand.mentions())
+        .filteredOn(one -> one.page().equals("README.md") && one.text().startsWith("braid "))
+        .isNotEmpty()
+        .allMatch(one -> run.contains(one.text()));
+  }
+
   /// The programs that a line starts, word by word.
   private static List<List<String>> programs(String line) {
     List<List<String>> programs = new ArrayList<>();
