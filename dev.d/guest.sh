@@ -19,7 +19,7 @@ GUEST_SOURCE=$ROOT/test-vms/src/main/guest
 
 # Drivers the guests use; what these need comes with them.
 GUEST_MODULES=(virtio_pci virtio_net virtio_blk virtio_console qemu_fw_cfg squashfs tun vfio-pci
-  vfio_iommu_type1 bonding bridge veth e1000e 8021q nft_meta_bridge crc32c_generic)
+  vfio_iommu_type1 bonding bridge veth e1000e 8021q nft_meta_bridge crc32c_generic sch_ingress cls_bpf)
 
 need_guests() {
   need_packages "the virtual machines" qemu-system-x86 user-mode-linux iproute2 iputils-ping \
@@ -211,12 +211,11 @@ guest_copy_programs() {
 }
 
 guest_jre() {
-  made "$GUEST/jre.squashfs" "$JAVA_HOME/release" <(declare -f guest_jre) && return 0
+  made "$GUEST/jre.squashfs" "$JAVA_HOME/release" <(declare -f guest_jre) <(echo "$PACKAGE_MODULES") && return 0
   say "link the guest's Java runtime"
   local jre=$GUEST/jre.new
   rm -rf "$jre"
-  quiet "$JAVA_HOME/bin/jlink" \
-    --add-modules java.base,java.logging,java.management,java.naming,java.xml,jdk.net,jdk.unsupported,jdk.management \
+  quiet "$JAVA_HOME/bin/jlink" --add-modules "$PACKAGE_MODULES" \
     --strip-debug --no-header-files --no-man-pages --vm server --output "$jre"
   find "$jre" -name '*.so' -exec strip --strip-unneeded {} +
   rm -rf "$GUEST/jre"

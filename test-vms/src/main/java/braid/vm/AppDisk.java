@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HexFormat;
@@ -34,6 +34,8 @@ import java.util.stream.Stream;
 /// name made from their content.
 public final class AppDisk {
   private static final int KEPT = 4;
+  private static final String MAIN_CLASS = "braid.cli.Braid";
+  private static final Duration TRAINING = Duration.ofMinutes(5);
 
   private final GuestFiles files;
   private final String rootModule;
@@ -52,7 +54,7 @@ public final class AppDisk {
   ///
   /// @return a squashfs image: lib/*.jar, bin/braid, braid.jsa
   public static Path braid() {
-    return new AppDisk(GuestFiles.here(), "braid.cli", "braid.cli.Braid").make();
+    return new AppDisk(GuestFiles.here(), "braid.cli", MAIN_CLASS).make();
   }
 
   /// Makes the disk, or finds the one made earlier from the same classes.
@@ -162,7 +164,6 @@ public final class AppDisk {
 
   private void fill(Path tree, List<Path> entries) throws IOException {
     Path lib = Files.createDirectories(tree.resolve("lib"));
-    List<String> classPath = new ArrayList<>();
     for (Path entry : entries) {
       Path jar = lib.resolve(jarName(entry));
       if (Files.isDirectory(entry)) {
@@ -170,51 +171,39 @@ public final class AppDisk {
       } else {
         Files.copy(entry, jar, StandardCopyOption.COPY_ATTRIBUTES);
       }
-      classPath.add("/app/lib/" + jarName(entry));
     }
     Path start = Files.createDirectories(tree.resolve("bin")).resolve("braid");
-    Files.writeString(start, launcher(String.join(":", classPath)));
+    Files.writeString(start, launcher());
     if (!start.toFile().setExecutable(true, false)) {
       throw new IOException("cannot make " + start + " executable");
     }
-    archiveClasses(tree, String.join(":", classPath));
+    archiveClasses(tree);
   }
 
-  private void archiveClasses(Path tree, String classPath) throws IOException {
+  /// Does what the package does when it is installed.
+  private void archiveClasses(Path tree) throws IOException {
     Path root = Files.createTempDirectory("braid-root");
     try {
       Testbed.run(
           List.of(
               "env",
               "APP=" + tree,
+              "BRAID_JAVA=/jre",
               files.inGuestRoot().toString(),
               files.guest().toString(),
               root.toString(),
-              "/jre/bin/java",
-              "-XX:ArchiveClassesAtExit=/app/braid.jsa",
-              "-XX:+UseSerialGC",
-              "-Xlog:cds=off",
-              "-Xlog:cds+dynamic=off",
-              "--enable-native-access=ALL-UNNAMED",
-              "-cp",
-              classPath,
-              mainClass,
-              "rehearse",
-              "--guest"));
+              "/app/bin/braid",
+              "--train",
+              "/app/braid.jsa"),
+          TRAINING);
     } finally {
       Files.delete(root);
     }
   }
 
-  private String launcher(String classPath) {
-    return """
-    #!/bin/sh
-    # shellcheck disable=SC2086
-    exec /jre/bin/java -XX:SharedArchiveFile=/app/braid.jsa -Xlog:cds=off -Xlog:cds+dynamic=off \\
-      -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms16m -Xmx96m \\
-      --enable-native-access=ALL-UNNAMED $BRAID_JAVA_OPTIONS -cp %s %s "$@"
-    """
-        .formatted(classPath, mainClass);
+  /// The package's start script, so that the guest's JVM has the options that users have.
+  private String launcher() throws IOException {
+    return Files.readString(BraidProgram.launcher()).replace(MAIN_CLASS, mainClass);
   }
 
   private static void jar(Path directory, Path jar) {
@@ -249,7 +238,7 @@ public final class AppDisk {
           }
         }
       }
-      sha.update(launcher("").getBytes(StandardCharsets.UTF_8));
+      sha.update(launcher().getBytes(StandardCharsets.UTF_8));
       sha.update(
           Files.getLastModifiedTime(files.jreDisk()).toString().getBytes(StandardCharsets.UTF_8));
       return HexFormat.of().formatHex(sha.digest(), 0, 8);

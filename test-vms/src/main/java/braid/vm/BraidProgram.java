@@ -1,10 +1,13 @@
 package braid.vm;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// How `braid` is started on the host: the application directory that `./dev build` made (system
@@ -19,6 +22,24 @@ public final class BraidProgram {
   static @Nullable Path built() {
     String app = System.getProperty("braid.app");
     return app == null ? null : Path.of(app).toAbsolutePath();
+  }
+
+  /// The start script: that of the built application, or else its source.
+  static Path launcher() {
+    Path app = built();
+    return app != null ? app.resolve("bin", "braid") : source("dev.d/braid");
+  }
+
+  /// A file of the source tree in which the working directory lies.
+  ///
+  /// @param name relative to the tree's root
+  /// @throws TestbedException if the working directory is not in the source tree
+  public static Path source(String name) {
+    return Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
+        .map(directory -> directory.resolve(name))
+        .filter(Files::exists)
+        .findFirst()
+        .orElseThrow(() -> new TestbedException("no " + name + ": run it in the source tree"));
   }
 
   /// The command line of `braid ARGUMENTS`.

@@ -139,6 +139,7 @@ public final class QemuVm implements Guest {
     private final List<Path> disks = new ArrayList<>();
     private final List<String> kernelWords = new ArrayList<>();
     private final List<String> more = new ArrayList<>();
+    private List<String> definition = List.of();
     private Version version = Version.DEBIAN_13;
     private @Nullable Namespace namespace;
     private @Nullable String script;
@@ -242,6 +243,16 @@ public final class QemuVm implements Guest {
       return this;
     }
 
+    /// Defines the machine type, the memory and the IOMMU by these arguments, in place of the
+    /// builder's own. They come before all other devices, and may include NICs.
+    ///
+    /// @param arguments of QEMU, as `braid guest-config --ssi --format qemu` prints them
+    /// @return this
+    public Builder definition(List<String> arguments) {
+      definition = List.copyOf(arguments);
+      return this;
+    }
+
     /// Puts the NICs behind an emulated VT-d, for a stock guest's own driver: it maps each buffer
     /// separately and unmaps it when the device is done.
     ///
@@ -329,14 +340,8 @@ public final class QemuVm implements Guest {
               "tcg,thread=multi,tb-size=128",
               "-cpu",
               "max",
-              "-M",
-              "q35,memory-backend=mem",
-              "-m",
-              memory + "M",
               "-smp",
               Integer.toString(processors),
-              "-object",
-              "memory-backend-memfd,id=mem,size=" + memory + "M,share=on",
               "-kernel",
               files.kernel().toString(),
               "-initrd",
@@ -344,13 +349,7 @@ public final class QemuVm implements Guest {
               "-append",
               String.join(" ", kernelWords)));
       // Before the NICs, because QEMU translates only for later devices.
-      if (processors > 1) {
-        // Linux takes x2APIC only with remapped interrupts.
-        String unit = iommu != null ? iommu : "intel-iommu,intremap=on,dma-translation=off";
-        command.addAll(List.of("-device", unit + ",eim=on"));
-      } else if (iommu != null) {
-        command.addAll(List.of("-device", iommu));
-      }
+      command.addAll(definition.isEmpty() ? ownDefinition() : definition);
       String properties =
           version.nicProperties + (iommu != null ? ",iommu_platform=on,ats=on" : "");
       for (int i = 0; i < nics.size(); i++) {
@@ -366,6 +365,21 @@ public final class QemuVm implements Guest {
       }
       command.addAll(more);
       return command;
+    }
+
+    private List<String> ownDefinition() {
+      List<String> arguments = new ArrayList<>(List.of("-M", "q35,memory-backend=mem"));
+      arguments.addAll(List.of("-m", memory + "M"));
+      arguments.addAll(
+          List.of("-object", "memory-backend-memfd,id=mem,size=" + memory + "M,share=on"));
+      if (processors > 1) {
+        // Linux takes x2APIC only with remapped interrupts.
+        String unit = iommu != null ? iommu : "intel-iommu,intremap=on,dma-translation=off";
+        arguments.addAll(List.of("-device", unit + ",eim=on"));
+      } else if (iommu != null) {
+        arguments.addAll(List.of("-device", iommu));
+      }
+      return arguments;
     }
   }
 }

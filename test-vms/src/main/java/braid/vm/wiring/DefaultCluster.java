@@ -1,6 +1,7 @@
 package braid.vm.wiring;
 
 import braid.control.Json;
+import braid.vm.BraidProgram;
 import braid.vm.Child;
 import braid.vm.Deadline;
 import braid.vm.Guest;
@@ -8,7 +9,6 @@ import braid.vm.Lan;
 import braid.vm.Testbed;
 import braid.vm.TestbedException;
 import braid.vm.UmlVm;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +18,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -57,24 +56,43 @@ public final class DefaultCluster {
 
   /// The same, with `edit` applied to each host after the configuration is installed.
   public static DefaultCluster start(Testbed testbed, Topology topology, Consumer<Machine> edit) {
-    Path configuration = packagedConfiguration();
-    DefaultCluster cluster = new DefaultCluster(testbed, topology);
-    cluster.hosts.forEach(host -> host.install(configuration));
+    DefaultCluster cluster = installed(testbed, topology);
     cluster.hosts.forEach(edit);
     cluster.startNodes();
-    cluster.form();
+    String _ = cluster.alpha().run("braid cluster init");
+    cluster.others().forEach(cluster::join);
     cluster.hosts.forEach(Machine::stopNode);
     cluster.startNodes();
     cluster.awaitAllMembers();
     return cluster;
   }
 
-  private static Path packagedConfiguration() {
-    return Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
-        .map(directory -> directory.resolve(PACKAGED))
-        .filter(Files::exists)
-        .findFirst()
-        .orElseThrow(() -> new TestbedException("no " + PACKAGED + ": run it in the source tree"));
+  /// Wires the hosts, makes the cluster on [#alpha], and returns when that node serves. A guest can
+  /// boot there while [#joinOthers] adds the other hosts.
+  public static DefaultCluster startFirstHost(Testbed testbed, Topology topology) {
+    DefaultCluster cluster = installed(testbed, topology);
+    String _ = cluster.alpha().run("braid cluster init");
+    cluster.alpha().startNode();
+    cluster.alpha().awaitNode();
+    return cluster;
+  }
+
+  /// After [#startFirstHost]: the other hosts join and start their nodes. Waits until each bond can
+  /// use each host's NIC.
+  public void joinOthers() {
+    for (Machine host : others()) {
+      join(host);
+      host.startNode();
+    }
+    others().forEach(Machine::awaitNode);
+    awaitAllMembers();
+  }
+
+  private static DefaultCluster installed(Testbed testbed, Topology topology) {
+    Path configuration = BraidProgram.source(PACKAGED);
+    DefaultCluster cluster = new DefaultCluster(testbed, topology);
+    cluster.hosts.forEach(host -> host.install(configuration));
+    return cluster;
   }
 
   private void startNodes() {
@@ -82,13 +100,15 @@ public final class DefaultCluster {
     hosts.forEach(Machine::awaitNode);
   }
 
-  private void form() {
-    String _ = alpha().run("braid cluster init");
-    for (Machine host : hosts.subList(1, hosts.size())) {
-      Child token = alpha().start("token-" + host.name(), "braid cluster token");
-      String _ = host.run(token.console().await(JOIN, Machine.PATIENCE).group(1));
-      token.awaitExit(Machine.PATIENCE);
-    }
+  private void join(Machine host) {
+    Child token = alpha().start("token-" + host.name(), "braid cluster token");
+    String _ = host.run(token.console().await(JOIN, Machine.PATIENCE).group(1));
+    token.awaitExit(Machine.PATIENCE);
+  }
+
+  /// All hosts but [#alpha].
+  public List<Machine> others() {
+    return hosts.subList(1, hosts.size());
   }
 
   /// How it is wired.

@@ -1,0 +1,150 @@
+package braid.vm.wiring;
+
+import braid.vm.AppDisk;
+import braid.vm.Console;
+import braid.vm.Guest;
+import braid.vm.GuestFiles;
+import braid.vm.QemuVm;
+import braid.vm.Testbed;
+import braid.vm.TestbedException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Braid's front-end in the small QEMU guest, on a host of a [DefaultCluster]. That guest has no
+/// systemd, so this class does what `braid guest enable` and its unit do: it writes the
+/// configuration, starts the engine and gives `ssi0` its address.
+///
+/// One thread. A wait that takes too long is a [TestbedException].
+public final class FrontEndVm {
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Pattern STARTS = Pattern.compile("^the engine starts");
+  private static final Pattern READY = Pattern.compile("node is ready|^the engine ended");
+  private static final Pattern MAC = Pattern.compile("mac=([0-9a-f:]{17})");
+  private static final Pattern WORD_GAP = Pattern.compile("[\\s\\\\]+");
+
+  private final QemuVm vm;
+
+  private FrontEndVm(QemuVm vm) {
+    this.vm = vm;
+  }
+
+  /// Defines a machine for the host's guest `vm1` by the QEMU arguments that the host's `braid
+  /// guest-config --ssi` prints. The host's node must run.
+  ///
+  /// @param options further options of that command, such as `--per-nic`
+  public static Definition define(Machine host, String... options) {
+    String command =
+        "braid guest-config vm1 --ssi --format qemu --memory 512M --no-kvm --qemu %s %s"
+            .formatted(GuestFiles.here().qemu10(), String.join(" ", options));
+    String arguments =
+        host.run(command.strip())
+            .lines()
+            .filter(line -> line.startsWith("-"))
+            .collect(Collectors.joining(" "))
+            // QEMU runs outside the host's mount namespace.
+            .replace("path=/run/", "path=" + host.file("/run") + "/");
+    Matcher mac = MAC.matcher(arguments);
+    if (!mac.find()) {
+      throw new TestbedException("'" + command + "' printed no device: " + arguments);
+    }
+    QemuVm.Builder machine =
+        QemuVm.builder("vm1")
+            .braid(AppDisk.braid())
+            .definition(WORD_GAP.splitAsStream(arguments).toList());
+    return new Definition(machine, mac.group(1));
+  }
+
+  /// A machine that has not been started.
+  public static final class Definition {
+    private final QemuVm.Builder machine;
+    private final String mac;
+    private final List<String> ignored = new ArrayList<>();
+    private String mode = "active-backup";
+
+    private Definition(QemuVm.Builder machine, String mac) {
+      this.machine = machine;
+      this.mac = mac;
+    }
+
+    /// For further settings, such as the number of processors.
+    public QemuVm.Builder machine() {
+      return machine;
+    }
+
+    /// Sets the mode of the guest's bond; the default is active-backup.
+    public Definition mode(String bondMode) {
+      mode = bondMode;
+      return this;
+    }
+
+    /// Leaves the device with this MAC address to the kernel's driver.
+    public Definition ignore(String deviceMac) {
+      ignored.add('"' + deviceMac + '"');
+      return this;
+    }
+
+    /// Returns while the guest boots. It starts the engine by itself, and ends with the testbed.
+    public FrontEndVm start(Testbed testbed) {
+      return new FrontEndVm(machine.script(script()).start(testbed));
+    }
+
+    /// The kernel's driver has the NICs first, as in a distribution.
+    private String script() {
+      return """
+      modprobe virtio_net
+      mkdir -p /etc/braid /run/braid-guest /var/lib/braid-guest
+      cat >/etc/braid/guest.yaml <<END
+      control: /run/braid-guest/node.sock
+      state: /var/lib/braid-guest/state.json
+      front-end: {bond: ssi, ignore: [%s]}
+      bonds:
+        ssi: {members: ["*"], mode: %s}
+      guests:
+        ssi0: {tap: ssi0, bond: ssi, mac: "%s"}
+      END
+      echo the engine starts
+      braid node --config /etc/braid/guest.yaml
+      echo the engine ended with $?
+      """
+          .formatted(String.join(", ", ignored), mode, mac);
+    }
+  }
+
+  /// The machine.
+  public QemuVm vm() {
+    return vm;
+  }
+
+  /// The guest's console, where the engine logs.
+  public Console log() {
+    return vm.process().console();
+  }
+
+  /// Waits until the guest has booted and launches the engine's process.
+  public void awaitLaunch() {
+    log().await(STARTS, Guest.BOOT);
+  }
+
+  /// Waits until the engine is ready, gives `ssi0` an address, and waits until the gateway answers.
+  ///
+  /// @param address on the LAN, without a prefix length
+  /// @throws TestbedException also if Braid's driver has no device
+  public void connect(String address) {
+    log().await(READY, PATIENCE);
+    if (vm.check("ls /sys/bus/pci/drivers/vfio-pci").lines().noneMatch(f -> f.contains(":"))) {
+      throw new TestbedException(
+          "Braid's driver has no device; the guest logged:\n" + String.join("\n", log().tail(20)));
+    }
+    String _ = vm.check("ip address add " + address + "/24 dev ssi0 && ip link set ssi0 up");
+    vm.pingUntilAnswered(Topology.GATEWAY);
+  }
+
+  /// What `braid status` prints in the guest.
+  public String status() {
+    return vm.agent().run("braid status", PATIENCE).text();
+  }
+}
