@@ -20,6 +20,8 @@ final class InterfaceMemory {
   static MemorySegment allocate() {
     long bytes = (BYTES + HUGE_PAGE - 1) & -HUGE_PAGE;
     Mapping pages = Mapping.transparentHuge(bytes);
+    // Devices may only read it, and VFIO would pin the shared zero page for a page never written.
+    pages.segment().fill((byte) 0);
     return MemorySegment.ofAddress(pages.address())
         .reinterpret(bytes, Arena.ofAuto(), _ -> pages.close());
   }
