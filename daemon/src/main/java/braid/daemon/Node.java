@@ -26,7 +26,7 @@ import braid.daemon.diagnosis.Diagnosis;
 import braid.daemon.diagnosis.HealthEvents;
 import braid.daemon.diagnosis.NodeViews;
 import braid.daemon.drill.Drill;
-import braid.daemon.frontend.FrontEnd;
+import braid.daemon.frontend.GuestFrontEnd;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.guest.VhostAttachment;
 import braid.daemon.host.Preflight;
@@ -105,7 +105,7 @@ public final class Node implements NodeControl, AutoCloseable {
   private final NicLoads loads;
   private final NodeViews views;
   private final NicListPublisher lists;
-  private final Optional<FrontEnd> frontEnd;
+  private final Optional<GuestFrontEnd> frontEnd;
   private final MapWatchers watchers = new MapWatchers();
   private @Nullable LinkReports links;
 
@@ -154,7 +154,7 @@ public final class Node implements NodeControl, AutoCloseable {
     this.lists = new NicListPublisher(threads, wiring, cluster);
     this.frontEnd =
         Optional.ofNullable(config.frontEnd())
-            .map(spec -> new FrontEnd(threads, wiring, config.node(), spec));
+            .map(spec -> new GuestFrontEnd(threads, wiring, config.node(), spec));
     this.loads = new NicLoads();
     this.changes =
         new Reconfiguration(
@@ -253,7 +253,7 @@ public final class Node implements NodeControl, AutoCloseable {
               List<String> wrong = changes.first(wanted, warmUp::await);
               links().watch();
               if (wrong.isEmpty()) {
-                frontEnd.ifPresent(FrontEnd::start);
+                frontEnd.ifPresent(GuestFrontEnd::start);
               }
               lists.publish();
               hangs.alive();
@@ -389,7 +389,7 @@ public final class Node implements NodeControl, AutoCloseable {
     wiring.balance();
     wiring.lend();
     lists.publish();
-    frontEnd.ifPresent(FrontEnd::follow);
+    frontEnd.ifPresent(GuestFrontEnd::follow);
     threads.sweep();
     publish();
     hangs.alive();
@@ -414,7 +414,7 @@ public final class Node implements NodeControl, AutoCloseable {
 
   private void linksChanged() {
     threads.later(this::publishUnlessEnding);
-    frontEnd.ifPresent(FrontEnd::followSoon);
+    frontEnd.ifPresent(GuestFrontEnd::followSoon);
   }
 
   private void publishUnlessEnding() {
@@ -555,7 +555,7 @@ public final class Node implements NodeControl, AutoCloseable {
             Diagnosis.ready(about),
             conditions(about),
             layers.unsaved(),
-            frontEnd.map(FrontEnd::view).orElse(NodeView.FrontEnd.NONE)));
+            frontEnd.map(GuestFrontEnd::view).orElse(NodeView.FrontEnd.NONE)));
   }
 
   @Override
@@ -601,7 +601,7 @@ public final class Node implements NodeControl, AutoCloseable {
   private boolean takeDown() {
     ending = true;
     events.publish(new NodeEvent.NodeChanged(config().node(), "stopping", ""));
-    frontEnd.ifPresent(FrontEnd::close);
+    frontEnd.ifPresent(GuestFrontEnd::close);
     wiring.close();
     return true;
   }

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /// plugged in and out, and shows the cluster's NICs behind them.
 ///
 /// **Thread**: the control thread; [#followSoon], [#view] and [#conditions] any.
-public final class FrontEnd {
+public final class GuestFrontEnd {
   private static final Logger LOG = LoggerFactory.getLogger("braid.guest");
 
   /// As many as a bond can have members.
@@ -67,7 +67,7 @@ public final class FrontEnd {
   /// A front-end without devices. It must exist before the wiring opens its interface.
   ///
   /// @param node this node's name
-  public FrontEnd(NodeThreads threads, Wiring wiring, String node, FrontEndSpec spec) {
+  public GuestFrontEnd(NodeThreads threads, Wiring wiring, String node, FrontEndSpec spec) {
     this.threads = threads;
     this.wiring = wiring;
     this.node = node;
@@ -235,7 +235,7 @@ public final class FrontEnd {
     BondUnit bond = bond();
     Map<String, State> states =
         threads.call(bond.bond()::members).stream()
-            .collect(Collectors.toMap(MemberStatus::name, FrontEnd::stateOf));
+            .collect(Collectors.toMap(MemberStatus::name, GuestFrontEnd::stateOf));
     List<ClusterNics.Source> sources = new ArrayList<>();
     List<NodeView.Device> shown = new ArrayList<>();
     for (Device device : devices) {
