@@ -1,5 +1,6 @@
 package braid.guest;
 
+import braid.port.Counter;
 import braid.port.Frame;
 import braid.port.PortCounters;
 import braid.virtio.Feature;
@@ -41,6 +42,7 @@ final class DriverQueues {
 
   private static final int PAGE = 4096;
 
+  private final PortCounters counters;
   private final int sizeMax;
   private final MemorySegment[] ringMemory;
   private final MemorySegment[] tableMemory;
@@ -52,6 +54,9 @@ final class DriverQueues {
   // One of each for every pair that is in use.
   private DriverQueue[] receive = {};
   private DriverQueue[] transmit = {};
+
+  /// Frames received by each pair; empty with one pair.
+  private Counter[] received = {};
 
   /// The pair that [#receive] asks first, so that a busy pair cannot starve the others.
   private int firstPair;
@@ -65,6 +70,7 @@ final class DriverQueues {
   /// @param pairsMax the most pairs that will be used
   DriverQueues(
       VirtioNetPort.Options options, int pairsMax, DmaMemory memory, PortCounters counters) {
+    this.counters = counters;
     sizeMax = options.queueSize();
     ringMemory = new MemorySegment[2 * pairsMax];
     Arrays.setAll(ringMemory, _ -> memory.take(RingFormat.SPLIT.bytes(sizeMax), PAGE));
@@ -129,7 +135,8 @@ final class DriverQueues {
     transmit = tx;
     firstPair = 0;
     receiveBroken = false;
-    transmitter.attach(tx, delta, indirect ? 1 : DIRECT_ENTRIES);
+    received = pairCounters("rx", pairs);
+    transmitter.attach(tx, pairCounters("tx", pairs), delta, indirect ? 1 : DIRECT_ENTRIES);
     for (int queue = 2 * pairs; queue < 2 * devicePairs; queue++) {
       openSmall(transport, features, queue, queue - 2 * pairs + 1);
     }
@@ -139,6 +146,12 @@ final class DriverQueues {
             ? new ControlRing(
                 openSmall(transport, features, last, 0), transport, last, commandBuffer)
             : null;
+  }
+
+  private Counter[] pairCounters(String direction, int pairs) {
+    Counter[] each = new Counter[pairs == 1 ? 0 : pairs];
+    Arrays.setAll(each, pair -> counters.shared(direction + "_queue_" + pair + "_frames"));
+    return each;
   }
 
   private IndirectTables tables(int pair, RingAreas ring, long delta) {
@@ -203,6 +216,9 @@ final class DriverQueues {
         return count + receivers[pair].taken();
       }
       count += taken;
+      if (pairs > 1 && taken > 0) {
+        received[pair].add(taken);
+      }
       pair = pair + 1 < pairs ? pair + 1 : 0;
     }
     return count;

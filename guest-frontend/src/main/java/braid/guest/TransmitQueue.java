@@ -83,6 +83,7 @@ final class TransmitQueue {
 
   private final FlowKey flow = new FlowKey();
   private DriverQueue[] rings = {};
+  private Counter[] steered = {};
 
   /// How many of the rings the device has enabled.
   private int enabled = 1;
@@ -136,9 +137,11 @@ final class TransmitQueue {
 
   /// Works on new, empty rings from now on. Only the first gets frames until [#enableAll].
   ///
+  /// @param perRing     counts the frames that [#steer] gives to each of several rings
   /// @param deviceDelta what to add to a native address for the device
   /// @param perFrame    descriptors that a frame may take: 1 with indirect tables
-  void attach(DriverQueue[] fresh, long deviceDelta, int perFrame) {
+  void attach(DriverQueue[] fresh, Counter[] perRing, long deviceDelta, int perFrame) {
+    steered = perRing;
     rings = fresh;
     enabled = 1;
     queue = fresh[0];
@@ -157,14 +160,14 @@ final class TransmitQueue {
     return enabled;
   }
 
-  /// Selects the ring of this frame's flow for the next `give`. Frames that are not IP take the
-  /// first ring.
+  /// Selects the ring of this frame's flow for the next `give`, while several are enabled. Frames
+  /// that are not IP take the first ring.
   void steer(Frame next) {
-    if (enabled > 1) {
-      int type = next.headLength() < Ethernet.HEADER_BYTES ? 0 : Ethernet.innerType(next);
-      boolean ip = type == Ethernet.TYPE_IPV4 || type == Ethernet.TYPE_IPV6;
-      queue = rings[ip ? (int) (((flow.of(next) >>> 32) * enabled) >>> 32) : 0];
-    }
+    int type = next.headLength() < Ethernet.HEADER_BYTES ? 0 : Ethernet.innerType(next);
+    boolean ip = type == Ethernet.TYPE_IPV4 || type == Ethernet.TYPE_IPV6;
+    int ring = ip ? (int) (((flow.of(next) >>> 32) * enabled) >>> 32) : 0;
+    queue = rings[ring];
+    steered[ring].add(1);
   }
 
   /// Where frames lie that are given to the device.

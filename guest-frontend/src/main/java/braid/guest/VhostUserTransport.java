@@ -222,7 +222,15 @@ public final class VhostUserTransport implements VirtioTransport {
       features &= ~Negotiation.MULTIQUEUE_FEATURES;
     }
     if (fresh.hasConfig()) {
-      NetConfig told = fresh.config(features);
+      NetConfig told;
+      try {
+        told = fresh.config(features);
+      } catch (ProtocolException e) {
+        // The device is still usable if only the fields of these features are missing or wrong.
+        LOG.debug("{}: {}", path, e.getMessage());
+        features &= ~(Negotiation.MULTIQUEUE_FEATURES | Feature.SPEED_DUPLEX.mask());
+        told = fresh.config(features);
+      }
       backendConfig = told;
       backendLimits = new QueueLimits(told.maxPairs(), told.scaling());
     } else {
