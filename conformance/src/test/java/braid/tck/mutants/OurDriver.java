@@ -1,6 +1,7 @@
 package braid.tck.mutants;
 
 import braid.guest.DmaMemory;
+import braid.guest.RxFilter;
 import braid.guest.TransportException;
 import braid.guest.VhostUserTransport;
 import braid.guest.VirtioNetPort;
@@ -15,13 +16,17 @@ import braid.tck.wire.TestFrames;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Our driver in this process, with a guest behind it that answers ARP and pings for 10.9.9.2.
+/// Our driver in this process, with two pairs and a receive filter, and a guest behind it that
+/// answers ARP and pings for 10.9.9.2.
 public final class OurDriver implements BiFunction<Path, Path, AutoCloseable> {
   private static final int GUEST = 0x0a09_0902;
   private static final int BATCH = 32;
+  private static final RxFilter FILTER =
+      new RxFilter(false, true, Set.of(0x0200_0000_0c01L, 0x0100_5e00_0001L), Set.of(300));
 
   @Override
   public AutoCloseable apply(Path socket, Path unused) {
@@ -32,7 +37,8 @@ public final class OurDriver implements BiFunction<Path, Path, AutoCloseable> {
         VhostUserTransport.connect(socket, memory, 1, worker::submit, Duration.ofSeconds(20));
     VirtioNetPort driver =
         new VirtioNetPort(
-            "driver", transport, memory, worker.clock(), new VirtioNetPort.Options(256, 128, 0));
+            "driver", transport, memory, worker.clock(), new VirtioNetPort.Options(256, 128, 0), 2);
+    driver.filter(FILTER);
     try {
       driver.open();
     } catch (TransportException e) {
@@ -42,7 +48,9 @@ public final class OurDriver implements BiFunction<Path, Path, AutoCloseable> {
       throw e;
     }
     FramePool pool = new FramePool(memory.take(1 << 20, 64), 2048, 0);
-    worker.add(new Guest(driver, pool, () -> driver.config().mac()));
+    Guest guest = new Guest(driver, pool, () -> driver.config().mac());
+    driver.onAnnounce(guest::announce);
+    worker.add(guest);
     worker.start();
     worker.submit(() -> driver.watch(ring));
     return () -> {
@@ -92,6 +100,19 @@ public final class OurDriver implements BiFunction<Path, Path, AutoCloseable> {
     @Override
     public long deadline() {
       return port.deadline();
+    }
+
+    /// Sends a gratuitous ARP request.
+    void announce() {
+      ByteBuffer arp = ByteBuffer.wrap(new byte[60]);
+      arp.putShort((short) -1).putInt(-1);
+      arp.putShort((short) (mac.get() >>> 32)).putInt((int) mac.get()).putShort((short) 0x0806);
+      arp.putLong(0x0001_0800_0604_0001L);
+      arp.putShort((short) (mac.get() >>> 32)).putInt((int) mac.get()).putInt(GUEST);
+      Frame frame = pool.take();
+      frame.write(arp.putInt(38, GUEST).array());
+      port.send(new Frame[] {frame}, 1);
+      port.flush();
     }
 
     private byte @Nullable [] answer(byte[] frame) {

@@ -71,13 +71,22 @@ class OurFaultsTest {
 
   @Test
   void ourDriverKeepsAllRules() throws Exception {
+    Set<String> seen = new TreeSet<>();
     for (boolean packed : new boolean[] {false, true}) {
       try (DriverJudge judge = judge(packed, PATIENCE_MILLIS);
           AutoCloseable _ = new OurDriver().apply(folder.resolve("near"), folder)) {
         assertThat(judge.reaches(PATIENCE_MILLIS)).as("%s", judge.refusals()).isTrue();
         judge.judge(_ -> {});
         assertThat(judge.findings().verdicts()).allMatch(Verdict::passed);
+        assertThat(judge.refusals()).isEmpty();
+        judge.findings().verdicts().stream()
+            .filter(verdict -> !verdict.leftOut())
+            .forEach(verdict -> seen.addAll(verdict.shape().clauses()));
       }
+    }
+    // A driver that left a feature out would pass, too.
+    for (Mutant mutant : Mutant.read("our-driver.yaml")) {
+      assertThat(seen).as("rules that came up").containsAll(mutant.breaks());
     }
   }
 

@@ -341,6 +341,7 @@ final class BackEnd implements AutoCloseable {
     long offset = message.u32(0);
     long size = message.u32(4);
     Breach.unless(offset + size <= all.length && message.size() == 12 + size, message.toString());
+    card.read(offset, size);
     byte[] reply = message.payload().clone();
     System.arraycopy(all, (int) offset, reply, 12, (int) size);
     return new Reply(reply, List.of());
@@ -422,19 +423,19 @@ final class BackEnd implements AutoCloseable {
     }
   }
 
-  /// The driver can be asked to announce itself, and the front-end passes that on.
-  synchronized boolean canAnnounce() {
-    long needed = Bits.GUEST_ANNOUNCE | Bits.STATUS;
+  /// The driver has accepted all of `needed`, and the front-end passes changes of the configuration
+  /// on to it.
+  synchronized boolean canChange(long needed) {
     return channel != null && (features & needed) == needed && (protocol & Bits.P_CONFIG) != 0;
   }
 
-  /// Asks for it: a bit in configuration space, and a message that it changed. Without the lock,
-  /// because the front-end may read the configuration before it answers.
-  void announce() {
+  /// Changes the configuration space and says so. The message goes without the lock, because the
+  /// front-end may read the configuration before it answers.
+  void change(Runnable change) {
     MessageSocket to;
     boolean asked;
     synchronized (this) {
-      card.announce();
+      change.run();
       changed = true;
       to = channel;
       asked = (protocol & Bits.P_REPLY_ACK) != 0;

@@ -255,7 +255,9 @@ public final class DriverJudge implements AutoCloseable {
       told.accept("the guest does not answer any more, so the rest is left out");
       return;
     }
+    eachPair(told);
     announce(told);
+    slowDown(told);
     BackEnd open = session;
     if (open != null) {
       watch.see(DriverRule.CONFIGURATION_SPACE_IS_NOT_WRITTEN, true, () -> "");
@@ -290,21 +292,63 @@ public final class DriverJudge implements AutoCloseable {
     }
   }
 
+  /// Gives the pings to each pair in turn on which the driver has asked to receive.
+  private void eachPair(Consumer<String> told) {
+    BackEnd open = session;
+    if (open == null) {
+      return;
+    }
+    int[] pairs;
+    synchronized (open) {
+      pairs = card.receivingPairs();
+    }
+    if (pairs.length == 1) {
+      return;
+    }
+    told.accept("frames on each pair of queues");
+    for (int pair : pairs) {
+      card.forcePair(pair);
+      watch.see(
+          DriverRule.EACH_QUEUE_IN_USE_HAS_BUFFERS,
+          answers(),
+          () -> "the guest does not answer pings on pair " + pair);
+    }
+    card.forcePair(-1);
+  }
+
+  /// Changes the speed where the front-end lets the device do that.
+  private void slowDown(Consumer<String> told) {
+    BackEnd open = session;
+    if (open == null || !open.canChange(Bits.SPEED_DUPLEX)) {
+      return;
+    }
+    told.accept("a link that changes its speed");
+    open.change(card::slowDown);
+    watch.see(
+        DriverRule.SPEED_AND_DUPLEX_ARE_READ_AFTER_A_CHANGE,
+        await(card::speedWasRead, options.patienceMillis),
+        () -> "bytes 12 to 16 of the configuration were not read again");
+  }
+
   /// Asks for an announcement where the front-end lets the device do that.
   private void announce(Consumer<String> told) {
     BackEnd open = session;
-    if (open == null || !open.canAnnounce()) {
+    if (open == null || !open.canChange(Bits.GUEST_ANNOUNCE | Bits.STATUS)) {
       return;
     }
     told.accept("a device that asks for an announcement");
     int before = host.announced();
     long reads = watch.of(DriverRule.A_CHANGED_CONFIGURATION_IS_READ).kept();
-    open.announce();
+    open.change(card::announce);
     await(() -> host.announced() > before, options.patienceMillis);
     watch.see(
         DriverRule.AN_ANNOUNCEMENT_IS_MADE,
         host.announced() > before,
         () -> "no ARP about the guest's own address");
+    watch.see(
+        DriverRule.AN_ANNOUNCEMENT_IS_ACKNOWLEDGED,
+        await(() -> !card.announcing(), options.patienceMillis),
+        () -> "no ANNOUNCE_ACK");
     boolean read = watch.of(DriverRule.A_CHANGED_CONFIGURATION_IS_READ).kept() > reads;
     if (!read) {
       told.accept("  (its front-end does not read the configuration again)");

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// What makes the device a network card: configuration space, orders, and which frames its driver
@@ -25,7 +26,9 @@ final class NetCard {
           | Bits.GUEST_USO6;
 
   private static final int CONFIG_BYTES = 24;
-  private static final int KEY_BYTES = 40;
+  private static final int SPEED = 12;
+  private static final int DUPLEX = 16;
+  static final int KEY_BYTES = 40;
   static final int TABLE_MAX = 128;
   static final int HASH_TYPES = 0x3f;
   private static final int LINK_UP = 1;
@@ -46,7 +49,11 @@ final class NetCard {
   private long features;
   private int mtu = 1500;
   private int pairs = 1;
-  private boolean announce;
+  private volatile boolean announce;
+  private boolean slowed;
+  private volatile boolean speedRead;
+  private volatile boolean duplexRead;
+  private volatile int forcedPair = -1;
   private long offloads = OFFLOADS;
   private @Nullable Scaling scaling;
 
@@ -90,7 +97,8 @@ final class NetCard {
   void look(Watch watch, Packet packet, int by) {
     int most = mtu + TestFrames.ETHERNET + 4; // with a VLAN tag
     HeaderRules.look(watch, packet, features, has(Bits.MAC) ? mac : -1, most);
-    if (has(Bits.MQ)) {
+    // A front-end that keeps the control queue does not tell how many pairs its driver ordered.
+    if (has(Bits.MQ | Bits.RSS) && has(Bits.CTRL_VQ)) {
       watch.see(DriverRule.ONLY_ORDERED_QUEUES_SEND, by < pairs, () -> "a frame by pair " + by);
     }
   }
@@ -98,6 +106,50 @@ final class NetCard {
   /// Asks the driver to announce itself.
   void announce() {
     announce = true;
+  }
+
+  /// The driver has not acknowledged the request to announce itself; any thread.
+  boolean announcing() {
+    return announce;
+  }
+
+  /// Lowers the speed to 1 Gbit/s.
+  void slowDown() {
+    slowed = true;
+    speedRead = false;
+    duplexRead = false;
+  }
+
+  /// The front-end reads `size` bytes of the configuration space.
+  void read(long offset, long size) {
+    if (offset <= SPEED && offset + size >= DUPLEX) {
+      speedRead = true;
+    }
+    if (offset <= DUPLEX && offset + size > DUPLEX) {
+      duplexRead = true;
+    }
+  }
+
+  /// Speed and duplex were read since [#slowDown]; any thread.
+  boolean speedWasRead() {
+    return speedRead && duplexRead;
+  }
+
+  /// The pairs on which the driver has asked to receive.
+  int[] receivingPairs() {
+    Scaling order = scaling;
+    return order == null
+        ? IntStream.range(0, pairs).toArray()
+        : IntStream.concat(IntStream.of(order.table), IntStream.of(order.other))
+            .distinct()
+            .toArray();
+  }
+
+  /// Gives all frames to one pair; any thread.
+  ///
+  /// @param pair one of [#receivingPairs], or -1 to steer frames again
+  void forcePair(int pair) {
+    forcedPair = pair;
   }
 
   private boolean has(long feature) {
@@ -113,6 +165,9 @@ final class NetCard {
     config.putShort((short) (LINK_UP | (announce ? ANNOUNCE : 0)));
     config.putShort((short) PAIRS).putShort((short) mtu).putInt(10_000).put((byte) 1);
     config.put((byte) KEY_BYTES).putShort((short) TABLE_MAX).putInt(HASH_TYPES);
+    if (slowed) {
+      config.putInt(SPEED, 1000);
+    }
     return config.array();
   }
 
@@ -147,6 +202,10 @@ final class NetCard {
 
   /// The pair of queues by which a frame goes to the driver.
   int pair(Packet packet) {
+    int forced = forcedPair;
+    if (forced >= 0) {
+      return forced;
+    }
     byte[] frame = packet.frame();
     boolean flow = frame.length >= 38 && frame[12] == 8 && frame[13] == 0 && frame[20] == 0x40;
     Scaling order = scaling;
@@ -274,13 +333,14 @@ final class NetCard {
         return false;
       }
     }
-    data.getShort();
-    byte[] key = new byte[data.get()];
+    int sending = data.getShort();
+    byte[] key = new byte[Byte.toUnsignedInt(data.get())];
     data.get(key);
-    if (other < 0 || other >= PAIRS || key.length != KEY_BYTES) {
+    if (other < 0 || other >= PAIRS || key.length != KEY_BYTES || sending < 1 || sending > PAIRS) {
       return false;
     }
     scaling = new Scaling(queues, other, key);
+    pairs = sending;
     return true;
   }
 

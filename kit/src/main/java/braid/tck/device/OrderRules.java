@@ -8,6 +8,11 @@ import java.util.function.Supplier;
 
 /// Looks at a driver's orders (VIRTIO 5.1.6.5).
 final class OrderRules {
+  private static final int VLANS = 4096;
+
+  /// Offset of the indirection table in the data of an RSS command.
+  private static final int RSS_TABLE = 8;
+
   private OrderRules() {}
 
   /// Looks at one.
@@ -30,8 +35,15 @@ final class OrderRules {
                 ? DriverRule.MORE_RECEIVE_MODES_ARE_ORDERED_BY_AGREEMENT
                 : DriverRule.RECEIVE_MODES_ARE_ORDERED_BY_AGREEMENT;
         watch.see(rule, has(features, extra ? Bits.CTRL_RX_EXTRA : Bits.CTRL_RX), all);
+        boolean flag = data.remaining() == 1 && (data.get(0) & ~1) == 0;
+        watch.see(DriverRule.A_RECEIVE_MODE_IS_0_OR_1, flag, all);
       }
       case 1 -> addresses(watch, data, command, features, all);
+      case 2 -> {
+        watch.see(DriverRule.VLAN_COMMANDS_NEED_THEIR_FEATURE, has(features, Bits.CTRL_VLAN), all);
+        boolean vlan = data.remaining() == 2 && unsigned(data, 0) < VLANS;
+        watch.see(DriverRule.A_VLAN_COMMAND_NAMES_ONE_VLAN, vlan, all);
+      }
       case 3 -> watch.see(DriverRule.AN_ANNOUNCEMENT_IS_ACKNOWLEDGED, command == 0, all);
       case 4 -> pairs(watch, data, command, features, queues, all);
       case 5 -> {
@@ -64,13 +76,30 @@ final class OrderRules {
       return;
     }
     watch.see(DriverRule.ADDRESSES_ARE_ORDERED_BY_AGREEMENT, has(features, Bits.CTRL_RX), all);
-    int first = data.remaining() >= 8 ? data.getInt(0) : -1;
-    int second = 4 + 6 * first;
-    boolean both =
-        first >= 0
-            && second + 4 <= data.remaining()
-            && second + 4 + 6L * data.getInt(second) == data.remaining();
+    boolean both = table(data, false) && table(data, true) && !data.hasRemaining();
     watch.see(DriverRule.THE_ADDRESS_TABLE_HAS_BOTH_PARTS, both, all);
+  }
+
+  /// Reads a count and so many addresses.
+  ///
+  /// @return false when some are missing, or are not of the kind that `multicast` says
+  private static boolean table(ByteBuffer data, boolean multicast) {
+    int count = data.remaining() >= 4 ? data.getInt() : -1;
+    if (count < 0 || count > data.remaining() / 6) {
+      return false;
+    }
+    byte[] address = new byte[6];
+    for (int i = 0; i < count; i++) {
+      data.get(address);
+      if (((address[0] & 1) != 0) != multicast) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static int unsigned(ByteBuffer data, int at) {
+    return Short.toUnsignedInt(data.getShort(at));
   }
 
   private static void pairs(
@@ -89,6 +118,33 @@ final class OrderRules {
               && entries <= NetCard.TABLE_MAX
               && (data.getInt(0) & ~NetCard.HASH_TYPES) == 0;
       watch.see(DriverRule.THE_SCALING_TABLE_FITS, fits, all);
+      rss(watch, data, queues, all);
+    }
+  }
+
+  /// 0 hash_types u32 | 4 indirection_table_mask u16 | 6 unclassified_queue u16 | 8 the table, u16
+  /// each | max_tx_vq u16 | hash_key_length u8 | the key.
+  private static void rss(Watch watch, ByteBuffer data, long queues, Supplier<String> all) {
+    int end = RSS_TABLE + 2 * (unsigned(data, 4) + 1);
+    if (data.remaining() < end + 3) {
+      watch.see(DriverRule.RSS_HAS_ITS_TRANSMIT_QUEUES_AND_KEY, false, all);
+      return;
+    }
+    int sending = unsigned(data, end);
+    int key = Byte.toUnsignedInt(data.get(end + 2));
+    watch.see(
+        DriverRule.RSS_HAS_ITS_TRANSMIT_QUEUES_AND_KEY,
+        sending >= 1
+            && sending <= NetCard.PAIRS
+            && key <= NetCard.KEY_BYTES
+            && data.remaining() >= end + 3 + key,
+        () -> "%d transmit queues, a key of %d bytes".formatted(sending, key));
+    for (int at = RSS_TABLE - 2; at < end; at += 2) {
+      int pair = unsigned(data, at);
+      watch.see(
+          DriverRule.RSS_NAMES_ONLY_ENABLED_QUEUES,
+          pair < NetCard.PAIRS && ((queues >>> (2 * pair)) & 1) != 0,
+          () -> "the receive queue of pair " + pair);
     }
   }
 }

@@ -473,7 +473,7 @@ sections:
       - [must not, send frames beyond the MTU]
       - [should, accept STANDBY, *nobody]
       - [must, take other values of speed and duplex as unknown, "it shows only in the guest"]
-      - [should, read speed and duplex again after a change, "it shows only in the guest"]
+      - [should, read speed and duplex again after a change]
       - [should not, accept HASH_REPORT without CTRL_VQ]
       - [should not, accept CTRL_RX_EXTRA without CTRL_VQ]
   - section: "5.1.6"
@@ -582,6 +582,11 @@ sections:
     clauses:
       - [is, "each order is answered in the buffer's last byte, with 0 for done"]
       - [is, an unknown order is answered with 1]
+  - section: "5.1.6.5.1"
+    title: Receive modes, the form of a command
+    side: driver
+    clauses:
+      - [is, "a mode is switched by one byte, 0 or 1"]
   - section: "5.1.6.5.1.1"
     title: Receive modes, the device's part
     side: device
@@ -615,6 +620,12 @@ sections:
       - [must not, order the table without CTRL_RX]
       - [should, tell an address that differs from the device's, "it would take a guest whose address is changed"]
       - [must, give both parts of the table with their lengths]
+  - section: "5.1.6.5.3"
+    title: VLAN filter, the driver's part
+    side: driver
+    clauses:
+      - [is, only a driver that has accepted CTRL_VLAN changes the table]
+      - [is, a command names one VLAN in 16 little-endian bits]
   - section: "5.1.6.5.3.1"
     title: VLAN filter
     side: device
@@ -648,12 +659,17 @@ sections:
       - [must, use only the first receive queue at the beginning]
       - [must not, use receive queues beyond the driver's order]
       - [should, avoid a queue that is being reset, *nobody]
+  - section: "5.1.6.5.7.1"
+    title: Receive-side scaling, the form of a command
+    side: driver
+    clauses:
+      - [is, "the table is followed by the number of transmit queues and by a key, within the device's limits"]
   - section: "5.1.6.5.7.2"
     title: Receive-side scaling, the driver's part
     side: driver
     clauses:
       - [must not, order it without RSS]
-      - [must, name only queues that it has enabled, "drivers order it when an operator does; the kit has none"]
+      - [must, name only queues that it has enabled]
       - [must, give a table whose length is a power of 2]
       - [must, keep to the device's longest table]
       - [must not, order hash types that the device lacks]
