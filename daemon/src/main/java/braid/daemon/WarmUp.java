@@ -34,7 +34,10 @@ public final class WarmUp implements AutoCloseable {
 
   /// Begins for a node that this process will probably start. End it with [#unneeded].
   public static void early() {
-    EARLY.set(begun());
+    // One processor gains nothing by it, and the node may turn out not to need it.
+    if (Runtime.getRuntime().availableProcessors() > 1) {
+      EARLY.set(begun());
+    }
   }
 
   /// Ends what [#early] began, if no node has taken it.
@@ -53,10 +56,11 @@ public final class WarmUp implements AutoCloseable {
   /// and no frame moves during the collections that follow.
   static WarmUp begin(NodeConfig config) {
     WarmUp early = EARLY.getAndSet(null);
-    WarmUp first = early == null ? begun() : early;
     // A front-end serves no vhost-user session, and its guest has no network until it has started.
-    first.enough =
-        config.frontEnd() != null && config.guests().stream().noneMatch(GuestSpec::vhost);
+    boolean needed =
+        config.frontEnd() == null || config.guests().stream().anyMatch(GuestSpec::vhost);
+    WarmUp first = early != null ? early : needed ? begun() : begun(_ -> {});
+    first.enough = !needed;
     if (config.fabric() == null || CLUSTERED.getAndSet(true)) {
       return first;
     }
