@@ -87,6 +87,8 @@ final class Bench {
       """
           + TurnOptions.USAGE
           + "\n"
+          + SsiOptions.USAGE
+          + "\n"
           + FailoverOptions.USAGE
           + "\n"
           + PathBench.USAGE
@@ -119,6 +121,7 @@ final class Bench {
       case "uplink" -> args -> new UplinkBench(TurnOptions.parse(args), System.out)::run;
       case "gso" -> args -> new GsoBench(TurnOptions.parse(args), System.out)::run;
       case "guest" -> args -> new GuestBench(TurnOptions.parse(args), System.out)::run;
+      case "ssi" -> args -> new SsiBench(SsiOptions.parse(args), System.out)::run;
       case "bridge" -> args -> new BridgeBench(TurnOptions.parse(args, 5, 2), System.out)::run;
       case "path" -> args -> new PathBench(TurnOptions.parse(args, 3, 2), System.out)::run;
       case "workers" -> args -> new WorkersBench(TurnOptions.parse(args, 3, 2), System.out)::run;

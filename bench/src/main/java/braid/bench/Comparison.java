@@ -97,15 +97,34 @@ final class Comparison {
   ///
   /// @return the exit code: 0 when each task has a valid round
   int run(Setup setup) throws IOException {
+    return run(List.of(setup));
+  }
+
+  /// The same for several set-ups, of which only one runs at a time.
+  int run(List<Setup> setups) throws IOException {
     for (int fork = 1; fork <= options.forks(); fork++) {
-      try (Testbed testbed = Testbed.open(Path.of("target", "bench-" + name + "-logs"))) {
-        StateProbe probe = testbed.own(new StateProbe(Contest.DEVICE_CPU, Contest.FRONT_CPU));
-        for (Match match : setup.start(testbed)) {
-          rounds(fork, match, probe);
-        }
+      for (Setup setup : setups) {
+        fork(fork, setup);
       }
     }
     return report();
+  }
+
+  private void fork(int fork, Setup setup) throws IOException {
+    try (Testbed testbed = Testbed.open(Path.of("target", "bench-" + name + "-logs"))) {
+      StateProbe probe = testbed.own(new StateProbe(Contest.DEVICE_CPU, Contest.FRONT_CPU));
+      for (Match match : setup.start(testbed)) {
+        rounds(fork, match, probe);
+      }
+    }
+  }
+
+  /// Adds values that can be measured only once in a fork, such as those of a start. They are
+  /// reported under the state MIXED, because the machine's state is not probed for them.
+  ///
+  /// @param values one for each side
+  void once(Task task, List<Entrant> sides, List<Double> values) {
+    add(task, MachineState.MIXED, sides, new Round(values));
   }
 
   private void rounds(int fork, Match match, StateProbe probe) {

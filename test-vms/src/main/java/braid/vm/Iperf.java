@@ -53,9 +53,18 @@ public final class Iperf {
   /// @param seconds that are measured, after two more at the start
   /// @param inward  from the peer to the guest
   public static Result run(Guest guest, String address, int flows, int seconds, boolean inward) {
-    String script =
-        "iperf3 -J -O 2 -t %d -P %d %s -c %s"
-            .formatted(seconds, flows, inward ? "-R" : "", address);
+    return inGuest(guest, "-O 2 -t %d -P %d".formatted(seconds, flows), address, inward);
+  }
+
+  /// Runs one flow and measures all of it, its start included.
+  ///
+  /// @param inward from the peer to the guest
+  public static Result whole(Guest guest, String address, int seconds, boolean inward) {
+    return inGuest(guest, "-t " + seconds, address, inward);
+  }
+
+  private static Result inGuest(Guest guest, String options, String address, boolean inward) {
+    String script = "iperf3 -J %s %s -c %s".formatted(options, inward ? "-R" : "", address);
     return parse(guest.agent().check(script, PATIENCE));
   }
 

@@ -1,0 +1,179 @@
+package braid.bench;
+
+import braid.bench.Comparison.Entrant;
+import braid.bench.Comparison.Match;
+import braid.bench.Comparison.Setup;
+import braid.bench.Comparison.Task;
+import braid.bench.SsiOptions.Part;
+import braid.vm.Deadline;
+import braid.vm.Guest;
+import braid.vm.Iperf;
+import braid.vm.Nic;
+import braid.vm.Testbed;
+import braid.vm.demo.Scene;
+import braid.vm.wiring.DefaultCluster;
+import braid.vm.wiring.FrontEndVm;
+import braid.vm.wiring.Machine;
+import braid.vm.wiring.Topology;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// `bench ssi`: TCP of an emulated guest through Braid's front-end, beside the kernel's driver in
+/// the same guest; and through three limited uplinks, beside one.
+final class SsiBench {
+  private static final String STOCK_SOCKET = "/run/braid/stock.sock";
+  private static final String STOCK_MAC = "02:00:00:00:76:02";
+
+  /// The stock driver's device is in a subnet of its own, so the peer's address selects the driver.
+  private static final String STOCK_PEER = "10.76.0.1";
+
+  /// Without `arp_ignore` each interface would answer for the other's address too.
+  private static final String STOCK_SET_UP =
+      """
+      echo 1 >/proc/sys/net/ipv4/conf/all/arp_ignore
+      name=$(basename $(dirname $(grep -l %s /sys/class/net/*/address)))
+      ip address add 10.76.0.2/24 dev $name && ip link set $name up
+      """
+          .formatted(STOCK_MAC);
+
+  private static final int UPLINK_FLOWS = 12;
+
+  /// Longer than a member's hold time, and long enough that its next loss is not flapping.
+  private static final Duration MEMBERS_SETTLE = Duration.ofSeconds(3);
+
+  private final SsiOptions options;
+  private final PrintStream out;
+  private final Comparison comparison;
+
+  SsiBench(SsiOptions options, PrintStream out) {
+    this.options = options;
+    this.out = out;
+    this.comparison = new Comparison("ssi", options.turns(), out);
+  }
+
+  /// Runs it.
+  ///
+  /// @return the exit code
+  int run() throws IOException {
+    List<Setup> setups = new ArrayList<>();
+    if (options.parts().contains(Part.START) || options.parts().contains(Part.STEADY)) {
+      options.processors().forEach(count -> setups.add(testbed -> drivers(testbed, count)));
+    }
+    if (options.parts().contains(Part.UPLINKS)) {
+      setups.add(this::uplinks);
+    }
+    return comparison.run(setups);
+  }
+
+  /// One host, and a guest with a device for each driver.
+  private List<Match> drivers(Testbed testbed, int processors) {
+    DefaultCluster cluster = DefaultCluster.startFirstHost(testbed, Topology.ONE_NIC);
+    Machine host = cluster.alpha();
+    cluster.lan().address(STOCK_PEER + "/24");
+    Iperf.serve(testbed, cluster.lan().namespace());
+    String _ = host.run("braid guests add stock socket=" + STOCK_SOCKET + " bond=all");
+    FrontEndVm.Definition definition = FrontEndVm.define(host).ignore(STOCK_MAC);
+    definition
+        .machine()
+        .processors(processors)
+        .kernelWord("iommu=pt")
+        .nic(new Nic.VhostUser(host.file(STOCK_SOCKET), STOCK_MAC));
+    FrontEndVm frontEnd = definition.start(testbed);
+    Guest vm = frontEnd.vm();
+    String guest = processors == 1 ? "1 processor" : processors + " processors";
+    List<Entrant> sides =
+        List.of(
+            new Entrant("Braid's driver", () -> eachWay(vm, Topology.GATEWAY)),
+            new Entrant("virtio_net, iommu=pt", () -> eachWay(vm, STOCK_PEER)));
+
+    List<StartRates.Rates> early = List.of();
+    if (options.parts().contains(Part.START)) {
+      early = StartRates.measure(frontEnd, out);
+    } else {
+      frontEnd.connect(Scene.GUEST);
+    }
+    String _ = vm.check(STOCK_SET_UP);
+    if (options.parts().contains(Part.STEADY)) {
+      warmUp(sides.getFirst());
+    }
+    compareStart(guest, sides, early);
+    return options.parts().contains(Part.STEADY)
+        ? List.of(new Match(tasks(guest + ", steady", "at least 0.8"), sides))
+        : List.of();
+  }
+
+  private void compareStart(String guest, List<Entrant> sides, List<StartRates.Rates> early) {
+    if (early.isEmpty()) {
+      return;
+    }
+    double[] _ = sides.getLast().measure().get(); // fills the node's IOTLB
+    double[] stock = sides.getLast().measure().get();
+    for (StartRates.Rates rates : early) {
+      List<Task> tasks = tasks(guest + ", " + rates.moment(), "at least 0.4");
+      comparison.once(tasks.getFirst(), sides, List.of(rates.fromGuest(), stock[0]));
+      comparison.once(tasks.getLast(), sides, List.of(rates.toGuest(), stock[1]));
+    }
+  }
+
+  private static List<Task> tasks(String when, String goal) {
+    return List.of(
+        new Task(when + ", TCP from the guest", "Mbit/s", goal),
+        new Task(when + ", TCP to the guest", "Mbit/s", goal));
+  }
+
+  private double[] eachWay(Guest vm, String peer) {
+    return new double[] {
+      Iperf.run(vm, peer, 1, options.seconds(), false).total(),
+      Iperf.run(vm, peer, 1, options.seconds(), true).total()
+    };
+  }
+
+  private void warmUp(Entrant side) {
+    Deadline end = Deadline.in(Duration.ofSeconds(options.warmUpSeconds()));
+    while (!end.passed()) {
+      double[] _ = side.measure().get();
+    }
+  }
+
+  /// Three hosts, and a guest that has a device for each of their NICs and balances between them.
+  private List<Match> uplinks(Testbed testbed) {
+    DefaultCluster cluster = DefaultCluster.startFirstHost(testbed, Topology.CLUSTER_SWITCH);
+    cluster.joinOthers();
+    for (Machine host : cluster.hosts()) {
+      String _ =
+          host.run(
+              "tc qdisc add dev %s root tbf rate %dmbit burst 64kb latency 25ms"
+                  .formatted(cluster.topology().lanNic(), options.uplinkMbit()));
+    }
+    Iperf.serve(testbed, cluster.lan().namespace());
+    FrontEndVm.Definition definition =
+        FrontEndVm.define(cluster.alpha(), "--per-nic").mode("balance-tlb");
+    definition.machine().processors(options.processors().getLast());
+    FrontEndVm frontEnd = definition.start(testbed);
+    frontEnd.connect(Scene.GUEST);
+    Entrant three = Entrant.of("three uplinks", () -> flows(cluster, frontEnd.vm(), true));
+    Entrant one = Entrant.of("one uplink", () -> flows(cluster, frontEnd.vm(), false));
+    warmUp(three);
+    String task =
+        "uplinks of %d Mbit/s, %d TCP flows from the guest"
+            .formatted(options.uplinkMbit(), UPLINK_FLOWS);
+    return List.of(
+        new Match(List.of(new Task(task, "Mbit/s", "at least 2.7")), List.of(three, one)));
+  }
+
+  /// @param all false pulls the other hosts' cables
+  private double flows(DefaultCluster cluster, Guest vm, boolean all) {
+    for (Machine host : cluster.others()) {
+      if (all) {
+        cluster.lan().plug(Topology.port(host));
+      } else {
+        cluster.lan().unplug(Topology.port(host));
+      }
+    }
+    Deadline.pause(MEMBERS_SETTLE);
+    return Iperf.run(vm, Topology.GATEWAY, UPLINK_FLOWS, options.seconds(), false).total();
+  }
+}
