@@ -10,9 +10,11 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The main job, end to end: a guest with our driver behind an emulated VT-d, two node processes,
-/// every kind of fault and its repair. How long it took is the demo's business, not the test's.
+/// Plain `braid guest`, end to end: a guest with our driver behind an emulated VT-d, two node
+/// processes, every kind of fault and its repair. How long it took is the demo's business, not the
+/// test's.
 @Tag("real")
+@Tag("long")
 class FailoverTest {
   private static final int TCP_MEGABYTES = 10;
 

@@ -29,7 +29,7 @@ public final class FailoverDemo {
   /// Traffic of a demo in each direction during the faults.
   static final int TCP_MEGABYTES = 105;
 
-  private static final String FLOOR = "no fault (floor)";
+  static final String FLOOR = "no fault (floor)";
 
   /// A way to break the path through node A, and to repair it.
   private record Kind(

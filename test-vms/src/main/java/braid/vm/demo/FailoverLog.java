@@ -54,6 +54,12 @@ final class FailoverLog {
     return silenceMillis;
   }
 
+  /// The silence before the first failover in a piece of a log; 0 if the loss was reported.
+  static double silenceMillis(String logged) {
+    Matcher silence = SILENCE.matcher(logged);
+    return silence.find() ? Double.parseDouble(silence.group(1)) : 0;
+  }
+
   /// Waits, and prints failovers meanwhile.
   void pause(Duration time) {
     for (Deadline end = Deadline.in(time); !end.passed(); read()) {
@@ -92,8 +98,7 @@ final class FailoverLog {
         timeline.say("guest", change.group());
         changes++;
         active = change.group(2);
-        Matcher silence = SILENCE.matcher(change.group());
-        silenceMillis = silence.find() ? Double.parseDouble(silence.group(1)) : 0;
+        silenceMillis = silenceMillis(change.group());
       }
     }
   }
