@@ -22,8 +22,6 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /// docs/front-end.md as a user follows it: the package and `braid guest enable` in a Debian with
@@ -52,9 +50,17 @@ class GuestEnableTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aConnectionOutlivesEveryFaultAndDisableRestoresTheMachine(boolean iommu) throws IOException {
+  @Test
+  void withAnIommu() throws IOException {
+    aConnectionOutlivesEveryFaultAndDisableRestoresTheMachine(true);
+  }
+
+  @Test
+  void withoutAnIommu() throws IOException {
+    aConnectionOutlivesEveryFaultAndDisableRestoresTheMachine(false);
+  }
+
+  private void aConnectionOutlivesEveryFaultAndDisableRestoresTheMachine(boolean iommu) throws IOException {
     boot("enable-dhcp-" + (iommu ? "vfio" : "kernel"), iommu);
     vm.run(
         """
