@@ -60,7 +60,8 @@ class GuestEnableTest {
     aConnectionOutlivesEveryFaultAndDisableRestoresTheMachine(false);
   }
 
-  private void aConnectionOutlivesEveryFaultAndDisableRestoresTheMachine(boolean iommu) throws IOException {
+  private void aConnectionOutlivesEveryFaultAndDisableRestoresTheMachine(boolean iommu)
+      throws IOException {
     boot("enable-dhcp-" + (iommu ? "vfio" : "kernel"), iommu);
     vm.run(
         """
