@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/// A host of its own, alpha: namespaces in which /run and /etc are private, with three interfaces
-/// on a LAN where 10.0.0.9 answers. Commands are typed there at a terminal, and all that runs ends
-/// with it, also when this process dies.
+/// A host of its own, alpha: namespaces in which /run, /etc and /var/lib are private, with three
+/// interfaces on a LAN where 10.0.0.9 answers. Commands are typed there at a terminal, and all that
+/// runs ends with it, also when this process dies.
 final class RunningHost implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final char CTRL_C = 3;
@@ -22,6 +22,7 @@ final class RunningHost implements AutoCloseable {
   private static final String SETUP =
       """
       mount -t tmpfs tmpfs /run
+      mount -t tmpfs tmpfs /var/lib
       mkdir -p /run/etc /run/bin /run/netns /run/work
       cp -a /etc/. /run/etc
       rm -rf /run/etc/braid
