@@ -44,5 +44,6 @@ nav:
       - Architecture: architecture.md
       - Contributing: contributing.md
       - Testing: testing.md
+      - Test VMs: test-vms.md
       - Decisions: decisions/index.md
       - Changelog: changelog.md
