@@ -37,9 +37,6 @@ final class Device {
   private @Nullable NicList list;
   private @Nullable MemberConfig member;
 
-  /// It is dedicated to a NIC of another host.
-  private boolean remote;
-
   /// @param note    why the kernel's driver has it; empty when ours has, or that was configured
   /// @param changed runs on the control thread after each change of its list
   Device(
@@ -58,11 +55,19 @@ final class Device {
         encoded ->
             threads.later(
                 () -> {
-                  list = Optional.ofNullable(encoded).flatMap(NicList::decode).orElse(null);
+                  told(Optional.ofNullable(encoded).flatMap(NicList::decode).orElse(null));
                   changed.run();
                 });
     this.port = new NamedPort(new ViewClientPort(driver.port(), mac(), threads.clock(), listener));
     this.point = new CapturePort(port);
+  }
+
+  /// A dedicated device keeps its last list while its node sends none, as during a takeover: it
+  /// still stands for that NIC, whose state the guest's own bond knows.
+  private void told(@Nullable NicList next) {
+    if (next != null || list == null || !list.dedicated()) {
+      list = next;
+    }
   }
 
   /// The name of the device with this number.
@@ -125,8 +130,8 @@ final class Device {
     Predicate<Predicate<MemberConfig>> taken =
         test ->
             all.stream().anyMatch(it -> it != this && it.member != null && test.test(it.member));
-    // A device keeps its NIC's name while its node is silent, so that it is not added again.
-    String nic = now == null ? name() : ClusterNics.dedicatedName(now).orElse(nameOf(number));
+    String nic =
+        Optional.ofNullable(now).flatMap(ClusterNics::dedicatedName).orElse(nameOf(number));
     String name = taken.test(other -> other.name().equals(nic)) ? nameOf(number) : nic;
     boolean dedicated = !name.equals(nameOf(number));
     long own =
@@ -135,9 +140,7 @@ final class Device {
             : Macs.probe(mac(), LocalAddresses.of(interfaceMac));
     long mac =
         taken.test(other -> other.mac() == own) ? MacAddresses.of(own + " " + origin.key()) : own;
-    if (now != null) {
-      remote = dedicated && !name.startsWith(now.node() + "/");
-    }
+    boolean remote = dedicated && now != null && !name.startsWith(now.node() + "/");
     // The NIC of the guest's own host is preferred, because its frames cross no fabric.
     int priority = bond.spec().priorities().getOrDefault(name, remote ? -1 : 0);
     return new MemberConfig(name, mac, priority, 0);
