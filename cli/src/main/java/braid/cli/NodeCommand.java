@@ -138,8 +138,11 @@ final class NodeCommand implements Callable<Integer> {
         out.print(node.instructions());
         out.flush();
       }
-      // Only now: a start would take the processors from the guests of this host.
-      boolean _ = ThreadPriority.raiseProcess();
+      // Only now: a start would take the processors from the guests of this host. In a guest the
+      // other processes are the senders, and a worker that interrupts them gets one frame a turn.
+      if (settings.config().frontEnd() == null) {
+        boolean _ = ThreadPriority.raiseProcess();
+      }
       end.await();
       return node.failed() ? 1 : 0;
     }
