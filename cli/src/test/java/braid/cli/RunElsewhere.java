@@ -22,7 +22,7 @@ record RunElsewhere(String begin, String page, String test, String why) {
           by("./dev package", "PackageTest", "./dev test --all builds it so, for that test"),
           by("./dev demo bridge", "demo/BridgeDemoTest", "takes minutes"),
           by("./dev demo wiring", "demo/WiringDemoTest", "takes minutes"),
-          by("./dev demo", "FailoverTest", "takes minutes"),
+          by("./dev demo", "demo/SsiDemoTest", "takes minutes"),
           new RunElsewhere("./dev test", "README.md", ".ci/run", "runs these tests"),
           here("./dev ", "builds, and runs these tests"),
           here("mvn ", "as ./dev test does"),
