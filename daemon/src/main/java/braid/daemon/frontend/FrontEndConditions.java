@@ -4,6 +4,7 @@ import braid.control.NodeView;
 import braid.control.health.Condition;
 import braid.control.health.Kind;
 import braid.control.health.Level;
+import braid.ssi.BondMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,8 +13,9 @@ import java.util.Map;
 final class FrontEndConditions {
   private FrontEndConditions() {}
 
+  /// @param mode     of its bond
   /// @param failures why a NIC cannot be used, by its key
-  static List<Condition> of(NodeView.FrontEnd view, Map<String, String> failures) {
+  static List<Condition> of(NodeView.FrontEnd view, BondMode mode, Map<String, String> failures) {
     List<Condition> found = new ArrayList<>();
     failures.forEach(
         (key, why) -> found.add(Condition.of(Kind.NIC_MISSING, key, Level.WARNING, why)));
@@ -26,9 +28,21 @@ final class FrontEndConditions {
               view.interfaceName() + " has no device: no node answers on any virtio NIC",
               "Start the node on the host, or attach the device that 'braid guest-config' prints"));
     }
+    long dedicated = view.nics().stream().filter(nic -> isMember(view, nic)).count();
+    if (dedicated > 1 && mode != BondMode.ACTIVE_BACKUP && mode != BondMode.BALANCE_TLB) {
+      found.add(
+          Condition.of(
+              Kind.CONFIG,
+              view.bond(),
+              Level.WARNING,
+              "mode "
+                  + mode.text()
+                  + " may lose frames: the host lets an address use one device at a time",
+              "Use active-backup or balance-tlb"));
+    }
     for (NodeView.ClusterNic nic : view.nics()) {
       // The bond itself reports a device that stands for one NIC.
-      boolean member = view.devices().stream().anyMatch(it -> it.name().equals(nic.name()));
+      boolean member = isMember(view, nic);
       boolean down = nic.state().equals("down");
       if (down && !member) {
         found.add(
@@ -53,5 +67,9 @@ final class FrontEndConditions {
       }
     }
     return List.copyOf(found);
+  }
+
+  private static boolean isMember(NodeView.FrontEnd view, NodeView.ClusterNic nic) {
+    return view.devices().stream().anyMatch(device -> device.name().equals(nic.name()));
   }
 }

@@ -260,7 +260,7 @@ public final class GuestFrontEnd {
     view =
         new NodeView.FrontEnd(
             interfaceName, spec.bond(), MacAddresses.text(mac), mtu, shown, next.all());
-    conditions = FrontEndConditions.of(view, failures);
+    conditions = FrontEndConditions.of(view, bond.spec().settings().mode(), failures);
   }
 
   private static State stateOf(MemberStatus member) {

@@ -6,6 +6,7 @@ import braid.control.NodeEvent;
 import braid.control.NodeView;
 import braid.control.health.Condition;
 import braid.daemon.frontend.ClusterNics.Source;
+import braid.ssi.BondMode;
 import braid.ssi.view.NicList;
 import braid.ssi.view.NicList.Cause;
 import braid.ssi.view.NicList.Nic;
@@ -80,8 +81,25 @@ class ClusterNicsTest {
             List.of(new NodeView.Device("n0", "", "", "vfio", "active", "alpha", "")),
             ClusterNics.of(List.of(device(State.ACTIVE, false, ALPHA, BETA))).all());
 
-    assertThat(FrontEndConditions.of(view, Map.of()))
+    assertThat(FrontEndConditions.of(view, BondMode.BALANCE_RR, Map.of()))
         .extracting(Condition::text)
         .containsExactly("NIC alpha/lan carries an MTU of 1500, but ssi0 has 9000");
+  }
+
+  @Test
+  void aModeThatSendsFromOneAddressThroughSeveralDedicatedDevicesIsAWarning() {
+    List<NodeView.ClusterNic> nics =
+        ClusterNics.of(List.of(device(State.ACTIVE, true, ALPHA), device(State.ACTIVE, true, BETA)))
+            .all();
+    List<NodeView.Device> devices =
+        nics.stream()
+            .map(nic -> new NodeView.Device(nic.name(), "", "", "vfio", "active", "alpha", ""))
+            .toList();
+    NodeView.FrontEnd view = new NodeView.FrontEnd("ssi0", "ssi", "", 1500, devices, nics);
+
+    assertThat(FrontEndConditions.of(view, BondMode.BALANCE_TLB, Map.of())).isEmpty();
+    assertThat(FrontEndConditions.of(view, BondMode.BALANCE_RR, Map.of()))
+        .extracting(Condition::remedy)
+        .containsExactly("Use active-backup or balance-tlb");
   }
 }
