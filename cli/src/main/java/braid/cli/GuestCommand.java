@@ -41,6 +41,7 @@ import picocli.CommandLine.Option;
       "  braid guest --arp-target 10.0.0.1",
       "  braid guest --socket /run/braid/vm1.sock --name braid0",
       "",
+      "The options and what follows apply without a subcommand.",
       "The members are named n0, n1, ... in the order of their PCI addresses. Needs an IOMMU"
           + " (QEMU:",
       "-device intel-iommu, NICs with iommu_platform=on,ats=on; kernel: intel_iommu=on) and the",

@@ -66,7 +66,7 @@ public final class EchoDevice implements Pump {
     var endpoint =
         new VhostUserEndpoint(
             settings, device, worker, Clock.SYSTEM, /* hangUpOnLinkDown= */ () -> false);
-    // A front-end that takes its memory away ends only its own session, and not the worker.
+    // A VMM that takes its memory away ends only its own session, and not the worker.
     worker.faults(fault -> MemoryFaults.handle(fault, List.of(endpoint))).start();
     endpoint.start();
     Runtime.getRuntime().addShutdownHook(new Thread(endpoint::close));

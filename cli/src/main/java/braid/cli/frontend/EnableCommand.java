@@ -47,7 +47,8 @@ public final class EnableCommand implements Runnable {
   @Option(
       names = "--mode",
       paramLabel = "MODE",
-      description = "Mode of the bond of the NICs; default active-backup.")
+      description =
+          "Mode of the bond of the NICs: active-backup (default), or balance-tlb to use all devices of the per-NIC layout.")
   private String mode = BondMode.ACTIVE_BACKUP.text();
 
   @Option(

@@ -67,7 +67,7 @@ public final class GuestConfigCommand implements Runnable {
   @Option(
       names = "--per-nic",
       description =
-          "With --ssi: one device for each NIC of the guest's bond, so that the guest's own bond"
+          "As --ssi, with one device for each NIC of the guest's bond, so that the guest's own bond"
               + " chooses. Saves per-nic=on for the guest.")
   private boolean perNic;
 

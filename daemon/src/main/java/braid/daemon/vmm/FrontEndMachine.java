@@ -28,7 +28,7 @@ final class FrontEndMachine {
 
   private static final List<String> KERNEL =
       List.of(
-          "Start the guest's kernel with intel_iommu=on, then run 'braid guest enable' in it.",
+          "Run 'braid guest enable' in the guest. A kernel with the IOMMU off needs intel_iommu=on.",
           "A guest that keeps the kernel's virtio_net driver is much faster with iommu=pt as well,",
           "but the IOMMU then no longer protects its memory from devices that the kernel drives.");
 
