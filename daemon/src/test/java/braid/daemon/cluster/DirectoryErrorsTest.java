@@ -36,7 +36,7 @@ class DirectoryErrorsTest {
   private AddressClaims attach(Reason reason) {
     NodeThreads threads = mock(RETURNS_DEEP_STUBS);
     doAnswer(AdditionalAnswers.<Runnable>answerVoid(Runnable::run)).when(threads).later(any());
-    when(guest.address()).thenReturn(MAC);
+    when(guest.ownerAddress()).thenReturn(MAC);
     when(guest.refusal()).thenReturn("");
     when(guest.spec().name()).thenReturn("vm1");
     when(directory.claim(MAC))
