@@ -1,6 +1,5 @@
 package braid.daemon.frontend;
 
-import braid.kernel.LinuxException;
 import braid.kernel.net.IngressDrop;
 import braid.kernel.net.IpAddress;
 import braid.kernel.net.Link;
@@ -18,7 +17,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// The interface is marked with an altname, by which the next process finds it after a kill.
 ///
-/// **Thread**: that of the [Netlink]. **Errors**: [LinuxException].
+/// **Thread**: that of the [Netlink]. **Errors**: [braid.kernel.LinuxException].
 final class MemberInterface {
   private static final Logger LOG = LoggerFactory.getLogger("braid.guest");
   private static final String MARK = "braid.member.";
