@@ -64,7 +64,8 @@ class BeaconsOnALanTest {
     node.awaitText("no carrier at eth0");
     host.run("ip -n lan link set p0 up");
     node.awaitText("member a0 of all is down: no answer comes through it");
-    assertThat(host.run("braid status")).contains("note: a0 of all: gets no reply to its beacons");
+    assertThat(host.run("braid status --wide"))
+        .contains("note: a0 of all: gets no reply to its beacons");
     assertThat(node.text()).doesNotContain("a2 -> a");
 
     host.run("ip -n lan link set p0 master lan");
@@ -94,7 +95,7 @@ class BeaconsOnALanTest {
             """);
     node.awaitText("member a1 of all carries an MTU of 1500, but its guests have 9000");
     node.awaitText("member a2 of all carries an MTU of 1500, but its guests have 9000");
-    assertThat(host.run("braid status"))
+    assertThat(host.run("braid status --wide"))
         .doesNotContain("VLAN")
         .contains("note: a4 of all: is not checked by beacons");
 
