@@ -174,7 +174,7 @@ class GuestEnableTest {
     vm.run("sync");
     vm.losePower();
     lan.address(Topology.GATEWAY + "/24");
-    vm.await(PING);
+    vm.await(PING + " && ip address show dev v20 | grep 10.20.0.50");
     assertThat(settings()).isEqualTo(before);
 
     vm.run("braid guest enable");
