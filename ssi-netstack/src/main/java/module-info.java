@@ -14,6 +14,9 @@ module braid.ssi {
       braid.daemon;
   exports braid.ssi.lacp;
   exports braid.ssi.monitor;
+  exports braid.ssi.plan to
+      braid.daemon,
+      braid.sim;
   exports braid.ssi.station to
       braid.daemon;
   exports braid.ssi.view to

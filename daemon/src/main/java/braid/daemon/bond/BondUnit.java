@@ -26,6 +26,7 @@ import braid.ssi.Reason;
 import braid.ssi.Standing;
 import braid.ssi.beacon.MemberRanking;
 import braid.ssi.beacon.VlanUse;
+import braid.ssi.plan.StandbyCheck;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchConfig;
 import java.time.Duration;
@@ -77,6 +78,7 @@ public final class BondUnit implements BondListener {
   private List<Integer> vlansSent = List.of();
   private long vlansAgedAt = Clock.SYSTEM.nanos();
   private final Map<String, MemberUnit> members = new ConcurrentHashMap<>();
+  private final Map<String, StandbyCheck> checks = new ConcurrentHashMap<>();
   private volatile BondSpec spec;
   private volatile @Nullable BondListener follower;
   private volatile Runnable changed = () -> {};
@@ -257,6 +259,13 @@ public final class BondUnit implements BondListener {
     }
   }
 
+  /// Notes the result of checking a standby member with IP packets; any thread.
+  public void checked(String member, StandbyCheck result) {
+    if (members.containsKey(member)) {
+      checks.put(member, result);
+    }
+  }
+
   /// Its members; any thread.
   public Collection<MemberUnit> members() {
     return List.copyOf(members.values());
@@ -305,6 +314,7 @@ public final class BondUnit implements BondListener {
   public void remove(String name) {
     MemberUnit member = members.remove(name);
     standings.remove(name);
+    checks.remove(name);
     if (member != null) {
       threads.run(
           () -> {
