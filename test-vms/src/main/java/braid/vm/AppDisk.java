@@ -71,8 +71,11 @@ public final class AppDisk {
         try {
           fill(tree, entries);
           Path fresh = tree.resolveSibling(tree.getFileName() + ".squashfs");
+          // With that variable mksquashfs changes the jars' dates, and the JVM ignores the archive.
           Testbed.run(
               List.of(
+                  "env",
+                  "--unset=SOURCE_DATE_EPOCH",
                   "mksquashfs",
                   tree.toString(),
                   fresh.toString(),
