@@ -218,9 +218,7 @@ public final class GuestConfigCommand implements Runnable {
       all.put(
           one.name(),
           new Device(
-              one.name().equals(guest) ? vhost(one.tap(), device) : device,
-              each.path("nic").stringValue(""),
-              each.path("view").booleanValue(false)));
+              one.name().equals(guest) ? vhost(one.tap(), device) : device, one.nic(), one.view()));
     }
     if (!all.containsKey(guest) || guest.contains(":")) {
       throw unknown(all.keySet().stream().filter(name -> !name.contains(":")).toList());

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +34,6 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
   private static final int NAME_MAX = 63;
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]*");
   private static final Pattern INTERFACE = Pattern.compile("[^\\s/:,=+%]+");
-  private static final Pattern PCI =
-      Pattern.compile("([0-9a-f]{4,}:)?[0-9a-f]{2}:[0-1][0-9a-f]\\.[0-7]");
 
   /// Values whose relative paths start from the working directory.
   public Field(String what, String where, Map<String, Value> values) {
@@ -415,11 +412,9 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
   /// The address of a PCI function, with its domain.
   String pciAddress(String key) {
     String value = required(key, "0000:03:00.0").toLowerCase(Locale.ROOT);
-    Matcher matcher = PCI.matcher(value);
-    if (!matcher.matches()) {
-      throw bad(key, value, "Write it as 'lspci -D' does, for instance 0000:03:00.0");
-    }
-    return matcher.group(1) == null ? "0000:" + value : value;
+    return Spelling.pciAddress(value)
+        .orElseThrow(
+            () -> bad(key, value, "Write it as 'lspci -D' does, for instance 0000:03:00.0"));
   }
 
   /// Returns `value` if it is a valid name of a network interface.

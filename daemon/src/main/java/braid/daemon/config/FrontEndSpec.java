@@ -1,9 +1,8 @@
 package braid.daemon.config;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Pattern;
+import java.util.Optional;
 
 /// The front-end of a guest as configured: which of the machine's NICs join a bond, and how they
 /// are driven.
@@ -24,8 +23,6 @@ public record FrontEndSpec(String bond, Driver driver, List<String> devices, Lis
   private static final String CCM_DEFAULT = "100ms";
 
   private static final int NAMED_MAX = 256;
-  private static final Pattern PCI =
-      Pattern.compile("([0-9a-f]{4,}:)?[0-9a-f]{2}:[0-1][0-9a-f]\\.[0-7]");
 
   /// Who drives a device.
   public enum Driver {
@@ -71,11 +68,9 @@ public record FrontEndSpec(String bond, Driver driver, List<String> devices, Lis
   }
 
   private static String nic(Field field, String key, String text) {
-    String lower = text.toLowerCase(Locale.ROOT);
-    if (PCI.matcher(lower).matches()) {
-      return lower.indexOf(':') == lower.lastIndexOf(':') ? "0000:" + lower : lower;
-    }
-    if (Spelling.mac(text).isEmpty() && text.contains(":")) {
+    Optional<String> address =
+        Spelling.pciAddress(text).or(() -> Spelling.mac(text).map(MacAddresses::text));
+    if (address.isEmpty() && text.contains(":")) {
       throw field.wrong(
           key,
           "'"
@@ -85,9 +80,7 @@ public record FrontEndSpec(String bond, Driver driver, List<String> devices, Lis
               + "' is neither a MAC address, a PCI address nor an interface",
           "Write it as 02:00:00:00:00:01, 0000:01:00.0 or enp1s0");
     }
-    return Spelling.mac(text)
-        .map(MacAddresses::text)
-        .orElseGet(() -> field.interfaceName(key, text));
+    return address.orElseGet(() -> field.interfaceName(key, text));
   }
 
   /// Reads a bond of the same file, with the front-end's defaults if it is the front-end's.

@@ -34,6 +34,8 @@ public final class Spelling {
   /// A capital B alone is a byte.
   private static final Pattern BIT_RATE = Pattern.compile("([kKmMgGtT])(b|[bB]its?)?(/s|ps)?");
 
+  private static final Pattern PCI =
+      Pattern.compile("([0-9a-f]{4,}:)?[0-9a-f]{2}:[0-1][0-9a-f]\\.[0-7]");
   private static final Pattern MAC_BYTES =
       Pattern.compile("\\p{XDigit}{1,2}([:-])\\p{XDigit}{1,2}(\\1\\p{XDigit}{1,2}){4}");
   private static final Pattern MAC_WORDS =
@@ -131,6 +133,14 @@ public final class Spelling {
     }
     return MAC_WORDS.matcher(text).matches()
         ? Optional.of(Long.parseLong(text.replaceAll("[.-]", ""), 16))
+        : Optional.empty();
+  }
+
+  /// The address of a PCI function as sysfs has it: in lower case, with its domain.
+  static Optional<String> pciAddress(String text) {
+    Matcher matcher = PCI.matcher(text.toLowerCase(Locale.ROOT));
+    return matcher.matches()
+        ? Optional.of((matcher.group(1) == null ? "0000:" : "") + matcher.group())
         : Optional.empty();
   }
 

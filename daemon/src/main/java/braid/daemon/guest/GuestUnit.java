@@ -8,6 +8,7 @@ import braid.daemon.config.MacAddresses;
 import braid.daemon.host.SocketReach;
 import braid.daemon.queues.QueueDescriptors;
 import braid.daemon.runtime.ClosingStack;
+import braid.daemon.runtime.CoalescedTask;
 import braid.daemon.runtime.ControlFrames;
 import braid.daemon.runtime.CounterText;
 import braid.daemon.runtime.LinkWatch;
@@ -41,7 +42,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -79,8 +79,8 @@ public final class GuestUnit {
   private final LinkWatch watch;
   private final BiConsumer<GuestUnit, Boolean> attached;
 
-  /// A call of [#settle] is queued. One at most, because a guest can cause them at any rate.
-  private final AtomicBoolean unsettled = new AtomicBoolean();
+  /// Requests a call of [#settle], which a guest can cause at any rate.
+  private final CoalescedTask settleSoon;
 
   private volatile GuestSpec spec;
   private volatile String refusal = "";
@@ -119,6 +119,7 @@ public final class GuestUnit {
       BiConsumer<GuestUnit, Boolean> attached,
       Function<String, Optional<Fd>> inherited) {
     this.threads = threads;
+    this.settleSoon = new CoalescedTask(threads, this::settle);
     this.groups = groups;
     this.node = node;
     this.spec = spec;
@@ -159,7 +160,7 @@ public final class GuestUnit {
 
     @Override
     public void changed() {
-      settleSoon();
+      settleSoon.run();
     }
   }
 
@@ -388,13 +389,7 @@ public final class GuestUnit {
             up
                 ? new NodeEvent.GuestAttached(spec.name())
                 : new NodeEvent.GuestDetached(spec.name(), "the driver or its front-end left"));
-    settleSoon();
-  }
-
-  private void settleSoon() {
-    if (unsettled.compareAndSet(false, true)) {
-      threads.later(this::settle);
-    }
+    settleSoon.run();
   }
 
   /// What the worker knows of the guest.
@@ -404,7 +399,6 @@ public final class GuestUnit {
   /// a guest whose front-end is gone. Also called periodically, because the front-end may go long
   /// after the driver.
   public void settle() {
-    unsettled.set(false);
     if (closed || (refused() && refusedIn != 0 && attachment.connection() == refusedIn)) {
       return;
     }
@@ -457,7 +451,7 @@ public final class GuestUnit {
       plugIn();
       stations.ifPresent(this::restoreStations);
     }
-    settleSoon();
+    settleSoon.run();
   }
 
   /// What its switch knows of the stations behind it; empty while it is kept off the network.
