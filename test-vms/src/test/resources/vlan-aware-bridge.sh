@@ -94,6 +94,15 @@ follow a1
 await grep 'node is ready' /run/a.log
 braid drill
 follow a1
+await sh -c 'bridge -n a link show dev brd-vmbr0-up | grep "state disabled"'
+
+# The standby's switch port loses the container's VLAN.
+lacks_vlan() { braid drill | grep 'second .* passes no packets in VLAN 20$'; }
+bridge -n lan vlan del dev second vid 20
+await lacks_vlan
+bridge -n lan vlan add dev second vid 20
+await braid drill
+follow a1
 
 ip -n a link delete bond0
 follow second

@@ -26,6 +26,7 @@ import braid.daemon.diagnosis.Diagnosis;
 import braid.daemon.diagnosis.HealthEvents;
 import braid.daemon.diagnosis.NodeViews;
 import braid.daemon.drill.Drill;
+import braid.daemon.drill.StandbyChecks;
 import braid.daemon.frontend.GuestFrontEnd;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.guest.VhostAttachment;
@@ -116,6 +117,7 @@ public final class Node implements NodeControl, AutoCloseable {
   private final LayeredConfig layers;
   private final Provisioner provisioner;
   private final Drill drill;
+  private final StandbyChecks standbyChecks;
   private final Health health = new Health(InstantSource.system(), new HealthEvents(events));
   private final Diagnosis diagnosis;
   private volatile String refused = "";
@@ -162,7 +164,8 @@ public final class Node implements NodeControl, AutoCloseable {
     this.layers =
         new LayeredConfig(config, changes, new WaitingGuests(changes, waiting, source.name));
     this.provisioner = new Provisioner(threads, wiring, layers);
-    this.drill = new Drill(threads, wiring, config.node());
+    this.standbyChecks = new StandbyChecks(threads, wiring, config.node());
+    this.drill = new Drill(threads, wiring, config.node(), standbyChecks);
     this.views = new NodeViews(threads, wiring, cluster);
     this.diagnosis = new Diagnosis(threads, wiring, cluster);
   }
@@ -242,6 +245,7 @@ public final class Node implements NodeControl, AutoCloseable {
     NodeConfig wanted = layers.first(written, before);
     links = undo.own(new LinkReports(wiring, this::linksChanged));
     undo.own(() -> threads.onControl(this::takeDown));
+    undo.own(standbyChecks).start();
     List<String> failures =
         threads.onControl(
             () -> {

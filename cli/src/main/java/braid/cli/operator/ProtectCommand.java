@@ -56,10 +56,16 @@ public final class ProtectCommand implements Runnable {
             .valueStream()
             .map(step -> "\n  " + Table.clean(step.stringValue("")))
             .collect(Collectors.joining());
+    String notes =
+        steps
+            .lines()
+            .filter(step -> step.startsWith("  note: "))
+            .map(note -> "\n" + note)
+            .collect(Collectors.joining());
     String outcome =
         dryRun
             ? "nothing was changed; the node would" + steps
-            : "protected. Test it with 'braid drill'";
+            : "protected. Test it with 'braid drill'" + notes;
     operator.done(
         result, "bridge " + bridge + ": " + (steps.isEmpty() ? "protected already" : outcome));
   }

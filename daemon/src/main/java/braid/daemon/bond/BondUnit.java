@@ -5,6 +5,7 @@ import braid.daemon.config.BondSpec;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.Field;
 import braid.daemon.config.GuestSpec;
+import braid.daemon.datapath.CheckPort;
 import braid.daemon.datapath.LagNotice;
 import braid.daemon.runtime.ControlFrames;
 import braid.daemon.runtime.LinkWatch;
@@ -79,6 +80,7 @@ public final class BondUnit implements BondListener {
   private long vlansAgedAt = Clock.SYSTEM.nanos();
   private final Map<String, MemberUnit> members = new ConcurrentHashMap<>();
   private final Map<String, StandbyCheck> checks = new ConcurrentHashMap<>();
+  private final Map<String, CheckPort> checkPorts = new ConcurrentHashMap<>();
   private volatile BondSpec spec;
   private volatile @Nullable BondListener follower;
   private volatile Runnable changed = () -> {};
@@ -266,6 +268,11 @@ public final class BondUnit implements BondListener {
     }
   }
 
+  /// The ports by which the standby members of a bridge are checked, by name; any thread.
+  public Map<String, CheckPort> checkPorts() {
+    return Map.copyOf(checkPorts);
+  }
+
   /// Its members; any thread.
   public Collection<MemberUnit> members() {
     return List.copyOf(members.values());
@@ -300,6 +307,11 @@ public final class BondUnit implements BondListener {
 
   private Port plug(MemberUnit member) {
     Port port = member.plug();
+    if (follower != null && !(member instanceof UplinkMember)) {
+      CheckPort checked = new CheckPort(port);
+      checkPorts.put(member.name(), checked);
+      port = checked;
+    }
     return member instanceof RemoteMember
         ? new LagNotice.Sender(
             port, member.config().mac(), this::aggregated, control.pool(), threads.clock())
@@ -315,6 +327,7 @@ public final class BondUnit implements BondListener {
     MemberUnit member = members.remove(name);
     standings.remove(name);
     checks.remove(name);
+    checkPorts.remove(name);
     if (member != null) {
       threads.run(
           () -> {

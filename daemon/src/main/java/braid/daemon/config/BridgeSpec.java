@@ -8,8 +8,16 @@ import java.util.stream.Stream;
 
 /// A Linux bridge of the host that the node protects, as configured.
 ///
-/// @param bond chooses between its uplink and other NICs; has the bridge's name
-public record BridgeSpec(BondSpec bond) {
+/// @param bond           chooses between its uplink and other NICs; has the bridge's name
+/// @param filterBorrowed frames of other nodes go through the bridge and its packet filter
+public record BridgeSpec(BondSpec bond, boolean filterBorrowed) {
+  /// One whose other settings are the defaults.
+  public BridgeSpec(BondSpec bond) {
+    this(bond, false);
+  }
+
+  private static final String FILTER_BORROWED = "filter-borrowed";
+
   /// Most protected bridges of one node.
   static final int MAX = 64;
 
@@ -24,7 +32,8 @@ public record BridgeSpec(BondSpec bond) {
           "hold",
           "hold-max",
           "flap",
-          "announce-rate");
+          "announce-rate",
+          FILTER_BORROWED);
 
   /// Proxmox VE's `ifreload` leaves ports in a bridge whose names begin with `tap`.
   private static final String STANDBY = "tapb-";
@@ -36,12 +45,14 @@ public record BridgeSpec(BondSpec bond) {
   /// @throws ConfigException with place and remedy
   public static BridgeSpec read(String name, Field field) {
     Map<String, Value> values = new LinkedHashMap<>(field.only(KEYS).values());
+    values.remove(FILTER_BORROWED);
     if (!field.has("members")) {
       values.put("members", new Value.Text(MemberPattern.ANY, field.where()));
     }
     return new BridgeSpec(
         BondSpec.read(
-            field.interfaceName("name", name), new Field(field.what(), field.where(), values)));
+            field.interfaceName("name", name), new Field(field.what(), field.where(), values)),
+        field.flag(FILTER_BORROWED, false));
   }
 
   /// The bridge's interface.

@@ -20,11 +20,23 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Asks as the host does: through the bridge, or through a VLAN device on it.
 final class BridgeProbe implements GatewayProbe {
+  private static final int SMALL_BYTES = 64;
+  private static final int USUAL_MTU = 1500;
+  private static final int CALIBRATION_TRIES = 3;
+
+  /// Enough for a gateway that answers one ping a second.
+  private static final int TRIES = 15;
+
   private final FrameSocket socket = new FrameSocket(Ethernet.TYPE_ARP);
   private final ControlFrames memory = ControlFrames.of(1);
+  private final HostPing ping;
+  private List<Integer> sizes = List.of();
+  private long targetMac;
   private final long mac;
   private final int sender;
   private final int target;
@@ -34,6 +46,7 @@ final class BridgeProbe implements GatewayProbe {
     this.sender = sender;
     this.target = target;
     socket.bind(link);
+    this.ping = new HostPing(link, sender, target);
   }
 
   /// Opens one.
@@ -93,6 +106,7 @@ final class BridgeProbe implements GatewayProbe {
       for (long left = patience.toNanos(); left > 0; left = end - Clock.SYSTEM.nanos()) {
         if (socket.receive(frame, (int) TimeUnit.NANOSECONDS.toMillis(left) + 1)
             && GatewayProbe.isReply(frame, target, mac)) {
+          targetMac = frame.mac(Ethernet.SOURCE);
           return true;
         }
       }
@@ -103,7 +117,34 @@ final class BridgeProbe implements GatewayProbe {
   }
 
   @Override
+  public void calibrate(Duration patience) {
+    sizes =
+        Stream.of(SMALL_BYTES, Math.min(USUAL_MTU, ping.mtu()), ping.mtu())
+            .distinct()
+            .takeWhile(bytes -> pings(bytes, CALIBRATION_TRIES, patience))
+            .toList();
+  }
+
+  @Override
+  public String unanswered(Duration patience) {
+    return sizes.stream()
+        .filter(bytes -> !pings(bytes, TRIES, patience))
+        .findFirst()
+        .map(
+            bytes ->
+                bytes == SMALL_BYTES
+                    ? "ARP is answered through it, but ping is not"
+                    : "a ping of " + bytes + " bytes is not answered through it")
+        .orElse("");
+  }
+
+  private boolean pings(int bytes, int tries, Duration patience) {
+    return IntStream.range(0, tries).anyMatch(_ -> ping.answered(targetMac, bytes, patience));
+  }
+
+  @Override
   public void close() {
+    ping.close();
     socket.close();
   }
 }

@@ -15,6 +15,7 @@ import braid.ssi.Bond;
 import braid.ssi.Fitness;
 import braid.ssi.MemberStatus;
 import braid.ssi.monitor.ArpTarget;
+import braid.ssi.plan.StandbyCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -48,10 +49,12 @@ public final class Drill {
   private final NodeThreads threads;
   private final Wiring wiring;
   private final String node;
+  private final StandbyChecks checks;
   private final AtomicBoolean running = new AtomicBoolean();
 
   /// @param node this node's name
-  public Drill(NodeThreads threads, Wiring wiring, String node) {
+  public Drill(NodeThreads threads, Wiring wiring, String node, StandbyChecks checks) {
+    this.checks = checks;
     this.threads = threads;
     this.wiring = wiring;
     this.node = node;
@@ -123,7 +126,9 @@ public final class Drill {
         return notRun(
             unit, target, "no answer even without a failover. Name another host with --target");
       }
-      List<DrillReport.Step> steps = visitAll(unit, probe);
+      probe.calibrate(GAP);
+      List<DrillReport.Step> steps =
+          visitAll(unit, probe, bridge == null ? Map.of() : checks.now(bridge));
       return new DrillReport(
           unit.spec().name(),
           target,
@@ -160,7 +165,8 @@ public final class Drill {
     return threads.call(unit.bond()::members);
   }
 
-  private List<DrillReport.Step> visitAll(BondUnit unit, GatewayProbe probe) {
+  private List<DrillReport.Step> visitAll(
+      BondUnit unit, GatewayProbe probe, Map<String, StandbyCheck> checked) {
     Bond bond = unit.bond();
     String first = threads.call(bond::activeMember);
     String pinned = threads.call(bond::pinned);
@@ -169,22 +175,26 @@ public final class Drill {
       members(unit).stream()
           .filter(member -> !member.name().equals(first))
           .sorted(Comparator.comparing(MemberStatus::name))
-          .forEach(
-              member ->
-                  // Its frames must not be sent into another LAN for a test.
-                  steps.add(
-                      member.fitness() == Fitness.LAST
-                          ? new DrillReport.Step(
-                              member.name(),
-                              0,
-                              "not tried: " + unit.lans().note(member.name()).text())
-                          : visit(unit, member.name(), probe)));
+          .forEach(member -> steps.add(standbyStep(unit, member, probe, checked)));
       steps.add(visit(unit, first, probe));
       return steps;
     } finally {
       // Not waited for, because this thread may be interrupted.
       threads.worker().submit(() -> Stream.of(first, "", pinned).forEach(bond::setActive));
     }
+  }
+
+  /// Real traffic is not moved to a member that would lose some of it, or is on another LAN.
+  private DrillReport.Step standbyStep(
+      BondUnit unit, MemberStatus member, GatewayProbe probe, Map<String, StandbyCheck> checked) {
+    String name = member.name();
+    StandbyCheck check = checked.getOrDefault(name, StandbyCheck.UNKNOWN);
+    if (check.failed()) {
+      return new DrillReport.Step(name, 0, "not tried: it " + check.problem());
+    }
+    return member.fitness() == Fitness.LAST
+        ? new DrillReport.Step(name, 0, "not tried: " + unit.lans().note(name).text())
+        : visit(unit, name, probe);
   }
 
   private DrillReport.Step visit(BondUnit unit, String member, GatewayProbe probe) {
@@ -200,11 +210,11 @@ public final class Drill {
     }
     boolean answered = answers(probe);
     long micros = TimeUnit.NANOSECONDS.toMicros(Clock.SYSTEM.nanos() - start);
+    String failure = answered ? probe.unanswered(GAP) : "no answer through it";
     if (!threads.call(unit.bond()::activeMember).equals(member)) {
       return new DrillReport.Step(member, 0, "it failed when it was used");
     }
-    return new DrillReport.Step(
-        member, answered ? micros : 0, answered ? "" : "no answer through it");
+    return new DrillReport.Step(member, failure.isEmpty() ? micros : 0, failure);
   }
 
   private static boolean answers(GatewayProbe probe) {

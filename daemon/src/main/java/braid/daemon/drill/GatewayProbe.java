@@ -5,7 +5,7 @@ import braid.port.Frame;
 import braid.ssi.monitor.ArpProbe;
 import java.time.Duration;
 
-/// Asks one host of the LAN by ARP. One thread.
+/// Asks one host of the LAN by ARP, and by ICMP if it can. One thread.
 interface GatewayProbe extends AutoCloseable {
   /// Its IPv4 address, in network order.
   int target();
@@ -14,6 +14,17 @@ interface GatewayProbe extends AutoCloseable {
   ///
   /// @return whether a reply came within `patience`
   boolean answered(Duration patience);
+
+  /// Finds out which ICMP echo requests the host answers before a failover. Only those are asked
+  /// for afterwards, because many gateways answer none. It follows an [#answered] that succeeded.
+  default void calibrate(Duration patience) {}
+
+  /// Repeats the requests of [#calibrate].
+  ///
+  /// @return what is no longer answered; empty when all is
+  default String unanswered(Duration patience) {
+    return "";
+  }
 
   /// Whether `frame` is the reply of `target` to the station `mac`.
   static boolean isReply(Frame frame, int target, long mac) {

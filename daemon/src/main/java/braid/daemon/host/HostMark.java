@@ -29,7 +29,9 @@ public record HostMark(Did did, int detail, boolean up, String process, int link
     /// It existed, and is used unchanged.
     USED,
     /// Its MTU was `detail`.
-    MTU
+    MTU,
+    /// It has tc filters of a node; `detail` is 1 if that node also added the qdisc.
+    FILTER
   }
 
   private static final Pattern TEXT =

@@ -57,6 +57,9 @@ public record Leftovers(List<Undo> undone, List<Kept> kept) {
       if (addresses != null) {
         parts.add("gets the addresses and routes of " + addresses.name());
       }
+      if (marks.stream().anyMatch(mark -> mark.did() == HostMark.Did.FILTER)) {
+        parts.add("tc filters removed");
+      }
       if (down) {
         parts.add("set down");
       }

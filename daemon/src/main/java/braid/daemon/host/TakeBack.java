@@ -2,6 +2,7 @@ package braid.daemon.host;
 
 import braid.kernel.LinuxException;
 import braid.kernel.net.AddressMove;
+import braid.kernel.net.BridgeBypass;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
 import java.util.HashSet;
@@ -45,6 +46,11 @@ public final class TakeBack {
       if (undo.remove()) {
         netlink.delete(link.index());
         return;
+      }
+      for (HostMark mark : undo.marks()) {
+        if (mark.did() == HostMark.Did.FILTER) {
+          BridgeBypass.removeFilters(netlink, link, mark.detail() == 1);
+        }
       }
       if (undo.bridge() != null) {
         netlink.setMaster(link.index(), 0);

@@ -21,6 +21,7 @@ import braid.daemon.wiring.Bonds;
 import braid.daemon.wiring.Nics;
 import braid.daemon.wiring.Wiring;
 import braid.kernel.net.BridgeLease;
+import braid.kernel.net.BridgePortRules;
 import braid.kernel.net.Link;
 import braid.port.Clock;
 import java.util.Collections;
@@ -31,10 +32,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /// Carries out the commands whose changes are saved. Any thread; they run on the control thread.
 public final class Provisioner implements Provisioning {
   private static final long POLL_NANOS = 100_000_000;
+
+  /// Most chains that `protect` names.
+  private static final int RULES_NAMED = 16;
 
   private final NodeThreads threads;
   private final Wiring wiring;
@@ -210,17 +215,27 @@ public final class Provisioner implements Provisioning {
   private List<String> steps(BridgeSpec bridge) {
     BridgeCheck check =
         new BridgeCheck(bridge.name(), HostView.withoutRoutes().links(), bridge.toString());
-    String uplink = check.uplink().orElseThrow(check::noUplink).name();
+    Link port = check.uplink().orElseThrow(check::noUplink);
+    String uplink = port.name();
     NicSpec nic = wiring.protection().configured(bridge).map(NicUnit::spec).orElse(bridge.nic());
-    return List.of(
-        "watch and lend the uplink %s as %s, by the port %s"
-            .formatted(uplink, nic, nic.interfaceName()),
-        "add the standby port " + bridge.standby() + ", closed while " + uplink + " works",
-        "only during a failover, block "
-            + uplink
-            + " by the nftables table "
-            + BridgeLease.table(bridge.name()),
-        "save that in " + config.path());
+    Stream<String> steps =
+        Stream.of(
+            "watch and lend the uplink %s as %s, by the port %s"
+                .formatted(uplink, nic, nic.interfaceName()),
+            "add the standby port " + bridge.standby() + ", closed while " + uplink + " works",
+            "only during a failover, block "
+                + uplink
+                + " by the nftables table "
+                + BridgeLease.table(bridge.name()),
+            "save that in " + config.path());
+    Stream<String> notes =
+        BridgePortRules.find(port).stream()
+            .limit(RULES_NAMED)
+            .map(
+                rules ->
+                    "note: rules for %s will not apply to %s in a failover: %s"
+                        .formatted(uplink, bridge.standby(), rules));
+    return Stream.concat(steps, notes).toList();
   }
 
   private void awaitSecondPath(String bridge, Link uplink) {

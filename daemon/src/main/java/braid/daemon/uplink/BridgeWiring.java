@@ -1,5 +1,6 @@
 package braid.daemon.uplink;
 
+import braid.daemon.bypass.Bypass;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.DidYouMean;
 import braid.daemon.config.MacAddresses;
@@ -12,6 +13,7 @@ import braid.daemon.host.TakeBack;
 import braid.daemon.runtime.NodeThreads;
 import braid.kernel.LinuxException;
 import braid.kernel.net.AddressMove;
+import braid.kernel.net.BridgeBypass;
 import braid.kernel.net.IpAddress;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
@@ -44,7 +46,7 @@ import org.slf4j.LoggerFactory;
 /// ([LoopWatch]). An uplink that makes one stays out of its bridge, and is tried again later.
 ///
 /// **Thread**: the control thread; [#loop] and [#stranded] any.
-public final class BridgeWiring implements AutoCloseable {
+public final class BridgeWiring implements AutoCloseable, Bypass.Marks {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
   private static final Path SYSFS = Path.of("/sys/class/net");
   private static final int IFF_PERSIST = 0x0800;
@@ -305,6 +307,45 @@ public final class BridgeWiring implements AutoCloseable {
       return;
     }
     netlink.addName(link.index(), mark.text());
+  }
+
+  /// It takes the place of another process's mark, whose filters are about to be replaced.
+  @Override
+  public void markFilters(Link link) {
+    try (HeldName _ = HostLock.take()) {
+      replaceFilterMarks(netlink.requireLink(link.name()));
+    }
+  }
+
+  private void replaceFilterMarks(Link now) {
+    List<HostMark> earlier = filterMarks(now);
+    boolean ourQdisc =
+        BridgeBypass.qdisc(netlink, now).isEmpty()
+            || earlier.stream().anyMatch(mark -> mark.detail() == 1);
+    HostMark mark =
+        new HostMark(HostMark.Did.FILTER, ourQdisc ? 1 : 0, true, process, now.index(), node);
+    if (!earlier.contains(mark)) {
+      netlink.addName(now.index(), mark.text());
+    }
+    earlier.stream()
+        .filter(other -> !other.equals(mark))
+        .forEach(other -> netlink.removeName(now.index(), other.text()));
+  }
+
+  @Override
+  public void unmarkFilters(Link link) {
+    try (HeldName _ = HostLock.take()) {
+      for (Link now : netlink.links()) {
+        List<HostMark> marks = filterMarks(now).stream().filter(own(now)::contains).toList();
+        if (now.index() == link.index() && !marks.isEmpty()) {
+          undo(List.of(new Leftovers.Undo(now, marks, false, null, null, false, 0)));
+        }
+      }
+    }
+  }
+
+  private static List<HostMark> filterMarks(Link link) {
+    return HostMark.of(link).stream().filter(mark -> mark.did() == HostMark.Did.FILTER).toList();
   }
 
   /// The marks of this process.

@@ -1,6 +1,7 @@
 package braid.daemon.uplink;
 
 import braid.control.NodeEvent;
+import braid.daemon.bypass.Bypass;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
@@ -72,6 +73,7 @@ public final class NicUnit {
   private final BridgeWiring bridges;
   private final SwitchUsers users;
   private final HostAccess host;
+  private final Bypass bypass;
   private final CapturePort point;
   private final BeaconFilter beacons;
   private final ArpLimiter arp;
@@ -115,7 +117,8 @@ public final class NicUnit {
     this.sendLimit = new SendLimitControl(threads, queues);
     Switch hub = new Switch(spec.name() + "/switch", SwitchConfig.NIC, threads.clock());
     this.host = new HostAccess(threads, hub, port);
-    this.point = new CapturePort(host.path());
+    this.bypass = new Bypass(threads, bridges, host.path(), this::borrowing);
+    this.point = new CapturePort(bypass.port());
     this.users = new SwitchUsers(hub, host.path()::local);
     this.beacons = new BeaconFilter(point);
     this.arp = new ArpLimiter(beacons, arpAnswers.pool(), threads.clock());
@@ -217,6 +220,7 @@ public final class NicUnit {
       state = LinkState.DOWN;
     }
     host.close();
+    bypass.close();
     replace(absent(threads, spec));
     bridges.out(spec);
   }
@@ -552,8 +556,10 @@ public final class NicUnit {
       if (!waiting) {
         followHost(now);
       }
-      if (!waiting && !held) {
+      if (!waiting && !held && !closed) {
         sendLimit.update(spec, now);
+        ProtectedBridge through = bridge;
+        bypass.update(spec, config, through != null && through.beaconMac(this) != 0, now.links());
       }
     } catch (LinuxException | ConfigException e) {
       LOG.warn("{}: {}", this, e.getMessage());
@@ -564,6 +570,11 @@ public final class NicUnit {
     PacketSocket socket =
         queues.file().orElse(null) instanceof PacketSocket packets ? packets : null;
     host.update(spec, config, socket, state.up(), now);
+  }
+
+  /// The way of other nodes' frames around its bridge.
+  public Bypass bypass() {
+    return bypass;
   }
 
   /// Its guests' way to the host.
@@ -676,6 +687,7 @@ public final class NicUnit {
     closed = true;
     sendLimit.lift();
     host.close();
+    bypass.close();
     threads.run(
         () -> {
           threads.worker().remove(cable);
@@ -705,6 +717,9 @@ public final class NicUnit {
     held = on;
     if (on) {
       sendLimit.lift();
+      bypass.suspend();
+    } else if (bridge != null) {
+      threads.later(this::look);
     }
     queues.hold(on);
   }

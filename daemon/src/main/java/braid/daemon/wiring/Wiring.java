@@ -655,6 +655,8 @@ public final class Wiring {
   public void restore() {
     nics.values().forEach(NicUnit::restore);
     HostView host = HostView.withoutRoutes();
+    boolean guestsRun = threads.call(() -> guests.values().stream().anyMatch(GuestUnit::ready));
+    nics.values().forEach(nic -> nic.bypass().guestsRun(guestsRun));
     nics.values().forEach(nic -> nic.look(host));
     protection.tick(host.links());
     followTaps(host);

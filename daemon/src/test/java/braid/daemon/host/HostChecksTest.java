@@ -54,7 +54,7 @@ class HostChecksTest {
     write("proc/sys/net/bridge/bridge-nf-call-arptables", "0\n");
     assertThat(check("bridges").level()).isEqualTo(Level.OK);
     write("proc/sys/net/bridge/bridge-nf-call-ip6tables", "1\n");
-    assertThat(check("bridges").remedy()).contains("sysctl");
+    assertThat(check("bridges").remedy()).contains("FORWARD").doesNotContain("=0");
   }
 
   @Test

@@ -10,6 +10,7 @@ import braid.port.Frame;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.List;
 
 /// A packet socket for a few frames of a control thread. What it sends on a bridge port bypasses
 /// the bridge.
@@ -34,13 +35,58 @@ public final class FrameSocket implements AutoCloseable {
             .nonBlocking();
   }
 
+  /// Opens one that receives the unicast for an address, also on a bridge port. It may receive for
+  /// other addresses with the same low 32 bits. The kernel removes VLAN tags.
+  ///
+  /// @throws LinuxException ENODEV when the interface is gone
+  public static FrameSocket forAddress(Link link, long mac) {
+    return filtered(link, StationPrograms.to(List.of(new BridgeBypass.Station(mac, 0))));
+  }
+
+  /// Opens one that receives ICMP over IPv4.
+  ///
+  /// @throws LinuxException ENODEV when the interface is gone
+  public static FrameSocket forIcmp(Link link) {
+    return filtered(link, StationPrograms.icmp());
+  }
+
+  private static FrameSocket filtered(Link link, List<Long> program) {
+    FrameSocket socket = new FrameSocket(0);
+    try (Arena arena = Arena.ofConfined()) {
+      long[] code = program.stream().mapToLong(Long::longValue).toArray();
+      long address = arena.allocateFrom(ValueLayout.JAVA_LONG, code).address();
+      MemorySegment filter = arena.allocateFrom(ValueLayout.JAVA_LONG, code.length, address);
+      socket.set(Sys.SOL_SOCKET(), HostUnicastFilter.ATTACH, filter, link);
+      MemorySegment on = arena.allocateFrom(ValueLayout.JAVA_INT, 1);
+      socket.set(Sys.SOL_PACKET(), Sys.PACKET_IGNORE_OUTGOING(), on, link);
+      socket.bind(link, Sys.ETH_P_ALL());
+      return socket;
+    } catch (RuntimeException e) {
+      socket.close();
+      throw e;
+    }
+  }
+
+  private void set(int level, int option, MemorySegment value, Link link) {
+    Linux.check(
+        LinuxSocket.setsockopt(fd, level, option, value.address(), (int) value.byteSize()),
+        "setsockopt",
+        "filter frames of " + link.name());
+  }
+
   /// Sends and receives on this interface from now on.
   ///
   /// @throws LinuxException ENODEV when it is gone
   public void bind(Link link) {
+    bind(link, 0);
+  }
+
+  /// @param type the EtherType to receive; 0 keeps the present one
+  private void bind(Link link, int type) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment address = sockaddr_ll.allocate(arena);
       sockaddr_ll.sll_family(address, (short) Sys.AF_PACKET());
+      sockaddr_ll.sll_protocol(address, Short.reverseBytes((short) type));
       sockaddr_ll.sll_ifindex(address, link.index());
       Linux.check(
           LinuxSocket.bind(fd, address.address(), (int) address.byteSize()),

@@ -34,13 +34,20 @@ public final class Netlink implements AutoCloseable {
   private static final int DUMPS_MAX = 20;
   static final List<Integer> FAMILIES = List.of(Sys.AF_INET(), Sys.AF_INET6());
 
-  private final NetlinkSocket socket = new NetlinkSocket(0);
+  private final NetlinkSocket socket;
   private int sequence;
 
   /// Opens a socket.
   ///
   /// @throws LinuxException when the kernel refuses
-  public Netlink() {}
+  public Netlink() {
+    socket = new NetlinkSocket(0);
+  }
+
+  /// One for the requests and dumps of another netlink protocol.
+  Netlink(int protocol) {
+    socket = new NetlinkSocket(protocol, 0, "talk to netlink");
+  }
 
   /// One for which the kernel filters a dump by the attributes of its request.
   static Netlink filtering() {

@@ -27,7 +27,7 @@ final class NetlinkMessage {
   /// `NLM_F_DUMP_INTR` of linux/netlink.h.
   static final int DUMP_INTERRUPTED = 0x10;
 
-  private final MemorySegment memory = Arena.ofAuto().allocate(BYTES_MAX, 8);
+  private final MemorySegment memory;
   private int length = (int) nlmsghdr.sizeof();
 
   /// A request without a body.
@@ -35,6 +35,12 @@ final class NetlinkMessage {
   /// @param type  RTM_*
   /// @param flags NLM_F_* besides NLM_F_REQUEST
   NetlinkMessage(int type, int flags) {
+    this(type, flags, BYTES_MAX);
+  }
+
+  /// The same with room for that many bytes in all.
+  NetlinkMessage(int type, int flags, int bytes) {
+    memory = Arena.ofAuto().allocate(bytes, 8);
     nlmsghdr.nlmsg_type(memory, (short) type);
     nlmsghdr.nlmsg_flags(memory, (short) (flags | Sys.NLM_F_REQUEST()));
   }

@@ -1,0 +1,301 @@
+package braid.daemon.bypass;
+
+import braid.kernel.net.BridgeBypass;
+import braid.kernel.net.BridgeBypass.Station;
+import braid.port.Cable;
+import braid.port.Clock;
+import braid.port.Counter;
+import braid.port.Ethernet;
+import braid.port.Frame;
+import braid.port.Port;
+import braid.port.ThroughPort;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/// Wraps the TAP of a NIC. It learns the borrowed stations and the peers that they send to, and,
+/// while the bypass is open, drops what the bridge would have dropped and the echoes of multicast.
+///
+/// The first frames of a new station wait until the kernel's filters know it, because the replies
+/// would be lost until then.
+///
+/// **Thread**: the worker. No allocation per frame.
+final class BypassPort extends ThroughPort {
+  /// The longest wait for the filters.
+  static final long WAIT_NANOS = 20_000_000;
+
+  /// A bridge's default ageing time.
+  static final long AGE_NANOS = 300_000_000_000L;
+
+  private static final long ECHO_NANOS = 2_000_000_000L;
+  private static final long PEER_NANOS = 60_000_000_000L;
+  private static final int PEERS_MAX = 1024;
+
+  /// Bridges forward none of the 15 addresses that follow this one (IEEE 802.1Q, table 8-1).
+  private static final long BRIDGE_GROUP = 0x0180_c200_0000L;
+
+  /// What the filters should know.
+  ///
+  /// @param stations all borrowed stations
+  /// @param active   those with recent traffic
+  /// @param peers    the destinations of their recent unicast
+  /// @param version  for [#installed]
+  record Snapshot(
+      List<Station> stations, List<Station> active, List<Station> peers, long version) {}
+
+  private final Clock clock;
+  private final BooleanSupplier blocked;
+  private final Runnable changed;
+  private final SeenStations stations = new SeenStations(BridgeBypass.STATIONS_MAX);
+  private final SeenStations peers = new SeenStations(PEERS_MAX);
+  private final Frame[] waiting = new Frame[Cable.BATCH];
+  private int waitingCount;
+  private long waitUntil;
+  private Counter refused;
+  private boolean learning;
+  private boolean open;
+  private long hostMac;
+  private int mtu;
+  private long version;
+  private long overflowUntil;
+
+  /// @param blocked whether the bridge has blocked its uplink
+  /// @param changed called when there is a new [#snapshot]; it must not wait
+  BypassPort(Port tap, Clock clock, BooleanSupplier blocked, Runnable changed) {
+    super(tap);
+    this.clock = clock;
+    this.blocked = blocked;
+    this.changed = changed;
+    this.refused = new Counter("tx_drop_bypass");
+    this.overflowUntil = clock.nanos();
+  }
+
+  /// Begins or ends learning. Without it every frame passes unread.
+  void learn(boolean on) {
+    learning = on;
+    if (!on) {
+      stations.clear();
+      peers.clear();
+    } else {
+      refused = counters().shared(refused.name());
+    }
+  }
+
+  /// The filters are about to be added.
+  ///
+  /// @param bridgeMac the host's address, which no borrowed station may take
+  /// @param uplinkMtu bytes of payload
+  /// @param known     the stations that the bridge has learned at the TAP
+  void open(long bridgeMac, int uplinkMtu, List<Station> known) {
+    for (Station station : known) {
+      long key = SeenStations.key(station.mac(), station.vlan());
+      if (stations.find(key) < 0) {
+        int _ = stations.add(key, clock.nanos());
+      }
+    }
+    open = true;
+    hostMac = bridgeMac;
+    mtu = uplinkMtu;
+  }
+
+  /// The filters are gone.
+  void close() {
+    open = false;
+    sendWaiting();
+  }
+
+  /// Ages the peers and the echoes, and returns the content of the tables.
+  Snapshot snapshot() {
+    long now = clock.nanos();
+    stations.forgetEchoes(now - ECHO_NANOS);
+    peers.removeIdle(now - PEER_NANOS);
+    return new Snapshot(
+        stations.all(),
+        stations.recent(now - AGE_NANOS, BridgeBypass.DIRECT_MAX),
+        peers.recent(now - PEER_NANOS, BridgeBypass.DIRECT_MAX),
+        version);
+  }
+
+  /// Whether a station has found no room in the table within the ageing time. Quiet stations
+  /// are removed only to make room, because unicast for an unknown one is not delivered.
+  boolean overflowed() {
+    long now = clock.nanos();
+    if (stations.size() > BridgeBypass.STATIONS_MAX / 2) {
+      stations.removeIdle(now - AGE_NANOS);
+    }
+    return now - overflowUntil < 0;
+  }
+
+  /// The filters know the stations of that snapshot.
+  void installed(long snapshotVersion) {
+    if (snapshotVersion == version) {
+      sendWaiting();
+    }
+  }
+
+  @Override
+  public void send(Frame[] frames, int count) {
+    if (!learning) {
+      super.send(frames, count);
+      return;
+    }
+    sendWaiting();
+    long now = clock.nanos();
+    long before = version;
+    int kept = 0;
+    for (int i = 0; i < count; i++) {
+      Frame frame = frames[i];
+      if (frame.headLength() >= Ethernet.HEADER_BYTES && maySend(frame) && note(frame, now)) {
+        frames[kept++] = frame;
+      } else {
+        refused.add(1);
+        frame.release();
+      }
+    }
+    if (open && version != before && kept <= waiting.length) {
+      System.arraycopy(frames, 0, waiting, 0, kept);
+      waitingCount = kept;
+      waitUntil = now + WAIT_NANOS;
+    } else {
+      super.send(frames, kept);
+    }
+  }
+
+  private boolean maySend(Frame frame) {
+    if (!open) {
+      return true;
+    }
+    long source = frame.mac(Ethernet.SOURCE);
+    int longest = mtu + Ethernet.HEADER_BYTES + Ethernet.TAG_BYTES;
+    return !blocked.getAsBoolean()
+        && source != hostMac
+        && (frame.gsoType() != 0 || frame.length() <= longest);
+  }
+
+  /// Learns from a frame.
+  ///
+  /// @return false when it must not reach the wire
+  private boolean note(Frame frame, long now) {
+    int vlan = vlan(frame);
+    long destination = frame.mac(Ethernet.DESTINATION);
+    long source = SeenStations.key(frame.mac(Ethernet.SOURCE), vlan);
+    int at = stations.find(source);
+    if (at < 0) {
+      at = stations.add(source, now);
+      if (at < 0) {
+        overflowUntil = now + AGE_NANOS;
+        changed.run();
+        return !open;
+      }
+      version++;
+      changed.run();
+    }
+    stations.seen(at, now);
+    if (!Ethernet.group(destination)) {
+      notePeer(SeenStations.key(destination, vlan), now);
+    } else if (open && linkLocal(destination)) {
+      return false; // a bond sends these only so that its station is learned here again
+    } else if (open) {
+      stations.expectEchoes(at, BridgeBypass.ECHOES, now);
+    }
+    return true;
+  }
+
+  private void notePeer(long key, long now) {
+    int at = peers.find(key);
+    if (at >= 0) {
+      peers.seen(at, now);
+    } else if (peers.add(key, now) >= 0) {
+      changed.run();
+    }
+  }
+
+  private void sendWaiting() {
+    int count = waitingCount;
+    if (count > 0) {
+      waitingCount = 0;
+      if (blocked.getAsBoolean()) {
+        Frame.release(waiting, 0, count);
+      } else {
+        super.send(waiting, count);
+      }
+    }
+  }
+
+  @Override
+  public int receive(Frame[] into, int max) {
+    if (waitingCount > 0 && clock.nanos() - waitUntil >= 0) {
+      sendWaiting();
+    }
+    int got = super.receive(into, max);
+    if (!learning || got == 0) {
+      return got;
+    }
+    long now = clock.nanos();
+    int kept = 0;
+    for (int i = 0; i < got; i++) {
+      Frame frame = into[i];
+      if (frame.headLength() >= Ethernet.HEADER_BYTES && wanted(frame, now)) {
+        into[kept++] = frame;
+      } else {
+        frame.release();
+      }
+    }
+    return kept;
+  }
+
+  private boolean wanted(Frame frame, long now) {
+    int vlan = vlan(frame);
+    long destination = frame.mac(Ethernet.DESTINATION);
+    boolean group = Ethernet.group(destination);
+    long source = SeenStations.key(frame.mac(Ethernet.SOURCE), vlan);
+    int from = stations.find(source);
+    if (from >= 0) {
+      if (group ? stations.takeEcho(from) : open) {
+        return false;
+      }
+      stations.remove(from); // it has moved to the LAN or to this host
+      changed.run();
+    }
+    if (!open) {
+      return true;
+    }
+    if (group) {
+      if (Ethernet.innerType(frame) == Ethernet.TYPE_RARP && peers.find(source) >= 0) {
+        changed.run(); // a peer announces itself, perhaps because it has migrated to this host
+      }
+      return !blocked.getAsBoolean() && !linkLocal(destination);
+    }
+    int to = stations.find(SeenStations.key(destination, vlan));
+    if (to >= 0) {
+      stations.seen(to, now);
+    }
+    return (to >= 0 || stations.hasAddress(destination)) && !blocked.getAsBoolean();
+  }
+
+  private static boolean linkLocal(long destination) {
+    return destination != BRIDGE_GROUP && (destination & ~0xfL) == BRIDGE_GROUP;
+  }
+
+  private static int vlan(Frame frame) {
+    int type = Ethernet.type(frame);
+    boolean tagged =
+        (type == Ethernet.TYPE_VLAN || type == Ethernet.TYPE_SERVICE_VLAN)
+            && frame.headLength() >= Ethernet.HEADER_BYTES + Ethernet.TAG_BYTES;
+    return tagged ? frame.u16(Ethernet.HEADER_BYTES) & Ethernet.VLAN_MASK : 0;
+  }
+
+  @Override
+  public int room() {
+    return waitingCount > 0 ? 0 : super.room();
+  }
+
+  @Override
+  public int pending() {
+    return waitingCount + super.pending();
+  }
+
+  @Override
+  public long deadline() {
+    return waitingCount > 0 ? Math.min(waitUntil, super.deadline()) : super.deadline();
+  }
+}

@@ -1,0 +1,216 @@
+package braid.kernel.net;
+
+import braid.kernel.LinuxException;
+import braid.kernel.jextract.Sys;
+import braid.kernel.jextract.ifinfomsg;
+import braid.kernel.net.TrafficControl.Action;
+import braid.kernel.net.TrafficControl.Hook;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/// Connects a TAP of a bridge to the wire side of the bridge's uplink, by tc filters. The bridge
+/// then takes the stations behind the TAP for stations of the LAN, and forwards nothing between
+/// them and the LAN. The TAP stays in the bridge as a disabled port.
+///
+/// - A frame between the two sides of a [#direct] pair goes only to the other side.
+/// - Any other frame from the TAP leaves by the uplink, and also enters the bridge as if the uplink
+///   had received it.
+/// - The TAP gets a copy of the multicast, and of the unicast for [#stations], that passes the
+///   uplink in either direction.
+///
+/// So multicast from the TAP comes back to it [#ECHOES] times, and its reader must drop that.
+///
+/// **Thread**: one. **Errors**: [LinuxException] when the kernel refuses; it needs `sch_ingress`,
+/// `cls_bpf` and `act_mirred`.
+public final class BridgeBypass {
+  /// How often a multicast frame from the TAP returns to it.
+  public static final int ECHOES = 2;
+
+  /// Most stations for [#stations].
+  public static final int STATIONS_MAX = 2048;
+
+  /// Most stations on each side for [#direct].
+  public static final int DIRECT_MAX = 256;
+
+  // The priorities identify the filters; tc itself assigns priorities from 49152 down.
+  private static final int DIRECT = 47_010;
+  private static final int UNICAST = 47_011;
+  private static final int OTHERS = 47_012;
+
+  // linux/rtnetlink.h, linux/if_link.h, linux/if_bridge.h and linux/neighbour.h
+  private static final int RTM_SETLINK = 19;
+  private static final int RTM_GETNEIGH = 30;
+  private static final int IFLA_PROTINFO = 12;
+  private static final int IFLA_INFO_SLAVE_DATA = 5;
+  private static final int PORT_STATE = 1;
+  private static final byte DISABLED = 0;
+  private static final byte FORWARDING = 3;
+  private static final int NDMSG_BYTES = 12;
+  private static final int NDA_LLADDR = 2;
+  private static final int NDA_VLAN = 5;
+  private static final int NDA_MASTER = 9;
+  private static final int NUD_PERMANENT = 0x80;
+
+  /// A MAC address in a VLAN.
+  ///
+  /// @param mac  in the low 48 bits
+  /// @param vlan of its outer tag on the wire, 0 for none
+  public record Station(long mac, int vlan) {}
+
+  private final Netlink netlink;
+  private final Link tap;
+  private final Link uplink;
+  private final TrafficControl atTap;
+  private final TrafficControl atUplink;
+
+  /// Changes nothing yet.
+  ///
+  /// @param netlink stays the caller's
+  /// @param tap     a port of the same bridge as `uplink`
+  public BridgeBypass(Netlink netlink, Link tap, Link uplink) {
+    this.netlink = netlink;
+    this.tap = tap;
+    this.uplink = uplink;
+    this.atTap = new TrafficControl(netlink, tap);
+    this.atUplink = new TrafficControl(netlink, uplink);
+  }
+
+  /// The kind of an interface's ingress qdisc: `clsact`, `ingress`, or empty for none. An `ingress`
+  /// qdisc has no place for filters of outgoing frames, so it rules a bypass out.
+  public static String qdisc(Netlink netlink, Link link) {
+    return new TrafficControl(netlink, link).qdisc();
+  }
+
+  /// Whether an interface has tc filters that are not those of a bypass.
+  public static boolean hasOtherFilters(Netlink netlink, Link link) {
+    TrafficControl control = new TrafficControl(netlink, link);
+    return List.of(Hook.values()).stream()
+        .flatMap(hook -> control.priorities(hook).stream())
+        .anyMatch(priority -> priority < DIRECT || priority > OTHERS);
+  }
+
+  /// Takes the TAP out of the bridge's forwarding and adds the filters.
+  public void open(Collection<Station> stations) {
+    for (TrafficControl control : List.of(atUplink, atTap)) {
+      if (control.qdisc().isEmpty()) {
+        control.addQdisc();
+      }
+    }
+    stations(stations);
+    direct(List.of(), List.of());
+    for (Hook hook : Hook.values()) {
+      atUplink.put(hook, OTHERS, StationPrograms.group(), Action.copyTo(tap));
+    }
+    atTap.put(
+        Hook.INGRESS,
+        OTHERS,
+        StationPrograms.all(),
+        Action.alsoCopyTo(uplink),
+        Action.receiveAt(uplink));
+    portState(DISABLED);
+    new BridgePorts(netlink).flush(tap.index());
+  }
+
+  /// Sets the stations behind the TAP, at most [#STATIONS_MAX].
+  public void stations(Collection<Station> stations) {
+    List<Long> program = StationPrograms.to(stations);
+    for (Hook hook : Hook.values()) {
+      atUplink.put(hook, UNICAST, program, Action.copyTo(tap));
+    }
+  }
+
+  /// Keeps the frames between two sets of stations from the bridge altogether. All of them must be
+  /// [#atUplink], and each set has at most [#DIRECT_MAX].
+  public void direct(Collection<Station> behindTap, Collection<Station> onLan) {
+    atUplink.put(
+        Hook.INGRESS, DIRECT, StationPrograms.between(onLan, behindTap), Action.sendOn(tap));
+    atTap.put(
+        Hook.INGRESS, DIRECT, StationPrograms.between(behindTap, onLan), Action.sendOn(uplink));
+  }
+
+  /// Whether the bridge has learned an address at its uplink, so that it would not deliver a frame
+  /// for that address to the host or a guest.
+  ///
+  /// @param vlan 0 on a bridge that does not filter VLANs
+  public boolean atUplink(long mac, int vlan) {
+    NetlinkMessage out = new NetlinkMessage(RTM_GETNEIGH, Sys.NLM_F_ACK());
+    out.body(NDMSG_BYTES).set(ValueLayout.JAVA_BYTE, 0, (byte) BridgePorts.AF_BRIDGE);
+    MemorySegment address = MemorySegment.ofArray(new byte[6]);
+    LoopProbe.putMac(address, 0, mac);
+    out.attribute(NDA_LLADDR, address).attribute(NDA_MASTER, uplink.master());
+    if (vlan != 0) {
+      out.attribute(NDA_VLAN, MemorySegment.ofArray(new short[] {(short) vlan}));
+    }
+    // struct ndmsg has the port at byte 4 and the state at byte 8.
+    return ask(out).stream()
+        .anyMatch(
+            entry ->
+                entry.get(ValueLayout.JAVA_INT_UNALIGNED, 4) == uplink.index()
+                    && (entry.get(ValueLayout.JAVA_SHORT_UNALIGNED, 8) & NUD_PERMANENT) == 0);
+  }
+
+  /// Whether no other program has removed the filters or enabled the port since [#open].
+  public boolean intact() {
+    return atUplink.has(Hook.INGRESS, OTHERS)
+        && atUplink.has(Hook.EGRESS, OTHERS)
+        && atTap.has(Hook.INGRESS, OTHERS)
+        && ask(NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_ACK(), tap.index())).stream()
+            .map(body -> NetlinkMessage.find(body.asSlice(ifinfomsg.sizeof()), Sys.IFLA_LINKINFO()))
+            .map(info -> NetlinkMessage.find(info, IFLA_INFO_SLAVE_DATA))
+            .anyMatch(port -> NetlinkMessage.unsigned(port, PORT_STATE) == DISABLED);
+  }
+
+  /// Copies of the answers; none when the object does not exist.
+  private List<MemorySegment> ask(NetlinkMessage request) {
+    List<MemorySegment> answers = new ArrayList<>();
+    try {
+      boolean _ =
+          netlink.read(
+              request,
+              "look at the bridge of " + uplink.name(),
+              Integer.MAX_VALUE,
+              body -> answers.add(MemorySegment.ofArray(body.toArray(ValueLayout.JAVA_BYTE))));
+    } catch (LinuxException e) {
+      if (e.errno() != Sys.ENOENT() && e.errno() != Sys.ENODEV()) {
+        throw e;
+      }
+    }
+    return answers;
+  }
+
+  /// Returns the TAP to the bridge. The qdiscs stay, and do nothing without filters.
+  public void close() {
+    removeFilters(netlink, tap, false);
+    removeFilters(netlink, uplink, false);
+    try {
+      portState(FORWARDING);
+    } catch (LinuxException _) {
+      // The TAP is down or has left the bridge, and forwards by itself when it is back.
+    }
+  }
+
+  /// Removes the filters of a bypass from an interface, whichever process added them.
+  ///
+  /// @param qdisc also remove the `clsact` qdisc, unless it has other filters
+  public static void removeFilters(Netlink netlink, Link link, boolean qdisc) {
+    TrafficControl control = new TrafficControl(netlink, link);
+    for (Hook hook : Hook.values()) {
+      for (int priority = DIRECT; priority <= OTHERS; priority++) {
+        control.remove(hook, priority);
+      }
+    }
+    if (qdisc) {
+      control.removeUnusedQdisc();
+    }
+  }
+
+  private void portState(byte state) {
+    NetlinkMessage out = BridgePorts.message(RTM_SETLINK, Sys.NLM_F_ACK(), tap.index());
+    netlink.request(
+        out.nested(IFLA_PROTINFO, () -> out.attribute(PORT_STATE, new byte[] {state})),
+        "set the state of bridge port " + tap.name());
+  }
+}

@@ -1,0 +1,178 @@
+package braid.kernel.net;
+
+import braid.port.Ethernet;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// Classic BPF programs that select frames by their addresses, for tc and for packet sockets. Each
+/// element of a program is one `struct sock_filter`. Sets are searched as binary trees.
+final class StationPrograms {
+  // linux/bpf_common.h and linux/filter.h
+  private static final int LOAD_WORD = 0x20;
+  private static final int LOAD_HALF = 0x28;
+  private static final int LOAD_BYTE = 0x30;
+  private static final int SHIFT_LEFT = 0x64;
+  private static final int AND = 0x54;
+  private static final int OR_X = 0x4c;
+  private static final int A_TO_X = 0x07;
+  private static final int X_TO_A = 0x87;
+  private static final int JUMP = 0x05;
+  private static final int IF_EQUAL = 0x15;
+  private static final int IF_GREATER = 0x25;
+  private static final int IF_SET = 0x45;
+  private static final int RETURN = 0x06;
+  private static final int VLAN_TAG = -0x1000 + 44;
+
+  private static final long MATCH = statement(RETURN, -1);
+  private static final long MISS = statement(RETURN, 0);
+
+  /// Offset of the low 32 bits in an address.
+  private static final int LOW = 2;
+
+  private static final int IP_PROTOCOL = Ethernet.HEADER_BYTES + 9;
+  private static final int ICMP = 1;
+  private static final int VLAN_BITS = 12;
+  private static final int LEAF_STATIONS = 16;
+
+  private static final Comparator<BridgeBypass.Station> BY_LOW_BITS =
+      Comparator.comparingLong(station -> station.mac() & 0xffff_ffffL);
+
+  private StationPrograms() {}
+
+  /// Selects every frame.
+  static List<Long> all() {
+    return List.of(MATCH);
+  }
+
+  /// Selects broadcast and multicast.
+  static List<Long> group() {
+    return List.of(statement(LOAD_BYTE, Ethernet.DESTINATION), jump(IF_SET, 1, 0, 1), MATCH, MISS);
+  }
+
+  /// Selects ICMP over IPv4.
+  static List<Long> icmp() {
+    return List.of(
+        statement(LOAD_HALF, Ethernet.TYPE),
+        jump(IF_EQUAL, Ethernet.TYPE_IPV4, 0, 3),
+        statement(LOAD_BYTE, IP_PROTOCOL),
+        jump(IF_EQUAL, ICMP, 0, 1),
+        MATCH,
+        MISS);
+  }
+
+  /// Selects unicast for these stations in any VLAN. Only the low 32 bits are compared, so it may
+  /// select more.
+  static List<Long> to(Collection<BridgeBypass.Station> stations) {
+    List<Long> code =
+        new ArrayList<>(
+            List.of(
+                statement(LOAD_BYTE, Ethernet.DESTINATION),
+                jump(IF_SET, 1, 0, 1),
+                MISS,
+                statement(LOAD_WORD, Ethernet.DESTINATION + LOW)));
+    code.addAll(tree(stations.stream().sorted(BY_LOW_BITS).toList(), 0, StationPrograms::lowLeaf));
+    code.add(MATCH);
+    return code;
+  }
+
+  /// Selects exactly the frames from one of `sources` to one of `destinations` in their VLAN.
+  static List<Long> between(
+      Collection<BridgeBypass.Station> sources, Collection<BridgeBypass.Station> destinations) {
+    return Stream.of(
+            exact(Ethernet.DESTINATION, destinations), exact(Ethernet.SOURCE, sources), all())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  /// Goes on after its end if the address at `offset` is in the set. X holds the high bits and the
+  /// VLAN, and A the low bits.
+  private static List<Long> exact(int offset, Collection<BridgeBypass.Station> stations) {
+    long loadLow = statement(LOAD_WORD, offset + LOW);
+    List<Long> code =
+        new ArrayList<>(
+            List.of(
+                statement(LOAD_WORD, VLAN_TAG),
+                statement(AND, Ethernet.VLAN_MASK),
+                statement(A_TO_X, 0),
+                statement(LOAD_HALF, offset),
+                statement(SHIFT_LEFT, VLAN_BITS),
+                statement(OR_X, 0),
+                statement(A_TO_X, 0),
+                loadLow));
+    code.addAll(
+        tree(stations.stream().sorted(BY_LOW_BITS).toList(), 0, leaf -> exactLeaf(leaf, loadLow)));
+    return code;
+  }
+
+  /// @param after instructions between the end of this subtree and the place where a hit goes on
+  /// @param leaf  tests a few stations; it ends in a miss, and a hit jumps over the next
+  ///     instruction
+  private static List<Long> tree(
+      List<BridgeBypass.Station> sorted,
+      int after,
+      Function<List<BridgeBypass.Station>, List<Long>> leaf) {
+    int split = split(sorted);
+    List<Long> code = new ArrayList<>();
+    if (split == 0) {
+      code.addAll(leaf.apply(sorted));
+      code.add(MISS);
+      code.add(statement(JUMP, after));
+      return code;
+    }
+    List<Long> above = tree(sorted.subList(split, sorted.size()), after, leaf);
+    List<Long> below = tree(sorted.subList(0, split), after + above.size(), leaf);
+    code.add(jump(IF_GREATER, (int) sorted.get(split - 1).mac(), 0, 1));
+    code.add(statement(JUMP, below.size()));
+    code.addAll(below);
+    code.addAll(above);
+    return code;
+  }
+
+  /// Where to divide the stations so that equal low bits stay together; 0 for a leaf.
+  private static int split(List<BridgeBypass.Station> sorted) {
+    int middle = sorted.size() / 2;
+    for (int away = 0; sorted.size() > LEAF_STATIONS && away < middle; away++) {
+      for (int at : new int[] {middle - away, middle + away + 1}) {
+        if (at < sorted.size() && BY_LOW_BITS.compare(sorted.get(at - 1), sorted.get(at)) != 0) {
+          return at;
+        }
+      }
+    }
+    return 0;
+  }
+
+  private static List<Long> lowLeaf(List<BridgeBypass.Station> stations) {
+    int[] lows = stations.stream().mapToInt(station -> (int) station.mac()).distinct().toArray();
+    List<Long> code = new ArrayList<>();
+    for (int i = 0; i < lows.length; i++) {
+      code.add(jump(IF_EQUAL, lows[i], lows.length - i, 0));
+    }
+    return code;
+  }
+
+  /// A conditional jump is too short for one address in many VLANs, so hits use a plain one.
+  private static List<Long> exactLeaf(List<BridgeBypass.Station> stations, long loadLow) {
+    List<Long> code = new ArrayList<>();
+    for (int i = 0; i < stations.size(); i++) {
+      BridgeBypass.Station station = stations.get(i);
+      code.add(jump(IF_EQUAL, (int) station.mac(), 0, 4));
+      code.add(statement(X_TO_A, 0));
+      code.add(jump(IF_EQUAL, (int) (station.mac() >>> 32) << VLAN_BITS | station.vlan(), 0, 1));
+      code.add(statement(JUMP, 5 * (stations.size() - i - 1) + 2));
+      code.add(loadLow);
+    }
+    return code;
+  }
+
+  private static long statement(int code, int operand) {
+    return jump(code, operand, 0, 0);
+  }
+
+  private static long jump(int code, int operand, int skipIfTrue, int skipIfFalse) {
+    return (long) operand << 32 | (long) skipIfFalse << 24 | (long) skipIfTrue << 16 | code;
+  }
+}

@@ -1,0 +1,194 @@
+package braid.kernel.net;
+
+import braid.kernel.LinuxException;
+import braid.kernel.jextract.Sys;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The `clsact` qdisc of one interface, and classic BPF filters with `mirred` actions in it. A
+/// filter is identified by its hook and priority.
+///
+/// **Thread**: any. **Errors**: [LinuxException] when the kernel refuses.
+///
+/// @param netlink stays the caller's
+record TrafficControl(Netlink netlink, Link link) {
+  // linux/rtnetlink.h, linux/pkt_sched.h, linux/pkt_cls.h and linux/tc_act/tc_mirred.h
+  private static final int RTM_DELQDISC = 37;
+  private static final int RTM_GETQDISC = 38;
+  private static final int RTM_NEWTFILTER = 44;
+  private static final int RTM_DELTFILTER = 45;
+  private static final int RTM_GETTFILTER = 46;
+  private static final int NLM_F_ECHO = 8;
+  private static final int TC_H_CLSACT = 0xffff_fff1;
+  private static final int TCMSG_BYTES = 20;
+  private static final int TCA_KIND = 1;
+  private static final int TCA_BPF_ACT = 1;
+  private static final int TCA_BPF_OPS_LEN = 4;
+  private static final int TCA_BPF_OPS = 5;
+  private static final int TCA_ACT_OPTIONS = 2;
+  private static final int TCA_MIRRED_PARMS = 2;
+  private static final int TC_ACT_UNSPEC = -1;
+  private static final int TC_ACT_PIPE = 3;
+  private static final int TC_ACT_STOLEN = 4;
+  private static final int EVERY_PROTOCOL = 0x0300;
+  private static final int HANDLE = 1;
+  private static final int MESSAGE_BYTES = 512;
+
+  /// Where a filter sees frames.
+  enum Hook {
+    INGRESS(0xffff_fff2),
+    EGRESS(0xffff_fff3);
+
+    private final int parent;
+
+    Hook(int parent) {
+      this.parent = parent;
+    }
+  }
+
+  /// A `mirred` action.
+  ///
+  /// @param kind    the kernel's `eaction`
+  /// @param verdict what happens to the frame afterwards
+  record Action(int kind, int verdict, Link target) {
+    /// The frame leaves by `target` instead.
+    static Action sendOn(Link target) {
+      return new Action(1, TC_ACT_STOLEN, target);
+    }
+
+    /// A copy leaves by `target`, and the frame goes on to the next filter.
+    static Action copyTo(Link target) {
+      return new Action(2, TC_ACT_UNSPEC, target);
+    }
+
+    /// A copy leaves by `target`, and the frame goes on to the next action.
+    static Action alsoCopyTo(Link target) {
+      return new Action(2, TC_ACT_PIPE, target);
+    }
+
+    /// The frame arrives at `target` instead.
+    static Action receiveAt(Link target) {
+      return new Action(3, TC_ACT_STOLEN, target);
+    }
+  }
+
+  /// The kind of the qdisc in the place of `clsact`; empty when there is none.
+  String qdisc() {
+    List<String> kinds = new ArrayList<>();
+    try {
+      boolean _ =
+          netlink.read(
+              message(RTM_GETQDISC, Sys.NLM_F_ACK() | NLM_F_ECHO, 0, TC_H_CLSACT, 0, 0),
+              "read the qdisc of " + link.name(),
+              Integer.MAX_VALUE,
+              body ->
+                  kinds.add(
+                      NetlinkMessage.string(
+                          NetlinkMessage.find(body.asSlice(TCMSG_BYTES), TCA_KIND))));
+    } catch (LinuxException e) {
+      unlessAbsent(e);
+    }
+    return kinds.isEmpty() || kinds.getFirst().equals("noop") ? "" : kinds.getFirst();
+  }
+
+  void addQdisc() {
+    netlink.request(IngressRedirect.qdisc(link, "clsact"), "add a clsact qdisc to " + link.name());
+  }
+
+  /// Removes the `clsact` qdisc unless it has a filter.
+  void removeUnusedQdisc() {
+    if (qdisc().equals("clsact") && !hasFilters(Hook.INGRESS) && !hasFilters(Hook.EGRESS)) {
+      netlink.request(
+          message(RTM_DELQDISC, Sys.NLM_F_ACK(), 0, TC_H_CLSACT, 0, 0),
+          "remove the clsact qdisc of " + link.name());
+    }
+  }
+
+  private boolean hasFilters(Hook hook) {
+    return !priorities(hook).isEmpty();
+  }
+
+  /// The priorities of all filters at a hook, perhaps with repetitions.
+  List<Integer> priorities(Hook hook) {
+    return netlink.list(
+        message(RTM_GETTFILTER, Sys.NLM_F_DUMP(), 0, hook.parent, 0, 0),
+        "list the tc filters of " + link.name(),
+        ArrayList<Integer>::new,
+        (all, body) -> all.add(body.get(ValueLayout.JAVA_INT, 16) >>> 16));
+  }
+
+  /// Whether [#put] has made this filter. Its program must be short enough for one page of memory.
+  boolean has(Hook hook, int priority) {
+    try {
+      netlink.request(
+          filter(RTM_GETTFILTER, 0, hook, priority, 0), "read a tc filter of " + link.name());
+      return true;
+    } catch (LinuxException e) {
+      unlessAbsent(e);
+      return false;
+    }
+  }
+
+  /// Adds a filter, or replaces it in one step.
+  void put(Hook hook, int priority, List<Long> program, Action... actions) {
+    long[] code = program.stream().mapToLong(Long::longValue).toArray();
+    NetlinkMessage out =
+        filter(
+            RTM_NEWTFILTER,
+            Sys.NLM_F_CREATE() | Sys.NLM_F_REPLACE(),
+            hook,
+            priority,
+            code.length * Long.BYTES);
+    int options = out.open(IngressRedirect.TCA_OPTIONS);
+    out.attribute(TCA_BPF_OPS_LEN, MemorySegment.ofArray(new short[] {(short) code.length}))
+        .attribute(TCA_BPF_OPS, MemorySegment.ofArray(code));
+    int list = out.open(TCA_BPF_ACT);
+    for (int i = 0; i < actions.length; i++) {
+      // struct tc_mirred: index, capab, action, refcnt, bindcnt, eaction, ifindex.
+      int[] mirred = {0, 0, actions[i].verdict, 0, 0, actions[i].kind, actions[i].target.index()};
+      int action = out.open(i + 1);
+      out.attribute(TCA_KIND, "mirred")
+          .nested(
+              TCA_ACT_OPTIONS, () -> out.attribute(TCA_MIRRED_PARMS, MemorySegment.ofArray(mirred)))
+          .close(action);
+    }
+    netlink.request(out.close(list).close(options), "add a tc filter to " + link.name());
+  }
+
+  /// Removes a filter if it is there. One of another kind at that priority stays.
+  void remove(Hook hook, int priority) {
+    try {
+      netlink.request(
+          message(RTM_DELTFILTER, Sys.NLM_F_ACK(), 0, hook.parent, priority << 16, 0)
+              .attribute(TCA_KIND, "bpf"),
+          "remove a tc filter of " + link.name());
+    } catch (LinuxException e) {
+      unlessAbsent(e);
+    }
+  }
+
+  /// The kernel answers EINVAL when the qdisc is missing or has no filters.
+  private static void unlessAbsent(LinuxException e) {
+    if (e.errno() != Sys.ENOENT() && e.errno() != Sys.EINVAL() && e.errno() != Sys.ENODEV()) {
+      throw e;
+    }
+  }
+
+  private NetlinkMessage filter(int type, int flags, Hook hook, int priority, int moreBytes) {
+    int info = priority << 16 | EVERY_PROTOCOL;
+    return message(type, flags | Sys.NLM_F_ACK(), HANDLE, hook.parent, info, moreBytes)
+        .attribute(TCA_KIND, "bpf");
+  }
+
+  private NetlinkMessage message(
+      int type, int flags, int handle, int parent, int info, int moreBytes) {
+    NetlinkMessage message = new NetlinkMessage(type, flags, MESSAGE_BYTES + moreBytes);
+    // struct tcmsg: family and padding, ifindex, handle, parent, info.
+    message
+        .body(TCMSG_BYTES)
+        .copyFrom(MemorySegment.ofArray(new int[] {0, link.index(), handle, parent, info}));
+    return message;
+  }
+}

@@ -1,0 +1,264 @@
+package braid.vm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import braid.vm.wiring.BridgeCluster;
+import braid.vm.wiring.Machine;
+import braid.vm.wiring.Topology;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Alpha borrows the uplink of beta, which has a packet filter. Each test leaves the cluster
+/// healthy.
+@Tag("real")
+@Tag("long")
+class LenderFirewallTest {
+  private static final String BORROWED = "10.77.0.21";
+  private static final String ON_LENDER = "10.77.0.22";
+  private static final Duration PATIENCE = Duration.ofSeconds(40);
+
+  private static Testbed testbed;
+  private static BridgeCluster cluster;
+  private static Machine alpha;
+  private static Machine beta;
+  private static Namespace container;
+  private static Namespace lan;
+
+  @BeforeAll
+  static void start() {
+    testbed = Testbed.open(Path.of("target", "logs", "lender-firewall"));
+    cluster = BridgeCluster.start(testbed);
+    alpha = cluster.nodes().alpha();
+    beta = cluster.nodes().beta();
+    lan = cluster.nodes().lan().namespace();
+    container = cluster.container(alpha, BORROWED);
+    Namespace _ = cluster.container(beta, ON_LENDER);
+    beta.network().run("sysctl", "-qw", "net.bridge.bridge-nf-call-iptables=1");
+    cluster.nodes().hosts().forEach(host -> host.run("braid protect vmbr0 flap=0 hold=1s"));
+    cluster.awaitHealthy();
+  }
+
+  @AfterAll
+  static void stop() {
+    testbed.close();
+  }
+
+  @AfterEach
+  void repair() {
+    beta.run("nft flush ruleset");
+    lan.run("nft", "flush", "ruleset");
+    BridgeCluster.use(alpha, "");
+    cluster.awaitHealthy();
+  }
+
+  /// Adds a chain to the forward hook of a family on the lender.
+  private static void filter(String family, String policy, String rule) {
+    beta.network()
+        .run(
+            "nft",
+            "table %s test { chain forward { type filter hook forward priority 0; policy %s; %s\n}; }"
+                .formatted(family, policy, rule));
+  }
+
+  private static void borrow() {
+    BridgeCluster.use(alpha, "beta/lan");
+    assertThat(cluster.awaitLender(alpha)).isEqualTo(beta);
+  }
+
+  private static String ping(Namespace from, String arguments) {
+    return from.run("sh", "-c", "ping -n -c 5 -i 0.05 -W 1 " + arguments + " 2>&1; true");
+  }
+
+  private static void assertPings(Namespace from, String arguments) {
+    assertThat(ping(from, arguments)).contains(" 5 received").doesNotContain("DUP!");
+  }
+
+  private static String filters() {
+    return beta.shell(
+        "tc qdisc show dev eth0; tc filter show dev eth0 ingress; ip link show eth0 | tail -n +3");
+  }
+
+  private static void awaitBypass(boolean open) {
+    await()
+        .atMost(PATIENCE)
+        .until(() -> beta.run("bridge link show dev brd-lan").contains("disabled") == open);
+  }
+
+  @Test
+  void dockersForwardPolicyDoesNotStopBorrowedTraffic() {
+    filter("ip", "drop", "counter");
+    assertThat(alpha.run("braid drill")).contains("beta/lan", "passed");
+
+    borrow();
+
+    cluster.awaitPing(BORROWED);
+    assertPings(container, "-s 1472 " + Topology.GATEWAY);
+    assertPings(container, cluster.address(beta));
+    assertPings(beta.network(), BORROWED);
+    assertThat(ping(container, ON_LENDER)).contains(" 0 received");
+    container.run("sysctl", "-qw", "net.ipv4.icmp_echo_ignore_broadcasts=0");
+    assertPings(lan, "-b 10.77.0.255");
+    assertPings(beta.network(), "-b 10.77.0.255");
+  }
+
+  @Test
+  void aConnectionOutlivesTwoFailoversThroughALenderThatDropsInvalidPackets() {
+    filter("ip", "accept", "ct state invalid drop");
+    Child server = testbed.start("server", lan, List.of("iperf3", "-s", "--forceflush"));
+    server.console().await(Pattern.compile("listening"), Guest.BOOT);
+    borrow();
+    Child client =
+        testbed.start(
+            "client", container, List.of("iperf3", "-c", Topology.GATEWAY, "-t", "0", "-b", "50M"));
+    awaitProgress();
+    BridgeCluster.use(alpha, "lan");
+    await().until(() -> BridgeCluster.bridge(alpha).path("via").stringValue("").equals("eth0"));
+    awaitProgress();
+
+    borrow();
+
+    awaitProgress();
+    client.kill();
+    server.kill();
+  }
+
+  /// Waits for more bytes than a TCP window holds.
+  private static void awaitProgress() {
+    String counter = "/sys/class/net/eth0/statistics/tx_bytes";
+    long start = Long.parseLong(container.run("cat", counter).strip());
+    await()
+        .atMost(PATIENCE)
+        .until(() -> Long.parseLong(container.run("cat", counter).strip()) > start + 10_000_000);
+  }
+
+  @Test
+  void aRuleThatNamesTheUplinkAlsoProtectsTheLendersGuestsFromBorrowers() {
+    borrow();
+    assertPings(container, ON_LENDER);
+
+    filter("bridge", "accept", "iifname eth0 ether type ip drop");
+
+    assertThat(ping(container, ON_LENDER)).contains(" 0 received");
+    assertPings(container, Topology.GATEWAY);
+  }
+
+  @Test
+  void protectNamesTheRulesThatAreTiedToTheUplink() {
+    beta.run("braid unprotect vmbr0");
+    await().untilAsserted(() -> assertThat(filters()).doesNotContain("clsact", "braid."));
+    beta.shell(
+        """
+        nft 'table bridge t { chain a { iifname "eth*" counter; }; chain b { oif eth0 counter; }; }'
+        nft 'table bridge t { chain other { iifname eth counter; iifname eth1 counter; }; }'
+        nft 'table netdev t { chain c { type filter hook ingress device eth0 priority 0; }; }'
+        """);
+
+    assertThat(beta.run("braid protect vmbr0 flap=0 hold=1s"))
+        .contains("rules for eth0 will not apply to tapb-vmbr0 in a failover")
+        .contains("a of table bridge t", "b of table bridge t", "c of table netdev t")
+        .doesNotContain("other", "tc filters");
+    awaitBypass(true);
+  }
+
+  @Test
+  void theKeyRestoresTheFilterAndTheDrillFindsThatItBlocks() {
+    borrow();
+    beta.run("braid protect vmbr0 filter-borrowed=true");
+    try {
+      awaitBypass(false);
+      assertThat(filters()).doesNotContain("clsact", "braid.");
+      assertPings(lan, BORROWED);
+      BridgeCluster.use(alpha, "");
+      cluster.awaitHealthy();
+
+      filter("ip", "drop", "counter");
+
+      assertThatThrownBy(() -> alpha.run("braid drill"))
+          .hasMessageFindingMatch("beta/lan +- +not tried: it passes no IP packets")
+          .hasMessageFindingMatch("gamma/lan +[0-9.]+ ms");
+    } finally {
+      beta.run("braid protect vmbr0 filter-borrowed=");
+    }
+    awaitBypass(true);
+    assertThat(alpha.run("braid drill")).contains("passed");
+  }
+
+  @Test
+  void theDrillFindsAPathThatDropsFullSizedPackets() {
+    lan.run(
+        "nft",
+        "table bridge test { chain pre { type filter hook prerouting priority 0;"
+            + " iifname to-beta ip length > 1400 drop; }; }");
+
+    assertThatThrownBy(() -> alpha.run("braid drill"))
+        .hasMessageFindingMatch("beta/lan .* it passes no packets of 1500 bytes");
+  }
+
+  /// Isolated ports hide the lender from the check between the node's own ports.
+  @Test
+  void theDrillPingsTheGatewayThroughEachMember() {
+    lan.run(
+        "nft",
+        "table bridge test { chain in { type filter hook input priority 0;"
+            + " iifname to-beta ether type ip drop; }; }");
+
+    assertThatThrownBy(() -> alpha.run("braid drill"))
+        .hasMessageFindingMatch("beta/lan .* ARP is answered through it, but ping is not");
+  }
+
+  @Test
+  void theBypassOutlastsAnUpgradeAndWhatAdministratorsDo() {
+    filter("ip", "drop", "counter");
+    borrow();
+    for (String command : List.of("tc qdisc del dev eth0 clsact", "ip link set brd-lan nomaster")) {
+      beta.run(command);
+      cluster.awaitPing(BORROWED);
+    }
+
+    beta.upgradeNode();
+
+    awaitBypass(true);
+    borrow();
+    cluster.awaitPing(BORROWED);
+    assertThat(filters()).containsOnlyOnce("braid.filter.1.");
+  }
+
+  @Test
+  void anIngressQdiscOfTheOperatorLeavesTheFramesToTheBridge() {
+    borrow();
+    beta.shell("tc qdisc del dev eth0 clsact; tc qdisc replace dev eth0 ingress");
+    try {
+      awaitBypass(false);
+      cluster.awaitPing(BORROWED);
+      assertThat(filters()).contains("qdisc ingress").doesNotContain("bpf");
+    } finally {
+      beta.run("tc qdisc del dev eth0 ingress");
+    }
+    awaitBypass(true);
+  }
+
+  @Test
+  void cleanRemovesTheFiltersOfAKilledNodeAndNoOthers() {
+    beta.run("tc filter add dev eth0 ingress pref 5 protocol ip u32 match ip dport 7 0xffff");
+    beta.node().signal("KILL");
+    beta.node().awaitExit(Guest.BOOT);
+    cluster.awaitPing(ON_LENDER);
+
+    assertThat(beta.run("braid clean")).contains("tc filters removed");
+
+    assertThat(filters()).contains("pref 5 u32").doesNotContain("bpf", "braid.");
+    beta.run("tc qdisc del dev eth0 clsact");
+    beta.startNode();
+    beta.awaitNode();
+    awaitBypass(true);
+  }
+}
