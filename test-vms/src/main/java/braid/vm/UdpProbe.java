@@ -44,6 +44,7 @@ public final class UdpProbe {
 
   /// Where the guest's end runs.
   private interface Place {
+    /// Returns when it listens, or the first packets would count as lost.
     void start(String arguments);
 
     void signal(String name);
@@ -153,6 +154,7 @@ public final class UdpProbe {
     @Override
     public void start(String arguments) {
       vm.check("%s %s >%s.log 2>&1 & echo $! >%s.pid".formatted(program, arguments, files, files));
+      vm.check("until grep -q ^listening %s.log; do sleep 0.1; done".formatted(files));
     }
 
     @Override
@@ -185,6 +187,7 @@ public final class UdpProbe {
       child =
           testbed.start(
               name, space, testbed.first(List.of((program + " " + arguments).split(" ", -1))));
+      child.console().await(LISTENING, MINUTE);
     }
 
     @Override
