@@ -132,12 +132,16 @@ public final class FrontEndVm {
   /// Waits until the engine is ready, gives `ssi0` an address, and waits until the gateway answers.
   ///
   /// @param address on the LAN, without a prefix length
-  /// @throws TestbedException also if Braid's driver has no device
+  /// @throws TestbedException also if Braid's driver has no device, or the JVM no class archive
   public void connect(String address) {
     log().await(READY, PATIENCE);
     if (vm.check("ls /sys/bus/pci/drivers/vfio-pci").lines().noneMatch(f -> f.contains(":"))) {
       throw new TestbedException(
           "Braid's driver has no device; the guest logged:\n" + String.join("\n", log().tail(20)));
+    }
+    // The JVM says nothing when it refuses the archive, and takes twice as long for everything.
+    if (!vm.check("grep -h jsa /proc/$(pidof java)/maps; true").contains("braid.jsa")) {
+      throw new TestbedException("the guest's JVM does not use the class archive of its disk");
     }
     String _ = vm.check("ip address add " + address + "/24 dev ssi0 && ip link set ssi0 up");
     vm.pingUntilAnswered(Topology.GATEWAY);
