@@ -20,6 +20,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// `bench ssi`: TCP of an emulated guest through Braid's front-end, beside the kernel's driver in
 /// the same guest; and through three limited uplinks, beside one.
@@ -97,7 +98,7 @@ final class SsiBench {
     }
     String _ = vm.check(STOCK_SET_UP);
     if (options.parts().contains(Part.STEADY)) {
-      warmUp(sides.getFirst());
+      warmUp(sides.getFirst().measure());
     }
     compareStart(guest, sides, early);
     return options.parts().contains(Part.STEADY)
@@ -131,10 +132,10 @@ final class SsiBench {
     };
   }
 
-  private void warmUp(Entrant side) {
+  private void warmUp(Supplier<?> traffic) {
     Deadline end = Deadline.in(Duration.ofSeconds(options.warmUpSeconds()));
     while (!end.passed()) {
-      double[] _ = side.measure().get();
+      Object _ = traffic.get();
     }
   }
 
@@ -156,7 +157,8 @@ final class SsiBench {
     frontEnd.connect(Scene.GUEST);
     Entrant three = Entrant.of("three uplinks", () -> flows(cluster, frontEnd.vm(), true));
     Entrant one = Entrant.of("one uplink", () -> flows(cluster, frontEnd.vm(), false));
-    warmUp(three);
+    // A limited uplink makes TCP send small frames, and few of them, so the JIT needs all the time.
+    warmUp(() -> flows(frontEnd.vm()));
     String task =
         "uplinks of %d Mbit/s, %d TCP flows from the guest"
             .formatted(options.uplinkMbit(), UPLINK_FLOWS);
@@ -174,6 +176,10 @@ final class SsiBench {
       }
     }
     Deadline.pause(MEMBERS_SETTLE);
+    return flows(vm);
+  }
+
+  private double flows(Guest vm) {
     return Iperf.run(vm, Topology.GATEWAY, UPLINK_FLOWS, options.seconds(), false).total();
   }
 }
