@@ -40,19 +40,13 @@ public final class BridgeBypass {
   private static final int UNICAST = 47_011;
   private static final int OTHERS = 47_012;
 
-  // linux/rtnetlink.h, linux/if_link.h, linux/if_bridge.h and linux/neighbour.h
+  // linux/rtnetlink.h, linux/if_link.h and linux/if_bridge.h
   private static final int RTM_SETLINK = 19;
-  private static final int RTM_GETNEIGH = 30;
   private static final int IFLA_PROTINFO = 12;
   private static final int IFLA_INFO_SLAVE_DATA = 5;
   private static final int PORT_STATE = 1;
   private static final byte DISABLED = 0;
   private static final byte FORWARDING = 3;
-  private static final int NDMSG_BYTES = 12;
-  private static final int NDA_LLADDR = 2;
-  private static final int NDA_VLAN = 5;
-  private static final int NDA_MASTER = 9;
-  private static final int NUD_PERMANENT = 0x80;
 
   /// A MAC address in a VLAN.
   ///
@@ -136,20 +130,8 @@ public final class BridgeBypass {
   ///
   /// @param vlan 0 on a bridge that does not filter VLANs
   public boolean atUplink(long mac, int vlan) {
-    NetlinkMessage out = new NetlinkMessage(RTM_GETNEIGH, Sys.NLM_F_ACK());
-    out.body(NDMSG_BYTES).set(ValueLayout.JAVA_BYTE, 0, (byte) BridgePorts.AF_BRIDGE);
-    MemorySegment address = MemorySegment.ofArray(new byte[6]);
-    LoopProbe.putMac(address, 0, mac);
-    out.attribute(NDA_LLADDR, address).attribute(NDA_MASTER, uplink.master());
-    if (vlan != 0) {
-      out.attribute(NDA_VLAN, MemorySegment.ofArray(new short[] {(short) vlan}));
-    }
-    // struct ndmsg has the port at byte 4 and the state at byte 8.
-    return ask(out).stream()
-        .anyMatch(
-            entry ->
-                entry.get(ValueLayout.JAVA_INT_UNALIGNED, 4) == uplink.index()
-                    && (entry.get(ValueLayout.JAVA_SHORT_UNALIGNED, 8) & NUD_PERMANENT) == 0);
+    return new BridgeDatabase(netlink, uplink.master())
+        .hasStation(new BridgeDatabase.FdbEntry(mac, vlan, uplink.index()));
   }
 
   /// Whether no other program has removed the filters or enabled the port since [#open].

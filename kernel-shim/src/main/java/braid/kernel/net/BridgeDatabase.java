@@ -116,13 +116,35 @@ public record BridgeDatabase(Netlink netlink, int bridge) {
     body.set(ValueLayout.JAVA_BYTE, 0, (byte) BridgePorts.AF_BRIDGE);
     body.set(ValueLayout.JAVA_INT, INDEX_AT, entry.port);
     body.set(ValueLayout.JAVA_SHORT, STATE_AT, NUD_REACHABLE);
-    MemorySegment mac = MemorySegment.ofArray(new byte[6]);
-    LoopProbe.putMac(mac, 0, entry.mac);
-    out.attribute(NDA_LLADDR, mac);
-    if (entry.vlan != 0) {
-      out.attribute(NDA_VLAN, MemorySegment.ofArray(new short[] {(short) entry.vlan}));
+    netlink.request(withAddress(out, entry.mac, entry.vlan), "change a bridge's FDB");
+  }
+
+  /// Whether the FDB has this entry, and not as a port's own address.
+  boolean hasStation(FdbEntry entry) {
+    NetlinkMessage out = new NetlinkMessage(RTM_GETNEIGH, Sys.NLM_F_ACK());
+    out.body(NDMSG_BYTES).set(ValueLayout.JAVA_BYTE, 0, (byte) BridgePorts.AF_BRIDGE);
+    withAddress(out, entry.mac, entry.vlan).attribute(NDA_MASTER, bridge);
+    List<FdbEntry> found = new ArrayList<>();
+    try {
+      boolean _ =
+          netlink.read(
+              out, "read a bridge's FDB", Integer.MAX_VALUE, body -> addStation(found, body));
+    } catch (LinuxException e) {
+      if (e.errno() != Sys.ENOENT() && e.errno() != Sys.ENODEV()) {
+        throw e;
+      }
     }
-    netlink.request(out, "change a bridge's FDB");
+    return found.stream().anyMatch(station -> station.port == entry.port);
+  }
+
+  private static NetlinkMessage withAddress(NetlinkMessage out, long mac, int vlan) {
+    MemorySegment address = MemorySegment.ofArray(new byte[6]);
+    LoopProbe.putMac(address, 0, mac);
+    out.attribute(NDA_LLADDR, address);
+    if (vlan != 0) {
+      out.attribute(NDA_VLAN, MemorySegment.ofArray(new short[] {(short) vlan}));
+    }
+    return out;
   }
 
   /// IP groups; none without multicast snooping.

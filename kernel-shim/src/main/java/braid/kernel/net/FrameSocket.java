@@ -54,8 +54,7 @@ public final class FrameSocket implements AutoCloseable {
     FrameSocket socket = new FrameSocket(0);
     try (Arena arena = Arena.ofConfined()) {
       long[] code = program.stream().mapToLong(Long::longValue).toArray();
-      long address = arena.allocateFrom(ValueLayout.JAVA_LONG, code).address();
-      MemorySegment filter = arena.allocateFrom(ValueLayout.JAVA_LONG, code.length, address);
+      MemorySegment filter = HostUnicastFilter.program(arena, code);
       socket.set(Sys.SOL_SOCKET(), HostUnicastFilter.ATTACH, filter, link);
       MemorySegment on = arena.allocateFrom(ValueLayout.JAVA_INT, 1);
       socket.set(Sys.SOL_PACKET(), Sys.PACKET_IGNORE_OUTGOING(), on, link);

@@ -81,7 +81,8 @@ final class HostUnicastFilter {
     return program(arena, code.add(statement(RETURN, 0)).build().toArray());
   }
 
-  private static MemorySegment program(Arena arena, long[] code) {
+  /// A `struct sock_fprog` of these instructions, in `arena`.
+  static MemorySegment program(Arena arena, long[] code) {
     long address = arena.allocateFrom(ValueLayout.JAVA_LONG, code).address();
     return arena.allocateFrom(ValueLayout.JAVA_LONG, code.length, address);
   }
@@ -119,12 +120,12 @@ final class HostUnicastFilter {
         .toArray();
   }
 
-  private static long statement(int code, int operand) {
+  static long statement(int code, int operand) {
     return jump(code, operand, 0, 0);
   }
 
   /// A `struct sock_filter`: code u16, jump if true u8, jump if false u8, operand u32.
-  private static long jump(int code, int operand, int skipIfTrue, int skipIfFalse) {
+  static long jump(int code, int operand, int skipIfTrue, int skipIfFalse) {
     return (long) operand << 32 | (long) skipIfFalse << 24 | (long) skipIfTrue << 16 | code;
   }
 }

@@ -20,15 +20,10 @@ public final class IngressRedirect {
   private static final int TC_H_INGRESS = 0xffff_fff1;
   private static final int INGRESS_HANDLE = 0xffff_0000;
 
-  // linux/pkt_cls.h and linux/tc_act/tc_mirred.h.
+  // linux/pkt_cls.h.
   private static final int TCA_U32_SEL = 5;
   private static final int TCA_U32_ACT = 7;
   private static final int TC_U32_TERMINAL = 1;
-  private static final int TCA_ACT_KIND = 1;
-  private static final int TCA_ACT_OPTIONS = 2;
-  private static final int TCA_MIRRED_PARMS = 2;
-  private static final int TC_ACT_STOLEN = 4;
-  private static final int TCA_INGRESS_REDIR = 3;
 
   /// A `struct tc_u32_sel` and one `struct tc_u32_key`.
   private static final int SELECTOR_BYTES = 32;
@@ -53,13 +48,8 @@ public final class IngressRedirect {
     everyFrame[2] = 1; // one key, whose mask is 0
     int options = filter.open(TCA_OPTIONS);
     int actions = filter.attribute(TCA_U32_SEL, everyFrame).open(TCA_U32_ACT);
-    int action = filter.open(FIRST_ACTION);
-    int settings =
-        filter.attribute(TCA_ACT_KIND, "mirred").open(TCA_ACT_OPTIONS | NetlinkMessage.NESTED);
-    // struct tc_mirred: index, capab, action, refcnt, bindcnt, eaction, ifindex.
-    int[] mirred = {0, 0, TC_ACT_STOLEN, 0, 0, TCA_INGRESS_REDIR, to.index()};
-    filter.attribute(TCA_MIRRED_PARMS, MemorySegment.ofArray(mirred));
-    netlink.request(filter.close(settings).close(action).close(actions).close(options), tried);
+    TrafficControl.Action.receiveAt(to).write(filter, FIRST_ACTION);
+    netlink.request(filter.close(actions).close(options), tried);
   }
 
   /// The request for a qdisc of the kind `ingress` or `clsact`.

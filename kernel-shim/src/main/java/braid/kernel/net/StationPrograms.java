@@ -1,5 +1,8 @@
 package braid.kernel.net;
 
+import static braid.kernel.net.HostUnicastFilter.jump;
+import static braid.kernel.net.HostUnicastFilter.statement;
+
 import braid.port.Ethernet;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -166,13 +169,5 @@ final class StationPrograms {
       code.add(loadLow);
     }
     return code;
-  }
-
-  private static long statement(int code, int operand) {
-    return jump(code, operand, 0, 0);
-  }
-
-  private static long jump(int code, int operand, int skipIfTrue, int skipIfFalse) {
-    return (long) operand << 32 | (long) skipIfFalse << 24 | (long) skipIfTrue << 16 | code;
   }
 }

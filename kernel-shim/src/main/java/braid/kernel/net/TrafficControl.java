@@ -72,6 +72,19 @@ record TrafficControl(Netlink netlink, Link link) {
     static Action receiveAt(Link target) {
       return new Action(3, TC_ACT_STOLEN, target);
     }
+
+    /// Appends it to an open list of actions.
+    ///
+    /// @param position in that list, from 1
+    void write(NetlinkMessage out, int position) {
+      // struct tc_mirred: index, capab, action, refcnt, bindcnt, eaction, ifindex.
+      int[] mirred = {0, 0, verdict, 0, 0, kind, target.index()};
+      int action = out.open(position);
+      out.attribute(TCA_KIND, "mirred")
+          .nested(
+              TCA_ACT_OPTIONS, () -> out.attribute(TCA_MIRRED_PARMS, MemorySegment.ofArray(mirred)))
+          .close(action);
+    }
   }
 
   /// The kind of the qdisc in the place of `clsact`; empty when there is none.
@@ -146,13 +159,7 @@ record TrafficControl(Netlink netlink, Link link) {
         .attribute(TCA_BPF_OPS, MemorySegment.ofArray(code));
     int list = out.open(TCA_BPF_ACT);
     for (int i = 0; i < actions.length; i++) {
-      // struct tc_mirred: index, capab, action, refcnt, bindcnt, eaction, ifindex.
-      int[] mirred = {0, 0, actions[i].verdict, 0, 0, actions[i].kind, actions[i].target.index()};
-      int action = out.open(i + 1);
-      out.attribute(TCA_KIND, "mirred")
-          .nested(
-              TCA_ACT_OPTIONS, () -> out.attribute(TCA_MIRRED_PARMS, MemorySegment.ofArray(mirred)))
-          .close(action);
+      actions[i].write(out, i + 1);
     }
     netlink.request(out.close(list).close(options), "add a tc filter to " + link.name());
   }
