@@ -307,7 +307,8 @@ public final class BondUnit implements BondListener {
 
   private Port plug(MemberUnit member) {
     Port port = member.plug();
-    if (follower != null && !(member instanceof UplinkMember)) {
+    // A bridge's uplink joins first, so every later member is a standby.
+    if (members.get(spec.settings().choice().primary()) instanceof UplinkMember) {
       CheckPort checked = new CheckPort(port);
       checkPorts.put(member.name(), checked);
       port = checked;

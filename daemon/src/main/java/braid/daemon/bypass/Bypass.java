@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /// uplink of a protected bridge, that bridge does not have `filter-borrowed`, and no running guest
 /// of this node can use the NIC: its frames would share the TAP, and must pass the host's filter.
 ///
-/// **Thread**: the control thread; [#active] and [#obstacle] any.
+/// **Thread**: the control thread; [#active] any.
 public final class Bypass {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
 
@@ -37,7 +37,7 @@ public final class Bypass {
   private final Semaphore wake = new Semaphore(0);
   private final BypassPort port;
   private volatile @Nullable BypassFilters filters;
-  private volatile String obstacle = "";
+  private String obstacle = "";
   private boolean guestsRun = true;
   private BypassFilters.@Nullable Links marked;
 
@@ -66,12 +66,6 @@ public final class Bypass {
   public boolean active() {
     BypassFilters open = filters;
     return open != null && open.failure().isEmpty();
-  }
-
-  /// Why frames go through a protected bridge although its settings do not ask for that; otherwise
-  /// empty.
-  public String obstacle() {
-    return obstacle;
   }
 
   /// Tells whether any guest of this node runs; [#update] is to follow.

@@ -277,9 +277,8 @@ final class BypassPort extends ThroughPort {
   }
 
   private static int vlan(Frame frame) {
-    int type = Ethernet.type(frame);
     boolean tagged =
-        (type == Ethernet.TYPE_VLAN || type == Ethernet.TYPE_SERVICE_VLAN)
+        Ethernet.tag(Ethernet.type(frame))
             && frame.headLength() >= Ethernet.HEADER_BYTES + Ethernet.TAG_BYTES;
     return tagged ? frame.u16(Ethernet.HEADER_BYTES) & Ethernet.VLAN_MASK : 0;
   }

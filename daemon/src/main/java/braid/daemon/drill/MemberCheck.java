@@ -1,6 +1,5 @@
 package braid.daemon.drill;
 
-import braid.port.Ethernet;
 import braid.ssi.plan.StandbyCheck;
 import braid.ssi.plan.StandbyCheck.Outcome;
 import java.util.ArrayList;
@@ -88,7 +87,7 @@ final class MemberCheck {
       burst.add(TestPacket.CONTROL);
       Set<TestPacket> back = path.exchange(burst);
       misses.keySet().removeAll(back);
-      back.forEach(packet -> carried.add(packet.tag() & Ethernet.VLAN_MASK));
+      back.forEach(packet -> carried.add(packet.vlan()));
       left.removeIf(back::contains);
       if (!left.isEmpty() && !back.contains(TestPacket.CONTROL)) {
         return Optional.empty();

@@ -336,8 +336,11 @@ public final class BridgeWiring implements AutoCloseable, Bypass.Marks {
   public void unmarkFilters(Link link) {
     try (HeldName _ = HostLock.take()) {
       for (Link now : netlink.links()) {
+        if (now.index() != link.index()) {
+          continue;
+        }
         List<HostMark> marks = filterMarks(now).stream().filter(own(now)::contains).toList();
-        if (now.index() == link.index() && !marks.isEmpty()) {
+        if (!marks.isEmpty()) {
           undo(List.of(new Leftovers.Undo(now, marks, false, null, null, false, 0)));
         }
       }
