@@ -242,6 +242,11 @@ final class NodeMetrics {
     members("braid_member_usable", "1 in state up.", status, m -> bit(m.state().equals("up")));
     members("braid_member_active", "1 when sent through.", status, m -> bit(m.active()));
     members("braid_member_up", "1 with carrier.", status, m -> bit(m.up()));
+    members(
+        "braid_member_loss_ratio",
+        "The share of probes that are lost through it.",
+        status,
+        m -> m.lossPercent() / 100.0);
     members("braid_member_draining", "1 when moved off.", status, m -> bit(m.draining()));
     counter(
         "braid_member_failures",

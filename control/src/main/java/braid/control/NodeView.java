@@ -374,6 +374,8 @@ public final class NodeView {
   /// @param missed       continuity messages that never came
   /// @param silenceMicros since the last continuity message, µs; 0 when none was heard
   /// @param note         what beacons have found, or cannot find, about its LAN; empty for nothing
+  /// @param rule         the rule of the failover plan that ranks it; empty from an older node
+  /// @param lossPercent  the share of probes that are lost through its NIC
   public record Member(
       String name,
       String node,
@@ -387,10 +389,46 @@ public final class NodeView {
       long failures,
       long missed,
       long silenceMicros,
-      String note) {
-    /// An older node sends no note.
+      String note,
+      String rule,
+      int lossPercent) {
+    /// An older node sends no note and no rule.
     public Member {
       note = Objects.requireNonNullElse(note, "");
+      rule = Objects.requireNonNullElse(rule, "");
+    }
+
+    /// A member of which no plan says more than a note.
+    public Member(
+        String name,
+        String node,
+        String state,
+        boolean active,
+        boolean draining,
+        boolean up,
+        long speedMbps,
+        int priority,
+        int distance,
+        long failures,
+        long missed,
+        long silenceMicros,
+        String note) {
+      this(
+          name,
+          node,
+          state,
+          active,
+          draining,
+          up,
+          speedMbps,
+          priority,
+          distance,
+          failures,
+          missed,
+          silenceMicros,
+          note,
+          "",
+          0);
     }
 
     /// A member without a note.

@@ -110,8 +110,11 @@ public final class Node implements NodeControl, AutoCloseable {
   private final MapWatchers watchers = new MapWatchers();
   private @Nullable LinkReports links;
 
-  /// The node is closing; the control thread.
-  private boolean ending;
+  /// The node is closing.
+  private volatile boolean ending;
+
+  /// Other nodes could use the NICs that this one publishes.
+  private volatile boolean lendable;
   private final Reconfiguration changes;
   private final WaitingParts waiting = new WaitingParts();
   private final LayeredConfig layers;
@@ -158,6 +161,7 @@ public final class Node implements NodeControl, AutoCloseable {
         Optional.ofNullable(config.frontEnd())
             .map(spec -> new GuestFrontEnd(threads, wiring, config.node(), spec));
     this.loads = new NicLoads();
+    wiring.planning().onPlan(this::publishRecords);
     this.changes =
         new Reconfiguration(
             config.empty(), startedAt, wiring, events, this::publish, () -> links().settle());
@@ -265,6 +269,7 @@ public final class Node implements NodeControl, AutoCloseable {
                 // The first look takes long; with the first tick other nodes' traffic is here.
                 List<Condition> _ = diagnosis.look(about(), Instant.now());
               }
+              lendable = true;
               publish();
               return wrong;
             });
@@ -302,8 +307,13 @@ public final class Node implements NodeControl, AutoCloseable {
   /// Joins the cluster after the wiring was opened; the control thread.
   private void join(Written wanted) {
     Preflight.checkCluster(wanted.config(), wanted.places());
-    cluster.join(wanted.config());
-    wiring.joined();
+    lendable = false;
+    try {
+      cluster.join(wanted.config());
+      wiring.joined();
+    } finally {
+      lendable = true;
+    }
     publish();
   }
 
@@ -395,7 +405,6 @@ public final class Node implements NodeControl, AutoCloseable {
     lists.publish();
     frontEnd.ifPresent(GuestFrontEnd::follow);
     threads.sweep();
-    publish();
     hangs.alive();
     List<Condition> _ = conditions(about());
   }
@@ -417,19 +426,19 @@ public final class Node implements NodeControl, AutoCloseable {
   }
 
   private void linksChanged() {
-    threads.later(this::publishUnlessEnding);
     frontEnd.ifPresent(GuestFrontEnd::followSoon);
   }
 
-  private void publishUnlessEnding() {
-    if (!ending) {
-      publish();
-    }
+  private void publish() {
+    wiring.planning().replan();
   }
 
-  private void publish() {
-    cluster.publish(
-        NicRecords.of(wiring, cluster.node(), cluster.address(), loads.percent(wiring.nics())));
+  /// After each plan, on the thread that made it.
+  private void publishRecords() {
+    if (lendable && !ending) {
+      cluster.publish(
+          NicRecords.of(wiring, cluster.node(), cluster.address(), loads.percent(wiring.nics())));
+    }
   }
 
   // Changes
@@ -525,7 +534,6 @@ public final class Node implements NodeControl, AutoCloseable {
     threads.onControl(
         () -> {
           wiring.drain(nic, true);
-          publish();
           return true;
         });
     events.publish(new NodeEvent.NicChanged(name, NodeEvent.NicChange.DRAINING));
@@ -539,7 +547,6 @@ public final class Node implements NodeControl, AutoCloseable {
     threads.onControl(
         () -> {
           wiring.drain(nic, false);
-          publish();
           return true;
         });
     events.publish(new NodeEvent.NicChanged(name, NodeEvent.NicChange.RESUMED));

@@ -19,6 +19,7 @@ import tools.jackson.core.JsonGenerator;
 /// @param missingVlans VLANs in use on its segment that it does not carry, at most [#VLANS_MAX]
 /// @param beacon       where it takes beacons; null when they are off
 /// @param withheld     it has carrier, and its record has none only so that other nodes avoid it
+/// @param evidence     the details behind its state; null for a node that publishes none
 public record NicLan(
     String network,
     int segment,
@@ -28,7 +29,8 @@ public record NicLan(
     List<Integer> vlans,
     List<Integer> missingVlans,
     @Nullable Address beacon,
-    boolean withheld) {
+    boolean withheld,
+    @Nullable Evidence evidence) {
   /// Most VLANs in one list.
   public static final int VLANS_MAX = 64;
 
@@ -62,6 +64,103 @@ public record NicLan(
     public String toString() {
       return Ownership.text(mac);
     }
+  }
+
+  /// What the other nodes need to compare their NICs with this one. MAC addresses have 48 bits.
+  /// The words are those of the failover plan, and a reader ignores one that it does not know.
+  ///
+  /// @param rule           the name of the rule that gave its state
+  /// @param gatewayAnswers the gateway answers its ARP requests
+  /// @param gatewayMac     the gateway's last known address, 0 for none
+  /// @param hosts          the other hosts that it probes
+  /// @param peerLoss       how many of its beacons are lost
+  /// @param hostLoss       how many of its ARP requests are lost
+  /// @param lossPercent    0 to 100
+  /// @param stations       those of the hosts that any NIC probes which are on its own node
+  /// @param former         NICs, as `NODE/NIC`, that were on its LAN and have heard nobody since
+  ///     their nodes restarted
+  public record Evidence(
+      String rule,
+      boolean gatewayAnswers,
+      long gatewayMac,
+      List<Long> hosts,
+      String peerLoss,
+      String hostLoss,
+      int lossPercent,
+      List<Long> stations,
+      List<String> former) {
+    /// Most entries in one list.
+    public static final int LIST_MAX = 256;
+
+    /// Checks all limits.
+    public Evidence {
+      for (String word : List.of(rule, peerLoss, hostLoss)) {
+        NicRecord.range("length of a word", word.length(), 0, NicRecord.TEXT_MAX);
+      }
+      NicRecord.range("gateway address", gatewayMac, 0, NicRecord.MAC_MAX);
+      NicRecord.range("loss", lossPercent, 0, 100);
+      hosts = macs(hosts);
+      stations = macs(stations);
+      NicRecord.range("number of NICs", former.size(), 0, LIST_MAX);
+      former.forEach(
+          name ->
+              NicRecord.range("length of a name", name.length(), 1, 2 * NicRecord.TEXT_MAX + 1));
+      former = List.copyOf(former);
+    }
+
+    private static List<Long> macs(List<Long> macs) {
+      NicRecord.range("number of addresses", macs.size(), 0, LIST_MAX);
+      macs.forEach(mac -> NicRecord.range("address", mac, 0, NicRecord.MAC_MAX));
+      return List.copyOf(macs);
+    }
+
+    private void write(JsonGenerator json) {
+      json.writeStringProperty("rule", rule)
+          .writeBooleanProperty("gateway_answers", gatewayAnswers)
+          .writeNumberProperty("gateway_mac", gatewayMac)
+          .writeStringProperty("peer_loss", peerLoss)
+          .writeStringProperty("host_loss", hostLoss)
+          .writeNumberProperty("loss", lossPercent);
+      json.writeArrayPropertyStart("hosts");
+      hosts.forEach(json::writeNumber);
+      json.writeEndArray().writeArrayPropertyStart("stations");
+      stations.forEach(json::writeNumber);
+      json.writeEndArray().writeArrayPropertyStart("former");
+      former.forEach(json::writeString);
+      json.writeEndArray();
+    }
+
+    private static Evidence read(Map<?, ?> lan) {
+      return new Evidence(
+          JsonFields.get(lan, "rule", String.class),
+          JsonFields.get(lan, "gateway_answers", Boolean.class),
+          JsonFields.get(lan, "gateway_mac", Long.class),
+          numbers(lan, "hosts"),
+          JsonFields.get(lan, "peer_loss", String.class),
+          JsonFields.get(lan, "host_loss", String.class),
+          JsonFields.integer(lan, "loss"),
+          numbers(lan, "stations"),
+          JsonFields.words(lan, "former"));
+    }
+
+    private static List<Long> numbers(Map<?, ?> lan, String name) {
+      List<?> list = JsonFields.get(lan, name, List.class);
+      return list.stream().map(one -> JsonFields.get(Map.of(name, one), name, Long.class)).toList();
+    }
+  }
+
+  /// Of a node that publishes no [Evidence].
+  public NicLan(
+      String network,
+      int segment,
+      State state,
+      int mtu,
+      int gateway,
+      List<Integer> vlans,
+      List<Integer> missingVlans,
+      @Nullable Address beacon,
+      boolean withheld) {
+    this(network, segment, state, mtu, gateway, vlans, missingVlans, beacon, withheld, null);
   }
 
   /// Checks all limits.
@@ -100,6 +199,9 @@ public record NicLan(
     if (withheld) {
       json.writeBooleanProperty("withheld", true);
     }
+    if (evidence != null) {
+      evidence.write(json);
+    }
     json.writeEndObject();
   }
 
@@ -133,7 +235,8 @@ public record NicLan(
                 JsonFields.get(lan, "mac", Long.class),
                 UUID.fromString(JsonFields.get(lan, "key", String.class)))
             : null,
-        lan.containsKey("withheld") && JsonFields.get(lan, "withheld", Boolean.class));
+        lan.containsKey("withheld") && JsonFields.get(lan, "withheld", Boolean.class),
+        lan.containsKey("rule") ? Evidence.read(lan) : null);
   }
 
   private static List<Integer> ids(Map<?, ?> lan, String name) {

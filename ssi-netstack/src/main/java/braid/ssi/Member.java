@@ -275,6 +275,9 @@ final class Member {
   }
 
   private boolean beacons() {
+    if (standing == Standing.LOSSY) {
+      return unhealthy(Reason.LOSS, 0);
+    }
     return standing != Standing.SILENT || unhealthy(Reason.BEACONS, 0);
   }
 

@@ -25,5 +25,7 @@ public enum Reason {
   /// The bond's configuration changed.
   RECONFIGURED,
   /// Beacons are no longer answered through it.
-  BEACONS
+  BEACONS,
+  /// It loses frames, and another member does not.
+  LOSS
 }

@@ -7,5 +7,7 @@ public enum Standing {
   /// It works, but may lead to another LAN, or lacks an MTU or a VLAN: it is used last.
   LAST,
   /// The LAN does not answer through it: a failed check.
-  SILENT
+  SILENT,
+  /// It loses frames, and another member does not: a failed check.
+  LOSSY
 }

@@ -4,6 +4,7 @@ import braid.control.Json;
 import braid.control.NodeView;
 import java.time.Instant;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IExitCodeGenerator;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
@@ -23,11 +24,12 @@ import tools.jackson.databind.JsonNode;
       "Examples:",
       "  braid status",
       "  braid status --wide",
+      "  braid status --check",
       "",
       "DROPS are losses, without the copies that a switch sends to members not in use. All ports but the",
       "ends of switches are what 'braid capture' takes."
     })
-public final class StatusCommand implements Runnable {
+public final class StatusCommand implements Runnable, IExitCodeGenerator {
   @Mixin private final Operator operator = new Operator();
 
   @Option(
@@ -35,14 +37,27 @@ public final class StatusCommand implements Runnable {
       description = "Show every condition, the other nodes, the paths and the ports' counters.")
   private boolean wide;
 
+  @Option(
+      names = "--check",
+      description = "End with 1 if there is a fault, such as a LAN that no member reaches.")
+  private boolean check;
+
+  private boolean fault;
+
   /// Made by picocli.
   public StatusCommand() {}
 
   @Override
   public void run() {
     JsonNode result = operator.ask("status", Json.object());
+    fault = !result.path("failures").isEmpty();
     operator.print(
         operator.json() ? Json.line(result) : screen(Json.read(NodeView.Status.class, result)));
+  }
+
+  @Override
+  public int getExitCode() {
+    return check && fault ? 1 : 0;
   }
 
   private String screen(NodeView.Status node) {

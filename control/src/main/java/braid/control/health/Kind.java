@@ -72,7 +72,15 @@ public enum Kind {
   /// Subject: the bridge. No other NIC could take over from its uplink.
   BRIDGE_UNPROTECTED,
   /// Subject: the bridge. It forwards through another NIC than its uplink.
-  BRIDGE_FAILED_OVER;
+  BRIDGE_FAILED_OVER,
+  /// Subject: the bond or bridge. Its members have carrier, but none reaches the LAN.
+  LAN_UNREACHABLE,
+  /// Subject: the bond or bridge. The node cannot tell whether the member in use reaches the LAN.
+  LAN_UNCONFIRMED,
+  /// Subject: the bridge. The LAN answers through its uplink, but the default gateway does not.
+  GATEWAY_SILENT,
+  /// Subject: the bond's member. It loses frames.
+  MEMBER_LOSSY;
 
   /// Its name in JSON and metrics.
   public String text() {

@@ -7,8 +7,8 @@ import braid.kernel.net.PacketSocket;
 import braid.nic.KernelPort;
 import braid.port.FramePool;
 import braid.ssi.beacon.BeaconMonitor;
-import braid.ssi.beacon.BeaconReport;
 import braid.ssi.beacon.BeaconSettings;
+import braid.ssi.plan.PortEvidence;
 import java.lang.foreign.MemorySegment;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -16,7 +16,7 @@ import java.util.function.LongPredicate;
 
 /// A running monitor with its socket on one interface.
 ///
-/// **Thread**: the control thread; [#report] any.
+/// **Thread**: the control thread; [#report] any; [#settings] and [#configure] one at a time.
 final class BeaconLink {
   private static final int SEND_FRAMES = 64;
   private static final int RECEIVE_FRAMES = 8;
@@ -28,10 +28,12 @@ final class BeaconLink {
       NodeThreads.memory(FramePool.bytesFor(SEND_FRAMES, BeaconMonitor.FRAME_BYTES));
   private final MemorySegment received = NodeThreads.memory(KernelPort.memoryFor(RECEIVE_FRAMES));
   private final FramePool pool = new FramePool(sent, BeaconMonitor.FRAME_BYTES, 0);
+  private final PacketSocket socket;
   private final KernelPort wire;
   private final BeaconMonitor monitor;
-  private BeaconSettings settings;
-  private volatile BeaconReport report;
+  private volatile BeaconSettings settings;
+  private long hostMac;
+  private volatile PortEvidence report;
 
   /// Opens the socket and starts the monitor.
   ///
@@ -50,14 +52,20 @@ final class BeaconLink {
     this.nic = nic;
     this.settings = settings;
     this.changed = changed;
+    this.socket = PacketSocket.openForProbes(link, settings.mac());
     this.wire =
         new KernelPort(
-            nic.spec().name() + "/beacons",
-            PacketSocket.openForProbes(link, settings.mac()),
-            threads.ring(),
-            threads.clock(),
-            received);
-    var parts = new BeaconMonitor.Parts(nic.beacons(), wire, pool, nic.arpBudget(), key, guests);
+            nic.spec().name() + "/beacons", socket, threads.ring(), threads.clock(), received);
+    boolean onUplink = settings.mac() != link.mac();
+    var parts =
+        new BeaconMonitor.Parts(
+            nic.beacons(),
+            wire,
+            pool,
+            nic.arpBudget(),
+            key,
+            guests,
+            () -> onUplink && nic.borrowing());
     var random = new SplittableRandom(UUID.randomUUID().getLeastSignificantBits());
     this.monitor = new BeaconMonitor(parts, settings, threads.clock(), random, this::reported);
     this.report = monitor.report();
@@ -74,8 +82,22 @@ final class BeaconLink {
     changed.run();
   }
 
-  BeaconReport report() {
+  PortEvidence report() {
     return report;
+  }
+
+  BeaconSettings settings() {
+    return settings;
+  }
+
+  /// Lets the socket receive the ARP replies to the host's MAC address, 0 for none.
+  ///
+  /// @throws braid.kernel.LinuxException when the kernel refuses
+  void receiveFor(long mac) {
+    if (mac != 0 && mac != hostMac) {
+      socket.receiveProbesFor(settings.mac(), mac);
+      hostMac = mac;
+    }
   }
 
   void configure(BeaconSettings next) {
@@ -84,7 +106,9 @@ final class BeaconLink {
       threads.run(
           () -> {
             monitor.configure(next);
-            report = monitor.report();
+            if (!monitor.report().equals(report)) {
+              reported();
+            }
           });
     }
   }

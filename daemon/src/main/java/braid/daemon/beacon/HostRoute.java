@@ -2,36 +2,66 @@ package braid.daemon.beacon;
 
 import braid.kernel.net.IpAddress;
 import braid.kernel.net.Link;
+import braid.ssi.beacon.BeaconSettings.Host;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.Inet4Address;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
-/// This host's IPv4 settings on a NIC's LAN, in network order; 0 for what it does not have.
-///
-/// @param address of the host at the interface's own MAC
-/// @param prefix  of that address, bits
-/// @param gateway of a default route through the interface
-record HostRoute(int address, int prefix, int gateway) {
-  static final HostRoute NONE = new HostRoute(0, 0, 0);
+/// Finds this host's IPv4 settings on a NIC's LAN.
+final class HostRoute {
+  private static final Path ARP_CACHE = Path.of("/proc/net/arp");
 
-  /// @param wire     the interface that beacons use
-  /// @param holder   the one that has the host's addresses: `wire`, or its bridge
+  private HostRoute() {}
+
+  /// The settings, without the gateway's MAC address.
+  ///
+  /// @param holder   the interface that has the host's addresses: the NIC's, or its master
+  /// @param asHolder the holder's frames leave by this NIC, so its probes may use the holder's
+  ///     addresses. From another MAC, the host's IP address would change the LAN's ARP caches
   /// @param gateways by the name of their interface
-  static HostRoute of(
-      Link wire, Link holder, List<IpAddress> addresses, Map<String, Integer> gateways) {
+  static Host of(
+      Link holder, boolean asHolder, List<IpAddress> addresses, Map<String, Integer> gateways) {
     int gateway = gateways.getOrDefault(holder.name(), 0);
-    // From another MAC than the holder's, the host's address would change the LAN's ARP caches.
+    long mac = asHolder ? holder.mac() : 0;
     return addresses.stream()
-        .filter(own -> own.link() == holder.index() && holder.mac() == wire.mac())
+        .filter(own -> asHolder && own.link() == holder.index())
         .filter(own -> own.address() instanceof Inet4Address)
-        .map(own -> new HostRoute(number(own), own.prefix(), gateway))
-        .max(Comparator.comparingInt(own -> Integer.numberOfLeadingZeros(own.address ^ gateway)))
-        .orElse(new HostRoute(0, 0, gateway));
+        .map(own -> new Host(mac, number(own), own.prefix(), gateway, 0))
+        .max(Comparator.comparingInt(own -> Integer.numberOfLeadingZeros(own.address() ^ gateway)))
+        .orElse(new Host(mac, 0, 0, gateway, 0));
   }
 
   private static int number(IpAddress own) {
     return ByteBuffer.wrap(own.address().getAddress()).getInt();
+  }
+
+  /// Adds the gateway's MAC address from the kernel's ARP cache. A gateway that is a guest of this
+  /// host never answers the NIC's own probes, because those leave past the bridge.
+  static Host withGatewayMac(Host host, Link holder) {
+    int at = host.gateway();
+    String address =
+        (at >>> 24) + "." + (at >> 16 & 255) + "." + (at >> 8 & 255) + "." + (at & 255);
+    // The columns are address, hardware type, flags, MAC address, mask and interface.
+    try (Stream<String> lines = Files.lines(ARP_CACHE)) {
+      long mac =
+          lines
+              .filter(line -> line.startsWith(address + " ") && line.endsWith(" " + holder.name()))
+              .map(line -> line.split(" +", -1)[3].replace(":", ""))
+              .filter(digits -> digits.matches("\\p{XDigit}{12}"))
+              .mapToLong(HexFormat::fromHexDigitsToLong)
+              .findFirst()
+              .orElse(0);
+      return new Host(host.mac(), host.address(), host.prefix(), at, mac);
+    } catch (IOException | UncheckedIOException _) {
+      return host;
+    }
   }
 }

@@ -3,13 +3,14 @@ package braid.daemon.beacon;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.uplink.NicUnit;
 import braid.daemon.uplink.ProtectedBridge;
-import braid.directory.NicLan;
 import braid.kernel.LinuxException;
 import braid.kernel.net.Link;
-import braid.ssi.beacon.BeaconPeer;
-import braid.ssi.beacon.BeaconReport;
+import braid.port.Clock;
 import braid.ssi.beacon.BeaconSettings;
-import braid.ssi.beacon.Reach;
+import braid.ssi.beacon.BeaconSettings.Host;
+import braid.ssi.plan.NicFacts;
+import braid.ssi.plan.NicFacts.BeaconAddress;
+import braid.ssi.plan.PortEvidence;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.LongPredicate;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// The beacons of one NIC of this node. Its socket is opened once there is another NIC to probe,
 /// and again for another interface.
 ///
-/// **Thread**: the control thread; [#lan] any.
+/// **Thread**: the control thread; [#facts] and [#tell] any.
 final class NicBeacons {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
 
@@ -28,10 +29,14 @@ final class NicBeacons {
   private final NicUnit nic;
   private final LongPredicate guests;
   private final Runnable changed;
+  private final UplinkLoad load = new UplinkLoad();
   private volatile @Nullable Link wire;
-  private volatile HostRoute route = HostRoute.NONE;
-  private volatile NicLan.@Nullable Address address;
+  private volatile Host host = Host.NONE;
+  private volatile List<Long> stations = List.of();
+  private volatile BeaconSettings.Cluster cluster = BeaconSettings.Cluster.NONE;
+  private volatile @Nullable BeaconAddress address;
   private volatile @Nullable BeaconLink running;
+  private List<Integer> vlans = List.of();
 
   /// The kernel has refused the socket on this interface.
   private boolean refused;
@@ -45,7 +50,7 @@ final class NicBeacons {
 
   /// Sets the interface that leads to the LAN, null for none.
   ///
-  /// @return whether it is another one
+  /// @return whether it is another one, or beacons have another source on it
   boolean wire(@Nullable Link next) {
     Link before = wire;
     wire = next;
@@ -56,12 +61,13 @@ final class NicBeacons {
     refused &= !other;
     long mac = next == null ? 0 : source(next);
     boolean wanted = nic.spec().beacons() && !refused && mac != 0;
-    NicLan.Address own = address;
+    BeaconAddress own = address;
     if (other || !wanted || (own != null && own.mac() != mac)) {
       close();
     }
     if (address == null && wanted) {
-      address = new NicLan.Address(mac, UUID.randomUUID());
+      address = new BeaconAddress(mac, UUID.randomUUID());
+      return true;
     }
     return other;
   }
@@ -75,71 +81,103 @@ final class NicBeacons {
     return wire;
   }
 
-  /// Network managers remove the routes of an interface without carrier, so the last ones are kept.
-  void route(HostRoute next) {
-    route = nic.link().up() || next.gateway() != 0 ? next : route;
+  /// The MAC address of the standby port if this NIC is on the uplink of a protected bridge, and
+  /// otherwise 0.
+  long standbyMac() {
+    Link link = wire;
+    long mac = link == null ? 0 : source(link);
+    return link == null || mac == link.mac() ? 0 : mac;
   }
 
-  /// Starts the monitor, or tells it what has changed.
-  ///
-  /// @param peers all NICs of the cluster that take beacons, this one among them
-  /// @param vlans to be tested
-  void configure(List<BeaconPeer> peers, List<Integer> vlans) {
-    Link link = wire;
-    NicLan.Address own = address;
-    if (link == null || own == null) {
-      return;
+  /// Network managers remove the routes of an interface without carrier, so the last ones are kept.
+  void host(Host next) {
+    if (nic.link().up() || next.gateway() != 0 || host.mac() != next.mac()) {
+      host = next;
     }
-    ProtectedBridge bridge = nic.bridge();
-    boolean alias = own.mac() != link.mac();
-    // Some gateways answer only ARP from their subnet, so it is the host's as long as it can be.
-    boolean asHost = !alias || !nic.borrowing();
+  }
+
+  /// Sets [NicFacts#stations].
+  void stations(List<Long> macs) {
+    stations = macs;
+  }
+
+  /// Sets the VLANs to test.
+  void vlans(List<Integer> ids) {
+    vlans = ids;
+  }
+
+  /// Passes on the plan's part for the monitor.
+  synchronized void tell(BeaconSettings.Cluster next) {
+    cluster = next;
+    BeaconLink open = running;
+    if (open != null) {
+      open.configure(open.settings().with(next));
+    }
+  }
+
+  /// Starts the monitor, or tells it what has changed on the host.
+  ///
+  /// @return whether the NIC has just been found unable to take beacons
+  boolean open() {
+    Link link = wire;
+    BeaconAddress own = address;
+    if (link == null || own == null) {
+      return false;
+    }
     // A bridge that filters VLANs does not pass tagged frames to its own device.
     var settings =
         new BeaconSettings(
             own.mac(),
             link.mtu(),
-            asHost ? route.address() : 0,
-            route.prefix(),
-            route.gateway(),
-            peers,
+            host,
+            cluster,
             link.kind().equals("bridge") ? List.of() : vlans,
-            asHost ? link.mac() : own.mac(),
-            alias && bridge != null && bridge.busy());
-    BeaconLink open = running;
-    if (open != null) {
-      open.configure(settings);
-    } else if (peers.stream().anyMatch(peer -> peer.mac() != own.mac())) {
-      try {
+            load.of(nic, link, standbyMac() != 0, Clock.SYSTEM.nanos()));
+    try {
+      if (running == null && cluster.peers().stream().anyMatch(peer -> peer.mac() != own.mac())) {
         running = new BeaconLink(threads, nic, link, own.key(), settings, guests, changed);
-      } catch (LinuxException e) {
-        LOG.warn("{} takes no beacons: {}", nic, e.getMessage());
-        refused = true;
-        address = null;
       }
+      BeaconLink open = running;
+      if (open != null) {
+        open.receiveFor(settings.host().mac());
+        configure(open, settings);
+      }
+      return false;
+    } catch (LinuxException e) {
+      LOG.warn("{} takes no beacons: {}", nic, e.getMessage());
+      refused = true;
+      close();
+      return true;
     }
   }
 
-  /// What is known now.
-  ///
-  /// @param vlans that the node's guests use
-  NicLan lan(List<Integer> vlans) {
+  private synchronized void configure(BeaconLink open, BeaconSettings settings) {
+    open.configure(settings.with(cluster));
+  }
+
+  /// What the monitor has found.
+  PortEvidence report() {
     Link link = wire;
     BeaconLink open = running;
-    BeaconReport report =
-        open != null
-            ? open.report()
-            : new BeaconReport(Reach.UNCONFIRMED, 0, link == null ? 0 : link.mtu(), List.of());
-    return new NicLan(
-        nic.spec().network(),
-        report.segment(),
-        NicLan.State.valueOf(report.reach().name()),
-        report.mtu(),
-        route.gateway(),
-        vlans,
-        report.missingVlans(),
+    return open != null ? open.report() : PortEvidence.none(link == null ? 0 : link.mtu());
+  }
+
+  /// What is known now.
+  NicFacts facts(String node) {
+    String name = nic.spec().name();
+    return new NicFacts(
+        name,
+        node + "/" + name,
+        nic.link().up() && nic.unconnected().isEmpty(),
+        false,
+        true,
         address,
-        nic.link().up() && nic.withheld());
+        nic.spec().network(),
+        host.gateway(),
+        report(),
+        stations,
+        List.of(),
+        List.of());
   }
 
   void close() {

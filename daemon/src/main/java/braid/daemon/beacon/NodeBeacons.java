@@ -12,19 +12,22 @@ import braid.kernel.net.IpAddress;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
 import braid.port.Clock;
-import braid.ssi.beacon.BeaconPeer;
+import braid.ssi.beacon.BeaconSettings;
+import braid.ssi.plan.NicFacts;
+import braid.ssi.plan.Plan;
 import braid.ssi.vswitch.Switch;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /// The beacons of all NICs of this node.
 ///
-/// **Thread**: the control thread; [#lan] any.
+/// **Thread**: the control thread; [#facts], [#vlans] and [#tell] any.
 public final class NodeBeacons {
   /// How often the host's addresses and routes are read.
   private static final long ROUTES_NANOS = 2_000_000_000L;
@@ -34,6 +37,7 @@ public final class NodeBeacons {
   private final Neighbours links;
   private final Runnable changed;
   private final Map<NicUnit, NicBeacons> all = new ConcurrentHashMap<>();
+  private Set<Long> lookedUp = Set.of();
   private long routesAt = Clock.SYSTEM.nanos();
   private volatile List<Integer> vlans = List.of();
 
@@ -45,48 +49,85 @@ public final class NodeBeacons {
   ///
   /// @param node    this node's name
   /// @param links   the host's interfaces
-  /// @param changed called on the control thread when a NIC's [#lan] has changed by itself
+  /// @param changed called on the worker when a NIC's [#facts] have changed by themselves
   public NodeBeacons(NodeThreads threads, String node, Neighbours links, Runnable changed) {
     this.threads = threads;
     this.node = node;
     this.links = links;
-    this.changed = () -> threads.later(changed);
+    this.changed = changed;
   }
 
-  /// What is known of the LAN behind a NIC of this node.
-  public NicLan lan(NicUnit nic) {
+  /// Finds the MAC addresses of the node's own guests.
+  public interface Guests {
+    /// Whether a guest with this address has a bond with this NIC; the worker.
+    boolean has(NicUnit nic, long mac);
+  }
+
+  /// What is known of a NIC of this node.
+  public NicFacts facts(NicUnit nic) {
     NicBeacons beacons = all.get(nic);
-    return beacons == null ? NicLan.UNKNOWN : beacons.lan(vlans);
+    return (beacons == null ? beaconsOf(nic) : beacons).facts(node);
   }
 
-  /// Follows the node's NICs, the host and the directory.
+  private NicBeacons beaconsOf(NicUnit nic) {
+    return new NicBeacons(threads, nic, this::guest, changed);
+  }
+
+  /// The VLANs that this node's guests use.
+  public List<Integer> vlans() {
+    return vlans;
+  }
+
+  /// Follows the node's NICs, the host and the directory. [#tell] and [#open] are to follow.
   ///
-  /// @param used the VLANs that this node's guests use
-  public void follow(Collection<NicUnit> nics, NicMap map, Stream<Integer> used) {
+  /// @param used    the VLANs that this node's guests use
+  /// @param lookups see [Plan#lookups]
+  public void follow(
+      Collection<NicUnit> nics,
+      NicMap map,
+      Stream<Integer> used,
+      Guests guests,
+      Set<Long> lookups) {
     vlans = limited(used);
     switches = nics.stream().map(nic -> nic.outlet().hub()).toList();
     owned = map.owners().stream().mapToLong(Ownership::mac).toArray();
-    boolean moved = false;
+    List<NicRecord> remote = map.nics().stream().filter(nic -> !nic.node().equals(node)).toList();
+    boolean moved = !lookedUp.containsAll(lookups);
     for (NicUnit nic : nics) {
-      NicBeacons beacons =
-          all.computeIfAbsent(nic, _ -> new NicBeacons(threads, nic, this::guest, changed));
+      NicBeacons beacons = all.computeIfAbsent(nic, this::beaconsOf);
       moved |= beacons.wire(nic.incomplete() ? null : links.wire(nic.spec()).orElse(null));
+      beacons.vlans(tested(beacons.report().segment(), remote));
     }
     if (moved || Clock.SYSTEM.nanos() - routesAt >= ROUTES_NANOS) {
-      readRoutes();
+      routesAt = Clock.SYSTEM.nanos();
+      lookedUp = lookups;
+      try (Netlink netlink = new Netlink()) {
+        readRoutes(netlink);
+        readStations(netlink, guests);
+      }
     }
-    List<BeaconPeer> peers = new ArrayList<>();
-    nics.forEach(nic -> add(peers, lan(nic), nic.link().up()));
-    List<NicRecord> remote = map.nics().stream().filter(nic -> !nic.node().equals(node)).toList();
-    remote.forEach(nic -> add(peers, nic.lan(), nic.carrier() || nic.lan().withheld()));
-    all.forEach((nic, beacons) -> beacons.configure(peers, tested(lan(nic).segment(), remote)));
   }
 
-  private static void add(List<BeaconPeer> peers, NicLan lan, boolean up) {
-    NicLan.Address at = lan.beacon();
-    if (at != null) {
-      peers.add(new BeaconPeer(at.mac(), at.key(), up, lan.segment()));
+  /// Passes a plan on to the monitors.
+  public void tell(Plan plan) {
+    all.forEach(
+        (nic, beacons) ->
+            beacons.tell(
+                new BeaconSettings.Cluster(
+                    plan.peers(),
+                    plan.clusterStations(),
+                    plan.gatewayHolders().contains(nic.spec().name()))));
+  }
+
+  /// Starts the monitors that have a peer, and tells the others what has changed on the host.
+  ///
+  /// @return whether that has changed the [#facts] of a NIC
+  public boolean open() {
+    boolean refused = false;
+    for (NicBeacons beacons : all.values()) {
+      refused |= beacons.open();
     }
+    return refused;
   }
 
   /// The VLANs of this node's guests, then those of the other nodes on the segment.
@@ -102,19 +143,35 @@ public final class NodeBeacons {
     return ids.distinct().limit(NicLan.VLANS_MAX).toList();
   }
 
-  private void readRoutes() {
-    routesAt = Clock.SYSTEM.nanos();
+  private void readRoutes(Netlink netlink) {
     Map<String, Integer> gateways = DefaultRoute.gateways();
-    List<IpAddress> addresses;
-    try (Netlink netlink = new Netlink()) {
-      addresses = netlink.addresses();
-    }
+    List<IpAddress> addresses = netlink.addresses();
     for (NicBeacons beacons : all.values()) {
       Link wire = beacons.wire();
       if (wire != null) {
-        beacons.route(HostRoute.of(wire, links.master(wire).orElse(wire), addresses, gateways));
+        Link holder = links.master(wire).orElse(wire);
+        boolean asHolder = holder.mac() == wire.mac() || beacons.standbyMac() != 0;
+        BeaconSettings.Host host = HostRoute.of(holder, asHolder, addresses, gateways);
+        boolean unknown = host.gateway() != 0 && !beacons.report().gatewayAnswers();
+        beacons.host(unknown ? HostRoute.withGatewayMac(host, holder) : host);
       }
     }
+  }
+
+  private void readStations(Netlink netlink, Guests guests) {
+    Set<Long> macs = lookedUp;
+    List<Link> interfaces = macs.isEmpty() ? List.of() : netlink.links();
+    all.forEach(
+        (nic, beacons) -> {
+          Link wire = beacons.wire();
+          Set<Long> found = new TreeSet<>();
+          if (wire != null && !macs.isEmpty()) {
+            found.addAll(LocalStations.find(netlink, wire, beacons.standbyMac(), interfaces, macs));
+            threads.run(
+                () -> macs.stream().filter(mac -> guests.has(nic, mac)).forEach(found::add));
+          }
+          beacons.stations(List.copyOf(found));
+        });
   }
 
   /// On the worker.

@@ -11,8 +11,6 @@ import braid.daemon.runtime.ControlFrames;
 import braid.daemon.runtime.LinkWatch;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.SwitchUsers;
-import braid.directory.NicMap;
-import braid.directory.NicRecord;
 import braid.port.Cable;
 import braid.port.CapturePort;
 import braid.port.Clock;
@@ -24,22 +22,21 @@ import braid.ssi.BondListener;
 import braid.ssi.MemberLeft;
 import braid.ssi.MemberState;
 import braid.ssi.Reason;
-import braid.ssi.Standing;
-import braid.ssi.beacon.MemberRanking;
 import braid.ssi.beacon.VlanUse;
+import braid.ssi.plan.BondPlan;
+import braid.ssi.plan.MemberPlan;
+import braid.ssi.plan.Rule;
 import braid.ssi.plan.StandbyCheck;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchConfig;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -72,11 +69,14 @@ public final class BondUnit implements BondListener {
   private final Cable cable;
   private final LinkWatch watch;
   private final RemoteSeats seats;
-  private final MemberLans lans;
-  private final LenderWatch lender = new LenderWatch();
+  private final Runnable replan;
   private final VlanUse vlanUse;
-  private final Map<String, Standing> standings = new HashMap<>();
-  private List<Integer> vlansSent = List.of();
+
+  /// What the members were last told; written on the worker.
+  private final Map<String, MemberPlan> applied = new ConcurrentHashMap<>();
+
+  private volatile BondPlan plan = BondPlan.NONE;
+  private volatile List<Integer> vlansSent = List.of();
   private long vlansAgedAt = Clock.SYSTEM.nanos();
   private final Map<String, MemberUnit> members = new ConcurrentHashMap<>();
   private final Map<String, StandbyCheck> checks = new ConcurrentHashMap<>();
@@ -90,10 +90,10 @@ public final class BondUnit implements BondListener {
   /// Members leave because the bond ends, which is no fault to report.
   private volatile boolean closing;
 
-  private BondUnit(NodeThreads threads, String node, BondSpec spec) {
+  private BondUnit(NodeThreads threads, String node, BondSpec spec, Runnable replan) {
     this.threads = threads;
     this.seats = new RemoteSeats(threads, node, spec.name());
-    this.lans = new MemberLans(node, Clock.SYSTEM);
+    this.replan = replan;
     this.spec = spec;
     Switch hub = new Switch(spec.name() + "/switch", SwitchConfig.DEFAULT, threads.clock());
     this.users = new SwitchUsers(hub);
@@ -113,13 +113,22 @@ public final class BondUnit implements BondListener {
     this.watch = new LinkWatch(bond, this::linkChanged);
   }
 
-  /// Makes a bond without members.
+  /// Makes a bond without members that no plan covers, so that its members rank alike.
   ///
   /// @param node this node's name
   /// @throws ConfigException when its settings are impossible
   public static BondUnit open(NodeThreads threads, String node, BondSpec spec) {
+    return open(threads, node, spec, () -> {});
+  }
+
+  /// Makes a bond without members.
+  ///
+  /// @param node   this node's name
+  /// @param replan called on any thread when a fact about its members has changed
+  /// @throws ConfigException when its settings are impossible
+  public static BondUnit open(NodeThreads threads, String node, BondSpec spec, Runnable replan) {
     try {
-      BondUnit unit = new BondUnit(threads, node, spec);
+      BondUnit unit = new BondUnit(threads, node, spec, replan);
       threads.run(
           () -> {
             threads.worker().add(unit.cable);
@@ -189,9 +198,9 @@ public final class BondUnit implements BondListener {
     return seats;
   }
 
-  /// What is known of the LANs behind its members.
-  public MemberLans lans() {
-    return lans;
+  /// The plan in force for it; any thread.
+  public BondPlan plan() {
+    return plan;
   }
 
   /// Reads which VLANs its guests have recently sent in.
@@ -211,60 +220,47 @@ public final class BondUnit implements BondListener {
     return Stream.concat(configured, vlansSent.stream()).distinct().toList();
   }
 
-  /// Finds the bond's LAN again; [#rank] is to follow.
+  /// Puts a plan into force, all in one turn of the worker; any thread, one at a time.
   ///
-  /// @param own    this node's NICs
-  /// @param guests behind this bond
-  public void locate(Collection<NicRecord> own, NicMap map, List<GuestSpec> guests) {
-    if (members.get(spec.settings().choice().primary()) instanceof UplinkMember uplink) {
-      lans.update(spec, own, map, uplink.nic().mtu(), vlans(guests));
-      lans.requireProof(
-          uplink.name(),
-          map.nics().stream()
-              .filter(nic -> nic.users().contains(spec.name()))
-              .map(NicRecord::name)
-              .collect(Collectors.toSet()));
-    } else {
-      lans.update(
-          spec, own, map, guests.stream().mapToInt(GuestSpec::mtu).max().orElse(0), vlans(guests));
+  /// @return whether the rank of a member has changed
+  public boolean apply(BondPlan next) {
+    plan = next;
+    boolean differs =
+        next.members().entrySet().stream()
+            .anyMatch(member -> !member.getValue().ranksLike(applied(member.getKey())));
+    if (differs) {
+      threads.run(() -> next.members().forEach(this::apply));
     }
-  }
-
-  /// Ranks the members by their LANs, all in one turn of the worker.
-  public void rank() {
-    Map<String, Standing> changes = new HashMap<>();
-    for (MemberRanking.Verdict verdict : lans.rank(members.keySet())) {
-      String name = verdict.nic().name();
-      Standing standing =
-          members.get(name) instanceof UplinkMember uplink
-              ? uplink.judge(verdict)
-              : verdict.standing();
-      if (standings.getOrDefault(name, Standing.NORMAL) != standing) {
-        changes.put(name, standing);
+    String uplink = spec.settings().choice().primary();
+    if (next.bridge() == Rule.LENDER_UNCONFIRMED) {
+      String lender = threads.call(bond::activeMember);
+      if (!lender.equals(uplink) && threads.call(() -> bond.setActive(uplink, Reason.FAIL_BACK))) {
+        LOG.info("{}: back on its uplink, because no beacons confirm {}", spec.name(), lender);
       }
     }
-    if (!changes.isEmpty()) {
-      standings.putAll(changes);
-      threads.run(() -> changes.forEach(bond::standing));
-    }
-    if (members.get(spec.settings().choice().primary()) instanceof UplinkMember uplink) {
-      leaveUnconfirmedLender(uplink);
+    return differs;
+  }
+
+  private MemberPlan applied(String member) {
+    return applied.getOrDefault(member, MemberPlan.NONE);
+  }
+
+  /// On the worker.
+  private void apply(String member, MemberPlan next) {
+    if (next.applyTo(bond, member, applied(member))) {
+      applied.put(member, next);
     }
   }
 
-  private void leaveUnconfirmedLender(UplinkMember uplink) {
-    boolean mayReturn = uplink.confirmed() && uplink.nic().borrowing();
-    String active = mayReturn ? threads.call(bond::activeMember) : "";
-    if (lender.expired(lans.unconfirmed(active) ? active : "", Clock.SYSTEM.nanos())
-        && threads.call(() -> bond.setActive(uplink.name(), Reason.FAIL_BACK))) {
-      LOG.info("{}: back on its uplink, because no beacons confirm {}", spec.name(), active);
-    }
+  /// The last result of [#checked] for a member; any thread.
+  public StandbyCheck check(String member) {
+    return checks.getOrDefault(member, StandbyCheck.UNKNOWN);
   }
 
   /// Notes the result of checking a standby member with IP packets; any thread.
   public void checked(String member, StandbyCheck result) {
-    if (members.containsKey(member)) {
-      checks.put(member, result);
+    if (members.containsKey(member) && !result.equals(checks.put(member, result))) {
+      replan.run();
     }
   }
 
@@ -303,6 +299,7 @@ public final class BondUnit implements BondListener {
       throw impossible(spec, e);
     }
     members.put(member.name(), member);
+    replan.run();
   }
 
   private Port plug(MemberUnit member) {
@@ -326,27 +323,18 @@ public final class BondUnit implements BondListener {
   /// Removes a member; its frames go through the others.
   public void remove(String name) {
     MemberUnit member = members.remove(name);
-    standings.remove(name);
     checks.remove(name);
     checkPorts.remove(name);
     if (member != null) {
       threads.run(
           () -> {
             bond.remove(name);
+            applied.remove(name);
             bond.flush();
             member.unplug();
           });
       member.retire(threads);
     }
-  }
-
-  /// Moves traffic off a member, or lets it come back.
-  public void drain(String name, boolean on) {
-    threads.run(
-        () -> {
-          boolean _ = on ? bond.drain(name) : bond.undrain(name);
-          bond.flush();
-        });
   }
 
   /// Changes the settings, but not the members.
@@ -378,6 +366,7 @@ public final class BondUnit implements BondListener {
       return;
     }
     changed.run();
+    replan.run();
     BondListener also = follower;
     if (also != null) {
       also.activeChanged(change);
@@ -419,6 +408,7 @@ public final class BondUnit implements BondListener {
   @Override
   public void memberChanged(String member, MemberState from, MemberState to) {
     changed.run();
+    replan.run();
     BondListener also = follower;
     if (also != null) {
       also.memberChanged(member, from, to);

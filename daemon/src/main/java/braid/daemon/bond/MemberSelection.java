@@ -49,7 +49,7 @@ public final class MemberSelection {
 
   /// The NICs of other nodes that match a bond's patterns and that it does not name: it may use any
   /// of them.
-  static Predicate<NicRecord> open(BondSpec bond, String here) {
+  public static Predicate<NicRecord> open(BondSpec bond, String here) {
     List<MemberPattern> patterns = bond.members().stream().filter(MemberPattern::open).toList();
     Set<String> named = bond.named();
     return nic ->

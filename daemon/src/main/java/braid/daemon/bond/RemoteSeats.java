@@ -40,9 +40,10 @@ public final class RemoteSeats {
       return List.of();
     }
     Map<String, Boolean> used = used(bond, spec.named());
+    Set<String> admitted = bond.plan().admitted();
     Predicate<NicRecord> may =
-        MemberSelection.open(spec, node).and(nic -> !bond.lans().excludes(nic.name()));
-    used.replaceAll((name, fit) -> fit && !bond.lans().excludes(name));
+        MemberSelection.open(spec, node).and(nic -> admitted.contains(nic.name()));
+    used.replaceAll((name, fit) -> fit && !bond.plan().refuses(name));
     NicChoice.Change change = choice.next(map, may, used, spec.remoteMax());
     dropped = change.dropped();
     List<NicRecord> chosen = new ArrayList<>(change.taken());

@@ -1,5 +1,6 @@
 package braid.daemon.bridge;
 
+import braid.daemon.runtime.TimedLoop;
 import braid.kernel.net.Netlink;
 import braid.port.Clock;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package braid.daemon.bridge;
 
+import braid.daemon.runtime.TimedLoop;
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
 import braid.kernel.net.BridgeLease;

@@ -23,6 +23,7 @@ import braid.port.Counter;
 import braid.ssi.ActiveChange;
 import braid.ssi.BondListener;
 import braid.ssi.MemberState;
+import braid.ssi.plan.BondFacts;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -60,6 +61,7 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
   private volatile @Nullable BridgeLinks links;
   private volatile String obstacle = "";
   private volatile boolean busy;
+  private volatile boolean inherited;
   private boolean started;
   private boolean copiesVlans;
   private long packets;
@@ -70,13 +72,13 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
   /// One that waits until [#follow].
   ///
   /// @param node    this node's name
-  /// @param changed called on any thread when [#borrowing] has changed
+  /// @param changed called on any thread when a fact for the plan has changed
   public BridgeUnit(NodeThreads threads, String node, BridgeSpec spec, Runnable changed) {
     this.threads = threads;
     this.node = node;
     this.spec = spec;
     this.changed = changed;
-    this.bond = BondUnit.open(threads, node, spec.bond());
+    this.bond = BondUnit.open(threads, node, spec.bond(), changed);
     bond.follower(this);
   }
 
@@ -201,14 +203,13 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
     }
     // The uplink is the first to join and the last to leave, so that it stays elected.
     bond.members().stream()
-        .sorted(Comparator.comparing(member -> member instanceof UplinkMember))
+        .sorted(Comparator.comparing(member -> member.equals(own)))
         .forEach(member -> bond.remove(member.name()));
     UplinkMember uplink = nic == null ? null : new UplinkMember(nic);
     own = uplink;
     change(spec);
     if (uplink != null) {
       bond.add(uplink);
-      bond.drain(uplink.name(), uplink.nic().draining());
     }
   }
 
@@ -218,11 +219,8 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
     if (open != null && !started) {
       open.failover.start();
       started = true;
-      UplinkMember uplink = own;
-      if (uplink != null && borrowing()) {
-        uplink.doubt();
-        changed.run();
-      }
+      inherited = borrowing();
+      changed.run();
     }
   }
 
@@ -302,7 +300,13 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
 
   private boolean confirmed() {
     UplinkMember uplink = own;
-    return uplink != null && uplink.confirmed();
+    return uplink != null && bond.plan().member(uplink.name()).confirmed();
+  }
+
+  /// What the plan needs to know of it.
+  public BondFacts.Bridge facts() {
+    UplinkMember uplink = own;
+    return new BondFacts.Bridge(uplink == null ? "" : uplink.name(), failedOver(), inherited);
   }
 
   /// The NIC that watches its uplink; null while it waits.

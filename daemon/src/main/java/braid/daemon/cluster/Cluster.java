@@ -73,8 +73,8 @@ public final class Cluster implements AutoCloseable {
   private final NodePaths addresses;
   private final ClusterPaths paths;
   private final boolean lends;
-  private @Nullable Fabric fabric;
-  private @Nullable Directory directory;
+  private volatile @Nullable Fabric fabric;
+  private volatile @Nullable Directory directory;
   private @Nullable AddressClaims claims;
   private volatile @Nullable Membership membership;
 
@@ -87,6 +87,8 @@ public final class Cluster implements AutoCloseable {
   private final Map<String, String> hosts = new HashMap<>();
 
   private volatile NicMap map = NicMap.EMPTY;
+  private volatile NicMap newestMap = NicMap.EMPTY;
+  private volatile Runnable newMap = () -> {};
   private volatile @Nullable CertificateWatch certificates;
   private volatile List<String> unclaimed = List.of();
   private Consumer<NicMap> changed = now -> {};
@@ -173,6 +175,7 @@ public final class Cluster implements AutoCloseable {
               sorted,
               List.of(),
               null);
+      newestMap = map;
       endpoints.set(ClusterPaths.endpoints(map).stream().map(Endpoint::socketAddress).toList());
       changed.accept(map);
     }
@@ -215,7 +218,14 @@ public final class Cluster implements AutoCloseable {
     membership = joined instanceof JGroupsDirectory group ? group.membership() : null;
     claims = new AddressClaims(threads, joined);
     threads.later(this::again); // the others wait for this node's addresses, if only none
-    var _ = joined.watch(now -> threads.later(() -> told(now)));
+    var _ = joined.watch(this::arrived);
+  }
+
+  /// On the directory's thread.
+  private void arrived(NicMap now) {
+    newestMap = now;
+    newMap.run();
+    threads.later(() -> told(now));
   }
 
   /// By default the folder is beside the guests' sockets, and is made first.
@@ -356,6 +366,17 @@ public final class Cluster implements AutoCloseable {
     return map;
   }
 
+  /// The map as the directory has it, which may be ahead of [#map] while the control thread is
+  /// busy; any thread.
+  public NicMap newestMap() {
+    return newestMap;
+  }
+
+  /// Sets what runs, on the directory's thread, when [#newestMap] has changed. It must not wait.
+  public void onNewestMap(Runnable listener) {
+    newMap = listener;
+  }
+
   /// Where other nodes can use our NICs, null when they cannot; any thread.
   public @Nullable Endpoint address() {
     return fabric == null ? null : addresses.mainAddress();
@@ -416,7 +437,7 @@ public final class Cluster implements AutoCloseable {
     }
   }
 
-  /// The NIC is drained, or used again.
+  /// The NIC is no longer lent, or is lent again; any thread but the worker.
   public void refresh(NicUnit nic) {
     threads.run(
         () -> {
@@ -457,10 +478,11 @@ public final class Cluster implements AutoCloseable {
     return member;
   }
 
-  /// Publishes our NICs.
+  /// Publishes our NICs; any thread.
   public void publish(Collection<NicRecord> nics) {
-    if (directory != null) {
-      directory.publish(nics.stream().map(paths::withAddresses).toList());
+    Directory open = directory;
+    if (open != null) {
+      open.publish(nics.stream().map(paths::withAddresses).toList());
     }
   }
 

@@ -12,17 +12,18 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Adds this node's addresses to the records of its NICs, and offers each remote member the paths
 /// that its node's record and this host's routes allow.
 ///
-/// **Thread**: the control thread.
+/// **Thread**: the control thread; [#withAddresses] any.
 final class ClusterPaths {
   private final NodeThreads threads;
   private final NodePaths own;
-  private final Map<String, NicUnit> nics = new HashMap<>();
+  private final Map<String, NicUnit> nics = new ConcurrentHashMap<>();
 
   /// With the last record of each: a member outlives its record while the directory is cut off.
   private final Map<RemoteMember, NicRecord> members = new HashMap<>();

@@ -5,21 +5,16 @@ import braid.control.NodeView.BridgeState;
 import braid.control.health.Condition;
 import braid.control.health.Kind;
 import braid.control.health.Level;
-import braid.daemon.bond.LocalMember;
-import braid.daemon.bond.RemoteMember;
 import braid.daemon.bridge.BridgeUnit;
-import braid.daemon.path.HostNetwork;
-import braid.daemon.path.NodePaths;
-import braid.ssi.Fitness;
 import java.util.Optional;
 
 /// Protected bridges as operators see them. **Thread**: the worker.
 final class BridgeViews {
   private BridgeViews() {}
 
-  static NodeView.Bridge of(BridgeUnit unit, HostNetwork host) {
+  static NodeView.Bridge of(BridgeUnit unit) {
     boolean over = unit.failedOver();
-    boolean ready = unit.obstacle().isEmpty() && hasStandby(unit, host);
+    boolean ready = unit.obstacle().isEmpty() && unit.bond().plan().standby();
     return new NodeView.Bridge(
         unit.spec().name(),
         over ? BridgeState.FAILED_OVER : ready ? BridgeState.PROTECTED : BridgeState.UNPROTECTED,
@@ -29,25 +24,8 @@ final class BridgeViews {
         unit.failovers());
   }
 
-  /// A member on the bridge's LAN is healthy, and is reached without the uplink.
-  private static boolean hasStandby(BridgeUnit unit, HostNetwork host) {
-    String uplink = host.physical(unit.uplink());
-    return unit.bond().bond().members().stream()
-        .filter(member -> member.fitness() == Fitness.UP || member.fitness() == Fitness.HOLDING)
-        .map(member -> unit.bond().member(member.name()))
-        .anyMatch(
-            member ->
-                member instanceof LocalMember
-                    || (member instanceof RemoteMember remote
-                        && remote.paths().stream()
-                            .anyMatch(
-                                path ->
-                                    path.works()
-                                        && !NodePaths.view("", path).link().equals(uplink))));
-  }
-
-  static Optional<Condition> condition(BridgeUnit unit, HostNetwork host) {
-    NodeView.Bridge bridge = of(unit, host);
+  static Optional<Condition> condition(BridgeUnit unit) {
+    NodeView.Bridge bridge = of(unit);
     String name = bridge.name();
     if (!unit.obstacle().isEmpty()) {
       return Optional.of(

@@ -24,6 +24,9 @@ import braid.daemon.wiring.Wiring;
 import braid.directory.NicMap;
 import braid.ssi.MemberState;
 import braid.ssi.MemberStatus;
+import braid.ssi.Standing;
+import braid.ssi.plan.MemberPlan;
+import braid.ssi.plan.Rule;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -84,7 +87,7 @@ public final class Diagnosis {
           .ifPresent(found::add);
     }
     for (BridgeUnit bridge : wiring.protection().all()) {
-      threads.call(() -> BridgeViews.condition(bridge, cluster.host())).ifPresent(found::add);
+      threads.call(() -> BridgeViews.condition(bridge)).ifPresent(found::add);
     }
     cluster(found, now);
     return found;
@@ -345,19 +348,20 @@ public final class Diagnosis {
                   + (used ? "; its guests have no network" : ""),
               "See 'braid bond show " + bond + "' and 'braid nics'"));
     }
+    found.addAll(PlanConditions.of(unit, bridge != null, used(bond, true)));
     for (MemberStatus member : members) {
-      unit.lans().note(member.name()).condition(bond, member.name()).ifPresent(found::add);
+      MemberPlan plan = unit.plan().member(member.name());
       MemberUnit of = unit.member(member.name());
       boolean told =
           !(of instanceof RemoteMember || of instanceof DeviceMember) && !member.link().up();
       boolean down = member.state() == MemberState.DOWN || member.state() == MemberState.PROBING;
-      if (down && !told) {
+      if (down && !told && !(plan.standing() == Standing.LOSSY && member.link().up())) {
         found.add(
             Condition.of(
                 Kind.MEMBER_DOWN,
                 bond + " " + member.name(),
                 Level.WARNING,
-                "member " + member.name() + " of " + bond + " is down" + why(bond, member),
+                "member " + member.name() + " of " + bond + " is down" + why(bond, member, plan),
                 of instanceof RemoteMember
                     ? "See the network to it, and its node's log"
                     : of instanceof DeviceMember
@@ -380,13 +384,14 @@ public final class Diagnosis {
     }
   }
 
-  private String why(String bond, MemberStatus member) {
+  private String why(String bond, MemberStatus member, MemberPlan plan) {
+    Rule rule = plan.standing() == Standing.SILENT ? plan.rule() : Rule.SILENT_PORT;
     return cluster.peers().stream()
         .filter(peer -> peer.node().equals(member.name() + " (" + bond + ")"))
         .filter(peer -> !peer.reason().isEmpty())
         .findFirst()
         .map(peer -> ": " + peer.reason())
-        .orElse(member.link().up() ? ": no answer comes through it" : ": no carrier");
+        .orElse(member.link().up() ? ": " + rule.reason() : ": no carrier");
   }
 
   private boolean nothingFits(MemberPattern pattern) {

@@ -31,6 +31,7 @@ import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.PortCounters;
 import braid.ssi.MemberStatus;
+import braid.ssi.plan.MemberPlan;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -102,9 +103,7 @@ public final class NodeViews {
         cluster.peers(),
         portsOnWorker(),
         cluster.certificates(),
-        wiring.protection().all().stream()
-            .map(bridge -> BridgeViews.of(bridge, cluster.host()))
-            .toList(),
+        wiring.protection().all().stream().map(BridgeViews::of).toList(),
         about.unsaved,
         about.frontEnd);
   }
@@ -179,6 +178,7 @@ public final class NodeViews {
 
   private NodeView.Member member(BondUnit bond, MemberStatus status) {
     MemberUnit unit = bond.member(status.name());
+    MemberPlan plan = bond.plan().member(status.name());
     String node = unit instanceof RemoteMember remote ? remote.nic().node() : cluster.node();
     return new NodeView.Member(
         status.name(),
@@ -193,7 +193,9 @@ public final class NodeViews {
         status.failures(),
         status.missed(),
         status.silenceNanos() / 1_000,
-        bond.lans().note(status.name()).text());
+        plan.finding().text(),
+        plan.rule().text(),
+        plan.lossPercent());
   }
 
   /// All ports, with only their counters of losses. Not among them: copies that a LAN floods to

@@ -146,6 +146,7 @@ final class TraceWords {
           case UPLINK_DOWN -> "its node reports the NIC as down";
           case TARGET -> "the target does not answer through it";
           case BEACONS -> "its beacons get no reply";
+          case LOSS -> "it loses frames";
           case FIRST, CARRIER, DRAINED, REMOVED, FAIL_BACK, MANUAL, RECONFIGURED ->
               "no answer came through it yet";
         };

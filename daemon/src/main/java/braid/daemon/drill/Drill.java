@@ -193,7 +193,7 @@ public final class Drill {
       return new DrillReport.Step(name, 0, "not tried: it " + check.problem());
     }
     return member.fitness() == Fitness.LAST
-        ? new DrillReport.Step(name, 0, "not tried: " + unit.lans().note(name).text())
+        ? new DrillReport.Step(name, 0, "not tried: " + unit.plan().member(name).finding().text())
         : visit(unit, name, probe);
   }
 

@@ -5,8 +5,8 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The load of NICs since the last call, as a share of the line rate in the busier direction. The
-/// control thread.
+/// The load of NICs since the last call, as a share of the line rate in the busier direction. Any
+/// thread, one at a time.
 public final class NicLoads {
   /// Shorter periods give no useful value.
   private static final long LOOK_NANOS = 900_000_000;

@@ -33,6 +33,7 @@ import braid.port.Port;
 import braid.ssi.beacon.BeaconFilter;
 import braid.ssi.monitor.ArpLimiter;
 import braid.ssi.monitor.ProbeBudget;
+import braid.ssi.plan.Rule;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchConfig;
 import java.lang.foreign.MemorySegment;
@@ -103,7 +104,8 @@ public final class NicUnit {
   private volatile boolean draining;
   private volatile @Nullable ProtectedBridge bridge;
   private volatile String unconnected = "";
-  private int mtu;
+  private volatile Rule lending = Rule.LENT;
+  private volatile int mtu;
 
   private NicUnit(NodeThreads threads, BridgeWiring bridges, NicSpec spec, NodeConfig config) {
     this.threads = threads;
@@ -334,14 +336,18 @@ public final class NicUnit {
     return changed;
   }
 
-  /// Other nodes should not use it, because it is drained, borrows, or has no network; any thread.
-  public boolean shunned() {
-    return withheld() || !unconnected.isEmpty();
+  /// The rule by which the plan lends it to other nodes, or does not; any thread.
+  public Rule lending() {
+    return lending;
   }
 
-  /// It is not lent even if it works, because it is drained or its bridge borrows; any thread.
-  public boolean withheld() {
-    return draining || borrowing();
+  /// Sets that rule; any thread, one at a time.
+  ///
+  /// @return whether it is another one
+  public boolean lending(Rule next) {
+    boolean changed = lending != next;
+    lending = next;
+    return changed;
   }
 
   /// The protected bridge that its frames go through, or null; any thread.

@@ -137,6 +137,11 @@ final class DedicatedBond implements Pump, BondListener {
     return one.compareTo(other) > 0 ? one : other;
   }
 
+  /// The parent ranks its members differently; the worker.
+  void ranksChanged() {
+    changed = true;
+  }
+
   @Override
   public void activeChanged(ActiveChange change) {
     changed = true;

@@ -4,6 +4,9 @@ import braid.daemon.bond.BondUnit;
 import braid.daemon.cluster.Cluster;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.runtime.NodeThreads;
+import braid.ssi.ActiveChange;
+import braid.ssi.BondListener;
+import braid.ssi.MemberState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,8 +17,9 @@ import java.util.stream.Stream;
 
 /// A node's [DedicatedBond]s: one for each NIC of a bond for which some guest has a device.
 ///
-/// **Thread**: the control thread; [#units] and [#find] any.
-final class DedicatedBonds {
+/// **Thread**: the control thread; [#units] and [#find] any; as the parents' [BondListener], and
+/// [#ranksChanged], the worker.
+final class DedicatedBonds implements BondListener {
   /// @param nic its name in the cluster
   private record Key(String parent, String nic) {}
 
@@ -43,6 +47,7 @@ final class DedicatedBonds {
         bonds.computeIfAbsent(
             new Key(parent.spec().name(), nic),
             _ -> new DedicatedBond(threads, cluster, parent, nic));
+    parent.follower(this);
     bond.follow();
     return bond.unit();
   }
@@ -54,7 +59,22 @@ final class DedicatedBonds {
     }
   }
 
-  /// The settings or members of `parent`, or their ranks, may have changed.
+  /// Some parent ranks its members differently.
+  void ranksChanged() {
+    bonds.values().forEach(DedicatedBond::ranksChanged);
+  }
+
+  @Override
+  public void activeChanged(ActiveChange change) {
+    ranksChanged();
+  }
+
+  @Override
+  public void memberChanged(String member, MemberState from, MemberState to) {
+    ranksChanged();
+  }
+
+  /// The settings or members of `parent` may have changed.
   void follow(BondUnit parent) {
     bonds.forEach(
         (key, bond) -> {

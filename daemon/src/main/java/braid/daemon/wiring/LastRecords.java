@@ -13,7 +13,7 @@ import java.util.Map;
 /// the directory; without a record beacons would have no peer to ask, and a bond no known
 /// alternative to a port that is silent.
 ///
-/// **Thread**: the control thread.
+/// **Thread**: any, one at a time.
 final class LastRecords {
   private Map<String, NicRecord> last = Map.of();
 

@@ -12,12 +12,10 @@ public final class LinkReports implements AutoCloseable {
   private final Runnable changed;
   private final LinkMonitor monitor;
 
-  /// @param changed called after each change of an interface or of the LAN behind a NIC, on any
-  ///     thread
+  /// @param changed called after each change of an interface, on the monitor's thread
   public LinkReports(Wiring wiring, Runnable changed) {
     this.wiring = wiring;
     this.changed = changed;
-    wiring.lans().onChange(changed);
     this.monitor = LinkMonitor.start(this::event);
   }
 

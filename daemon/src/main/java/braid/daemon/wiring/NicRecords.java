@@ -1,12 +1,16 @@
 package braid.daemon.wiring;
 
+import braid.daemon.beacon.NicEvidence;
 import braid.daemon.config.Field;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.config.MacAddresses;
 import braid.daemon.config.NicSpec;
 import braid.daemon.guest.GuestUnit;
+import braid.daemon.uplink.NicUnit;
 import braid.directory.Endpoint;
+import braid.directory.NicLan;
 import braid.directory.NicRecord;
+import braid.ssi.plan.Rule;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -37,14 +41,23 @@ public final class NicRecords {
                             : nic.spec().mac(),
                         Field.word(nic.spec().kind()),
                         nic.link().speedMbps(),
-                        nic.link().up() && !nic.shunned(),
+                        nic.link().up() && nic.lending() == Rule.LENT,
                         nic.mtu(),
                         nic.spec().kind() == NicSpec.Kind.XDP ? List.of() : OFFLOADS,
                         loads.getOrDefault(nic.spec().name(), 0),
                         address,
                         users(wiring, nic.spec().name()))
-                    .with(wiring.lans().of(nic)))
+                    .with(lan(wiring.planning(), nic)))
         .toList();
+  }
+
+  private static NicLan lan(Planning planning, NicUnit nic) {
+    boolean withheld = nic.lending() == Rule.DRAINED || nic.lending() == Rule.BORROWING;
+    return NicEvidence.write(
+        planning.beacons().facts(nic),
+        planning.beacons().vlans(),
+        nic.link().up() && withheld,
+        planning.plan().former().getOrDefault(nic.spec().name(), List.of()));
   }
 
   private static List<String> users(Wiring wiring, String nic) {

@@ -16,12 +16,10 @@ import braid.kernel.net.Netlink;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +33,6 @@ public final class Protection {
   private final Cluster cluster;
   private final Map<String, BridgeUnit> units = new ConcurrentSkipListMap<>();
   private final AtomicBoolean due = new AtomicBoolean();
-  private final Set<NicUnit> withheld = new HashSet<>();
   private @Nullable NodeConfig config;
 
   Protection(NodeThreads threads, Wiring wiring, Cluster cluster) {
@@ -63,9 +60,7 @@ public final class Protection {
     for (BridgeSpec spec : next.bridges()) {
       BridgeUnit unit = units.get(spec.name());
       if (unit == null) {
-        unit =
-            new BridgeUnit(
-                threads, cluster.node(), spec, () -> threads.later(this::lendingChanged));
+        unit = new BridgeUnit(threads, cluster.node(), spec, wiring.planning()::wake);
         units.put(spec.name(), unit);
         added.add(unit);
       }
@@ -82,7 +77,7 @@ public final class Protection {
       try (Netlink netlink = new Netlink()) {
         unit.resetVlans(netlink);
       }
-      lendingChanged();
+      wiring.planning().wake();
     }
   }
 
@@ -215,16 +210,5 @@ public final class Protection {
   /// The NIC of that name is not in the configuration, but belongs to a bridge.
   public boolean madeFor(String nic) {
     return units.values().stream().anyMatch(unit -> unit.spec().nic().name().equals(nic));
-  }
-
-  /// Bonds of all nodes leave the NICs of a bridge that borrows, and come back afterwards.
-  private void lendingChanged() {
-    for (NicUnit nic : wiring.nics()) {
-      if (nic.borrowing() ? withheld.add(nic) : withheld.remove(nic)) {
-        wiring.steer(nic);
-      }
-    }
-    withheld.retainAll(wiring.nics());
-    wiring.lans().changed();
   }
 }

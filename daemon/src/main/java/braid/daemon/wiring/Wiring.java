@@ -72,7 +72,7 @@ public final class Wiring {
   private final Cluster cluster;
   private final Neighbours neighbours = new Neighbours();
   private final HostMacs hostMacs;
-  private final Lans lans;
+  private final Planning planning;
   private final Protection protection;
   private final Map<String, NicUnit> nics = new ConcurrentHashMap<>();
   private final Map<String, BondUnit> bonds = new ConcurrentHashMap<>();
@@ -93,13 +93,14 @@ public final class Wiring {
     this.hostMacs = new HostMacs(threads.addresses());
     this.bridges = bridges;
     this.cluster = cluster;
-    this.lans = new Lans(threads, this, cluster, neighbours);
+    this.planning = new Planning(threads, this, cluster, neighbours);
     this.dedicated = new DedicatedBonds(threads, cluster);
     this.protection = new Protection(threads, this, cluster);
   }
 
-  Lans lans() {
-    return lans;
+  /// What makes and applies its failover plan; any thread.
+  public Planning planning() {
+    return planning;
   }
 
   public Collection<NicUnit> nics() {
@@ -176,6 +177,7 @@ public final class Wiring {
     bridges.changed(link);
     nics.values().forEach(nic -> nic.linkEvent(link, present));
     protection.linkEvent(link, present);
+    planning.wake();
     if (link.master() != 0 && !taps().isEmpty()) {
       threads.later(() -> followTaps(HostView.withoutRoutes()));
     }
@@ -194,6 +196,7 @@ public final class Wiring {
     nics.values().forEach(nic -> nic.hold(false));
     taps().forEach(tap -> tap.hold(false));
     protection.start();
+    planning.replan();
   }
 
   /// A descriptor of the node that this one replaces, see [Predecessor#descriptor].
@@ -244,7 +247,7 @@ public final class Wiring {
     // At the start a bridge waits for the host instead.
     problems.addAll(started ? unprotected : List.of());
     started = true;
-    bonds().forEach(bond -> reseat(problems, bond, diff.nics().removed()));
+    reseat(problems, bonds(), diff.nics().removed());
     diff.nics().removed().forEach(nic -> closeNic(nic.name()));
     if (!diff.nics().removed().isEmpty()) {
       protection.follow();
@@ -268,8 +271,7 @@ public final class Wiring {
     if (!taps().isEmpty()) {
       followTaps(HostView.withoutRoutes());
     }
-    lans.follow();
-    lans.rank();
+    planning.follow();
     return problems;
   }
 
@@ -303,7 +305,7 @@ public final class Wiring {
       }
       for (BondSpec bond : diff.bonds().added()) {
         if (!bonds.containsKey(bond.name())) {
-          made.add(BondUnit.open(threads, cluster.node(), bond));
+          made.add(BondUnit.open(threads, cluster.node(), bond, planning::wake));
         }
       }
       for (ConfigDiff.Change<BondSpec> change : diff.bonds().changed()) {
@@ -317,8 +319,8 @@ public final class Wiring {
       throw e;
     }
     for (NicUnit nic : opened) {
+      cluster.lend(nic); // first, because the plan publishes it at any moment
       nics.put(nic.spec().name(), nic);
-      cluster.lend(nic);
     }
     made.forEach(bond -> bonds.put(bond.spec().name(), bond));
   }
@@ -441,7 +443,7 @@ public final class Wiring {
                         .anyMatch(guest -> guest.after().behind().equals(bond)))
             .map(bond -> unit(bonds, bond.name()))
             .toList();
-    ahead.forEach(bond -> reseat(problems, bond, diff.nics().removed()));
+    reseat(problems, ahead, diff.nics().removed());
     ahead.forEach(BondUnit::awaitLink);
   }
 
@@ -482,14 +484,10 @@ public final class Wiring {
 
   /// The map of NICs changed, or a session may have died: members come and go.
   public void follow() {
-    for (NicUnit nic : nics.values()) {
-      if (nic.unconnected(neighbours.missing(nic.spec()))) {
-        cluster.refresh(nic);
-      }
-    }
-    lans.follow();
+    nics.values().forEach(nic -> nic.unconnected(neighbours.missing(nic.spec())));
+    planning.follow();
     List<String> problems = new ArrayList<>();
-    bonds().forEach(bond -> reseat(problems, bond, List.of()));
+    reseatByPlan(problems, bonds(), List.of());
     problems.forEach(LOG::warn);
     reserveAddresses();
   }
@@ -505,14 +503,35 @@ public final class Wiring {
     }
   }
 
-  /// Adds and removes members as the patterns of a bond require now.
+  /// Adds and removes members as the patterns of these bonds require now.
+  private void reseat(List<String> problems, Collection<BondUnit> which, List<NicSpec> leaving) {
+    if (!which.isEmpty()) {
+      planning.replan();
+      reseatByPlan(problems, which, leaving);
+    }
+  }
+
+  /// The same, when the plan in force is up to date.
+  private void reseatByPlan(
+      List<String> problems, Collection<BondUnit> which, List<NicSpec> leaving) {
+    boolean changed = false;
+    for (BondUnit bond : which) {
+      Set<MemberUnit> before = Set.copyOf(bond.members());
+      reseat(problems, bond, leaving);
+      changed |= !Set.copyOf(bond.members()).equals(before);
+    }
+    if (changed) {
+      planning.replan();
+    }
+    which.forEach(bond -> attempt(problems, bond, () -> dedicated.follow(bond)));
+  }
+
   private void reseat(List<String> problems, BondUnit bond, List<NicSpec> leaving) {
     BridgeUnit bridge = protection.get(bond.spec().name());
     if (bridge != null && bridge.nic() == null) {
       return;
     }
     NicMap map = cluster.map();
-    lans.locate(bond);
     List<String> own =
         nics.values().stream()
             .filter(nic -> protection.allows(bond, nic))
@@ -550,12 +569,10 @@ public final class Wiring {
         bond.remove(member.name());
       }
     }
-    bond.rank();
-    attempt(problems, bond, () -> dedicated.follow(bond));
   }
 
   private static boolean connected(BondUnit bond, NicUnit nic) {
-    return nic.unconnected().isEmpty() && !bond.lans().excludes(nic.spec().name());
+    return nic.unconnected().isEmpty() && bond.plan().admitted().contains(nic.spec().name());
   }
 
   /// The operator named this NIC; `*` matches only those on the bond's LAN.
@@ -595,11 +612,7 @@ public final class Wiring {
       bond.add(cluster.reach(bond.spec().name(), record, config));
       return;
     }
-    NicUnit nic = unit(nics, seat.name());
-    bond.add(new LocalMember(bond.spec().name(), nic, config));
-    if (nic.withheld()) {
-      bond.drain(seat.name(), true);
-    }
+    bond.add(new LocalMember(bond.spec().name(), unit(nics, seat.name()), config));
   }
 
   // NICs
@@ -607,21 +620,7 @@ public final class Wiring {
   /// Moves traffic off a NIC, or lets it come back.
   public void drain(NicUnit nic, boolean on) {
     nic.draining(on);
-    bonds().stream()
-        .filter(bond -> bond.member(nic.spec().name()) instanceof UplinkMember)
-        .forEach(bond -> bond.drain(nic.spec().name(), on));
-    steer(nic);
-  }
-
-  /// Tells the bonds of all nodes whether they should send through a NIC.
-  void steer(NicUnit nic) {
-    for (BondUnit bond : bonds()) {
-      if (bond.member(nic.spec().name()) instanceof LocalMember) {
-        bond.drain(nic.spec().name(), nic.withheld());
-        dedicated.follow(bond);
-      }
-    }
-    cluster.refresh(nic);
+    planning.replan();
   }
 
   /// A NIC beside those of `config`; it is opened unless it exists, and may have to wait.
@@ -629,8 +628,8 @@ public final class Wiring {
     NicUnit nic = nics.get(spec.name());
     if (nic == null) {
       nic = NicUnit.openOrWait(threads, bridges, spec, config, this::inheritedWire);
-      nics.put(spec.name(), nic);
       cluster.lend(nic);
+      nics.put(spec.name(), nic);
     }
     return nic;
   }
@@ -639,7 +638,7 @@ public final class Wiring {
     NicUnit unit = nics.remove(name);
     if (unit != null) {
       Nics.takeLeave(threads, cluster, name);
-      lans.remove(unit);
+      planning.beacons().remove(unit);
       cluster.withdraw(unit, "the NIC was removed");
       discard(unit);
       LOG.info("{}: {}", name, CounterText.text(unit.counted()));
@@ -665,6 +664,7 @@ public final class Wiring {
 
   /// Removes everything, guests first.
   public void close() {
+    planning.close();
     protection.close();
     List.copyOf(guests.keySet()).forEach(this::close);
     dedicated.retain(List.of());

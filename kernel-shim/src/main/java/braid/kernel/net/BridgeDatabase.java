@@ -107,6 +107,33 @@ public record BridgeDatabase(Netlink netlink, int bridge) {
     }
   }
 
+  /// The port behind which one address is, or 0 if the FDB does not have it. Its cost does not
+  /// depend on the size of the FDB.
+  public int portOf(long mac, int vlan) {
+    NetlinkMessage request = new NetlinkMessage(RTM_GETNEIGH, Sys.NLM_F_ACK());
+    request.body(NDMSG_BYTES).set(ValueLayout.JAVA_BYTE, 0, (byte) BridgePorts.AF_BRIDGE);
+    MemorySegment address = MemorySegment.ofArray(new byte[6]);
+    LoopProbe.putMac(address, 0, mac);
+    request.attribute(NDA_LLADDR, address).attribute(NDA_MASTER, bridge);
+    if (vlan != 0) {
+      request.attribute(NDA_VLAN, MemorySegment.ofArray(new short[] {(short) vlan}));
+    }
+    try {
+      return netlink
+          .list(
+              request,
+              "look up an address in a bridge's FDB",
+              ArrayList<Integer>::new,
+              (ports, body) -> ports.add(body.get(ValueLayout.JAVA_INT, INDEX_AT)))
+          .getFirst();
+    } catch (LinuxException e) {
+      if (e.errno() == Sys.ENOENT()) {
+        return 0;
+      }
+      throw e;
+    }
+  }
+
   /// Sets an entry as if it had just been learned.
   public void learn(FdbEntry entry) {
     NetlinkMessage out =

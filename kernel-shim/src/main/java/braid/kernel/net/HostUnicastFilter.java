@@ -91,10 +91,12 @@ final class HostUnicastFilter {
   /// kernel has taken a VLAN tag out before.
   ///
   /// @param alias a further address of the host
-  static MemorySegment only(Arena arena, long alias, int type, int otherType) {
+  /// @param master the address of the interface's bridge
+  static MemorySegment only(Arena arena, long alias, long master, int type, int otherType) {
     long[] code = {
       LOAD_DESTINATION,
-      jump(JUMP_IF_EQUAL, (int) alias, 2, 0),
+      jump(JUMP_IF_EQUAL, (int) alias, 3, 0),
+      jump(JUMP_IF_EQUAL, (int) master, 2, 0),
       statement(LOAD_WORD, PACKET_TYPE),
       jump(JUMP_IF_EQUAL, PACKET_HOST, 0, 4),
       statement(LOAD_HALF, Ethernet.TYPE),

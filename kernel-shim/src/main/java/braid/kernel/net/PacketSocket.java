@@ -163,7 +163,8 @@ public final class PacketSocket implements FrameFile {
     String tried = "send probes on interface " + link.name();
     Fd fd = unbound(tried);
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment program = HostUnicastFilter.only(arena, alias, Ethernet.TYPE_ARP, EXPERIMENTAL);
+      MemorySegment program =
+          HostUnicastFilter.only(arena, alias, alias, Ethernet.TYPE_ARP, EXPERIMENTAL);
       set(fd, Sys.SOL_SOCKET(), HostUnicastFilter.ATTACH, program, tried);
       set(fd, Sys.SOL_SOCKET(), PRIORITY, PRIORITY_CONTROL, tried);
     } catch (RuntimeException e) {
@@ -171,6 +172,18 @@ public final class PacketSocket implements FrameFile {
       throw e;
     }
     return bind(fd, link, tried);
+  }
+
+  /// Lets a socket of [#openForProbes] receive for the address of the interface's bridge, too. Any
+  /// thread.
+  ///
+  /// @throws LinuxException when the kernel refuses
+  public void receiveProbesFor(long alias, long bridge) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment program =
+          HostUnicastFilter.only(arena, alias, bridge, Ethernet.TYPE_ARP, EXPERIMENTAL);
+      set(fd(), Sys.SOL_SOCKET(), HostUnicastFilter.ATTACH, program, "filter replies to probes");
+    }
   }
 
   private static Fd unbound(String tried) {

@@ -146,7 +146,10 @@ public final class SegmentRun {
 
   private void checkMoves() {
     for (BeaconNode node : world.nodes) {
-      BeaconNic now = node.active();
+      BeaconNic now = node.via();
+      if (now == null) {
+        continue; // its process is just starting
+      }
       BeaconNic before = active.put(node, now);
       boolean harm = before != null && good(before) && !good(now);
       require(!harm && now.jack.lan == LAN, () -> node.name + " moved to " + now.name);

@@ -3,16 +3,18 @@ package braid.sim.segment;
 import braid.port.Clock;
 import braid.port.Ethernet;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.random.RandomGenerator;
 
 /// Separate LANs, each of two switches and a link between them, with ports that fail in several
-/// ways.
+/// ways. The switches always know where a station is.
 final class SwitchedLans {
   private static final long LATENCY_NANOS = 100_000;
 
@@ -21,6 +23,10 @@ final class SwitchedLans {
     final long mac;
     final Set<Integer> blockedVlans = new HashSet<>();
     Consumer<byte[]> station = _ -> {};
+
+    /// Whether another address than [#mac] is behind it.
+    LongPredicate behind = _ -> false;
+
     int lan;
     boolean secondSwitch;
     boolean carrier = true;
@@ -31,6 +37,17 @@ final class SwitchedLans {
     boolean isolated;
 
     int mtu = 9000;
+
+    /// The share of frames that it loses in each direction, 0 to 100.
+    int lossPercent;
+
+    /// How long the frames that it sends wait in a queue.
+    long queueNanos;
+
+    /// The share of the frames that it sends which that queue drops, 0 to 100.
+    int overflowPercent;
+
+    private long lastSentAt;
 
     private Jack(long mac, int lan) {
       this.mac = mac;
@@ -47,26 +64,35 @@ final class SwitchedLans {
       return carrier && !dropsOut && !dropsIn;
     }
 
-    private boolean carries(ByteBuffer frame) {
-      boolean tagged = Ethernet.tag(Short.toUnsignedInt(frame.getShort(Ethernet.TYPE)));
+    private boolean carries(byte[] frame) {
+      int type = u16(frame, Ethernet.TYPE);
+      boolean tagged = Ethernet.tag(type);
       int header = Ethernet.HEADER_BYTES + (tagged ? Ethernet.TAG_BYTES : 0);
       return carrier
-          && frame.capacity() - header <= mtu
-          && !(tagged && blockedVlans.contains((int) frame.getShort(Ethernet.HEADER_BYTES)));
+          && frame.length - header <= mtu
+          && !(tagged && blockedVlans.contains(u16(frame, Ethernet.HEADER_BYTES)));
     }
   }
 
-  private record Delivery(long at, Runnable arrive) {}
+  private record Delivery(long at, long order, Runnable arrive) implements Comparable<Delivery> {
+    @Override
+    public int compareTo(Delivery other) {
+      return at != other.at ? Long.compare(at, other.at) : Long.compare(order, other.order);
+    }
+  }
 
   private final Clock clock;
+  private final RandomGenerator random;
   private final List<Jack> jacks = new ArrayList<>();
-  private final Queue<Delivery> underWay = new ArrayDeque<>();
+  private final Queue<Delivery> underWay = new PriorityQueue<>();
+  private long sent;
 
   /// The link between the two switches is cut.
   boolean split;
 
-  SwitchedLans(Clock clock) {
+  SwitchedLans(Clock clock, RandomGenerator random) {
     this.clock = clock;
+    this.random = random;
   }
 
   Jack plug(int lan) {
@@ -75,52 +101,75 @@ final class SwitchedLans {
     return jack;
   }
 
+  List<Jack> jacks() {
+    return jacks;
+  }
+
   /// Plugs in a host that answers ARP for `address`.
   Jack host(int lan, int address) {
+    return host(lan, address, false);
+  }
+
+  /// The same.
+  ///
+  /// @param strict it answers only senders of its own subnet
+  Jack host(int lan, int address, boolean strict) {
     Jack jack = plug(lan);
-    jack.station =
-        bytes -> {
-          ByteBuffer frame = ByteBuffer.wrap(bytes);
-          if (isArp(bytes) && frame.getShort(20) == 1 && frame.getInt(38) == address) {
-            arp(jack, address, mac(bytes, Ethernet.SOURCE));
-          }
-        };
+    Station host = new Station(jack.mac, address, strict);
+    jack.station = frame -> host.answer(frame).ifPresent(reply -> send(jack, reply));
     return jack;
   }
 
   /// Sends an ARP reply.
   void arp(Jack from, int address, long to) {
-    ByteBuffer frame = ByteBuffer.allocate(Ethernet.SHORTEST_BYTES);
-    frame.putLong(0, to << 16).putLong(6, from.mac << 16 | Ethernet.TYPE_ARP);
-    frame.putLong(14, 0x0001_0800_0604_0002L).putLong(22, from.mac << 16).putInt(28, address);
-    send(from, frame.putLong(32, to << 16).array());
+    send(from, new Station(from.mac, address, false).reply(to));
   }
 
   static boolean isArp(byte[] frame) {
-    return ByteBuffer.wrap(frame).getShort(Ethernet.TYPE) == Ethernet.TYPE_ARP;
+    return u16(frame, Ethernet.TYPE) == Ethernet.TYPE_ARP;
+  }
+
+  private static int u16(byte[] frame, int at) {
+    return (frame[at] & 0xff) << 8 | (frame[at + 1] & 0xff);
   }
 
   static long mac(byte[] frame, int at) {
     return ByteBuffer.wrap(frame).getLong(at) >>> 16;
   }
 
-  void send(Jack from, byte[] bytes) {
-    ByteBuffer frame = ByteBuffer.wrap(bytes);
-    long destination = mac(bytes, Ethernet.DESTINATION);
-    if (from.dropsOut || !from.carries(frame)) {
+  /// Whether the switches pass frames between two ports, if those work.
+  boolean connects(Jack one, Jack other) {
+    return one.lan == other.lan
+        && !(split && one.secondSwitch != other.secondSwitch)
+        && !(one.isolated && other.isolated);
+  }
+
+  void send(Jack from, byte[] frame) {
+    long destination = mac(frame, Ethernet.DESTINATION);
+    if (from.dropsOut
+        || !from.carries(frame)
+        || loses(from.lossPercent)
+        || loses(from.overflowPercent)) {
       return;
     }
+    // A queue keeps the order of its frames.
+    from.lastSentAt = Math.max(from.lastSentAt, clock.nanos() + from.queueNanos);
+    boolean group = Ethernet.group(destination);
     for (Jack to : jacks) {
-      if ((to.mac == destination || Ethernet.group(destination))
+      if ((group || to.mac == destination || to.behind.test(destination))
           && !to.equals(from)
-          && to.lan == from.lan
-          && !(split && to.secondSwitch != from.secondSwitch)
-          && !(to.isolated && from.isolated)
+          && connects(from, to)
           && !to.dropsIn
-          && to.carries(frame)) {
-        underWay.add(new Delivery(clock.nanos() + LATENCY_NANOS, () -> to.station.accept(bytes)));
+          && to.carries(frame)
+          && !loses(to.lossPercent)) {
+        underWay.add(
+            new Delivery(from.lastSentAt + LATENCY_NANOS, sent++, () -> to.station.accept(frame)));
       }
     }
+  }
+
+  private boolean loses(int percent) {
+    return percent > 0 && random.nextInt(100) < percent;
   }
 
   /// When the next frame arrives.

@@ -8,8 +8,9 @@ import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.sim.segment.SwitchedLans.Jack;
 import braid.ssi.Standing;
-import braid.ssi.beacon.MemberRanking;
-import braid.ssi.beacon.Reach;
+import braid.ssi.plan.BondFacts;
+import braid.ssi.plan.MemberPlan;
+import braid.ssi.plan.Reach;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -39,8 +40,8 @@ class BeaconsTest {
     return world.lans.host(LAN, GATEWAY);
   }
 
-  private MemberRanking.Verdict verdict(BeaconNic nic) {
-    return Objects.requireNonNull(a.verdicts.get(nic.name));
+  private MemberPlan verdict(BeaconNic nic) {
+    return Objects.requireNonNull(a.plan().members().get(nic.name));
   }
 
   private void staysOn(BeaconNic nic, long nanos) {
@@ -88,12 +89,12 @@ class BeaconsTest {
     BeaconNic a1 = a.nic(OTHER);
     BeaconNic b1 = b0.node.nic(OTHER);
     world.run(7 * SECOND);
-    assertThat(a.verdicts).containsOnlyKeys("a0", "b0");
+    assertThat(a.plan().members()).containsOnlyKeys("a0", "b0");
 
     List.of(a0, a1, b1).forEach(nic -> nic.network = "office");
     b0.network = "storage";
     world.run(SECOND);
-    assertThat(a.verdicts).containsOnlyKeys("a0", "a1", "b1");
+    assertThat(a.plan().members()).containsOnlyKeys("a0", "a1", "b1");
   }
 
   @Test
@@ -121,6 +122,7 @@ class BeaconsTest {
     a0.jack.carrier = false;
     a0.gateway = 0;
     a.restart();
+    movesTo(right, 10 * MS);
     staysOn(right, 10 * SECOND);
   }
 
@@ -225,7 +227,7 @@ class BeaconsTest {
     assertThat(moved.report().segment())
         .isEqualTo(other.report().segment())
         .isNotIn(0, a0.report().segment());
-    assertThat(a.verdicts).containsOnlyKeys(a0.name, stays.name);
+    assertThat(a.plan().members()).containsOnlyKeys(a0.name, stays.name);
   }
 
   @Test
@@ -237,7 +239,7 @@ class BeaconsTest {
     world.run(2 * SECOND);
     gateway.silent(true);
     staysOn(a0, 20 * SECOND);
-    assertThat(a.verdicts.values())
+    assertThat(a.plan().members().values())
         .hasSize(3)
         .allMatch(verdict -> verdict.standing() == Standing.NORMAL);
     gateway.silent(false);
@@ -246,7 +248,7 @@ class BeaconsTest {
 
   @ParameterizedTest
   @EnumSource(names = {"CAPABILITIES", "NONE"})
-  void aTargetOrAnAggregatedLinkIsNotOverruled(MemberRanking.Use use) {
+  void aTargetOrAnAggregatedLinkIsNotOverruled(BondFacts.Use use) {
     a.use = use;
     remote(LAN);
     remote(OTHER);
@@ -254,7 +256,8 @@ class BeaconsTest {
     world.run(2 * SECOND);
     a0.jack.silent(true);
     world.run(10 * SECOND);
-    assertThat(a.verdicts.values()).allMatch(verdict -> verdict.standing() == Standing.NORMAL);
+    assertThat(a.plan().members().values())
+        .allMatch(verdict -> verdict.standing() == Standing.NORMAL);
   }
 
   @Test
@@ -268,9 +271,9 @@ class BeaconsTest {
     small.jack.mtu = 1500;
     untagged.jack.blockedVlans.add(20);
     world.run(5 * SECOND);
-    assertThat(verdict(small).small()).isTrue();
+    assertThat(verdict(small).finding().text()).startsWith("carries an MTU of 1500");
     assertThat(small.report().mtu()).isEqualTo(1500);
-    assertThat(verdict(untagged).missingVlans()).containsExactly(20);
+    assertThat(verdict(untagged).finding().text()).startsWith("reaches no other NIC in VLAN 20,");
     a0.jack.carrier = false;
     movesTo(good, 10 * MS);
 

@@ -13,10 +13,16 @@ import braid.port.Port;
 import braid.port.Pump;
 import braid.ssi.beacon.PeerTable.Peer;
 import braid.ssi.monitor.ProbeBudget;
+import braid.ssi.plan.Loss;
+import braid.ssi.plan.PortEvidence;
+import braid.ssi.plan.Reach;
+import braid.ssi.plan.Rule;
 import braid.ssi.silence.ReceiveState;
 import braid.ssi.silence.StallMeter;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 
@@ -39,13 +45,24 @@ public final class BeaconMonitor implements Pump {
   /// An older reply is ignored.
   private static final long STALE_NANOS = SECOND;
 
+  // The time between two probes to any peer.
+  private static final long BUSY_PACE_NANOS = 10 * MS;
+  private static final long IDLE_PACE_NANOS = 250 * MS;
+
+  /// While loss is measured, each peer is probed so often, and the first host at the idle pace.
+  private static final long MEASURING_PACE_NANOS = 50 * MS;
+
+  /// How long loss is measured after the first sign of it.
+  private static final long MEASURING_NANOS = 6 * SECOND;
+
+  /// A new share of lost probes is reported after this time, and a new level at once.
+  private static final long PERCENT_NANOS = 5 * SECOND;
+
   private static final long HOST_NANOS = 5 * SECOND;
 
   /// Data before a probe is given the time that it needs at a tenth of the line rate, but at least
-  /// at this rate, and at most [#TRANSIT_NANOS].
+  /// at this rate.
   private static final int SLOWEST_MBPS = 100;
-
-  private static final long TRANSIT_NANOS = 500 * MS;
 
   /// The parts that a monitor works with.
   ///
@@ -55,13 +72,16 @@ public final class BeaconMonitor implements Pump {
   /// @param budget of the ARP probes on this port
   /// @param key    the NIC's secret
   /// @param guests whether a MAC is that of a guest of the cluster
+  /// @param borrowing whether the NIC's bridge uses another NIC. A frame from the host's MAC would
+  ///     then draw the host's traffic back to this port
   public record Parts(
       BeaconFilter nic,
       Port wire,
       FramePool pool,
       ProbeBudget budget,
       UUID key,
-      LongPredicate guests) {}
+      LongPredicate guests,
+      BooleanSupplier borrowing) {}
 
   private final Parts parts;
   private final Clock clock;
@@ -70,7 +90,8 @@ public final class BeaconMonitor implements Pump {
   private final Counter ignored;
   private final BeaconSender sender;
   private final PeerTable peers;
-  private final TieBreaker hosts;
+  private final LanHosts hosts;
+  private final Congestion congestion = new Congestion();
   private final Judge judge;
   private final Segment segment;
   private final PathChecks checks = new PathChecks(this::probe);
@@ -81,7 +102,9 @@ public final class BeaconMonitor implements Pump {
   private final Frame[] batch = new Frame[16];
   private BeaconSettings settings;
   private ReceiveState reading = ReceiveState.EMPTY;
-  private boolean carrier;
+  private long[] stations = {};
+  private boolean carrier = true;
+  private long measuringUntil = NEVER;
   private long resumedAt = NEVER;
   private long probedAt = NEVER;
   private long busyUntil = NEVER;
@@ -89,9 +112,14 @@ public final class BeaconMonitor implements Pump {
   private long bytesAtReply;
 
   // As last reported.
-  private Reach reportedReach = Reach.UNCONFIRMED;
+  private Rule reportedRule = Rule.NO_WITNESS;
   private int reportedSegment;
   private int reportedChanges;
+  private boolean reportedGateway;
+  private Loss peerLoss = Loss.UNKNOWN;
+  private Loss hostLoss = Loss.UNKNOWN;
+  private int lossPercent;
+  private long percentAt = NEVER;
 
   /// A monitor without evidence so far.
   ///
@@ -107,11 +135,9 @@ public final class BeaconMonitor implements Pump {
     this.ignored = parts.nic.counters().shared("beacon_ignored");
     this.sender = new BeaconSender(parts.wire, parts.pool, parts.key, sent);
     this.peers = new PeerTable(this::probe, random);
-    this.hosts =
-        new TieBreaker(
-            (address, mac) -> sender.arp(address, mac, this.settings), parts.budget, this::ours);
-    this.judge = new Judge(peers.witnesses(), hosts);
+    this.hosts = new LanHosts(this::askHost, parts.budget, this::inCluster, congestion);
     this.segment = new Segment(random);
+    this.judge = new Judge(peers, hosts, segment, congestion);
     this.stalls = new StallMeter(clock.nanos());
     configure(settings);
   }
@@ -123,20 +149,56 @@ public final class BeaconMonitor implements Pump {
     }
     settings = next;
     // A switch does not return a frame to the address that it came from.
-    peers.set(next.peers().stream().filter(peer -> peer.mac() != next.mac()).toList());
-    hosts.route(next.gateway());
+    peers.set(next.cluster().peers().stream().filter(peer -> peer.mac() != next.mac()).toList());
+    stations = next.cluster().stations().stream().mapToLong(Long::longValue).sorted().toArray();
+    long now = clock.nanos();
+    hosts.configure(next.host().gateway(), now);
+    judge.holdsGateway(next.cluster().holdsGateway());
+    if (peers.takeChange()) {
+      judge.recheck(now);
+    }
+    if (peers.takeLoss()) {
+      measuringUntil = now + MEASURING_NANOS;
+    }
     checks.vlans(next.vlans());
     turn.wake();
   }
 
   /// What is known now.
-  public BeaconReport report() {
-    Reach reach = peers.none() ? Reach.UNCONFIRMED : judge.reach();
-    return new BeaconReport(reach, segment.id(), checks.mtu(settings.mtu()), checks.missingVlans());
+  public PortEvidence report() {
+    return new PortEvidence(
+        rule(),
+        segment.id(),
+        checks.mtu(settings.mtu()),
+        checks.missingVlans(),
+        hosts.gatewayAnswers(),
+        hosts.gatewayMac() == 0 ? settings.host().gatewayMac() : hosts.gatewayMac(),
+        hosts.neighbours(),
+        peerLoss,
+        hostLoss,
+        lossPercent);
   }
 
-  private boolean ours(long mac) {
-    return mac == settings.mac() || peers.has(mac) || parts.guests.test(mac);
+  private Rule rule() {
+    return peers.none() ? Rule.NO_WITNESS : judge.rule();
+  }
+
+  private boolean inCluster(long mac) {
+    return mac == settings.mac()
+        || peers.has(mac)
+        || Arrays.binarySearch(stations, mac) >= 0
+        || parts.guests.test(mac);
+  }
+
+  private boolean asHost() {
+    return settings.host().mac() != 0 && !parts.borrowing.getAsBoolean();
+  }
+
+  private void askHost(int address, long mac) {
+    BeaconSettings.Host host = settings.host();
+    boolean asHost = asHost();
+    int from = asHost && host.inSubnet(address) ? host.address() : 0;
+    sender.arp(address, mac, asHost ? host.mac() : settings.mac(), from);
   }
 
   @Override
@@ -149,6 +211,9 @@ public final class BeaconMonitor implements Pump {
     followNic(now);
     int got = parts.wire.receive(batch, batch.length);
     reading = reading.read(got, batch.length);
+    if (reading == ReceiveState.BACKLOG || settings.load() == BeaconSettings.Load.SATURATED) {
+      congestion.overloaded(now);
+    }
     for (int i = 0; i < got; i++) {
       heard(batch[i]);
       batch[i].release();
@@ -156,9 +221,12 @@ public final class BeaconMonitor implements Pump {
     if (now >= turn.next()) {
       turn.begin(now);
       if (carrier && !peers.none()) {
-        judgeAndProbe(now);
+        judge(now);
+        probe(now);
+      } else if (!carrier) {
+        judge.decide(turn);
       }
-      tell();
+      tell(now);
     }
     parts.wire.flush();
     return got;
@@ -167,7 +235,7 @@ public final class BeaconMonitor implements Pump {
   private void followNic(long now) {
     if (parts.nic.link().up() != carrier) {
       carrier = !carrier;
-      judge.carrier(now);
+      judge.carrier(carrier, now);
       peers.search();
       checks.repeat();
       turn.wake();
@@ -181,35 +249,91 @@ public final class BeaconMonitor implements Pump {
     }
   }
 
-  private void judgeAndProbe(long now) {
+  private boolean busy(long now) {
+    return settings.load() != BeaconSettings.Load.IDLE || now < busyUntil;
+  }
+
+  private void judge(long now) {
+    List<Peer> witnesses = peers.witnesses();
+    Witness host = hosts.firstWitness();
+    long delay = witnesses.isEmpty() && host != null ? host.delay() : Long.MAX_VALUE;
+    boolean newLoss = hosts.loss().advance(now);
+    for (int i = 0; i < witnesses.size(); i++) {
+      delay = Math.min(delay, witnesses.get(i).witness.delay());
+      newLoss |= witnesses.get(i).loss.advance(now);
+    }
+    measuringUntil = newLoss ? now + MEASURING_NANOS : measuringUntil;
+
     int mbps = Math.max(SLOWEST_MBPS, parts.nic.link().speedMbps() / 10);
-    long transit = Math.min(TRANSIT_NANOS, (parts.nic.bytes() - bytesAtReply) / mbps * 8_000);
+    long behindData = (parts.nic.bytes() - bytesAtReply) / mbps * 8_000;
+    long patience =
+        congestion.patience(delay == Long.MAX_VALUE ? 0 : delay, busy(now), losing(), now);
+    long transit = Math.clamp(behindData, patience, Congestion.PATIENCE_NANOS);
     long earliest = resumedAt + Witness.RETRY_NANOS;
     boolean read = reading == ReceiveState.EMPTY && !parts.nic.blocked();
-    List<Peer> witnesses = peers.witnesses();
     for (int i = 0; i < witnesses.size(); i++) {
       witnesses.get(i).witness.judge(turn, earliest, read, transit);
     }
     hosts.judge(turn, earliest, read, transit);
-    judge.decide(segment.id() != 0, now);
+    judge.decide(turn);
+  }
 
-    peers.probe(turn, settings.busy() || now < busyUntil, judge.suspectedAt(), segment.id());
+  /// Whether probes are lost at every peer, or at the first host if there is no peer.
+  private boolean losing() {
+    return (peerLoss == Loss.UNKNOWN ? hostLoss : peerLoss).seen();
+  }
+
+  private void probe(long now) {
+    List<Peer> witnesses = peers.witnesses();
+    boolean confirmed = judge.reach() == Reach.CONFIRMED;
+    boolean measuring = confirmed && (losing() || now < measuringUntil);
+    long quiet = measuring ? MEASURING_PACE_NANOS / Math.max(1, witnesses.size()) : IDLE_PACE_NANOS;
+    peers.probe(turn, busy(now) ? BUSY_PACE_NANOS : quiet, judge.suspectedAt());
+    peers.search(turn, segment.id(), judge.seeksGateway(), judge.cutOff());
+
     boolean needed = judge.reach() == Reach.SILENT || (witnesses.isEmpty() && segment.id() != 0);
-    boolean alone = witnesses.isEmpty() || judge.reach() != Reach.CONFIRMED;
-    long interval = (alone ? SECOND : HOST_NANOS) * peers.scale();
-    hosts.probe(turn, needed ? SECOND : interval, judge.hostSuspectedAt());
-    if (judge.reach() == Reach.CONFIRMED) {
+    long interval = HOST_NANOS * peers.scale();
+    long pace =
+        needed ? SECOND : witnesses.isEmpty() || !confirmed ? SECOND * peers.scale() : interval;
+    if (measuring && (losing() || witnesses.isEmpty())) {
+      pace = IDLE_PACE_NANOS * peers.scale();
+    }
+    hosts.probe(turn, pace, interval, judge.hostSuspectedAt(), judge.confirmedAt());
+    // A port that has lost its gateway may have been moved to another LAN, whose hosts must not
+    // make it look healthy.
+    if (confirmed || hosts.gatewayMac() == 0 || inCluster(hosts.gatewayMac())) {
+      hosts.search(turn);
+    }
+    if (confirmed) {
       checks.probe(turn, witnesses, settings.mtu());
     }
   }
 
-  private void tell() {
-    if (judge.reach() != reportedReach
+  private void tell(long now) {
+    LossMeter least = peers.leastLoss();
+    Loss byPeers = least == null ? Loss.UNKNOWN : least.level();
+    Loss byHost = hosts.firstWitness() == null ? Loss.UNKNOWN : hosts.loss().level();
+    int percent = least != null ? least.percent() : byHost.seen() ? hosts.loss().percent() : 0;
+    boolean lossChanged =
+        byPeers != peerLoss
+            || byHost != hostLoss
+            || (percent != lossPercent && now - percentAt >= PERCENT_NANOS);
+    if (lossChanged) {
+      peerLoss = byPeers;
+      hostLoss = byHost;
+      lossPercent = percent;
+      percentAt = now;
+    }
+    int changes = checks.changes() + hosts.changes();
+    if (lossChanged
+        || rule() != reportedRule
         || segment.id() != reportedSegment
-        || checks.changes() != reportedChanges) {
-      reportedReach = judge.reach();
+        || hosts.gatewayAnswers() != reportedGateway
+        || changes != reportedChanges) {
+      reportedRule = rule();
       reportedSegment = segment.id();
-      reportedChanges = checks.changes();
+      reportedGateway = hosts.gatewayAnswers();
+      reportedChanges = changes;
       changed.run();
     }
   }
@@ -227,7 +351,7 @@ public final class BeaconMonitor implements Pump {
     out.mtu = settings.mtu();
     out.segment = segment.id();
     out.rank = segment.rank(judge.reach(), clock.nanos());
-    hosts.describe(out);
+    hosts.describe(out, clock.nanos());
     sender.beacon(out, settings, peer.record);
   }
 
@@ -246,19 +370,20 @@ public final class BeaconMonitor implements Pump {
   }
 
   private void arp(Frame frame, long now) {
-    long before = hosts.lastMac();
-    Witness host = hosts.heard(frame, settings.arpMac(), now);
+    Witness host = hosts.heard(frame, asHost() ? settings.host().mac() : settings.mac(), now);
     if (host != null) {
-      if (judge.reach() == Reach.SILENT && hosts.lastMac() != before) {
+      if (judge.reach() == Reach.SILENT && hosts.stranger()) {
         segment.forget(); // the cable may lead to another LAN now
       }
-      confirmed(host.confirmedAt());
+      confirmed(host.confirmedAt(), now);
+    }
+    if (host != null || hosts.takeOffer()) {
       turn.wake();
     }
   }
 
-  private void confirmed(long sentAt) {
-    judge.confirmed(sentAt);
+  private void confirmed(long sentAt, long now) {
+    judge.confirmed(sentAt, now);
     bytesAtReply = parts.nic.bytes();
   }
 
@@ -280,7 +405,11 @@ public final class BeaconMonitor implements Pump {
       checks.answered(in);
       return true;
     }
+    int missed = peer.witness.missedBefore(in.time, now);
     peer.witness.answered(in.time, now);
+    if (congestion.measures(missed, peer.witness.delay(), now)) {
+      peer.loss.answered(missed, now);
+    }
     peer.mtu = in.mtu;
     int before = segment.id();
     if (segment.meet(in, judge.reach(), settings.mac() < peer.record.mac(), now)) {
@@ -289,10 +418,13 @@ public final class BeaconMonitor implements Pump {
         peers.witnesses().clear();
         hosts.clear();
       }
-      peers.enlist(peer, other);
+      peers.enlist(peer, other || (judge.seeksGateway() && peer.record.gateway()), now);
       hosts.learn(in, now);
-      confirmed(in.time);
-      judge.decide(true, now); // the next reply of this batch needs the new rank
+      confirmed(in.time, now);
+      if (judge.reach() != Reach.CONFIRMED) {
+        turn.begin(now);
+        judge.decide(turn); // the next reply of this batch needs the new rank
+      }
     }
     return true;
   }

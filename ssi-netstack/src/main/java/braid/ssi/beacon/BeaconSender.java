@@ -5,6 +5,7 @@ import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Port;
 import braid.ssi.monitor.ArpProbe;
+import braid.ssi.plan.BeaconPeer;
 import java.util.UUID;
 
 /// Puts a monitor's frames on the wire. Without a free frame nothing is sent, which the monitor
@@ -31,15 +32,16 @@ final class BeaconSender {
     }
   }
 
-  /// The request is one that the host itself might send, if it has an address in that subnet.
+  /// Sends an ARP request.
   ///
-  /// @param mac of the host, 0 to broadcast
-  void arp(int address, long mac, BeaconSettings from) {
+  /// @param mac    of the host that is asked, 0 to broadcast
+  /// @param source our MAC address
+  /// @param sender our IPv4 address, 0 for a link-local one
+  void arp(int address, long mac, long source, int sender) {
     Frame frame = pool.take();
     if (frame != null) {
-      int sender =
-          from.inSubnet(address) ? from.address() : ArpProbe.linkLocalSender(from.arpMac());
-      ArpProbe.request(frame, from.arpMac(), sender, mac, address);
+      int from = sender == 0 ? ArpProbe.linkLocalSender(source) : sender;
+      ArpProbe.request(frame, source, from, mac, address);
       send(frame);
     }
   }

@@ -1,124 +1,245 @@
 package braid.ssi.beacon;
 
+import static braid.ssi.beacon.Schedule.MS;
 import static braid.ssi.beacon.Schedule.NEVER;
 import static braid.ssi.beacon.Schedule.SECOND;
 
 import braid.ssi.beacon.PeerTable.Peer;
+import braid.ssi.plan.PortRules;
+import braid.ssi.plan.Reach;
+import braid.ssi.plan.Rule;
 import java.util.List;
 
-/// Decides a NIC's [Reach] from its witnesses, and dismisses a lost witness once the others show
-/// that the fault is at its end.
-final class Judge {
+/// Keeps the state of a NIC's witnesses for [PortRules], and dismisses a lost witness once another
+/// shows that the fault is at its end.
+///
+/// **Thread**: the worker. Nothing is allocated.
+final class Judge implements PortRules.Witnesses {
   /// Longer than spanning tree blocks a port: 50 s with the timers of IEEE 802.1D.
   private static final long BLOCKED_NANOS = 60 * SECOND;
 
+  /// A NIC whose own port has failed has said so after this time.
+  private static final long CUT_OFF_NANOS = 1_200 * MS;
+
+  /// The other witnesses normally answer much sooner for a lost peer.
+  private static final long CHECKING_NANOS = 100 * MS;
+
+  private final PeerTable table;
   private final List<Peer> peers;
-  private final TieBreaker hosts;
-  private Reach reach = Reach.UNCONFIRMED;
+  private final LanHosts hosts;
+  private final Segment segment;
+  private final Congestion congestion;
+
+  private Rule rule = Rule.NO_WITNESS;
+  private boolean carrier = true;
+  private boolean holdsGateway;
+  private long blockedUntil = NEVER;
 
   /// When the last answered probe was sent, to any witness.
   private long confirmedAt = NEVER;
 
   /// Only a probe sent after this time confirms the NIC.
-  private long doubtedAt = NEVER;
+  private long failedAt = NEVER;
 
-  /// Until when a port that came back is taken for blocked without further evidence.
-  private long blockedUntil = Long.MAX_VALUE;
+  /// Every witness is to answer a probe sent after this time.
+  private long recheckAt = NEVER;
 
-  /// @param peers the peers that are witnesses, at any time
-  Judge(List<Peer> peers, TieBreaker hosts) {
-    this.peers = peers;
+  /// Since when the NIC looks for a peer that reaches the gateway, or NEVER.
+  private long seekingSince = NEVER;
+
+  // As of the last decision.
+  private long now;
+  private int lostPeers;
+  private boolean peersQuiet;
+  private boolean hostsLost;
+  private boolean checking;
+  private boolean cutOff;
+
+  Judge(PeerTable table, LanHosts hosts, Segment segment, Congestion congestion) {
+    this.table = table;
+    this.peers = table.witnesses();
     this.hosts = hosts;
+    this.segment = segment;
+    this.congestion = congestion;
+  }
+
+  Rule rule() {
+    return rule;
   }
 
   Reach reach() {
-    return reach;
+    return rule.reach();
+  }
+
+  long confirmedAt() {
+    return confirmedAt;
+  }
+
+  /// Sets whether the gateway runs on this host.
+  void holdsGateway(boolean holds) {
+    holdsGateway = holds;
   }
 
   /// A probe of time `sentAt` was answered.
-  void confirmed(long sentAt) {
+  void confirmed(long sentAt, long time) {
+    boolean returns = reach() != Reach.CONFIRMED && sentAt > failedAt && confirmedAt < now;
+    if (returns) {
+      if (rule == Rule.HOSTS_LOST || rule == Rule.PEERS_LOST) {
+        congestion.recovered(time - failedAt, time);
+      }
+      // The other witnesses were lost with the port, so that is no reason to dismiss them.
+      forgetProbes();
+      recheckAt = sentAt;
+    }
     confirmedAt = Math.max(confirmedAt, sentAt);
   }
 
+  /// Another NIC reports a change that may concern this one too.
+  void recheck(long time) {
+    recheckAt = time;
+  }
+
   /// The carrier has come or gone.
-  void carrier(long now) {
-    reach = reach == Reach.UNCONFIRMED ? reach : Reach.SILENT;
-    doubtedAt = now - 1;
-    blockedUntil = now + BLOCKED_NANOS;
+  void carrier(boolean up, long time) {
+    carrier = up;
+    failedAt = time - 1;
+    blockedUntil = time + BLOCKED_NANOS;
+    recheckAt = time;
+    forgetProbes();
+  }
+
+  private void forgetProbes() {
     hosts.reset();
     for (int i = 0; i < peers.size(); i++) {
       peers.get(i).witness.reset();
     }
   }
 
-  /// Applies the table of [Reach]; only while there is carrier.
-  ///
-  /// @param segment the NIC has one
-  void decide(boolean segment, long now) {
-    Witness host = hosts.witness();
-    int quiet = 0;
-    int lost = 0;
-    boolean allAnswered = host != null && !peers.isEmpty();
+  /// Applies the rules to the present state of the witnesses.
+  void decide(Schedule turn) {
+    now = turn.now();
+    hosts.dismiss(confirmedAt, now);
+    lostPeers = 0;
+    peersQuiet = true;
+    checking = false;
     for (int i = peers.size() - 1; i >= 0; i--) {
       Witness peer = peers.get(i).witness;
-      if (peer.lost() && (host == null ? confirmedAt : host.confirmedAt()) >= peer.overdueSince()) {
+      if (peer.lost() && confirmedAt >= peer.suspectedAt()) {
         peers.remove(i);
-        allAnswered = false;
+        recheckAt = Math.max(recheckAt, peer.suspectedAt());
         continue;
       }
-      quiet += peer.quiet() ? 1 : 0;
-      lost += peer.lost() ? 1 : 0;
-      allAnswered &= host != null && !peer.quiet() && peer.confirmedAt() >= host.overdueSince();
+      peersQuiet &= peer.quiet();
+      lostPeers += peer.lost() ? 1 : 0;
+      checking |=
+          peer.lost()
+              && reach() == Reach.CONFIRMED
+              && turn.passed(peer.suspectedAt() + CHECKING_NANOS);
     }
-    boolean hostLost = host != null && host.lost();
-    if (hostLost && (lost > 0 || quiet == peers.size())) {
-      doubt(segment, now);
-    } else if (host == null && lost > 0 && lost == peers.size()) {
-      doubt(lost > 1, now);
-    } else if (hosts.gatewayLost() && (confirmedAt == NEVER || (host == null && peers.isEmpty()))) {
-      doubt(confirmedAt == NEVER, now);
-    } else if (confirmedAt > doubtedAt) {
-      reach = Reach.CONFIRMED;
-      blockedUntil = Long.MAX_VALUE;
-    } else if (now >= blockedUntil) {
-      reach = Reach.UNCONFIRMED;
+    hostsLost = hosts.lost(turn);
+    followGateway(turn);
+    Rule next = PortRules.decide(rule, this);
+    if (next.reach() == Reach.SILENT && reach() != Reach.SILENT) {
+      failedAt = Math.max(failedAt, now - 1);
     }
-    if (hostLost && allAnswered) {
-      hosts.drop();
+    if (next.reach() == Reach.CONFIRMED) {
+      blockedUntil = NEVER;
     }
+    rule = next;
   }
 
-  /// @param sure the evidence points at this NIC
-  private void doubt(boolean sure, long now) {
-    if (sure) {
-      doubtedAt = reach == Reach.SILENT ? doubtedAt : now;
-      blockedUntil = Long.MAX_VALUE;
-      reach = Reach.SILENT;
-    } else if (reach == Reach.CONFIRMED || now >= blockedUntil) {
-      reach = Reach.UNCONFIRMED;
-    }
+  private void followGateway(Schedule turn) {
+    boolean seeking =
+        reach() == Reach.CONFIRMED
+            && !holdsGateway
+            && !hosts.gatewayAnswers()
+            && table.lacksGatewayPeer(segment.id());
+    seekingSince = !seeking ? NEVER : seekingSince == NEVER ? now : seekingSince;
+    cutOff = seeking && turn.passed(seekingSince + CUT_OFF_NANOS * table.scale());
   }
 
-  /// The latest time since which a witness is overdue; peers are to have answered after it.
+  /// Whether a peer that reaches the gateway is wanted as a witness.
+  boolean seeksGateway() {
+    return seekingSince != NEVER;
+  }
+
+  /// The latest time since which a witness is in doubt; peers are to have answered after it.
   long suspectedAt() {
-    Witness host = hosts.witness();
-    long at = host == null ? NEVER : host.overdueSince();
+    long at = Math.max(recheckAt, hosts.suspectedAt());
     for (int i = 0; i < peers.size(); i++) {
-      at = Math.max(at, peers.get(i).witness.overdueSince());
+      at = Math.max(at, peers.get(i).witness.suspectedAt());
     }
     return at;
   }
 
-  /// The same for the LAN host. ARP is scarce, so while another witness has answered, only a lost
-  /// peer counts.
+  /// The same for the first host. ARP is scarce, so it is not asked about a peer that is only
+  /// overdue if another witness has answered.
   long hostSuspectedAt() {
-    long at = NEVER;
+    long at = recheckAt;
     for (int i = 0; i < peers.size(); i++) {
       Witness peer = peers.get(i).witness;
-      if (peer.lost() || confirmedAt < peer.overdueSince()) {
-        at = Math.max(at, peer.overdueSince());
-      }
+      at = confirmedAt < peer.suspectedAt() ? Math.max(at, peer.suspectedAt()) : at;
     }
     return at;
+  }
+
+  @Override
+  public boolean carrier() {
+    return carrier;
+  }
+
+  @Override
+  public boolean hasSegment() {
+    return segment.id() != 0;
+  }
+
+  @Override
+  public int peers() {
+    return peers.size();
+  }
+
+  @Override
+  public int lostPeers() {
+    return lostPeers;
+  }
+
+  @Override
+  public boolean peersQuiet() {
+    return peersQuiet;
+  }
+
+  @Override
+  public boolean hasLanHost() {
+    return hosts.vetted(now);
+  }
+
+  @Override
+  public boolean hostsLost() {
+    return hostsLost;
+  }
+
+  @Override
+  public boolean neverAnswered() {
+    return confirmedAt == NEVER && hosts.gatewayLost() && !holdsGateway;
+  }
+
+  @Override
+  public boolean answeredSinceFailure() {
+    return confirmedAt > failedAt;
+  }
+
+  @Override
+  public boolean mayBeBlocked() {
+    return now < blockedUntil;
+  }
+
+  @Override
+  public boolean cutOff() {
+    return cutOff;
+  }
+
+  @Override
+  public boolean checking() {
+    return checking;
   }
 }

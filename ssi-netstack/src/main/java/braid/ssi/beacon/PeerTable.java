@@ -5,6 +5,9 @@ import static braid.ssi.beacon.Schedule.NEVER;
 import static braid.ssi.beacon.Schedule.SECOND;
 
 import braid.port.Frame;
+import braid.ssi.plan.BeaconPeer;
+import braid.ssi.plan.Loss;
+import braid.ssi.plan.Planner;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -17,15 +20,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The other NICs of the cluster as one NIC sees them, and when to probe which.
 ///
-/// At most [#WITNESSES] that replied are probed in turn: each once a second, or one every 10 ms
-/// while the NIC is busy. The others are tried one at a time, the less often the more there are, so
-/// that unanswered probes, which switches flood, stay below 16 a second in the whole cluster.
+/// At most [#WITNESSES] that replied are probed in turn, at the monitor's pace. The others are
+/// tried one at a time, the less often the more there are, so that unanswered probes, which
+/// switches flood, stay below 16 a second in the whole cluster.
 final class PeerTable {
   static final int WITNESSES = 4;
 
-  private static final long BUSY_NANOS = 10 * MS;
   private static final long LOST_NANOS = 250 * MS;
-  private static final int SEARCHES_PER_SECOND = 16;
+  private static final long SEEK_NANOS = 50 * MS;
 
   /// After a change, so many are tried in quick succession.
   private static final int BURST = 16;
@@ -44,6 +46,7 @@ final class PeerTable {
   /// One other NIC.
   static final class Peer {
     final Witness witness = new Witness(false);
+    final LossMeter loss = new LossMeter(15, 3);
     BeaconPeer record;
 
     /// Of its interface, 0 until it has replied.
@@ -71,6 +74,13 @@ final class PeerTable {
   private int cursor;
   private int burst;
   private long searchedAt = NEVER;
+  private boolean changeReported;
+  private boolean lossReported;
+
+  /// The segment for which [#gatewayPeers] was found, 0 for none.
+  private int gatewaySegment;
+
+  private boolean gatewayPeers;
 
   PeerTable(Prober prober, RandomGenerator random) {
     this.prober = prober;
@@ -87,6 +97,13 @@ final class PeerTable {
       Peer old = before.remove(record.key());
       Peer peer = old == null ? new Peer(record) : old;
       news |= record.up() && (old == null || !old.record.up());
+      news |= record.confirmed() && !peer.record.confirmed();
+      // In a large cluster, all NICs at once would overwhelm the gateway.
+      if (Planner.scale(records.size()) == 1 || witnesses.contains(peer)) {
+        changeReported |= peer.record.confirmed() && !record.confirmed();
+        changeReported |= peer.record.gateway() != record.gateway();
+        lossReported |= record.losing() && !peer.record.losing();
+      }
       if (peer.record.up() && !record.up()) {
         witnesses.remove(peer);
       }
@@ -99,6 +116,7 @@ final class PeerTable {
       cursor = random.nextInt(peers.size() + 1);
     }
     all = peers.toArray(Peer[]::new);
+    gatewaySegment = 0;
     macs = peers.stream().mapToLong(peer -> peer.record.mac()).toArray();
     if (news && witnesses.size() < WITNESSES) {
       search();
@@ -117,12 +135,57 @@ final class PeerTable {
 
   /// By how much the intervals of what all NICs send to all, or to one host, are stretched.
   int scale() {
-    return scale(all.length);
+    return Planner.scale(all.length);
   }
 
-  /// The same with so many other NICs.
-  static int scale(int peers) {
-    return Math.ceilDiv(peers, SEARCHES_PER_SECOND);
+  /// Whether a peer has lost the LAN, or has lost or found the gateway, since the last call.
+  boolean takeChange() {
+    boolean reported = changeReported;
+    changeReported = false;
+    return reported;
+  }
+
+  /// Whether a peer has begun to report loss since the last call.
+  boolean takeLoss() {
+    boolean reported = lossReported;
+    lossReported = false;
+    return reported;
+  }
+
+  /// Whether some NIC of this segment reaches the gateway, and no witness that answers does.
+  boolean lacksGatewayPeer(int segment) {
+    for (int i = 0; i < witnesses.size(); i++) {
+      if (witnesses.get(i).record.gateway() && !witnesses.get(i).witness.lost()) {
+        return false;
+      }
+    }
+    if (gatewaySegment != segment) {
+      gatewaySegment = segment;
+      gatewayPeers = false;
+      for (Peer peer : all) {
+        gatewayPeers |= peer.record.gateway() && peer.record.segment() == segment;
+      }
+    }
+    return segment != 0 && gatewayPeers;
+  }
+
+  /// The loss at the witness that has the least; null if none has been measured.
+  @Nullable LossMeter leastLoss() {
+    LossMeter least = null;
+    for (int i = 0; i < witnesses.size(); i++) {
+      LossMeter loss = witnesses.get(i).loss;
+      if (loss.level() == Loss.NONE) {
+        return loss;
+      }
+      if (loss.level() == Loss.UNKNOWN) {
+        continue;
+      }
+      int order = least == null ? -1 : loss.level().compareTo(least.level());
+      if (least == null || order < 0 || (order == 0 && loss.percent() < least.percent())) {
+        least = loss;
+      }
+    }
+    return least;
   }
 
   boolean has(long mac) {
@@ -153,13 +216,14 @@ final class PeerTable {
   /// A peer has replied, and becomes a witness if there is room.
   ///
   /// @param force it takes the place of the oldest otherwise
-  void enlist(Peer peer, boolean force) {
+  void enlist(Peer peer, boolean force, long now) {
     if (!witnesses.contains(peer)) {
       if (force && witnesses.size() == WITNESSES) {
         witnesses.removeFirst();
       }
       if (witnesses.size() < WITNESSES) {
         witnesses.add(peer);
+        peer.loss.restart(now);
       }
     }
   }
@@ -173,8 +237,9 @@ final class PeerTable {
 
   /// Sends the probes that are due.
   ///
+  /// @param pace        between two probes to any witness
   /// @param suspectedAt witnesses that have not replied since are probed at once
-  void probe(Schedule turn, boolean busy, long suspectedAt, int segment) {
+  void probe(Schedule turn, long pace, long suspectedAt) {
     int count = witnesses.size();
     for (int i = 0; i < count; i++) {
       Witness witness = witnesses.get(i).witness;
@@ -184,17 +249,25 @@ final class PeerTable {
         ask(witnesses.get(i), turn.now());
       }
     }
-    if (count > 0 && turn.due(roundAt + (busy ? BUSY_NANOS : SECOND / count))) {
+    if (count > 0 && turn.due(roundAt + pace)) {
       roundAt = turn.now();
       next = (next + 1) % count;
       if (!witnesses.get(next).witness.open()) {
         ask(witnesses.get(next), roundAt);
       }
     }
-    long pause = burst > 0 || caller != null ? BURST_NANOS : SECOND * scale();
+  }
+
+  /// Tries a NIC that is no witness, if that is due.
+  ///
+  /// @param seeking a peer that reaches the gateway is wanted
+  /// @param cutOff  none has answered for some time, so there is no hurry
+  void search(Schedule turn, int segment, boolean seeking, boolean cutOff) {
+    long slow = !seeking ? SECOND : cutOff ? LOST_NANOS : SEEK_NANOS;
+    long pause = burst > 0 || caller != null ? BURST_NANOS : slow * scale();
     if (turn.due(searchedAt + pause)) {
       searchedAt = turn.now();
-      Peer peer = caller == null ? candidate(segment) : caller;
+      Peer peer = caller == null ? candidate(segment, seeking) : caller;
       burst = peer == null ? 0 : caller == null ? Math.max(0, burst - 1) : burst;
       caller = null;
       if (peer != null) {
@@ -209,11 +282,14 @@ final class PeerTable {
   }
 
   /// The next that could become a witness, or join two segments.
-  private @Nullable Peer candidate(int segment) {
+  private @Nullable Peer candidate(int segment, boolean seeking) {
     for (int i = 0; i < all.length; i++) {
       cursor = (cursor + 1) % all.length;
       Peer peer = all[cursor];
-      boolean wanted = witnesses.size() < WITNESSES || peer.record.segment() != segment;
+      boolean wanted =
+          seeking
+              ? peer.record.gateway()
+              : witnesses.size() < WITNESSES || peer.record.segment() != segment;
       if (wanted && peer.record.up() && !witnesses.contains(peer)) {
         return peer;
       }

@@ -27,6 +27,14 @@ final class Schedule {
     return at <= now;
   }
 
+  /// Whether `at` has come. Unlike [#due], it asks for no further turn after that.
+  boolean passed(long at) {
+    if (at > now) {
+      next = Math.min(next, at);
+    }
+    return at <= now;
+  }
+
   /// Something has changed: the next turn is due at once.
   void wake() {
     next = NEVER;

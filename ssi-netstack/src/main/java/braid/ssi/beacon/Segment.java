@@ -3,6 +3,7 @@ package braid.ssi.beacon;
 import static braid.ssi.beacon.Schedule.NEVER;
 import static braid.ssi.beacon.Schedule.SECOND;
 
+import braid.ssi.plan.Reach;
 import java.util.random.RandomGenerator;
 
 /// The number that NICs which exchange beacons agree on. A NIC keeps it while it is down or silent,

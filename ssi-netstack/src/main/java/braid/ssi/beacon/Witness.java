@@ -17,6 +17,9 @@ final class Witness {
   /// How long a peer's process may wait for a processor.
   private static final long PEER_LATE_NANOS = 150 * MS;
 
+  /// Replies that are missing for longer than one retry of ARP are an outage, and no loss.
+  private static final long OUTAGE_NANOS = 1_300 * MS;
+
   /// A kernel replies, not a process; and its probes are too scarce for more than [#TRIES].
   private final boolean host;
 
@@ -24,9 +27,13 @@ final class Witness {
   private int misses;
   private long askedSince = NEVER;
   private long askedAt = NEVER;
+  private long repeatedAt;
+  private long lostAt;
   private long dueAt;
   private long confirmedAt = NEVER;
   private long slowest;
+  private long fastest;
+  private long delay;
 
   Witness(boolean host) {
     this.host = host;
@@ -47,6 +54,7 @@ final class Witness {
 
   void asked(long now) {
     askedSince = misses == 0 ? now : askedSince;
+    repeatedAt = misses == 1 ? now : repeatedAt;
     askedAt = now;
     if (misses < TRIES) {
       misses++;
@@ -57,12 +65,38 @@ final class Witness {
   /// The probe of time `sentAt` was answered. A slow reply is forgotten by a quarter with each
   /// further one.
   void answered(long sentAt, long now) {
+    fastest = known() ? Math.min(fastest, now - sentAt) : now - sentAt;
+    delay = now - sentAt - fastest;
     if (!lost()) {
       long took = now - (misses > 0 ? askedSince : sentAt);
       slowest = known() ? Math.max(took, slowest - slowest / 4) : now - sentAt;
     }
     confirmedAt = sentAt;
     reset();
+  }
+
+  /// How many probes before the one of time `sentAt` were lost; to be asked before [#answered].
+  int missedBefore(long sentAt, long now) {
+    if (misses < 2 || sentAt < repeatedAt || !known() || now - askedSince > OUTAGE_NANOS) {
+      return 0;
+    }
+    return sentAt >= askedAt ? misses - 1 : 1;
+  }
+
+  /// By how much its last reply was slower than its fastest.
+  long delay() {
+    return delay;
+  }
+
+  /// Whether its first open probe has had its time, or `longest` if that is shorter.
+  boolean missedFirst(Schedule turn, long longest) {
+    return open() && turn.passed(askedSince + Math.min(patience(), longest));
+  }
+
+  /// After which time another witness is to answer, to show that the fault is at this one's end;
+  /// [Schedule#NEVER] if it is not in doubt.
+  long suspectedAt() {
+    return lost() ? lostAt : overdueSince();
   }
 
   private long patience() {
@@ -79,6 +113,7 @@ final class Witness {
       long lateUntil = host ? Silence.NONE : askedSince + PEER_LATE_NANOS;
       Silence next = Silence.of(turn.now(), dueAt, read, askedSince + transit, lateUntil);
       silence = next.compareTo(silence) > 0 ? next : silence;
+      lostAt = turn.now();
     }
   }
 

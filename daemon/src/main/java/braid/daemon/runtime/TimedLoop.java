@@ -1,4 +1,4 @@
-package braid.daemon.bridge;
+package braid.daemon.runtime;
 
 import braid.kernel.LinuxException;
 import braid.kernel.process.ThreadPriority;
@@ -10,7 +10,7 @@ import java.util.function.LongUnaryOperator;
 
 /// A thread that takes a turn when one is due or it is woken. A turn that the kernel refuses is
 /// repeated. Methods are for any other thread.
-final class TimedLoop {
+public final class TimedLoop {
   private static final long RETRY_NANOS = 250_000_000;
 
   private final LongUnaryOperator turn;
@@ -20,21 +20,21 @@ final class TimedLoop {
   private volatile String failure = "";
 
   /// @param turn gets the time, and returns when the next is due; nanoseconds
-  TimedLoop(String name, LongUnaryOperator turn) {
+  public TimedLoop(String name, LongUnaryOperator turn) {
     this.turn = turn;
     this.thread = Threads.restarting(name, this::run);
   }
 
-  void start() {
+  public void start() {
     thread.start();
   }
 
-  void wake() {
+  public void wake() {
     wake.release();
   }
 
   /// Why the last turn failed; empty when it did not.
-  String failure() {
+  public String failure() {
     return failure;
   }
 
@@ -59,7 +59,7 @@ final class TimedLoop {
   }
 
   /// Waits for the end of the last turn.
-  void stop() {
+  public void stop() {
     running = false;
     wake();
     try {

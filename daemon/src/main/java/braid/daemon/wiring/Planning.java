@@ -1,0 +1,140 @@
+package braid.daemon.wiring;
+
+import braid.daemon.beacon.NodeBeacons;
+import braid.daemon.bond.BondUnit;
+import braid.daemon.cluster.Cluster;
+import braid.daemon.host.Neighbours;
+import braid.daemon.runtime.CoalescedTask;
+import braid.daemon.runtime.NodeThreads;
+import braid.daemon.runtime.TimedLoop;
+import braid.daemon.uplink.NicUnit;
+import braid.port.Clock;
+import braid.ssi.plan.BondPlan;
+import braid.ssi.plan.Plan;
+import braid.ssi.plan.Planner;
+import braid.ssi.plan.Rule;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+
+/// Makes the node's [Plan] whenever a fact changes, and applies it: the ranks of the members, the
+/// lending of the NICs, what the monitors are told, and what the node publishes.
+///
+/// A failover from a silent port goes through here, so this waits only for the worker, never for
+/// the kernel or a reload. What may wait is left to the control thread: adding and removing
+/// members, opening sockets, and reading the host.
+///
+/// **Thread**: one of its own. [#wake], [#plan] and [#replan] are for any thread but the worker,
+/// which may only wake it; the other methods are for the control thread.
+public final class Planning {
+  /// The control thread plans once a second, so this matters only while that one is blocked.
+  private static final long LONGEST_PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
+
+  private final NodeThreads threads;
+  private final Wiring wiring;
+  private final NodeBeacons beacons;
+  private final PlanFacts facts;
+  private final Cluster cluster;
+  private final CoalescedTask follow;
+  private final TimedLoop loop = new TimedLoop("braid-plan", this::turn);
+  private volatile Plan plan = Plan.NONE;
+  private volatile Runnable publisher = () -> {};
+  private volatile long plannedAt;
+  private volatile boolean stale;
+  private boolean started;
+
+  Planning(NodeThreads threads, Wiring wiring, Cluster cluster, Neighbours links) {
+    this.threads = threads;
+    this.wiring = wiring;
+    this.cluster = cluster;
+    this.beacons = new NodeBeacons(threads, cluster.node(), links, this::wake);
+    this.facts = new PlanFacts(threads, wiring, cluster, beacons);
+    this.follow = new CoalescedTask(threads, wiring::follow);
+  }
+
+  /// Sets what publishes the node's NICs after each plan. It must not wait.
+  public void onPlan(Runnable publish) {
+    publisher = publish;
+  }
+
+  /// The plan in force.
+  Plan plan() {
+    return plan;
+  }
+
+  NodeBeacons beacons() {
+    return beacons;
+  }
+
+  /// A fact has changed, so the plan is made again soon.
+  public void wake() {
+    stale = true;
+    loop.wake();
+  }
+
+  private long turn(long now) {
+    if (!threads.worker().ended() && (stale || now >= dueAt())) {
+      replan();
+    }
+    return Math.max(dueAt(), threads.worker().ended() ? now + LONGEST_PAUSE_NANOS : now);
+  }
+
+  private long dueAt() {
+    return Math.min(plan.dueAt(), plannedAt + LONGEST_PAUSE_NANOS);
+  }
+
+  /// Makes the plan now, and returns when it is in force.
+  public synchronized void replan() {
+    stale = false;
+    Plan before = plan;
+    List<NicUnit> nics = List.copyOf(wiring.nics());
+    Collection<BondUnit> bonds = wiring.bonds();
+    plannedAt = Clock.SYSTEM.nanos();
+    Plan next = Planner.plan(facts.gather(nics, bonds), before, plannedAt);
+    plan = next;
+
+    boolean membersMayChange = false;
+    for (BondUnit bond : bonds) {
+      BondPlan wanted = next.bond(bond.spec().name());
+      membersMayChange |= !wanted.admitted().equals(bond.plan().admitted());
+      if (bond.apply(wanted)) {
+        threads.worker().submit(wiring.dedicated()::ranksChanged);
+      }
+    }
+    for (NicUnit nic : nics) {
+      if (nic.lending(next.lending().getOrDefault(nic.spec().name(), Rule.LENT))) {
+        cluster.refresh(nic);
+      }
+    }
+    publisher.run();
+    beacons.tell(next);
+    if (membersMayChange || !next.lookups().equals(before.lookups())) {
+      follow.run();
+    }
+    if (next.dueAt() < before.dueAt()) {
+      loop.wake();
+    }
+  }
+
+  /// The configuration, the host or the directory may have changed: reads what the plan needs of
+  /// the host, and makes the plan.
+  void follow() {
+    wiring.allBonds().forEach(BondUnit::readVlans);
+    beacons.follow(wiring.nics(), cluster.map(), facts.vlans(), facts::guestOn, plan.lookups());
+    replan();
+    if (beacons.open()) {
+      replan();
+    }
+    if (!started) {
+      started = true;
+      cluster.onNewestMap(this::wake);
+      loop.start();
+    }
+  }
+
+  /// Ends its thread.
+  void close() {
+    started = true;
+    loop.stop();
+  }
+}

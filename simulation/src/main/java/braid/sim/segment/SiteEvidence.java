@@ -1,0 +1,176 @@
+package braid.sim.segment;
+
+import braid.sim.segment.Site.Address;
+import braid.sim.segment.Site.Place;
+import braid.sim.segment.SwitchedLans.Jack;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Knows the true state of a site, and from it what the nodes can be expected to find out. It never
+/// asks a monitor or a plan.
+final class SiteEvidence {
+  private final SiteNetwork network;
+  private final SegmentWorld world;
+
+  /// The nodes that have restarted, and so have lost what they knew when the site had settled.
+  private final Set<BeaconNode> restarted = new HashSet<>();
+
+  /// A PC that has stopped answering a NIC is forgotten until it is heard again.
+  private record Acquaintance(BeaconNic nic, Jack pc) {}
+
+  private final Set<Acquaintance> forgotten = new HashSet<>();
+
+  SiteEvidence(SiteNetwork network) {
+    this.network = network;
+    this.world = network.world;
+  }
+
+  /// Notes the present state; to be called after each change and each move.
+  void update() {
+    for (BeaconNic nic : world.nics) {
+      if (!nic.node.running()) {
+        restarted.add(nic.node);
+      }
+      for (int i = 0; i < network.pcs.size(); i++) {
+        Jack pc = network.pcs.get(i);
+        boolean answers = answers(nic, pc, network.site.pcs().get(i).strict());
+        if (!nic.node.running() || (nic.jack.works() && !answers) || nic.jack.lossPercent > 0) {
+          forgotten.add(new Acquaintance(nic, pc));
+        }
+      }
+    }
+  }
+
+  /// Whether a NIC's port forwards, and is on the gateway's side if the LAN is split.
+  boolean works(BeaconNic nic) {
+    Jack gateway = network.gatewayPort();
+    boolean cutOff =
+        world.lans.split
+            && gateway != null
+            && gateway.works()
+            && gateway.secondSwitch != nic.jack.secondSwitch
+            && gatewaySideKnown();
+    return nic.jack.works() && !cutOff;
+  }
+
+  /// If no node can see the gateway, or a guest imitates it, neither side is the better one.
+  private boolean gatewaySideKnown() {
+    if (network.gatewayJack != null) {
+      return !network.impostor
+          && world.nics.stream().anyMatch(nic -> nic.node.running() && gatewayAnswers(nic));
+    }
+    BeaconNode holder = world.nodes.getFirst();
+    return !network.impostor
+        && !holder.failedOver()
+        && witnessed(holder.active())
+        && world.nodes.stream().anyMatch(node -> node.running() && node.gatewayMac != 0);
+  }
+
+  /// Whether a NIC would carry a host's traffic, once that NIC's own bridge is back on it.
+  boolean couldCarry(BeaconNode user, BeaconNic nic) {
+    boolean lends = nic.node.running() && !network.host(nic.node).firewall();
+    return works(nic) && (nic.node.equals(user) || lends);
+  }
+
+  boolean carries(BeaconNode user, BeaconNic nic) {
+    return works(nic) && !network.blocks(user, nic);
+  }
+
+  private boolean answers(BeaconNic nic, Jack host, boolean strict) {
+    return nic.jack.works()
+        && host.works()
+        && world.lans.connects(nic.jack, host)
+        && (!strict || (nic.address != 0 && !nic.borrowing()));
+  }
+
+  private List<BeaconNic> peers(BeaconNic nic) {
+    return world.nics.stream()
+        .filter(other -> !other.equals(nic) && other.node.running() && other.jack.works())
+        .filter(other -> nic.jack.works() && world.lans.connects(nic.jack, other.jack))
+        .toList();
+  }
+
+  private boolean hasPeer(BeaconNic nic) {
+    return !peers(nic).isEmpty();
+  }
+
+  private boolean gatewayAnswers(BeaconNic nic) {
+    Jack gateway = network.gatewayJack;
+    // A NIC without a route has heard of the gateway from its peers before the faults.
+    boolean told =
+        !restarted.contains(nic.node)
+            && !network.site.isolated()
+            && network.site.hosts().stream().anyMatch(host -> host.address() != Address.NONE);
+    return gateway != null
+        && (nic.gateway != 0 || told)
+        && answers(nic, gateway, network.site.gateway().strict());
+  }
+
+  /// The PCs that a NIC has known since before the faults, and that answer it.
+  List<Jack> knownPcs(BeaconNic nic) {
+    return network.pcs.stream()
+        .filter(pc -> !forgotten.contains(new Acquaintance(nic, pc)))
+        .filter(pc -> answers(nic, pc, network.site.pcs().get(network.pcs.indexOf(pc)).strict()))
+        .toList();
+  }
+
+  private boolean hasLanHost(BeaconNic nic) {
+    return gatewayAnswers(nic) || !knownPcs(nic).isEmpty();
+  }
+
+  /// Whether something answers through a NIC.
+  boolean witnessed(BeaconNic nic) {
+    return nic.node.running() && (hasPeer(nic) || hasLanHost(nic));
+  }
+
+  /// Why a host cannot be expected to find a working path, if it cannot.
+  Optional<Undecidable> undecidable(BeaconNode node) {
+    BeaconNic uplink = node.nics.getFirst();
+    List<BeaconNic> good =
+        world.nics.stream().filter(nic -> couldCarry(node, nic) && witnessed(nic)).toList();
+    if (network.site.isolated()) {
+      boolean decidable =
+          good.stream().anyMatch(this::gatewayAnswers)
+              && uplink.gateway != 0
+              && !(uplink.jack.works() && !gatewayAnswers(uplink));
+      return decidable ? Optional.empty() : Optional.of(Undecidable.ISOLATED_WITHOUT_GATEWAY);
+    }
+    boolean onlyCarriers = world.nics.stream().allMatch(nic -> !nic.jack.carrier || works(nic));
+    if (good.isEmpty() && !(onlyCarriers && !world.lans.split)) {
+      return Optional.of(Undecidable.NO_WITNESS);
+    }
+    if (!works(uplink) && !good.isEmpty() && good.stream().noneMatch(nic -> sameLan(uplink, nic))) {
+      return Optional.of(Undecidable.UNKNOWN_LAN);
+    }
+    boolean unchecked =
+        world.nics.stream()
+            .filter(nic -> !nic.node.equals(node) && network.host(nic.node).firewall())
+            .anyMatch(nic -> !node.checks.containsKey(nic.name));
+    return unchecked ? Optional.of(Undecidable.UNCHECKED_LENDER) : Optional.empty();
+  }
+
+  /// Whether anything shows that a broken uplink belongs to the LAN of a NIC that works.
+  private boolean sameLan(BeaconNic uplink, BeaconNic nic) {
+    boolean commonGateway = uplink.gateway != 0 && nic.gateway != 0 && gatewayAnswers(nic);
+    boolean sameName = uplink.node.bridge && !uplink.jack.carrier && nic.hostMac != 0;
+    return !restarted.contains(uplink.node)
+        || (!restarted.contains(nic.node) && nic.hostMac != 0)
+        || commonGateway
+        || sameName;
+  }
+
+  /// Whether the loss at a NIC can be told from loss at a clean NIC that could replace it.
+  boolean lossDecidable(BeaconNode user, BeaconNic lossy) {
+    return world.nics.stream()
+        .filter(nic -> nic.jack.lossPercent == 0 && couldCarry(user, nic) && witnessed(nic))
+        .anyMatch(
+            clean ->
+                (peers(clean).stream().anyMatch(peer -> peer.jack.lossPercent == 0)
+                        && hasPeer(lossy))
+                    || (gatewayAnswers(clean)
+                        && gatewayAnswers(lossy)
+                        && network.site.gateway().place() == Place.OUTSIDE));
+  }
+}

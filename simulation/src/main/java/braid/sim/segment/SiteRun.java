@@ -1,0 +1,153 @@
+package braid.sim.segment;
+
+import static braid.sim.segment.SegmentWorld.MS;
+import static braid.sim.segment.SegmentWorld.SECOND;
+
+import braid.ssi.plan.PortEvidence;
+import braid.ssi.plan.Rule;
+import java.lang.foreign.Arena;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/// Runs one [Site] in virtual time under its [SiteOracle].
+final class SiteRun implements AutoCloseable {
+  /// The NICs have found each other and the LAN's hosts after this time.
+  private static final long SETTLE_NANOS = 8 * SECOND;
+
+  /// With traffic, some of it flows before the first fault.
+  private static final long LEAD_NANOS = 2 * SECOND;
+
+  private static final long CHECK_NANOS = 250 * MS;
+  private static final long TRACE_NANOS = 10 * MS;
+
+  /// The longest hold time, and the time for which loss is remembered, and some to spare.
+  private static final long RETURN_NANOS = 70 * SECOND;
+
+  /// How long a member that has lost frames twice is not used.
+  private static final long RELAPSE_NANOS = 600 * SECOND;
+
+  final SegmentWorld world;
+  final SiteNetwork network;
+  private final Site site;
+  private final Arena arena = Arena.ofConfined();
+  private final SiteOracle oracle;
+  private final long startAt;
+  private Consumer<String> trace = _ -> {};
+  private boolean tracing;
+  private String traced = "";
+
+  /// Builds the site, lets it settle, and schedules its faults.
+  SiteRun(Site site) {
+    this.site = site;
+    this.world = new SegmentWorld(new SplittableRandom(site.seed()), arena);
+    this.network = new SiteNetwork(site, world);
+    this.oracle = new SiteOracle(network);
+    boolean firewall = site.hosts().stream().anyMatch(Site.Host::firewall);
+    world.run(SETTLE_NANOS + (firewall ? SiteNetwork.CHECK_NANOS : 0));
+    SiteFaults faults = new SiteFaults(network, oracle::changed);
+    site.faults().forEach(fault -> faults.schedule(fault, LEAD_NANOS));
+    this.startAt = world.clock.nanos() + LEAD_NANOS;
+    oracle.begin(faults);
+  }
+
+  /// Runs a site to its end.
+  ///
+  /// @return the undecidable classes that it has been in
+  /// @throws AssertionError that names the broken property
+  static Set<Undecidable> check(Site site) {
+    try (SiteRun run = new SiteRun(site)) {
+      return run.finish();
+    }
+  }
+
+  /// Tells `lines` each change of the nodes' views from now on.
+  void trace(Consumer<String> lines) {
+    trace = lines;
+    tracing = true;
+  }
+
+  /// Runs until so many milliseconds after the time from which the faults count.
+  void until(long millis) {
+    long end = startAt + millis * MS;
+    while (world.clock.nanos() < end) {
+      step(Math.min(CHECK_NANOS, end - world.clock.nanos()));
+    }
+  }
+
+  private void step(long nanos) {
+    if (tracing) {
+      for (long left = nanos; left > 0; left -= TRACE_NANOS) {
+        traceViews();
+        world.pass(Math.min(left, TRACE_NANOS));
+      }
+    } else {
+      world.pass(nanos);
+    }
+    oracle.check();
+  }
+
+  /// Runs through the faults, and until everything is as at the start.
+  Set<Undecidable> finish() {
+    int last = site.faults().stream().mapToInt(SiteFault::atMillis).max().orElse(0);
+    until(last + SiteFault.LASTS_NANOS / MS + SiteOracle.RECOVERY_NANOS / MS + 250);
+    long deadline = world.clock.nanos() + RETURN_NANOS;
+    boolean relapsed = false;
+    for (Optional<String> left = oracle.unreturned();
+        left.isPresent();
+        left = oracle.unreturned()) {
+      String difference = left.get();
+      relapsed |= relapsed();
+      SegmentWorld.require(
+          world.clock.nanos() < deadline + (relapsed ? RELAPSE_NANOS : 0),
+          () -> "return: " + difference);
+      step(SECOND);
+    }
+    return oracle.met();
+  }
+
+  private boolean relapsed() {
+    return world.nodes.stream()
+        .flatMap(node -> node.plan().members().values().stream())
+        .anyMatch(member -> member.rule() == Rule.LOSSY_AGAIN);
+  }
+
+  /// Tells the present view of each node, if it has changed.
+  void traceViews() {
+    String views = world.nodes.stream().map(SiteRun::view).collect(Collectors.joining(" | "));
+    if (!views.equals(traced)) {
+      traced = views;
+      double seconds = (world.clock.nanos() - startAt) / (double) SECOND;
+      trace.accept(String.format(Locale.ROOT, "%8.3f s  %s", seconds, views));
+    }
+  }
+
+  private static String view(BeaconNode node) {
+    BeaconNic via = node.via();
+    if (!node.running() || via == null) {
+      return node.name + (node.running() ? " has no member" : " is off");
+    }
+    List<String> ports = node.nics.stream().map(nic -> view(nic.report())).toList();
+    String demoted =
+        node.plan().members().entrySet().stream()
+            .filter(member -> member.getValue().rule() != Rule.NO_OBJECTION)
+            .map(member -> " " + member.getKey() + ":" + member.getValue().rule().text())
+            .sorted()
+            .collect(Collectors.joining());
+    return node.name + " via " + via.name + " " + ports + demoted;
+  }
+
+  private static String view(PortEvidence port) {
+    boolean loss = port.peerLoss().seen() || port.hostLoss().seen();
+    return port.rule().text() + (loss ? " loss " + port.peerLoss() + "/" + port.hostLoss() : "");
+  }
+
+  @Override
+  public void close() {
+    arena.close();
+  }
+}

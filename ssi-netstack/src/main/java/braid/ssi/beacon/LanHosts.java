@@ -1,0 +1,429 @@
+package braid.ssi.beacon;
+
+import static braid.ssi.beacon.Schedule.MS;
+import static braid.ssi.beacon.Schedule.NEVER;
+import static braid.ssi.beacon.Schedule.SECOND;
+
+import braid.port.Ethernet;
+import braid.port.Frame;
+import braid.ssi.monitor.ArpProbe;
+import braid.ssi.monitor.ProbeBudget;
+import braid.ssi.wire.Macs;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/// The hosts of the LAN that a NIC probes by ARP: the default gateway, and two neighbours whose ARP
+/// was heard. Peers pass theirs on, so that a NIC without an address or traffic has some too.
+///
+/// ARP is scarce. On a suspicion only the *first* host is asked, and the others if it is overdue.
+///
+/// **Thread**: the worker. Nothing is allocated, except in [#neighbours].
+final class LanHosts {
+  /// A first request may fill the port's budget so far. That leaves room for two retries, for one
+  /// request to each other host, and for the retries of a bond's `arp-target`.
+  private static final int FIRST_BUDGET = 4;
+
+  private static final int RETRY_BUDGET = 8;
+
+  /// Every node has said whether a host is one of its stations after this time.
+  private static final long VETTING_NANOS = 2 * SECOND;
+
+  /// How long a host that has stopped answering is asked each second, and a neighbour is kept.
+  private static final long ABSENT_NANOS = 10 * SECOND;
+
+  /// How long a verdict waits for another host than the first. A sleeping radio may need longer.
+  private static final long OTHERS_NANOS = 25 * MS;
+
+  /// The least time between two changes of a gateway's MAC address within the cluster.
+  private static final long MOVE_NANOS = 300 * SECOND;
+
+  /// Sends an ARP request.
+  interface Prober {
+    /// Asks for `address`.
+    ///
+    /// @param mac of the host, 0 to broadcast
+    void probe(int address, long mac);
+  }
+
+  private static final class Host {
+    final Witness witness = new Witness(true);
+    int address;
+    long mac;
+    long knownSince;
+    long movedAt = NEVER;
+
+    /// When another witness showed that the fault is at this host's end; NEVER while it counts.
+    long dismissedAt = NEVER;
+
+    void set(int nextAddress, long nextMac) {
+      address = nextAddress;
+      mac = nextMac;
+      dismissedAt = NEVER;
+      witness.clear();
+    }
+
+    boolean counts() {
+      return witness.known() && dismissedAt == NEVER;
+    }
+
+    boolean answers() {
+      return counts() && !witness.lost();
+    }
+  }
+
+  private final Prober prober;
+  private final ProbeBudget budget;
+  private final LongPredicate inCluster;
+  private final Congestion congestion;
+  private final Host gateway = new Host();
+  private final Host[] hosts = {gateway, new Host(), new Host()};
+  private final Candidates candidates = new Candidates();
+  private final LossMeter loss = new LossMeter(30, 2);
+  private int route;
+  private int changes;
+  private boolean stranger;
+
+  /// @param inCluster whether a MAC address is behind a NIC of the cluster
+  LanHosts(Prober prober, ProbeBudget budget, LongPredicate inCluster, Congestion congestion) {
+    this.prober = prober;
+    this.budget = budget;
+    this.inCluster = inCluster;
+    this.congestion = congestion;
+  }
+
+  /// Follows new settings, and gives up the hosts that have been found in the cluster.
+  ///
+  /// @param address of the host's default gateway through this NIC, 0 for none. The route may go
+  ///     with the carrier, so the gateway is kept then
+  void configure(int address, long now) {
+    route = address;
+    if (address != 0 && address != gateway.address) {
+      for (Host host : hosts) {
+        if (host.address == address) {
+          host.set(0, 0);
+        }
+      }
+      gateway.set(address, 0);
+      changes++;
+    }
+    for (Host host : hosts) {
+      if (host.witness.known() && inCluster.test(host.mac)) {
+        giveUp(host, now);
+      }
+    }
+  }
+
+  private void giveUp(Host host, long now) {
+    changes += host.witness.known() ? 1 : 0;
+    if (host.equals(gateway)) {
+      host.set(host.address, host.mac);
+    } else {
+      if (host.dismissedAt == NEVER) {
+        candidates.reject(host.address, now);
+      }
+      host.set(0, 0);
+    }
+  }
+
+  private @Nullable Host first() {
+    for (Host host : hosts) {
+      if (host.counts()) {
+        return host;
+      }
+    }
+    return null;
+  }
+
+  /// The witness of the first host, null if no host counts.
+  @Nullable Witness firstWitness() {
+    Host first = first();
+    return first == null ? null : first.witness;
+  }
+
+  /// Whether some host that counts is known to be outside the cluster.
+  boolean vetted(long now) {
+    for (Host host : hosts) {
+      if (host.counts() && now - host.knownSince >= VETTING_NANOS) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Whether the first host is lost and no other has answered in time. True without hosts.
+  boolean lost(Schedule turn) {
+    Host first = first();
+    for (Host host : hosts) {
+      boolean missing =
+          host.witness.lost()
+              || (!host.equals(first) && host.witness.missedFirst(turn, OTHERS_NANOS));
+      if (host.counts() && !missing) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// The latest time after which another witness is to answer for a host that does not.
+  long suspectedAt() {
+    long at = NEVER;
+    for (Host host : hosts) {
+      at = host.counts() ? Math.max(at, host.witness.suspectedAt()) : at;
+    }
+    return at;
+  }
+
+  /// Stops counting the lost hosts for which another witness has answered.
+  ///
+  /// @param confirmedAt when the last answered probe was sent, to any witness
+  void dismiss(long confirmedAt, long now) {
+    for (Host host : hosts) {
+      if (host.counts() && host.witness.lost() && confirmedAt >= host.witness.suspectedAt()) {
+        host.dismissedAt = now;
+      }
+    }
+  }
+
+  boolean gatewayAnswers() {
+    return gateway.answers();
+  }
+
+  /// Whether the host's own default gateway does not answer, and might be expected to.
+  boolean gatewayLost() {
+    return route != 0 && gateway.witness.lost() && !inCluster.test(gateway.mac);
+  }
+
+  /// The gateway's last known MAC address, 0 for none.
+  long gatewayMac() {
+    return gateway.mac;
+  }
+
+  /// The MAC addresses of the neighbours that have answered.
+  List<Long> neighbours() {
+    List<Long> macs = new ArrayList<>();
+    for (int i = 1; i < hosts.length; i++) {
+      if (hosts[i].witness.known()) {
+        macs.add(hosts[i].mac);
+      }
+    }
+    return List.copyOf(macs);
+  }
+
+  /// Rises whenever [#gatewayMac] or [#neighbours] changes.
+  int changes() {
+    return changes;
+  }
+
+  /// The loss on the way to the first host.
+  LossMeter loss() {
+    return loss;
+  }
+
+  /// Puts the gateway and one neighbour into a beacon, if they answer.
+  void describe(Beacon beacon, long now) {
+    beacon.gateway = gateway.answers() ? gateway.address : 0;
+    // By the time, because a counter of beacons could give each peer the same one for ever.
+    int turn = Math.floorMod(Math.floorDiv(now, SECOND), 2);
+    Host neighbour = hosts[1 + turn].answers() ? hosts[1 + turn] : hosts[2 - turn];
+    beacon.neighbour = neighbour.answers() ? neighbour.address : 0;
+  }
+
+  /// Takes the hosts of a peer on the same segment as candidates.
+  void learn(Beacon beacon, long now) {
+    boolean free = route == 0 && !gateway.counts();
+    if (free && beacon.gateway != 0 && beacon.gateway != gateway.address) {
+      gateway.set(beacon.gateway, 0);
+      changes++;
+    }
+    if (beacon.neighbour != 0 && find(beacon.neighbour) == null) {
+      candidates.offer(beacon.neighbour, 0, now);
+    }
+  }
+
+  private @Nullable Host find(int address) {
+    for (Host host : hosts) {
+      if (host.address == address) {
+        return host;
+      }
+    }
+    return null;
+  }
+
+  /// Reads an untagged ARP frame from the LAN.
+  ///
+  /// @param own the source of our requests
+  /// @return the witness that it answers, or null
+  @Nullable Witness heard(Frame frame, long own, long now) {
+    int operation = ArpProbe.operation(frame);
+    int address = operation == 0 ? 0 : ArpProbe.senderIp(frame);
+    long mac = address == 0 ? 0 : ArpProbe.senderMac(frame);
+    // The NIC's own host is heard too, and says nothing about the LAN.
+    if (address == 0 || ArpProbe.linkLocal(address) || mac == own || !Macs.station(mac)) {
+      return null;
+    }
+    Host host = find(address);
+    if (host == null) {
+      if (!inCluster.test(mac)) {
+        candidates.offer(address, mac, now);
+      }
+      return null;
+    }
+    if (operation != ArpProbe.REPLY || frame.mac(Ethernet.DESTINATION) != own) {
+      return null;
+    }
+    if (!host.witness.open()) {
+      if (mac == host.mac) {
+        loss.late();
+      }
+      return null;
+    }
+    return replied(host, mac, now);
+  }
+
+  private @Nullable Witness replied(Host host, long mac, long now) {
+    Witness witness = host.witness;
+    // While a host answers, another one that claims its address does not replace it.
+    if (host.counts() && mac != host.mac && witness.overdueSince() == NEVER) {
+      return null;
+    }
+    if (inCluster.test(mac)) {
+      // Only its place is of interest, and a guest that imitates the gateway must not keep moving
+      // it.
+      if (!witness.known() && mac != host.mac && now - host.movedAt >= MOVE_NANOS) {
+        host.movedAt = now;
+        host.mac = mac;
+        changes++;
+      }
+      return null;
+    }
+    stranger = mac != host.mac || !witness.known();
+    if (stranger) {
+      host.mac = mac;
+      host.knownSince = now;
+      changes++;
+    }
+    if (first() == null) {
+      loss.restart(now);
+    }
+    int missed = witness.missedBefore(witness.askedAt(), now);
+    host.dismissedAt = NEVER;
+    witness.answered(witness.askedAt(), now);
+    if (host.equals(first()) && congestion.measures(missed, witness.delay(), now)) {
+      loss.answered(missed, now);
+    }
+    return witness;
+  }
+
+  /// Whether a candidate has been added since the last call, and there is room for it.
+  boolean takeOffer() {
+    return candidates.takeOffer() && freeSlot() != null;
+  }
+
+  /// Whether the last reply came from a host that had not answered before.
+  boolean stranger() {
+    return stranger;
+  }
+
+  private @Nullable Host freeSlot() {
+    for (int i = 1; i < hosts.length; i++) {
+      if (hosts[i].address == 0) {
+        return hosts[i];
+      }
+    }
+    return null;
+  }
+
+  /// Forgets the probes without a reply, so that every host gets a new chance.
+  void reset() {
+    for (Host host : hosts) {
+      if (host.counts() || (host.equals(gateway) && !host.witness.known())) {
+        host.witness.reset();
+      }
+    }
+  }
+
+  /// The NIC is on another LAN now.
+  void clear() {
+    for (Host host : hosts) {
+      host.set(host.equals(gateway) ? route : 0, 0);
+    }
+    changes++;
+  }
+
+  /// See [Witness#judge]. Neighbours that do not answer make room for others.
+  void judge(Schedule turn, long earliest, boolean read, long transit) {
+    long now = turn.now();
+    for (Host host : hosts) {
+      host.witness.judge(turn, earliest, read, transit);
+      boolean gone =
+          host.witness.known()
+              ? host.dismissedAt != NEVER && now - host.dismissedAt > ABSENT_NANOS
+              : !host.equals(gateway) && host.witness.missedFirst(turn, Candidates.REPLY_NANOS);
+      if (gone && !host.equals(gateway)) {
+        giveUp(host, now);
+      }
+    }
+  }
+
+  /// Tries the next candidate if there is room for one.
+  void search(Schedule turn) {
+    Host slot = freeSlot();
+    if (slot != null && candidates.due(turn, budget.freeAt(FIRST_BUDGET))) {
+      candidates.take(turn.now());
+      if (find(candidates.address()) == null) {
+        slot.set(candidates.address(), candidates.mac());
+        ask(slot, slot.mac, turn.now());
+      }
+    }
+  }
+
+  /// Sends the probes that are due.
+  ///
+  /// @param pace        between two requests to the first host without a suspicion
+  /// @param interval    the same for the other hosts
+  /// @param suspectedAt the first host is asked at once unless it has answered since
+  /// @param confirmedAt when the last answered probe was sent, to any witness
+  void probe(Schedule turn, long pace, long interval, long suspectedAt, long confirmedAt) {
+    Host first = first();
+    for (Host host : hosts) {
+      if (host.equals(first)) {
+        probe(host, turn, pace, suspectedAt, FIRST_BUDGET);
+      } else if (first != null && host.counts()) {
+        long overdue = first.witness.suspectedAt();
+        boolean needed = confirmedAt < overdue;
+        probe(
+            host,
+            turn,
+            needed ? pace : interval,
+            needed ? overdue : NEVER,
+            needed ? RETRY_BUDGET : FIRST_BUDGET);
+      } else if (host.witness.known() || (host.equals(gateway) && host.address != 0)) {
+        boolean recent = turn.now() - host.dismissedAt < ABSENT_NANOS;
+        long slow = first == null ? Math.max(pace, SECOND) : interval;
+        probe(host, turn, recent ? SECOND : slow, NEVER, FIRST_BUDGET);
+      }
+    }
+  }
+
+  private void probe(Host host, Schedule turn, long interval, long suspectedAt, int firstBudget) {
+    Witness witness = host.witness;
+    long at =
+        witness.open()
+            ? witness.retryAt(interval)
+            : witness.confirmedAt() < suspectedAt ? NEVER : witness.askedAt() + interval;
+    int most = witness.open() && !witness.lost() ? RETRY_BUDGET : firstBudget;
+    if (turn.due(Math.max(at, budget.freeAt(most)))) {
+      // The last try is broadcast, for a host that has a new MAC.
+      boolean unicast = witness.known() && witness.overdueSince() == NEVER;
+      ask(host, unicast ? host.mac : 0, turn.now());
+    }
+  }
+
+  private void ask(Host host, long mac, long now) {
+    prober.probe(host.address, mac);
+    host.witness.asked(now);
+    budget.sent(now);
+  }
+}

@@ -1,0 +1,36 @@
+package braid.ssi.plan;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// What the plan has decided for one bond.
+///
+/// @param lans     for each candidate, the rule of [Rule.Stage#LAN] that applies
+/// @param admitted the NICs that a pattern such as `*` may match
+/// @param members  by name; a member that is no NIC of the cluster has no entry
+/// @param bridge   the rule of [Rule.Stage#BRIDGE] that applies; it means nothing for other bonds
+/// @param standby  another NIC than a bridge's uplink would carry its traffic
+/// @param findings about the bond as a whole
+/// @param history  for the next plan only
+public record BondPlan(
+    Map<String, Rule> lans,
+    Set<String> admitted,
+    Map<String, MemberPlan> members,
+    Rule bridge,
+    boolean standby,
+    List<Finding> findings,
+    History history) {
+  /// For a bond that no plan has covered yet.
+  public static final BondPlan NONE =
+      new BondPlan(Map.of(), Set.of(), Map.of(), Rule.NO_STANDBY, false, List.of(), History.EMPTY);
+
+  /// Whether a NIC is known, and no pattern may match it.
+  public boolean refuses(String name) {
+    return lans.containsKey(name) && !admitted.contains(name);
+  }
+
+  public MemberPlan member(String name) {
+    return members.getOrDefault(name, MemberPlan.NONE);
+  }
+}

@@ -1,0 +1,49 @@
+package braid.ssi.plan;
+
+import braid.ssi.Standing;
+import java.util.List;
+
+/// A member with everything that the rules have found out about it.
+///
+/// @param lan          the rule of [Rule.Stage#LAN] that applies
+/// @param silent       the evidence points at its port, whether or not there is a better member
+/// @param small        it carries less than the guests' MTU
+/// @param missingVlans those of the guests' VLANs that it lacks
+/// @param rule         of [Rule.Stage#RANK]
+record RankedMember(
+    BondFacts.Member member,
+    NicFacts nic,
+    Rule lan,
+    LanRules.Relation relation,
+    boolean silent,
+    boolean small,
+    List<Integer> missingVlans,
+    Rule rule) {
+  String name() {
+    return member.name();
+  }
+
+  RankedMember with(Rule next) {
+    return new RankedMember(member, nic, lan, relation, silent, small, missingVlans, next);
+  }
+
+  Standing standing() {
+    return switch (rule) {
+      case NO_OBJECTION -> Standing.NORMAL;
+      case CARRIES_LESS -> Standing.LAST;
+      case LOSSY, LOSSY_AGAIN -> Standing.LOSSY;
+      default -> Standing.SILENT;
+    };
+  }
+
+  /// Whether the bond could send through it to its LAN, if its port works.
+  boolean usable() {
+    boolean onLan = relation == LanRules.Relation.SAME || relation == LanRules.Relation.ASSUMED;
+    return onLan && nic.available() && member.connected();
+  }
+
+  /// Whether it is good enough to leave a member for that still carries some traffic.
+  boolean proven() {
+    return usable() && nic.confirmed() && !member.check().failed();
+  }
+}
