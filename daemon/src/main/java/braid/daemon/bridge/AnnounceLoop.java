@@ -1,6 +1,7 @@
 package braid.daemon.bridge;
 
 import braid.daemon.runtime.TimedLoop;
+import braid.daemon.snapshot.HostMonitor;
 import braid.kernel.net.Netlink;
 import braid.port.Clock;
 import java.nio.file.Path;
@@ -8,8 +9,8 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a bridge's [BridgeAnnouncer] until the LAN is known to send to the uplink. Reading a large
-/// FDB takes long, so it does not share the thread that renews the lease.
+/// Runs a bridge's [BridgeAnnouncer] until the LAN is known to send to the uplink. Announcing many
+/// stations takes long, so it does not share the thread that renews the lease.
 ///
 /// **Thread**: one of its own; methods are for one other at a time.
 final class AnnounceLoop implements AutoCloseable {
@@ -32,8 +33,8 @@ final class AnnounceLoop implements AutoCloseable {
 
   /// @param confirmed whether the uplink is known to forward
   /// @param recent    the file of the [RecentStations]
-  AnnounceLoop(String bridge, BooleanSupplier confirmed, Path recent) {
-    this.announcer = new BridgeAnnouncer(netlink, recent);
+  AnnounceLoop(HostMonitor host, String bridge, BooleanSupplier confirmed, Path recent) {
+    this.announcer = new BridgeAnnouncer(host, netlink, recent);
     this.confirmed = confirmed;
     this.loop = new TimedLoop("announce-" + bridge, this::turn);
   }

@@ -1,6 +1,8 @@
 package braid.daemon.bridge;
 
 import braid.daemon.runtime.ControlFrames;
+import braid.daemon.snapshot.HostMonitor;
+import braid.kernel.LinuxException;
 import braid.kernel.net.BridgeDatabase;
 import braid.kernel.net.FrameSocket;
 import braid.kernel.net.Link;
@@ -11,14 +13,19 @@ import braid.port.VlanTag;
 import braid.ssi.announce.ProxyReport;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Tells the LAN where a bridge's stations are: RARP for each, IGMP or MLD for each group.
 ///
 /// A change is followed by four rounds in about a second. On request further rounds follow, at most
 /// one in 2 s and 20 frames a second on average. The host is announced once a second.
+///
+/// The stations come from the [HostMonitor]'s last snapshot, so no round waits for the kernel. If
+/// the monitor is still reading the FDB, the four rounds are repeated when it has finished.
 ///
 /// One thread; times are nanoseconds; errors are [LinuxException].
 final class BridgeAnnouncer implements AutoCloseable {
@@ -33,11 +40,16 @@ final class BridgeAnnouncer implements AutoCloseable {
 
   private static final long READ_NANOS = 1_500 * MS;
 
+  /// How often it checks whether the monitor has finished reading the FDB.
+  private static final long POLL_NANOS = 20 * MS;
+
   private static final long[] GAPS = {100 * MS, 200 * MS, 700 * MS};
   private static final int SLOW_RATE = 20;
   private static final int BURST = 64;
 
-  private final BridgeStations stations;
+  private final HostMonitor host;
+  private final Netlink netlink;
+  private final RecentStations recent;
   private final FrameSocket socket = new FrameSocket(0);
   private final ControlFrames memory = ControlFrames.of(1);
   private final Deque<BridgeStations.Notice> queue = new ArrayDeque<>();
@@ -47,10 +59,15 @@ final class BridgeAnnouncer implements AutoCloseable {
   private long hostAt;
   private long readAt;
   private long repairUntil;
+  private boolean awaitingFdb;
+  private @Nullable BridgeLinks selected;
 
-  /// @param recent the file of the [RecentStations]
-  BridgeAnnouncer(Netlink netlink, Path recent) {
-    this.stations = new BridgeStations(netlink, new RecentStations(recent));
+  /// @param host    stays the caller's, as `netlink` does
+  /// @param recent  the file of the [RecentStations]
+  BridgeAnnouncer(HostMonitor host, Netlink netlink, Path recent) {
+    this.host = host;
+    this.netlink = netlink;
+    this.recent = new RecentStations(recent);
   }
 
   /// The way to the LAN has changed.
@@ -60,25 +77,58 @@ final class BridgeAnnouncer implements AutoCloseable {
     dueAt = now;
     hostAt = now;
     repairUntil = now + REPAIR_NANOS;
+    awaitingFdb = true;
   }
 
   /// Notes where the stations are, unless that is recent, so that the rounds after a change can
   /// repair the FDB.
   void remember(BridgeLinks at, long now) {
-    if (!quick() && now >= readAt) {
-      List<BridgeStations.Notice> _ = stations.read(at, false, now);
-      readAt = now + READ_NANOS;
+    if (now >= readAt) {
+      List<BridgeDatabase.FdbEntry> _ = entries(at, stations(at), false, now);
+    }
+  }
+
+  private BridgeStations stations(BridgeLinks at) {
+    if (!at.equals(selected)) {
+      selected = at;
+      host.select(this, snapshot -> new BridgeStack(at, snapshot).ports());
+    }
+    return new BridgeStations(at, host.latest());
+  }
+
+  /// The snapshot's stations, and the recent ones of ports that have not been read yet.
+  ///
+  /// @param repair recent stations that the FDB has lost are put back, and are returned too
+  private List<BridgeDatabase.FdbEntry> entries(
+      BridgeLinks at, BridgeStations stations, boolean repair, long now) {
+    readAt = now + READ_NANOS;
+    List<BridgeDatabase.FdbEntry> entries = new ArrayList<>(stations.entries());
+    for (BridgeDatabase.FdbEntry lost : recent.update(entries, stations::unread, now)) {
+      if (stations.unread(lost.port())
+          || (repair && stations.hasPort(lost.port()) && relearn(at, lost))) {
+        entries.add(lost);
+      }
+    }
+    return entries;
+  }
+
+  private boolean relearn(BridgeLinks at, BridgeDatabase.FdbEntry entry) {
+    try {
+      new BridgeDatabase(netlink, at.bridge().index()).learn(entry);
+      return true;
+    } catch (LinuxException _) {
+      return false; // its port is down or has left the VLAN, so the station is gone
     }
   }
 
   /// The rounds after the last change are not over.
   boolean quick() {
-    return rounds <= GAPS.length || !queue.isEmpty();
+    return rounds <= GAPS.length || !queue.isEmpty() || awaitingFdb;
   }
 
   /// Everything was announced since the last change.
   boolean announced() {
-    return rounds > (queue.isEmpty() ? 0 : 1);
+    return rounds > (queue.isEmpty() ? 0 : 1) && (!awaitingFdb || recent.inherited());
   }
 
   /// Sends what is due.
@@ -89,8 +139,14 @@ final class BridgeAnnouncer implements AutoCloseable {
   /// @return when to call again
   long turn(BridgeLinks at, Link exit, boolean repeat, int rate, long now) {
     socket.bind(exit);
+    if (awaitingFdb && stations(at).complete()) {
+      awaitingFdb = false;
+      queue.clear();
+      rounds = 0;
+      dueAt = now;
+    }
     if (now >= hostAt) {
-      stations.host().forEach(this::send);
+      stations(at).host().forEach(this::send);
       hostAt = now + SECOND;
     }
     if (!quick() && !repeat) {
@@ -98,8 +154,9 @@ final class BridgeAnnouncer implements AutoCloseable {
     }
     if (now >= dueAt) {
       if (queue.isEmpty()) {
-        queue.addAll(stations.read(at, quick() || now < repairUntil, now));
-        readAt = now + READ_NANOS;
+        BridgeStations stations = stations(at);
+        boolean repair = rounds <= GAPS.length || now < repairUntil;
+        queue.addAll(stations.all(entries(at, stations, repair, now)));
         gap =
             rounds < GAPS.length
                 ? GAPS[rounds]
@@ -112,7 +169,7 @@ final class BridgeAnnouncer implements AutoCloseable {
       }
       dueAt = now + Math.max(count * SECOND / rate, queue.isEmpty() ? gap : 0);
     }
-    return Math.min(dueAt, hostAt);
+    return Math.min(dueAt, awaitingFdb ? now + POLL_NANOS : hostAt);
   }
 
   private void send(BridgeStations.Notice notice) {
@@ -132,6 +189,7 @@ final class BridgeAnnouncer implements AutoCloseable {
 
   @Override
   public void close() {
+    host.deselect(this);
     socket.close();
   }
 }

@@ -1,6 +1,7 @@
 package braid.daemon.bridge;
 
 import braid.daemon.runtime.TimedLoop;
+import braid.daemon.snapshot.HostMonitor;
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
 import braid.kernel.net.BridgeLease;
@@ -74,6 +75,7 @@ final class BridgeFailover {
   /// @param confirmed whether the uplink is known to forward
   /// @param changed   called when [#borrowing] has changed
   BridgeFailover(
+      HostMonitor host,
       String bridge,
       BridgeLease lease,
       StandbyTap standby,
@@ -83,7 +85,7 @@ final class BridgeFailover {
     this.lease = lease;
     this.standby = standby;
     this.watchdog = watchdog;
-    this.announcements = new AnnounceLoop(bridge, confirmed, watchdog.stations());
+    this.announcements = new AnnounceLoop(host, bridge, confirmed, watchdog.stations());
     this.changed = changed;
     this.loop = new TimedLoop("bridge-" + bridge, this::turn);
   }

@@ -2,6 +2,8 @@ package braid.daemon.bridge;
 
 import braid.daemon.config.ConfigException;
 import braid.daemon.host.BridgeCheck;
+import braid.daemon.snapshot.HostMonitor;
+import braid.daemon.snapshot.HostSnapshot;
 import braid.kernel.LinuxException;
 import braid.kernel.net.BridgeLease;
 import braid.kernel.net.BridgePorts;
@@ -32,14 +34,17 @@ public final class BridgeRecovery {
   public static void main(String[] args) throws IOException {
     try (Netlink netlink = new Netlink();
         BridgeLease lease = BridgeLease.open(args[0]);
-        BridgeAnnouncer announcer = new BridgeAnnouncer(netlink, Path.of("/proc/self/fd/3"))) {
+        HostMonitor monitor = HostMonitor.start();
+        BridgeAnnouncer announcer =
+            new BridgeAnnouncer(monitor, netlink, Path.of("/proc/self/fd/3"))) {
       long end = Clock.SYSTEM.nanos() + BridgeAnnouncer.AGEING_NANOS;
       boolean begun = false;
       for (long now = Clock.SYSTEM.nanos();
           now < end && System.in.available() == 0;
           now = Clock.SYSTEM.nanos()) {
-        BridgeCheck host = new BridgeCheck(args[0], netlink.links(), "bridge " + args[0]);
-        Link standby = netlink.link(args[1]).filter(link -> link.master() != 0).orElse(null);
+        HostSnapshot snapshot = monitor.current();
+        BridgeCheck host = new BridgeCheck(args[0], snapshot.links(), "bridge " + args[0]);
+        Link standby = snapshot.link(args[1]).filter(link -> link.master() != 0).orElse(null);
         if (standby == null
             ? begun && announcer.announced() && Supervisor.here().listens()
             : standby.index() != Integer.parseInt(args[2])) {
@@ -60,6 +65,7 @@ public final class BridgeRecovery {
             announcer.restart(now);
           }
           next = announcer.turn(at, at.uplink(), true, AnnounceConfig.DEFAULT.rate(), now);
+          announcer.remember(at, now);
         }
         LockSupport.parkNanos(next - Clock.SYSTEM.nanos());
       }

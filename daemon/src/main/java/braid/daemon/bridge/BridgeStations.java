@@ -1,27 +1,25 @@
 package braid.daemon.bridge;
 
-import braid.kernel.LinuxException;
+import braid.daemon.snapshot.HostSnapshot;
 import braid.kernel.net.BridgeDatabase;
 import braid.kernel.net.BridgePorts;
-import braid.kernel.net.Link;
-import braid.kernel.net.LinkDetails;
-import braid.kernel.net.Netlink;
 import braid.port.Ethernet;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads who is behind a bridge: the host, the stations of its FDB and the groups of its MDB. Users
-/// of a node's NICs are left out, because their own bonds announce them.
+/// Works out from one snapshot of the host who is behind a bridge: the host, and the stations and
+/// groups of all bridges in its [BridgeStack]. Users of a node's NICs are left out, because their
+/// own bonds announce them.
 ///
-/// One thread; errors are [LinuxException].
+/// It makes no system call, and is immutable.
 final class BridgeStations {
 
   /// One frame that tells the LAN where a station or a group's listener is.
@@ -30,49 +28,71 @@ final class BridgeStations {
   /// @param group null for a station
   record Notice(long mac, int tag, BridgeDatabase.@Nullable MdbEntry group) {}
 
-  private final Netlink netlink;
-  private final RecentStations recent;
-  private List<Notice> host = List.of();
-  private List<BridgePorts.Vlans> vlans = List.of();
-  private int vlanType;
+  private final HostSnapshot host;
+  private final BridgeStack stack;
+  private final int vlanType;
+  private final List<BridgePorts.Vlans> uplinkVlans;
 
-  BridgeStations(Netlink netlink, RecentStations recent) {
-    this.recent = recent;
-    this.netlink = netlink;
+  BridgeStations(BridgeLinks at, HostSnapshot host) {
+    this.host = host;
+    this.stack = new BridgeStack(at, host);
+    this.vlanType = host.details(at.bridge()).vlanType();
+    // The standby port keeps the VLANs of an uplink that is gone.
+    List<BridgePorts.Vlans> own = host.vlans(at.uplink());
+    this.uplinkVlans = own.isEmpty() ? host.vlans(at.exit(true)) : own;
   }
 
-  /// The host's own addresses, as of the last [#read].
+  /// Whether the snapshot has the stations of all ports.
+  boolean complete() {
+    return host.stations().read().containsAll(stack.ports());
+  }
+
+  /// Whether `port` leads to stations that are announced.
+  boolean hasPort(int port) {
+    return stack.ports().contains(port);
+  }
+
+  /// Whether `port` is such a port, and the snapshot may lack some of its stations.
+  boolean unread(int port) {
+    return hasPort(port) && !host.stations().read().contains(port);
+  }
+
+  /// The FDB entries of those ports.
+  List<BridgeDatabase.FdbEntry> entries() {
+    return host.stations().fdb().stream().filter(entry -> hasPort(entry.port())).toList();
+  }
+
+  /// The host's own addresses.
   List<Notice> host() {
-    return host;
+    Set<Notice> own = new LinkedHashSet<>();
+    stack.addresses().forEach(address -> add(own, address.mac(), address.vlan(), null));
+    return List.copyOf(own);
   }
 
   /// Everything to announce: the host, the stations of the ports with the fewest, then groups.
   ///
-  /// @param repair [RecentStations] that the FDB has lost are put back
-  List<Notice> read(BridgeLinks at, boolean repair, long now) {
-    List<Link> links = netlink.links();
-    Set<Integer> ports = at.stationPorts(links);
-    readHost(at, links);
-    BridgeDatabase database = new BridgeDatabase(netlink, at.bridge().index());
-    List<BridgeDatabase.FdbEntry> entries = new ArrayList<>(database.stations(ports));
-    List<BridgeDatabase.FdbEntry> lost = recent.update(entries, now);
-    if (repair) {
-      entries.addAll(repaired(database, lost, ports));
+  /// @param stations entries whose ports satisfy [#hasPort]
+  List<Notice> all(List<BridgeDatabase.FdbEntry> stations) {
+    Set<Notice> all = new LinkedHashSet<>(host());
+    for (BridgeDatabase.FdbEntry entry :
+        fewestFirst(stations.stream(), BridgeDatabase.FdbEntry::port)) {
+      add(all, entry.mac(), layer(entry.port()).vlan().applyAsInt(entry.vlan()), null);
     }
-    Set<Notice> all = new LinkedHashSet<>(host);
-    fewestFirst(entries.stream(), BridgeDatabase.FdbEntry::port)
-        .forEach(entry -> add(all, entry.mac(), entry.vlan(), null));
-    Stream<BridgeDatabase.MdbEntry> groups =
-        database.groups().stream()
-            .filter(entry -> ports.contains(entry.port()) || entry.port() == at.bridge().index());
-    for (BridgeDatabase.MdbEntry entry : fewestFirst(groups, BridgeDatabase.MdbEntry::port)) {
+    Predicate<BridgeDatabase.MdbEntry> ours = entry -> stack.layers().containsKey(entry.port());
+    for (BridgeDatabase.MdbEntry entry :
+        fewestFirst(host.stations().mdb().stream().filter(ours), BridgeDatabase.MdbEntry::port)) {
+      BridgeStack.Layer layer = layer(entry.port());
       add(
           all,
-          at.bridge().mac(),
-          entry.vlan(),
-          new BridgeDatabase.MdbEntry(entry.group(), entry.source(), entry.vlan(), 0));
+          layer.bridge().mac(),
+          layer.vlan().applyAsInt(entry.vlan()),
+          new BridgeDatabase.MdbEntry(entry.group(), entry.source(), 0, 0));
     }
     return List.copyOf(all);
+  }
+
+  private BridgeStack.Layer layer(int port) {
+    return Objects.requireNonNull(stack.layers().get(port));
   }
 
   /// So that a guest with many cannot delay the others.
@@ -83,60 +103,12 @@ final class BridgeStations {
         .toList();
   }
 
-  private static List<BridgeDatabase.FdbEntry> repaired(
-      BridgeDatabase database, List<BridgeDatabase.FdbEntry> lost, Set<Integer> ports) {
-    List<BridgeDatabase.FdbEntry> back = new ArrayList<>();
-    for (BridgeDatabase.FdbEntry before : lost) {
-      if (ports.contains(before.port())) {
-        try {
-          database.learn(before);
-          back.add(before);
-        } catch (LinuxException _) {
-          // Its port is down or has left the VLAN, so the station is gone.
-        }
-      }
-    }
-    return back;
-  }
-
-  private void readHost(BridgeLinks at, List<Link> links) {
-    Link bridge = at.bridge();
-    vlanType = LinkDetails.of(netlink, bridge).vlanType();
-    Map<Integer, List<BridgePorts.Vlans>> all =
-        vlanType == 0 ? Map.of() : new BridgePorts(netlink).vlans();
-    vlans = all.getOrDefault(at.uplink().index(), vlans);
-    int pvid =
-        all.getOrDefault(bridge.index(), List.of()).stream()
-            .filter(BridgePorts.Vlans::pvid)
-            .mapToInt(BridgePorts.Vlans::first)
-            .findFirst()
-            .orElse(0);
-    Set<Notice> own = new LinkedHashSet<>();
-    addWithUppers(own, bridge, pvid, links);
-    links.stream()
-        .filter(link -> link.lower() == bridge.index() && link.kind().equals("vlan"))
-        .forEach(link -> addWithUppers(own, link, LinkDetails.of(netlink, link).vlanId(), links));
-    host = List.copyOf(own);
-  }
-
-  private void addWithUppers(Set<Notice> into, Link link, int vlan, List<Link> links) {
-    add(into, link.mac(), vlan, null);
-    links.stream()
-        .filter(
-            upper -> upper.lower() == link.index() && upper.kind().startsWith("macv") && upper.up())
-        .forEach(upper -> add(into, upper.mac(), vlan, null));
-  }
-
   /// Adds a notice as the uplink would send it; none in a VLAN that the uplink does not carry.
   private void add(Set<Notice> into, long mac, int vlan, BridgeDatabase.@Nullable MdbEntry group) {
-    if (vlanType == 0) {
-      into.add(new Notice(mac, vlan == 0 ? 0 : Ethernet.TYPE_VLAN << 16 | vlan, group));
-      return;
+    int id = vlanType == 0 ? vlan : BridgeStack.egress(uplinkVlans, vlan);
+    if (id != BridgeStack.FILTERED) {
+      int type = vlanType == 0 ? Ethernet.TYPE_VLAN : vlanType;
+      into.add(new Notice(mac, id == 0 ? 0 : type << 16 | id, group));
     }
-    vlans.stream()
-        .filter(range -> range.contains(vlan))
-        .forEach(
-            range ->
-                into.add(new Notice(mac, range.untagged() ? 0 : vlanType << 16 | vlan, group)));
   }
 }

@@ -184,7 +184,8 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
       Parts made =
           new Parts(
               standby,
-              new BridgeFailover(spec.name(), lease, standby, watchdog, this::confirmed, changed));
+              new BridgeFailover(
+                  threads.host(), spec.name(), lease, standby, watchdog, this::confirmed, changed));
       parts = made;
       return made;
     } catch (RuntimeException e) {

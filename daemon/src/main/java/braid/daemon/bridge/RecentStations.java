@@ -10,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,6 +28,8 @@ final class RecentStations {
 
   private final Path file;
   private List<Seen> seen = new ArrayList<>();
+  private boolean updated;
+  private boolean inherited;
 
   /// Begins with those of `file`, which may be empty or written in part.
   RecentStations(Path file) {
@@ -46,12 +49,17 @@ final class RecentStations {
 
   /// Notes a reading of the FDB.
   ///
+  /// @param unread the ports that the reading does not cover; their stations do not age
   /// @return the recent stations that it lacks
-  List<BridgeDatabase.FdbEntry> update(List<BridgeDatabase.FdbEntry> present, long now) {
+  List<BridgeDatabase.FdbEntry> update(
+      List<BridgeDatabase.FdbEntry> present, IntPredicate unread, long now) {
+    inherited |= !updated && seen.stream().anyMatch(old -> now - old.at < KEEP_NANOS);
+    updated = true;
     Set<Long> keys = present.stream().map(RecentStations::key).collect(Collectors.toSet());
     List<Seen> missing =
         seen.stream()
             .filter(old -> now - old.at < KEEP_NANOS && !keys.contains(key(old.entry)))
+            .map(old -> unread.test(old.entry.port()) ? new Seen(old.entry, now) : old)
             .toList();
     seen =
         Stream.concat(present.stream().map(entry -> new Seen(entry, now)), missing.stream())
@@ -59,6 +67,11 @@ final class RecentStations {
             .toList();
     save();
     return missing.stream().map(Seen::entry).toList();
+  }
+
+  /// Whether the first [#update] found recent stations that another process had left in the file.
+  boolean inherited() {
+    return inherited;
   }
 
   private static long key(BridgeDatabase.FdbEntry entry) {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /// The interface through which this host reaches the rest of the world: for `packet: auto`.
 public final class DefaultRoute {
-  private static final Path IPV4 = Path.of("/proc/net/route");
+  private static final Path IPV4 = Path.of("/proc/thread-self/net/route");
 
   /// Addresses and lengths are hexadecimal.
   private static final String NOWHERE = "0+";

@@ -3,6 +3,7 @@ package braid.daemon.runtime;
 import braid.control.EventHub;
 import braid.control.RefusedException;
 import braid.daemon.config.ConfigException;
+import braid.daemon.snapshot.HostMonitor;
 import braid.host.GuestPool;
 import braid.host.SpreadDevice;
 import braid.host.VhostNetDevice;
@@ -33,6 +34,7 @@ import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,6 +70,7 @@ public final class NodeThreads implements AutoCloseable {
   private final List<Retired> retired = new ArrayList<>();
   private final TargetWatch targets = new TargetWatch();
   private final NodeAddresses addresses = new NodeAddresses();
+  private @Nullable HostMonitor host;
   private volatile Runnable failed = () -> {};
   private LongFunction<MemorySegment> tapMemory = NodeThreads::sparseMemory;
 
@@ -163,6 +166,16 @@ public final class NodeThreads implements AutoCloseable {
 
   public EventHub events() {
     return events;
+  }
+
+  /// The model of this host's network, which starts at the first call; any thread.
+  ///
+  /// @throws LinuxException when the kernel refuses
+  public synchronized HostMonitor host() {
+    if (host == null) {
+      host = HostMonitor.start();
+    }
+    return host;
   }
 
   /// The hosts that bonds ask for, once for all bonds; the worker.
@@ -355,5 +368,10 @@ public final class NodeThreads implements AutoCloseable {
   public void close() {
     endControl();
     workers.reversed().forEach(NodeWorker::close);
+    synchronized (this) {
+      if (host != null) {
+        host.close();
+      }
+    }
   }
 }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The forwarding (FDB) and multicast (MDB) databases of a Linux bridge. Ports are interface
@@ -176,12 +177,17 @@ public record BridgeDatabase(Netlink netlink, int bridge) {
 
   /// IP groups; none without multicast snooping.
   public List<MdbEntry> groups() {
+    return groups(netlink, this::addGroups);
+  }
+
+  /// Dumps the MDBs of all bridges, and lets `add` take entries from each message.
+  static List<MdbEntry> groups(Netlink netlink, BiConsumer<List<MdbEntry>, MemorySegment> add) {
     try {
       return netlink.list(
           Netlink.all(RTM_GETMDB, PORT_MESSAGE_BYTES, BridgePorts.AF_BRIDGE),
           "read a bridge's MDB",
           ArrayList<MdbEntry>::new,
-          this::addGroups);
+          add);
     } catch (LinuxException e) {
       if (e.errno() == Sys.EOPNOTSUPP()) {
         return List.of();
@@ -192,10 +198,15 @@ public record BridgeDatabase(Netlink netlink, int bridge) {
 
   private void addGroups(List<MdbEntry> all, MemorySegment body) {
     if (body.get(ValueLayout.JAVA_INT, INDEX_AT) == bridge) {
-      NetlinkMessage.each(
-          NetlinkMessage.find(body.asSlice(PORT_MESSAGE_BYTES), MDBA_MDB),
-          (_, group) -> NetlinkMessage.each(group, (_, entry) -> addGroup(all, entry)));
+      parseGroups(all, body);
     }
+  }
+
+  /// Adds the entries of an RTM_NEWMDB or RTM_DELMDB, whichever bridge it is about.
+  static void parseGroups(List<MdbEntry> all, MemorySegment body) {
+    NetlinkMessage.each(
+        NetlinkMessage.find(body.asSlice(PORT_MESSAGE_BYTES), MDBA_MDB),
+        (_, group) -> NetlinkMessage.each(group, (_, entry) -> addGroup(all, entry)));
   }
 
   private static void addGroup(List<MdbEntry> all, MemorySegment entry) {

@@ -36,7 +36,7 @@ public record LinkDetails(
         .getFirst();
   }
 
-  private static LinkDetails parse(String kind, MemorySegment attributes) {
+  static LinkDetails parse(String kind, MemorySegment attributes) {
     MemorySegment data =
         NetlinkMessage.find(
             NetlinkMessage.find(attributes, Sys.IFLA_LINKINFO()), Sys.IFLA_INFO_DATA());

@@ -97,12 +97,19 @@ final class NetlinkSocket implements AutoCloseable {
   /// @return false when the kernel had to drop some (ENOBUFS): ask for everything again
   /// @throws LinuxException for anything else
   boolean receive(Receiver receiver) {
+    return receive(receiver, 0) != -Sys.ENOBUFS();
+  }
+
+  /// The same with flags of recv(2).
+  ///
+  /// @return the datagram's length, -ENOBUFS, or with MSG_DONTWAIT also -EAGAIN
+  long receive(Receiver receiver, int flags) {
     long bytes;
     do {
-      bytes = LinuxSocket.recv(fd, buffer.address(), BUFFER_BYTES, 0);
+      bytes = LinuxSocket.recv(fd, buffer.address(), BUFFER_BYTES, flags);
     } while (bytes == -Sys.EINTR());
-    if (bytes == -Sys.ENOBUFS()) {
-      return false;
+    if (bytes == -Sys.ENOBUFS() || (bytes == -Sys.EAGAIN() && flags == Sys.MSG_DONTWAIT())) {
+      return bytes;
     }
     Linux.check(bytes, "recv", "hear from rtnetlink");
     long at = 0;
@@ -115,7 +122,7 @@ final class NetlinkSocket implements AutoCloseable {
       receiver.message(header, buffer.asSlice(at + nlmsghdr.sizeof(), length - nlmsghdr.sizeof()));
       at += (length + 3) & -4L;
     }
-    return true;
+    return bytes;
   }
 
   @Override

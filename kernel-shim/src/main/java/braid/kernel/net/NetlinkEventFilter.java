@@ -1,0 +1,84 @@
+package braid.kernel.net;
+
+import braid.kernel.Fd;
+import braid.kernel.LinuxSocket;
+import braid.kernel.jextract.Sys;
+import braid.kernel.sys.Linux;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+
+/// Keeps the socket of [NetlinkEvents] from overflowing with notifications that nobody needs.
+///
+/// A classic BPF program drops those about routes other than default routes, of which a router has
+/// millions, about IPv6 neighbours, and about permanent FDB entries, of which a bridge has one for
+/// each VLAN of each port.
+final class NetlinkEventFilter {
+  /// The kernel doubles this, which makes room for about 5,000 FDB notifications.
+  private static final int QUEUE_BYTES = 2 << 20;
+
+  // asm-generic/socket.h, linux/bpf_common.h and linux/neighbour.h
+  private static final int SO_RCVBUF = 8;
+  private static final int LOAD_BYTE = 0x30;
+  private static final int JUMP_IF_EQUAL = 0x15;
+  private static final int JUMP_IF_SET = 0x45;
+  private static final int RETURN = 0x06;
+  private static final int NUD_PERMANENT = 0x80;
+
+  // Offsets in a message. Those of 16-bit fields name the low byte on a little-endian machine.
+  private static final int TYPE_AT = 4;
+  private static final int FAMILY_AT = 16;
+  private static final int ROUTE_PREFIX_AT = 17;
+  private static final int NEIGHBOUR_STATE_AT = 24;
+
+  private NetlinkEventFilter() {}
+
+  /// Attaches the program, and enlarges the socket's queue as far as the process may.
+  static void attach(Fd socket) {
+    long[] program = program();
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment instructions = arena.allocateFrom(ValueLayout.JAVA_LONG, program);
+      // struct sock_fprog
+      MemorySegment filter =
+          arena.allocateFrom(ValueLayout.JAVA_LONG, program.length, instructions.address());
+      Linux.check(set(socket, HostUnicastFilter.ATTACH, filter), "setsockopt", "filter rtnetlink");
+      MemorySegment bytes = arena.allocateFrom(ValueLayout.JAVA_INT, QUEUE_BYTES);
+      if (set(socket, Sys.SO_RCVBUFFORCE(), bytes) < 0) {
+        int _ = set(socket, SO_RCVBUF, bytes);
+      }
+    }
+  }
+
+  private static int set(Fd socket, int option, MemorySegment value) {
+    return LinuxSocket.setsockopt(
+        socket, Sys.SOL_SOCKET(), option, value.address(), (int) value.byteSize());
+  }
+
+  private static long[] program() {
+    return new long[] {
+      instruction(LOAD_BYTE, TYPE_AT, 0, 0),
+      instruction(JUMP_IF_EQUAL, Sys.RTM_NEWROUTE(), 1, 0),
+      instruction(JUMP_IF_EQUAL, Sys.RTM_DELROUTE(), 0, 2),
+      // A route.
+      instruction(LOAD_BYTE, ROUTE_PREFIX_AT, 0, 0),
+      instruction(JUMP_IF_EQUAL, 0, 7, 8),
+      // Anything else.
+      instruction(JUMP_IF_EQUAL, NetlinkEvents.RTM_NEWNEIGH, 1, 0),
+      instruction(JUMP_IF_EQUAL, NetlinkEvents.RTM_DELNEIGH, 0, 5),
+      // A neighbour.
+      instruction(LOAD_BYTE, FAMILY_AT, 0, 0),
+      instruction(JUMP_IF_EQUAL, Sys.AF_INET(), 3, 0),
+      instruction(JUMP_IF_EQUAL, BridgePorts.AF_BRIDGE, 0, 3),
+      instruction(LOAD_BYTE, NEIGHBOUR_STATE_AT, 0, 0),
+      instruction(JUMP_IF_SET, NUD_PERMANENT, 1, 0),
+      // Accept, and drop.
+      instruction(RETURN, -1, 0, 0),
+      instruction(RETURN, 0, 0, 0)
+    };
+  }
+
+  /// A `struct sock_filter`. A jump skips `ifTrue` or `ifFalse` instructions.
+  private static long instruction(int code, int operand, int ifTrue, int ifFalse) {
+    return (long) operand << 32 | (long) ifFalse << 24 | (long) ifTrue << 16 | code;
+  }
+}
