@@ -1,6 +1,7 @@
 package braid.daemon.host;
 
 import braid.kernel.net.Link;
+import braid.kernel.net.PhysicalLinks;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -9,24 +10,17 @@ import java.util.regex.Pattern;
 
 /// Which ports of a bridge or kernel bond lead out of this host. Pure.
 public final class Uplinks {
-  /// Kinds of bridge ports that end at a physical NIC.
-  private static final Set<String> PHYSICAL = Set.of("", "bond", "team", "vlan", "dsa");
-
   private static final Set<String> STACKED = Set.of("vlan", "macvlan", "macvtap", "ipvlan");
   private static final int DEPTH_MAX = 8;
 
   /// Bridge ports that container and VM managers make, apart from TAPs.
   private static final Pattern GUEST_PORT = Pattern.compile("(veth|vnet|fwpr|fwln).*");
 
-  /// The names of NICs, which in a container are those of veth devices.
-  private static final Pattern NIC_NAME = Pattern.compile("(eth\\d|en[opsx]).*");
-
   private Uplinks() {}
 
   /// Whether an interface is, or ends at, a NIC.
   public static boolean physical(Link link) {
-    return PHYSICAL.contains(link.kind())
-        || (link.kind().equals("veth") && NIC_NAME.matcher(link.name()).matches());
+    return PhysicalLinks.includes(link);
   }
 
   /// Whether `link` is that bridge, a port of it, or a VLAN or macvlan device on it.
@@ -52,7 +46,8 @@ public final class Uplinks {
   public static List<Link> of(Link master, List<Link> links, boolean routed) {
     List<Link> ports =
         links.stream()
-            .filter(port -> port.master() == master.index() && !port.kind().equals("tun"))
+            .filter(port -> port.master() == master.index())
+            .filter(port -> !base(port, links).kind().equals("tun"))
             .sorted(Comparator.comparingInt(Link::index))
             .toList();
     if (!master.kind().equals("bridge")) {

@@ -99,7 +99,8 @@ final class HostTables implements NetlinkEvents.Listener {
   }
 
   private static LinkDetails withoutCounts(LinkDetails all) {
-    return new LinkDetails(all.spanningTree(), all.vlanType(), all.vlanId(), 0, all.tapQueues());
+    return new LinkDetails(
+        all.spanningTree(), all.vlanType(), all.vlanId(), 0, all.tapQueues(), all.vlanProtocol());
   }
 
   @Override

@@ -6,7 +6,11 @@ import braid.kernel.jextract.ifaddrmsg;
 import braid.kernel.jextract.rtmsg;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /// Moves IP addresses (with their lifetimes, flags and labels) and routes from one interface to
 /// another, so that the host stays reachable. Link-local addresses stay: each interface has its
@@ -21,6 +25,9 @@ import java.util.List;
 public final class AddressMove {
   /// Flag of a new route: its gateway is on the link, whatever the addresses say.
   private static final int ON_LINK = 4;
+
+  /// `RTPROT_RA`: the protocol of a route from a router advertisement.
+  private static final byte ADVERTISED = 9;
 
   /// Ticks of a route's lifetime in a second (USER_HZ).
   private static final int TICKS = 100;
@@ -54,7 +61,7 @@ public final class AddressMove {
             .filter(body -> IpAddress.told(body).reachable())
             .filter(body -> (flags(body) & Sys.IFA_F_TEMPORARY()) == 0 || !version6(body))
             .toList();
-    List<MemorySegment> routes = netlink.toldRoutes(from.index());
+    List<MemorySegment> routes = netlink.toldRoutes(link -> link == from.index());
     addresses.forEach(this::give);
     // The kernel looks up gateways in the routes to their networks, so those come first.
     routes.stream().filter(body -> !beyond(body)).forEach(this::lead);
@@ -62,6 +69,38 @@ public final class AddressMove {
     // The last first: removing a network's first IPv4 address removes its others too.
     addresses.reversed().forEach(this::take);
     return addresses.stream().map(IpAddress::told).toList();
+  }
+
+  /// Notes the IPv6 addresses and the routes that interfaces lose when they are set down. What
+  /// routers advertise is left out, because it is learned again.
+  ///
+  /// @return the steps that give them back, in their order; each can be repeated
+  static List<Runnable> restoration(Netlink netlink, List<Link> links) {
+    List<MemorySegment> addresses =
+        netlink.dump(Sys.RTM_GETADDR(), ifaddrmsg.sizeof(), "list addresses");
+    List<Runnable> steps = new ArrayList<>();
+    List<Runnable> throughGateways = new ArrayList<>();
+    Map<Integer, AddressMove> inPlace = new HashMap<>();
+    links.forEach(link -> inPlace.put(link.index(), new AddressMove(netlink, link, link)));
+    for (MemorySegment address : addresses) {
+      AddressMove move = inPlace.get(ifaddrmsg.ifa_index(address));
+      if (move != null && version6(address) && (flags(address) & Sys.IFA_F_TEMPORARY()) == 0) {
+        steps.add(() -> move.give(address));
+      }
+    }
+    for (MemorySegment route : netlink.toldRoutes(inPlace::containsKey)) {
+      if (rtmsg.rtm_protocol(route) != ADVERTISED) {
+        IpRoute.told(route)
+            .map(hop -> inPlace.get(hop.link()))
+            .filter(Objects::nonNull)
+            .findFirst()
+            .ifPresent(
+                move ->
+                    (beyond(route) ? throughGateways : steps).add(() -> move.add(route, move.to)));
+      }
+    }
+    steps.addAll(throughGateways);
+    return steps;
   }
 
   private static boolean beyond(MemorySegment route) {

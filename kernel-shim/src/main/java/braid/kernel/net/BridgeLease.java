@@ -2,16 +2,15 @@ package braid.kernel.net;
 
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
-import braid.kernel.Poll;
 import braid.kernel.jextract.Sys;
-import braid.kernel.jextract.nlmsgerr;
-import braid.kernel.jextract.nlmsghdr;
+import braid.kernel.sys.Linux;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// An expiring kernel object that lets a bridge forward through a standby port instead of its
 /// uplink.
@@ -26,17 +25,34 @@ import java.util.stream.Stream;
 /// it alone (Linux 5.13). Packet sockets on a blocked port still work. It uses netlink directly,
 /// because libnftables ends the process on some errors.
 ///
+/// While the rules exist, no frame passes between a standby port and any of the [PhysicalLinks], so
+/// an uplink that joins the bridge meanwhile makes no loop.
+///
 /// **Thread**: one at a time. **Errors**: [LinuxException]. A change is in force when its method
 /// returns.
 public final class BridgeLease implements AutoCloseable {
   private static final int NETLINK_NETFILTER = 12;
-  private static final int BATCH_BYTES = 8192;
-  private static final int ANSWER_MILLIS = 10_000;
+
+  /// The bridge ports that one lease switches together.
+  ///
+  /// @param uplinks           the uplink, and its VLAN devices that are ports of other bridges
+  /// @param standbyVlanPrefix how the names of the standby port's VLAN devices begin
+  /// @param standbyMac        the standby port's own address. Frames from this address renew the
+  ///                          lease, so the caller must not pass any from the LAN to that port
+  public record Ports(
+      List<String> uplinks, String standby, String standbyVlanPrefix, long standbyMac) {
+    /// Takes a copy of the list.
+    public Ports {
+      uplinks = List.copyOf(uplinks);
+    }
+  }
+
+  private record Prepared(
+      Ports ports, Duration term, NetlinkBatch acquisition, MemorySegment renewal) {}
 
   private final NetlinkSocket socket;
   private final LeaseRules rules;
-  private final MemorySegment batch = Arena.ofAuto().allocate(BATCH_BYTES, 8);
-  private MemorySegment acquisition = MemorySegment.NULL;
+  private @Nullable Prepared prepared;
 
   private BridgeLease(NetlinkSocket socket, String bridge) {
     this.socket = socket;
@@ -61,37 +77,86 @@ public final class BridgeLease implements AutoCloseable {
   /// Throws unless the kernel would grant a lease. It sends a transaction without its commit.
   public static void checkSupport() {
     try (BridgeLease trial = open("check.of.support")) {
-      Stream<NetlinkMessage> rules = trial.rules.create("a", "b", Duration.ofSeconds(1)).stream();
-      require(trial.send(Stream.concat(Stream.of(LeaseRules.begin()), rules).toList()));
+      Ports ports = new Ports(List.of("a"), "b", "c", 0);
+      Stream<NetlinkMessage> rules = trial.rules.create(ports, Duration.ofSeconds(1)).stream();
+      require(
+          trial.send(
+              new NetlinkBatch(Stream.concat(Stream.of(LeaseRules.begin()), rules).toList())));
     }
   }
 
-  /// Sets the ports and the term for [#acquire], so that a failover does not wait for the encoding.
+  /// As [#prepare(Ports, Duration)], for one uplink and a lease that only [#renew] renews.
   public void prepare(String uplink, String standby, Duration term) {
-    MemorySegment bytes = join(transaction(rules.create(uplink, standby, term)));
-    acquisition = Arena.ofAuto().allocate(bytes.byteSize(), 8).copyFrom(bytes);
+    prepare(new Ports(List.of(uplink), standby, standby + '\0', 0), term);
+  }
+
+  /// Sets the ports and the term for [#acquire], so that a failover does not wait for the encoding.
+  public void prepare(Ports ports, Duration term) {
+    byte[] frame = LeaseRules.renewal(ports.standbyMac());
+    MemorySegment renewal = Arena.ofAuto().allocate(FrameFile.HEADER_BYTES + frame.length);
+    renewal.asSlice(FrameFile.HEADER_BYTES).copyFrom(MemorySegment.ofArray(frame));
+    prepared = new Prepared(ports, term, transaction(rules.create(ports, term)), renewal);
+  }
+
+  private Prepared prepared() {
+    if (prepared == null) {
+      throw new LinuxException("nfnetlink", Sys.EINVAL(), "use a lease that is not prepared");
+    }
+    return prepared;
   }
 
   /// Takes a lease that is prepared and released.
   public void acquire() {
-    require(send(acquisition));
+    require(send(prepared().acquisition));
   }
 
-  /// Starts a new term.
+  /// Replaces the rules of a lease that is held by the prepared ones in one step, and starts a new
+  /// term.
+  public void replace() {
+    Prepared next = prepared();
+    List<NetlinkMessage> changes = new ArrayList<>(rules.create(next.ports, next.term));
+    changes.addFirst(rules.delete());
+    require(send(transaction(changes)));
+  }
+
+  /// Starts a new term by a transaction. Each transaction makes `nft` begin again to read the
+  /// host's rules, so one that is repeated should be [#renewThrough].
   ///
   /// @return false when it is not held any more; [#release] it then
   public boolean renew(Duration term) {
-    return found(commit(rules.renew(term)));
+    return found(send(transaction(rules.renew(term))));
+  }
+
+  /// Starts a new term of a prepared lease by a frame through the standby port. It uses [#renew]
+  /// only if that had no effect, as when the port is out of its bridge.
+  ///
+  /// @param standby stays the caller's; it may be closed
+  /// @return false when it is not held any more; [#release] it then
+  public boolean renewThrough(Tap standby) {
+    Prepared lease = prepared();
+    MemorySegment frame =
+        lease.renewal.asSlice(FrameFile.HEADER_BYTES - standby.writtenHeaderBytes());
+    long _ = Linux.write(standby.writeFd(), frame.address(), frame.byteSize());
+    Duration nearlyAll = lease.term.minus(lease.term.dividedBy(8));
+    return remaining().compareTo(nearlyAll) > 0 || renew(lease.term);
+  }
+
+  private Duration remaining() {
+    Duration[] left = {Duration.ZERO};
+    int _ =
+        new NetlinkBatch(List.of(rules.lookUp()))
+            .send(socket, "use nftables", answer -> left[0] = LeaseRules.remaining(answer));
+    return left[0];
   }
 
   /// Removes all rules, if there are any.
   public void release() {
-    boolean _ = found(commit(List.of(rules.delete())));
+    boolean _ = found(send(transaction(List.of(rules.delete()))));
   }
 
   /// Whether any process holds the lease of this bridge.
   public boolean held() {
-    return send(List.of(rules.lookUp())) == 0;
+    return send(new NetlinkBatch(List.of(rules.lookUp()))) == 0;
   }
 
   private static boolean found(int errno) {
@@ -105,48 +170,15 @@ public final class BridgeLease implements AutoCloseable {
     }
   }
 
-  private int commit(List<NetlinkMessage> changes) {
-    return send(transaction(changes));
-  }
-
-  private static List<NetlinkMessage> transaction(List<NetlinkMessage> changes) {
+  private static NetlinkBatch transaction(List<NetlinkMessage> changes) {
     List<NetlinkMessage> all = new ArrayList<>(changes);
     all.addFirst(LeaseRules.begin());
     all.add(LeaseRules.commit());
-    return all;
+    return new NetlinkBatch(all);
   }
 
-  private MemorySegment join(List<NetlinkMessage> messages) {
-    long length = 0;
-    for (NetlinkMessage message : messages) {
-      MemorySegment bytes = message.finish(1);
-      batch.asSlice(length).copyFrom(bytes);
-      length += bytes.byteSize();
-    }
-    return batch.asSlice(0, length);
-  }
-
-  private int send(List<NetlinkMessage> messages) {
-    return send(join(messages));
-  }
-
-  /// @return the first errno of the answers, 0 for none
-  private int send(MemorySegment messages) {
-    socket.send(messages, "use nftables");
-    if (!Poll.readable(socket.fd(), ANSWER_MILLIS)) {
-      return Sys.ETIMEDOUT();
-    }
-    // The kernel queues all answers before send(2) returns.
-    int[] errno = {0};
-    do {
-      socket.receive(
-          (header, body) -> {
-            if (errno[0] == 0 && nlmsghdr.nlmsg_type(header) == Sys.NLMSG_ERROR()) {
-              errno[0] = -nlmsgerr.error(body);
-            }
-          });
-    } while (Poll.readable(socket.fd(), 0));
-    return errno[0];
+  private int send(NetlinkBatch batch) {
+    return batch.send(socket, "use nftables", _ -> {});
   }
 
   /// For another process to go on with; stays owned by this.

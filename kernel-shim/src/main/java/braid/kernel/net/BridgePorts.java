@@ -32,7 +32,10 @@ public record BridgePorts(Netlink netlink) {
   private static final int MULTICAST_ROUTER = 25;
   private static final int MULTICAST_FLOOD = 27;
   private static final int BROADCAST_FLOOD = 30;
+  private static final int IFLA_INFO_SLAVE_DATA = 5;
+  private static final byte ROUTER_BY_QUERY = 1;
   private static final byte PERMANENT_ROUTER = 2;
+  private static final byte TEMPORARY_ROUTER = 3;
 
   /// A range of VLANs that a port is a member of.
   ///
@@ -73,6 +76,36 @@ public record BridgePorts(Netlink netlink) {
                 .attribute(BROADCAST_FLOOD, flag)
                 .attribute(MULTICAST_ROUTER, new byte[] {on ? PERMANENT_ROUTER : 0}));
     netlink.request(out, "set flooding of bridge port " + port);
+  }
+
+  /// Makes a port a multicast router port as if a query had just arrived there. The kernel ends
+  /// that by itself after the bridge's querier interval, 255 s by default. A port that is
+  /// configured as always or never a router port stays so.
+  public void expectMulticastRouter(int port) {
+    int mode = multicastRouter(port);
+    if (mode == ROUTER_BY_QUERY || mode == TEMPORARY_ROUTER) {
+      NetlinkMessage out = message(RTM_SETLINK, Sys.NLM_F_ACK(), port);
+      netlink.request(
+          out.nested(
+              IFLA_PROTINFO, () -> out.attribute(MULTICAST_ROUTER, new byte[] {TEMPORARY_ROUTER})),
+          "make bridge port " + port + " a multicast router port");
+    }
+  }
+
+  private int multicastRouter(int port) {
+    return netlink
+        .list(
+            NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_ACK(), port),
+            "look at bridge port " + port,
+            ArrayList<Integer>::new,
+            (found, body) -> {
+              MemorySegment info =
+                  NetlinkMessage.find(body.asSlice(ifinfomsg.sizeof()), Sys.IFLA_LINKINFO());
+              found.add(
+                  NetlinkMessage.unsigned(
+                      NetlinkMessage.find(info, IFLA_INFO_SLAVE_DATA), MULTICAST_ROUTER));
+            })
+        .getFirst();
   }
 
   /// The VLANs of all ports and bridges that have any, in ascending order.

@@ -16,7 +16,9 @@ public record IpRoute(int link, int prefix, boolean beyond) {
   /// Of a `struct rtnexthop`: length and index.
   private static final int HOP_INDEX = 4;
 
+  private static final int HOP_FLAGS = 2;
   private static final int HOP_BYTES = 8;
+  private static final int ON_LINK = 4;
 
   /// Link-local IPv6 networks, which every interface has: fe80::/10.
   private static final int LINK_LOCAL = 0xfe80;
@@ -63,6 +65,9 @@ public record IpRoute(int link, int prefix, boolean beyond) {
   static MemorySegment through(MemorySegment hops, int from, int to) {
     MemorySegment copy = MemorySegment.ofArray(hops.toArray(ValueLayout.JAVA_BYTE));
     for (long at = 0; at + HOP_BYTES <= copy.byteSize(); at = next(copy, at)) {
+      // The kernel refuses the flags by which it reports a hop as dead or without carrier.
+      byte flags = copy.get(ValueLayout.JAVA_BYTE, at + HOP_FLAGS);
+      copy.set(ValueLayout.JAVA_BYTE, at + HOP_FLAGS, (byte) (flags & ON_LINK));
       if (copy.get(ValueLayout.JAVA_INT_UNALIGNED, at + HOP_INDEX) == from) {
         copy.set(ValueLayout.JAVA_INT_UNALIGNED, at + HOP_INDEX, to);
       }

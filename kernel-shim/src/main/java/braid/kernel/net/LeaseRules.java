@@ -1,26 +1,37 @@
 package braid.kernel.net;
 
 import braid.kernel.jextract.Sys;
+import braid.kernel.net.NftRule.Side;
+import braid.port.Ethernet;
+import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// The nftables messages of a [BridgeLease]. As `nft list ruleset` shows them:
+/// The nftables messages of a [BridgeLease]. In short, `nft list ruleset` shows:
 ///
 /// ```
 /// table bridge braid-vmbr0 {
 ///   flags owner
-///   set lease { type mark; flags timeout; elements = { 0 timeout 1s } }
-///   chain prerouting {                  # postrouting: the same with oifname
-///     iifname UPLINK  meta mark & 0 @lease drop
-///     iifname STANDBY meta mark & 0 != @lease drop
+///   set lease { type mark; flags dynamic,timeout; elements = { 0 timeout 1s } }
+///   set uplinks { type ifname; elements = { "eno1", "eno1.20" } }
+///   chain prerouting {       # postrouting: the same with oifname, without the first rule
+///     iifname STANDBY ether saddr STANDBY_MAC ether type 0x88b5 @lease update @lease drop
+///     iifname @uplinks @lease drop
+///     iifname STANDBY != @lease drop          # and the same for its VLAN devices
 ///   }
+///   chain forward {
+///     iifname STANDBY jump to-port            # and the same for its VLAN devices
+///     oifname STANDBY jump from-port
+///   }
+///   chain to-port { ... }    # drops if the other port is one of the PhysicalLinks
 /// }
 /// ```
-/// Numbers are those of linux/netfilter/nf_tables.h.
+/// The chain `forward` prevents a loop through an uplink that the node has not seen yet. Numbers
+/// are those of linux/netfilter/nf_tables.h.
 record LeaseRules(String table) {
   private static final int SUBSYSTEM = 10;
   private static final int BATCH_BEGIN = 16;
@@ -38,19 +49,27 @@ record LeaseRules(String table) {
 
   private static final int OWNER = 2;
   private static final int WITH_TIMEOUT = 0x10;
+  private static final int DYNAMIC = 0x20;
   private static final int TYPE_MARK = 19;
+  private static final int TYPE_IFNAME = 41;
   private static final int PREROUTING = 0;
+  private static final int FORWARD = 2;
   private static final int POSTROUTING = 4;
-  private static final int META_MARK = 3;
-  private static final int META_IIFNAME = 6;
-  private static final int META_OIFNAME = 7;
-  private static final int REGISTER = 1;
+  private static final int ELEMENTS = 3;
   private static final int LIST_ITEM = 1;
+  private static final int EXPIRATION = 5;
 
   /// Before ebtables, connection tracking and br_netfilter.
   private static final int PRIORITY = -400;
 
-  private static final String SET = "lease";
+  /// Local Experimental EtherType 1.
+  private static final short RENEWAL_TYPE = (short) 0x88b5;
+
+  private static final int RENEWAL_BYTES = 60;
+
+  private static final String LEASE = "lease";
+  private static final String UPLINKS = "uplinks";
+  private static final byte[] LEASE_KEY = new byte[Integer.BYTES];
 
   static NetlinkMessage begin() {
     return message(BATCH_BEGIN, 0, 0, SUBSYSTEM);
@@ -72,28 +91,76 @@ record LeaseRules(String table) {
     return message(SUBSYSTEM << 8 | type, flags, FAMILY_BRIDGE, 0).attribute(1, table);
   }
 
-  /// The whole table. Only errors and its last message, the element, are answered.
-  List<NetlinkMessage> create(String uplink, String standby, Duration term) {
+  /// The whole table. Only errors and its last message, the lease's element, are answered.
+  List<NetlinkMessage> create(BridgeLease.Ports ports, Duration term) {
+    List<NetlinkMessage> all = new ArrayList<>();
+    all.add(request(NEW_TABLE, Sys.NLM_F_CREATE() | Sys.NLM_F_EXCL()).bigEndian(2, OWNER));
+    all.add(set(1, LEASE, WITH_TIMEOUT | DYNAMIC, TYPE_MARK, Integer.BYTES));
+    all.add(set(2, UPLINKS, 0, TYPE_IFNAME, Sys.IFNAMSIZ()));
+    for (String uplink : ports.uplinks()) {
+      all.add(
+          element(NEW_ELEMENT, Sys.NLM_F_CREATE(), UPLINKS, NftRule.padded(uplink), Duration.ZERO));
+    }
+    all.add(chain("prerouting", PREROUTING));
+    all.add(renewalRule(ports, term));
+    all.addAll(blockOneSide("prerouting", Side.INPUT, ports));
+    all.add(chain("postrouting", POSTROUTING));
+    all.addAll(blockOneSide("postrouting", Side.OUTPUT, ports));
+    all.add(chain("forward", FORWARD));
+    all.addAll(keepFromNics("to-port", Side.INPUT, Side.OUTPUT, ports));
+    all.addAll(keepFromNics("from-port", Side.OUTPUT, Side.INPUT, ports));
+    all.add(leaseElement(NEW_ELEMENT, term));
+    return all;
+  }
+
+  /// The frame that renews the lease when it enters by the standby port.
+  static byte[] renewal(long standbyMac) {
+    byte[] mac =
+        Arrays.copyOfRange(ByteBuffer.allocate(Long.BYTES).putLong(standbyMac).array(), 2, 8);
+    return ByteBuffer.allocate(RENEWAL_BYTES).put(mac).put(mac).putShort(RENEWAL_TYPE).array();
+  }
+
+  /// It looks the element up first, so that a lease that has expired stays so.
+  private NetlinkMessage renewalRule(BridgeLease.Ports ports, Duration term) {
+    byte[] frame = renewal(ports.standbyMac());
+    return rule("prerouting")
+        .name(Side.INPUT, ports.standby())
+        .header(Ethernet.SOURCE, Arrays.copyOfRange(frame, Ethernet.SOURCE, Ethernet.TYPE))
+        .header(Ethernet.TYPE, Arrays.copyOfRange(frame, Ethernet.TYPE, Ethernet.HEADER_BYTES))
+        .hasZero(LEASE, true)
+        .updateZero(LEASE, term)
+        .drop();
+  }
+
+  /// Blocks the uplinks while the lease's element exists, and the standby ports while it does not.
+  private List<NetlinkMessage> blockOneSide(String chain, Side side, BridgeLease.Ports ports) {
     return List.of(
-        request(NEW_TABLE, Sys.NLM_F_CREATE() | Sys.NLM_F_EXCL()).bigEndian(2, OWNER),
-        request(NEW_SET, Sys.NLM_F_CREATE())
-            .attribute(2, SET) // name
-            .bigEndian(3, WITH_TIMEOUT) // flags
-            .bigEndian(4, TYPE_MARK) // key type
-            .bigEndian(5, Integer.BYTES) // key length
-            .bigEndian(10, 1), // identifier in this batch
-        chain("prerouting", PREROUTING),
-        drop("prerouting", META_IIFNAME, uplink, true),
-        drop("prerouting", META_IIFNAME, standby, false),
-        chain("postrouting", POSTROUTING),
-        drop("postrouting", META_OIFNAME, uplink, true),
-        drop("postrouting", META_OIFNAME, standby, false),
-        element(NEW_ELEMENT, term));
+        rule(chain).nameIn(side, UPLINKS).hasZero(LEASE, true).drop(),
+        rule(chain).name(side, ports.standby()).hasZero(LEASE, false).drop(),
+        rule(chain).namePrefix(side, ports.standbyVlanPrefix()).hasZero(LEASE, false).drop());
+  }
+
+  /// Drops frames that have a standby port on one side and one of the [PhysicalLinks] on the other.
+  private List<NetlinkMessage> keepFromNics(
+      String chain, Side standby, Side other, BridgeLease.Ports ports) {
+    List<NetlinkMessage> all = new ArrayList<>();
+    all.add(chain(chain));
+    for (String kind : PhysicalLinks.KINDS) {
+      all.add(rule(chain).kind(other, kind).drop());
+    }
+    for (String prefix : PhysicalLinks.VETH_PREFIXES) {
+      all.add(rule(chain).namePrefix(other, prefix).kind(other, "veth").drop());
+    }
+    all.add(rule(chain).anyKind(other).accept());
+    all.add(rule(chain).drop());
+    all.add(rule("forward").name(standby, ports.standby()).jump(chain));
+    all.add(rule("forward").namePrefix(standby, ports.standbyVlanPrefix()).jump(chain));
+    return all;
   }
 
   /// Fails when the element has expired. Before Linux 6.12 a timeout cannot be changed in place.
   List<NetlinkMessage> renew(Duration term) {
-    return List.of(element(DELETE_ELEMENT, Duration.ZERO), element(NEW_ELEMENT, term));
+    return List.of(leaseElement(DELETE_ELEMENT, Duration.ZERO), leaseElement(NEW_ELEMENT, term));
   }
 
   NetlinkMessage delete() {
@@ -101,59 +168,62 @@ record LeaseRules(String table) {
   }
 
   NetlinkMessage lookUp() {
-    return element(GET_ELEMENT, Duration.ZERO);
+    return leaseElement(GET_ELEMENT, Duration.ZERO);
   }
 
-  private NetlinkMessage element(int type, Duration timeout) {
-    NetlinkMessage out =
-        request(type, Sys.NLM_F_ACK() | (type == NEW_ELEMENT ? Sys.NLM_F_CREATE() : 0));
+  /// The time until the element expires, from the answer to [#lookUp].
+  static Duration remaining(MemorySegment answer) {
+    MemorySegment value = answer.asSlice(Integer.BYTES);
+    for (int type : new int[] {ELEMENTS, LIST_ITEM, EXPIRATION}) {
+      value = NetlinkMessage.find(value, type);
+    }
+    return value.byteSize() == Long.BYTES
+        ? Duration.ofMillis(ByteBuffer.wrap(value.toArray(ValueLayout.JAVA_BYTE)).getLong())
+        : Duration.ZERO;
+  }
+
+  /// @param number tells the sets of one batch apart
+  private NetlinkMessage set(int number, String name, int flags, int keyType, int keyBytes) {
+    // In its user data nft notes that keys have the host's byte order: type 0, length 4, value 1.
+    byte[] hostOrder = {0, 4, 1, 0, 0, 0};
+    return request(NEW_SET, Sys.NLM_F_CREATE())
+        .attribute(2, name)
+        .bigEndian(3, flags)
+        .bigEndian(4, keyType)
+        .bigEndian(5, keyBytes)
+        .bigEndian(10, number)
+        .attribute(13, hostOrder);
+  }
+
+  private NetlinkMessage leaseElement(int type, Duration timeout) {
+    int flags = Sys.NLM_F_ACK() | (type == NEW_ELEMENT ? Sys.NLM_F_CREATE() : 0);
+    return element(type, flags, LEASE, LEASE_KEY, timeout);
+  }
+
+  private NetlinkMessage element(int type, int flags, String set, byte[] key, Duration timeout) {
+    NetlinkMessage out = request(type, flags);
     Runnable element =
         () -> {
-          value(out, 1, new byte[Integer.BYTES]); // key
+          out.nested(1, () -> out.attribute(1, key));
           if (!timeout.isZero()) {
-            out.attribute(4, ByteBuffer.allocate(Long.BYTES).putLong(timeout.toMillis()).array());
+            out.attribute(4, NftRule.milliseconds(timeout));
           }
         };
-    return out.attribute(2, SET).nested(3, () -> out.nested(LIST_ITEM, element));
+    return out.attribute(2, set).nested(ELEMENTS, () -> out.nested(LIST_ITEM, element));
+  }
+
+  private NetlinkMessage chain(String name) {
+    return request(NEW_CHAIN, Sys.NLM_F_CREATE()).attribute(3, name);
   }
 
   private NetlinkMessage chain(String name, int hook) {
-    NetlinkMessage out = request(NEW_CHAIN, Sys.NLM_F_CREATE());
-    return out.attribute(3, name)
-        .nested(4, () -> out.bigEndian(1, hook).bigEndian(2, PRIORITY))
+    NetlinkMessage out = chain(name);
+    return out.nested(4, () -> out.bigEndian(1, hook).bigEndian(2, PRIORITY))
         .attribute(7, "filter");
   }
 
-  /// Drops the frames of a port while the element exists (`held`), or while it does not.
-  private NetlinkMessage drop(String chain, int direction, String port, boolean held) {
-    NetlinkMessage out = request(NEW_RULE, Sys.NLM_F_CREATE()).attribute(2, chain);
-    byte[] name = Arrays.copyOf(port.getBytes(StandardCharsets.UTF_8), Sys.IFNAMSIZ());
-    int expressions = out.open(4 | NetlinkMessage.NESTED);
-    expression(out, "meta", () -> out.bigEndian(1, REGISTER).bigEndian(2, direction));
-    expression(out, "cmp", () -> value(out.bigEndian(1, REGISTER).bigEndian(2, 0), 3, name));
-    // A constant key, in a form that nft can print and read again.
-    expression(out, "meta", () -> out.bigEndian(1, REGISTER).bigEndian(2, META_MARK));
-    expression(
-        out,
-        "bitwise",
-        () -> {
-          out.bigEndian(1, REGISTER).bigEndian(2, REGISTER).bigEndian(3, Integer.BYTES);
-          value(out, 4, new byte[Integer.BYTES]); // mask
-          value(out, 5, new byte[Integer.BYTES]); // xor
-        });
-    int inverted = held ? 0 : 1;
-    expression(
-        out, "lookup", () -> out.attribute(1, SET).bigEndian(2, REGISTER).bigEndian(5, inverted));
-    Runnable verdictDrop = () -> out.nested(2, () -> out.bigEndian(1, 0));
-    expression(out, "immediate", () -> out.bigEndian(1, 0).nested(2, verdictDrop));
-    return out.close(expressions);
-  }
-
-  private static void expression(NetlinkMessage out, String name, Runnable data) {
-    out.nested(LIST_ITEM, () -> out.attribute(1, name).nested(2, data));
-  }
-
-  private static void value(NetlinkMessage out, int type, byte[] bytes) {
-    out.nested(type, () -> out.attribute(1, bytes));
+  private NftRule rule(String chain) {
+    return new NftRule(
+        request(NEW_RULE, Sys.NLM_F_CREATE() | Sys.NLM_F_APPEND()).attribute(2, chain));
   }
 }

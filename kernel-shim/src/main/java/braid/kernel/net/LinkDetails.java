@@ -2,6 +2,7 @@ package braid.kernel.net;
 
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.ifinfomsg;
+import braid.port.Ethernet;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
@@ -13,15 +14,22 @@ import java.util.ArrayList;
 /// @param vlanId       of a VLAN device; otherwise 0
 /// @param packets      sent and received so far
 /// @param tapQueues    of a multi-queue TAP: those that a process reads; otherwise 0
+/// @param vlanProtocol of a VLAN device: the EtherType of its tags; otherwise 0
 public record LinkDetails(
-    boolean spanningTree, int vlanType, int vlanId, long packets, int tapQueues) {
+    boolean spanningTree, int vlanType, int vlanId, long packets, int tapQueues, int vlanProtocol) {
   // linux/if_link.h
   private static final int IFLA_STATS64 = 23;
   private static final int IFLA_BR_STP_STATE = 5;
   private static final int IFLA_BR_VLAN_FILTERING = 7;
   private static final int IFLA_BR_VLAN_PROTOCOL = 8;
   private static final int IFLA_VLAN_ID = 1;
+  private static final int IFLA_VLAN_PROTOCOL = 5;
   private static final int IFLA_TUN_NUM_QUEUES = 8;
+
+  /// With the protocol 802.1Q if it is a VLAN device.
+  public LinkDetails(boolean spanningTree, int vlanType, int vlanId, long packets, int tapQueues) {
+    this(spanningTree, vlanType, vlanId, packets, tapQueues, vlanId == 0 ? 0 : Ethernet.TYPE_VLAN);
+  }
 
   /// Asks the kernel; any thread.
   ///
@@ -51,6 +59,9 @@ public record LinkDetails(
         kind.equals("vlan") ? NetlinkMessage.unsigned(data, IFLA_VLAN_ID) : 0,
         counts.get(ValueLayout.JAVA_LONG_UNALIGNED, 0)
             + counts.get(ValueLayout.JAVA_LONG_UNALIGNED, Long.BYTES),
-        kind.equals("tun") ? NetlinkMessage.unsigned(data, IFLA_TUN_NUM_QUEUES) : 0);
+        kind.equals("tun") ? NetlinkMessage.unsigned(data, IFLA_TUN_NUM_QUEUES) : 0,
+        kind.equals("vlan")
+            ? Integer.reverseBytes(NetlinkMessage.unsigned(data, IFLA_VLAN_PROTOCOL)) >>> 16
+            : 0);
   }
 }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -211,13 +212,14 @@ public final class Netlink implements AutoCloseable {
     return List.copyOf(all);
   }
 
-  /// Routes to other hosts through one interface, as the kernel sends them.
-  List<MemorySegment> toldRoutes(int link) {
+  /// Routes to other hosts through some interfaces, as the kernel sends them.
+  List<MemorySegment> toldRoutes(IntPredicate links) {
     return dump(
         Sys.RTM_GETROUTE(),
         rtmsg.sizeof(),
         "list routes",
-        body -> IpRoute.leadsOut(body) && IpRoute.told(body).anyMatch(one -> one.link() == link));
+        body ->
+            IpRoute.leadsOut(body) && IpRoute.told(body).anyMatch(one -> links.test(one.link())));
   }
 
   /// All objects of a type, of IPv4 and IPv6, each as the body of its message.
