@@ -6,7 +6,6 @@ import braid.kernel.Fd;
 import braid.kernel.LinuxException;
 import braid.kernel.net.BridgeLease;
 import braid.kernel.net.BridgePorts;
-import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
 import braid.port.Clock;
 import braid.ssi.announce.AnnounceConfig;
@@ -54,6 +53,7 @@ final class BridgeFailover {
   private final Netlink netlink = new Netlink();
   private final BridgePorts ports = new BridgePorts(netlink);
   private final AnnounceLoop announcements;
+  private final HungNicReset nicReset;
   private final AtomicBoolean moved = new AtomicBoolean();
   private final AtomicLong failovers = new AtomicLong();
   private final TimedLoop loop;
@@ -61,6 +61,8 @@ final class BridgeFailover {
   private volatile Choice choice = Choice.UPLINK;
   private volatile @Nullable BridgeLinks wanted;
   private volatile int rate = AnnounceConfig.DEFAULT.rate();
+
+  private volatile boolean resetsNic = true;
 
   private volatile boolean borrowing;
   private volatile boolean held;
@@ -86,6 +88,7 @@ final class BridgeFailover {
     this.standby = standby;
     this.watchdog = watchdog;
     this.announcements = new AnnounceLoop(host, bridge, confirmed, watchdog.stations());
+    this.nicReset = new HungNicReset(bridge);
     this.changed = changed;
     this.loop = new TimedLoop("bridge-" + bridge, this::turn);
   }
@@ -95,11 +98,13 @@ final class BridgeFailover {
     long now = Clock.SYSTEM.nanos();
     links = wanted;
     if (links != null) {
-      lease.prepare(links.uplink().name(), links.exit(true).name(), TERM);
+      lease.prepare(links.leasePorts(standby.mac()), TERM);
     }
     held = links != null && lease.held();
     borrowing = held;
     if (held) {
+      // The rules may be those of another release.
+      lease.replace();
       failovers.incrementAndGet();
       keepUntil = now + CONNECT_NANOS;
       standby.openUntil(now + TERM.toNanos());
@@ -122,6 +127,11 @@ final class BridgeFailover {
       wanted = next;
       loop.wake();
     }
+  }
+
+  /// Sets whether a hung NIC is reset during a failover.
+  void resetsNic(boolean on) {
+    resetsNic = on;
   }
 
   void elected(Choice next) {
@@ -166,7 +176,11 @@ final class BridgeFailover {
       release();
     }
     if (next != null && (links == null || !next.sameInterfaces(links))) {
-      lease.prepare(next.uplink().name(), next.exit(true).name(), TERM);
+      lease.prepare(next.leasePorts(standby.mac()), TERM);
+      if (held) {
+        lease.replace();
+        next.leaveUplink(ports);
+      }
       moved.set(true);
     }
     links = next == null ? links : next;
@@ -185,6 +199,7 @@ final class BridgeFailover {
       release();
     }
     tell(at);
+    nicReset.watch(held && resetsNic ? at : null, failovers.get());
     boolean armed = held || announcements.unsettled();
     watched = watchdog.feed(armed ? at.exit(true).index() : 0);
     return held ? renewAt : now + (armed ? RENEW_NANOS : IDLE_NANOS);
@@ -193,7 +208,7 @@ final class BridgeFailover {
   private void tell(BridgeLinks at) {
     if (moved.getAndSet(false)) {
       announcements.announce(new AnnounceLoop.Route(at, held, rate, Clock.SYSTEM.nanos()));
-      flood(at);
+      at.floodStandby(ports, borrowing);
     }
   }
 
@@ -202,8 +217,8 @@ final class BridgeFailover {
     long now = Clock.SYSTEM.nanos();
     borrowing = true;
     lease.acquire();
-    flood(at);
-    flush(ports, at.uplink());
+    at.floodStandby(ports, true);
+    at.leaveUplink(ports);
     standby.openUntil(now + TERM.toNanos());
     held = true;
     renewAt = now + RENEW_NANOS;
@@ -215,7 +230,7 @@ final class BridgeFailover {
   /// @return false when the lease has expired
   private boolean renew(long now) {
     if (now >= renewAt) {
-      if (!lease.renew(TERM)) {
+      if (!lease.renewThrough(standby.tap())) {
         return false;
       }
       standby.openUntil(now + TERM.toNanos());
@@ -227,30 +242,13 @@ final class BridgeFailover {
   private void release() {
     standby.openUntil(Long.MIN_VALUE);
     lease.release();
-    flush(ports, links == null ? null : links.standby());
+    if (links != null) {
+      links.returnToUplink(ports);
+    }
     held = false;
     borrowing = false;
     moved.set(true);
     changed.run();
-  }
-
-  /// While the uplink is in use, no frame is copied to the standby port.
-  private void flood(BridgeLinks at) {
-    try {
-      ports.flood(at.exit(true).index(), borrowing);
-    } catch (LinuxException _) {
-      // It is out of the bridge; this is repeated when it is back.
-    }
-  }
-
-  static void flush(BridgePorts ports, @Nullable Link port) {
-    try {
-      if (port != null) {
-        ports.flush(port.index());
-      }
-    } catch (LinuxException _) {
-      // A port that has left the bridge has no entries.
-    }
   }
 
   Fd leaseFd() {
@@ -275,6 +273,7 @@ final class BridgeFailover {
   void close() {
     stop();
     try (netlink;
+        nicReset;
         announcements;
         watchdog;
         lease) {

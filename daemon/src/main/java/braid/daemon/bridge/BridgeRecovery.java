@@ -52,8 +52,10 @@ public final class BridgeRecovery {
         }
         long next = now + POLL_NANOS;
         if (!lease.held()) {
+          Link uplink = host.uplink().orElseThrow(host::noUplink);
           BridgeLinks at =
-              new BridgeLinks(host.bridge(), host.uplink().orElseThrow(host::noUplink), standby);
+              new BridgeLinks(
+                  host.bridge(), uplink, standby, new VlanBridges(uplink, snapshot).bridges());
           if (!begun) {
             begun = true;
             System.err.println(
@@ -61,7 +63,7 @@ public final class BridgeRecovery {
                     + args[0]
                     + " has lost its node; its stations are announced on "
                     + at.uplink().name());
-            BridgeFailover.flush(new BridgePorts(netlink), standby);
+            at.returnToUplink(new BridgePorts(netlink));
             announcer.restart(now);
           }
           next = announcer.turn(at, at.uplink(), true, AnnounceConfig.DEFAULT.rate(), now);

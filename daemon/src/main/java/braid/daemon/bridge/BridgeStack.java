@@ -23,6 +23,10 @@ final class BridgeStack {
   /// In place of a VLAN: the frame does not get through.
   static final int FILTERED = -1;
 
+  /// Added to the VLAN of a [VlanBridge], whose frames get their tag without passing the protected
+  /// bridge.
+  static final int ON_UPLINK = 1 << 12;
+
   /// One bridge of the stack.
   ///
   /// @param vlan maps the VLAN of an entry in its FDB or MDB to that in the protected bridge, or to
@@ -43,6 +47,12 @@ final class BridgeStack {
     this.host = host;
     this.byLower = host.links().stream().collect(Collectors.groupingBy(Link::lower));
     addBridge(at.bridge(), at.stationPorts(host.links()), vlan -> vlan);
+    for (VlanBridge beside : at.vlanBridges()) {
+      addBridge(
+          beside.bridge(),
+          beside.links().stationPorts(host.links()),
+          _ -> ON_UPLINK | beside.vlan());
+    }
   }
 
   /// The indexes of the ports behind which there are stations to announce.

@@ -105,6 +105,10 @@ final class BridgeStations {
 
   /// Adds a notice as the uplink would send it; none in a VLAN that the uplink does not carry.
   private void add(Set<Notice> into, long mac, int vlan, BridgeDatabase.@Nullable MdbEntry group) {
+    if (vlan >= BridgeStack.ON_UPLINK) {
+      into.add(new Notice(mac, Ethernet.TYPE_VLAN << 16 | (vlan - BridgeStack.ON_UPLINK), group));
+      return;
+    }
     int id = vlanType == 0 ? vlan : BridgeStack.egress(uplinkVlans, vlan);
     if (id != BridgeStack.FILTERED) {
       int type = vlanType == 0 ? Ethernet.TYPE_VLAN : vlanType;

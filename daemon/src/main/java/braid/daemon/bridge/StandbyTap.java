@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The standby port of a bridge, and its way to the bridge's bond.
 ///
-/// **Thread**: the control thread; [#openUntil], [#mac] and [#point] any. Errors are
+/// **Thread**: the control thread; [#openUntil], [#tap], [#mac] and [#point] any. Errors are
 /// [braid.kernel.LinuxException].
 final class StandbyTap {
   private static final int FRAMES = 128;
@@ -35,6 +35,7 @@ final class StandbyTap {
   private final StandbyGate gate;
   private final CapturePort point;
   private final Cable cable;
+  private volatile Tap tap;
 
   /// Connects a TAP with the bond; it is not read before [#hold] ends.
   ///
@@ -44,6 +45,7 @@ final class StandbyTap {
     this.users = bond.outlet();
     this.end = tap.name() + "@" + bond.spec().name();
     this.mac = mac;
+    this.tap = tap;
     Mapping.keepSparse(memory);
     this.port = new KernelPort(tap.name(), tap, threads.ring(), threads.clock(), memory);
     this.gate = new StandbyGate(port, mac, threads.clock());
@@ -76,6 +78,7 @@ final class StandbyTap {
     if (present == null) {
       Tap next = Tap.open(port.name());
       threads.run(() -> port.attach(next));
+      tap = next;
     }
     int index = netlink.requireLink(port.name()).index();
     netlink.setMac(index, mac);
@@ -97,6 +100,11 @@ final class StandbyTap {
   /// Lets frames wait in the kernel, or reads them.
   void hold(boolean on) {
     threads.run(() -> port.hold(on));
+  }
+
+  /// It stays owned by this, and is closed when the interface has to be made again.
+  Tap tap() {
+    return tap;
   }
 
   long mac() {

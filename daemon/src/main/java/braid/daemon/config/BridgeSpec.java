@@ -8,16 +8,10 @@ import java.util.stream.Stream;
 
 /// A Linux bridge of the host that the node protects, as configured.
 ///
-/// @param bond           chooses between its uplink and other NICs; has the bridge's name
+/// @param bond chooses between its uplink and other NICs; has the bridge's name
 /// @param filterBorrowed frames of other nodes go through the bridge and its packet filter
-public record BridgeSpec(BondSpec bond, boolean filterBorrowed) {
-  /// One whose other settings are the defaults.
-  public BridgeSpec(BondSpec bond) {
-    this(bond, false);
-  }
-
-  private static final String FILTER_BORROWED = "filter-borrowed";
-
+/// @param resetNic whether a hung NIC of its uplink is set down and up during a failover
+public record BridgeSpec(BondSpec bond, boolean filterBorrowed, boolean resetNic) {
   /// Most protected bridges of one node.
   static final int MAX = 64;
 
@@ -33,26 +27,36 @@ public record BridgeSpec(BondSpec bond, boolean filterBorrowed) {
           "hold-max",
           "flap",
           "announce-rate",
-          FILTER_BORROWED);
+          "filter-borrowed",
+          "reset-nic");
+
+  /// The keys that are not those of its bond.
+  private static final List<String> OWN_KEYS = List.of("filter-borrowed", "reset-nic");
 
   /// Proxmox VE's `ifreload` leaves ports in a bridge whose names begin with `tap`.
   private static final String STANDBY = "tapb-";
 
   private static final int SHORT_NAME = 10;
 
+  /// One whose other settings are the defaults.
+  public BridgeSpec(BondSpec bond) {
+    this(bond, false, true);
+  }
+
   /// Reads one.
   ///
   /// @throws ConfigException with place and remedy
   public static BridgeSpec read(String name, Field field) {
     Map<String, Value> values = new LinkedHashMap<>(field.only(KEYS).values());
-    values.remove(FILTER_BORROWED);
+    values.keySet().removeIf(key -> OWN_KEYS.contains(Spelling.key(key)));
     if (!field.has("members")) {
       values.put("members", new Value.Text(MemberPattern.ANY, field.where()));
     }
     return new BridgeSpec(
         BondSpec.read(
             field.interfaceName("name", name), new Field(field.what(), field.where(), values)),
-        field.flag(FILTER_BORROWED, false));
+        field.flag("filter-borrowed", false),
+        field.flag("reset-nic", true));
   }
 
   /// The bridge's interface.
@@ -64,6 +68,11 @@ public record BridgeSpec(BondSpec bond, boolean filterBorrowed) {
   public String standby() {
     return STANDBY
         + (name().length() <= SHORT_NAME ? name() : Integer.toHexString(name().hashCode()));
+  }
+
+  /// Whether an interface has the name of some bridge's standby port.
+  public static boolean isStandby(String interfaceName) {
+    return interfaceName.startsWith(STANDBY);
   }
 
   /// The NIC that lends and watches the uplink when no configured one does.

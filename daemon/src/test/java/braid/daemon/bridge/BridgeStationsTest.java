@@ -59,17 +59,18 @@ class BridgeStationsTest {
   }
 
   private List<BridgeStations.Notice> notices() {
+    HostSnapshot host =
+        new HostSnapshot(
+            1,
+            links,
+            details,
+            vlans,
+            List.of(),
+            DefaultRoutes.NONE,
+            new BridgeEntries(fdb, Set.of(), mdb));
     BridgeStations stations =
         new BridgeStations(
-            new BridgeLinks(vmbr0, uplink, null),
-            new HostSnapshot(
-                1,
-                links,
-                details,
-                vlans,
-                List.of(),
-                DefaultRoutes.NONE,
-                new BridgeEntries(fdb, Set.of(), mdb)));
+            new BridgeLinks(vmbr0, uplink, null, new VlanBridges(uplink, host).bridges()), host);
     return stations.all(stations.entries());
   }
 
@@ -96,6 +97,16 @@ class BridgeStationsTest {
         .contains(
             new BridgeStations.Notice(vnet.mac(), tag, null),
             new BridgeStations.Notice(vnet.mac(), tag, new MdbEntry(group, null, 0, 0)));
+  }
+
+  @Test
+  void aBridgeOverAVlanDeviceOfTheUplinkIsAnnouncedInThatVlanWhateverTheProtectedBridgeFilters() {
+    guest(vnet(uplink, 200), 0xa1, 0);
+    assertThat(guests()).containsExactly("a1@200");
+
+    filterVlans(vmbr0, uplink);
+
+    assertThat(guests()).containsExactly("a1@200");
   }
 
   @Test

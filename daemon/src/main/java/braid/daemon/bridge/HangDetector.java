@@ -1,0 +1,58 @@
+package braid.daemon.bridge;
+
+import braid.kernel.net.TransmitQueue;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Decides from the counters of one NIC when to reset it: when it has held frames and sent none for
+/// 2 s, and the pause after its last reset is over. The pause doubles with each reset.
+///
+/// One thread. Times are nanoseconds.
+final class HangDetector {
+  static final long HANG_NANOS = 2_000_000_000L;
+
+  /// Longer than a NIC needs to negotiate its link.
+  static final long FIRST_PAUSE_NANOS = 10_000_000_000L;
+
+  static final long LONGEST_PAUSE_NANOS = 600_000_000_000L;
+
+  private long packets = -1;
+  private @Nullable TransmitQueue held;
+  private long heldSince;
+  private long pause = FIRST_PAUSE_NANOS;
+  private long pausedUntil = Long.MIN_VALUE;
+
+  /// Takes a sample.
+  ///
+  /// @param packetsSent the NIC's counter
+  /// @param queue       is asked only while that counter stands still
+  /// @return whether to reset the NIC now
+  boolean hangs(long packetsSent, Supplier<TransmitQueue> queue, long now) {
+    boolean sent = packets >= 0 && packetsSent != packets;
+    packets = packetsSent;
+    TransmitQueue before = held;
+    TransmitQueue present = sent || now < pausedUntil - HANG_NANOS ? null : queue.get();
+    if (present == null || !present.holdsFrames()) {
+      held = null;
+      return false;
+    }
+    held = present;
+    if (before == null || advanced(before, present)) {
+      heldSince = now;
+    }
+    return now - heldSince >= HANG_NANOS;
+  }
+
+  /// Some drivers update their packet counter only every few seconds, so the queue counts too.
+  private static boolean advanced(TransmitQueue before, TransmitQueue after) {
+    return after.inFlight() < before.inFlight()
+        || (after.inFlight() == 0 && after.qdisc().sent() != before.qdisc().sent());
+  }
+
+  /// The NIC is being reset.
+  void pause(long now) {
+    held = null;
+    pausedUntil = now + pause;
+    pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
+  }
+}

@@ -1,0 +1,103 @@
+package braid.daemon.bridge;
+
+import braid.daemon.config.BridgeSpec;
+import braid.daemon.host.Uplinks;
+import braid.daemon.snapshot.HostSnapshot;
+import braid.kernel.net.Link;
+import braid.kernel.net.LinkDetails;
+import braid.port.Ethernet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Sorts the VLAN devices on the uplink of a protected bridge. Their frames never enter that
+/// bridge, so each one either is the uplink of a [VlanBridge] or does not fail over.
+///
+/// A bridge that has a standby port of its own is in neither list. It makes no system call, and is
+/// immutable once constructed.
+public final class VlanBridges {
+  /// The most VLAN bridges of one protected bridge.
+  static final int MAX = 256;
+
+  private final List<VlanBridge> bridges = new ArrayList<>();
+  private final List<String> unprotected = new ArrayList<>();
+  private final Link uplink;
+  private final HostSnapshot host;
+
+  /// Looks at one snapshot of the host.
+  public VlanBridges(Link uplink, HostSnapshot host) {
+    this.uplink = uplink;
+    this.host = host;
+    for (Link device : devicesOn(uplink, host.links())) {
+      Optional<Link> bridge = bridgeOf(device);
+      if (bridge.filter(this::protectedItself).isEmpty()) {
+        int vlan = host.details(device).vlanId();
+        obstacle(device)
+            .ifPresentOrElse(
+                why -> unprotected.add(device.name() + " does not fail over, because " + why),
+                () -> bridges.add(new VlanBridge(vlan, bridge.orElseThrow(), device, null)));
+      }
+    }
+  }
+
+  /// The VLAN devices directly on an interface.
+  static List<Link> devicesOn(Link lower, List<Link> all) {
+    return all.stream()
+        .filter(link -> link.kind().equals("vlan") && link.lower() == lower.index())
+        .toList();
+  }
+
+  /// The bridges that can fail over, without their standby ports.
+  List<VlanBridge> bridges() {
+    return List.copyOf(bridges);
+  }
+
+  /// The names of those bridges.
+  public List<String> names() {
+    return bridges.stream().map(one -> one.bridge().name()).toList();
+  }
+
+  /// A sentence with the cause and a remedy for each other VLAN device.
+  public List<String> unprotected() {
+    return List.copyOf(unprotected);
+  }
+
+  private Optional<Link> bridgeOf(Link port) {
+    return host.link(port.master()).filter(link -> link.kind().equals("bridge"));
+  }
+
+  private boolean protectedItself(Link bridge) {
+    return host.links().stream()
+        .anyMatch(port -> port.master() == bridge.index() && BridgeSpec.isStandby(port.name()));
+  }
+
+  private Optional<String> obstacle(Link device) {
+    Link bridge = bridgeOf(device).orElse(null);
+    if (bridge == null) {
+      return Optional.of(
+          "it is not a port of a Linux bridge, and other hosts cannot borrow its VLAN here."
+              + " Put it into a bridge, and move its addresses there");
+    }
+    List<Link> stacked = devicesOn(device, host.links());
+    LinkDetails settings = host.details(bridge);
+    String name = bridge.name();
+    if (host.details(device).vlanProtocol() != Ethernet.TYPE_VLAN
+        || host.details(device).vlanId() == 0) {
+      return Optional.of("it has no 802.1Q tag. Run 'braid protect " + name + "' on each host");
+    } else if (!stacked.isEmpty()) {
+      return Optional.of(
+          stacked.getFirst().name() + " is stacked on it. Make that a VLAN device of " + name);
+    } else if (settings.spanningTree()) {
+      return Optional.of(name + " runs spanning tree. Turn that off");
+    } else if (Uplinks.of(bridge, host.links(), false).size() > 1) {
+      return Optional.of(name + " has several uplinks. Remove the others");
+    } else if (settings.vlanType() != 0) {
+      return Optional.of(name + " is VLAN-aware. Run 'braid protect " + name + "' on each host");
+    } else if (bridges.size() == MAX) {
+      return Optional.of(
+          "%s has more than %d VLAN devices in bridges. Use one VLAN-aware bridge"
+              .formatted(uplink.name(), MAX));
+    }
+    return Optional.empty();
+  }
+}
