@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.jgroups.raft.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /// One node's part in the ownership of guests' addresses, without threads or a network of its own,
@@ -149,7 +148,7 @@ public final class AddressRegistry {
   }
 
   /// The same for jgroups-raft, with snapshots.
-  StateMachine stateMachine() {
+  SharedOwners stateMachine() {
     return owners;
   }
 }

@@ -8,9 +8,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jgroups.Address;
 import org.jgroups.JChannel;
@@ -23,7 +21,6 @@ import org.jgroups.protocols.VERIFY_SUSPECT2;
 import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.protocols.pbcast.NAKACK2;
 import org.jgroups.protocols.pbcast.STABLE;
-import org.jgroups.protocols.raft.FileBasedLog;
 import org.jgroups.protocols.raft.InMemoryLog;
 import org.jgroups.protocols.raft.RAFT;
 import org.jgroups.protocols.raft.REDIRECT;
@@ -52,6 +49,9 @@ final class ClusterStack {
   private static final int JOIN_ATTEMPTS = 3;
   private static final int RESEND_MILLIS = 200;
 
+  /// The value of [#SHARES_STATE]: from 2 on, the member reads [Abstentions].
+  private static final byte LEVEL = 2;
+
   /// A key in a member's address.
   private static final String SHARES_STATE = "braid-state";
 
@@ -67,6 +67,7 @@ final class ClusterStack {
   static JChannel channel(
       ClusterSettings settings,
       RAFT raft,
+      Abstentions abstentions,
       List<Endpoint> seeds,
       @Nullable TlsSockets sockets,
       @Nullable HostAddresses host,
@@ -104,17 +105,24 @@ final class ClusterStack {
             .printLocalAddress(false)
             .printPhysicalAddress(false));
     stack.add(new BoundedFragments(nonsense));
-    stack.add(new VoterElection());
+    stack.add(new VoterElection(abstentions::abstains));
     stack.add(raft);
     stack.add(new REDIRECT());
     JChannel channel = new JChannel(stack).name(settings.node());
-    channel.addAddressGenerator(() -> ExtendedUUID.randomUUID().put(SHARES_STATE, new byte[] {1}));
+    channel.addAddressGenerator(
+        () -> ExtendedUUID.randomUUID().put(SHARES_STATE, new byte[] {LEVEL}));
     return channel;
   }
 
   /// The member reads messages other than [NicNews]. Older versions would log each as an error.
   static boolean sharesState(Address member) {
     return member instanceof ExtendedUUID extended && extended.keyExists(SHARES_STATE);
+  }
+
+  /// The member reads the messages of [Abstentions].
+  static boolean readsAbstentions(Address member) {
+    byte[] level = member instanceof ExtendedUUID extended ? extended.get(SHARES_STATE) : null;
+    return level != null && level.length > 0 && level[0] >= LEVEL;
   }
 
   private static TCP transport(
@@ -181,21 +189,12 @@ final class ClusterStack {
 
   /// The log of a new channel.
   ///
+  /// @param raft    with the voters, and with a log on disk if the settings have one
   /// @param logName name of the log in memory within this process
-  /// @param edited  the configured voters replace those of the stored log
-  /// @param voters  gets the voters whenever they may have changed; any thread
-  static RAFT raft(
-      ClusterSettings settings, String logName, boolean edited, Consumer<Set<String>> voters) {
-    RAFT raft = new VoterRaft(settings.voters().keySet(), edited, voters);
+  static RAFT raft(ClusterSettings settings, VoterRaft raft, String logName) {
     raft.raftId(settings.node());
-    Path log = settings.log();
-    if (log == null) {
+    if (settings.log() == null) {
       raft.logClass(InMemoryLog.class.getName()).logPrefix(logName);
-    } else {
-      raft.logClass(FileBasedLog.class.getName())
-          .logDir(log.toAbsolutePath().toString())
-          .logPrefix(settings.node())
-          .logUseFsync(true);
     }
     // Not sendCommitsImmediately: with it, the leader of jgroups-raft 1.1.4 and a follower that is
     // behind (after a cut of the network) exchange the commit index endlessly at full speed, and

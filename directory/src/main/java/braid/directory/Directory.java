@@ -99,6 +99,12 @@ public interface Directory extends AutoCloseable {
     return Optional.empty();
   }
 
+  /// Why this node takes no part in decisions about owners and, as a second sentence, the remedy:
+  /// its log cannot be read or written. All else goes on, and the log is tried every few seconds.
+  default Optional<String> abstention() {
+    return Optional.empty();
+  }
+
   /// Shows another certificate of this node in connections made from now on; the others go on.
   default void renew(NodeIdentity identity) {}
 

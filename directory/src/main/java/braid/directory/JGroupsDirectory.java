@@ -73,7 +73,8 @@ public final class JGroupsDirectory implements Directory {
 
   private final ClusterSettings settings;
   private final Clock clock;
-  private final @Nullable LifeLock logHeld;
+  private final @Nullable LogFolder folder;
+  private final Abstentions abstentions;
   private final DirectoryThread thread;
   private final MapPublisher publisher;
   private final PublishLimiter limiter;
@@ -97,13 +98,14 @@ public final class JGroupsDirectory implements Directory {
   private volatile @Nullable RaftHandle raft;
 
   private JGroupsDirectory(
-      ClusterSettings settings, Clock clock, @Nullable LifeLock logHeld, Consumer<String> told) {
+      ClusterSettings settings, Clock clock, @Nullable LogFolder folder, Consumer<String> told) {
     this.keeper = new RosterKeeper(settings, new Others()::report); // first: it may throw
     this.settings = settings;
     this.clock = clock;
-    this.logHeld = logHeld;
+    this.folder = folder;
     this.incarnation = clock.nanos();
     this.thread = new DirectoryThread("braid-directory-" + settings.node());
+    this.abstentions = new Abstentions(settings.node(), () -> thread.execute(this::abstained));
     this.publisher = new MapPublisher(thread);
     this.limiter = new PublishLimiter(clock, DirectoryThread.LOAD_GAP.toNanos());
     this.table = new NicTable(settings.voters().size());
@@ -122,7 +124,7 @@ public final class JGroupsDirectory implements Directory {
   /// @param settings where and with whom
   /// @param clock    counts from 1970-01-01 ([Clock#sinceEpoch])
   /// @throws DirectoryException `DUPLICATE_NODE` when a running process has this name, `UNUSABLE`
-  ///     when the address or the log cannot be used
+  ///     when the address or the roster cannot be used; for the log see [#abstention]
   public static JGroupsDirectory open(ClusterSettings settings, Clock clock) {
     return open(settings, clock, text -> LOG.warn("directory: " + text));
   }
@@ -140,12 +142,12 @@ public final class JGroupsDirectory implements Directory {
   /// @param host null for one that listens at `bind` only; not used without certificates
   public static JGroupsDirectory open(
       ClusterSettings settings, Clock clock, Consumer<String> told, @Nullable HostAddresses host) {
-    LifeLock log = LogFolder.hold(settings);
+    LogFolder log = LogFolder.hold(settings);
     JGroupsDirectory directory;
     try {
       directory = new JGroupsDirectory(settings, clock, log, told);
     } catch (DirectoryException e) {
-      Optional.ofNullable(log).ifPresent(LifeLock::close);
+      Optional.ofNullable(log).ifPresent(LogFolder::close);
       throw e;
     }
     directory.host = host;
@@ -223,11 +225,17 @@ public final class JGroupsDirectory implements Directory {
 
   private void connect(int attempt) throws Exception {
     String logName = settings.cluster() + "-" + settings.node() + "-" + incarnation + "-" + attempt;
-    RAFT log =
-        ClusterStack.raft(
-            settings, logName, keeper.edited(), voters -> thread.execute(() -> voters(voters)));
+    VoterRaft voter =
+        new VoterRaft(
+            keeper,
+            folder,
+            addresses.stateMachine(),
+            abstentions,
+            voters -> thread.execute(() -> voters(voters)));
+    RAFT log = ClusterStack.raft(settings, voter, logName);
     JChannel joining =
-        ClusterStack.channel(settings, log, keeper.seeds(), sockets, host, this::nonsense);
+        ClusterStack.channel(
+            settings, log, abstentions, keeper.seeds(), sockets, host, this::nonsense);
     try {
       raft = new RaftHandle(joining, addresses.stateMachine());
       joining.setDiscardOwnMessages(true).setReceiver(new FromGroup());
@@ -310,6 +318,11 @@ public final class JGroupsDirectory implements Directory {
   }
 
   @Override
+  public Optional<String> abstention() {
+    return abstentions.own();
+  }
+
+  @Override
   public void renew(NodeIdentity identity) {
     if (sockets != null) {
       sockets.renew(identity);
@@ -339,8 +352,8 @@ public final class JGroupsDirectory implements Directory {
     if (joined != null) {
       joined.close();
     }
-    if (logHeld != null) {
-      logHeld.close();
+    if (folder != null) {
+      folder.close();
     }
   }
 
@@ -382,6 +395,8 @@ public final class JGroupsDirectory implements Directory {
     }
     strangers.remove(settings.node());
     members = now.keySet();
+    abstentions.retain(members);
+    tellAbstention(strangers);
     count(strangers);
     keeper.members(members, strangers);
     thread.once(Troubles.SETTLING, troubles::ask);
@@ -404,8 +419,39 @@ public final class JGroupsDirectory implements Directory {
     }
     table.expect(voters.size());
     table.members(members, reason, now());
-    addresses.members(members, strangers, reason);
+    addresses.members(members, strangers, reason == null ? tooManyAbstain(voters) : reason);
     troubles.members(members);
+  }
+
+  /// Why the present voters are no majority; null when they are.
+  private @Nullable String tooManyAbstain(Set<String> voters) {
+    List<String> present = voters.stream().filter(members::contains).toList();
+    List<String> abstaining = present.stream().filter(abstentions::abstains).toList();
+    return present.size() - abstaining.size() > voters.size() / 2
+        ? null
+        : "no majority: the log is unusable on " + String.join(", ", abstaining);
+  }
+
+  /// This node has begun or ceased to abstain.
+  private void abstained() {
+    abstentions
+        .own()
+        .ifPresentOrElse(
+            why -> LOG.warn("directory: this node does not vote, because " + why),
+            () -> LOG.info("directory: the log is usable again"));
+    if (channel != null && !members.isEmpty()) {
+      tellAbstention(members);
+      count(Set.of());
+    }
+  }
+
+  private void tellAbstention(Set<String> nodes) {
+    for (String node : nodes) {
+      Address to = lives.get(node);
+      if (to != null && !node.equals(settings.node()) && ClusterStack.readsAbstentions(to)) {
+        new Others().tell(node, abstentions.message());
+      }
+    }
   }
 
   private Instant now() {
@@ -427,6 +473,7 @@ public final class JGroupsDirectory implements Directory {
     if (channel != null) {
       voters(keeper.roster().voters()); // one may have been absent, or has another address
       keeper.repair();
+      abstentions.own().ifPresent(_ -> tellAbstention(members)); // it may have come before a view
       new ChannelMembers(channel).recoverElection();
     }
   }
@@ -543,6 +590,11 @@ public final class JGroupsDirectory implements Directory {
       } else if (sender != null && bytes.length > 0 && bytes[0] == RosterKeeper.KIND) {
         keeper.heard(sender, bytes);
         enforce();
+      } else if (sender != null && bytes.length > 0 && bytes[0] == Abstentions.KIND) {
+        abstentions.heard(sender, bytes);
+        if (channel != null && !members.isEmpty()) {
+          count(Set.of());
+        }
       } else {
         exchange.heard(sender, NicNews.parse(bytes));
       }

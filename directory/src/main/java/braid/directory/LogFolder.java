@@ -1,57 +1,99 @@
 package braid.directory;
 
 import braid.directory.DirectoryException.Reason;
-import braid.port.Failures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// The folder with a node's log of owners.
-final class LogFolder {
-  /// Bytes that the log needs at first, with room to grow.
+/// The folder with a node's log of owners, and the lock that keeps other processes out of it.
+///
+/// **Thread**: any.
+final class LogFolder implements AutoCloseable {
+  /// Bytes that must be free before the log is written.
   private static final int ROOM = 256 << 10;
 
-  private LogFolder() {}
+  private final Path folder;
+  private final String node;
+  private @Nullable LifeLock lock;
+  private boolean closed;
 
-  /// Takes the folder for this process, if the settings have one.
+  private LogFolder(Path folder, String node) {
+    this.folder = folder.toAbsolutePath();
+    this.node = node;
+  }
+
+  /// Locks the folder for this process. If it cannot be written, [#requireWritable] does so later.
   ///
-  /// @throws DirectoryException `DUPLICATE_NODE` when a running process has it, `UNUSABLE` when it
-  ///     cannot be written
-  static @Nullable LifeLock hold(ClusterSettings settings) {
-    Path folder = settings.log();
-    if (folder == null) {
+  /// @return null when the settings keep the log in memory
+  /// @throws DirectoryException `DUPLICATE_NODE` when a running process has the folder
+  static @Nullable LogFolder hold(ClusterSettings settings) {
+    Path path = settings.log();
+    if (path == null) {
       return null;
     }
+    LogFolder folder = new LogFolder(path, settings.node());
     try {
-      Files.createDirectories(folder);
-      // The log is written through mapped memory: without disk space the process would get SIGBUS.
-      Path room = folder.resolve(settings.node() + ".room");
-      try {
-        Files.write(room, new byte[ROOM]);
-      } finally {
-        Files.deleteIfExists(room);
-      }
-      LifeLock held = LifeLock.hold(folder.resolve(settings.node() + ".lock"));
-      if (held == null) {
+      if (LifeLock.held(folder.file(".lock")) || !folder.lock()) {
         throw new DirectoryException(
             Reason.DUPLICATE_NODE,
             "another process is node '"
                 + settings.node()
                 + "' with the log in "
-                + folder
+                + path
                 + ". End it, or give this node another name and folder");
       }
-      return held;
-    } catch (IOException e) {
-      throw new DirectoryException(
-          Reason.UNUSABLE,
-          "the log folder "
-              + folder
-              + " cannot be used: "
-              + Failures.words(e)
-              + ". Choose one that this user may write to",
-          e);
+    } catch (IOException _) {
+      // Opening the log fails for the same reason, and reports it.
+    }
+    return folder;
+  }
+
+  /// The folder in which jgroups-raft keeps its files.
+  Path log() {
+    return file(".log");
+  }
+
+  private Path file(String suffix) {
+    return folder.resolve(node + suffix);
+  }
+
+  private synchronized boolean lock() throws IOException {
+    if (lock == null && !closed) {
+      Files.createDirectories(folder);
+      lock = LifeLock.hold(file(".lock"));
+    }
+    return lock != null;
+  }
+
+  /// Locks the folder if that is still to do, and writes a file for a test.
+  void requireWritable() throws IOException {
+    if (!lock()) {
+      throw new IOException("another process uses it");
+    }
+    requireRoom(0);
+    Path probe = file(".room");
+    try {
+      Files.write(probe, new byte[ROOM]);
+    } finally {
+      Files.deleteIfExists(probe);
+    }
+  }
+
+  /// Fails before a write of that many bytes could be cut short. A part of the log is written
+  /// through mapped memory, where a full disk would raise SIGBUS.
+  void requireRoom(long bytes) throws IOException {
+    if (folder.toFile().getUsableSpace() < ROOM + bytes) {
+      throw new IOException("the disk is full");
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    if (lock != null) {
+      lock.close();
+      lock = null;
     }
   }
 }

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class SharedOwners implements StateMachine {
   private static final Logger LOG = LoggerFactory.getLogger(SharedOwners.class);
 
-  private final OwnershipTable table = new OwnershipTable();
+  private OwnershipTable table = new OwnershipTable();
   private final Map<Long, Ownership> ahead = new HashMap<>();
   private final Runnable changed;
 
@@ -58,6 +58,11 @@ final class SharedOwners implements StateMachine {
   @Override
   public synchronized void writeContentTo(DataOutput out) throws IOException {
     table.writeTo(out);
+  }
+
+  /// Forgets what the log has said, before the log is read from its beginning.
+  synchronized void clear() {
+    table = new OwnershipTable();
   }
 
   synchronized Collection<Ownership> owners() {

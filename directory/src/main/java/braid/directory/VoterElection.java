@@ -1,6 +1,7 @@
 package braid.directory;
 
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jgroups.Address;
 import org.jgroups.Message;
@@ -24,6 +25,8 @@ final class VoterElection extends ELECTION {
   /// The header's number in messages that name an elected leader; its class is not exported.
   private static final short LEADER_ELECTED = 3005;
 
+  private final Predicate<String> abstains;
+
   /// The last news of a leader that no view explains yet.
   private volatile @Nullable Message early;
 
@@ -31,12 +34,18 @@ final class VoterElection extends ELECTION {
   private int leaderless;
 
   /// Uses the number of the protocol that it replaces, so that the messages are the same.
-  VoterElection() {
+  ///
+  /// @param abstains tells whether a node, perhaps this one, cannot vote now; any thread
+  VoterElection(Predicate<String> abstains) {
+    this.abstains = abstains;
     setId(ELECTION_ID);
   }
 
   @Override
   protected void handleMessage(Message message, RaftHeader header) {
+    if (header.getMagicId() == VOTE_REQ && abstains.test(raft.raftId())) {
+      return;
+    }
     if (header.getMagicId() != LEADER_ELECTED) {
       super.handleMessage(message, header);
       return;
@@ -108,7 +117,10 @@ final class VoterElection extends ELECTION {
   }
 
   private Stream<String> voters() {
-    return view.getMembers().stream().map(Utils::extractRaftId).filter(raft.members()::contains);
+    return view.getMembers().stream()
+        .map(Utils::extractRaftId)
+        .filter(raft.members()::contains)
+        .filter(abstains.negate());
   }
 
   private boolean votersAreEnough() {

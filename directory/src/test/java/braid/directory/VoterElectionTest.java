@@ -19,7 +19,7 @@ class VoterElectionTest {
   private final Address a = voter("a");
   private final Address b = voter("b");
   private final RAFT raft = new RAFT().members(List.of("a", "b", "c")).raftId("b");
-  private final VoterElection election = new VoterElection();
+  private final VoterElection election = new VoterElection(_ -> false);
 
   VoterElectionTest() {
     raft.setAddress(b);

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileChannel.MapMode;
 import java.nio.file.Files;
@@ -86,6 +87,10 @@ public final class SentLedger implements AutoCloseable {
     try (FileChannel channel =
         FileChannel.open(file, options, PosixFilePermissions.asFileAttribute(ours))) {
       long bytes = (long) pairs * RECORD_BYTES;
+      // Written, not only mapped: on a full disk a store into a hole of the file raises SIGBUS.
+      for (long size = channel.size(); size < bytes; size = channel.size()) {
+        channel.write(ByteBuffer.allocate((int) (bytes - size)), size);
+      }
       return new SentLedger(file, channel.map(MapMode.READ_WRITE, 0, bytes, Arena.ofAuto()));
     }
   }

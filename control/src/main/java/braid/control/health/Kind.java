@@ -49,6 +49,8 @@ public enum Kind {
   PEER_REFUSED,
   /// Subject: `directory`. The map of NICs may be out of date.
   DIRECTORY_STALE,
+  /// Subject: `directory`. The node cannot read or write its log of owners, so it does not vote.
+  DIRECTORY_LOG,
   /// Subject: the file. It expires soon, or has.
   CERTIFICATE,
   /// Subject: the file. A new certificate cannot be used, and the old one stays in use.

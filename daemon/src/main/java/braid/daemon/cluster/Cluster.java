@@ -311,6 +311,11 @@ public final class Cluster implements AutoCloseable {
           .ifPresent(
               who -> found.add(Condition.of(Kind.PEER_REFUSED, "others", Level.WARNING, who)));
     }
+    Optional.ofNullable(asked)
+        .flatMap(Directory::abstention)
+        .map(why -> "this node does not vote, because " + why)
+        .ifPresent(
+            why -> found.add(Condition.of(Kind.DIRECTORY_LOG, "directory", Level.WARNING, why)));
     CertificateWatch own = certificates;
     if (own != null) {
       found.addAll(own.judge(now));

@@ -11,7 +11,9 @@ import braid.daemon.config.MacAddresses;
 import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.config.SourceLocations;
+import braid.directory.DirectoryException;
 import braid.directory.FileDirectory;
+import braid.directory.Roster;
 import braid.kernel.LinuxException;
 import braid.kernel.SocketAccess;
 import braid.kernel.net.Link;
@@ -135,7 +137,10 @@ public final class Preflight {
   ///
   /// @throws ConfigException with place and remedy
   public static void checkCluster(NodeConfig config, SourceLocations places) {
-    new Preflight(config, config.nothing(), places).cluster(Preflight::unlessAbsent);
+    Preflight checks = new Preflight(config, config.nothing(), places);
+    checks.certificates();
+    checks.directoryAtStart();
+    checks.addresses(Preflight::unlessAbsent);
   }
 
   private static @Nullable HostPort unlessAbsent(@Nullable HostPort at) {
@@ -168,7 +173,9 @@ public final class Preflight {
   }
 
   private void all() {
-    cluster(at -> at);
+    certificates();
+    directory();
+    addresses(at -> at);
     address("metrics", next.metrics(), NodeConfig::metrics);
     address("ui", next.ui(), NodeConfig::ui);
     control();
@@ -182,9 +189,7 @@ public final class Preflight {
   }
 
   /// @param checked gives the address to check for a configured one, null for none
-  private void cluster(UnaryOperator<@Nullable HostPort> checked) {
-    certificates();
-    directory();
+  private void addresses(UnaryOperator<@Nullable HostPort> checked) {
     address("fabric", checked.apply(next.fabricListen()), NodeConfig::fabricListen);
     address("directory", checked.apply(next.directoryBind()), NodeConfig::directoryBind);
   }
@@ -238,12 +243,37 @@ public final class Preflight {
     }
   }
 
-  /// Checks that a folder exists or can be made.
-  private void folder(Object thing, String what, Path path) {
+  /// A node joins without a usable log, and then does not vote. It does not join without its
+  /// roster, because it would let removed nodes in.
+  private void directoryAtStart() {
+    DirectorySpec directory = next.directory();
+    Path raft = directory == null ? null : directory.raft();
+    if (directory != null && directory.kind() == DirectorySpec.Kind.FILE) {
+      directory();
+      Path there = nearestExisting(directory.path());
+      if (there != null && there.toFile().getUsableSpace() == 0) {
+        throw wrong("directory", "the disk of " + directory.path() + " is full", "Make room there");
+      }
+    } else if (raft != null) {
+      try {
+        Optional<Roster> _ = Roster.read(raft, next.node());
+      } catch (DirectoryException e) {
+        throw new ConfigException(places.of("directory"), String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  private static @Nullable Path nearestExisting(Path path) {
     Path there = path.toAbsolutePath().normalize();
     while (there != null && !Files.exists(there)) {
       there = there.getParent();
     }
+    return there;
+  }
+
+  /// Checks that a folder exists or can be made.
+  private void folder(Object thing, String what, Path path) {
+    Path there = nearestExisting(path);
     if (there == null) {
       return;
     }

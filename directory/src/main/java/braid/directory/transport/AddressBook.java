@@ -62,7 +62,7 @@ final class AddressBook {
   private final Map<InetSocketAddress, Entry> entries = new LinkedHashMap<>();
   private @Nullable Path file;
 
-  /// Reads the file. One that is damaged is ignored: the nodes tell their addresses again.
+  /// Reads the file. One that is damaged is set aside: the nodes tell their addresses again.
   ///
   /// @param file null to keep nothing
   AddressBook(@Nullable Path file) {
@@ -74,7 +74,17 @@ final class AddressBook {
     } catch (NoSuchFileException _) {
       // The first start.
     } catch (IOException | IllegalArgumentException e) {
-      LOG.warn("{} cannot be read and is written anew: {}", file, e.getMessage());
+      LOG.warn("{} cannot be read: {}", file, e.getMessage());
+      this.file = file != null && setAside(file) ? file : null;
+    }
+  }
+
+  private static boolean setAside(Path file) {
+    try {
+      Files.move(file, file.resolveSibling(file.getFileName() + ".damaged"));
+      return true;
+    } catch (IOException _) {
+      return false;
     }
   }
 
