@@ -79,6 +79,7 @@ public final class PeerChecks {
     HostPort listen = config.fabricListen();
     if (own != null && listen != null) {
       all.checks.add(() -> paths.leftOut(own.alsoListen(), listen.host()));
+      all.checks.add(PathDiagnosis::corosync);
     }
     for (NicRecord nic : map.nics()) {
       Endpoint at = nic.fabricAddress();

@@ -13,7 +13,8 @@ import tools.jackson.core.JsonGenerator;
 /// @param link  the physical interface below the address, 1 to 63 characters
 /// @param mtu   of the interface that has the address, bytes
 /// @param onNic that physical interface is the NIC's own, so the two fail together
-public record NodeAddress(Endpoint at, String link, int mtu, boolean onNic) {
+/// @param speedMbps of that physical interface, Mbit/s; 0 when unknown
+public record NodeAddress(Endpoint at, String link, int mtu, boolean onNic, int speedMbps) {
   /// Most addresses of one node.
   public static final int MAX = 16;
 
@@ -22,6 +23,12 @@ public record NodeAddress(Endpoint at, String link, int mtu, boolean onNic) {
     InetAddress _ = InetAddress.ofLiteral(at.host());
     NicRecord.text("link", link);
     NicRecord.range("mtu", mtu, 0, Integer.MAX_VALUE);
+    NicRecord.range("speed", speedMbps, 0, Integer.MAX_VALUE);
+  }
+
+  /// One of unknown speed.
+  public NodeAddress(Endpoint at, String link, int mtu, boolean onNic) {
+    this(at, link, mtu, onNic, 0);
   }
 
   /// For a socket; asks no name service.
@@ -34,8 +41,11 @@ public record NodeAddress(Endpoint at, String link, int mtu, boolean onNic) {
         .writeStringProperty("at", at.toString())
         .writeStringProperty("link", link)
         .writeNumberProperty("mtu", mtu)
-        .writeBooleanProperty("on_nic", onNic)
-        .writeEndObject();
+        .writeBooleanProperty("on_nic", onNic);
+    if (speedMbps != 0) {
+      json.writeNumberProperty("speed", speedMbps);
+    }
+    json.writeEndObject();
   }
 
   /// The field `addresses` of a NIC, which older nodes do not write.
@@ -53,7 +63,8 @@ public record NodeAddress(Endpoint at, String link, int mtu, boolean onNic) {
               Endpoint.parse(JsonFields.get(fields, "at", String.class)),
               JsonFields.get(fields, "link", String.class),
               JsonFields.integer(fields, "mtu"),
-              JsonFields.get(fields, "on_nic", Boolean.class)));
+              JsonFields.get(fields, "on_nic", Boolean.class),
+              fields.containsKey("speed") ? JsonFields.integer(fields, "speed") : 0));
     }
     return List.copyOf(all);
   }

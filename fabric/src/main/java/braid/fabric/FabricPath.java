@@ -12,6 +12,9 @@ public record FabricPath(InetSocketAddress address, String links, int rank) {
   /// Most paths of one session.
   public static final int MAX = 8;
 
+  /// The rank of a path that is never dialled, for a session that has no other.
+  public static final int EXCLUDED = Integer.MAX_VALUE - 1;
+
   /// What a session does with a path.
   public enum Use {
     /// It carries the session.

@@ -47,6 +47,10 @@ final class PathSet {
   private static final CloseReason SILENT =
       new CloseReason(FabricEvent.Kind.HUNG, "it fell silent while another path answered");
 
+  private static final CloseReason EXCLUDED =
+      new CloseReason(
+          FabricEvent.Kind.UNREACHABLE, "the only way there is by an interface in 'exclude'");
+
   private final RemoteNic remote;
   private final SessionContext context;
   private final PathDialer dialer;
@@ -114,11 +118,15 @@ final class PathSet {
         return known;
       }
     }
-    return new PathState(path, context, made -> dialer.dial(at(made), made));
+    return new PathState(path, context, made -> dial(made, made));
   }
 
-  private RemoteNic at(PathState path) {
-    return new RemoteNic(remote.node(), remote.nic(), path.path().address());
+  private void dial(PathState path, PathDialer.Outcome outcome) {
+    if (path.path().rank() == FabricPath.EXCLUDED) {
+      outcome.failed(EXCLUDED);
+    } else {
+      dialer.dial(new RemoteNic(remote.node(), remote.nic(), path.path().address()), outcome);
+    }
   }
 
   private void restUnlessProbing() {
@@ -137,7 +145,7 @@ final class PathSet {
     PathState only = paths.getFirst();
     only.rest();
     Connection _ = activate(only, context.clock().nanos());
-    dialer.dial(at(only), session);
+    dial(only, session);
   }
 
   /// The address of the active path; null when there is none.

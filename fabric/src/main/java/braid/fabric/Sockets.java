@@ -263,6 +263,7 @@ final class Sockets implements AutoCloseable {
         .config()
         .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(READ_MIN, READ_MIN, READ_MAX));
     channel.config().setOption(ChannelOption.TCP_NODELAY, true);
+    CongestionControl.choose(channel);
     switch (transport.kind()) {
       case IO_URING ->
           channel.config().setOption(IoUringChannelOption.TCP_NOTSENT_LOWAT, UNSENT_MAX);

@@ -257,6 +257,16 @@ class PathsTest {
     assertAllFramesArrivedOnceAndInOrder();
   }
 
+  @Test
+  void anExcludedPathIsNeverDialled() {
+    start(new FabricPath(LAN.address(), LAN.links(), FabricPath.EXCLUDED));
+    pass(3000, false);
+    assertThat(wires).isEmpty();
+    port.paths(List.of(LAN));
+    pass(3000, false);
+    assertThat(port.connected()).isTrue();
+  }
+
   /// A node with one address may be of a version that knows no probes.
   @Test
   void theOnlyPathIsGreetedWithoutAProbe() {

@@ -41,6 +41,8 @@ public enum Kind {
   PATTERN_EMPTY,
   /// Subject: the address. The node should listen there, and cannot now.
   LISTEN_ADDRESS,
+  /// Subject: the bridge. Its failover would have to use a link that Corosync depends on.
+  COROSYNC_PATH,
   /// Subject: the node. Configured, and never seen.
   NODE_UNSEEN,
   /// Subject: the node. It was there and went without a goodbye.

@@ -96,6 +96,10 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
   public void change(BridgeSpec next) {
     UplinkMember uplink = own;
     bond.change(uplink == null ? next.bond() : next.bondWith(uplink.name()));
+    Parts open = parts;
+    if (open != null && next.rateMbps() != spec.rateMbps()) {
+      open.standby.limit(next.rateMbps());
+    }
     spec = next;
   }
 
@@ -181,6 +185,7 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
               : StandbyTap.address(node, check.bridge());
       StandbyTap standby = new StandbyTap(threads, tap, mac, bond);
       undo.own(standby::close);
+      standby.limit(spec.rateMbps());
       Parts made =
           new Parts(
               standby,

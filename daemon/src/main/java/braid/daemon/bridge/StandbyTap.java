@@ -13,6 +13,7 @@ import braid.kernel.net.Tap;
 import braid.nic.KernelPort;
 import braid.port.Cable;
 import braid.port.CapturePort;
+import braid.ssi.vswitch.RateLimit;
 import braid.ssi.vswitch.SwitchPortConfig;
 import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +96,12 @@ final class StandbyTap {
           gate.openUntil(time);
           users.hub().occupied(end, time > threads.clock().nanos());
         });
+  }
+
+  /// Limits each direction to that many Mbit/s; 0 for no limit.
+  void limit(int rateMbps) {
+    RateLimit limit = rateMbps == 0 ? RateLimit.NONE : RateLimit.of(rateMbps * 1_000_000L);
+    threads.run(() -> users.hub().configure(end, SwitchPortConfig.OPEN.limits(limit, limit)));
   }
 
   /// Lets frames wait in the kernel, or reads them.

@@ -194,6 +194,15 @@ public final class Cluster implements AutoCloseable {
         .collect(Collectors.toSet());
   }
 
+  /// See [NodePaths#corosyncWarnings]; any thread.
+  public List<Condition> corosyncWarnings(NodeConfig config) {
+    return addresses.corosyncWarnings(
+        config.bridges(),
+        map.nics().stream()
+            .filter(nic -> !nic.node().equals(node) && nic.fabricAddress() != null)
+            .toList());
+  }
+
   private void followAddresses(Fabric open) {
     addresses.refresh();
     addresses.listen(open);

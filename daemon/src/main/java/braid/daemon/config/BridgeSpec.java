@@ -11,7 +11,9 @@ import java.util.stream.Stream;
 /// @param bond chooses between its uplink and other NICs; has the bridge's name
 /// @param filterBorrowed frames of other nodes go through the bridge and its packet filter
 /// @param resetNic whether a hung NIC of its uplink is set down and up during a failover
-public record BridgeSpec(BondSpec bond, boolean filterBorrowed, boolean resetNic) {
+/// @param rateMbps most that it sends, and most that it receives, during a failover, Mbit/s; 0 for
+///     no limit
+public record BridgeSpec(BondSpec bond, boolean filterBorrowed, boolean resetNic, int rateMbps) {
   /// Most protected bridges of one node.
   static final int MAX = 64;
 
@@ -26,21 +28,23 @@ public record BridgeSpec(BondSpec bond, boolean filterBorrowed, boolean resetNic
           "hold",
           "hold-max",
           "flap",
+          "rate",
           "announce-rate",
           "filter-borrowed",
           "reset-nic");
 
   /// The keys that are not those of its bond.
-  private static final List<String> OWN_KEYS = List.of("filter-borrowed", "reset-nic");
+  private static final List<String> OWN_KEYS = List.of("filter-borrowed", "rate", "reset-nic");
 
   /// Proxmox VE's `ifreload` leaves ports in a bridge whose names begin with `tap`.
   private static final String STANDBY = "tapb-";
 
+  private static final int RATE_MAX = 1_000_000;
   private static final int SHORT_NAME = 10;
 
   /// One whose other settings are the defaults.
   public BridgeSpec(BondSpec bond) {
-    this(bond, false, true);
+    this(bond, false, true, 0);
   }
 
   /// Reads one.
@@ -56,7 +60,8 @@ public record BridgeSpec(BondSpec bond, boolean filterBorrowed, boolean resetNic
         BondSpec.read(
             field.interfaceName("name", name), new Field(field.what(), field.where(), values)),
         field.flag("filter-borrowed", false),
-        field.flag("reset-nic", true));
+        field.flag("reset-nic", true),
+        field.megabits("rate", RATE_MAX, 0));
   }
 
   /// The bridge's interface.

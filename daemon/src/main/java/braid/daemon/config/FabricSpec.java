@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 ///                  slow NIC
 /// @param alsoListen further addresses for the fabric and the directory: [#AUTO], names of
 ///                  interfaces and IP addresses; empty for none
+/// @param exclude   interfaces that carry no frames between nodes, nor do those stacked on them
 public record FabricSpec(
     @Nullable HostPort listen,
     Path ca,
@@ -39,16 +40,20 @@ public record FabricSpec(
     TransportKind transport,
     @Nullable ShmSettings shm,
     int windowKib,
-    List<String> alsoListen) {
+    List<String> alsoListen,
+    List<String> exclude) {
   /// In `also-listen`: every private address that is not on a container or NAT bridge.
   public static final String AUTO = "auto";
 
   private static final String ALSO_LISTEN = "also-listen";
   private static final int ALSO_LISTEN_MAX = 16;
+  private static final String EXCLUDE = "exclude";
+  private static final int EXCLUDE_MAX = 16;
   static final List<String> KEYS =
       List.of(
           "listen",
           ALSO_LISTEN,
+          EXCLUDE,
           "ca",
           "cert",
           "key",
@@ -69,9 +74,23 @@ public record FabricSpec(
   private static final Path SHM_DEFAULT = Path.of("/dev/shm/braid");
   private static final List<String> EVERYWHERE = List.of("", "0.0.0.0", "::");
 
-  /// Copies the list.
+  /// Copies the lists.
   public FabricSpec {
     alsoListen = List.copyOf(alsoListen);
+    exclude = List.copyOf(exclude);
+  }
+
+  /// One that excludes no interface.
+  public FabricSpec(
+      @Nullable HostPort listen,
+      Path ca,
+      Path cert,
+      Path key,
+      TransportKind transport,
+      @Nullable ShmSettings shm,
+      int windowKib,
+      List<String> alsoListen) {
+    this(listen, ca, cert, key, transport, shm, windowKib, alsoListen, List.of());
   }
 
   /// One that listens at `listen` only.
@@ -109,7 +128,27 @@ public record FabricSpec(
         only ? TransportKind.AUTO : TransportKind.of(transport),
         shm(field, only ? PeerTransport.SHM : PeerTransport.AUTO),
         field.number("window", WINDOW_MIN, WINDOW_MAX, WINDOW_DEFAULT),
-        alsoListen(field));
+        alsoListen(field),
+        exclude(field));
+  }
+
+  private static List<String> exclude(Field field) {
+    List<String> entries = field.items(EXCLUDE);
+    if (entries.size() > EXCLUDE_MAX) {
+      throw field.wrong(
+          EXCLUDE,
+          "'exclude' of the fabric has " + entries.size() + " entries, at most " + EXCLUDE_MAX,
+          "Name the interfaces to use in 'also-listen' instead");
+    }
+    for (String entry : entries) {
+      if (literal(entry) != null || !canListen(entry)) {
+        throw field.wrong(
+            EXCLUDE,
+            "'exclude' of the fabric has '" + entry + "'",
+            "Give the name of an interface");
+      }
+    }
+    return entries;
   }
 
   private static List<String> alsoListen(Field field) {

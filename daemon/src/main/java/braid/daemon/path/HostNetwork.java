@@ -10,10 +10,12 @@ import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// This host's interfaces and addresses at one moment. Immutable; any thread.
 ///
@@ -134,13 +136,24 @@ public record HostNetwork(
   /// The interface whose failure takes this one with it: what is below a VLAN, or the only uplink
   /// of a bridge, or of a TAP's bridge. Otherwise the name itself.
   public String physical(String name) {
-    Optional<Link> at = links.stream().filter(link -> link.name().equals(name)).findFirst();
-    String found = name;
-    for (int depth = 0; at.isPresent() && depth < DEPTH_MAX; depth++) {
-      found = at.get().name();
+    return chain(name).getLast();
+  }
+
+  /// The name, and then the interfaces below it down to the [#physical] one.
+  private List<String> chain(String name) {
+    List<String> found = new ArrayList<>(List.of(name));
+    Optional<Link> at =
+        links.stream().filter(link -> link.name().equals(name)).findFirst().flatMap(this::below);
+    while (at.isPresent() && found.size() < DEPTH_MAX) {
+      found.add(at.get().name());
       at = below(at.get());
     }
     return found;
+  }
+
+  /// The interface and all those through which it sends, down to its [#cables].
+  List<String> stack(String name) {
+    return Stream.concat(chain(name).stream(), cables(name).stream()).distinct().toList();
   }
 
   /// The physical interfaces of which any one keeps this one working: the ports with a link of a

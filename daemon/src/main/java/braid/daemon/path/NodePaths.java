@@ -4,6 +4,7 @@ import braid.control.NodeView;
 import braid.control.health.Condition;
 import braid.control.health.Kind;
 import braid.control.health.Level;
+import braid.daemon.config.BridgeSpec;
 import braid.daemon.config.FabricSpec;
 import braid.daemon.config.HostPort;
 import braid.daemon.config.NodeConfig;
@@ -18,6 +19,7 @@ import braid.kernel.net.Link;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,6 +53,9 @@ public final class NodePaths implements HostAddresses {
   /// Why the node does not listen at an address that it should listen at.
   private volatile Map<InetSocketAddress, String> failures = Map.of();
 
+  private final List<String> excluded;
+  private volatile LinkPolicy policy;
+  private CorosyncConfig corosync = CorosyncConfig.NONE;
   private int refreshes;
 
   /// Reads the host's network; listens nowhere yet.
@@ -62,7 +67,18 @@ public final class NodePaths implements HostAddresses {
     this.main = resolved(config.fabricListen());
     this.directory = resolved(config.directoryBind());
     this.host = HostNetwork.now();
+    this.excluded = fabric == null ? List.of() : fabric.exclude();
+    this.policy = fabric == null ? LinkPolicy.NONE : readPolicy();
     this.forDirectory = wanted(directory);
+  }
+
+  private LinkPolicy readPolicy() {
+    CorosyncConfig now = CorosyncConfig.read(CorosyncConfig.FILE);
+    if (!now.note().isEmpty() && !now.note().equals(corosync.note())) {
+      LOG.warn("{}", now.note());
+    }
+    corosync = now;
+    return LinkPolicy.of(host, excluded, now);
   }
 
   private static @Nullable InetSocketAddress resolved(@Nullable HostPort at) {
@@ -79,6 +95,7 @@ public final class NodePaths implements HostAddresses {
     refreshes = (refreshes + 1) % FULL_EVERY;
     if (refreshes == 0 || !host.addressesUnchanged()) {
       host = HostNetwork.now();
+      policy = readPolicy();
     }
     forDirectory = wanted(directory);
   }
@@ -89,7 +106,10 @@ public final class NodePaths implements HostAddresses {
     }
     HostNetwork now = host;
     Stream<InetAddress> further =
-        new AddressSelection(now, alsoListen).selected().stream().map(IpAddress::address);
+        new AddressSelection(now, alsoListen)
+            .selected().stream()
+                .map(IpAddress::address)
+                .filter(own -> !policy.excludesOwn(now, own));
     List<InetAddress> all =
         Stream.concat(Stream.ofNullable(first.getAddress()), further)
             .distinct()
@@ -116,7 +136,10 @@ public final class NodePaths implements HostAddresses {
       return;
     }
     List<InetSocketAddress> wanted =
-        wanted(first).stream().map(at -> new InetSocketAddress(at, first.getPort())).toList();
+        wanted(first).stream()
+            .filter(own -> !policy.excludesOwn(host, own))
+            .map(at -> new InetSocketAddress(at, first.getPort()))
+            .toList();
     failures = fabric.listenAt(wanted);
     List<InetSocketAddress> now = fabric.addresses();
     if (!now.equals(listening)) {
@@ -152,13 +175,14 @@ public final class NodePaths implements HostAddresses {
     return listening.stream().map(at -> published(at, now, nicLink)).toList();
   }
 
-  private static NodeAddress published(InetSocketAddress at, HostNetwork host, String nicLink) {
+  private NodeAddress published(InetSocketAddress at, HostNetwork host, String nicLink) {
     String physical = physical(host, at.getAddress());
     return new NodeAddress(
         endpoint(at),
         physical.replaceAll("[^!-~]", "?"),
         host.linkOf(at.getAddress()).map(Link::mtu).orElse(PathPlan.FULL_MTU),
-        physical.equals(nicLink));
+        physical.equals(nicLink),
+        policy.speed(physical));
   }
 
   /// The paths to a NIC of another node, best first.
@@ -169,12 +193,31 @@ public final class NodePaths implements HostAddresses {
     HostNetwork now = host;
     Set<String> nicLinks = nicInterfaces.stream().map(now::physical).collect(Collectors.toSet());
     InetSocketAddress far = Objects.requireNonNull(nic.fabricAddress()).socketAddress();
-    return PathPlan.to(far, nic.addresses(), now, nicLinks);
+    return PathPlan.to(far, nic.addresses(), now, nicLinks, policy);
   }
 
   /// The physical interfaces at which the paths to such a NIC leave this host; `?` when unknown.
   public List<String> linksTo(NicRecord nic) {
-    return to(nic, List.of()).stream().map(PathPlan::ownLink).toList();
+    return to(nic, List.of()).stream()
+        .filter(path -> path.rank() != FabricPath.EXCLUDED)
+        .map(PathPlan::ownLink)
+        .toList();
+  }
+
+  /// A warning for each bridge without a rate whose failover would have to share Corosync's link.
+  public List<Condition> corosyncWarnings(List<BridgeSpec> bridges, List<NicRecord> others) {
+    Set<String> shared = policy.corosync();
+    List<BridgeSpec> unlimited = bridges.stream().filter(one -> one.rateMbps() == 0).toList();
+    if (shared.isEmpty() || unlimited.isEmpty()) {
+      return List.of();
+    }
+    Map<String, List<String>> links = new HashMap<>();
+    others.forEach(nic -> links.computeIfAbsent(nic.node(), _ -> linksTo(nic)));
+    return unlimited.stream()
+        .map(BridgeSpec::name)
+        .flatMap(
+            name -> CorosyncWarning.of(name, host.physical(name), links.values(), shared).stream())
+        .toList();
   }
 
   /// A path of a bond's member, for operators.
@@ -222,6 +265,9 @@ public final class NodePaths implements HostAddresses {
 
   @Override
   public boolean leadsTo(InetAddress address) {
-    return host.leadsTo(address);
+    HostNetwork now = host;
+    return now.route(address)
+        .filter(route -> route.direct() && !policy.excludes(now, route.link()))
+        .isPresent();
   }
 }

@@ -37,6 +37,12 @@ public record PathDiagnosis(HostNetwork host, Predicate<InetSocketAddress> answe
         .toList();
   }
 
+  /// The note about a corosync.conf that is ignored, if there is one.
+  public static List<Finding> corosync() {
+    String note = CorosyncConfig.read(CorosyncConfig.FILE).note();
+    return note.isEmpty() ? List.of() : List.of(Finding.good("Corosync", note));
+  }
+
   /// One address of another node.
   ///
   /// @param main it is that node's main address, which is tried whatever the routes are

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import braid.directory.Endpoint;
 import braid.directory.NodeAddress;
 import braid.fabric.FabricPath;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -18,12 +21,23 @@ class PathPlanTest {
 
   private final FakeHost host = new FakeHost().nic("eth0", "10.0.0.1").defaultRoute("eth0");
 
+  private final Map<String, Integer> speeds = new HashMap<>();
+  private List<String> excluded = List.of();
+  private Set<InetAddress> corosync = Set.of();
+
+  private static NodeAddress fast(String address, String link, int speedMbps) {
+    return new NodeAddress(new Endpoint(address, 7440), link, 1500, link.equals("eth0"), speedMbps);
+  }
+
   private static NodeAddress far(String address, String link, int mtu) {
     return new NodeAddress(new Endpoint(address, 7440), link, mtu, link.equals("eth0"));
   }
 
   private List<FabricPath> paths(List<NodeAddress> published) {
-    return PathPlan.to(MAIN, published, host.build(), Set.of("eth0"));
+    HostNetwork network = host.build();
+    LinkPolicy policy =
+        LinkPolicy.of(network, excluded, corosync, link -> speeds.getOrDefault(link, 0));
+    return PathPlan.to(MAIN, published, network, Set.of("eth0"), policy);
   }
 
   private List<String> order(NodeAddress... published) {
@@ -37,6 +51,50 @@ class PathPlanTest {
     host.nic("eth1", "10.1.0.1", "fd01::1");
     assertThat(order(LAN, far("10.1.0.2", "eth1", 1500), far("fd01::2", "eth1", 1500)))
         .containsExactly("10.1.0.2", "fd01::2", "10.0.0.2");
+  }
+
+  @Test
+  void thePathWhoseSlowerEndIsFasterComesFirst() {
+    host.nic("eth1", "10.1.0.1").nic("eth2", "10.2.0.1").nic("eth3", "10.3.0.1");
+    speeds.putAll(Map.of("eth0", 100_000, "eth1", 1000, "eth2", 25_000, "eth3", 10_000));
+    assertThat(
+            order(
+                fast("10.0.0.2", "eth0", 100_000),
+                fast("10.1.0.2", "eth1", 40_000),
+                fast("10.2.0.2", "eth2", 2500),
+                far("10.3.0.2", "eth3", 1500)))
+        .containsExactly("10.3.0.2", "10.2.0.2", "10.1.0.2", "10.0.0.2");
+  }
+
+  @Test
+  void aKernelBondIsAsFastAsOneOfItsPorts() {
+    host.bond("bond0").port("eth1", "", "bond0").port("eth2", "", "bond0");
+    host.vlan("bond0.7", "bond0", "10.1.0.1").nic("eth3", "10.3.0.1");
+    speeds.putAll(Map.of("bond0", 2000, "eth1", 1000, "eth2", 1000, "eth3", 1500));
+    assertThat(order(far("10.1.0.2", "bond0", 1500), far("10.3.0.2", "eth3", 1500)))
+        .startsWith("10.3.0.2");
+  }
+
+  @Test
+  void ofTwoEqualPathsCorosyncKeepsItsOwn() {
+    host.nic("eth1", "10.1.0.1").nic("eth2", "10.2.0.1");
+    corosync = Set.of(InetAddress.ofLiteral("10.1.0.1"), InetAddress.ofLiteral("10.1.0.2"));
+    assertThat(order(LAN, far("10.1.0.2", "eth1", 1500), far("10.2.0.2", "eth2", 1500)))
+        .containsExactly("10.2.0.2", "10.1.0.2", "10.0.0.2");
+  }
+
+  @Test
+  void anExcludedInterfaceTakesWhatIsStackedOnItAlong() {
+    host.nic("eth1", "10.1.0.1").vlan("eth1.7", "eth1", "10.7.0.1");
+    NodeAddress[] all = {LAN, far("10.1.0.2", "eth1", 1500), far("10.7.0.2", "eth1", 1500)};
+    excluded = List.of("eth1.7");
+    assertThat(order(all)).containsExactly("10.1.0.2", "10.0.0.2");
+    excluded = List.of("eth1");
+    assertThat(order(all)).containsExactly("10.0.0.2");
+    excluded = List.of("eth0", "eth1");
+    assertThat(paths(List.of(all)))
+        .extracting(FabricPath::rank)
+        .containsExactly(FabricPath.EXCLUDED);
   }
 
   @Test
