@@ -54,11 +54,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread**: any.
 public final class MultipathTransport extends TCP {
-  private static final long TICK_NANOS = 100_000_000;
-  private static final long KEEPALIVE_NANOS = 2 * TICK_NANOS;
-  private static final long SILENCE_NANOS = 6 * TICK_NANOS;
-  private static final long REPLACING_NANOS = 20 * TICK_NANOS;
-  private static final long ANNOUNCE_NANOS = 30 * TICK_NANOS;
+  private static final long TICK_NANOS = 200_000_000;
+
+  /// A connection is written to at least every two ticks, which is a tick less than the silence
+  /// that nodes of all releases allow.
+  private static final long KEEPALIVE_NANOS = TICK_NANOS;
+
+  private static final long SILENCE_NANOS = 3 * TICK_NANOS;
+  private static final long REPLACING_NANOS = 10 * TICK_NANOS;
+  private static final long ANNOUNCE_NANOS = 15 * TICK_NANOS;
 
   /// How many nodes [#findNeighbours] dials at a time.
   private static final int NEIGHBOURS_TRIED = 3;
@@ -72,7 +76,7 @@ public final class MultipathTransport extends TCP {
   /// This node and its host.
   ///
   /// @param identity  `bind` of the directory; the host need not have this address
-  /// @param listening the addresses to listen at; asked ten times a second
+  /// @param listening the addresses to listen at; asked five times a second
   /// @param routed    whether it is worth trying this address of another node
   /// @param tls       the present certificates
   /// @param book      file for the addresses of other nodes; null for none
@@ -401,7 +405,7 @@ public final class MultipathTransport extends TCP {
 
   private void tick() {
     long now = Clock.SYSTEM.nanos();
-    boolean stalled = now - tickedAt > SILENCE_NANOS / 2; // then our readers did not run either
+    boolean stalled = now - tickedAt > 2 * TICK_NANOS; // then our readers did not run either
     tickedAt = now;
     listener.follow();
     Entry own = own();

@@ -56,6 +56,9 @@ public final class LinkMonitor implements AutoCloseable {
   private static final int TELLINGS = 3;
   private static final long PATIENCE_MILLIS = 1_000;
 
+  /// Result of [Poll]: the first descriptor can be read.
+  private static final int WOKEN = 1;
+
   /// Result of [Poll]: the second descriptor can be read.
   private static final int REPORT = 2;
 
@@ -153,7 +156,9 @@ public final class LinkMonitor implements AutoCloseable {
       while (running) {
         int ready =
             Poll.any(watched.isEmpty() ? -1 : LOOK_MILLIS, Sys.POLLIN(), wake.fd(), socket.fd());
-        wake.drain();
+        if ((ready & WOKEN) != 0) {
+          wake.drain();
+        }
         again |= !settling.isEmpty();
         if (again) {
           list();
