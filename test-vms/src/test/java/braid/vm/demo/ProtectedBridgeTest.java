@@ -164,7 +164,7 @@ class ProtectedBridgeTest {
 
     alpha.node().signal(signal);
     misplaceContainer();
-    await().until(() -> !host().contains("elements"));
+    await().until(() -> !host().contains("expires"));
     cluster.set(alpha, UplinkFault.NO_TRANSMIT, false);
 
     awaitAlpha();
