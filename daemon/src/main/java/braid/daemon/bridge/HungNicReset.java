@@ -52,7 +52,7 @@ final class HungNicReset implements AutoCloseable {
   private volatile @Nullable Failover wanted;
 
   // The thread's own.
-  private final Map<String, HangDetector> nics = new HashMap<>();
+  private final Map<String, NicHangDetector> nics = new HashMap<>();
   private @Nullable Netlink netlink;
   private @Nullable Failover watched;
   private @Nullable LinkReset unfinished;
@@ -93,7 +93,7 @@ final class HungNicReset implements AutoCloseable {
     }
     if (!failover.equals(watched)) {
       nics.clear();
-      nicsOf(failover.bridge, kernel.links()).forEach(nic -> nics.put(nic, new HangDetector()));
+      nicsOf(failover.bridge, kernel.links()).forEach(nic -> nics.put(nic, new NicHangDetector()));
       watched = failover;
     }
     nics.forEach(
@@ -113,7 +113,7 @@ final class HungNicReset implements AutoCloseable {
         .toList();
   }
 
-  private void check(Netlink kernel, Link nic, HangDetector detector, long now) {
+  private void check(Netlink kernel, Link nic, NicHangDetector detector, long now) {
     long sent = TransmitQueue.packetsSent(kernel, nic);
     if (!detector.hangs(sent, () -> TransmitQueue.of(kernel, nic), now)) {
       return;

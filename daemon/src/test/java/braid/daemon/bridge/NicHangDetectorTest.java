@@ -12,14 +12,14 @@ import java.util.function.IntToLongFunction;
 import org.junit.jupiter.api.Test;
 
 /// When a NIC is reset, in virtual time with one sample a second, and which NIC.
-class HangDetectorTest {
+class NicHangDetectorTest {
   private static TransmitQueue queue(long dequeued, long backlog, long inFlight) {
     return new TransmitQueue(new QdiscCounts(dequeued, backlog), inFlight);
   }
 
   /// The seconds of the resets in half an hour.
   private static List<Integer> resets(IntToLongFunction packets, IntFunction<TransmitQueue> queue) {
-    HangDetector detector = new HangDetector();
+    NicHangDetector detector = new NicHangDetector();
     List<Integer> seconds = new ArrayList<>();
     for (int i = 0; i < 1800; i++) {
       int second = i;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// 2 s, and the pause after its last reset is over. The pause doubles with each reset.
 ///
 /// One thread. Times are nanoseconds.
-final class HangDetector {
+final class NicHangDetector {
   static final long HANG_NANOS = 2_000_000_000L;
 
   /// Longer than a NIC needs to negotiate its link.
@@ -31,7 +31,7 @@ final class HangDetector {
     boolean sent = packets >= 0 && packetsSent != packets;
     packets = packetsSent;
     TransmitQueue before = held;
-    TransmitQueue present = sent || now < pausedUntil - HANG_NANOS ? null : queue.get();
+    TransmitQueue present = sent || now + HANG_NANOS < pausedUntil ? null : queue.get();
     if (present == null || !present.holdsFrames()) {
       held = null;
       return false;
