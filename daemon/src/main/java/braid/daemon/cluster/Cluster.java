@@ -115,6 +115,7 @@ public final class Cluster implements AutoCloseable {
   /// @throws braid.directory.DirectoryException when the directory cannot, or the node's
   ///     name is taken
   public void join(NodeConfig config) {
+    addresses.resolve(config);
     FabricSpec settings = config.fabric();
     if (settings != null) {
       certificates =

@@ -251,8 +251,11 @@ public final class Preflight {
     if (directory != null && directory.kind() == DirectorySpec.Kind.FILE) {
       directory();
       Path there = nearestExisting(directory.path());
-      if (there != null && there.toFile().getUsableSpace() == 0) {
-        throw wrong("directory", "the disk of " + directory.path() + " is full", "Make room there");
+      if (there != null && (!Files.isWritable(there) || there.toFile().getUsableSpace() == 0)) {
+        throw wrong(
+            "directory",
+            "nothing can be written to " + there,
+            "Make room there, or make it writable");
       }
     } else if (raft != null) {
       try {

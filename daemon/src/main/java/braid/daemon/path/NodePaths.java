@@ -44,8 +44,8 @@ public final class NodePaths implements HostAddresses {
   private static final String ABSENT = "this host does not have that address now";
 
   private final List<String> alsoListen;
-  private final @Nullable InetSocketAddress main;
-  private final @Nullable InetSocketAddress directory;
+  private volatile @Nullable InetSocketAddress main;
+  private volatile @Nullable InetSocketAddress directory;
   private volatile HostNetwork host;
   private volatile List<InetAddress> forDirectory;
   private volatile List<InetSocketAddress> listening = List.of();
@@ -79,6 +79,13 @@ public final class NodePaths implements HostAddresses {
     }
     corosync = now;
     return LinkPolicy.of(host, excluded, now);
+  }
+
+  /// Looks up the configured host names again. At a boot the name service may come after the node.
+  public void resolve(NodeConfig config) {
+    main = resolved(config.fabricListen());
+    directory = resolved(config.directoryBind());
+    forDirectory = wanted(directory);
   }
 
   private static @Nullable InetSocketAddress resolved(@Nullable HostPort at) {
