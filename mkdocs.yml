@@ -25,6 +25,7 @@ nav:
       - Operating a node: operating.md
       - The live page: page.md
       - Tuning: tuning.md
+      - Proxmox VE: proxmox.md
       - Integrations: integrations.md
       - The driver pair as a library: library.md
       - Troubleshooting: troubleshooting.md
