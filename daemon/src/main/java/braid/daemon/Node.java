@@ -67,6 +67,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -93,6 +94,11 @@ import org.slf4j.LoggerFactory;
 public final class Node implements NodeControl, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
   private static final long TICK_MILLIS = 1_000;
+
+  /// While no condition holds and no interface changes, health is checked at every so many ticks.
+  /// Each request for the status checks it too.
+  private static final int HEALTHY_TICKS = 3;
+
   private static final String CLUSTER = "cluster";
 
   private final Source source;
@@ -123,6 +129,7 @@ public final class Node implements NodeControl, AutoCloseable {
   private final StandbyChecks standbyChecks;
   private final Health health = new Health(InstantSource.system(), new HealthEvents(events));
   private final Diagnosis diagnosis;
+  private final AtomicInteger ticksToDiagnosis = new AtomicInteger();
   private volatile String refused = "";
   private volatile String door = "";
   private final HangDetector hangs;
@@ -349,6 +356,7 @@ public final class Node implements NodeControl, AutoCloseable {
                   cluster.members(),
                   socket);
           cluster.handedOver();
+          wiring.handedOver();
           ending = true;
           LOG.info("another process has taken over");
           over.run();
@@ -388,7 +396,7 @@ public final class Node implements NodeControl, AutoCloseable {
     return handled;
   }
 
-  /// Once a second, on the control thread: checks for changes without an event.
+  /// Once a second, on the control thread: follows rates, and tries again what has failed.
   private void tick() {
     if (ending) {
       return;
@@ -398,7 +406,7 @@ public final class Node implements NodeControl, AutoCloseable {
     links().watch();
     wiring.guests().forEach(GuestUnit::settle);
     cluster.again();
-    wiring.restore();
+    wiring.tick();
     wiring.follow();
     wiring.balance();
     wiring.lend();
@@ -406,7 +414,9 @@ public final class Node implements NodeControl, AutoCloseable {
     frontEnd.ifPresent(GuestFrontEnd::follow);
     threads.sweep();
     hangs.alive();
-    List<Condition> _ = conditions(about());
+    if (ticksToDiagnosis.decrementAndGet() <= 0) {
+      ticksToDiagnosis.set(conditions(about()).isEmpty() ? HEALTHY_TICKS : 1);
+    }
   }
 
   private List<Condition> conditions(Diagnosis.About about) {
@@ -427,6 +437,7 @@ public final class Node implements NodeControl, AutoCloseable {
   }
 
   private void linksChanged() {
+    ticksToDiagnosis.set(0);
     frontEnd.ifPresent(GuestFrontEnd::followSoon);
   }
 

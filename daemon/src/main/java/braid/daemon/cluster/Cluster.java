@@ -17,6 +17,7 @@ import braid.daemon.path.HostNetwork;
 import braid.daemon.path.NodePaths;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.NodeWorker;
+import braid.daemon.snapshot.HostSnapshot;
 import braid.daemon.uplink.NicUnit;
 import braid.directory.Directory;
 import braid.directory.Endpoint;
@@ -64,6 +65,10 @@ import org.jspecify.annotations.Nullable;
 public final class Cluster implements AutoCloseable {
   private static final long ADDRESSES_MILLIS = 1_000;
 
+  /// No event tells of routes to single networks, or of Corosync's file. They are read at every so
+  /// many checks of the addresses.
+  private static final int SKIPS_MAX = 10;
+
   private final NodeThreads threads;
   private final String node;
   private final Peers peers;
@@ -73,6 +78,8 @@ public final class Cluster implements AutoCloseable {
   private final NodePaths addresses;
   private final ClusterPaths paths;
   private final boolean lends;
+  private long followedVersion = -1;
+  private int skipped;
   private volatile @Nullable Fabric fabric;
   private volatile @Nullable Directory directory;
   private @Nullable AddressClaims claims;
@@ -205,7 +212,13 @@ public final class Cluster implements AutoCloseable {
   }
 
   private void followAddresses(Fabric open) {
-    addresses.refresh();
+    HostSnapshot host = threads.host().current();
+    if (host.version() == followedVersion && !addresses.pending() && ++skipped < SKIPS_MAX) {
+      return;
+    }
+    followedVersion = host.version();
+    skipped = 0;
+    addresses.refresh(HostNetwork.of(host.links(), host.addresses(), host.routes().interfaces()));
     addresses.listen(open);
     paths.follow(map);
   }

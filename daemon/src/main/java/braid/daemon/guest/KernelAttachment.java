@@ -168,6 +168,11 @@ public final class KernelAttachment implements Attachment {
     showCarrier();
   }
 
+  /// Whether [#follow] should be repeated even if the host does not change.
+  public boolean unfinished() {
+    return !checked || !obstacle.isEmpty() || threads.call(port::gone);
+  }
+
   /// Why it has no carrier whatever the bond's is, with the remedy; empty otherwise. Any thread.
   String obstacle() {
     return obstacle;

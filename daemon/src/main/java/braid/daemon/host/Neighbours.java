@@ -8,10 +8,12 @@ import java.net.NetworkInterface;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// Whether a TAP has a network behind it: another port of its bridge, an address of this host, or
 /// an interface on top of it. A TAP's carrier does not show that, a physical interface's does.
@@ -21,6 +23,7 @@ public final class Neighbours {
   private static final Path INTERFACES = Path.of("/sys/class/net");
 
   private final Map<Integer, Link> links = new ConcurrentHashMap<>();
+  private final Supplier<Collection<Link>> present;
   private final Predicate<String> inhabited;
 
   /// For this host.
@@ -30,7 +33,27 @@ public final class Neighbours {
 
   /// @param inhabited an interface has an address, or another one on top of it
   Neighbours(Predicate<String> inhabited) {
+    this.present = links::values;
     this.inhabited = inhabited;
+  }
+
+  private Neighbours(Supplier<Collection<Link>> present, Predicate<String> inhabited) {
+    this.present = present;
+    this.inhabited = inhabited;
+  }
+
+  /// One that answers from the views that `host` gives, and needs no call of [#link].
+  public static Neighbours of(Supplier<HostView> host) {
+    return new Neighbours(() -> host.get().links(), name -> inhabited(host.get(), name));
+  }
+
+  private static boolean inhabited(HostView host, String name) {
+    int index = host.link(name).map(Link::index).orElse(-1);
+    return host.addresses().stream()
+            .anyMatch(own -> own.link() == index && !own.address().isLinkLocalAddress())
+        // The lower interface of a veth is its peer.
+        || host.links().stream()
+            .anyMatch(upper -> upper.lower() == index && !upper.kind().equals("veth"));
   }
 
   /// An interface came, changed or is gone.
@@ -43,12 +66,12 @@ public final class Neighbours {
   }
 
   private Optional<Link> named(String name) {
-    return links.values().stream().filter(link -> link.name().equals(name)).findFirst();
+    return present.get().stream().filter(link -> link.name().equals(name)).findFirst();
   }
 
   /// The bridge or bond that an interface is a port of.
   public Optional<Link> master(Link link) {
-    return Optional.ofNullable(links.get(link.master()));
+    return present.get().stream().filter(one -> one.index() == link.master()).findFirst();
   }
 
   /// The interface by which a NIC's frames reach the LAN: the physical one, or the bridge of a TAP
@@ -73,12 +96,12 @@ public final class Neighbours {
     if (tap.master() == 0) {
       return inhabited.test(tap.name()) ? "" : "it is in no bridge and has no address";
     }
-    Link bridge = links.get(tap.master());
+    Link bridge = master(tap).orElse(null);
     if (bridge == null || !bridge.kind().equals("bridge")) {
       return ""; // Open vSwitch and others: unknown to us
     }
     boolean others =
-        links.values().stream()
+        present.get().stream()
             .anyMatch(link -> link.master() == bridge.index() && link.index() != tap.index());
     return others || inhabited.test(bridge.name())
         ? ""

@@ -43,21 +43,20 @@ public record HostNetwork(
   /// @throws braid.kernel.LinuxException when it refuses
   public static HostNetwork now() {
     try (Netlink netlink = new Netlink()) {
-      List<Link> links = netlink.links();
-      List<Integer> defaults =
-          DefaultRoute.interfaceNames().stream()
-              .flatMap(name -> links.stream().filter(link -> link.name().equals(name)))
-              .map(Link::index)
-              .toList();
-      return new HostNetwork(links, netlink.addresses(), defaults, HostNetwork::source);
+      return of(netlink.links(), netlink.addresses(), DefaultRoute.interfaceNames());
     }
   }
 
-  /// Whether the kernel still has these addresses. Cheaper than [#now].
-  boolean addressesUnchanged() {
-    try (Netlink netlink = new Netlink()) {
-      return netlink.addresses().equals(addresses);
-    }
+  /// From tables that were read already.
+  ///
+  /// @param routed the names of the interfaces with a default route, best first
+  public static HostNetwork of(List<Link> links, List<IpAddress> addresses, List<String> routed) {
+    List<Integer> defaults =
+        routed.stream()
+            .flatMap(name -> links.stream().filter(link -> link.name().equals(name)))
+            .map(Link::index)
+            .toList();
+    return new HostNetwork(links, addresses, defaults, HostNetwork::source);
   }
 
   /// Connecting a datagram socket looks the route up, and sends nothing.

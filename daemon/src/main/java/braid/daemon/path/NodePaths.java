@@ -38,9 +38,6 @@ import org.slf4j.LoggerFactory;
 public final class NodePaths implements HostAddresses {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
 
-  /// While the addresses stay, interfaces and routes are read only at every so many refreshes.
-  private static final int FULL_EVERY = 10;
-
   private static final String ABSENT = "this host does not have that address now";
 
   private final List<String> alsoListen;
@@ -53,10 +50,10 @@ public final class NodePaths implements HostAddresses {
   /// Why the node does not listen at an address that it should listen at.
   private volatile Map<InetSocketAddress, String> failures = Map.of();
 
+  private boolean unbindable;
   private final List<String> excluded;
   private volatile LinkPolicy policy;
   private CorosyncConfig corosync = CorosyncConfig.NONE;
-  private int refreshes;
 
   /// Reads the host's network; listens nowhere yet.
   ///
@@ -97,13 +94,21 @@ public final class NodePaths implements HostAddresses {
     return host;
   }
 
-  /// Reads the host's network again.
-  public void refresh() {
-    refreshes = (refreshes + 1) % FULL_EVERY;
-    if (refreshes == 0 || !host.addressesUnchanged()) {
-      host = HostNetwork.now();
-      policy = readPolicy();
-    }
+  /// Whether it does not listen at some address yet that the host has, so that [#refresh] and
+  /// [#listen] should be repeated soon. IPv6 first checks a new address for duplicates.
+  public boolean pending() {
+    return unbindable || !failures.isEmpty();
+  }
+
+  /// Takes the host's present network, and reads the links' speeds and Corosync's file again.
+  public void refresh(HostNetwork now) {
+    host = now;
+    policy = readPolicy();
+    unbindable =
+        !now.addresses().stream()
+            .filter(IpAddress::reachable)
+            .map(IpAddress::address)
+            .allMatch(HostNetwork::bindable);
     forDirectory = wanted(directory);
   }
 

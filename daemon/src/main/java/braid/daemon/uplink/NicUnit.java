@@ -15,6 +15,7 @@ import braid.daemon.queues.SendLimitControl;
 import braid.daemon.runtime.ControlFrames;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.SwitchUsers;
+import braid.daemon.snapshot.HostSnapshot;
 import braid.daemon.vtd.VfioUplink;
 import braid.kernel.LinuxException;
 import braid.kernel.net.FrameFile;
@@ -40,6 +41,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,7 +60,7 @@ import org.slf4j.LoggerFactory;
 /// **A NIC that vanishes** (USB pulled, interface deleted) loses its carrier and stays: bonds use
 /// their other members. When the interface is back it is put into its bridge again; a deleted TAP
 /// is made again, and so is the socket of one that was deleted. **A NIC that cannot be opened**
-/// when the node starts waits in the same way, with an [AbsentPort].
+/// when the node starts waits in the same way, with an [AbsentPort]. [NicState] lists the states.
 ///
 /// **Thread**: the control thread, except [#linkEvent] and methods marked as the worker's.
 public final class NicUnit {
@@ -94,13 +96,11 @@ public final class NicUnit {
   /// With the interfaces in use, which differ from the configured ones only for `auto`.
   private volatile NicSpec spec;
 
-  private volatile boolean waiting = true;
+  private final AtomicReference<NicState> phase = new AtomicReference<>(NicState.WAITING);
   private volatile String obstacle = "";
   private long retryAt = Clock.SYSTEM.nanos();
   private volatile boolean held;
-  private boolean closed;
   private volatile LinkState state = LinkState.DOWN;
-  private volatile boolean incomplete;
   private volatile boolean draining;
   private volatile @Nullable ProtectedBridge bridge;
   private volatile String unconnected = "";
@@ -208,8 +208,7 @@ public final class NicUnit {
       disconnect();
       throw e;
     }
-    waiting = false;
-    incomplete = false;
+    phase.set(NicState.OPEN);
     obstacle = "";
     readLink();
     look();
@@ -218,7 +217,7 @@ public final class NicUnit {
   /// Gives its interfaces back, and waits.
   private void disconnect() {
     synchronized (this) {
-      waiting = true;
+      phase.set(NicState.WAITING);
       state = LinkState.DOWN;
     }
     host.close();
@@ -296,12 +295,12 @@ public final class NicUnit {
 
   /// Its interface, its bridge or its uplink is missing; any thread.
   public boolean incomplete() {
-    return incomplete || waiting;
+    return phase.get() != NicState.OPEN;
   }
 
   /// It has no interface open, so there is nothing to hand over; any thread.
   public boolean waiting() {
-    return waiting;
+    return phase.get() == NicState.WAITING;
   }
 
   /// Why it cannot be used, with the remedy; empty when nothing is known against it. Any thread.
@@ -395,7 +394,7 @@ public final class NicUnit {
             || changed.equals(now.uplink())
             || changed.equals(now.bridge());
     if (ours && !present) {
-      incomplete = true;
+      lostInterface();
     }
     boolean unbridged = now.bridge() != null && changed.equals(now.made()) && link.master() == 0;
     if (ours && (incomplete() || ((news || unbridged) && now.auto()))) {
@@ -407,7 +406,7 @@ public final class NicUnit {
   ///
   /// @return whether the link went up or down
   private synchronized boolean carrier(Link link, boolean present) {
-    LinkState next = waiting ? LinkState.DOWN : stateOf(link, present);
+    LinkState next = waiting() ? LinkState.DOWN : stateOf(link, present);
     boolean news = next.up() != state.up();
     state = next;
     // Also when nothing changed, so that this code is warm when it matters.
@@ -463,26 +462,30 @@ public final class NicUnit {
   }
 
   /// Opens a NIC that waits, follows the default route for `auto`, and restores the TAP, the bridge
-  /// and the uplink, as far as they exist. Called when an interface comes or goes, and
-  /// periodically.
+  /// and the uplink, as far as they exist. Called when the host has changed, and once a second
+  /// while it is not [NicState#OPEN].
   public void restore() {
-    if (closed) {
-      return;
-    }
     try {
-      if (waiting) {
-        retry();
-        return;
-      }
-      if (configured.auto()) {
-        followRoute();
-      }
-      if (incomplete) {
-        repair();
+      switch (phase.get()) {
+        case WAITING -> retry();
+        case OPEN, INCOMPLETE -> {
+          if (configured.auto()) {
+            followRoute();
+          }
+          if (phase.get() == NicState.INCOMPLETE) {
+            repair();
+          }
+        }
+        case CLOSED -> {}
       }
     } catch (LinuxException | ConfigException e) {
       note(e);
     }
+  }
+
+  /// Any thread.
+  private void lostInterface() {
+    phase.compareAndSet(NicState.OPEN, NicState.INCOMPLETE);
   }
 
   private void retry() {
@@ -505,7 +508,7 @@ public final class NicUnit {
         LOG.info("{}: uses {} now", spec, spec.watched());
       } else if (links.stream()
           .anyMatch(link -> link.name().equals(next.made()) && link.master() == 0)) {
-        incomplete = true; // the host's network manager has taken the TAP out of the bridge
+        lostInterface(); // the host's network manager has taken the TAP out of the bridge
       }
     } catch (LinuxException | ConfigException e) {
       disconnect();
@@ -528,7 +531,7 @@ public final class NicUnit {
       attach(wire(spec, mtu));
     }
     bridges.in(spec, mtu);
-    incomplete = false;
+    phase.set(NicState.OPEN);
     obstacle = "";
     look();
     LOG.info("nic {}: {} is in its place again", spec.name(), spec.watched());
@@ -550,7 +553,8 @@ public final class NicUnit {
   }
 
   private void look() {
-    look(HostView.withoutRoutes());
+    HostSnapshot now = threads.host().current();
+    look(new HostView(now.links(), now.addresses(), List.of()));
   }
 
   /// Retries what a loop prevented, and follows the host; periodically, and after a change.
@@ -559,10 +563,10 @@ public final class NicUnit {
   public void look(HostView now) {
     try {
       bridges.look(spec, mtu);
-      if (!waiting) {
+      if (phase.get().connected()) {
         followHost(now);
       }
-      if (!waiting && !held && !closed) {
+      if (phase.get().connected() && !held) {
         sendLimit.update(spec, now);
         ProtectedBridge through = bridge;
         bypass.update(spec, config, through != null && through.beaconMac(this) != 0, now.links());
@@ -624,7 +628,7 @@ public final class NicUnit {
     try {
       return wire(next, nextMtu);
     } catch (LinuxException | ConfigException e) {
-      incomplete = true; // its own interfaces may have been taken for the next
+      lostInterface(); // its own interfaces may have been taken for the next
       throw e;
     }
   }
@@ -638,7 +642,7 @@ public final class NicUnit {
     if (next.auto() && !next.interfaceName().equals(configured.interfaceName())) {
       auto.prefer(next.interfaceName());
     }
-    if (waiting) {
+    if (waiting()) {
       spec = next;
       retryAt = Clock.SYSTEM.nanos();
     } else if (!next.auto() || !configured.auto()) {
@@ -667,7 +671,7 @@ public final class NicUnit {
     }
     if (moved) {
       bridges.in(next, nextMtu);
-    } else if (!incomplete) {
+    } else if (!incomplete()) {
       bridges.mtu(next, nextMtu);
     }
     if (next.kind() != NicSpec.Kind.VFIO) {
@@ -690,7 +694,7 @@ public final class NicUnit {
 
   /// Removes it; its users were removed before.
   public void close() {
-    closed = true;
+    phase.set(NicState.CLOSED);
     sendLimit.lift();
     host.close();
     bypass.close();

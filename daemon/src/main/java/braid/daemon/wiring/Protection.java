@@ -10,6 +10,7 @@ import braid.daemon.config.NodeConfig;
 import braid.daemon.host.Uplinks;
 import braid.daemon.path.HostNetwork;
 import braid.daemon.runtime.NodeThreads;
+import braid.daemon.snapshot.HostSnapshot;
 import braid.daemon.uplink.NicUnit;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
@@ -108,16 +109,20 @@ public final class Protection {
     due.set(false);
     if (!units.isEmpty()) {
       try (Netlink netlink = new Netlink()) {
-        follow(netlink, netlink.links());
+        follow(netlink, threads.host().current().links());
       }
     }
   }
 
-  /// The same once a second, with the host's present interfaces.
-  void tick(List<Link> links) {
+  /// Whether [#follow] should be repeated even if the host does not change.
+  boolean unfinished() {
+    return units.values().stream().anyMatch(unit -> !unit.obstacle().isEmpty() || unit.borrowing());
+  }
+
+  /// Once a second: reads the counters of the uplinks.
+  void measure() {
     if (!units.isEmpty()) {
       try (Netlink netlink = new Netlink()) {
-        follow(netlink, links);
         units.values().forEach(unit -> unit.measure(netlink));
       }
     }
@@ -188,7 +193,8 @@ public final class Protection {
 
   /// Whether some NIC, here or on another node, can be reached without a bridge's uplink.
   public boolean hasSecondPath(String bridge, Link uplink) {
-    HostNetwork host = HostNetwork.now();
+    HostSnapshot now = threads.host().current();
+    HostNetwork host = HostNetwork.of(now.links(), now.addresses(), now.routes().interfaces());
     String cable = host.physical(uplink.name());
     return cluster.linksToPeers().stream().anyMatch(link -> !link.equals(cable))
         || wiring.nics().stream()

@@ -27,6 +27,7 @@ import braid.daemon.host.Neighbours;
 import braid.daemon.runtime.CounterText;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.SwitchUsers;
+import braid.daemon.snapshot.HostSnapshot;
 import braid.daemon.takeover.Predecessor;
 import braid.daemon.uplink.BridgeWiring;
 import braid.daemon.uplink.NicUnit;
@@ -70,8 +71,8 @@ public final class Wiring {
   private final NodeThreads threads;
   private final BridgeWiring bridges;
   private final Cluster cluster;
-  private final Neighbours neighbours = new Neighbours();
-  private final HostMacs hostMacs;
+  private final Neighbours neighbours = Neighbours.of(this::host);
+  private final Reconciler reconciler;
   private final Planning planning;
   private final Protection protection;
   private final Map<String, NicUnit> nics = new ConcurrentHashMap<>();
@@ -90,7 +91,13 @@ public final class Wiring {
 
   public Wiring(NodeThreads threads, BridgeWiring bridges, Cluster cluster) {
     this.threads = threads;
-    this.hostMacs = new HostMacs(threads.addresses());
+    this.reconciler =
+        new Reconciler(
+            threads.host(),
+            pass -> threads.after(Reconciler.DELAY_MILLIS, pass),
+            this::unfinished,
+            this::reconcile);
+    threads.host().onChange(reconciler::hostChanged);
     this.bridges = bridges;
     this.cluster = cluster;
     this.planning = new Planning(threads, this, cluster, neighbours);
@@ -172,14 +179,12 @@ public final class Wiring {
 
   /// An interface changed; the link monitor's thread.
   void linkEvent(Link link, boolean present) {
-    neighbours.link(link, present);
-    hostMacs.link(link, present);
     bridges.changed(link);
     nics.values().forEach(nic -> nic.linkEvent(link, present));
     protection.linkEvent(link, present);
     planning.wake();
     if (link.master() != 0 && !taps().isEmpty()) {
-      threads.later(() -> followTaps(HostView.withoutRoutes()));
+      threads.later(() -> followTaps(host()));
     }
   }
 
@@ -192,6 +197,7 @@ public final class Wiring {
   /// that where they came from: a switch would drop those for a guest that is late.
   public void inherited() {
     before = null;
+    reconciler.invalidate();
     threads.run(() -> guests.values().forEach(guest -> guest.hold(false)));
     nics.values().forEach(nic -> nic.hold(false));
     taps().forEach(tap -> tap.hold(false));
@@ -247,6 +253,7 @@ public final class Wiring {
     // At the start a bridge waits for the host instead.
     problems.addAll(started ? unprotected : List.of());
     started = true;
+    reconciler.invalidate();
     reseat(problems, bonds(), diff.nics().removed());
     diff.nics().removed().forEach(nic -> closeNic(nic.name()));
     if (!diff.nics().removed().isEmpty()) {
@@ -269,7 +276,7 @@ public final class Wiring {
       attempt(problems, guest, guest::start);
     }
     if (!taps().isEmpty()) {
-      followTaps(HostView.withoutRoutes());
+      followTaps(host());
     }
     planning.follow();
     return problems;
@@ -495,7 +502,9 @@ public final class Wiring {
   /// Keeps guests that learn their addresses from those of this host and its bonds.
   private void reserveAddresses() {
     if (guests.values().stream().anyMatch(guest -> guest.spec().learns())) {
-      hostMacs.refresh(
+      HostMacs.reserve(
+          threads.addresses(),
+          threads.host().current(),
           nics.values().stream().map(nic -> nic.spec().interfaceName()).toList(),
           bonds.values().stream()
               .flatMap(bond -> bond.members().stream())
@@ -650,20 +659,49 @@ public final class Wiring {
     bridges.out(nic.spec());
   }
 
-  /// Interfaces may be missing or back.
-  public void restore() {
+  // The host
+
+  private HostView host() {
+    HostSnapshot now = threads.host().current();
+    return new HostView(now.links(), now.addresses(), List.of());
+  }
+
+  /// The one pass that brings everything in step with the host. Each step takes the snapshot anew,
+  /// because the step before may have changed an interface.
+  private void reconcile() {
     nics.values().forEach(NicUnit::restore);
-    HostView host = HostView.withoutRoutes();
-    boolean guestsRun = threads.call(() -> guests.values().stream().anyMatch(GuestUnit::ready));
+    protection.follow();
+    followTaps(host());
+    bridges.addresses();
+  }
+
+  private boolean unfinished() {
+    return nics.values().stream().anyMatch(nic -> nic.incomplete() || !nic.obstacle().isEmpty())
+        || protection.unfinished()
+        || taps().stream().anyMatch(KernelAttachment::unfinished);
+  }
+
+  /// Once a second: tries again what has failed, and follows the rates of the NICs and uplinks.
+  public void tick() {
+    reconciler.tick();
+    HostView host = host();
+    boolean guestsRun =
+        !guests.isEmpty()
+            && !protection.all().isEmpty()
+            && threads.call(() -> guests.values().stream().anyMatch(GuestUnit::ready));
     nics.values().forEach(nic -> nic.bypass().guestsRun(guestsRun));
     nics.values().forEach(nic -> nic.look(host));
-    protection.tick(host.links());
-    followTaps(host);
-    bridges.addresses();
+    protection.measure();
+  }
+
+  /// Stops following the host, because another process does that from now on.
+  public void handedOver() {
+    reconciler.stop();
   }
 
   /// Removes everything, guests first.
   public void close() {
+    reconciler.stop();
     planning.close();
     protection.close();
     List.copyOf(guests.keySet()).forEach(this::close);
