@@ -55,7 +55,8 @@ class CorosyncLinkTest {
       alpha.shell("sed -i 's/also-listen:/exclude: [eth1], &/' " + Machine.CONFIGURATION);
       alpha.startNode();
       alpha.awaitNode();
-      cluster.awaitHealthy();
+      nodes.awaitAllMembers();
+      nodes.await("no second path", () -> conditions(alpha).contains("bridge-unprotected"));
       assertThat(alpha.run("ss -Htn state established state listening src 10.78.0.11")).isBlank();
     }
   }
