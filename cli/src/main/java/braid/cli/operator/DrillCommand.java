@@ -54,8 +54,11 @@ public final class DrillCommand implements Callable<Integer> {
             "drill", Json.object().put("name", name).put("target", target), DrillReport.PATIENCE);
     List<DrillReport> reports =
         result.valueStream().map(each -> Json.read(DrillReport.class, each)).toList();
+    String warnings =
+        UnprotectedVlans.warnings(operator, reports.stream().map(DrillReport::name).toList());
     operator.done(
-        result, reports.stream().map(DrillCommand::text).collect(Collectors.joining("\n")));
+        result,
+        warnings + reports.stream().map(DrillCommand::text).collect(Collectors.joining("\n")));
     return reports.stream().allMatch(DrillReport::passed) ? 0 : 1;
   }
 

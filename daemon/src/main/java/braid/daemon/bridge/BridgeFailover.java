@@ -6,6 +6,7 @@ import braid.kernel.Fd;
 import braid.kernel.LinuxException;
 import braid.kernel.net.BridgeLease;
 import braid.kernel.net.BridgePorts;
+import braid.kernel.net.FrameSink;
 import braid.kernel.net.Netlink;
 import braid.port.Clock;
 import braid.ssi.announce.AnnounceConfig;
@@ -37,6 +38,9 @@ final class BridgeFailover {
   /// After a takeover the bond has this time to connect to the other NICs again.
   private static final long CONNECT_NANOS = 3_000_000_000L;
 
+  /// IEEE 802 Local Experimental EtherType 1.
+  private static final int BEACON_TYPE = 0x88b5;
+
   /// What the bond has elected.
   enum Choice {
     UPLINK,
@@ -54,6 +58,10 @@ final class BridgeFailover {
   private final BridgePorts ports = new BridgePorts(netlink);
   private final AnnounceLoop announcements;
   private final HungNicReset nicReset;
+
+  /// Beacons are sent to the standby port's address, so the bridge passes them up to the host.
+  private final FrameSink beacons = new FrameSink(BEACON_TYPE);
+
   private final AtomicBoolean moved = new AtomicBoolean();
   private final AtomicLong failovers = new AtomicLong();
   private final TimedLoop loop;
@@ -273,6 +281,7 @@ final class BridgeFailover {
   void close() {
     stop();
     try (netlink;
+        beacons;
         nicReset;
         announcements;
         watchdog;

@@ -20,6 +20,13 @@ import org.jspecify.annotations.Nullable;
 /// @param standby null when the node that held it is gone
 /// @param vlanBridges the bridges that fail over with it
 record BridgeLinks(Link bridge, Link uplink, @Nullable Link standby, List<VlanBridge> vlanBridges) {
+  private static final int NO_INDEX = -1;
+
+  /// Stands for an uplink that is gone, and whose name may be another interface's now.
+  static Link absent(String name) {
+    return new Link(NO_INDEX, name, 0, 0, 0, 0, "", false);
+  }
+
   BridgeLinks(Link bridge, Link uplink, @Nullable Link standby) {
     this(bridge, uplink, standby, List.of());
   }
@@ -69,7 +76,12 @@ record BridgeLinks(Link bridge, Link uplink, @Nullable Link standby, List<VlanBr
   BridgeLease.Ports leasePorts(long standbyMac) {
     String name = exit(true).name();
     return new BridgeLease.Ports(
-        all().stream().map(one -> one.uplink.name()).distinct().toList(),
+        all().stream()
+            .map(BridgeLinks::uplink)
+            .filter(port -> port.index() != NO_INDEX)
+            .map(Link::name)
+            .distinct()
+            .toList(),
         name,
         VlanPorts.prefix(name),
         standbyMac);

@@ -52,10 +52,9 @@ public final class BridgeRecovery {
         }
         long next = now + POLL_NANOS;
         if (!lease.held()) {
-          Link uplink = host.uplink().orElseThrow(host::noUplink);
-          BridgeLinks at =
-              new BridgeLinks(
-                  host.bridge(), uplink, standby, new VlanBridges(uplink, snapshot).bridges());
+          BridgeLinks own =
+              new BridgeLinks(host.bridge(), host.uplink().orElseThrow(host::noUplink), standby);
+          BridgeLinks at = own.with(VlanPorts.present(own, snapshot));
           if (!begun) {
             begun = true;
             System.err.println(

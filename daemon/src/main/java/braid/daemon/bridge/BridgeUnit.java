@@ -8,6 +8,7 @@ import braid.daemon.host.BridgeCheck;
 import braid.daemon.host.Uplinks;
 import braid.daemon.runtime.ClosingStack;
 import braid.daemon.runtime.NodeThreads;
+import braid.daemon.snapshot.HostSnapshot;
 import braid.daemon.uplink.NicUnit;
 import braid.daemon.uplink.ProtectedBridge;
 import braid.kernel.Fd;
@@ -24,6 +25,7 @@ import braid.ssi.ActiveChange;
 import braid.ssi.BondListener;
 import braid.ssi.MemberState;
 import braid.ssi.plan.BondFacts;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -55,6 +57,8 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
   private final String node;
   private final BondUnit bond;
   private final Runnable changed;
+  private final LastUplink lastUplink;
+  private final VlanPorts vlanPorts = new VlanPorts();
   private volatile BridgeSpec spec;
   private volatile @Nullable Parts parts;
   private volatile @Nullable UplinkMember own;
@@ -64,6 +68,7 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
   private volatile boolean inherited;
   private boolean started;
   private boolean copiesVlans;
+  private boolean bypassed;
   private long packets;
 
   /// NICs that have carried the bridge's frames; the worker's.
@@ -72,8 +77,11 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
   /// One that waits until [#follow].
   ///
   /// @param node    this node's name
+  /// @param state   the node's file of saved changes
   /// @param changed called on any thread when a fact for the plan has changed
-  public BridgeUnit(NodeThreads threads, String node, BridgeSpec spec, Runnable changed) {
+  public BridgeUnit(
+      NodeThreads threads, String node, BridgeSpec spec, Path state, Runnable changed) {
+    this.lastUplink = new LastUplink(state, spec.name());
     this.threads = threads;
     this.node = node;
     this.spec = spec;
@@ -101,6 +109,7 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
       open.standby.limit(next.rateMbps());
     }
     spec = next;
+    failover().ifPresent(failover -> failover.resetsNic(next.resetNic()));
   }
 
   /// Brings it in step with the host.
@@ -118,14 +127,7 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
       Link bridge = check.bridge();
       LinkDetails details = LinkDetails.of(netlink, bridge);
       check.spanningTree(details);
-      // An uplink that vanishes has failed, and no container's port stands in for it.
-      Link uplink =
-          check
-              .uplink()
-              .filter(
-                  port -> Uplinks.physical(port) || links == null || port.name().equals(uplink()))
-              .or(() -> Optional.ofNullable(links).map(BridgeLinks::uplink))
-              .orElseThrow(check::noUplink);
+      Link uplink = uplinkOf(check, all);
       Parts open = parts == null ? open(netlink, check, inherited) : parts;
       NicUnit nic = nics.get();
       Link present = named(all, spec.standby()).or(() -> netlink.link(spec.standby())).orElse(null);
@@ -144,8 +146,10 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
                 .copyVlans(
                     uplink.index(),
                     Stream.concat(Stream.of(standby), lender).map(Link::index).toList());
+      } else if (copiesVlans && !lastUplink.vlans().isEmpty()) {
+        newVlans = new BridgePorts(netlink).setVlans(lastUplink.vlans(), List.of(standby.index()));
       }
-      configure(new BridgeLinks(bridge, uplink, standby), nic, "");
+      configure(withVlanBridges(netlink, new BridgeLinks(bridge, uplink, standby), nic), nic, "");
       if (rejoined || newVlans) {
         open.failover.announce();
       }
@@ -155,6 +159,40 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
       // Mostly an interface has just gone: a failover goes on, and the next call decides.
       obstacle = spec + ": " + e.getMessage() + ". It is tried again";
     }
+  }
+
+  /// An uplink that vanishes has failed, and no container's port stands in for it.
+  private Link uplinkOf(BridgeCheck check, List<Link> all) {
+    Optional<Link> found =
+        check
+            .uplink()
+            .filter(
+                port -> Uplinks.physical(port) || links == null || port.name().equals(uplink()));
+    if (found.isPresent()) {
+      lastUplink.remember(found.get().name(), threads.host().current().vlans(found.get()));
+      return found.get();
+    }
+    String name = lastUplink.name().orElseThrow(check::noUplink);
+    // The lease blocks a port by its name, which must not hit a port of another bridge.
+    BridgeLinks before = links;
+    return before == null || named(all, name).filter(port -> port.master() != 0).isPresent()
+        ? BridgeLinks.absent(name)
+        : before.uplink();
+  }
+
+  /// Until it has started, the lease of an older release may be in force, which does not block the
+  /// uplinks of VLAN bridges.
+  private BridgeLinks withVlanBridges(Netlink netlink, BridgeLinks at, NicUnit nic) {
+    if (!started) {
+      return at;
+    }
+    HostSnapshot host = threads.host().current();
+    Link lending =
+        host.link(nic.spec().interfaceName())
+            .filter(tap -> tap.master() == at.bridge().index())
+            .orElse(null);
+    bypassed = nic.bypass().active();
+    return at.with(vlanPorts.follow(netlink, host, at, lending, bypassed));
   }
 
   private static Optional<Link> named(List<Link> all, String name) {
@@ -191,6 +229,7 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
               standby,
               new BridgeFailover(
                   threads.host(), spec.name(), lease, standby, watchdog, this::confirmed, changed));
+      made.failover.resetsNic(spec.resetNic());
       parts = made;
       return made;
     } catch (RuntimeException e) {
@@ -225,9 +264,28 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
     if (open != null && !started) {
       open.failover.start();
       started = true;
+      connectVlanBridges();
       inherited = borrowing();
       changed.run();
     }
+  }
+
+  private void connectVlanBridges() {
+    BridgeLinks at = links;
+    NicUnit nic = nic();
+    if (at != null && nic != null) {
+      try (Netlink netlink = new Netlink()) {
+        configure(withVlanBridges(netlink, at, nic), nic, obstacle);
+      } catch (LinuxException e) {
+        obstacle = spec + ": " + e.getMessage() + ". It is tried again";
+      }
+    }
+  }
+
+  /// Whether the bypass of its NIC has begun or ended since the last [#follow].
+  public boolean bypassChanged() {
+    NicUnit nic = nic();
+    return started && nic != null && nic.bypass().active() != bypassed;
   }
 
   /// Once a second: measures the uplink's traffic, which does not pass the node.
@@ -364,6 +422,11 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
     return obstacle.isEmpty() && !failure.isEmpty() ? spec + ": " + failure : obstacle;
   }
 
+  /// The VLAN devices of its uplink that do not fail over with it.
+  public List<VlanBridges.Unprotected> unprotectedVlans() {
+    return links == null ? List.of() : vlanPorts.unprotected();
+  }
+
   /// Where the frames of its standby port can be captured.
   public Optional<CapturePort> point() {
     return Optional.ofNullable(parts).map(open -> open.standby.point());
@@ -384,11 +447,19 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
   /// That process goes on with it. Only [#close] may follow.
   public void handOver() {
     failover().ifPresent(BridgeFailover::handOver);
+    vlanPorts.handOver();
   }
 
-  /// Takes the uplink's VLANs from the NIC's TAP, which joins the bridge again with the default.
-  public void resetVlans(Netlink netlink) {
+  /// Ends the protection for good, after [#close]. The NIC's TAP loses the uplink's VLANs, and
+  /// joins the bridge again with the default.
+  public void forget(Netlink netlink) {
+    lastUplink.forget();
     NicUnit nic = nic();
+    if (nic != null) {
+      netlink
+          .link(nic.spec().interfaceName())
+          .ifPresent(tap -> VlanPorts.removeSurplus(netlink, netlink.links(), tap, List.of()));
+    }
     if (copiesVlans && nic != null && nic.spec().auto()) {
       netlink.link(nic.spec().interfaceName()).ifPresent(tap -> netlink.setMaster(tap.index(), 0));
     }

@@ -6,7 +6,7 @@ import braid.kernel.LinuxException;
 import braid.kernel.net.Link;
 import braid.kernel.net.LinkReset;
 import braid.kernel.net.Netlink;
-import braid.kernel.net.TransmitQueue;
+import braid.kernel.net.NicBacklog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,8 +114,8 @@ final class HungNicReset implements AutoCloseable {
   }
 
   private void check(Netlink kernel, Link nic, NicHangDetector detector, long now) {
-    long sent = TransmitQueue.packetsSent(kernel, nic);
-    if (!detector.hangs(sent, () -> TransmitQueue.of(kernel, nic), now)) {
+    long sent = NicBacklog.packetsSent(kernel, nic);
+    if (!detector.hangs(sent, () -> NicBacklog.of(kernel, nic), now)) {
       return;
     }
     if (hasVirtualFunctions(nic)) {

@@ -1,6 +1,6 @@
 package braid.daemon.bridge;
 
-import braid.kernel.net.TransmitQueue;
+import braid.kernel.net.NicBacklog;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,7 @@ final class NicHangDetector {
   static final long LONGEST_PAUSE_NANOS = 600_000_000_000L;
 
   private long packets = -1;
-  private @Nullable TransmitQueue held;
+  private @Nullable NicBacklog held;
   private long heldSince;
   private long pause = FIRST_PAUSE_NANOS;
   private long pausedUntil = Long.MIN_VALUE;
@@ -27,11 +27,11 @@ final class NicHangDetector {
   /// @param packetsSent the NIC's counter
   /// @param queue       is asked only while that counter stands still
   /// @return whether to reset the NIC now
-  boolean hangs(long packetsSent, Supplier<TransmitQueue> queue, long now) {
+  boolean hangs(long packetsSent, Supplier<NicBacklog> queue, long now) {
     boolean sent = packets >= 0 && packetsSent != packets;
     packets = packetsSent;
-    TransmitQueue before = held;
-    TransmitQueue present = sent || now + HANG_NANOS < pausedUntil ? null : queue.get();
+    NicBacklog before = held;
+    NicBacklog present = sent || now + HANG_NANOS < pausedUntil ? null : queue.get();
     if (present == null || !present.holdsFrames()) {
       held = null;
       return false;
@@ -44,7 +44,7 @@ final class NicHangDetector {
   }
 
   /// Some drivers update their packet counter only every few seconds, so the queue counts too.
-  private static boolean advanced(TransmitQueue before, TransmitQueue after) {
+  private static boolean advanced(NicBacklog before, NicBacklog after) {
     return after.inFlight() < before.inFlight()
         || (after.inFlight() == 0 && after.qdisc().sent() != before.qdisc().sent());
   }

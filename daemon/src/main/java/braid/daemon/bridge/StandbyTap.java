@@ -69,6 +69,7 @@ final class StandbyTap {
   /// @param present as it is now, null when it was deleted
   /// @return false when it was one
   boolean restore(Netlink netlink, @Nullable Link present, Link bridge, int mtu) {
+    gate.addressSharedWithHost(bridge.mac() == mac);
     if (present != null
         && present.master() == bridge.index()
         && present.up()

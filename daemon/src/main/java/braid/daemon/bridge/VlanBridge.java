@@ -9,6 +9,11 @@ import org.jspecify.annotations.Nullable;
 /// @param uplink  the VLAN device; may be gone
 /// @param standby the same VLAN's device on the standby port; null while there is none
 record VlanBridge(int vlan, Link bridge, Link uplink, @Nullable Link standby) {
+  /// The same with another standby port.
+  VlanBridge with(@Nullable Link port) {
+    return new VlanBridge(vlan, bridge, uplink, port);
+  }
+
   /// Its own interfaces, in the form of a protected bridge's.
   BridgeLinks links() {
     return new BridgeLinks(bridge, uplink, standby);

@@ -19,8 +19,18 @@ public final class VlanBridges {
   /// The most VLAN bridges of one protected bridge.
   static final int MAX = 256;
 
+  /// A VLAN device that does not fail over.
+  ///
+  /// @param cause follows "because"; a second sentence is the remedy
+  public record Unprotected(String device, String cause) {
+    /// The sentences for the operator.
+    public String message() {
+      return "VLAN device " + device + " does not fail over, because " + cause;
+    }
+  }
+
   private final List<VlanBridge> bridges = new ArrayList<>();
-  private final List<String> unprotected = new ArrayList<>();
+  private final List<Unprotected> unprotected = new ArrayList<>();
   private final Link uplink;
   private final HostSnapshot host;
 
@@ -34,7 +44,7 @@ public final class VlanBridges {
         int vlan = host.details(device).vlanId();
         obstacle(device)
             .ifPresentOrElse(
-                why -> unprotected.add(device.name() + " does not fail over, because " + why),
+                why -> unprotected.add(new Unprotected(device.name(), why)),
                 () -> bridges.add(new VlanBridge(vlan, bridge.orElseThrow(), device, null)));
       }
     }
@@ -52,13 +62,19 @@ public final class VlanBridges {
     return List.copyOf(bridges);
   }
 
-  /// The names of those bridges.
-  public List<String> names() {
-    return bridges.stream().map(one -> one.bridge().name()).toList();
+  /// What `braid protect` does about each VLAN device, as its dry run lists it.
+  public List<String> steps() {
+    List<String> steps = new ArrayList<>();
+    for (VlanBridge one : bridges) {
+      steps.add(
+          "protect %s too, whose uplink is %s".formatted(one.bridge().name(), one.uplink().name()));
+    }
+    unprotected.forEach(one -> steps.add("warn that " + one.message()));
+    return steps;
   }
 
-  /// A sentence with the cause and a remedy for each other VLAN device.
-  public List<String> unprotected() {
+  /// The other VLAN devices.
+  public List<Unprotected> unprotected() {
     return List.copyOf(unprotected);
   }
 
@@ -75,8 +91,7 @@ public final class VlanBridges {
     Link bridge = bridgeOf(device).orElse(null);
     if (bridge == null) {
       return Optional.of(
-          "it is not a port of a Linux bridge, and other hosts cannot borrow its VLAN here."
-              + " Put it into a bridge, and move its addresses there");
+          "it is not a port of a Linux bridge. Put it into a bridge, and move its addresses there");
     }
     List<Link> stacked = devicesOn(device, host.links());
     LinkDetails settings = host.details(bridge);

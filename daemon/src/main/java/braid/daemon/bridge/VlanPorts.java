@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// **Thread**: the control thread; [#unprotected] any. Errors are [LinuxException].
 final class VlanPorts {
   private List<VlanBridge> bridges = List.of();
-  private volatile List<String> unprotected = List.of();
+  private volatile List<VlanBridges.Unprotected> unprotected = List.of();
 
   /// How the names of a TAP's VLAN devices begin; the VLAN follows. It leaves room for four digits,
   /// and Proxmox VE's `ifreload` leaves ports in a bridge whose names begin with `tap`.
@@ -30,12 +30,26 @@ final class VlanPorts {
     return "tapv%06x.".formatted(tap.hashCode() & 0xff_ffff);
   }
 
+  /// The VLAN bridges of a bridge, with the standby ports that any node has made for them.
+  static List<VlanBridge> present(BridgeLinks at, HostSnapshot host) {
+    String prefix = prefix(at.exit(true).name());
+    return new VlanBridges(at.uplink(), host)
+        .bridges().stream()
+            .map(one -> one.with(host.link(prefix + one.vlan()).orElse(null)))
+            .toList();
+  }
+
   /// Brings the devices in step with the host.
   ///
-  /// @param lending the TAP by which other hosts use the uplink, if there is one
+  /// @param lending  the TAP by which other hosts use the uplink, if there is one
+  /// @param bypassed its frames reach the uplink directly, so it needs no devices
   /// @return the bridges that are connected now
   List<VlanBridge> follow(
-      Netlink netlink, HostSnapshot host, BridgeLinks at, @Nullable Link lending) {
+      Netlink netlink,
+      HostSnapshot host,
+      BridgeLinks at,
+      @Nullable Link lending,
+      boolean bypassed) {
     List<Link> all = host.links();
     VlanBridges found = new VlanBridges(at.uplink(), host);
     List<VlanBridge> wanted = found.bridges();
@@ -47,19 +61,24 @@ final class VlanPorts {
     Link standby = at.exit(true);
     removeSurplus(netlink, all, standby, wanted);
     if (lending != null) {
-      removeSurplus(netlink, all, lending, wanted);
+      removeSurplus(netlink, all, lending, bypassed ? List.of() : wanted);
     }
     List<VlanBridge> connected = new ArrayList<>();
-    List<String> problems = new ArrayList<>(found.unprotected());
+    List<VlanBridges.Unprotected> problems = new ArrayList<>(found.unprotected());
     for (VlanBridge one : wanted) {
       try {
-        Link port = connect(netlink, all, standby, one);
-        connected.add(new VlanBridge(one.vlan(), one.bridge(), one.uplink(), port));
-        if (lending != null) {
+        connected.add(one.with(connect(netlink, all, standby, one)));
+        if (lending != null && !bypassed) {
           Link _ = connect(netlink, all, lending, one);
         }
       } catch (LinuxException e) {
-        problems.add(one.bridge().name() + " is not connected: " + e.getMessage());
+        problems.add(
+            new VlanBridges.Unprotected(
+                one.uplink().name(),
+                "the node could not add its ports to "
+                    + one.bridge().name()
+                    + ": "
+                    + e.getMessage()));
       }
     }
     bridges = List.copyOf(connected);
@@ -69,9 +88,9 @@ final class VlanPorts {
 
   /// Sets the standby TAP's devices down before another process takes the TAP over. The lease of an
   /// older release would not block their VLANs at the uplink, and a newer one sets them up again.
-  void handOver(Netlink netlink) {
+  void handOver() {
     for (VlanBridge one : bridges) {
-      try {
+      try (Netlink netlink = new Netlink()) {
         netlink.setUp(Objects.requireNonNull(one.standby()).index(), false);
       } catch (LinuxException _) {
         // It is gone.
@@ -79,8 +98,8 @@ final class VlanPorts {
     }
   }
 
-  /// A sentence for each VLAN device of the uplink that does not fail over.
-  List<String> unprotected() {
+  /// The VLAN devices of the uplink that do not fail over.
+  List<VlanBridges.Unprotected> unprotected() {
     return unprotected;
   }
 

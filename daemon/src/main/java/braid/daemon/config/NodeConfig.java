@@ -1,7 +1,9 @@
 package braid.daemon.config;
 
+import braid.control.ControlClient;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,8 @@ public record NodeConfig(
     @Nullable Path state,
     @Nullable AutoGuestSpec autoGuests,
     @Nullable FrontEndSpec frontEnd) {
+  private static final Path STATE_FOLDER = Path.of("/var/lib/braid");
+
   public static final int WORKERS_MAX = 64;
   public static final int SPIN_DEFAULT_MICROS = 50;
   public static final int SPIN_MAX_MICROS = 1_000_000;
@@ -319,5 +323,20 @@ public record NodeConfig(
   /// sizes the heap by the same rule.
   public static int autoWorkers() {
     return Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8);
+  }
+
+  /// The absolute path of the saved changes: `state`, or else one for each control socket, since
+  /// the nodes of one host differ by that.
+  public Path stateFile() {
+    if (state != null) {
+      return state.toAbsolutePath();
+    }
+    Path socket =
+        Objects.requireNonNullElse(control, ControlClient.DEFAULT).toAbsolutePath().normalize();
+    String suffix =
+        socket.equals(ControlClient.DEFAULT)
+            ? ""
+            : "-" + Integer.toHexString(socket.toString().hashCode());
+    return STATE_FOLDER.resolve("state" + suffix + ".json");
   }
 }

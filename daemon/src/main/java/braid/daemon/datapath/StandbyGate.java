@@ -18,6 +18,7 @@ public final class StandbyGate extends ThroughPort {
   private final Counter notReceived;
   private final Counter notSent;
   private long openUntil = Long.MIN_VALUE;
+  private volatile boolean sharedWithHost;
 
   /// A closed gate.
   ///
@@ -35,17 +36,23 @@ public final class StandbyGate extends ThroughPort {
     openUntil = time;
   }
 
+  /// Sets whether the bridge has taken the TAP's address, as one without other ports does. The
+  /// host's frames then have it as their source, and may leave. Any thread.
+  public void addressSharedWithHost(boolean shared) {
+    sharedWithHost = shared;
+  }
+
   @Override
   public int receive(Frame[] into, int max) {
-    return filter(into, super.receive(into, max), notReceived);
+    return filter(into, super.receive(into, max), sharedWithHost, notReceived);
   }
 
   @Override
   public void send(Frame[] frames, int count) {
-    super.send(frames, filter(frames, count, notSent));
+    super.send(frames, filter(frames, count, false, notSent));
   }
 
-  private int filter(Frame[] frames, int count, Counter dropped) {
+  private int filter(Frame[] frames, int count, boolean passOwn, Counter dropped) {
     boolean open = clock.nanos() < openUntil;
     int kept = 0;
     for (int i = 0; i < count; i++) {
@@ -53,7 +60,7 @@ public final class StandbyGate extends ThroughPort {
       // A loop probe of the blocked uplink would come back here, though there is no loop.
       if (open
           && frame.headLength() >= Ethernet.HEADER_BYTES
-          && frame.mac(Ethernet.SOURCE) != mac
+          && (passOwn || frame.mac(Ethernet.SOURCE) != mac)
           && frame.mac(Ethernet.DESTINATION) != LoopProbe.GROUP) {
         frames[kept++] = frame;
       } else {

@@ -6,10 +6,16 @@ import braid.control.health.Condition;
 import braid.control.health.Kind;
 import braid.control.health.Level;
 import braid.daemon.bridge.BridgeUnit;
+import braid.daemon.bridge.VlanBridges;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /// Protected bridges as operators see them. **Thread**: the worker.
 final class BridgeViews {
+  /// The most VLAN devices of one bridge that get a condition of their own.
+  private static final int VLANS_NAMED = 32;
+
   private BridgeViews() {}
 
   static NodeView.Bridge of(BridgeUnit unit) {
@@ -22,6 +28,29 @@ final class BridgeViews {
         unit.spec().standby(),
         over ? unit.bond().bond().activeMember() : unit.uplink(),
         unit.failovers());
+  }
+
+  /// A warning for each VLAN device of the uplink that does not fail over; any thread.
+  static List<Condition> vlanConditions(BridgeUnit unit) {
+    List<VlanBridges.Unprotected> all = unit.unprotectedVlans();
+    List<Condition> found = new ArrayList<>();
+    for (VlanBridges.Unprotected one : all.subList(0, Math.min(all.size(), VLANS_NAMED))) {
+      found.add(vlanCondition(unit, one.device(), one.message()));
+    }
+    if (all.size() > VLANS_NAMED) {
+      String message =
+          (all.size() - VLANS_NAMED)
+              + " more VLAN devices on "
+              + unit.uplink()
+              + " do not fail over. See 'ip link show type vlan'";
+      found.add(vlanCondition(unit, unit.uplink(), message));
+    }
+    return found;
+  }
+
+  private static Condition vlanCondition(BridgeUnit unit, String device, String message) {
+    return Condition.of(
+        Kind.VLAN_UNPROTECTED, unit.spec().name() + "/" + device, Level.WARNING, message);
   }
 
   static Optional<Condition> condition(BridgeUnit unit) {

@@ -30,6 +30,9 @@ public final class AutoUplink {
   /// A bridge that has had a physical uplink. When that is gone, no guest's port stands in.
   private String hadUplink = "";
 
+  /// Whether a bridge is protected. Its route does not show that one of its ports leads out.
+  private Predicate<String> isProtected = _ -> false;
+
   /// For this host's routes.
   public AutoUplink() {
     this(DefaultRoute::interfaceName);
@@ -58,6 +61,7 @@ public final class AutoUplink {
       return nic;
     }
     HostView host = new HostView(links, List.of(), List.of());
+    isProtected = name -> config.bridge(name).isPresent();
     String fixed = nic.bridge();
     if (fixed != null) {
       return onBridge(nic, host, new BridgeCheck(fixed, links, where).bridge());
@@ -106,9 +110,12 @@ public final class AutoUplink {
   /// An uplink of the default route's bridge, one with carrier first.
   private Optional<Link> lanPort(HostView host, Link bridge) {
     List<Link> ports =
-        Uplinks.of(bridge, host.links(), true).stream()
-            .filter(port -> !bridge.name().equals(hadUplink) || Uplinks.physical(port))
-            .toList();
+        (isProtected.test(bridge.name())
+                ? BridgeCheck.uplinks(bridge, host.links())
+                : Uplinks.of(bridge, host.links(), true))
+            .stream()
+                .filter(port -> !bridge.name().equals(hadUplink) || Uplinks.physical(port))
+                .toList();
     return ports.stream().filter(Link::carrier).findFirst().or(() -> ports.stream().findFirst());
   }
 

@@ -63,12 +63,7 @@ public record BridgeCheck(String name, List<Link> links, String where) {
 
   /// Its only uplink, empty while it has none.
   public Optional<Link> uplink() {
-    // Only a host without hardware, such as a container, has other kinds of uplinks.
-    boolean hardware = links.stream().anyMatch(link -> link.kind().isEmpty() && link.ethernet());
-    List<Link> found =
-        Uplinks.of(bridge(), links, false).stream()
-            .filter(port -> !hardware || Uplinks.physical(port))
-            .toList();
+    List<Link> found = uplinks(bridge(), links);
     if (found.size() > 1) {
       throw new ConfigException(
           where,
@@ -78,6 +73,15 @@ public record BridgeCheck(String name, List<Link> links, String where) {
           "Put them into one kernel bond, and make that the bridge's port");
     }
     return found.stream().findFirst();
+  }
+
+  /// The ports that count as uplinks of a protected bridge.
+  static List<Link> uplinks(Link bridge, List<Link> links) {
+    // Only a host without hardware, such as a container, has other kinds of uplinks.
+    boolean hardware = links.stream().anyMatch(link -> link.kind().isEmpty() && link.ethernet());
+    return Uplinks.of(bridge, links, false).stream()
+        .filter(port -> !hardware || Uplinks.physical(port))
+        .toList();
   }
 
   /// The refusal of a bridge without an uplink.

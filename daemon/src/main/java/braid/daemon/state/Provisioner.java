@@ -5,6 +5,7 @@ import braid.control.NodeView;
 import braid.control.Provisioning;
 import braid.control.RefusedException;
 import braid.control.RefusedException.Kind;
+import braid.daemon.bridge.VlanBridges;
 import braid.daemon.config.BridgeSpec;
 import braid.daemon.config.Field;
 import braid.daemon.config.GuestSpec;
@@ -24,6 +25,7 @@ import braid.kernel.net.BridgeLease;
 import braid.kernel.net.BridgePortRules;
 import braid.kernel.net.Link;
 import braid.port.Clock;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -218,24 +220,26 @@ public final class Provisioner implements Provisioning {
     Link port = check.uplink().orElseThrow(check::noUplink);
     String uplink = port.name();
     NicSpec nic = wiring.protection().configured(bridge).map(NicUnit::spec).orElse(bridge.nic());
-    Stream<String> steps =
-        Stream.of(
-            "watch and lend the uplink %s as %s, by the port %s"
-                .formatted(uplink, nic, nic.interfaceName()),
-            "add the standby port " + bridge.standby() + ", closed while " + uplink + " works",
-            "only during a failover, block "
-                + uplink
-                + " by the nftables table "
-                + BridgeLease.table(bridge.name()),
-            "save that in " + config.path());
-    Stream<String> notes =
-        BridgePortRules.find(port).stream()
-            .limit(RULES_NAMED)
-            .map(
-                rules ->
-                    "note: rules for %s will not apply to %s in a failover: %s"
-                        .formatted(uplink, bridge.standby(), rules));
-    return Stream.concat(steps, notes).toList();
+    List<String> steps =
+        new ArrayList<>(
+            List.of(
+                "watch and lend the uplink %s as %s, by the port %s"
+                    .formatted(uplink, nic, nic.interfaceName()),
+                "add the standby port " + bridge.standby() + ", closed while " + uplink + " works",
+                "only during a failover, block "
+                    + uplink
+                    + " by the nftables table "
+                    + BridgeLease.table(bridge.name())));
+    steps.addAll(new VlanBridges(port, threads.host().current()).steps());
+    steps.add("save that in " + config.path());
+    BridgePortRules.find(port).stream()
+        .limit(RULES_NAMED)
+        .map(
+            rules ->
+                "note: rules for %s will not apply to %s in a failover: %s"
+                    .formatted(uplink, bridge.standby(), rules))
+        .forEach(steps::add);
+    return steps;
   }
 
   private void awaitSecondPath(String bridge, Link uplink) {

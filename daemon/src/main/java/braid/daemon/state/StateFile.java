@@ -1,6 +1,5 @@
 package braid.daemon.state;
 
-import braid.control.ControlClient;
 import braid.control.Json;
 import braid.control.RefusedException;
 import braid.daemon.config.ConfigException;
@@ -20,22 +19,10 @@ import tools.jackson.core.JacksonException;
 ///
 /// @param path absolute
 record StateFile(Path path) {
-  private static final Path FOLDER = Path.of("/var/lib/braid");
   private static final int BYTES_MAX = 1 << 20;
 
-  /// The configured file, or one for each control socket, since nodes of one host differ by that.
   static StateFile of(NodeConfig config) {
-    Path given = config.state();
-    Path control =
-        Objects.requireNonNullElse(config.control(), ControlClient.DEFAULT)
-            .toAbsolutePath()
-            .normalize();
-    String suffix =
-        control.equals(ControlClient.DEFAULT)
-            ? ""
-            : "-" + Integer.toHexString(control.toString().hashCode());
-    return new StateFile(
-        given == null ? FOLDER.resolve("state" + suffix + ".json") : given.toAbsolutePath());
+    return new StateFile(config.stateFile());
   }
 
   SavedState read() {

@@ -61,7 +61,9 @@ public final class Protection {
     for (BridgeSpec spec : next.bridges()) {
       BridgeUnit unit = units.get(spec.name());
       if (unit == null) {
-        unit = new BridgeUnit(threads, cluster.node(), spec, wiring.planning()::wake);
+        unit =
+            new BridgeUnit(
+                threads, cluster.node(), spec, next.stateFile(), wiring.planning()::wake);
         units.put(spec.name(), unit);
         added.add(unit);
       }
@@ -76,7 +78,7 @@ public final class Protection {
     if (unit != null) {
       close(unit);
       try (Netlink netlink = new Netlink()) {
-        unit.resetVlans(netlink);
+        unit.forget(netlink);
       }
       wiring.planning().wake();
     }
@@ -116,7 +118,7 @@ public final class Protection {
 
   /// Whether [#follow] should be repeated even if the host does not change.
   boolean unfinished() {
-    return units.values().stream().anyMatch(unit -> !unit.obstacle().isEmpty() || unit.borrowing());
+    return units.values().stream().anyMatch(unit -> !unit.obstacle().isEmpty() || unit.borrowing() || unit.bypassChanged());
   }
 
   /// Once a second: reads the counters of the uplinks.

@@ -3,8 +3,8 @@ package braid.daemon.bridge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.kernel.net.Link;
+import braid.kernel.net.NicBacklog;
 import braid.kernel.net.QdiscCounts;
-import braid.kernel.net.TransmitQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 
 /// When a NIC is reset, in virtual time with one sample a second, and which NIC.
 class NicHangDetectorTest {
-  private static TransmitQueue queue(long dequeued, long backlog, long inFlight) {
-    return new TransmitQueue(new QdiscCounts(dequeued, backlog), inFlight);
+  private static NicBacklog queue(long dequeued, long backlog, long inFlight) {
+    return new NicBacklog(new QdiscCounts(dequeued, backlog), inFlight);
   }
 
   /// The seconds of the resets in half an hour.
-  private static List<Integer> resets(IntToLongFunction packets, IntFunction<TransmitQueue> queue) {
+  private static List<Integer> resets(IntToLongFunction packets, IntFunction<NicBacklog> queue) {
     NicHangDetector detector = new NicHangDetector();
     List<Integer> seconds = new ArrayList<>();
     for (int i = 0; i < 1800; i++) {

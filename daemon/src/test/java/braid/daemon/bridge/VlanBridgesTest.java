@@ -91,7 +91,9 @@ class VlanBridgesTest {
     List.of(SPANNING_TREE, VLAN_AWARE, SERVICE_TAG).forEach(this::vlanBridge);
 
     assertThat(sort().bridges()).isEmpty();
-    assertThat(String.join("\n", sort().unprotected()))
+    assertThat(
+            String.join(
+                "\n", sort().unprotected().stream().map(VlanBridges.Unprotected::message).toList()))
         .hasLineCount(7)
         .containsPattern("eno1.10 .* not a port of a Linux bridge")
         .containsPattern("eno1.11 .* not a port of a Linux bridge")

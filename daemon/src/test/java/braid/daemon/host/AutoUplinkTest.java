@@ -3,6 +3,8 @@ package braid.daemon.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import braid.daemon.config.BridgeSpec;
+import braid.daemon.config.Field;
 import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
 import braid.kernel.net.Link;
@@ -47,6 +49,20 @@ class AutoUplinkTest {
     assertThat(resolve("eth1").interfaceName()).isEqualTo("eth1");
     links.remove(4);
     assertThat(resolve("eth0").interfaceName()).isEqualTo("eth0");
+  }
+
+  @Test
+  void noGuestsPortStandsInForTheNicThatAProtectedBridgeLacksFromTheStart() {
+    link(BRIDGE, "vmbr0", "bridge", 0, true);
+    link(3, "enp5s0", "", 0, false);
+    link(4, "ct100", "veth", BRIDGE, true);
+    routes = List.of("vmbr0");
+    NodeConfig config =
+        new NodeConfig("a", nics, List.of(), List.of(), null, null, null, null, null, 1, 0)
+            .withBridge(
+                "vmbr0", BridgeSpec.read("vmbr0", Field.ofTexts("bridge", "here", Map.of())));
+
+    assertThat(auto.resolve(lan, config, List.copyOf(links.values()), "here").uplink()).isNull();
   }
 
   @Test

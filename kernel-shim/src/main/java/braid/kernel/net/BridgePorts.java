@@ -143,6 +143,15 @@ public record BridgePorts(Netlink netlink) {
     if (wanted == null) {
       return false; // it has just left the bridge, and the others carry its traffic now
     }
+    return setVlans(wanted, ports, all);
+  }
+
+  /// As [#copyVlans], with these VLANs.
+  public boolean setVlans(List<Vlans> wanted, List<Integer> ports) {
+    return setVlans(wanted, ports, vlans());
+  }
+
+  private boolean setVlans(List<Vlans> wanted, List<Integer> ports, Map<Integer, List<Vlans>> all) {
     for (int port : ports) {
       List<Vlans> present = all.getOrDefault(port, List.of());
       wanted.stream()

@@ -95,10 +95,10 @@ class LinkResetTest {
     try (DatagramSocket socket = space.run(DatagramSocket::new).get(30, TimeUnit.SECONDS)) {
       socket.send(new DatagramPacket(new byte[5000], 5000, InetAddress.ofLiteral("10.9.0.1"), 9));
     }
-    assertThat(TransmitQueue.of(netlink, netlink.requireLink("e0")).holdsFrames()).isTrue();
+    assertThat(NicBacklog.of(netlink, netlink.requireLink("e0")).holdsFrames()).isTrue();
 
     reset();
 
-    assertThat(TransmitQueue.of(netlink, netlink.requireLink("e0")).holdsFrames()).isFalse();
+    assertThat(NicBacklog.of(netlink, netlink.requireLink("e0")).holdsFrames()).isFalse();
   }
 }

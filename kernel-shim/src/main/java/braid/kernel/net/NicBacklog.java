@@ -16,16 +16,16 @@ import java.util.Set;
 /// @param qdisc    the counters of its queueing discipline
 /// @param inFlight bytes that its driver has taken and not completed; 0 if the driver does not
 ///                 report them to the kernel's byte queue limits
-public record TransmitQueue(QdiscCounts qdisc, long inFlight) {
+public record NicBacklog(QdiscCounts qdisc, long inFlight) {
   /// linux/if_link.h
   private static final int IFLA_STATS64 = 23;
 
   /// Asks the kernel.
-  public static TransmitQueue of(Netlink netlink, Link nic) {
+  public static NicBacklog of(Netlink netlink, Link nic) {
     // The kernel empties the qdisc of an interface without carrier, and reading it takes a dump.
     QdiscCounts qdisc =
         nic.carrier() ? QdiscCounts.of(netlink, Set.of(nic.index())) : new QdiscCounts(0, 0);
-    return new TransmitQueue(qdisc, inFlight(nic));
+    return new NicBacklog(qdisc, inFlight(nic));
   }
 
   /// The packets that a NIC has sent so far.
