@@ -1,5 +1,6 @@
 package braid.daemon.beacon;
 
+import braid.daemon.snapshot.DefaultRoutes;
 import braid.kernel.net.IpAddress;
 import braid.kernel.net.Link;
 import braid.ssi.beacon.BeaconSettings.Host;
@@ -17,8 +18,6 @@ import java.util.stream.Stream;
 
 /// Finds this host's IPv4 settings on a NIC's LAN.
 final class HostRoute {
-  private static final Path ARP_CACHE = Path.of("/proc/net/arp");
-
   private HostRoute() {}
 
   /// The settings, without the gateway's MAC address.
@@ -45,23 +44,8 @@ final class HostRoute {
 
   /// Adds the gateway's MAC address from the kernel's ARP cache. A gateway that is a guest of this
   /// host never answers the NIC's own probes, because those leave past the bridge.
-  static Host withGatewayMac(Host host, Link holder) {
-    int at = host.gateway();
-    String address =
-        (at >>> 24) + "." + (at >> 16 & 255) + "." + (at >> 8 & 255) + "." + (at & 255);
-    // The columns are address, hardware type, flags, MAC address, mask and interface.
-    try (Stream<String> lines = Files.lines(ARP_CACHE)) {
-      long mac =
-          lines
-              .filter(line -> line.startsWith(address + " ") && line.endsWith(" " + holder.name()))
-              .map(line -> line.split(" +", -1)[3].replace(":", ""))
-              .filter(digits -> digits.matches("\\p{XDigit}{12}"))
-              .mapToLong(HexFormat::fromHexDigitsToLong)
-              .findFirst()
-              .orElse(0);
-      return new Host(host.mac(), host.address(), host.prefix(), at, mac);
-    } catch (IOException | UncheckedIOException _) {
-      return host;
-    }
+  static Host withGatewayMac(Host host, Link holder, DefaultRoutes routes) {
+    long mac = routes.gatewayMacs().getOrDefault(holder.name(), 0L);
+    return new Host(host.mac(), host.address(), host.prefix(), host.gateway(), mac);
   }
 }

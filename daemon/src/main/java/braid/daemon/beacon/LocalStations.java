@@ -1,5 +1,6 @@
 package braid.daemon.beacon;
 
+import braid.daemon.snapshot.HostSnapshot;
 import braid.daemon.host.HostMark;
 import braid.daemon.host.Uplinks;
 import braid.kernel.LinuxException;
@@ -23,13 +24,12 @@ final class LocalStations {
   ///
   /// @param wire    the interface by which the NIC reaches the LAN
   /// @param standby the MAC address of the bridge's standby port, which leads to the LAN too
-  /// @param links   all interfaces of the host
-  static Set<Long> find(
-      Netlink netlink, Link wire, long standby, List<Link> links, Set<Long> macs) {
+  static Set<Long> find(HostSnapshot host, Link wire, long standby, Set<Long> macs) {
+    List<Link> links = host.links();
     Set<Long> found =
         links.stream().map(Link::mac).filter(macs::contains).collect(Collectors.toSet());
     int index = wire.kind().equals("bridge") ? wire.index() : wire.master();
-    Link bridge = links.stream().filter(link -> link.index() == index).findAny().orElse(null);
+    Link bridge = host.link(index).orElse(null);
     if (bridge == null || !bridge.kind().equals("bridge")) {
       return found;
     }
@@ -41,25 +41,17 @@ final class LocalStations {
             .filter(link -> HostMark.of(link).isEmpty())
             .map(Link::index)
             .collect(Collectors.toSet());
-    try {
-      int vlan = untaggedVlan(netlink, bridge, wire);
+    if (ports.isEmpty()) {
+      return found;
+    }
+    // The snapshot has the stations of protected bridges only, and not all of them in a flood.
+    try (Netlink netlink = new Netlink()) {
+      int vlan = host.pvid(bridge, wire);
       BridgeDatabase database = new BridgeDatabase(netlink, index);
       macs.stream().filter(mac -> ports.contains(database.portOf(mac, vlan))).forEach(found::add);
     } catch (LinuxException _) {
       // The bridge has just gone, and its stations with it.
     }
     return found;
-  }
-
-  private static int untaggedVlan(Netlink netlink, Link bridge, Link wire) {
-    if (LinkDetails.of(netlink, bridge).vlanType() == 0) {
-      return 0;
-    }
-    return new BridgePorts(netlink)
-        .vlans().getOrDefault(wire.index(), List.of()).stream()
-            .filter(BridgePorts.Vlans::pvid)
-            .mapToInt(BridgePorts.Vlans::first)
-            .findFirst()
-            .orElse(0);
   }
 }

@@ -1,5 +1,6 @@
 package braid.daemon.beacon;
 
+import braid.daemon.snapshot.HostSnapshot;
 import braid.daemon.config.DefaultRoute;
 import braid.daemon.host.Neighbours;
 import braid.daemon.runtime.NodeThreads;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
 ///
 /// **Thread**: the control thread; [#facts], [#vlans] and [#tell] any.
 public final class NodeBeacons {
-  /// How often the host's addresses and routes are read.
+  /// How often the host's addresses, routes and stations are compared with the last ones.
   private static final long ROUTES_NANOS = 2_000_000_000L;
 
   private final NodeThreads threads;
@@ -101,10 +102,9 @@ public final class NodeBeacons {
     if (moved || Clock.SYSTEM.nanos() - routesAt >= ROUTES_NANOS) {
       routesAt = Clock.SYSTEM.nanos();
       lookedUp = lookups;
-      try (Netlink netlink = new Netlink()) {
-        readRoutes(netlink);
-        readStations(netlink, guests);
-      }
+      HostSnapshot host = threads.host().current();
+      readRoutes(host);
+      readStations(host, guests);
     }
   }
 
@@ -143,30 +143,27 @@ public final class NodeBeacons {
     return ids.distinct().limit(NicLan.VLANS_MAX).toList();
   }
 
-  private void readRoutes(Netlink netlink) {
-    Map<String, Integer> gateways = DefaultRoute.gateways();
-    List<IpAddress> addresses = netlink.addresses();
+  private void readRoutes(HostSnapshot now) {
     for (NicBeacons beacons : all.values()) {
       Link wire = beacons.wire();
       if (wire != null) {
         Link holder = links.master(wire).orElse(wire);
         boolean asHolder = holder.mac() == wire.mac() || beacons.standbyMac() != 0;
-        BeaconSettings.Host host = HostRoute.of(holder, asHolder, addresses, gateways);
+        BeaconSettings.Host host = HostRoute.of(holder, asHolder, now.addresses(), now.routes().gateways());
         boolean unknown = host.gateway() != 0 && !beacons.report().gatewayAnswers();
-        beacons.host(unknown ? HostRoute.withGatewayMac(host, holder) : host);
+        beacons.host(unknown ? HostRoute.withGatewayMac(host, holder, now.routes()) : host);
       }
     }
   }
 
-  private void readStations(Netlink netlink, Guests guests) {
+  private void readStations(HostSnapshot host, Guests guests) {
     Set<Long> macs = lookedUp;
-    List<Link> interfaces = macs.isEmpty() ? List.of() : netlink.links();
     all.forEach(
         (nic, beacons) -> {
           Link wire = beacons.wire();
           Set<Long> found = new TreeSet<>();
           if (wire != null && !macs.isEmpty()) {
-            found.addAll(LocalStations.find(netlink, wire, beacons.standbyMac(), interfaces, macs));
+            found.addAll(LocalStations.find(host, wire, beacons.standbyMac(), macs));
             threads.run(
                 () -> macs.stream().filter(mac -> guests.has(nic, mac)).forEach(found::add));
           }

@@ -79,12 +79,7 @@ final class BridgeStack {
     layers.put(bridge.index(), layer);
     stationPorts.forEach(port -> layers.put(port, layer));
     ports.addAll(stationPorts);
-    int pvid =
-        host.vlans(bridge).stream()
-            .filter(range -> filters && range.pvid())
-            .mapToInt(BridgePorts.Vlans::first)
-            .findFirst()
-            .orElse(0);
+    int pvid = host.pvid(bridge, bridge);
     addDevice(bridge, tag -> down.applyAsInt(tag == 0 ? pvid : tag));
   }
 

@@ -34,7 +34,6 @@ public final class Bypass {
 
   private final NodeThreads threads;
   private final Marks marks;
-  private final Semaphore wake = new Semaphore(0);
   private final BypassPort port;
   private volatile @Nullable BypassFilters filters;
   private String obstacle = "";
@@ -52,8 +51,9 @@ public final class Bypass {
   }
 
   private void changed() {
-    if (wake.availablePermits() == 0) {
-      wake.release();
+    BypassFilters open = filters;
+    if (open != null) {
+      open.wake();
     }
   }
 
@@ -125,8 +125,9 @@ public final class Bypass {
         return String.valueOf(e.getMessage());
       }
       threads.run(() -> port.learn(true));
-      open = new BypassFilters(threads, port, links, wake);
+      open = new BypassFilters(threads, port, links);
       filters = open;
+      open.start();
     }
     return open.failure();
   }

@@ -1,5 +1,8 @@
 package braid.daemon.bypass;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import braid.daemon.runtime.TimedLoop;
+import braid.daemon.snapshot.HostSnapshot;
 import braid.daemon.runtime.NodeThreads;
 import braid.kernel.LinuxException;
 import braid.kernel.net.BridgeBypass;
@@ -24,6 +27,7 @@ import java.util.stream.Collectors;
 /// **Thread**: it has one of its own, so that a new station never waits for a reload. Methods are
 /// for the control thread.
 final class BypassFilters implements AutoCloseable {
+  /// Between the turns that age the tables, while there are stations.
   private static final Duration PERIOD = Duration.ofSeconds(1);
   private static final Duration RETRY = Duration.ofSeconds(10);
 
@@ -44,35 +48,50 @@ final class BypassFilters implements AutoCloseable {
   private final NodeThreads threads;
   private final BypassPort port;
   private final Links links;
-  private final Semaphore wake;
   private final Netlink netlink = new Netlink();
   private final BridgeBypass kernel;
   private final BridgeDatabase database;
-  private final Thread thread;
-  private volatile boolean running = true;
+  private final TimedLoop loop;
+
+  /// Another program may have changed the bridge, its ports or their filters.
+  private final AtomicBoolean suspect = new AtomicBoolean();
+
   private volatile String failure = "";
 
   // The thread's own.
   private boolean open;
   private List<Station> stations = List.of();
   private List<Set<Station>> direct = List.of();
-  private long checkedAt;
+  private long failedAt;
   private long lookedUpAt = Clock.SYSTEM.nanos();
   private boolean vlanAware;
   private int nativeVlan;
 
-  /// Starts the thread.
-  ///
-  /// @param wake released when the port has a new snapshot
-  BypassFilters(NodeThreads threads, BypassPort port, Links links, Semaphore wake) {
+  /// One that waits for [#start].
+  BypassFilters(NodeThreads threads, BypassPort port, Links links) {
     this.threads = threads;
     this.port = port;
     this.links = links;
-    this.wake = wake;
     this.kernel = new BridgeBypass(netlink, links.tap, links.uplink);
     this.database = new BridgeDatabase(netlink, links.bridge.index());
-    this.thread = Threads.restarting("bypass-" + links.bridge.name(), this::run);
-    thread.start();
+    this.loop = TimedLoop.background("bypass-" + links.bridge.name(), this::turn);
+  }
+
+  void start() {
+    threads
+        .host()
+        .onPortChange(
+            this,
+            () -> {
+              suspect.set(true);
+              loop.wake();
+            });
+    loop.start();
+  }
+
+  /// The port has a new snapshot; any thread.
+  void wake() {
+    loop.wake();
   }
 
   /// Why frames go through the bridge; empty when they do not.
@@ -80,24 +99,13 @@ final class BypassFilters implements AutoCloseable {
     return failure;
   }
 
-  private void run() {
-    try {
-      while (running) {
-        Duration pause = turn();
-        long end = Clock.SYSTEM.nanos() + pause.toNanos();
-        boolean woken = wake.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
-        while (woken && running && !failure.isEmpty()) {
-          woken = wake.tryAcquire(end - Clock.SYSTEM.nanos(), TimeUnit.NANOSECONDS);
-        }
-        wake.drainPermits();
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+  private long turn(long time) {
+    long retryAt = failedAt + RETRY.toNanos();
+    return failure.isEmpty() || time - retryAt >= 0 ? time + follow().toNanos() : retryAt;
   }
 
   /// @return the time until the next turn
-  private Duration turn() {
+  private Duration follow() {
     try {
       if (threads.call(port::overflowed)) {
         return fallBack("more than " + BridgeBypass.STATIONS_MAX + " stations use it");
@@ -112,15 +120,17 @@ final class BypassFilters implements AutoCloseable {
         stations = now.stations();
       }
       threads.worker().submit(() -> port.installed(now.version()));
-      if (due(checkedAt, PERIOD) && !repair()) {
-        removeFilters();
-        return Duration.ZERO;
-      }
       if (!due(lookedUpAt, LOOKUP_GAP)) {
         return LOOKUP_GAP;
       }
+      if (suspect.get() && !repair()) {
+        removeFilters();
+        return Duration.ZERO;
+      }
       updateDirect(now);
-      return PERIOD;
+      return stations.isEmpty()
+          ? Duration.ofNanos(TimedLoop.UNTIL_WOKEN)
+          : PERIOD;
     } catch (LinuxException e) {
       return fallBack(
           e.getMessage() + ". The kernel needs the modules sch_ingress, cls_bpf and act_mirred");
@@ -135,12 +145,13 @@ final class BypassFilters implements AutoCloseable {
   ///
   /// @return false when the uplink's qdisc cannot take them
   private boolean repair() {
-    checkedAt = Clock.SYSTEM.nanos();
+    suspect.set(false);
     if (BridgeBypass.qdisc(netlink, links.uplink).equals("ingress")) {
       return false;
     }
-    vlanAware = LinkDetails.of(netlink, links.bridge).vlanType() != 0;
-    nativeVlan = vlanAware ? uplinkPvid() : 0;
+    HostSnapshot host = threads.host().current();
+    vlanAware = host.details(links.bridge).vlanType() != 0;
+    nativeVlan = host.pvid(links.bridge, links.uplink);
     if (!open || !kernel.intact()) {
       List<Station> known =
           database.stations(List.of(links.tap.index())).stream()
@@ -153,15 +164,6 @@ final class BypassFilters implements AutoCloseable {
       kernel.open(stations);
     }
     return true;
-  }
-
-  private int uplinkPvid() {
-    return new BridgePorts(netlink)
-        .vlans().getOrDefault(links.uplink.index(), List.of()).stream()
-            .filter(BridgePorts.Vlans::pvid)
-            .mapToInt(BridgePorts.Vlans::first)
-            .findFirst()
-            .orElse(0);
   }
 
   /// An entry that ages out of the bridge's database is learned again from the next frame, which
@@ -188,6 +190,7 @@ final class BypassFilters implements AutoCloseable {
 
   private Duration fallBack(String why) {
     failure = why;
+    failedAt = Clock.SYSTEM.nanos();
     removeFilters();
     return RETRY;
   }
@@ -213,13 +216,10 @@ final class BypassFilters implements AutoCloseable {
   /// Ends the thread, and returns the TAP to the bridge.
   @Override
   public void close() {
-    running = false;
-    wake.release();
+    threads.host().deselect(this);
+    loop.stop();
     try (netlink) {
-      thread.join();
       removeFilters();
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
     }
   }
 }

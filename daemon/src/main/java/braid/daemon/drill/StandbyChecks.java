@@ -1,5 +1,7 @@
 package braid.daemon.drill;
 
+import braid.daemon.runtime.TimedLoop;
+import braid.daemon.snapshot.HostSnapshot;
 import braid.daemon.bond.BondUnit;
 import braid.daemon.bridge.BridgeUnit;
 import braid.daemon.config.MacAddresses;
@@ -41,9 +43,6 @@ public final class StandbyChecks implements AutoCloseable {
   /// Between rounds while a member is new or undecided.
   private static final Duration TICK = Duration.ofSeconds(2);
 
-  /// Reading a bridge's VLANs may take one part in so many of the time.
-  private static final int READ_SHARE = 200;
-
   /// The high 16 bits of the addresses that test packets have in a member; locally administered.
   private static final long PREFIX = 0x06b7;
 
@@ -55,8 +54,8 @@ public final class StandbyChecks implements AutoCloseable {
     private final Map<CheckPort, MemberCheck> members = new HashMap<>();
     private final Set<Integer> carried = new HashSet<>();
     private List<Integer> tags = List.of();
-    private long readAt = Clock.SYSTEM.nanos();
-    private long dueAt = readAt;
+    private List<Integer> selected = List.of();
+    private long dueAt = Clock.SYSTEM.nanos();
   }
 
   private final NodeThreads threads;
@@ -67,8 +66,8 @@ public final class StandbyChecks implements AutoCloseable {
   private final MemorySegment memory =
       NodeThreads.memory(FramePool.bytesFor(LARGE_FRAMES, UplinkEcho.FRAME_BYTES));
   private final FramePool large = new FramePool(memory, UplinkEcho.FRAME_BYTES, 0);
-  private final CountDownLatch closed = new CountDownLatch(1);
-  private final Thread thread = Threads.restarting("standby-checks", this::run);
+  private final TimedLoop loop = TimedLoop.background("standby-checks", this::turn);
+  private volatile boolean closed;
 
   /// One that waits for [#start].
   ///
@@ -81,21 +80,19 @@ public final class StandbyChecks implements AutoCloseable {
 
   /// Begins the periodic checks.
   public void start() {
-    thread.start();
+    wiring.protection().onChange(loop::wake);
+    loop.start();
   }
 
-  private void run() {
-    try {
-      while (!closed.await(TICK.toNanos(), TimeUnit.NANOSECONDS)) {
-        tick();
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private synchronized void tick() {
-    bridges.keySet().retainAll(Set.copyOf(wiring.protection().all()));
+  private synchronized long turn(long now) {
+    Set<BridgeUnit> present = Set.copyOf(wiring.protection().all());
+    bridges.forEach(
+        (bridge, known) -> {
+          if (!present.contains(bridge)) {
+            threads.host().deselect(known);
+          }
+        });
+    bridges.keySet().retainAll(present);
     for (BridgeUnit bridge : wiring.protection().all()) {
       Known known = bridges.computeIfAbsent(bridge, _ -> new Known());
       NicUnit nic = bridge.nic();
@@ -109,6 +106,7 @@ public final class StandbyChecks implements AutoCloseable {
         round(bridge, known);
       }
     }
+    return present.isEmpty() ? now + TimedLoop.UNTIL_WOKEN : Clock.SYSTEM.nanos() + TICK.toNanos();
   }
 
   /// Checks a bridge now, with its present VLANs, until each member is decided.
@@ -116,7 +114,6 @@ public final class StandbyChecks implements AutoCloseable {
   /// @return the results, by member
   synchronized Map<String, StandbyCheck> now(BridgeUnit bridge) {
     Known known = bridges.computeIfAbsent(bridge, _ -> new Known());
-    known.readAt = Clock.SYSTEM.nanos();
     // A VLAN that passes in one member can count against the members before it in the next round.
     for (int i = 0; i <= MemberCheck.ROUNDS; i++) {
       round(bridge, known);
@@ -144,11 +141,12 @@ public final class StandbyChecks implements AutoCloseable {
     if (nic == null || mac == 0 || !nic.link().up() || ports.isEmpty()) {
       return;
     }
-    try (Netlink netlink = new Netlink()) {
-      Optional<Link> device = netlink.link(bridge.spec().name());
-      Optional<Link> uplink = netlink.link(bridge.uplink());
+    try {
+      HostSnapshot host = threads.host().current();
+      Optional<Link> device = host.link(bridge.spec().name());
+      Optional<Link> uplink = host.link(bridge.uplink());
       if (device.isPresent() && uplink.isPresent()) {
-        readVlans(netlink, device.get(), uplink.get(), known);
+        readVlans(host, device.get(), uplink.get(), known);
         int mtu = Math.min(Math.min(device.get().mtu(), uplink.get().mtu()), measuredMtu(nic));
         try (UplinkEcho echo = new UplinkEcho(threads, uplink.get(), mac, small.pool(), large)) {
           checkMembers(bridge, known, echo, mtu);
@@ -170,7 +168,7 @@ public final class StandbyChecks implements AutoCloseable {
         .forEach(
             (name, port) -> {
               MemberCheck check = known.members.get(port);
-              if (check != null && working.contains(name) && closed.getCount() > 0) {
+              if (check != null && working.contains(name) && !closed) {
                 long hash = MacAddresses.of(node + " " + bridge.spec().name() + " " + name);
                 RoundTrip path = echo.through(port, PREFIX << 32 | (hash & 0xffff_ffffL));
                 check.round(path, mtu, known.tags, known.carried, !bridge.borrowing());
@@ -179,15 +177,15 @@ public final class StandbyChecks implements AutoCloseable {
             });
   }
 
-  private static void readVlans(Netlink netlink, Link bridge, Link uplink, Known known) {
-    long start = Clock.SYSTEM.nanos();
-    if (start - known.readAt >= 0) {
-      StationVlans vlans =
-          StationVlans.read(netlink, netlink.links(), bridge, uplink, mac -> mac >>> 32 == PREFIX);
-      known.tags = vlans.tags();
-      known.carried.addAll(vlans.onLan());
-      known.readAt = start + READ_SHARE * (Clock.SYSTEM.nanos() - start);
+  private void readVlans(HostSnapshot host, Link bridge, Link uplink, Known known) {
+    List<Integer> indexes = List.of(bridge.index(), uplink.index());
+    if (!indexes.equals(known.selected)) {
+      known.selected = indexes;
+      threads.host().select(known, now -> StationVlans.ports(now, bridge, uplink));
     }
+    StationVlans vlans = StationVlans.of(host, bridge, uplink, mac -> mac >>> 32 == PREFIX);
+    known.tags = vlans.tags();
+    known.carried.addAll(vlans.onLan());
   }
 
   /// No member is to blame for a packet that the uplink's own switch port does not carry.
@@ -202,12 +200,8 @@ public final class StandbyChecks implements AutoCloseable {
   /// Waits for the end of the present round.
   @Override
   public void close() {
-    closed.countDown();
-    try {
-      thread.join();
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    closed = true;
+    loop.stop();
     threads.later(
         () -> {
           small.retire(threads);

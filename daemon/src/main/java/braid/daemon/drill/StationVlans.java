@@ -1,5 +1,6 @@
 package braid.daemon.drill;
 
+import braid.daemon.snapshot.HostSnapshot;
 import braid.daemon.host.HostMark;
 import braid.kernel.net.BridgeDatabase;
 import braid.kernel.net.BridgePorts;
@@ -21,38 +22,38 @@ record StationVlans(List<Integer> tags, Set<Integer> onLan) {
   /// Each VLAN takes an entry in the lender's tables and in those of the switches.
   static final int MAX = 128;
 
-  /// Asks the kernel. That can take seconds on a VLAN-aware bridge with many ports.
+  /// The ports whose stations [#of] needs in the snapshot.
+  static Set<Integer> ports(HostSnapshot host, Link bridge, Link uplink) {
+    return host.links().stream()
+        .filter(link -> link.master() == bridge.index() && host.details(bridge).vlanType() != 0)
+        .filter(link -> link.index() == uplink.index() || HostMark.of(link).isEmpty())
+        .map(Link::index)
+        .collect(Collectors.toSet());
+  }
+
+  /// Those of one snapshot.
   ///
   /// @param ignored addresses that say nothing about the LAN
-  /// @throws braid.kernel.LinuxException when an interface has gone
-  static StationVlans read(
-      Netlink netlink, List<Link> links, Link bridge, Link uplink, LongPredicate ignored) {
+  static StationVlans of(HostSnapshot host, Link bridge, Link uplink, LongPredicate ignored) {
     Set<Integer> used =
-        links.stream()
+        host.links().stream()
             .filter(link -> link.lower() == bridge.index() && link.kind().equals("vlan"))
-            .map(link -> LinkDetails.of(netlink, link).vlanId())
+            .map(link -> host.details(link).vlanId())
             .filter(vlan -> vlan != 0)
             .collect(Collectors.toCollection(TreeSet::new));
-    int type = LinkDetails.of(netlink, bridge).vlanType();
+    int type = host.details(bridge).vlanType();
     if (type == 0) {
       return new StationVlans(
           used.stream().limit(MAX).map(vlan -> Ethernet.TYPE_VLAN << 16 | vlan).toList(), Set.of());
     }
-    List<Integer> ports =
-        links.stream()
-            .filter(link -> link.master() == bridge.index())
-            .filter(link -> link.index() == uplink.index() || HostMark.of(link).isEmpty())
-            .map(Link::index)
-            .toList();
+    Set<Integer> ports = ports(host, bridge, uplink);
     Set<Integer> onLan = new TreeSet<>();
-    for (BridgeDatabase.FdbEntry entry :
-        new BridgeDatabase(netlink, bridge.index()).stations(ports)) {
-      if (!ignored.test(entry.mac())) {
+    for (BridgeDatabase.FdbEntry entry : host.stations().fdb()) {
+      if (ports.contains(entry.port()) && !ignored.test(entry.mac())) {
         (entry.port() == uplink.index() ? onLan : used).add(entry.vlan());
       }
     }
-    List<BridgePorts.Vlans> trunk =
-        new BridgePorts(netlink).vlans().getOrDefault(uplink.index(), List.of());
+    List<BridgePorts.Vlans> trunk = host.vlans(uplink);
     return new StationVlans(
         used.stream()
             .filter(vlan -> trunk.stream().anyMatch(at -> at.contains(vlan) && !at.untagged()))

@@ -11,6 +11,9 @@ import java.util.function.LongUnaryOperator;
 /// A thread that takes a turn when one is due or it is woken. A turn that the kernel refuses is
 /// repeated. Methods are for any other thread.
 public final class TimedLoop {
+  /// What a turn adds to the time when the next is due only after [#wake].
+  public static final long UNTIL_WOKEN = Long.MAX_VALUE / 2;
+
   private static final long RETRY_NANOS = 250_000_000;
 
   private final LongUnaryOperator turn;
@@ -19,10 +22,21 @@ public final class TimedLoop {
   private volatile boolean running = true;
   private volatile String failure = "";
 
+  /// One whose thread has a raised priority, because a failover waits for it.
+  ///
   /// @param turn gets the time, and returns when the next is due; nanoseconds
   public TimedLoop(String name, LongUnaryOperator turn) {
+    this(name, turn, true);
+  }
+
+  private TimedLoop(String name, LongUnaryOperator turn, boolean urgent) {
     this.turn = turn;
-    this.thread = Threads.restarting(name, this::run);
+    this.thread = Threads.restarting(name, () -> run(urgent));
+  }
+
+  /// One whose thread keeps the priority that it starts with.
+  public static TimedLoop background(String name, LongUnaryOperator turn) {
+    return new TimedLoop(name, turn, false);
   }
 
   public void start() {
@@ -30,7 +44,9 @@ public final class TimedLoop {
   }
 
   public void wake() {
-    wake.release();
+    if (wake.availablePermits() == 0) {
+      wake.release();
+    }
   }
 
   /// Why the last turn failed; empty when it did not.
@@ -38,8 +54,8 @@ public final class TimedLoop {
     return failure;
   }
 
-  private void run() {
-    boolean _ = ThreadPriority.raise();
+  private void run(boolean urgent) {
+    boolean _ = urgent && ThreadPriority.raise();
     try {
       while (running) {
         long next;

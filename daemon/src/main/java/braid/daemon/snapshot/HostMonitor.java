@@ -42,6 +42,7 @@ public final class HostMonitor implements AutoCloseable {
   private final Map<Object, PortSelector> selectors = new ConcurrentHashMap<>();
   private final AtomicBoolean selectorsChanged = new AtomicBoolean();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private final Map<Object, Runnable> portListeners = new ConcurrentHashMap<>();
   private final Thread thread = Threads.restarting("host-monitor", this::run);
   private volatile HostSnapshot latest = HostSnapshot.EMPTY;
   private volatile boolean running = true;
@@ -104,8 +105,15 @@ public final class HostMonitor implements AutoCloseable {
     wake.signal();
   }
 
-  /// Ends the selection of `owner`.
+  /// Calls `listener` whenever the settings of some bridge or bridge port, or some tc filters, may
+  /// have changed; on any thread. It must not block.
+  public void onPortChange(Object owner, Runnable listener) {
+    portListeners.put(owner, listener);
+  }
+
+  /// Ends the selection of `owner`, and the calls of its [#onPortChange].
   public void deselect(Object owner) {
+    portListeners.remove(owner);
     selectors.remove(owner);
     selectorsChanged.set(true);
     wake.signal();
@@ -128,6 +136,7 @@ public final class HostMonitor implements AutoCloseable {
     if (selectorsChanged.getAndSet(false)) {
       tables.selectorsChanged();
     }
+    long portChanges = tables.portChanges();
     complete &= events.drain(tables);
     if (!complete) {
       fullReads++;
@@ -138,6 +147,9 @@ public final class HostMonitor implements AutoCloseable {
     inSync = true;
     if (latest.version() != before.version()) {
       listeners.forEach(Runnable::run);
+    }
+    if (tables.portChanges() != portChanges) {
+      portListeners.values().forEach(Runnable::run);
     }
   }
 

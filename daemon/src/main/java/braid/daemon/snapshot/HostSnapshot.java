@@ -51,6 +51,16 @@ public record HostSnapshot(
     return vlans.getOrDefault(link.index(), List.of());
   }
 
+  /// The VLAN of the untagged frames that enter `bridge` by `port`, which may be the bridge itself;
+  /// 0 if there is none, or if the bridge does not filter VLANs.
+  public int pvid(Link bridge, Link port) {
+    return vlans(port).stream()
+        .filter(range -> range.pvid() && details(bridge).vlanType() != 0)
+        .mapToInt(BridgePorts.Vlans::first)
+        .findFirst()
+        .orElse(0);
+  }
+
   HostSnapshot with(BridgeEntries next) {
     return new HostSnapshot(version, links, details, vlans, addresses, routes, next);
   }

@@ -49,6 +49,7 @@ final class HostTables implements NetlinkEvents.Listener {
   private boolean vlansStale;
   private boolean routesStale;
   private boolean selectionStale;
+  private long portChanges;
 
   /// @param netlink   stays the caller's
   /// @param selectors a live view; call [#selectorsChanged] after a change
@@ -67,6 +68,7 @@ final class HostTables implements NetlinkEvents.Listener {
     stations.invalidate();
     NetlinkEvents.dump(netlink, this);
     joined.clear();
+    portChanges++;
     changed = true;
     vlansStale = true;
     routesStale = true;
@@ -87,6 +89,7 @@ final class HostTables implements NetlinkEvents.Listener {
     if (present && link.equals(before) && settings.equals(settingsBefore)) {
       return;
     }
+    portChanges += link.kind().equals("bridge") ? 1 : 0;
     if (!present) {
       addresses.removeIf(address -> address.link() == index);
       stations.removeGroups(index);
@@ -106,6 +109,18 @@ final class HostTables implements NetlinkEvents.Listener {
   @Override
   public void bridgePort() {
     vlansStale = true;
+    portChanges++;
+  }
+
+  @Override
+  public void trafficControl() {
+    portChanges++;
+  }
+
+  /// Grows whenever the state of some bridge port or some tc filter may have changed. Neither is in
+  /// the snapshot.
+  long portChanges() {
+    return portChanges;
   }
 
   @Override

@@ -35,6 +35,7 @@ public final class Protection {
   private final Map<String, BridgeUnit> units = new ConcurrentSkipListMap<>();
   private final AtomicBoolean due = new AtomicBoolean();
   private @Nullable NodeConfig config;
+  private volatile Runnable listener = () -> {};
 
   Protection(NodeThreads threads, Wiring wiring, Cluster cluster) {
     this.threads = threads;
@@ -50,6 +51,11 @@ public final class Protection {
   /// The bridge of that name, which is also its bond's, or null.
   public @Nullable BridgeUnit get(String name) {
     return units.get(name);
+  }
+
+  /// Sets what is called after bridges may have been added. It must not wait.
+  public void onChange(Runnable changed) {
+    listener = changed;
   }
 
   /// Adds and changes bridges; [#remove] comes before.
@@ -70,6 +76,7 @@ public final class Protection {
       unit.change(spec);
     }
     follow();
+    listener.run();
     return added.stream().map(BridgeUnit::obstacle).filter(why -> !why.isEmpty()).toList();
   }
 

@@ -2,6 +2,7 @@ package braid.daemon.beacon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import braid.daemon.snapshot.HostMonitor;
 import braid.kernel.net.BridgeDatabase;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
@@ -19,6 +20,7 @@ class LocalStationsTest {
   @Test
   void onlyTheHostAndTheGuestsOfItsBridgeAreLocal() {
     try (Netlink netlink = new Netlink();
+        HostMonitor monitor = HostMonitor.start();
         Tap uplink = Tap.open(ID + "up");
         Tap standby = Tap.open(ID + "sb");
         Tap guest = Tap.open(ID + "vm")) {
@@ -33,10 +35,9 @@ class LocalStationsTest {
 
         Set<Long> found =
             LocalStations.find(
-                netlink,
+                monitor.current(),
                 netlink.requireLink(uplink.name()),
                 standbyMac,
-                netlink.links(),
                 Set.of(GUEST, ON_THE_LAN, VIA_STANDBY, UNKNOWN, host));
 
         assertThat(found).containsExactlyInAnyOrder(GUEST, host);

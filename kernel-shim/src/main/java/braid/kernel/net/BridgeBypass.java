@@ -130,8 +130,7 @@ public final class BridgeBypass {
   ///
   /// @param vlan 0 on a bridge that does not filter VLANs
   public boolean atUplink(long mac, int vlan) {
-    return new BridgeDatabase(netlink, uplink.master())
-        .hasStation(new BridgeDatabase.FdbEntry(mac, vlan, uplink.index()));
+    return new BridgeDatabase(netlink, uplink.master()).portOf(mac, vlan) == uplink.index();
   }
 
   /// Whether no other program has removed the filters or enabled the port since [#open].

@@ -108,31 +108,23 @@ public record BridgeDatabase(Netlink netlink, int bridge) {
     }
   }
 
-  /// The port behind which one address is, or 0 if the FDB does not have it. Its cost does not
-  /// depend on the size of the FDB.
+  /// The port behind which one station is; 0 if the FDB does not have the address, or has it as a
+  /// port's own. Its cost does not depend on the size of the FDB.
   public int portOf(long mac, int vlan) {
-    NetlinkMessage request = new NetlinkMessage(RTM_GETNEIGH, Sys.NLM_F_ACK());
-    request.body(NDMSG_BYTES).set(ValueLayout.JAVA_BYTE, 0, (byte) BridgePorts.AF_BRIDGE);
-    MemorySegment address = MemorySegment.ofArray(new byte[6]);
-    LoopProbe.putMac(address, 0, mac);
-    request.attribute(NDA_LLADDR, address).attribute(NDA_MASTER, bridge);
-    if (vlan != 0) {
-      request.attribute(NDA_VLAN, MemorySegment.ofArray(new short[] {(short) vlan}));
-    }
+    NetlinkMessage out = new NetlinkMessage(RTM_GETNEIGH, Sys.NLM_F_ACK());
+    out.body(NDMSG_BYTES).set(ValueLayout.JAVA_BYTE, 0, (byte) BridgePorts.AF_BRIDGE);
+    withAddress(out, mac, vlan).attribute(NDA_MASTER, bridge);
+    List<FdbEntry> found = new ArrayList<>();
     try {
-      return netlink
-          .list(
-              request,
-              "look up an address in a bridge's FDB",
-              ArrayList<Integer>::new,
-              (ports, body) -> ports.add(body.get(ValueLayout.JAVA_INT, INDEX_AT)))
-          .getFirst();
+      boolean _ =
+          netlink.read(
+              out, "read a bridge's FDB", Integer.MAX_VALUE, body -> addStation(found, body));
     } catch (LinuxException e) {
-      if (e.errno() == Sys.ENOENT()) {
-        return 0;
+      if (e.errno() != Sys.ENOENT() && e.errno() != Sys.ENODEV()) {
+        throw e;
       }
-      throw e;
     }
+    return found.isEmpty() ? 0 : found.getFirst().port;
   }
 
   /// Sets an entry as if it had just been learned.
@@ -145,24 +137,6 @@ public record BridgeDatabase(Netlink netlink, int bridge) {
     body.set(ValueLayout.JAVA_INT, INDEX_AT, entry.port);
     body.set(ValueLayout.JAVA_SHORT, STATE_AT, NUD_REACHABLE);
     netlink.request(withAddress(out, entry.mac, entry.vlan), "change a bridge's FDB");
-  }
-
-  /// Whether the FDB has this entry, and not as a port's own address.
-  boolean hasStation(FdbEntry entry) {
-    NetlinkMessage out = new NetlinkMessage(RTM_GETNEIGH, Sys.NLM_F_ACK());
-    out.body(NDMSG_BYTES).set(ValueLayout.JAVA_BYTE, 0, (byte) BridgePorts.AF_BRIDGE);
-    withAddress(out, entry.mac, entry.vlan).attribute(NDA_MASTER, bridge);
-    List<FdbEntry> found = new ArrayList<>();
-    try {
-      boolean _ =
-          netlink.read(
-              out, "read a bridge's FDB", Integer.MAX_VALUE, body -> addStation(found, body));
-    } catch (LinuxException e) {
-      if (e.errno() != Sys.ENOENT() && e.errno() != Sys.ENODEV()) {
-        throw e;
-      }
-    }
-    return found.stream().anyMatch(station -> station.port == entry.port);
   }
 
   private static NetlinkMessage withAddress(NetlinkMessage out, long mac, int vlan) {

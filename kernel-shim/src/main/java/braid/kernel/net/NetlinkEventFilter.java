@@ -11,7 +11,7 @@ import java.lang.foreign.ValueLayout;
 /// Keeps the socket of [NetlinkEvents] from overflowing with notifications that nobody needs.
 ///
 /// A classic BPF program drops those about routes other than default routes, of which a router has
-/// millions, about IPv6 neighbours, and about permanent FDB entries, of which a bridge has one for
+/// millions, about new tc filters, about IPv6 neighbours, and about permanent FDB entries, of which a bridge has one for
 /// each VLAN of each port.
 final class NetlinkEventFilter {
   /// The kernel doubles this, which makes room for about 5,000 FDB notifications.
@@ -57,6 +57,7 @@ final class NetlinkEventFilter {
   private static long[] program() {
     return new long[] {
       instruction(LOAD_BYTE, TYPE_AT, 0, 0),
+      instruction(JUMP_IF_EQUAL, NetlinkEvents.RTM_NEWTFILTER, 12, 0),
       instruction(JUMP_IF_EQUAL, Sys.RTM_NEWROUTE(), 1, 0),
       instruction(JUMP_IF_EQUAL, Sys.RTM_DELROUTE(), 0, 2),
       // A route.

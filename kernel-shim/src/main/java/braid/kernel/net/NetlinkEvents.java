@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Receives rtnetlink's notifications about interfaces, addresses, default routes, ARP entries and
-/// the databases of bridges, in the network namespace of the thread that opened it.
+/// Receives rtnetlink's notifications about interfaces, addresses, default routes, ARP entries,
+/// traffic control and the databases of bridges, in the network namespace of the thread that opened it.
 ///
 /// The kernel queues a notification before the call that caused it returns. So a caller that
 /// changes an interface and then calls [#drain] sees its own change. There are three exceptions: a
@@ -27,6 +27,9 @@ public final class NetlinkEvents implements AutoCloseable {
 
     /// A setting of some bridge port has changed, such as its VLANs.
     void bridgePort();
+
+    /// Some qdisc was added or removed, or some tc filter was removed.
+    void trafficControl();
 
     /// An IP address was added, changed or removed.
     void address(IpAddress address, boolean present);
@@ -54,6 +57,10 @@ public final class NetlinkEvents implements AutoCloseable {
   static final int RTM_NEWNEIGH = 28;
   static final int RTM_DELNEIGH = 29;
   private static final int RTM_GETNEIGH = 30;
+  private static final int RTM_NEWQDISC = 36;
+  private static final int RTM_DELQDISC = 37;
+  static final int RTM_NEWTFILTER = 44;
+  private static final int RTM_DELTFILTER = 45;
   private static final int RTM_NEWMDB = 84;
   private static final int RTM_DELMDB = 85;
   private static final int NDMSG_BYTES = 12;
@@ -63,8 +70,8 @@ public final class NetlinkEvents implements AutoCloseable {
   private static final int NDA_VLAN = 5;
   private static final int NDA_MASTER = 9;
 
-  /// `RTNLGRP_` LINK, NEIGH, IPV4_IFADDR, IPV4_ROUTE, IPV6_IFADDR, IPV6_ROUTE and MDB.
-  private static final List<Integer> GROUPS = List.of(1, 3, 5, 7, 9, 11, 26);
+  /// `RTNLGRP_` LINK, NEIGH, TC, IPV4_IFADDR, IPV4_ROUTE, IPV6_IFADDR, IPV6_ROUTE and MDB.
+  private static final List<Integer> GROUPS = List.of(1, 3, 4, 5, 7, 9, 11, 26);
 
   /// More than the socket's queue holds, so a drain ends even while notifications keep coming.
   private static final int DATAGRAMS_MAX = 16_384;
@@ -143,6 +150,8 @@ public final class NetlinkEvents implements AutoCloseable {
       listener.defaultRoute();
     } else if (type == RTM_NEWNEIGH || type == RTM_DELNEIGH) {
       neighbour(listener, body, type == RTM_NEWNEIGH);
+    } else if (type == RTM_NEWQDISC || type == RTM_DELQDISC || type == RTM_DELTFILTER) {
+      listener.trafficControl();
     } else if (type == RTM_NEWMDB || type == RTM_DELMDB) {
       List<BridgeDatabase.MdbEntry> entries = new ArrayList<>();
       BridgeDatabase.parseGroups(entries, body);
