@@ -86,7 +86,7 @@ ip netns exec a "$app/bin/braid" node --config /run/a.yaml >>/run/a.log 2>&1 &
 node=$!
 await grep 'node is ready' /run/a.log
 step the node runs
-braid protect vmbr0 flap=0 members=second | grep 'warning: VLAN device eth0.30 does not fail over'
+braid protect vmbr0 flap=0 members=second | grep 'warning: interface eth0.30 does not fail over'
 await grep 'vmbr0: member second .* -> up' /run/a.log
 
 step a user of the lent uplink reaches the LAN and the tagged guests of the lender
@@ -109,7 +109,7 @@ step a failover from an uplink that works makes no loop
 braid bond set-active vmbr0 second
 follows second 20 21
 ip netns exec a nft list set bridge braid-vmbr0 uplinks | tr -d '\n' | grep 'eth0.20' | grep 'eth0.21'
-braid drill vmbr0 | grep 'warning: VLAN device eth0.31 does not fail over'
+braid drill vmbr0 | grep 'warning: interface eth0.31 does not fail over'
 
 step a node that hangs leaves all bridges on their uplinks
 kill -STOP $node

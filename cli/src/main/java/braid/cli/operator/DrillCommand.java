@@ -55,7 +55,7 @@ public final class DrillCommand implements Callable<Integer> {
     List<DrillReport> reports =
         result.valueStream().map(each -> Json.read(DrillReport.class, each)).toList();
     String warnings =
-        UnprotectedVlans.warnings(operator, reports.stream().map(DrillReport::name).toList());
+        UnprotectedInterfaces.warnings(operator, reports.stream().map(DrillReport::name).toList());
     operator.done(
         result,
         warnings + reports.stream().map(DrillCommand::text).collect(Collectors.joining("\n")));

@@ -66,7 +66,7 @@ public final class ProtectCommand implements Runnable {
         dryRun
             ? "nothing was changed; the node would" + steps
             : "protected. Test it with 'braid drill'" + notes;
-    String warnings = UnprotectedVlans.warnings(operator, List.of(bridge));
+    String warnings = UnprotectedInterfaces.warnings(operator, List.of(bridge));
     operator.done(
         result,
         warnings + "bridge " + bridge + ": " + (steps.isEmpty() ? "protected already" : outcome));

@@ -75,8 +75,8 @@ public enum Kind {
   STATIONS_FULL,
   /// Subject: the bridge. No other NIC could take over from its uplink.
   BRIDGE_UNPROTECTED,
-  /// Subject: `BRIDGE/DEVICE`. A VLAN device on the bridge's uplink does not fail over with it.
-  VLAN_UNPROTECTED,
+  /// Subject: `BRIDGE/DEVICE`. An interface uses the bridge's uplink and does not fail over.
+  INTERFACE_UNPROTECTED,
   /// Subject: the bridge. It forwards through another NIC than its uplink.
   BRIDGE_FAILED_OVER,
   /// Subject: the bond or bridge. Its members have carrier, but none reaches the LAN.

@@ -422,8 +422,8 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
     return obstacle.isEmpty() && !failure.isEmpty() ? spec + ": " + failure : obstacle;
   }
 
-  /// The VLAN devices of its uplink that do not fail over with it.
-  public List<VlanBridges.Unprotected> unprotectedVlans() {
+  /// The interfaces that use its uplink and do not fail over with it.
+  public List<VlanBridges.Unprotected> unprotectedInterfaces() {
     return links == null ? List.of() : vlanPorts.unprotected();
   }
 

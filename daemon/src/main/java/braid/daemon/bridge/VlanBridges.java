@@ -1,5 +1,7 @@
 package braid.daemon.bridge;
 
+import java.util.Set;
+import braid.kernel.net.IpAddress;
 import braid.daemon.config.BridgeSpec;
 import braid.daemon.host.Uplinks;
 import braid.daemon.snapshot.HostSnapshot;
@@ -11,7 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// Sorts the VLAN devices on the uplink of a protected bridge. Their frames never enter that
-/// bridge, so each one either is the uplink of a [VlanBridge] or does not fail over.
+/// bridge, so each one either is the uplink of a [VlanBridge] or does not fail over. It also
+/// names whatever else uses the uplink without the bridge.
 ///
 /// A bridge that has a standby port of its own is in neither list. It makes no system call, and is
 /// immutable once constructed.
@@ -19,13 +22,16 @@ public final class VlanBridges {
   /// The most VLAN bridges of one protected bridge.
   static final int MAX = 256;
 
-  /// A VLAN device that does not fail over.
+  /// The kinds whose [Link#lower] is a peer, perhaps in another network namespace.
+  private static final Set<String> PAIRS = Set.of("veth", "netkit");
+
+  /// An interface that does not fail over.
   ///
   /// @param cause follows "because"; a second sentence is the remedy
   public record Unprotected(String device, String cause) {
     /// The sentences for the operator.
     public String message() {
-      return "VLAN device " + device + " does not fail over, because " + cause;
+      return "interface " + device + " does not fail over, because " + cause;
     }
   }
 
@@ -48,6 +54,27 @@ public final class VlanBridges {
                 () -> bridges.add(new VlanBridge(vlan, bridge.orElseThrow(), device, null)));
       }
     }
+    addOtherUsers();
+  }
+
+  private void addOtherUsers() {
+    String bridge = host.link(uplink.master()).map(Link::name).orElse("the bridge");
+    host.addresses().stream()
+        .filter(address -> address.link() == uplink.index())
+        .filter(IpAddress::reachable)
+        .findFirst()
+        .map(address -> "it has the address %s itself. Move that to %s".formatted(address, bridge))
+        .ifPresent(why -> unprotected.add(new Unprotected(uplink.name(), why)));
+    for (Link device : host.links()) {
+      if (device.lower() == 0 || device.index() == uplink.index() || PAIRS.contains(device.kind())) {
+        continue;
+      }
+      boolean onUplink = device.lower() == uplink.index();
+      host.link(device.lower())
+          .filter(lower -> onUplink ? !device.kind().equals("vlan") : lower.master() == uplink.index())
+          .map(lower -> "it is bound to %s. Bind it to %s".formatted(lower.name(), bridge))
+          .ifPresent(why -> unprotected.add(new Unprotected(device.name(), why)));
+    }
   }
 
   /// The VLAN devices directly on an interface.
@@ -62,7 +89,7 @@ public final class VlanBridges {
     return List.copyOf(bridges);
   }
 
-  /// What `braid protect` does about each VLAN device, as its dry run lists it.
+  /// What `braid protect` does about each interface, as its dry run lists it.
   public List<String> steps() {
     List<String> steps = new ArrayList<>();
     for (VlanBridge one : bridges) {
@@ -73,7 +100,7 @@ public final class VlanBridges {
     return steps;
   }
 
-  /// The other VLAN devices.
+  /// The other VLAN devices, and all else that uses the uplink without its bridge.
   public List<Unprotected> unprotected() {
     return List.copyOf(unprotected);
   }

@@ -98,7 +98,7 @@ final class VlanPorts {
     }
   }
 
-  /// The VLAN devices of the uplink that do not fail over.
+  /// The interfaces that use the uplink and do not fail over.
   List<VlanBridges.Unprotected> unprotected() {
     return unprotected;
   }

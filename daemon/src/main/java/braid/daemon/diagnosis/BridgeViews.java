@@ -13,8 +13,8 @@ import java.util.Optional;
 
 /// Protected bridges as operators see them. **Thread**: the worker.
 final class BridgeViews {
-  /// The most VLAN devices of one bridge that get a condition of their own.
-  private static final int VLANS_NAMED = 32;
+  /// The most interfaces of one bridge that get a condition of their own.
+  private static final int INTERFACES_NAMED = 32;
 
   private BridgeViews() {}
 
@@ -30,27 +30,27 @@ final class BridgeViews {
         unit.failovers());
   }
 
-  /// A warning for each VLAN device of the uplink that does not fail over; any thread.
-  static List<Condition> vlanConditions(BridgeUnit unit) {
-    List<VlanBridges.Unprotected> all = unit.unprotectedVlans();
+  /// A warning for each interface that uses the uplink and does not fail over; any thread.
+  static List<Condition> interfaceConditions(BridgeUnit unit) {
+    List<VlanBridges.Unprotected> all = unit.unprotectedInterfaces();
     List<Condition> found = new ArrayList<>();
-    for (VlanBridges.Unprotected one : all.subList(0, Math.min(all.size(), VLANS_NAMED))) {
-      found.add(vlanCondition(unit, one.device(), one.message()));
+    for (VlanBridges.Unprotected one : all.subList(0, Math.min(all.size(), INTERFACES_NAMED))) {
+      found.add(interfaceCondition(unit, one.device(), one.message()));
     }
-    if (all.size() > VLANS_NAMED) {
+    if (all.size() > INTERFACES_NAMED) {
       String message =
-          (all.size() - VLANS_NAMED)
-              + " more VLAN devices on "
+          (all.size() - INTERFACES_NAMED)
+              + " more interfaces on "
               + unit.uplink()
-              + " do not fail over. See 'ip link show type vlan'";
-      found.add(vlanCondition(unit, unit.uplink(), message));
+              + " do not fail over. See 'ip link'";
+      found.add(interfaceCondition(unit, "*", message));
     }
     return found;
   }
 
-  private static Condition vlanCondition(BridgeUnit unit, String device, String message) {
+  private static Condition interfaceCondition(BridgeUnit unit, String device, String message) {
     return Condition.of(
-        Kind.VLAN_UNPROTECTED, unit.spec().name() + "/" + device, Level.WARNING, message);
+        Kind.INTERFACE_UNPROTECTED, unit.spec().name() + "/" + device, Level.WARNING, message);
   }
 
   static Optional<Condition> condition(BridgeUnit unit) {

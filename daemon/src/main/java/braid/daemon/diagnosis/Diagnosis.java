@@ -88,7 +88,7 @@ public final class Diagnosis {
     }
     for (BridgeUnit bridge : wiring.protection().all()) {
       threads.call(() -> BridgeViews.condition(bridge)).ifPresent(found::add);
-      found.addAll(BridgeViews.vlanConditions(bridge));
+      found.addAll(BridgeViews.interfaceConditions(bridge));
     }
     cluster(found, now);
     return found;

@@ -26,7 +26,7 @@ final class MemberCheck {
   static final int STALE_ROUNDS = 30;
 
   private static final int BURST = 16;
-  private static final int VLANS_NAMED = 8;
+  private static final int INTERFACES_NAMED = 8;
 
   private final Map<TestPacket, Integer> misses = new HashMap<>();
   private StandbyCheck result = StandbyCheck.UNKNOWN;
@@ -122,11 +122,11 @@ final class MemberCheck {
       parts.add(
           (vlans.size() == 1 ? "packets in VLAN " : "packets in the VLANs ")
               + vlans.stream()
-                  .limit(VLANS_NAMED)
+                  .limit(INTERFACES_NAMED)
                   .map(String::valueOf)
                   .collect(Collectors.joining(", "))
-              + (vlans.size() > VLANS_NAMED
-                  ? " and " + (vlans.size() - VLANS_NAMED) + " more"
+              + (vlans.size() > INTERFACES_NAMED
+                  ? " and " + (vlans.size() - INTERFACES_NAMED) + " more"
                   : ""));
     }
     return String.join(" and no ", parts);

@@ -2,6 +2,8 @@ package braid.daemon.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.InetAddress;
+import braid.kernel.net.IpAddress;
 import braid.daemon.snapshot.BridgeEntries;
 import braid.daemon.snapshot.DefaultRoutes;
 import braid.daemon.snapshot.HostSnapshot;
@@ -21,6 +23,7 @@ class VlanBridgesTest {
   private static final int SERVICE_TAG = 32;
 
   private final List<Link> host = new ArrayList<>();
+  private final List<IpAddress> addresses = new ArrayList<>();
   private final Link uplink = add("eno1", "", add("vmbr0", "bridge", null, null), null);
 
   private Link add(String name, String kind, Link master, Link lower) {
@@ -59,7 +62,7 @@ class VlanBridgesTest {
     return new VlanBridges(
         uplink,
         new HostSnapshot(
-            1, host, details, Map.of(), List.of(), DefaultRoutes.NONE, BridgeEntries.NONE));
+            1, host, details, Map.of(), addresses, DefaultRoutes.NONE, BridgeEntries.NONE));
   }
 
   @Test
@@ -102,6 +105,26 @@ class VlanBridgesTest {
         .containsPattern("eno1.30 .* spanning tree")
         .containsPattern("eno1.31 .* VLAN-aware")
         .containsPattern("eno1.32 .* no 802.1Q tag");
+  }
+
+  @Test
+  void whateverElseUsesTheUplinkIsNamed() {
+    addresses.add(new IpAddress(uplink.index(), InetAddress.ofLiteral("fe80::1"), 64));
+    add("peer", "veth", null, uplink);
+    assertThat(sort().unprotected()).isEmpty();
+
+    addresses.add(new IpAddress(uplink.index(), InetAddress.ofLiteral("10.1.0.5"), 24));
+    add("gre1", "gretap", null, uplink);
+    add("enp3s0.50", "vlan", null, add("enp3s0", "", uplink, null));
+
+    assertThat(sort().unprotected())
+        .extracting(VlanBridges.Unprotected::message)
+        .containsExactly(
+            "interface eno1 does not fail over, because it has the address 10.1.0.5/24 itself."
+                + " Move that to vmbr0",
+            "interface gre1 does not fail over, because it is bound to eno1. Bind it to vmbr0",
+            "interface enp3s0.50 does not fail over, because it is bound to enp3s0."
+                + " Bind it to vmbr0");
   }
 
   @Test

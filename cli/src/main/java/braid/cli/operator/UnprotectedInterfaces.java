@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /// The warnings of `braid protect` and `braid drill` about what does not fail over with a bridge.
-final class UnprotectedVlans {
-  private UnprotectedVlans() {}
+final class UnprotectedInterfaces {
+  private UnprotectedInterfaces() {}
 
   /// Asks the node.
   ///
-  /// @return a line for each VLAN device, each with its line break
+  /// @return a line for each interface, each with its line break
   static String warnings(Operator operator, List<String> bridges) {
     return Json.read(NodeView.Status.class, operator.ask("status", Json.object()))
         .conditions()
         .stream()
-        .filter(condition -> condition.kind().equals(Kind.VLAN_UNPROTECTED.text()))
+        .filter(condition -> condition.kind().equals(Kind.INTERFACE_UNPROTECTED.text()))
         .filter(condition -> bridges.contains(condition.subject().split("/", 2)[0]))
         .map(condition -> "warning: " + Table.clean(condition.line()) + "\n")
         .collect(Collectors.joining());
