@@ -39,6 +39,8 @@ public final class Machine {
       hostname "$1"
       cp -a /etc/. "$2"
       rm -rf "$2/braid"
+      # As Debian's installer does. JGroups looks the name up, and no name server answers here.
+      sed -i "\\$a 127.0.1.1 $1" "$2/hosts"
       mount --bind "$2" /etc
       mount -t tmpfs tmpfs /run
       mount -t tmpfs tmpfs /var/lib
