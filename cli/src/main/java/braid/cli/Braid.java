@@ -134,7 +134,8 @@ public final class Braid implements Runnable {
     }
     String first = args.length == 0 ? "" : args[0];
     Handler log = LOG.contains(first) ? logToStderr() : null;
-    if (first.equals("node") && args.length > 2) {
+    // The launcher sets the property when the configuration is that of a front-end.
+    if (first.equals("node") && args.length > 2 && !Boolean.getBoolean("braid.front-end")) {
       WarmUp.early();
     }
     if (END_BY_SIGNAL.contains(first)) {
