@@ -49,9 +49,16 @@ final class Comparison {
 
   /// The same work, done by several sides.
   ///
-  /// @param tasks one for each value of a measurement
-  /// @param sides ours is the first
-  record Match(List<Task> tasks, List<Entrant> sides) {}
+  /// @param tasks   one for each value of a measurement
+  /// @param sides   ours is the first
+  /// @param byState false if the sides are not limited by the distance between the cores; then all
+  ///                rounds count, and are reported as MIXED
+  record Match(List<Task> tasks, List<Entrant> sides, boolean byState) {
+    /// One whose rounds count only within one state of the machine.
+    Match(List<Task> tasks, List<Entrant> sides) {
+      this(tasks, sides, true);
+    }
+  }
 
   /// Starts all sides of a fork.
   @FunctionalInterface
@@ -143,10 +150,10 @@ final class Comparison {
         values[side] = sides.get(side).measure.get();
       }
       probes[sides.size()] = probe.rttNanos();
-      MachineState state = MachineState.of(probes);
+      MachineState state = match.byState ? MachineState.of(probes) : MachineState.MIXED;
       // A difference may be negative.
       boolean good =
-          state != MachineState.MIXED
+          (state != MachineState.MIXED || !match.byState)
               && Arrays.stream(values).allMatch(side -> Math.abs(side[0]) > 0);
       for (int t = 0; t < match.tasks.size(); t++) {
         int figure = t;

@@ -162,8 +162,10 @@ final class SsiBench {
     String task =
         "uplinks of %d Mbit/s, %d TCP flows from the guest"
             .formatted(options.uplinkMbit(), UPLINK_FLOWS);
+    // One uplink is limited by its token bucket in every state of the machine, so a change of the
+    // state between the two sides does not distort their ratio.
     return List.of(
-        new Match(List.of(new Task(task, "Mbit/s", "at least 2.7")), List.of(three, one)));
+        new Match(List.of(new Task(task, "Mbit/s", "at least 2.7")), List.of(three, one), false));
   }
 
   /// @param all false pulls the other hosts' cables
