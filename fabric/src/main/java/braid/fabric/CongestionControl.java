@@ -9,9 +9,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Chooses BBR for the fabric's connections, which paces at the rate of the path. Linux's default,
-/// CUBIC, sends until the slowest queue on the path is full. That delays all else on the link, such
-/// as Corosync's token, by as much as a session's window takes: 17 ms at 1 Gbit/s.
+/// Chooses BBR for a connection of the fabric, which paces at the rate of the path. Linux's
+/// default, CUBIC, sends until the slowest queue on the path is full. That delays all else on the
+/// link, such as Corosync's token, by as much as a session's window takes: 17 ms at 1 Gbit/s.
 ///
 /// **Thread**: any.
 final class CongestionControl {

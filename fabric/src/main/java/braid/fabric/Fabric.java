@@ -7,12 +7,14 @@ import braid.port.Counter;
 import braid.port.Waiter;
 import braid.port.Worker;
 import java.lang.foreign.MemorySegment;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -196,6 +198,14 @@ public final class Fabric implements AutoCloseable {
   /// except those of peers in its [NodeIdentity#revocations]. Any thread.
   public void renew(NodeIdentity identity) {
     sockets.renew(identity);
+  }
+
+  /// Lets new connections use TCP's BBR if `ownAddress` accepts their local address. That keeps the
+  /// queues on their path short, but can cost throughput on a fast one. Any thread.
+  ///
+  /// @param ownAddress called on an I/O thread; it must not wait
+  public void paceFrom(Predicate<InetAddress> ownAddress) {
+    sockets.paceFrom(ownAddress);
   }
 
   /// Where it listens, with the port number that was chosen if 0 was asked for; null if it does

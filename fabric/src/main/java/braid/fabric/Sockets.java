@@ -23,6 +23,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.lang.foreign.MemorySegment;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
@@ -33,6 +34,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Netty's side of the fabric: listens, dials, sets up TLS, and hands connections over.
@@ -98,6 +100,7 @@ final class Sockets implements AutoCloseable {
           Threads.factory("braid-handshake"));
 
   private volatile Tls tls;
+  private volatile Predicate<InetAddress> paced = _ -> false;
   private volatile Revocations revocations = Revocations.NONE;
   private final Listeners listeners;
 
@@ -137,6 +140,11 @@ final class Sockets implements AutoCloseable {
     tls = Tls.of(identity);
     revocations = identity.revocations();
     channels.forEach(this::closeIfRevoked);
+  }
+
+  /// See [Fabric#paceFrom].
+  void paceFrom(Predicate<InetAddress> ownAddress) {
+    paced = ownAddress;
   }
 
   private void closeIfRevoked(Channel channel) {
@@ -263,7 +271,6 @@ final class Sockets implements AutoCloseable {
         .config()
         .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(READ_MIN, READ_MIN, READ_MAX));
     channel.config().setOption(ChannelOption.TCP_NODELAY, true);
-    CongestionControl.choose(channel);
     switch (transport.kind()) {
       case IO_URING ->
           channel.config().setOption(IoUringChannelOption.TCP_NOTSENT_LOWAT, UNSENT_MAX);
@@ -283,6 +290,10 @@ final class Sockets implements AutoCloseable {
                   if (done.isSuccess()) {
                     SubjectNames.peer(handler.engine().getSession())
                         .ifPresent(channel.attr(PEER)::set);
+                    if (channel.localAddress() instanceof InetSocketAddress own
+                        && paced.test(own.getAddress())) {
+                      CongestionControl.choose(channel);
+                    }
                     closeIfRevoked(channel); // since the handshake began
                   }
                 });

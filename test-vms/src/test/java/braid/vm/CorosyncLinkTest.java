@@ -39,6 +39,10 @@ class CorosyncLinkTest {
       assertThat(conditions(nodes.beta())).doesNotContain("corosync-path");
       assertThat(alpha.run("ss -Htni state established dst 10.78.0.0/24 dport 7440"))
           .contains("bbr");
+      // Beta has no corosync.conf, and a veth device reports 10 Gbit/s.
+      assertThat(nodes.beta().run("ss -Htni state established dst 10.78.0.0/24 dport 7440"))
+          .contains("reno")
+          .doesNotContain("bbr");
 
       alpha.run("braid protect vmbr0 rate=20Mbit");
       assertThat(conditions(alpha)).doesNotContain("corosync-path");

@@ -151,6 +151,7 @@ public final class Cluster implements AutoCloseable {
             threads.workers().stream().skip(1).map(NodeWorker::worker).toList(),
             new Random(),
             this::fabricEvent);
+    fabric.paceFrom(addresses::paces);
     return fabric;
   }
 

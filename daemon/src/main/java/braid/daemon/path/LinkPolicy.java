@@ -18,6 +18,10 @@ import java.util.stream.Collectors;
 /// @param speeds   Mbit/s of the physical interfaces below the host's addresses; 0 when unknown
 /// @param corosync the physical interfaces below the addresses that corosync.conf names
 record LinkPolicy(List<String> excluded, Map<String, Integer> speeds, Set<String> corosync) {
+  /// Mbit/s. Above that, pacing can cost more processor time than a host has, and queues drain
+  /// fast.
+  private static final int PACED_SPEED_MAX = 1000;
+
   /// All interfaces are equal.
   static final LinkPolicy NONE = new LinkPolicy(List.of(), Map.of(), Set.of());
 
@@ -51,6 +55,16 @@ record LinkPolicy(List<String> excluded, Map<String, Integer> speeds, Set<String
   /// Mbit/s of a physical interface; 0 when unknown.
   int speed(String physical) {
     return speeds.getOrDefault(physical, 0);
+  }
+
+  /// Whether connections from an address of this host must keep the queues on their path short: its
+  /// link is slow, or Corosync uses it.
+  boolean paces(HostNetwork host, InetAddress own) {
+    return host.linkOf(own)
+        .map(link -> host.physical(link.name()))
+        .filter(
+            link -> corosync.contains(link) || (speed(link) > 0 && speed(link) <= PACED_SPEED_MAX))
+        .isPresent();
   }
 
   /// The interface is excluded, or one below it is.

@@ -216,6 +216,11 @@ public final class NodePaths implements HostAddresses {
         .toList();
   }
 
+  /// Whether connections from an address of this host are to be paced; any thread.
+  public boolean paces(InetAddress own) {
+    return policy.paces(host, own);
+  }
+
   /// A warning for each bridge without a rate whose failover would have to share Corosync's link.
   public List<Condition> corosyncWarnings(List<BridgeSpec> bridges, List<NicRecord> others) {
     Set<String> shared = policy.corosync();
