@@ -4,9 +4,9 @@ import braid.directory.NicLan;
 import braid.directory.NicRecord;
 import braid.ssi.plan.Loss;
 import braid.ssi.plan.NicFacts;
+import braid.ssi.plan.PlanRule;
 import braid.ssi.plan.PortEvidence;
 import braid.ssi.plan.Reach;
-import braid.ssi.plan.Rule;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -14,10 +14,10 @@ import java.util.stream.Collectors;
 
 /// Translates between the facts of the plan and the records of the directory. Pure.
 public final class NicEvidence {
-  private static final Map<String, Rule> PORT_RULES =
-      Arrays.stream(Rule.values())
-          .filter(rule -> rule.stage() == Rule.Stage.PORT)
-          .collect(Collectors.toMap(Rule::text, rule -> rule));
+  private static final Map<String, PlanRule> PORT_RULES =
+      Arrays.stream(PlanRule.values())
+          .filter(rule -> rule.stage() == PlanRule.Stage.PORT)
+          .collect(Collectors.toMap(PlanRule::text, rule -> rule));
 
   private static final Map<String, Loss> LOSSES =
       Arrays.stream(Loss.values()).collect(Collectors.toMap(Loss::name, loss -> loss));
@@ -103,11 +103,11 @@ public final class NicEvidence {
   }
 
   /// For a node that names no rule, or one that only a newer release knows.
-  private static Rule rule(NicLan.State state) {
+  private static PlanRule rule(NicLan.State state) {
     return switch (state) {
-      case UNCONFIRMED -> Rule.NO_WITNESS;
-      case CONFIRMED -> Rule.ANSWERED;
-      case SILENT -> Rule.HOSTS_LOST;
+      case UNCONFIRMED -> PlanRule.NO_WITNESS;
+      case CONFIRMED -> PlanRule.ANSWERED;
+      case SILENT -> PlanRule.HOSTS_LOST;
     };
   }
 }

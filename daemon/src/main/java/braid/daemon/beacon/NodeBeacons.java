@@ -1,21 +1,18 @@
 package braid.daemon.beacon;
 
-import braid.daemon.snapshot.HostSnapshot;
-import braid.daemon.config.DefaultRoute;
 import braid.daemon.host.Neighbours;
 import braid.daemon.runtime.NodeThreads;
+import braid.daemon.snapshot.HostSnapshot;
 import braid.daemon.uplink.NicUnit;
 import braid.directory.NicLan;
 import braid.directory.NicMap;
 import braid.directory.NicRecord;
 import braid.directory.Ownership;
-import braid.kernel.net.IpAddress;
 import braid.kernel.net.Link;
-import braid.kernel.net.Netlink;
 import braid.port.Clock;
 import braid.ssi.beacon.BeaconSettings;
 import braid.ssi.plan.NicFacts;
-import braid.ssi.plan.Plan;
+import braid.ssi.plan.NodePlan;
 import braid.ssi.vswitch.Switch;
 import java.util.Arrays;
 import java.util.Collection;
@@ -82,7 +79,7 @@ public final class NodeBeacons {
   /// Follows the node's NICs, the host and the directory. [#tell] and [#open] are to follow.
   ///
   /// @param used    the VLANs that this node's guests use
-  /// @param lookups see [Plan#lookups]
+  /// @param lookups see [NodePlan#lookups]
   public void follow(
       Collection<NicUnit> nics,
       NicMap map,
@@ -109,7 +106,7 @@ public final class NodeBeacons {
   }
 
   /// Passes a plan on to the monitors.
-  public void tell(Plan plan) {
+  public void tell(NodePlan plan) {
     all.forEach(
         (nic, beacons) ->
             beacons.tell(
@@ -149,7 +146,8 @@ public final class NodeBeacons {
       if (wire != null) {
         Link holder = links.master(wire).orElse(wire);
         boolean asHolder = holder.mac() == wire.mac() || beacons.standbyMac() != 0;
-        BeaconSettings.Host host = HostRoute.of(holder, asHolder, now.addresses(), now.routes().gateways());
+        BeaconSettings.Host host =
+            HostRoute.of(holder, asHolder, now.addresses(), now.routes().gateways());
         boolean unknown = host.gateway() != 0 && !beacons.report().gatewayAnswers();
         beacons.host(unknown ? HostRoute.withGatewayMac(host, holder, now.routes()) : host);
       }

@@ -25,7 +25,7 @@ import braid.ssi.Reason;
 import braid.ssi.beacon.VlanUse;
 import braid.ssi.plan.BondPlan;
 import braid.ssi.plan.MemberPlan;
-import braid.ssi.plan.Rule;
+import braid.ssi.plan.PlanRule;
 import braid.ssi.plan.StandbyCheck;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchConfig;
@@ -232,7 +232,7 @@ public final class BondUnit implements BondListener {
       threads.run(() -> next.members().forEach(this::apply));
     }
     String uplink = spec.settings().choice().primary();
-    if (next.bridge() == Rule.LENDER_UNCONFIRMED) {
+    if (next.bridge() == PlanRule.LENDER_UNCONFIRMED) {
       String lender = threads.call(bond::activeMember);
       if (!lender.equals(uplink) && threads.call(() -> bond.setActive(uplink, Reason.FAIL_BACK))) {
         LOG.info("{}: back on its uplink, because no beacons confirm {}", spec.name(), lender);

@@ -19,7 +19,7 @@ import braid.port.LinkState;
 import braid.port.Port;
 import braid.ssi.monitor.Continuity;
 import braid.ssi.monitor.MepPort;
-import braid.ssi.plan.Rule;
+import braid.ssi.plan.PlanRule;
 import braid.ssi.vswitch.FloodLimit;
 import braid.ssi.vswitch.SwitchPortConfig;
 import java.util.ArrayList;
@@ -112,7 +112,7 @@ final class NicExport implements SessionHandler {
   /// A NIC that is drained, or has no network, is reported as down: the bonds of other nodes take
   /// back their unacknowledged frames and use another one.
   private void tell(FabricPort session, MepPort mep, LinkState state) {
-    LinkState shown = leaving || nic.lending() != Rule.LENT ? LinkState.DOWN : state;
+    LinkState shown = leaving || nic.lending() != PlanRule.LENT ? LinkState.DOWN : state;
     session.announce(shown);
     mep.uplink(shown);
   }

@@ -26,7 +26,7 @@ import braid.ssi.MemberState;
 import braid.ssi.MemberStatus;
 import braid.ssi.Standing;
 import braid.ssi.plan.MemberPlan;
-import braid.ssi.plan.Rule;
+import braid.ssi.plan.PlanRule;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -386,7 +386,7 @@ public final class Diagnosis {
   }
 
   private String why(String bond, MemberStatus member, MemberPlan plan) {
-    Rule rule = plan.standing() == Standing.SILENT ? plan.rule() : Rule.SILENT_PORT;
+    PlanRule rule = plan.standing() == Standing.SILENT ? plan.rule() : PlanRule.SILENT_PORT;
     return cluster.peers().stream()
         .filter(peer -> peer.node().equals(member.name() + " (" + bond + ")"))
         .filter(peer -> !peer.reason().isEmpty())

@@ -5,7 +5,7 @@ import braid.control.health.Kind;
 import braid.control.health.Level;
 import braid.daemon.bond.BondUnit;
 import braid.ssi.plan.BondPlan;
-import braid.ssi.plan.Finding;
+import braid.ssi.plan.PlanFinding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,8 +22,8 @@ final class PlanConditions {
     String bond = unit.spec().name();
     BondPlan plan = unit.plan();
     List<Condition> found = new ArrayList<>();
-    for (Finding finding : plan.findings()) {
-      boolean fault = finding.kind() == Finding.Kind.LAN_UNREACHABLE && (bridge || guests);
+    for (PlanFinding finding : plan.findings()) {
+      boolean fault = finding.kind() == PlanFinding.Kind.LAN_UNREACHABLE && (bridge || guests);
       String subject = (bridge ? "bridge " : "bond ") + bond;
       condition(finding, bond, subject, fault ? Level.FAULT : Level.WARNING).ifPresent(found::add);
     }
@@ -41,7 +41,7 @@ final class PlanConditions {
   }
 
   private static Optional<Condition> condition(
-      Finding finding, String subject, String words, Level level) {
+      PlanFinding finding, String subject, String words, Level level) {
     Kind kind =
         switch (finding.kind()) {
           case NOTE -> null;

@@ -34,7 +34,7 @@ import braid.port.Port;
 import braid.ssi.beacon.BeaconFilter;
 import braid.ssi.monitor.ArpLimiter;
 import braid.ssi.monitor.ProbeBudget;
-import braid.ssi.plan.Rule;
+import braid.ssi.plan.PlanRule;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchConfig;
 import java.lang.foreign.MemorySegment;
@@ -104,7 +104,7 @@ public final class NicUnit {
   private volatile boolean draining;
   private volatile @Nullable ProtectedBridge bridge;
   private volatile String unconnected = "";
-  private volatile Rule lending = Rule.LENT;
+  private volatile PlanRule lending = PlanRule.LENT;
   private volatile int mtu;
 
   private NicUnit(NodeThreads threads, BridgeWiring bridges, NicSpec spec, NodeConfig config) {
@@ -336,14 +336,14 @@ public final class NicUnit {
   }
 
   /// The rule by which the plan lends it to other nodes, or does not; any thread.
-  public Rule lending() {
+  public PlanRule lending() {
     return lending;
   }
 
   /// Sets that rule; any thread, one at a time.
   ///
   /// @return whether it is another one
-  public boolean lending(Rule next) {
+  public boolean lending(PlanRule next) {
     boolean changed = lending != next;
     lending = next;
     return changed;

@@ -10,7 +10,7 @@ import braid.daemon.uplink.NicUnit;
 import braid.directory.Endpoint;
 import braid.directory.NicLan;
 import braid.directory.NicRecord;
-import braid.ssi.plan.Rule;
+import braid.ssi.plan.PlanRule;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +41,7 @@ public final class NicRecords {
                             : nic.spec().mac(),
                         Field.word(nic.spec().kind()),
                         nic.link().speedMbps(),
-                        nic.link().up() && nic.lending() == Rule.LENT,
+                        nic.link().up() && nic.lending() == PlanRule.LENT,
                         nic.mtu(),
                         nic.spec().kind() == NicSpec.Kind.XDP ? List.of() : OFFLOADS,
                         loads.getOrDefault(nic.spec().name(), 0),
@@ -52,7 +52,7 @@ public final class NicRecords {
   }
 
   private static NicLan lan(Planning planning, NicUnit nic) {
-    boolean withheld = nic.lending() == Rule.DRAINED || nic.lending() == Rule.BORROWING;
+    boolean withheld = nic.lending() == PlanRule.DRAINED || nic.lending() == PlanRule.BORROWING;
     return NicEvidence.write(
         planning.beacons().facts(nic),
         planning.beacons().vlans(),

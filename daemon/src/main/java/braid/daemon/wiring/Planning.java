@@ -10,15 +10,15 @@ import braid.daemon.runtime.TimedLoop;
 import braid.daemon.uplink.NicUnit;
 import braid.port.Clock;
 import braid.ssi.plan.BondPlan;
-import braid.ssi.plan.Plan;
+import braid.ssi.plan.NodePlan;
+import braid.ssi.plan.PlanRule;
 import braid.ssi.plan.Planner;
-import braid.ssi.plan.Rule;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 
-/// Makes the node's [Plan] whenever a fact changes, and applies it: the ranks of the members, the
-/// lending of the NICs, what the monitors are told, and what the node publishes.
+/// Makes the node's [NodePlan] whenever a fact changes, and applies it: the ranks of the members,
+/// the lending of the NICs, what the monitors are told, and what the node publishes.
 ///
 /// A failover from a silent port goes through here, so this waits only for the worker, never for
 /// the kernel or a reload. What may wait is left to the control thread: adding and removing
@@ -37,7 +37,7 @@ public final class Planning {
   private final Cluster cluster;
   private final CoalescedTask follow;
   private final TimedLoop loop = new TimedLoop("braid-plan", this::turn);
-  private volatile Plan plan = Plan.NONE;
+  private volatile NodePlan plan = NodePlan.NONE;
   private volatile Runnable publisher = () -> {};
   private volatile long plannedAt;
   private volatile boolean stale;
@@ -58,7 +58,7 @@ public final class Planning {
   }
 
   /// The plan in force.
-  Plan plan() {
+  NodePlan plan() {
     return plan;
   }
 
@@ -86,11 +86,11 @@ public final class Planning {
   /// Makes the plan now, and returns when it is in force.
   public synchronized void replan() {
     stale = false;
-    Plan before = plan;
+    NodePlan before = plan;
     List<NicUnit> nics = List.copyOf(wiring.nics());
     Collection<BondUnit> bonds = wiring.bonds();
     plannedAt = Clock.SYSTEM.nanos();
-    Plan next = Planner.plan(facts.gather(nics, bonds), before, plannedAt);
+    NodePlan next = Planner.plan(facts.gather(nics, bonds), before, plannedAt);
     plan = next;
 
     boolean membersMayChange = false;
@@ -102,7 +102,7 @@ public final class Planning {
       }
     }
     for (NicUnit nic : nics) {
-      if (nic.lending(next.lending().getOrDefault(nic.spec().name(), Rule.LENT))) {
+      if (nic.lending(next.lending().getOrDefault(nic.spec().name(), PlanRule.LENT))) {
         cluster.refresh(nic);
       }
     }

@@ -6,9 +6,9 @@ import braid.directory.NicLan;
 import braid.directory.NicRecord;
 import braid.ssi.plan.Loss;
 import braid.ssi.plan.NicFacts;
+import braid.ssi.plan.PlanRule;
 import braid.ssi.plan.PortEvidence;
 import braid.ssi.plan.Reach;
-import braid.ssi.plan.Rule;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
@@ -33,13 +33,13 @@ class NicEvidenceTest {
     return new NicLan("", 7, state, 1500, GATEWAY, List.of(), List.of(), null, false, evidence);
   }
 
-  static Stream<Rule> portRules() {
-    return Arrays.stream(Rule.values()).filter(rule -> rule.stage() == Rule.Stage.PORT);
+  static Stream<PlanRule> portRules() {
+    return Arrays.stream(PlanRule.values()).filter(rule -> rule.stage() == PlanRule.Stage.PORT);
   }
 
   @ParameterizedTest
   @MethodSource("portRules")
-  void otherNodesReadWhatANodePublishes(Rule rule) {
+  void otherNodesReadWhatANodePublishes(PlanRule rule) {
     var port =
         new PortEvidence(
             rule,

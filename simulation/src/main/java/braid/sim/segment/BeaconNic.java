@@ -8,9 +8,9 @@ import braid.ssi.beacon.BeaconMonitor;
 import braid.ssi.beacon.BeaconSettings;
 import braid.ssi.monitor.ProbeBudget;
 import braid.ssi.plan.NicFacts;
-import braid.ssi.plan.Plan;
+import braid.ssi.plan.NodePlan;
+import braid.ssi.plan.PlanRule;
 import braid.ssi.plan.PortEvidence;
-import braid.ssi.plan.Rule;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -141,7 +141,8 @@ final class BeaconNic {
   }
 
   private BeaconSettings settings(BeaconSettings.Cluster cluster) {
-    var host = new BeaconSettings.Host(hostMac, address, Station.PREFIX, gateway, node.gatewayMac);
+    var host =
+        new BeaconSettings.Host(hostMac, address, ArpResponder.PREFIX, gateway, node.gatewayMac);
     return new BeaconSettings(jack.mac, mtu, host, cluster, world.vlans, load);
   }
 
@@ -153,7 +154,8 @@ final class BeaconNic {
         source == (asHost ? hostMac : jack.mac), () -> name + " uses the wrong source MAC");
     if (arp) {
       SegmentWorld.require(
-          asHost || Station.sender(frame) != address, () -> name + " uses the host's IP address");
+          asHost || ArpResponder.sender(frame) != address,
+          () -> name + " uses the host's IP address");
       long now = world.clock.nanos();
       arpAt.removeIf(at -> now - at > SegmentWorld.SECOND);
       arpAt.add(now);
@@ -164,7 +166,7 @@ final class BeaconNic {
   }
 
   /// Passes a plan on to the monitor.
-  void tell(Plan plan) {
+  void tell(NodePlan plan) {
     BeaconSettings next =
         settings(
             beacons
@@ -178,8 +180,9 @@ final class BeaconNic {
   }
 
   /// Finds out which of the hosts that the cluster probes are on this NIC's bridge.
-  void lookUp(Plan plan) {
-    stations = plan.lookups().stream().filter(node::has).sorted().toList();
+  void lookUp(NodePlan plan) {
+    boolean behind = !node.bridge || node.nics.getFirst().equals(this);
+    stations = plan.lookups().stream().filter(mac -> behind && node.has(mac)).sorted().toList();
   }
 
   PortEvidence report() {
@@ -192,9 +195,9 @@ final class BeaconNic {
   }
 
   /// As its node publishes it under a plan.
-  NicFacts facts(Plan plan) {
+  NicFacts facts(NodePlan plan) {
     return facts(
-        plan.lending().get(name) != Rule.LENT, plan.former().getOrDefault(name, List.of()));
+        plan.lending().get(name) != PlanRule.LENT, plan.former().getOrDefault(name, List.of()));
   }
 
   private NicFacts facts(boolean withheld, List<String> former) {

@@ -16,10 +16,10 @@ import braid.ssi.plan.BondPlan;
 import braid.ssi.plan.MemberPlan;
 import braid.ssi.plan.NicFacts;
 import braid.ssi.plan.NodeFacts;
+import braid.ssi.plan.NodePlan;
 import braid.ssi.plan.OwnNic;
-import braid.ssi.plan.Plan;
+import braid.ssi.plan.PlanRule;
 import braid.ssi.plan.Planner;
-import braid.ssi.plan.Rule;
 import braid.ssi.plan.StandbyCheck;
 import braid.ssi.wire.LocalAddresses;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ final class BeaconNode implements BondListener {
   final List<BeaconNic> nics = new ArrayList<>();
 
   /// Its host and the guests on its bridge.
-  final List<Station> stations = new ArrayList<>();
+  final List<ArpResponder> stations = new ArrayList<>();
 
   /// The results of checking its members with IP packets.
   final Map<String, StandbyCheck> checks = new HashMap<>();
@@ -74,7 +74,7 @@ final class BeaconNode implements BondListener {
   private final Frame[] batch = new Frame[1];
   private final FramePool control;
   private @Nullable Bond bond;
-  private Plan plan = Plan.NONE;
+  private NodePlan plan = NodePlan.NONE;
   private @Nullable BeaconNic via;
   private boolean running = true;
   private boolean stale = true;
@@ -108,7 +108,7 @@ final class BeaconNode implements BondListener {
     members.clear();
     applied.clear();
     checks.clear();
-    plan = Plan.NONE;
+    plan = NodePlan.NONE;
     via = null;
     for (BeaconNic nic : nics) {
       NicFacts last = nic.published;
@@ -158,6 +158,13 @@ final class BeaconNode implements BondListener {
     return bridge && via != null && !via.equals(nics.getFirst());
   }
 
+  /// Whether its bond still waits for the end of a member's hold time.
+  boolean holdsDown(BeaconNic nic) {
+    return bond().members().stream()
+        .anyMatch(
+            member -> member.name().equals(nic.name) && member.state() == MemberState.HOLDING);
+  }
+
   /// Whether its host or a guest on its bridge has this address.
   boolean has(long mac) {
     for (int i = 0; i < stations.size(); i++) {
@@ -174,7 +181,7 @@ final class BeaconNode implements BondListener {
 
   /// Whether other nodes may send through one of its NICs.
   boolean lends(BeaconNic nic) {
-    return running && plan.lending().get(nic.name) == Rule.LENT;
+    return running && plan.lending().get(nic.name) == PlanRule.LENT;
   }
 
   Bond bond() {
@@ -273,8 +280,8 @@ final class BeaconNode implements BondListener {
 
   private void replan(long now) {
     stale = false;
-    Plan before = plan;
-    Plan next = Planner.plan(facts(), before, now);
+    NodePlan before = plan;
+    NodePlan next = Planner.plan(facts(), before, now);
     plan = next;
     plan()
         .members()
@@ -284,7 +291,7 @@ final class BeaconNode implements BondListener {
                 applied.put(member, wanted);
               }
             });
-    if (plan().bridge() == Rule.LENDER_UNCONFIRMED) {
+    if (plan().bridge() == PlanRule.LENDER_UNCONFIRMED) {
       boolean _ = bond().setActive(nics.getFirst().name, Reason.FAIL_BACK);
     }
     if (!next.lending().equals(before.lending())) {

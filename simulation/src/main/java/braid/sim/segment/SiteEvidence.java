@@ -3,10 +3,12 @@ package braid.sim.segment;
 import braid.sim.segment.Site.Address;
 import braid.sim.segment.Site.Place;
 import braid.sim.segment.SwitchedLans.Jack;
+import braid.ssi.Reselect;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// Knows the true state of a site, and from it what the nodes can be expected to find out. It never
 /// asks a monitor or a plan.
@@ -16,6 +18,9 @@ final class SiteEvidence {
 
   /// The nodes that have restarted, and so have lost what they knew when the site had settled.
   private final Set<BeaconNode> restarted = new HashSet<>();
+
+  /// The NICs that have restarted, and have since had no peer that knows the segment of the LAN.
+  private final Set<BeaconNic> apart = new HashSet<>();
 
   /// A PC that has stopped answering a NIC is forgotten until it is heard again.
   private record Acquaintance(BeaconNic nic, Jack pc) {}
@@ -28,19 +33,29 @@ final class SiteEvidence {
   }
 
   /// Notes the present state; to be called after each change and each move.
-  void update() {
+  ///
+  /// @param disturbed whether a port loses frames or flaps
+  void update(Predicate<BeaconNic> disturbed) {
     for (BeaconNic nic : world.nics) {
       if (!nic.node.running()) {
         restarted.add(nic.node);
+        apart.add(nic);
+      } else if (apart.contains(nic) && !apart.containsAll(peers(nic))) {
+        apart.remove(nic);
       }
       for (int i = 0; i < network.pcs.size(); i++) {
         Jack pc = network.pcs.get(i);
         boolean answers = answers(nic, pc, network.site.pcs().get(i).strict());
-        if (!nic.node.running() || (nic.jack.works() && !answers) || nic.jack.lossPercent > 0) {
+        if (!nic.node.running() || (nic.jack.works() && !answers) || disturbed.test(nic)) {
           forgotten.add(new Acquaintance(nic, pc));
         }
       }
     }
+  }
+
+  /// Whether some NIC is as good as isolated, because it has not met the others since its boot.
+  boolean anyApart() {
+    return apart.stream().anyMatch(nic -> nic.node.running());
   }
 
   /// Whether a NIC's port forwards, and is on the gateway's side if the LAN is split.
@@ -56,21 +71,23 @@ final class SiteEvidence {
   }
 
   /// If no node can see the gateway, or a guest imitates it, neither side is the better one.
-  private boolean gatewaySideKnown() {
+  boolean gatewaySideKnown() {
     if (network.gatewayJack != null) {
       return !network.impostor
           && world.nics.stream().anyMatch(nic -> nic.node.running() && gatewayAnswers(nic));
     }
     BeaconNode holder = world.nodes.getFirst();
     return !network.impostor
-        && !holder.failedOver()
+        && holder.nics.getFirst().equals(holder.via())
+        && (holder.bridge || holder.nics.size() == 1)
         && witnessed(holder.active())
         && world.nodes.stream().anyMatch(node -> node.running() && node.gatewayMac != 0);
   }
 
   /// Whether a NIC would carry a host's traffic, once that NIC's own bridge is back on it.
   boolean couldCarry(BeaconNode user, BeaconNic nic) {
-    boolean lends = nic.node.running() && !network.host(nic.node).firewall();
+    boolean returns = !nic.borrowing() || network.site.reselect() == Reselect.ALWAYS;
+    boolean lends = nic.node.running() && returns && !network.host(nic.node).firewall();
     return works(nic) && (nic.node.equals(user) || lends);
   }
 
@@ -92,11 +109,11 @@ final class SiteEvidence {
         .toList();
   }
 
-  private boolean hasPeer(BeaconNic nic) {
+  boolean hasPeer(BeaconNic nic) {
     return !peers(nic).isEmpty();
   }
 
-  private boolean gatewayAnswers(BeaconNic nic) {
+  boolean gatewayAnswers(BeaconNic nic) {
     Jack gateway = network.gatewayJack;
     // A NIC without a route has heard of the gateway from its peers before the faults.
     boolean told =
@@ -120,6 +137,17 @@ final class SiteEvidence {
     return gatewayAnswers(nic) || !knownPcs(nic).isEmpty();
   }
 
+  /// Whether a host without a route has booted on one part of a split LAN, so that it knows of no
+  /// other part.
+  boolean looksWhole(BeaconNode node, BeaconNic via) {
+    return via.node.equals(node)
+        && via.jack.works()
+        && !works(via)
+        && via.gateway == 0
+        && apart.contains(via)
+        && !node.bridge;
+  }
+
   /// Whether something answers through a NIC.
   boolean witnessed(BeaconNic nic) {
     return nic.node.running() && (hasPeer(nic) || hasLanHost(nic));
@@ -134,7 +162,7 @@ final class SiteEvidence {
       boolean decidable =
           good.stream().anyMatch(this::gatewayAnswers)
               && uplink.gateway != 0
-              && !(uplink.jack.works() && !gatewayAnswers(uplink));
+              && (!uplink.jack.works() || gatewayAnswers(uplink) || !restarted.contains(node));
       return decidable ? Optional.empty() : Optional.of(Undecidable.ISOLATED_WITHOUT_GATEWAY);
     }
     boolean onlyCarriers = world.nics.stream().allMatch(nic -> !nic.jack.carrier || works(nic));
@@ -144,18 +172,27 @@ final class SiteEvidence {
     if (!works(uplink) && !good.isEmpty() && good.stream().noneMatch(nic -> sameLan(uplink, nic))) {
       return Optional.of(Undecidable.UNKNOWN_LAN);
     }
-    boolean unchecked =
-        world.nics.stream()
-            .filter(nic -> !nic.node.equals(node) && network.host(nic.node).firewall())
-            .anyMatch(nic -> !node.checks.containsKey(nic.name));
-    return unchecked ? Optional.of(Undecidable.UNCHECKED_LENDER) : Optional.empty();
+    return unchecked(node) ? Optional.of(Undecidable.UNCHECKED_LENDER) : Optional.empty();
+  }
+
+  /// Whether a host has not been able to check a lender that has a firewall.
+  boolean unchecked(BeaconNode node) {
+    return world.nics.stream()
+        .filter(nic -> !nic.node.equals(node) && network.host(nic.node).firewall())
+        .anyMatch(nic -> !node.checks.containsKey(nic.name));
   }
 
   /// Whether anything shows that a broken uplink belongs to the LAN of a NIC that works.
   private boolean sameLan(BeaconNic uplink, BeaconNic nic) {
     boolean commonGateway = uplink.gateway != 0 && nic.gateway != 0 && gatewayAnswers(nic);
     boolean sameName = uplink.node.bridge && !uplink.jack.carrier && nic.hostMac != 0;
-    return !restarted.contains(uplink.node)
+    if (uplink.jack.works()) {
+      // It is cut off. Only a gateway that has answered it before identifies the other side.
+      return !apart.contains(uplink)
+          && (!apart.contains(nic) || (commonGateway && !restarted.contains(uplink.node)));
+    }
+    boolean remembered = !apart.contains(uplink) && (!apart.contains(nic) || !uplink.jack.carrier);
+    return remembered
         || (!restarted.contains(nic.node) && nic.hostMac != 0)
         || commonGateway
         || sameName;

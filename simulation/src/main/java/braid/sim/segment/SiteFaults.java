@@ -137,17 +137,17 @@ final class SiteFaults {
   }
 
   private void attack(BeaconNode node) {
-    Station impostor = new Station(HOSTILE, SiteNetwork.GATEWAY, false);
+    ArpResponder impostor = new ArpResponder(HOSTILE, SiteNetwork.GATEWAY, false);
     network.impostor = true;
     boolean claims = world.clock.nanos() / SECOND % 2 == 0;
     node.stations.removeIf(station -> station.mac() == HOSTILE);
-    node.stations.add(claims ? impostor : new Station(HOSTILE, 0, false));
+    node.stations.add(claims ? impostor : new ArpResponder(HOSTILE, 0, false));
     if (claims) {
       network.broadcast(node, impostor.reply(Ethernet.BROADCAST));
     }
     long mac = HOSTILE + world.random.nextInt(1, 1 << 12);
     network.broadcast(
-        node, new Station(mac, world.random.nextInt(), false).reply(Ethernet.BROADCAST));
+        node, new ArpResponder(mac, world.random.nextInt(), false).reply(Ethernet.BROADCAST));
   }
 
   private void derive() {

@@ -38,7 +38,7 @@ final class SiteNetwork {
   /// A guest has claimed to be the gateway.
   boolean impostor;
 
-  private final Station gatewayGuest;
+  private final ArpResponder gatewayGuest;
   private final long[] checkedSince;
 
   SiteNetwork(Site site, SegmentWorld world) {
@@ -47,7 +47,7 @@ final class SiteNetwork {
     this.checkedSince = new long[site.hosts().size()];
     world.directoryNanos = site.directoryMillis() * MS;
     Site.Gateway gateway = site.gateway();
-    this.gatewayGuest = new Station(GATEWAY_GUEST, GATEWAY, gateway.strict());
+    this.gatewayGuest = new ArpResponder(GATEWAY_GUEST, GATEWAY, gateway.strict());
     this.gatewayJack =
         gateway.place() == Place.OUTSIDE ? world.lans.host(0, GATEWAY, gateway.strict()) : null;
     site.hosts().forEach(this::addHost);
@@ -80,10 +80,10 @@ final class SiteNetwork {
     if (host.address() != Address.NONE) {
       configureAddress(node, true);
     }
-    Station guest = new Station(0x5254_0000_0100L + index, GATEWAY + 100 + index, false);
+    ArpResponder guest = new ArpResponder(0x5254_0000_0100L + index, GATEWAY + 100 + index, false);
     node.stations.add(guest);
     if (host.bridge()) {
-      node.stations.add(new Station(uplink.hostMac, uplink.address, false));
+      node.stations.add(new ArpResponder(uplink.hostMac, uplink.address, false));
     }
     chatter(() -> broadcast(node, guest.reply(Ethernet.BROADCAST)));
   }
@@ -120,7 +120,7 @@ final class SiteNetwork {
 
   /// Starts or stops a gateway that is a guest.
   void placeGateway() {
-    List<Station> stations = world.nodes.getFirst().stations;
+    List<ArpResponder> stations = world.nodes.getFirst().stations;
     stations.remove(gatewayGuest);
     if (site.gateway().place() == Place.GUEST && gatewayUp) {
       stations.add(gatewayGuest);
@@ -139,6 +139,11 @@ final class SiteNetwork {
     BeaconNode holder = world.nodes.getFirst();
     BeaconNic via = holder.via();
     return via == null || blocks(holder, via) ? null : via.jack;
+  }
+
+  boolean gatewayWorks() {
+    Jack port = gatewayPort();
+    return port != null && port.works();
   }
 
   /// Whether a NIC's host drops the traffic of `user`.

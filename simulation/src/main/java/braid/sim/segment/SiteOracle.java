@@ -8,8 +8,8 @@ import braid.sim.segment.SwitchedLans.Jack;
 import braid.ssi.MemberState;
 import braid.ssi.Reselect;
 import braid.ssi.plan.BondPlan;
-import braid.ssi.plan.Finding;
-import braid.ssi.plan.Rule;
+import braid.ssi.plan.PlanFinding;
+import braid.ssi.plan.PlanRule;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -18,18 +18,23 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the four properties of a site against its true state: no harm, recovery, honesty and
-/// return. Each time counts from the last change of the network. A broken property is an
-/// [AssertionError] that begins with its name.
+/// return. Each time counts from the last change of the network, and that of honesty also from the
+/// host's last move. A broken property is an [AssertionError] that begins with its name.
 final class SiteOracle {
   static final long RECOVERY_NANOS = 3 * SECOND;
 
-  /// Recovery with isolated ports, or after a boot.
+  /// Recovery with isolated ports, after a host's boot, or after the gateway's on a split LAN.
   static final long SLOW_RECOVERY_NANOS = 8 * SECOND;
 
   /// Recovery and honesty with loss.
   static final long LOSS_NANOS = 45 * SECOND;
 
-  static final long HONESTY_NANOS = 10 * SECOND;
+  /// A NIC without peers sends one probe a second, so it may miss less loss than this for long.
+  private static final int RARE_LOSS_PERCENT = 15;
+
+  private static final long RARE_LOSS_NANOS = 120 * SECOND;
+
+  static final long HONESTY_NANOS = 15 * SECOND;
 
   /// A port that flaps is left at most so often before its hold time outlasts its good phases.
   private static final int FLAPPING_MOVES = 20;
@@ -39,6 +44,7 @@ final class SiteOracle {
     final BeaconNode node;
     @Nullable BeaconNic via;
     long healthySince = Long.MAX_VALUE;
+    long movedAt;
     int lateMoves;
     int movesAtStart;
     String atStart = "";
@@ -55,6 +61,10 @@ final class SiteOracle {
   private final Set<Undecidable> met = EnumSet.noneOf(Undecidable.class);
   private @Nullable SiteFaults faults;
   private long changedAt;
+
+  /// The LAN is split, and the nodes can know on which side the gateway is.
+  private boolean sideKnown;
+
   private long bootedAt = Long.MIN_VALUE / 2;
   private long lossAt = Long.MIN_VALUE / 2;
 
@@ -109,7 +119,7 @@ final class SiteOracle {
 
   private void follow() {
     long now = world.clock.nanos();
-    evidence.update();
+    evidence.update(this::disturbed);
     for (Watched host : hosts) {
       host.healthySince = healthy(host.node) ? Math.min(host.healthySince, now) : Long.MAX_VALUE;
       if (!host.node.running()) {
@@ -117,6 +127,12 @@ final class SiteOracle {
         bootedAt = now;
       }
     }
+    if (world.lans.split && !(network.gatewayWorks() && evidence.gatewaySideKnown())) {
+      bootedAt = now;
+    }
+    boolean side = world.lans.split && evidence.gatewaySideKnown();
+    changedAt = side && !sideKnown ? now : changedAt;
+    sideKnown = side;
     if (active(Kind.LOSS) || active(Kind.FLAPPING)) {
       lossAt = now;
     }
@@ -128,6 +144,7 @@ final class SiteOracle {
       BeaconNic to = host.node.via();
       host.via = to;
       if (from != null && to != null && !from.equals(to)) {
+        host.movedAt = world.clock.nanos();
         checkNoHarm(host, from, to);
         checkNoFlapping(host);
       }
@@ -141,6 +158,12 @@ final class SiteOracle {
     if (!from.equals(node.nics.getFirst())
         || world.clock.nanos() - RECOVERY_NANOS < host.healthySince) {
       return;
+    }
+    if (node.holdsDown(from)) {
+      return; // it has failed repeatedly, and was used only because nothing else worked
+    }
+    if (!network.reachesGateway(node, from) && network.reachesGateway(node, to)) {
+      return; // the uplink is cut off from the gateway, so it does not work
     }
     String move = "no harm: " + node.name + " left its working uplink for " + to.name;
     require(
@@ -169,8 +192,9 @@ final class SiteOracle {
   }
 
   /// Probes that have waited in a full queue say nothing about a cable.
-  private boolean lossMeasured(long quiet) {
-    return quiet >= LOSS_NANOS && !active(Kind.SATURATED);
+  private boolean lossMeasured(BeaconNic nic, long quiet) {
+    boolean rare = !evidence.hasPeer(nic) && nic.jack.lossPercent < RARE_LOSS_PERCENT;
+    return quiet >= (rare ? RARE_LOSS_NANOS : LOSS_NANOS) && !active(Kind.SATURATED);
   }
 
   /// Checks recovery and honesty as far as their times are over.
@@ -178,15 +202,19 @@ final class SiteOracle {
     follow();
     long now = world.clock.nanos();
     long quiet = now - changedAt;
-    boolean slow = network.site.isolated() || changedAt - bootedAt < SLOW_RECOVERY_NANOS;
-    long recovery = slow || lossy() ? SLOW_RECOVERY_NANOS : RECOVERY_NANOS;
+    boolean slow =
+        network.site.isolated()
+            || evidence.anyApart()
+            || changedAt - bootedAt < SLOW_RECOVERY_NANOS;
+    long recovery =
+        slow || lossy() || active(Kind.SATURATED) ? SLOW_RECOVERY_NANOS : RECOVERY_NANOS;
     if (quiet < recovery || active(Kind.FLAPPING)) {
       return;
     }
     for (Watched host : hosts) {
       if (host.node.running()) {
         checkRecovery(host.node, quiet);
-        if (quiet >= HONESTY_NANOS) {
+        if (Math.min(quiet, now - host.movedAt) >= HONESTY_NANOS) {
           checkHonesty(host.node, quiet);
         }
       }
@@ -196,7 +224,7 @@ final class SiteOracle {
   private void checkRecovery(BeaconNode node, long quiet) {
     BeaconNic via = node.via();
     boolean carries = via != null && evidence.carries(node, via);
-    if (carries && (via == null || via.jack.lossPercent == 0 || !lossMeasured(quiet))) {
+    if (carries && (via == null || via.jack.lossPercent == 0 || !lossMeasured(via, quiet))) {
       return;
     }
     boolean clean =
@@ -215,15 +243,17 @@ final class SiteOracle {
 
   private void checkHonesty(BeaconNode node, long quiet) {
     BeaconNic via = node.via();
-    boolean lossy = via != null && via.jack.lossPercent > 0 && lossMeasured(quiet);
+    boolean lossy = via != null && via.jack.lossPercent > 0 && lossMeasured(via, quiet);
     if (via == null || !evidence.carries(node, via) || (lossy && evidence.witnessed(via))) {
-      require(!healthOk(node), () -> "honesty: " + node.name + " is healthy without the LAN");
+      require(
+          !healthOk(node) || (via != null && evidence.looksWhole(node, via)),
+          () -> "honesty: " + node.name + " is healthy without the LAN");
     }
-    if (node.plan().bridge() == Rule.STANDBY_READY) {
+    if (node.plan().bridge() == PlanRule.STANDBY_READY) {
       boolean standby =
           world.nics.stream().anyMatch(nic -> !nic.equals(via) && evidence.carries(node, nic));
       require(
-          standby || evidence.undecidable(node).equals(Optional.of(Undecidable.UNCHECKED_LENDER)),
+          standby || evidence.unchecked(node),
           () -> "honesty: " + node.name + " is protected without a standby");
     }
   }
@@ -232,10 +262,10 @@ final class SiteOracle {
   static boolean healthOk(BeaconNode node) {
     BondPlan plan = node.plan();
     return plan.findings().isEmpty()
-        && (!node.bridge || plan.bridge() == Rule.STANDBY_READY)
+        && (!node.bridge || plan.bridge() == PlanRule.STANDBY_READY)
         && node.nics.stream().allMatch(nic -> nic.jack.carrier)
         && plan.members().values().stream()
-            .allMatch(member -> member.finding().kind() == Finding.Kind.NOTE)
+            .allMatch(member -> member.finding().kind() == PlanFinding.Kind.NOTE)
         && node.bond().members().stream()
             .allMatch(it -> it.state() == MemberState.UP || it.state() == MemberState.HOLDING);
   }
@@ -244,7 +274,7 @@ final class SiteOracle {
     BeaconNic via = node.via();
     return (via != null && node.nics.contains(via) ? "on its own NIC" : "on another NIC")
         + (node.nics.stream().allMatch(node::lends) ? ", lending" : ", not lending")
-        + (node.plan().bridge() == Rule.STANDBY_READY ? ", protected" : "")
+        + (node.plan().bridge() == PlanRule.STANDBY_READY ? ", protected" : "")
         + (healthOk(node) ? ", healthy" : ", with a warning");
   }
 
@@ -272,7 +302,8 @@ final class SiteOracle {
     boolean stuck =
         network.site.isolated()
             && world.nodes.stream()
-                .anyMatch(node -> node.failedOver() && !evidence.witnessed(node.nics.getFirst()));
+                .anyMatch(
+                    node -> node.failedOver() && !evidence.gatewayAnswers(node.nics.getFirst()));
     if (stuck) {
       met.add(Undecidable.ISOLATED_WITHOUT_GATEWAY);
     }

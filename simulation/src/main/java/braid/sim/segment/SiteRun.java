@@ -3,8 +3,8 @@ package braid.sim.segment;
 import static braid.sim.segment.SegmentWorld.MS;
 import static braid.sim.segment.SegmentWorld.SECOND;
 
+import braid.ssi.plan.PlanRule;
 import braid.ssi.plan.PortEvidence;
-import braid.ssi.plan.Rule;
 import java.lang.foreign.Arena;
 import java.util.List;
 import java.util.Locale;
@@ -113,7 +113,7 @@ final class SiteRun implements AutoCloseable {
   private boolean relapsed() {
     return world.nodes.stream()
         .flatMap(node -> node.plan().members().values().stream())
-        .anyMatch(member -> member.rule() == Rule.LOSSY_AGAIN);
+        .anyMatch(member -> member.rule() == PlanRule.LOSSY_AGAIN);
   }
 
   /// Tells the present view of each node, if it has changed.
@@ -134,7 +134,7 @@ final class SiteRun implements AutoCloseable {
     List<String> ports = node.nics.stream().map(nic -> view(nic.report())).toList();
     String demoted =
         node.plan().members().entrySet().stream()
-            .filter(member -> member.getValue().rule() != Rule.NO_OBJECTION)
+            .filter(member -> member.getValue().rule() != PlanRule.NO_OBJECTION)
             .map(member -> " " + member.getKey() + ":" + member.getValue().rule().text())
             .sorted()
             .collect(Collectors.joining());

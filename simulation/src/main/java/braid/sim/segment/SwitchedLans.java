@@ -115,14 +115,14 @@ final class SwitchedLans {
   /// @param strict it answers only senders of its own subnet
   Jack host(int lan, int address, boolean strict) {
     Jack jack = plug(lan);
-    Station host = new Station(jack.mac, address, strict);
+    ArpResponder host = new ArpResponder(jack.mac, address, strict);
     jack.station = frame -> host.answer(frame).ifPresent(reply -> send(jack, reply));
     return jack;
   }
 
   /// Sends an ARP reply.
   void arp(Jack from, int address, long to) {
-    send(from, new Station(from.mac, address, false).reply(to));
+    send(from, new ArpResponder(from.mac, address, false).reply(to));
   }
 
   static boolean isArp(byte[] frame) {

@@ -16,8 +16,8 @@ import braid.sim.segment.Site.Gateway;
 import braid.sim.segment.Site.Host;
 import braid.sim.segment.Site.Pc;
 import braid.sim.segment.Site.Place;
-import braid.ssi.plan.Finding;
-import braid.ssi.plan.Rule;
+import braid.ssi.plan.PlanFinding;
+import braid.ssi.plan.PlanRule;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -63,8 +63,8 @@ class SitesTest {
     return run.world.nodes.stream().map(node -> node.active().name).toList();
   }
 
-  private List<Finding.Kind> findings(int node) {
-    return node(node).plan().findings().stream().map(Finding::kind).toList();
+  private List<PlanFinding.Kind> findings(int node) {
+    return node(node).plan().findings().stream().map(PlanFinding::kind).toList();
   }
 
   private int moves() {
@@ -127,8 +127,8 @@ class SitesTest {
     assertThat(nicsInUse()).containsExactly("a0", "a0");
     run.until(59_000);
     assertThat(moves()).isOne();
-    assertThat(findings(0)).containsExactly(Finding.Kind.LAN_UNCONFIRMED);
-    assertThat(findings(1)).containsExactly(Finding.Kind.LAN_UNCONFIRMED);
+    assertThat(findings(0)).containsExactly(PlanFinding.Kind.LAN_UNCONFIRMED);
+    assertThat(findings(1)).containsExactly(PlanFinding.Kind.LAN_UNCONFIRMED);
   }
 
   @Test
@@ -137,7 +137,7 @@ class SitesTest {
     run.until(1_000);
     assertThat(nicsInUse()).containsExactly("b0", "b0");
     run.until(15_000);
-    assertThat(findings(1)).containsExactly(Finding.Kind.GATEWAY_SILENT);
+    assertThat(findings(1)).containsExactly(PlanFinding.Kind.GATEWAY_SILENT);
   }
 
   @Test
@@ -194,8 +194,8 @@ class SitesTest {
     start(hosts(3), Gateway.PLAIN, List.of(), SiteFault.of(HUNG_SWITCH, 0));
     run.until(10_000);
     for (int i = 0; i < 3; i++) {
-      assertThat(findings(i)).containsExactly(Finding.Kind.LAN_UNREACHABLE);
-      assertThat(node(i).plan().bridge()).isEqualTo(Rule.NO_STANDBY);
+      assertThat(findings(i)).containsExactly(PlanFinding.Kind.LAN_UNREACHABLE);
+      assertThat(node(i).plan().bridge()).isEqualTo(PlanRule.NO_STANDBY);
     }
     int moves = moves();
     run.until(63_000);
@@ -222,7 +222,8 @@ class SitesTest {
     run.until(30_000);
     assertThat(node(0).failedOver()).isTrue();
     assertThat(node(0).plan().member("a0").lossPercent()).isBetween(percent, 3 * percent);
-    assertThat(node(0).plan().member("a0").finding().kind()).isEqualTo(Finding.Kind.MEMBER_LOSSY);
+    assertThat(node(0).plan().member("a0").finding().kind())
+        .isEqualTo(PlanFinding.Kind.MEMBER_LOSSY);
     assertThat(node(1).changes + node(2).changes).isZero();
   }
 
@@ -245,7 +246,8 @@ class SitesTest {
   void aLenderWhoseFirewallDropsBorrowedTrafficIsReportedAndUsedLast() {
     Host docker = new Host(true, false, Address.STATIC, false, false, true);
     start(List.of(PLAIN, docker, PLAIN), Gateway.PLAIN, List.of(), SiteFault.of(CABLE, 0));
-    assertThat(node(0).plan().member("b0").finding().kind()).isEqualTo(Finding.Kind.MEMBER_LIMITED);
+    assertThat(node(0).plan().member("b0").finding().kind())
+        .isEqualTo(PlanFinding.Kind.MEMBER_LIMITED);
     run.until(10);
     assertThat(node(0).active().name).isEqualTo("c0");
   }

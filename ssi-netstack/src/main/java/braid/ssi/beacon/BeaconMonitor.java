@@ -14,9 +14,9 @@ import braid.port.Pump;
 import braid.ssi.beacon.PeerTable.Peer;
 import braid.ssi.monitor.ProbeBudget;
 import braid.ssi.plan.Loss;
+import braid.ssi.plan.PlanRule;
 import braid.ssi.plan.PortEvidence;
 import braid.ssi.plan.Reach;
-import braid.ssi.plan.Rule;
 import braid.ssi.silence.ReceiveState;
 import braid.ssi.silence.StallMeter;
 import java.util.Arrays;
@@ -41,6 +41,9 @@ public final class BeaconMonitor implements Pump {
 
   /// How long after its last unicast frame a NIC counts as busy.
   private static final long BUSY_NANOS = 100 * MS;
+
+  /// The delay of a reply shows the state of the port's queue for this time.
+  private static final long WATCHED_NANOS = 100 * MS;
 
   /// An older reply is ignored.
   private static final long STALE_NANOS = SECOND;
@@ -90,7 +93,7 @@ public final class BeaconMonitor implements Pump {
   private final Counter ignored;
   private final BeaconSender sender;
   private final PeerTable peers;
-  private final LanHosts hosts;
+  private final HostWitnesses hosts;
   private final Congestion congestion = new Congestion();
   private final Judge judge;
   private final Segment segment;
@@ -112,7 +115,7 @@ public final class BeaconMonitor implements Pump {
   private long bytesAtReply;
 
   // As last reported.
-  private Rule reportedRule = Rule.NO_WITNESS;
+  private PlanRule reportedRule = PlanRule.NO_WITNESS;
   private int reportedSegment;
   private int reportedChanges;
   private boolean reportedGateway;
@@ -135,7 +138,7 @@ public final class BeaconMonitor implements Pump {
     this.ignored = parts.nic.counters().shared("beacon_ignored");
     this.sender = new BeaconSender(parts.wire, parts.pool, parts.key, sent);
     this.peers = new PeerTable(this::probe, random);
-    this.hosts = new LanHosts(this::askHost, parts.budget, this::inCluster, congestion);
+    this.hosts = new HostWitnesses(this::askHost, parts.budget, this::inCluster, congestion);
     this.segment = new Segment(random);
     this.judge = new Judge(peers, hosts, segment, congestion);
     this.stalls = new StallMeter(clock.nanos());
@@ -152,7 +155,7 @@ public final class BeaconMonitor implements Pump {
     peers.set(next.cluster().peers().stream().filter(peer -> peer.mac() != next.mac()).toList());
     stations = next.cluster().stations().stream().mapToLong(Long::longValue).sorted().toArray();
     long now = clock.nanos();
-    hosts.configure(next.host().gateway(), now);
+    hosts.configure(next.host().gateway(), next.host().gatewayMac(), now);
     judge.holdsGateway(next.cluster().holdsGateway());
     if (peers.takeChange()) {
       judge.recheck(now);
@@ -172,15 +175,15 @@ public final class BeaconMonitor implements Pump {
         checks.mtu(settings.mtu()),
         checks.missingVlans(),
         hosts.gatewayAnswers(),
-        hosts.gatewayMac() == 0 ? settings.host().gatewayMac() : hosts.gatewayMac(),
+        hosts.gatewayMac(),
         hosts.neighbours(),
         peerLoss,
         hostLoss,
         lossPercent);
   }
 
-  private Rule rule() {
-    return peers.none() ? Rule.NO_WITNESS : judge.rule();
+  private PlanRule rule() {
+    return peers.none() ? PlanRule.NO_WITNESS : judge.rule();
   }
 
   private boolean inCluster(long mac) {
@@ -266,8 +269,11 @@ public final class BeaconMonitor implements Pump {
 
     int mbps = Math.max(SLOWEST_MBPS, parts.nic.link().speedMbps() / 10);
     long behindData = (parts.nic.bytes() - bytesAtReply) / mbps * 8_000;
+    // A queue may have filled unseen while no probe was answered.
+    boolean watched = host == null || host.overdueSince() - judge.confirmedAt() < WATCHED_NANOS;
     long patience =
-        congestion.patience(delay == Long.MAX_VALUE ? 0 : delay, busy(now), losing(), now);
+        congestion.patience(
+            delay == Long.MAX_VALUE ? 0 : delay, busy(now) && watched, losing(), now);
     long transit = Math.clamp(behindData, patience, Congestion.PATIENCE_NANOS);
     long earliest = resumedAt + Witness.RETRY_NANOS;
     boolean read = reading == ReceiveState.EMPTY && !parts.nic.blocked();
@@ -289,7 +295,7 @@ public final class BeaconMonitor implements Pump {
     boolean measuring = confirmed && (losing() || now < measuringUntil);
     long quiet = measuring ? MEASURING_PACE_NANOS / Math.max(1, witnesses.size()) : IDLE_PACE_NANOS;
     peers.probe(turn, busy(now) ? BUSY_PACE_NANOS : quiet, judge.suspectedAt());
-    peers.search(turn, segment.id(), judge.seeksGateway(), judge.cutOff());
+    peers.search(turn, segment.id(), judge.seeksGateway(), judge.rule());
 
     boolean needed = judge.reach() == Reach.SILENT || (witnesses.isEmpty() && segment.id() != 0);
     long interval = HOST_NANOS * peers.scale();
@@ -301,7 +307,7 @@ public final class BeaconMonitor implements Pump {
     hosts.probe(turn, pace, interval, judge.hostSuspectedAt(), judge.confirmedAt());
     // A port that has lost its gateway may have been moved to another LAN, whose hosts must not
     // make it look healthy.
-    if (confirmed || hosts.gatewayMac() == 0 || inCluster(hosts.gatewayMac())) {
+    if (confirmed || !hosts.gatewayKnown()) {
       hosts.search(turn);
     }
     if (confirmed) {
@@ -350,7 +356,7 @@ public final class BeaconMonitor implements Pump {
     out.vlan = vlan;
     out.mtu = settings.mtu();
     out.segment = segment.id();
-    out.rank = segment.rank(judge.reach(), clock.nanos());
+    out.rank = segment.rank(judge.reach(), peer.record, clock.nanos());
     hosts.describe(out, clock.nanos());
     sender.beacon(out, settings, peer.record);
   }
@@ -412,7 +418,7 @@ public final class BeaconMonitor implements Pump {
     }
     peer.mtu = in.mtu;
     int before = segment.id();
-    if (segment.meet(in, judge.reach(), settings.mac() < peer.record.mac(), now)) {
+    if (segment.meet(in, peer.record, judge.reach(), settings.mac() < peer.record.mac(), now)) {
       boolean other = segment.id() != before;
       if (other && before != 0 && judge.reach() != Reach.CONFIRMED) {
         peers.witnesses().clear();

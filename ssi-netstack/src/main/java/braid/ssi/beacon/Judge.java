@@ -5,9 +5,9 @@ import static braid.ssi.beacon.Schedule.NEVER;
 import static braid.ssi.beacon.Schedule.SECOND;
 
 import braid.ssi.beacon.PeerTable.Peer;
+import braid.ssi.plan.PlanRule;
 import braid.ssi.plan.PortRules;
 import braid.ssi.plan.Reach;
-import braid.ssi.plan.Rule;
 import java.util.List;
 
 /// Keeps the state of a NIC's witnesses for [PortRules], and dismisses a lost witness once another
@@ -21,16 +21,20 @@ final class Judge implements PortRules.Witnesses {
   /// A NIC whose own port has failed has said so after this time.
   private static final long CUT_OFF_NANOS = 1_200 * MS;
 
+  /// A NIC stays cut off for this time after the others have lost the gateway too, which a lossy
+  /// port does now and then.
+  private static final long GATEWAY_GONE_NANOS = 10 * SECOND;
+
   /// The other witnesses normally answer much sooner for a lost peer.
   private static final long CHECKING_NANOS = 100 * MS;
 
   private final PeerTable table;
   private final List<Peer> peers;
-  private final LanHosts hosts;
+  private final HostWitnesses hosts;
   private final Segment segment;
   private final Congestion congestion;
 
-  private Rule rule = Rule.NO_WITNESS;
+  private PlanRule rule = PlanRule.NO_WITNESS;
   private boolean carrier = true;
   private boolean holdsGateway;
   private long blockedUntil = NEVER;
@@ -47,15 +51,19 @@ final class Judge implements PortRules.Witnesses {
   /// Since when the NIC looks for a peer that reaches the gateway, or NEVER.
   private long seekingSince = NEVER;
 
+  /// When another NIC was last known to reach the gateway.
+  private long reachedElsewhereAt = NEVER;
+
   // As of the last decision.
   private long now;
   private int lostPeers;
   private boolean peersQuiet;
   private boolean hostsLost;
   private boolean checking;
+  private boolean lacksGateway;
   private boolean cutOff;
 
-  Judge(PeerTable table, LanHosts hosts, Segment segment, Congestion congestion) {
+  Judge(PeerTable table, HostWitnesses hosts, Segment segment, Congestion congestion) {
     this.table = table;
     this.peers = table.witnesses();
     this.hosts = hosts;
@@ -63,7 +71,7 @@ final class Judge implements PortRules.Witnesses {
     this.congestion = congestion;
   }
 
-  Rule rule() {
+  PlanRule rule() {
     return rule;
   }
 
@@ -84,7 +92,7 @@ final class Judge implements PortRules.Witnesses {
   void confirmed(long sentAt, long time) {
     boolean returns = reach() != Reach.CONFIRMED && sentAt > failedAt && confirmedAt < now;
     if (returns) {
-      if (rule == Rule.HOSTS_LOST || rule == Rule.PEERS_LOST) {
+      if (rule == PlanRule.HOSTS_LOST || rule == PlanRule.PEERS_LOST) {
         congestion.recovered(time - failedAt, time);
       }
       // The other witnesses were lost with the port, so that is no reason to dismiss them.
@@ -138,7 +146,7 @@ final class Judge implements PortRules.Witnesses {
     }
     hostsLost = hosts.lost(turn);
     followGateway(turn);
-    Rule next = PortRules.decide(rule, this);
+    PlanRule next = PortRules.decide(rule, this);
     if (next.reach() == Reach.SILENT && reach() != Reach.SILENT) {
       failedAt = Math.max(failedAt, now - 1);
     }
@@ -149,11 +157,17 @@ final class Judge implements PortRules.Witnesses {
   }
 
   private void followGateway(Schedule turn) {
-    boolean seeking =
-        reach() == Reach.CONFIRMED
-            && !holdsGateway
+    // On an isolated port, only a gateway outside the cluster can be reached without a peer.
+    if ((hasSegment() || hosts.gatewayInCluster())
+        && table.anyReachesGateway(segment.id(), hosts.gatewayAddress(), hosts.gatewayMac())) {
+      reachedElsewhereAt = now;
+    }
+    lacksGateway =
+        !holdsGateway
             && !hosts.gatewayAnswers()
-            && table.lacksGatewayPeer(segment.id());
+            && !table.witnessReachesGateway(failedAt)
+            && now - reachedElsewhereAt <= (cutOff ? GATEWAY_GONE_NANOS : 0);
+    boolean seeking = lacksGateway && reach() == Reach.CONFIRMED;
     seekingSince = !seeking ? NEVER : seekingSince == NEVER ? now : seekingSince;
     cutOff = seeking && turn.passed(seekingSince + CUT_OFF_NANOS * table.scale());
   }
@@ -240,6 +254,6 @@ final class Judge implements PortRules.Witnesses {
 
   @Override
   public boolean checking() {
-    return checking;
+    return checking || lacksGateway;
   }
 }

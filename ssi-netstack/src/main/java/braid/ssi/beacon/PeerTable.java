@@ -7,6 +7,7 @@ import static braid.ssi.beacon.Schedule.SECOND;
 import braid.port.Frame;
 import braid.ssi.plan.BeaconPeer;
 import braid.ssi.plan.Loss;
+import braid.ssi.plan.PlanRule;
 import braid.ssi.plan.Planner;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -77,9 +78,10 @@ final class PeerTable {
   private boolean changeReported;
   private boolean lossReported;
 
-  /// The segment for which [#gatewayPeers] was found, 0 for none.
-  private int gatewaySegment;
+  /// The segment and the gateway for which [#gatewayPeers] was found; -1 if it is out of date.
+  private int gatewaySegment = -1;
 
+  private long gatewayMac;
   private boolean gatewayPeers;
 
   PeerTable(Prober prober, RandomGenerator random) {
@@ -116,7 +118,7 @@ final class PeerTable {
       cursor = random.nextInt(peers.size() + 1);
     }
     all = peers.toArray(Peer[]::new);
-    gatewaySegment = 0;
+    gatewaySegment = -1;
     macs = peers.stream().mapToLong(peer -> peer.record.mac()).toArray();
     if (news && witnesses.size() < WITNESSES) {
       search();
@@ -152,21 +154,31 @@ final class PeerTable {
     return reported;
   }
 
-  /// Whether some NIC of this segment reaches the gateway, and no witness that answers does.
-  boolean lacksGatewayPeer(int segment) {
+  /// Whether a witness reaches the gateway that still answers, and has done so after `since`.
+  boolean witnessReachesGateway(long since) {
     for (int i = 0; i < witnesses.size(); i++) {
-      if (witnesses.get(i).record.gateway() && !witnesses.get(i).witness.lost()) {
-        return false;
+      Peer peer = witnesses.get(i);
+      if (peer.record.gateway() && !peer.witness.lost() && peer.witness.confirmedAt() > since) {
+        return true;
       }
     }
-    if (gatewaySegment != segment) {
+    return false;
+  }
+
+  /// Whether some NIC reaches the gateway. It must be in this segment, or have a gateway with this
+  /// IPv4 and MAC address.
+  boolean anyReachesGateway(int segment, int address, long mac) {
+    if (gatewaySegment != segment || gatewayMac != mac) {
       gatewaySegment = segment;
+      gatewayMac = mac;
       gatewayPeers = false;
       for (Peer peer : all) {
-        gatewayPeers |= peer.record.gateway() && peer.record.segment() == segment;
+        BeaconPeer other = peer.record;
+        boolean same = mac != 0 && other.gatewayMac() == mac && other.gatewayAddress() == address;
+        gatewayPeers |= other.gateway() && ((segment != 0 && other.segment() == segment) || same);
       }
     }
-    return segment != 0 && gatewayPeers;
+    return gatewayPeers;
   }
 
   /// The loss at the witness that has the least; null if none has been measured.
@@ -261,9 +273,13 @@ final class PeerTable {
   /// Tries a NIC that is no witness, if that is due.
   ///
   /// @param seeking a peer that reaches the gateway is wanted
-  /// @param cutOff  none has answered for some time, so there is no hurry
-  void search(Schedule turn, int segment, boolean seeking, boolean cutOff) {
-    long slow = !seeking ? SECOND : cutOff ? LOST_NANOS : SEEK_NANOS;
+  /// @param rule    what is known of the port
+  void search(Schedule turn, int segment, boolean seeking, PlanRule rule) {
+    long slow =
+        switch (rule) {
+          case GATEWAY_SIDE_LOST, AWAITING_REPLY -> LOST_NANOS;
+          default -> seeking ? SEEK_NANOS : SECOND;
+        };
     long pause = burst > 0 || caller != null ? BURST_NANOS : slow * scale();
     if (turn.due(searchedAt + pause)) {
       searchedAt = turn.now();

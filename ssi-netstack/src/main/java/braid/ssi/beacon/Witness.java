@@ -20,7 +20,8 @@ final class Witness {
   /// Replies that are missing for longer than one retry of ARP are an outage, and no loss.
   private static final long OUTAGE_NANOS = 1_300 * MS;
 
-  /// A kernel replies, not a process; and its probes are too scarce for more than [#TRIES].
+  /// A kernel replies, not a process; and its probes are scarce, so those after [#TRIES] are far
+  /// apart.
   private final boolean host;
 
   private Silence silence = Silence.WAITING;
@@ -34,6 +35,7 @@ final class Witness {
   private long slowest;
   private long fastest;
   private long delay;
+  private long transit;
 
   Witness(boolean host) {
     this.host = host;
@@ -90,7 +92,7 @@ final class Witness {
 
   /// Whether its first open probe has had its time, or `longest` if that is shorter.
   boolean missedFirst(Schedule turn, long longest) {
-    return open() && turn.passed(askedSince + Math.min(patience(), longest));
+    return open() && turn.passed(askedSince + Math.max(transit, Math.min(patience(), longest)));
   }
 
   /// After which time another witness is to answer, to show that the fault is at this one's end;
@@ -109,6 +111,7 @@ final class Witness {
   /// @param read     everything that arrived was read
   /// @param transit  how long a probe or its reply may wait behind data
   void judge(Schedule turn, long earliest, boolean read, long transit) {
+    this.transit = transit;
     if (misses == TRIES && !lost() && turn.due(Math.max(dueAt, earliest))) {
       long lateUntil = host ? Silence.NONE : askedSince + PEER_LATE_NANOS;
       Silence next = Silence.of(turn.now(), dueAt, read, askedSince + transit, lateUntil);
@@ -124,7 +127,7 @@ final class Witness {
     if (lost()) {
       return askedAt + whileLost;
     }
-    return misses < TRIES ? dueAt : host ? Long.MAX_VALUE : askedAt + 3 * RETRY_NANOS;
+    return misses < TRIES ? dueAt : askedAt + (host ? RETRY_MAX_NANOS : 3 * RETRY_NANOS);
   }
 
   /// A probe has no reply yet.

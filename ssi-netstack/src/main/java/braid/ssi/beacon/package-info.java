@@ -2,9 +2,9 @@
 /// port forwards, and which MTU and VLANs it carries.
 ///
 /// Each NIC has a [BeaconMonitor], which probes a few other NICs ([PeerTable]) and a few hosts of
-/// the LAN ([LanHosts]), its *witnesses*. It finds its [Segment] from their replies, and counts the
-/// lost ones ([LossMeter]). A [BeaconFilter] keeps beacons away from the NIC's users, and tells the
-/// monitor when it is busy.
+/// the LAN ([HostWitnesses]), its *witnesses*. It finds its [Segment] from their replies, and
+/// counts the lost ones ([LossMeter]). A [BeaconFilter] keeps beacons away from the NIC's users,
+/// and tells the monitor when it is busy.
 ///
 /// A monitor only gathers evidence. The rules that judge it are in `braid.ssi.plan`.
 ///

@@ -66,6 +66,11 @@ public record BondFacts(
     }
   }
 
+  /// Whether this member is the uplink of a bridge that uses another NIC.
+  boolean borrowsInsteadOf(String member) {
+    return bridge != null && bridge.failedOver && isUplink(member);
+  }
+
   boolean isUplink(String member) {
     return bridge != null && bridge.uplink.equals(member);
   }

@@ -1,6 +1,6 @@
 package braid.ssi.plan;
 
-import braid.ssi.plan.History.Topic;
+import braid.ssi.plan.PlanHistory.Topic;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -39,27 +39,35 @@ final class LanRules {
   private record Segments(int home, int other) {}
 
   private final BondFacts bond;
-  private final History.Next history;
+  private final PlanHistory.Next history;
   private final @Nullable NicFacts reference;
   private final boolean segmentKnown;
-  private final Map<String, Rule> rules = new HashMap<>();
+  private final int lanGateway;
+  private final Map<String, PlanRule> rules = new HashMap<>();
   private final Set<String> remembered = new HashSet<>();
   private final Set<String> admitted = new HashSet<>();
 
-  LanRules(BondFacts bond, History.Next history) {
+  /// The NICs that remember the reference on their LAN.
+  private final List<NicFacts> remembering;
+
+  LanRules(BondFacts bond, PlanHistory.Next history) {
     this.bond = bond;
     this.history = history;
     this.reference = chooseReference();
-    int segment = reference == null ? 0 : reference.segment();
+    int segment = referenceSegment();
     this.segmentKnown = history.lasted(Topic.SEGMENT_KNOWN, segment, segment != 0, SPREAD_NANOS);
+    String home = reference == null ? "" : reference.clusterName();
+    this.remembering =
+        bond.candidates().stream().filter(nic -> nic.former().contains(home)).toList();
     for (NicFacts nic : bond.candidates()) {
-      Rule rule = reference == null ? withoutReference(nic) : compare(nic, reference);
+      PlanRule rule = reference == null ? withoutReference(nic) : compare(nic, reference);
       rules.put(nic.name(), rule);
       remember(nic, rule);
       if (admits(nic)) {
         admitted.add(nic.name());
       }
     }
+    this.lanGateway = findGateway();
     history.subjects(Topic.ON_LAN, String.class).stream()
         .filter(name -> !rules.containsKey(name))
         .limit(ABSENT_MAX)
@@ -87,57 +95,86 @@ final class LanRules {
     return first;
   }
 
-  private static Rule withoutReference(NicFacts nic) {
-    if (!nic.beacons()) {
-      return Rule.NO_BEACONS;
-    }
-    return nic.confirmed() && nic.gateway() != 0 ? Rule.ANY_GATEWAY : Rule.NOT_HEARD;
+  /// The default gateway that a NIC has or had in the reference's segment, 0 for none.
+  private int findGateway() {
+    int segment = referenceSegment();
+    int found =
+        bond.candidates().stream()
+            .filter(nic -> segment != 0 && nic.segment() == segment && nic.gateway() != 0)
+            .map(NicFacts::gateway)
+            .findFirst()
+            .or(() -> history.subjects(Topic.LAN_GATEWAY, Integer.class).stream().findFirst())
+            .orElse(0);
+    return history.note(Topic.LAN_GATEWAY, found, segment != 0 && found != 0) ? found : 0;
   }
 
-  private Rule compare(NicFacts nic, NicFacts home) {
+  /// The gateway of a NIC's host. Without one, a NIC of the reference's segment has that of its
+  /// peers.
+  int gateway(NicFacts nic) {
+    return nic.gateway() == 0 && nic.segment() == referenceSegment() ? lanGateway : nic.gateway();
+  }
+
+  private static PlanRule withoutReference(NicFacts nic) {
+    if (!nic.beacons()) {
+      return PlanRule.NO_BEACONS;
+    }
+    return nic.confirmed() && nic.gateway() != 0 ? PlanRule.ANY_GATEWAY : PlanRule.NOT_HEARD;
+  }
+
+  private PlanRule compare(NicFacts nic, NicFacts home) {
     if (!home.network().isEmpty() && !nic.network().isEmpty()) {
-      return home.network().equals(nic.network()) ? Rule.SAME_NETWORK : Rule.OTHER_NETWORK;
+      return home.network().equals(nic.network()) ? PlanRule.SAME_NETWORK : PlanRule.OTHER_NETWORK;
     }
     if (home.name().equals(nic.name())) {
-      return Rule.REFERENCE;
+      return PlanRule.REFERENCE;
     }
     boolean beacons = nic.beacons() && (home.beacons() || !home.carrier());
-    Rule proven = beacons ? byBeacons(nic, home) : null;
+    PlanRule proven = beacons ? byBeacons(nic, home) : null;
     if (proven != null) {
       return proven;
     }
     if (sharesBridgeName(nic, home)) {
-      return Rule.SAME_BRIDGE_NAME;
+      return PlanRule.SAME_BRIDGE_NAME;
     }
     if (!beacons) {
-      return Rule.NO_BEACONS;
+      return PlanRule.NO_BEACONS;
     }
     // For a bridge this guess could join two networks.
     boolean nothingKnown = home.failed() && home.segment() == 0 && home.gateway() == 0;
     if (nothingKnown && bond.bridge() == null && nic.confirmed() && nic.gateway() != 0) {
-      return Rule.ANY_GATEWAY;
+      return PlanRule.ANY_GATEWAY;
     }
-    return segmentKnown || home.failed() ? Rule.NOT_HEARD : Rule.NOT_COMPARED;
+    return segmentKnown || home.failed() ? PlanRule.NOT_HEARD : PlanRule.NOT_COMPARED;
   }
 
-  private @Nullable Rule byBeacons(NicFacts nic, NicFacts home) {
+  private @Nullable PlanRule byBeacons(NicFacts nic, NicFacts home) {
     if (home.segment() != 0 && nic.segment() == home.segment()) {
-      return Rule.SAME_SEGMENT;
+      return PlanRule.SAME_SEGMENT;
     }
     boolean sameGateway = home.gateway() != 0 && nic.gateway() == home.gateway();
     if (stayedApart(nic, home) && !sameGateway) {
-      return Rule.OTHER_SEGMENT;
+      return PlanRule.OTHER_SEGMENT;
     }
-    if (sameGateway && nic.confirmed() && (!home.confirmed() || home.segment() == 0)) {
-      return Rule.SAME_GATEWAY;
+    // A restart during a split of the LAN gives the two parts different segments.
+    boolean split =
+        home.port().rule() == PlanRule.GATEWAY_SIDE_LOST
+            && home.port().gatewayMac() == nic.port().gatewayMac();
+    if (sameGateway && nic.confirmed() && (!home.confirmed() || home.segment() == 0 || split)) {
+      return PlanRule.SAME_GATEWAY;
     }
     if (home.confirmed()) {
       return null;
     }
     if (history.was(Topic.ON_LAN, nic.name())) {
-      return Rule.SAME_BEFORE;
+      return PlanRule.SAME_BEFORE;
     }
-    return nic.former().contains(home.clusterName()) ? Rule.REMEMBERS_REFERENCE : null;
+    for (NicFacts other : remembering) {
+      boolean sameSegment = nic.segment() != 0 && nic.segment() == other.segment();
+      if (sameSegment || other.former().contains(nic.clusterName())) {
+        return PlanRule.REMEMBERS_REFERENCE;
+      }
+    }
+    return null;
   }
 
   /// Whether two segments have not merged although both worked. That stays so when one fails.
@@ -168,13 +205,16 @@ final class LanRules {
   }
 
   /// A NIC that was found on the LAN is remembered until it is found to work elsewhere.
-  private void remember(NicFacts nic, Rule rule) {
+  private void remember(NicFacts nic, PlanRule rule) {
     boolean elsewhere =
-        rule == Rule.NOT_HEARD && nic.confirmed() && reference != null && reference.confirmed();
+        (rule == PlanRule.NOT_HEARD || rule == PlanRule.NOT_COMPARED)
+            && nic.confirmed()
+            && reference != null
+            && reference.confirmed();
     boolean moved =
         relation(rule) == Relation.OTHER
             || history.lasted(Topic.MOVED, nic.name(), elsewhere, SETTLE_NANOS);
-    boolean proven = relation(rule) == Relation.SAME && rule != Rule.ANY_GATEWAY;
+    boolean proven = relation(rule) == Relation.SAME && rule != PlanRule.ANY_GATEWAY;
     boolean kept = history.was(Topic.ON_LAN, nic.name()) && !moved;
     if (history.note(Topic.ON_LAN, nic.name(), proven || kept)) {
       remembered.add(nic.name());
@@ -189,7 +229,7 @@ final class LanRules {
     return remembered.contains(nic.name()) || relation(nic) == Relation.ASSUMED;
   }
 
-  private static Relation relation(Rule rule) {
+  private static Relation relation(PlanRule rule) {
     return switch (rule) {
       case SAME_NETWORK,
           REFERENCE,
@@ -207,14 +247,14 @@ final class LanRules {
   }
 
   /// The rule that applies to a candidate.
-  Rule rule(NicFacts nic) {
-    return rules.getOrDefault(nic.name(), Rule.NOT_COMPARED);
+  PlanRule rule(NicFacts nic) {
+    return rules.getOrDefault(nic.name(), PlanRule.NOT_COMPARED);
   }
 
   /// How a candidate relates to the bond's LAN, as far as the bond follows the beacons.
   Relation relation(NicFacts nic) {
-    Rule rule = rule(nic);
-    boolean named = rule == Rule.SAME_NETWORK || rule == Rule.OTHER_NETWORK;
+    PlanRule rule = rule(nic);
+    boolean named = rule == PlanRule.SAME_NETWORK || rule == PlanRule.OTHER_NETWORK;
     return named || bond.use() == BondFacts.Use.ALL ? relation(rule) : Relation.UNKNOWN;
   }
 
@@ -229,21 +269,24 @@ final class LanRules {
     return reference == null ? "" : reference.name();
   }
 
-  /// The NICs that were on the reference's LAN and have forgotten it, because their nodes have
-  /// restarted and nothing has answered them since.
-  List<String> former() {
+  /// The segment of the reference, 0 when there is none.
+  int referenceSegment() {
+    return reference == null ? 0 : reference.segment();
+  }
+
+  /// The NICs that were on the reference's LAN and have no segment now, as after a restart.
+  List<NicFacts> former() {
     if (reference == null || reference.segment() == 0) {
       return List.of();
     }
     return bond.candidates().stream()
-        .filter(nic -> nic.segment() == 0 && !nic.confirmed() && remembered.contains(nic.name()))
-        .filter(nic -> rule(nic) != Rule.SAME_NETWORK)
-        .map(NicFacts::clusterName)
+        .filter(nic -> nic.segment() == 0 && remembered.contains(nic.name()))
+        .filter(nic -> rule(nic) != PlanRule.SAME_NETWORK)
         .limit(FORMER_MAX)
         .toList();
   }
 
-  Map<String, Rule> rules() {
+  Map<String, PlanRule> rules() {
     return rules;
   }
 

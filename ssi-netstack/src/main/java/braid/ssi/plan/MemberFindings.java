@@ -2,40 +2,40 @@ package braid.ssi.plan;
 
 import braid.ssi.Standing;
 import braid.ssi.plan.BondFacts.Use;
-import braid.ssi.plan.Finding.Kind;
 import braid.ssi.plan.LanRules.Relation;
+import braid.ssi.plan.PlanFinding.Kind;
 import java.util.stream.Collectors;
 
 /// Puts into words the most important thing that is known, or cannot be known, about a member.
 final class MemberFindings {
   private MemberFindings() {}
 
-  static Finding of(BondFacts bond, RankedMember member, LanRules lans) {
+  static PlanFinding of(BondFacts bond, RankedMember member, LanRules lans) {
     NicFacts nic = member.nic();
     boolean last = member.standing() == Standing.LAST;
     String effect = last ? ", so it is used last" : "";
     if (nic.carrier() && member.silent()) {
-      return Finding.note(
+      return PlanFinding.note(
           "gets no reply to its beacons: its port is silent, or does not forward yet");
     }
     if (member.small()) {
-      return new Finding(
+      return new PlanFinding(
           Kind.MEMBER_LIMITED,
           "carries an MTU of " + nic.port().mtu() + ", but its guests have " + bond.mtu() + effect,
           "Raise the MTU of its interface and its switch port, or lower the guests' 'mtu'");
     }
     if (!nic.carrier()) {
-      return Finding.NONE;
+      return PlanFinding.NONE;
     }
     if (member.standing() == Standing.LOSSY || (bond.use() != Use.NONE && losing(nic.port()))) {
       return loss(member);
     }
     if (nic.withheld()) {
-      return Finding.NONE;
+      return PlanFinding.NONE;
     }
     boolean other = member.relation() == Relation.OTHER;
     if (other || (member.relation() == Relation.UNCONFIRMED && lans.segmentKnown())) {
-      return new Finding(
+      return new PlanFinding(
           Kind.MEMBER_UNCONFIRMED,
           (other ? "is on another LAN than " : "exchanges no beacons with the LAN of ")
               + lans.referenceName()
@@ -43,7 +43,7 @@ final class MemberFindings {
           "Check its cable and switch port; if it is the same LAN, give both NICs one 'network'");
     }
     if (member.member().check().failed()) {
-      return new Finding(
+      return new PlanFinding(
           Kind.MEMBER_LIMITED,
           member.member().check().problem() + effect,
           "Check the firewall, the bridge and the switch port of its host");
@@ -51,12 +51,12 @@ final class MemberFindings {
     if (!member.missingVlans().isEmpty()) {
       String ids =
           member.missingVlans().stream().map(String::valueOf).collect(Collectors.joining(", "));
-      return new Finding(
+      return new PlanFinding(
           last ? Kind.MEMBER_LIMITED : Kind.NOTE,
           "reaches no other NIC in VLAN " + ids + effect,
           "Allow the VLAN on its switch port");
     }
-    return bond.members().size() == 1 ? Finding.NONE : unchecked(nic, bond.use());
+    return bond.members().size() == 1 ? PlanFinding.NONE : unchecked(nic, bond.use());
   }
 
   /// A NIC that loses only beacons, and no ARP, shows the loss of its peer.
@@ -64,27 +64,27 @@ final class MemberFindings {
     return port.loss() == Loss.LASTING && port.hostLoss() != Loss.NONE;
   }
 
-  private static Finding loss(RankedMember member) {
+  private static PlanFinding loss(RankedMember member) {
     String text =
-        member.rule() == Rule.LOSSY_AGAIN
+        member.rule() == PlanRule.LOSSY_AGAIN
             ? "lost frames again when its traffic returned, so it is not used for ten minutes"
             : "loses "
                 + member.nic().port().lossPercent()
                 + " % of its probes"
-                + (member.rule() == Rule.LOSSY ? ", so it is not used" : "");
-    return new Finding(Kind.MEMBER_LOSSY, text, "Check its cable, transceiver and switch port");
+                + (member.rule() == PlanRule.LOSSY ? ", so it is not used" : "");
+    return new PlanFinding(Kind.MEMBER_LOSSY, text, "Check its cable, transceiver and switch port");
   }
 
-  private static Finding unchecked(NicFacts nic, Use use) {
+  private static PlanFinding unchecked(NicFacts nic, Use use) {
     if (use == Use.NONE) {
-      return Finding.note("is not checked by beacons: it is part of an aggregated link");
+      return PlanFinding.note("is not checked by beacons: it is part of an aggregated link");
     }
     if (!nic.beacons()) {
-      return Finding.note(
+      return PlanFinding.note(
           "is not checked by beacons: they are off, or its node or NIC type has none");
     }
     return nic.segment() == 0
-        ? Finding.note("hears no other NIC: its port is isolated, or on another LAN")
-        : Finding.NONE;
+        ? PlanFinding.note("hears no other NIC: its port is isolated, or on another LAN")
+        : PlanFinding.NONE;
   }
 }

@@ -5,20 +5,20 @@ import braid.ssi.Standing;
 
 /// What the plan has decided for one member of a bond.
 ///
-/// @param rule        of [Rule.Stage#RANK], which gave the standing
+/// @param rule        of [PlanRule.Stage#RANK], which gave the standing
 /// @param drained     no new traffic is to use it
 /// @param confirmed   the LAN answers through its NIC
 /// @param lossPercent the share of probes that are lost through its NIC
 public record MemberPlan(
     Standing standing,
-    Rule rule,
+    PlanRule rule,
     boolean drained,
     boolean confirmed,
     int lossPercent,
-    Finding finding) {
+    PlanFinding finding) {
   /// For a member of which nothing is known.
   public static final MemberPlan NONE =
-      new MemberPlan(Standing.NORMAL, Rule.NO_OBJECTION, false, false, 0, Finding.NONE);
+      new MemberPlan(Standing.NORMAL, PlanRule.NO_OBJECTION, false, false, 0, PlanFinding.NONE);
 
   /// Whether a bond need not be told of the difference.
   public boolean ranksLike(MemberPlan other) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param beacon      where it takes beacons; null if it takes none
 /// @param network     the operator's name for its LAN, empty for none
 /// @param gateway     the IPv4 address of its host's default gateway behind it, 0 for none
-/// @param stations    those of [Plan#lookups] that are its own host, or guests on its host
+/// @param stations    those of [NodePlan#lookups] that are its own host, or guests on its host
 /// @param former      the cluster names of NICs that were on its LAN and have no segment now
 /// @param users       the bonds and guests of its own node that use it
 public record NicFacts(

@@ -6,15 +6,15 @@ package braid.ssi.plan;
 /// @param borrowing its frames go through a protected bridge that uses another NIC
 /// @param connected it leads to a network, which a TAP may not
 public record OwnNic(NicFacts nic, boolean drained, boolean borrowing, boolean connected) {
-  /// The rule of [Rule.Stage#LENDING] that applies. Lending the uplink of a bridge that borrows
+  /// The rule of [PlanRule.Stage#LENDING] that applies. Lending the uplink of a bridge that borrows
   /// could close a loop.
-  Rule lending() {
+  PlanRule lending() {
     if (drained) {
-      return Rule.DRAINED;
+      return PlanRule.DRAINED;
     }
     if (borrowing) {
-      return Rule.BORROWING;
+      return PlanRule.BORROWING;
     }
-    return connected ? Rule.LENT : Rule.UNCONNECTED;
+    return connected ? PlanRule.LENT : PlanRule.UNCONNECTED;
   }
 }

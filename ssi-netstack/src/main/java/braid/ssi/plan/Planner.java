@@ -1,6 +1,6 @@
 package braid.ssi.plan;
 
-import braid.ssi.plan.History.Topic;
+import braid.ssi.plan.PlanHistory.Topic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,12 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Makes a node's [Plan].
+/// Makes a node's [NodePlan].
 public final class Planner {
-  /// The most MAC addresses in [Plan#lookups]. A LAN needs three, so this is enough for 85 LANs.
+  /// The most MAC addresses in [NodePlan#lookups]. A LAN needs three, so this is enough for 85
+  /// LANs.
   public static final int LOOKUPS_MAX = 256;
 
-  /// The most MAC addresses in [Plan#clusterStations].
+  /// The most MAC addresses in [NodePlan#clusterStations].
   private static final int STATIONS_MAX = 1024;
 
   /// A guest stays a station of the cluster while it migrates, or while its node restarts.
@@ -22,29 +23,34 @@ public final class Planner {
 
   private Planner() {}
 
-  /// The plan for these facts. It is to be made again when a fact changes, and at [Plan#dueAt].
+  /// The plan for these facts. It is to be made again when a fact changes, and at [NodePlan#dueAt].
   ///
-  /// @param previous [Plan#NONE] at first
-  public static Plan plan(NodeFacts facts, Plan previous, long now) {
+  /// @param previous [NodePlan#NONE] at first
+  public static NodePlan plan(NodeFacts facts, NodePlan previous, long now) {
     List<NicFacts> all = new ArrayList<>(facts.others());
     Map<String, OwnNic> own = new HashMap<>();
-    Map<String, Rule> lending = new HashMap<>();
+    Map<String, PlanRule> lending = new HashMap<>();
     for (OwnNic one : facts.own()) {
       all.add(one.nic());
       own.put(one.nic().name(), one);
       lending.put(one.nic().name(), one.lending());
     }
-    History.Next history = previous.history().next(now);
+    PlanHistory.Next history = previous.history().next(now);
     Gateways gateways = Gateways.of(all, clusterStations(all, history));
     long dueAt = history.dueAt();
 
     Map<String, BondPlan> bonds = new HashMap<>();
     Map<String, List<String>> former = new HashMap<>();
+    Map<String, Integer> formerSegments = new HashMap<>();
     for (BondFacts bond : facts.bonds()) {
-      History.Next timers = previous.bond(bond.name()).history().next(now);
+      PlanHistory.Next timers = previous.bond(bond.name()).history().next(now);
       LanRules lans = new LanRules(bond, timers);
       bonds.put(bond.name(), bond(bond, own, lans, gateways, timers));
-      former.merge(lans.referenceName(), lans.former(), (a, b) -> a.size() < b.size() ? b : a);
+      List<NicFacts> restarted = lans.former();
+      List<String> unanswered =
+          restarted.stream().filter(nic -> !nic.confirmed()).map(NicFacts::clusterName).toList();
+      former.merge(lans.referenceName(), unanswered, (a, b) -> a.size() < b.size() ? b : a);
+      restarted.forEach(nic -> formerSegments.put(nic.clusterName(), lans.referenceSegment()));
       dueAt = Math.min(dueAt, timers.dueAt());
     }
     Set<String> holders = new HashSet<>();
@@ -53,12 +59,12 @@ public final class Planner {
         holders.add(one.nic().name());
       }
     }
-    return new Plan(
+    return new NodePlan(
         bonds,
         lending,
         former,
         holders,
-        peers(all, own, gateways),
+        peers(all, own, gateways, formerSegments),
         gateways.clusterStations(),
         lookups(all),
         dueAt,
@@ -70,7 +76,7 @@ public final class Planner {
       Map<String, OwnNic> own,
       LanRules lans,
       Gateways gateways,
-      History.Next history) {
+      PlanHistory.Next history) {
     RankRules ranks = new RankRules(bond, lans, gateways, history);
     Map<String, MemberPlan> members = new HashMap<>();
     for (RankedMember member : ranks.members()) {
@@ -88,14 +94,14 @@ public final class Planner {
               member.nic().port().lossPercent(),
               MemberFindings.of(bond, member, lans)));
     }
-    StatusRules status = new StatusRules(bond, ranks.members(), gateways, history);
-    Rule bridge = status.bridge();
-    List<Finding> findings = status.findings();
+    StatusRules status = new StatusRules(bond, ranks.members(), lans.admitted(), gateways, history);
+    PlanRule bridge = status.bridge();
+    List<PlanFinding> findings = status.findings();
     return new BondPlan(
         lans.rules(), lans.admitted(), members, bridge, status.standby(), findings, history.done());
   }
 
-  private static Set<Long> clusterStations(List<NicFacts> all, History.Next history) {
+  private static Set<Long> clusterStations(List<NicFacts> all, PlanHistory.Next history) {
     Set<Long> claimed = new HashSet<>();
     all.forEach(nic -> claimed.addAll(nic.stations()));
     List<Long> known = new ArrayList<>(claimed);
@@ -126,12 +132,15 @@ public final class Planner {
   }
 
   private static List<BeaconPeer> peers(
-      List<NicFacts> all, Map<String, OwnNic> own, Gateways gateways) {
+      List<NicFacts> all,
+      Map<String, OwnNic> own,
+      Gateways gateways,
+      Map<String, Integer> formerSegments) {
     List<BeaconPeer> peers = new ArrayList<>();
     for (NicFacts nic : all) {
       NicFacts.BeaconAddress at = nic.beacon();
       OwnNic ours = own.get(nic.name());
-      boolean withheld = ours == null ? nic.withheld() : ours.lending() != Rule.LENT;
+      boolean withheld = ours == null ? nic.withheld() : ours.lending() != PlanRule.LENT;
       if (at != null) {
         boolean gateway = nic.port().gatewayAnswers() || (gateways.runsBehind(nic) && !withheld);
         peers.add(
@@ -140,8 +149,11 @@ public final class Planner {
                 at.key(),
                 nic.carrier(),
                 nic.segment(),
+                formerSegments.getOrDefault(nic.clusterName(), 0),
                 nic.confirmed(),
-                gateway && nic.current() && nic.port().rule() == Rule.ANSWERED,
+                gateway && nic.current() && nic.port().rule() == PlanRule.ANSWERED,
+                nic.gateway(),
+                nic.port().gatewayMac(),
                 nic.port().loss().seen()));
       }
     }

@@ -4,7 +4,7 @@ import java.util.List;
 
 /// What the monitor of a NIC has found. MAC addresses are in the low 48 bits.
 ///
-/// @param rule           of [Rule.Stage#PORT]
+/// @param rule           of [PlanRule.Stage#PORT]
 /// @param segment        shared by NICs that exchange beacons, 0 for none
 /// @param mtu            the largest payload that interface and switch port carry, in bytes; 0 when
 ///     it is unknown
@@ -16,7 +16,7 @@ import java.util.List;
 /// @param hostLoss       of ARP requests
 /// @param lossPercent    the share of probes without a reply, at the best witness
 public record PortEvidence(
-    Rule rule,
+    PlanRule rule,
     int segment,
     int mtu,
     List<Integer> missingVlans,
@@ -31,7 +31,7 @@ public record PortEvidence(
   /// @param mtu of its interface
   public static PortEvidence none(int mtu) {
     return new PortEvidence(
-        Rule.NO_WITNESS, 0, mtu, List.of(), false, 0, List.of(), Loss.UNKNOWN, Loss.UNKNOWN, 0);
+        PlanRule.NO_WITNESS, 0, mtu, List.of(), false, 0, List.of(), Loss.UNKNOWN, Loss.UNKNOWN, 0);
   }
 
   public Reach reach() {

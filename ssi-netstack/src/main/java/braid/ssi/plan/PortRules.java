@@ -39,50 +39,51 @@ public final class PortRules {
     /// Whether other NICs reach the gateway, and neither they nor the gateway answer this one.
     boolean cutOff();
 
-    /// Whether a peer is lost, and no other witness has answered since.
+    /// Whether a peer is lost, and no other witness has answered since, or a peer that reaches the
+    /// gateway is being sought.
     boolean checking();
   }
 
   private PortRules() {}
 
-  /// The rule of [Rule.Stage#PORT] that applies now.
+  /// The rule of [PlanRule.Stage#PORT] that applies now.
   ///
   /// @param before the rule that applied until now
-  public static Rule decide(Rule before, Witnesses now) {
+  public static PlanRule decide(PlanRule before, Witnesses now) {
     if (!now.carrier()) {
-      return Rule.NO_CARRIER;
+      return PlanRule.NO_CARRIER;
     }
     boolean lanHostsLost = now.hasLanHost() && now.hostsLost() && now.peersQuiet();
     boolean allLost = now.hostsLost() && now.lostPeers() == now.peers();
     if (lanHostsLost && now.hasSegment()) {
-      return Rule.HOSTS_LOST;
+      return PlanRule.HOSTS_LOST;
     }
     if (allLost && now.peers() >= 2) {
-      return Rule.PEERS_LOST;
+      return PlanRule.PEERS_LOST;
     }
     if (now.neverAnswered()) {
-      return Rule.NEVER_ANSWERED;
+      return PlanRule.NEVER_ANSWERED;
     }
     if (!now.answeredSinceFailure()) {
-      if (before == Rule.HOSTS_LOST || before == Rule.PEERS_LOST) {
+      if (before == PlanRule.HOSTS_LOST || before == PlanRule.PEERS_LOST) {
         return before; // witnesses that leave the cluster are no sign of life
       }
       if (now.mayBeBlocked()) {
-        return Rule.AWAITING_REPLY;
+        return PlanRule.AWAITING_REPLY;
       }
     }
     if (lanHostsLost) {
-      return Rule.ISOLATED_HOSTS_LOST;
+      return PlanRule.ISOLATED_HOSTS_LOST;
     }
     if (allLost && now.peers() > 0) {
-      return Rule.ONLY_PEER_LOST;
+      return PlanRule.ONLY_PEER_LOST;
     }
     if (allLost || !now.answeredSinceFailure()) {
-      return Rule.NO_WITNESS;
+      return PlanRule.NO_WITNESS;
     }
     if (now.cutOff()) {
-      return Rule.GATEWAY_SIDE_LOST;
+      return PlanRule.GATEWAY_SIDE_LOST;
     }
-    return now.checking() ? Rule.CHECKING : Rule.ANSWERED;
+    return now.checking() ? PlanRule.CHECKING : PlanRule.ANSWERED;
   }
 }

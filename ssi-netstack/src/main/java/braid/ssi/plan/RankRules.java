@@ -1,7 +1,7 @@
 package braid.ssi.plan;
 
 import braid.ssi.plan.BondFacts.Use;
-import braid.ssi.plan.History.Topic;
+import braid.ssi.plan.PlanHistory.Topic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,6 +28,9 @@ final class RankRules {
   /// the loss that one NIC reports.
   private static final long HOSTS_NANOS = 3 * SECOND;
 
+  /// A gateway that has been away is asked only every 5 s, so NICs find it up to that time apart.
+  private static final long GATEWAY_NANOS = 11 * SECOND / 2;
+
   /// Loss that comes back with the traffic is caused by it, as behind a policer. Such a member is
   /// tried again only after this time.
   private static final long RELAPSE_NANOS = 600 * SECOND;
@@ -40,7 +43,7 @@ final class RankRules {
 
   private final BondFacts bond;
   private final Gateways gateways;
-  private final History.Next history;
+  private final PlanHistory.Next history;
   private final List<RankedMember> members = new ArrayList<>();
 
   /// The members that work and have not just come back.
@@ -48,7 +51,7 @@ final class RankRules {
 
   private final boolean nothingConfirmed;
 
-  RankRules(BondFacts bond, LanRules lans, Gateways gateways, History.Next history) {
+  RankRules(BondFacts bond, LanRules lans, Gateways gateways, PlanHistory.Next history) {
     this.bond = bond;
     this.gateways = gateways;
     this.history = history;
@@ -98,17 +101,18 @@ final class RankRules {
         nic,
         lans.rule(nic),
         lans.relation(nic),
-        bond.use() == Use.ALL && (unanswered(nic) || port.reach() == Reach.SILENT),
+        bond.use() == Use.ALL
+            && (unanswered(nic, lans.gateway(nic)) || port.reach() == Reach.SILENT),
         port.mtu() > 0 && port.mtu() < bond.mtu(),
         bond.use() == Use.NONE || port.missingVlans().isEmpty()
             ? List.of()
             : port.missingVlans().stream().filter(bond.vlans()::contains).toList(),
-        Rule.NO_OBJECTION);
+        PlanRule.NO_OBJECTION);
   }
 
   /// A NIC that has lost its only witness, or has none, cannot tell at which end the fault is.
   /// Another NIC of its LAN can, by getting answers.
-  private boolean unanswered(NicFacts nic) {
+  private boolean unanswered(NicFacts nic, int gateway) {
     if (!nic.beacons() || !nic.carrier() || !nic.current() || nic.confirmed()) {
       return false;
     }
@@ -116,7 +120,7 @@ final class RankRules {
     boolean byHost = false;
     for (NicFacts other : bond.candidates()) {
       if (other.current() && other.confirmed()) {
-        boolean sameGateway = nic.gateway() != 0 && other.gateway() == nic.gateway();
+        boolean sameGateway = gateway != 0 && other.gateway() == gateway;
         byPeer |= nic.segment() != 0 && other.segment() == nic.segment();
         byHost |= sameGateway && other.port().gatewayAnswers();
         byHost |= other.former().contains(nic.clusterName());
@@ -126,30 +130,75 @@ final class RankRules {
     return history.lasted(Topic.UNANSWERED, nic.name(), byPeer || byHost, wait);
   }
 
-  private Rule judge(RankedMember member) {
-    Rule byLoss = judgeLoss(member);
-    Rule rule = judgeReach(member);
-    return history.note(Topic.DEMOTED, member.name(), rule != Rule.NO_OBJECTION) ? rule : byLoss;
+  private PlanRule judge(RankedMember member) {
+    PlanRule byLoss = judgeLoss(member);
+    PlanRule rule = judgeReach(member);
+    return history.note(Topic.DEMOTED, member.name(), rule != PlanRule.NO_OBJECTION)
+        ? rule
+        : byLoss;
   }
 
-  private Rule judgeReach(RankedMember member) {
+  private PlanRule judgeReach(RankedMember member) {
+    boolean isolatedFromGateway = isolatedFromGateway(member);
+    boolean lasting =
+        history.lasted(Topic.NO_ANSWER, member.name(), !member.nic().confirmed(), HOSTS_NANOS);
     if (inherited(member)) {
-      return Rule.INHERITED_FAILOVER;
+      return PlanRule.INHERITED_FAILOVER;
     }
-    if (member.silent() && hasAlternative(member)) {
-      return member.nic().port().reach() == Reach.SILENT ? Rule.SILENT_PORT : Rule.UNANSWERED;
+    if (member.silent() && hasAlternative(member, lasting)) {
+      return member.nic().port().reach() == Reach.SILENT
+          ? PlanRule.SILENT_PORT
+          : PlanRule.UNANSWERED;
     }
-    if (stillSilent(member)) {
-      return Rule.STILL_SILENT;
+    if ((lasting || member.nic().port().rule() == PlanRule.CHECKING) && stillLeft(member)) {
+      return PlanRule.STILL_SILENT;
     }
     if (nothingConfirmed && yieldsToGatewayHolder(member)) {
-      return Rule.GATEWAY_HOLDER;
+      return PlanRule.GATEWAY_HOLDER;
     }
-    if (member.nic().port().rule() == Rule.GATEWAY_SIDE_LOST
-        && any(other -> other.proven() && gateways.reachedBy(other.nic()))) {
-      return Rule.CUT_OFF;
+    if (member.nic().port().rule() == PlanRule.GATEWAY_SIDE_LOST
+        && any(
+            other ->
+                other.proven()
+                    && (other.nic().port().rule() == PlanRule.ANSWERED || keeps(other, member)))) {
+      return PlanRule.CUT_OFF;
     }
-    return Rule.NO_OBJECTION;
+    return isolatedFromGateway ? PlanRule.ISOLATED_CUT_OFF : PlanRule.NO_OBJECTION;
+  }
+
+  /// Whether the bond has left `left` for `other`.
+  private boolean keeps(RankedMember other, RankedMember left) {
+    return history.was(Topic.DEMOTED, left.name()) && other.name().equals(bond.active());
+  }
+
+  /// An isolated port has no peers that could show where the gateway is, so only its own replies
+  /// count. A gateway may ignore the uplink of a bridge that borrows, which then is no new
+  /// evidence.
+  private boolean isolatedFromGateway(RankedMember member) {
+    NicFacts nic = member.nic();
+    boolean isolated = nic.segment() == 0 && nic.gateway() != 0;
+    boolean answers = nic.port().gatewayAnswers();
+    boolean answeredOnce =
+        history.note(
+            Topic.HAD_GATEWAY,
+            nic.name(),
+            isolated && (answers || history.was(Topic.HAD_GATEWAY, nic.name())));
+    boolean asksAsHost = nic.available() && !bond.borrowsInsteadOf(nic.name());
+    boolean lost =
+        answeredOnce
+            && !answers
+            && (history.wasFor(Topic.LOST_GATEWAY, nic.name(), GATEWAY_NANOS)
+                || (asksAsHost && nic.confirmed()))
+            && any(
+                other ->
+                    other.proven()
+                        && other.nic().gateway() == nic.gateway()
+                        && other.nic().port().gatewayAnswers());
+    return history.lasted(
+        Topic.LOST_GATEWAY,
+        nic.name(),
+        lost,
+        GATEWAY_NANOS * Planner.scale(bond.candidates().size()));
   }
 
   /// A process that has just taken over has no evidence yet, and trusts its predecessor's.
@@ -164,12 +213,18 @@ final class RankRules {
     return history.note(Topic.INHERITED, "", open && !over && !member.nic().confirmed());
   }
 
-  private boolean hasAlternative(RankedMember silent) {
+  /// @param lasting it has had no answer for some time. Only then is a member that passes no IP
+  ///     packets an alternative, because a bond returns from such a member without its hold time
+  private boolean hasAlternative(RankedMember silent, boolean lasting) {
     // Without a LAN host, a NIC that has lost all peers may be the only one that works.
-    boolean sure = silent.nic().port().rule() != Rule.PEERS_LOST;
+    boolean sure = silent.nic().port().rule() != PlanRule.PEERS_LOST;
     for (RankedMember other : history.was(Topic.DEMOTED, silent.name()) ? members : steady) {
       NicFacts nic = other.nic();
-      if (other.usable() && !other.silent() && (nic.confirmed() || (sure && nic.segment() != 0))) {
+      boolean passes = lasting || other.member().check().outcome() != StandbyCheck.Outcome.BLOCKED;
+      if (passes
+          && other.usable()
+          && !other.silent()
+          && (nic.confirmed() || (sure && nic.segment() != 0))) {
         return true;
       }
     }
@@ -177,9 +232,8 @@ final class RankRules {
   }
 
   /// When the witnesses of the member in use fail too, that is no reason to return to a dead port.
-  private boolean stillSilent(RankedMember member) {
-    return !member.nic().confirmed()
-        && history.wasFor(Topic.DEMOTED, member.name(), HOSTS_NANOS)
+  private boolean stillLeft(RankedMember member) {
+    return (history.was(Topic.DEMOTED, member.name()) || history.was(Topic.LOSSY, member.name()))
         && !member.name().equals(bond.active())
         && any(other -> other.name().equals(bond.active()) && other.usable());
   }
@@ -191,7 +245,7 @@ final class RankRules {
         && any(other -> other.usable() && gateways.runsBehind(other.nic()));
   }
 
-  private Rule judgeLoss(RankedMember member) {
+  private PlanRule judgeLoss(RankedMember member) {
     String name = member.name();
     boolean was = history.was(Topic.LOSSY, name);
     boolean found = history.lasted(Topic.LOSING, name, losesMore(member), HOSTS_NANOS);
@@ -203,16 +257,16 @@ final class RankRules {
     boolean relapsed =
         history.within(Topic.RELAPSED, name, returned && lossy && !was, RELAPSE_NANOS);
     if (lossy) {
-      return Rule.LOSSY;
+      return PlanRule.LOSSY;
     }
-    return relapsed && alternative ? Rule.LOSSY_AGAIN : Rule.NO_OBJECTION;
+    return relapsed && alternative ? PlanRule.LOSSY_AGAIN : PlanRule.NO_OBJECTION;
   }
 
   /// Whether this member loses probes of a kind of which another member loses none. Beacons alone
   /// cannot tell two NICs apart, because each of them crosses both ports.
   private boolean losesMore(RankedMember member) {
     PortEvidence own = member.nic().port();
-    boolean beacons = own.peerLoss() == Loss.LASTING;
+    boolean beacons = own.peerLoss() == Loss.LASTING && own.hostLoss() != Loss.NONE;
     boolean arp = own.hostLoss() == Loss.LASTING && own.peerLoss() != Loss.NONE;
     return (beacons || arp)
         && any(
@@ -226,16 +280,16 @@ final class RankRules {
   private void rankByCapabilities() {
     int least = Integer.MAX_VALUE;
     for (RankedMember member : members) {
-      if (member.rule() == Rule.NO_OBJECTION && member.nic().available()) {
+      if (member.rule() == PlanRule.NO_OBJECTION && member.nic().available()) {
         least = Math.min(least, objections(member));
       }
     }
     for (int i = 0; i < members.size(); i++) {
       RankedMember member = members.get(i);
-      if (member.rule() == Rule.NO_OBJECTION
+      if (member.rule() == PlanRule.NO_OBJECTION
           && objections(member) > least
           && !bond.isUplink(member.name())) {
-        members.set(i, member.with(Rule.CARRIES_LESS));
+        members.set(i, member.with(PlanRule.CARRIES_LESS));
       }
     }
   }

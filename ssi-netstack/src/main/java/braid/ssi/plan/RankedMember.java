@@ -5,25 +5,25 @@ import java.util.List;
 
 /// A member with everything that the rules have found out about it.
 ///
-/// @param lan          the rule of [Rule.Stage#LAN] that applies
+/// @param lan          the rule of [PlanRule.Stage#LAN] that applies
 /// @param silent       the evidence points at its port, whether or not there is a better member
 /// @param small        it carries less than the guests' MTU
 /// @param missingVlans those of the guests' VLANs that it lacks
-/// @param rule         of [Rule.Stage#RANK]
+/// @param rule         of [PlanRule.Stage#RANK]
 record RankedMember(
     BondFacts.Member member,
     NicFacts nic,
-    Rule lan,
+    PlanRule lan,
     LanRules.Relation relation,
     boolean silent,
     boolean small,
     List<Integer> missingVlans,
-    Rule rule) {
+    PlanRule rule) {
   String name() {
     return member.name();
   }
 
-  RankedMember with(Rule next) {
+  RankedMember with(PlanRule next) {
     return new RankedMember(member, nic, lan, relation, silent, small, missingVlans, next);
   }
 
@@ -44,6 +44,9 @@ record RankedMember(
 
   /// Whether it is good enough to leave a member for that still carries some traffic.
   boolean proven() {
-    return usable() && nic.confirmed() && !member.check().failed();
+    return usable()
+        && nic.confirmed()
+        && nic.port().rule() != PlanRule.GATEWAY_SIDE_LOST
+        && !member.check().failed();
   }
 }

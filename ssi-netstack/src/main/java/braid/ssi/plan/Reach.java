@@ -1,6 +1,6 @@
 package braid.ssi.plan;
 
-/// Whether the LAN answers through a NIC. It follows from the NIC's [Rule].
+/// Whether the LAN answers through a NIC. It follows from the NIC's [PlanRule].
 public enum Reach {
   /// There is no evidence either way.
   UNCONFIRMED,

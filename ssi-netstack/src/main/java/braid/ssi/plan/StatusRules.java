@@ -3,10 +3,11 @@ package braid.ssi.plan;
 import braid.ssi.Fitness;
 import braid.ssi.Standing;
 import braid.ssi.plan.BondFacts.Use;
-import braid.ssi.plan.History.Topic;
+import braid.ssi.plan.PlanHistory.Topic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Decides the state of a protected bridge, and what `status` reports about a bond as a whole.
@@ -17,17 +18,25 @@ final class StatusRules {
   /// Longer than any failover takes, so that one raises no alarm.
   private static final long ALARM_NANOS = Duration.ofSeconds(4).toNanos();
 
-  /// Two of the intervals in which a gateway that does not answer is asked.
-  private static final long GATEWAY_NANOS = Duration.ofSeconds(10).toNanos();
+  /// Longer than the interval in which a gateway that does not answer is asked.
+  private static final long GATEWAY_NANOS = Duration.ofSeconds(7).toNanos();
 
   private final BondFacts bond;
   private final List<RankedMember> members;
+  private final Set<String> admitted;
   private final Gateways gateways;
-  private final History.Next history;
+  private final PlanHistory.Next history;
   private final @Nullable RankedMember active;
   private final @Nullable RankedMember uplink;
 
-  StatusRules(BondFacts bond, List<RankedMember> members, Gateways gateways, History.Next history) {
+  /// @param admitted the NICs that beacons have found on the bond's LAN
+  StatusRules(
+      BondFacts bond,
+      List<RankedMember> members,
+      Set<String> admitted,
+      Gateways gateways,
+      PlanHistory.Next history) {
+    this.admitted = admitted;
     this.bond = bond;
     this.members = members;
     this.gateways = gateways;
@@ -46,19 +55,19 @@ final class StatusRules {
     return null;
   }
 
-  /// The rule of [Rule.Stage#BRIDGE] that applies.
-  Rule bridge() {
+  /// The rule of [PlanRule.Stage#BRIDGE] that applies.
+  PlanRule bridge() {
     BondFacts.Bridge bridge = bond.bridge();
     if (bridge == null) {
-      return Rule.NO_STANDBY;
+      return PlanRule.NO_STANDBY;
     }
     if (bridge.failedOver()) {
       boolean expired =
           history.lasted(
               Topic.LENDER_UNCONFIRMED, bond.active(), lenderUnconfirmed(), LENDER_NANOS);
-      return expired ? Rule.LENDER_UNCONFIRMED : Rule.FAILED_OVER;
+      return expired ? PlanRule.LENDER_UNCONFIRMED : PlanRule.FAILED_OVER;
     }
-    return standby() ? Rule.STANDBY_READY : Rule.NO_STANDBY;
+    return standby() ? PlanRule.STANDBY_READY : PlanRule.NO_STANDBY;
   }
 
   /// Whether another member than a bridge's uplink would carry its traffic.
@@ -80,12 +89,7 @@ final class StatusRules {
   private boolean standsBy(RankedMember member) {
     NicFacts nic = member.nic();
     Fitness fitness = member.member().fitness();
-    // The operator vouches for a NIC that beacons have never been able to check.
-    boolean uncheckable =
-        nic.segment() == 0
-            && (member.lan() == Rule.SAME_NETWORK
-                || member.relation() == LanRules.Relation.UNKNOWN);
-    boolean reaches = nic.confirmed() ? nic.port().rule() != Rule.GATEWAY_SIDE_LOST : uncheckable;
+    boolean reaches = nic.confirmed() ? !lacksGateway(nic) : vouchedFor(member);
     return !bond.isUplink(member.name())
         && (fitness == Fitness.UP || fitness == Fitness.HOLDING)
         && member.standing() == Standing.NORMAL
@@ -95,9 +99,34 @@ final class StatusRules {
         && reaches;
   }
 
-  /// The findings of the rules of [Rule.Stage#HEALTH].
-  List<Finding> findings() {
-    List<Finding> found = new ArrayList<>(0);
+  private boolean lacksGateway(NicFacts nic) {
+    boolean isolated = nic.segment() == 0 && bond.use() == Use.ALL;
+    return nic.port().rule() == PlanRule.GATEWAY_SIDE_LOST
+        || (isolated
+            && uplink != null
+            && uplink.nic().port().gatewayAnswers()
+            && nic.gateway() == uplink.nic().gateway()
+            && !nic.port().gatewayAnswers());
+  }
+
+  /// Whether the operator has chosen a NIC that beacons have never been able to check.
+  private boolean vouchedFor(RankedMember member) {
+    NicFacts nic = member.nic();
+    if (bond.use() != Use.ALL) {
+      return nic.segment() == 0;
+    }
+    boolean chosen =
+        switch (member.lan()) {
+          case SAME_NETWORK, NO_BEACONS -> true;
+          case NOT_COMPARED -> !admitted.contains(nic.name());
+          default -> false;
+        };
+    return chosen && nic.segment() == 0 && nic.port().rule() == PlanRule.NO_WITNESS;
+  }
+
+  /// The findings of the rules of [PlanRule.Stage#HEALTH].
+  List<PlanFinding> findings() {
+    List<PlanFinding> found = new ArrayList<>(0);
     String unreachable = unreachable();
     String unconfirmed = unconfirmed();
     boolean doubted =
@@ -105,14 +134,14 @@ final class StatusRules {
             Topic.UNCONFIRMED, "", !unreachable.isEmpty() || !unconfirmed.isEmpty(), ALARM_NANOS);
     if (history.lasted(Topic.UNREACHABLE, "", !unreachable.isEmpty(), ALARM_NANOS)) {
       found.add(
-          new Finding(
-              Finding.Kind.LAN_UNREACHABLE,
+          new PlanFinding(
+              PlanFinding.Kind.LAN_UNREACHABLE,
               "does not reach the LAN through any member" + unreachable,
               "Check the switch, the gateway and the cables"));
     } else if (doubted) {
       found.add(
-          new Finding(
-              Finding.Kind.LAN_UNCONFIRMED,
+          new PlanFinding(
+              PlanFinding.Kind.LAN_UNCONFIRMED,
               "may not reach the LAN" + (unconfirmed.isEmpty() ? unreachable : unconfirmed),
               "Check the cables and switch ports of all hosts. An IPv4 host outside the cluster"
                   + " that answers ARP lets the nodes tell which port has failed"));
@@ -120,8 +149,8 @@ final class StatusRules {
     long wait = GATEWAY_NANOS * Planner.scale(bond.candidates().size());
     if (history.lasted(Topic.GATEWAY_SILENT, "", gatewaySilent(), wait)) {
       found.add(
-          new Finding(
-              Finding.Kind.GATEWAY_SILENT,
+          new PlanFinding(
+              PlanFinding.Kind.GATEWAY_SILENT,
               "gets no ARP reply from its gateway, although the LAN answers",
               "Check the gateway and the host's default route"));
     }
@@ -139,8 +168,9 @@ final class StatusRules {
     if (active == null || bond.use() != Use.ALL) {
       return "";
     }
-    Rule port = active.nic().port().rule();
-    boolean lost = active.silent() ? port != Rule.AWAITING_REPLY : port == Rule.ISOLATED_HOSTS_LOST;
+    PlanRule port = active.nic().port().rule();
+    boolean lost =
+        active.silent() ? port != PlanRule.AWAITING_REPLY : port == PlanRule.ISOLATED_HOSTS_LOST;
     return lost ? cause(active) : "";
   }
 
@@ -151,7 +181,7 @@ final class StatusRules {
     }
     NicFacts nic = active.nic();
     if (nic.confirmed()) {
-      return nic.port().rule() == Rule.GATEWAY_SIDE_LOST ? cause(active) : "";
+      return nic.port().rule() == PlanRule.GATEWAY_SIDE_LOST ? cause(active) : "";
     }
     // The monitor of a cluster's only NIC sends nothing.
     boolean expected =
@@ -161,17 +191,19 @@ final class StatusRules {
   }
 
   private static String cause(RankedMember member) {
-    Rule port = member.nic().port().rule();
-    Rule rule = member.silent() && port.reach() != Reach.SILENT ? Rule.UNANSWERED : port;
+    PlanRule port = member.nic().port().rule();
+    PlanRule rule = member.silent() && port.reach() != Reach.SILENT ? PlanRule.UNANSWERED : port;
     return ": " + member.name() + " is in use, and " + rule.reason();
   }
 
   /// During a failover the uplink asks from a link-local address, which a gateway may ignore.
   private boolean gatewaySilent() {
-    if (uplink == null || !bond.isUplink(bond.active())) {
+    if (active == null
+        || bond.use() != Use.ALL
+        || (uplink != null && !bond.isUplink(bond.active()))) {
       return false;
     }
-    NicFacts nic = uplink.nic();
+    NicFacts nic = active.nic();
     return nic.confirmed()
         && nic.gateway() != 0
         && !nic.port().gatewayAnswers()

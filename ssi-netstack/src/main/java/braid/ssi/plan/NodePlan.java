@@ -6,7 +6,7 @@ import java.util.Set;
 
 /// What a node is to do now. Its own NICs and its bonds are keyed by their names.
 ///
-/// @param lending         for each own NIC, the rule of [Rule.Stage#LENDING] that applies
+/// @param lending         for each own NIC, the rule of [PlanRule.Stage#LENDING] that applies
 /// @param former          for each own NIC, what it is to publish as [NicFacts#former]
 /// @param gatewayHolders  the own NICs behind which the gateway runs
 /// @param peers           every NIC of the cluster that takes beacons
@@ -15,19 +15,19 @@ import java.util.Set;
 ///     them are its own stations ([NicFacts#stations])
 /// @param dueAt           when the plan changes even if no fact does; [Long#MAX_VALUE] for never
 /// @param history         for the next plan only
-public record Plan(
+public record NodePlan(
     Map<String, BondPlan> bonds,
-    Map<String, Rule> lending,
+    Map<String, PlanRule> lending,
     Map<String, List<String>> former,
     Set<String> gatewayHolders,
     List<BeaconPeer> peers,
     Set<Long> clusterStations,
     Set<Long> lookups,
     long dueAt,
-    History history) {
+    PlanHistory history) {
   /// The plan before the first.
-  public static final Plan NONE =
-      new Plan(
+  public static final NodePlan NONE =
+      new NodePlan(
           Map.of(),
           Map.of(),
           Map.of(),
@@ -36,7 +36,7 @@ public record Plan(
           Set.of(),
           Set.of(),
           Long.MAX_VALUE,
-          History.EMPTY);
+          PlanHistory.EMPTY);
 
   public BondPlan bond(String name) {
     return bonds.getOrDefault(name, BondPlan.NONE);

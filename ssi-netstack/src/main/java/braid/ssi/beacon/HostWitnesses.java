@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// ARP is scarce. On a suspicion only the *first* host is asked, and the others if it is overdue.
 ///
 /// **Thread**: the worker. Nothing is allocated, except in [#neighbours].
-final class LanHosts {
+final class HostWitnesses {
   /// A first request may fill the port's budget so far. That leaves room for two retries, for one
   /// request to each other host, and for the retries of a bond's `arp-target`.
   private static final int FIRST_BUDGET = 4;
@@ -82,11 +82,12 @@ final class LanHosts {
   private final Candidates candidates = new Candidates();
   private final LossMeter loss = new LossMeter(30, 2);
   private int route;
+  private long cachedMac;
   private int changes;
   private boolean stranger;
 
   /// @param inCluster whether a MAC address is behind a NIC of the cluster
-  LanHosts(Prober prober, ProbeBudget budget, LongPredicate inCluster, Congestion congestion) {
+  HostWitnesses(Prober prober, ProbeBudget budget, LongPredicate inCluster, Congestion congestion) {
     this.prober = prober;
     this.budget = budget;
     this.inCluster = inCluster;
@@ -97,7 +98,9 @@ final class LanHosts {
   ///
   /// @param address of the host's default gateway through this NIC, 0 for none. The route may go
   ///     with the carrier, so the gateway is kept then
-  void configure(int address, long now) {
+  /// @param mac of that gateway in the host's ARP cache, 0 for none
+  void configure(int address, long mac, long now) {
+    cachedMac = mac;
     route = address;
     if (address != 0 && address != gateway.address) {
       for (Host host : hosts) {
@@ -195,9 +198,23 @@ final class LanHosts {
     return route != 0 && gateway.witness.lost() && !inCluster.test(gateway.mac);
   }
 
+  boolean gatewayInCluster() {
+    return gatewayMac() != 0 && inCluster.test(gatewayMac());
+  }
+
+  /// The gateway's IPv4 address, 0 for none.
+  int gatewayAddress() {
+    return gateway.address;
+  }
+
   /// The gateway's last known MAC address, 0 for none.
   long gatewayMac() {
-    return gateway.mac;
+    return gateway.mac == 0 ? cachedMac : gateway.mac;
+  }
+
+  /// Whether a gateway outside the cluster has answered at some time.
+  boolean gatewayKnown() {
+    return gateway.mac != 0 && !inCluster.test(gateway.mac);
   }
 
   /// The MAC addresses of the neighbours that have answered.
@@ -401,7 +418,7 @@ final class LanHosts {
             needed ? RETRY_BUDGET : FIRST_BUDGET);
       } else if (host.witness.known() || (host.equals(gateway) && host.address != 0)) {
         boolean recent = turn.now() - host.dismissedAt < ABSENT_NANOS;
-        long slow = first == null ? Math.max(pace, SECOND) : interval;
+        long slow = first == null || first.witness.lost() ? Math.max(pace, SECOND) : interval;
         probe(host, turn, recent ? SECOND : slow, NEVER, FIRST_BUDGET);
       }
     }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /// What one plan hands to the next: which conditions held, and since when.
-public final class History {
-  static final History EMPTY = new History(Map.of());
+public final class PlanHistory {
+  static final PlanHistory EMPTY = new PlanHistory(Map.of());
 
   /// A condition that rules keep track of. Each is noted for a subject, such as a member's name.
   enum Topic {
@@ -15,6 +15,7 @@ public final class History {
     APART,
     OTHER_SEGMENT,
     ON_LAN,
+    LAN_GATEWAY,
     MOVED,
     ASSUMED,
     INHERITED,
@@ -23,6 +24,9 @@ public final class History {
     OUT,
     DEMOTED,
     NOTHING_CONFIRMED,
+    NO_ANSWER,
+    HAD_GATEWAY,
+    LOST_GATEWAY,
     LOSING,
     LOSSY,
     RETURNED,
@@ -41,7 +45,7 @@ public final class History {
 
   private final Map<Key, Long> times;
 
-  private History(Map<Key, Long> times) {
+  private PlanHistory(Map<Key, Long> times) {
     this.times = times;
   }
 
@@ -129,8 +133,8 @@ public final class History {
       return dueAt;
     }
 
-    History done() {
-      return new History(after);
+    PlanHistory done() {
+      return new PlanHistory(after);
     }
   }
 }

@@ -7,7 +7,7 @@ import java.util.Optional;
 /// An IPv4 host that speaks ARP. Its subnet has a prefix of [#PREFIX] bits.
 ///
 /// @param strict it ignores requests from other subnets, as Linux does with `rp_filter`
-record Station(long mac, int address, boolean strict) {
+record ArpResponder(long mac, int address, boolean strict) {
   static final int PREFIX = 24;
 
   // Offsets in an ARP frame.

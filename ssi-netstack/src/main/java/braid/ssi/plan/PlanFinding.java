@@ -4,9 +4,9 @@ package braid.ssi.plan;
 ///
 /// @param text   follows the name of the member or bond in a sentence; empty for nothing
 /// @param remedy a sentence without a full stop; empty for a note
-public record Finding(Kind kind, String text, String remedy) {
+public record PlanFinding(Kind kind, String text, String remedy) {
   /// Nothing to say.
-  public static final Finding NONE = note("");
+  public static final PlanFinding NONE = note("");
 
   /// The health condition that a finding raises.
   public enum Kind {
@@ -20,7 +20,7 @@ public record Finding(Kind kind, String text, String remedy) {
     GATEWAY_SILENT
   }
 
-  static Finding note(String text) {
-    return new Finding(Kind.NOTE, text, "");
+  static PlanFinding note(String text) {
+    return new PlanFinding(Kind.NOTE, text, "");
   }
 }

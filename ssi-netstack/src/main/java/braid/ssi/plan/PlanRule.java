@@ -6,7 +6,7 @@ import java.util.Locale;
 /// first rule that applies decides. docs/beacons.md has the same table with the conditions.
 ///
 /// Nodes publish the names of the rules of [Stage#PORT], so those are never renamed.
-public enum Rule {
+public enum PlanRule {
   NO_CARRIER(Reach.SILENT, "it has no carrier"),
   HOSTS_LOST(Reach.SILENT, "neither a LAN host nor another NIC answers through it"),
   PEERS_LOST(Reach.SILENT, "none of the other NICs answers through it"),
@@ -16,7 +16,7 @@ public enum Rule {
   ONLY_PEER_LOST(Reach.UNCONFIRMED, "the only other NIC does not answer, and no LAN host is known"),
   NO_WITNESS(Reach.UNCONFIRMED, "it knows no LAN host and no other NIC that answers"),
   GATEWAY_SIDE_LOST(Reach.CONFIRMED, "it reaches neither the gateway nor a NIC that does"),
-  CHECKING(Reach.CONFIRMED, "one NIC has stopped answering, and the others are being asked"),
+  CHECKING(Reach.CONFIRMED, "a witness has stopped answering, and others are being asked"),
   ANSWERED(Reach.CONFIRMED, "a LAN host or another NIC answers through it"),
 
   SAME_NETWORK(Stage.LAN, "it has the same 'network' as the reference"),
@@ -26,7 +26,7 @@ public enum Rule {
   OTHER_SEGMENT(Stage.LAN, "it exchanges beacons with another LAN"),
   SAME_GATEWAY(Stage.LAN, "it has the same gateway as the reference"),
   SAME_BEFORE(Stage.LAN, "it was on the LAN of the reference"),
-  REMEMBERS_REFERENCE(Stage.LAN, "its node remembers the reference on its LAN"),
+  REMEMBERS_REFERENCE(Stage.LAN, "a node remembers it and the reference on one LAN"),
   SAME_BRIDGE_NAME(Stage.LAN, "it is the uplink of a protected bridge of the same name"),
   NO_BEACONS(Stage.LAN, "it or the reference takes no beacons"),
   ANY_GATEWAY(Stage.LAN, "it has a gateway, and nothing is known of the reference"),
@@ -39,6 +39,7 @@ public enum Rule {
   STILL_SILENT(Stage.RANK, "no answer has come through it since it was left"),
   GATEWAY_HOLDER(Stage.RANK, "no answer comes through it, and the gateway runs on another host"),
   CUT_OFF(Stage.RANK, "its switch is cut off from the gateway"),
+  ISOLATED_CUT_OFF(Stage.RANK, "the gateway answers another member, and no longer this one"),
   LOSSY(Stage.RANK, "it loses frames, and another member does not"),
   LOSSY_AGAIN(Stage.RANK, "it lost frames again soon after its return"),
   CARRIES_LESS(Stage.RANK, "another member is more likely to carry all traffic"),
@@ -78,13 +79,13 @@ public enum Rule {
   private final Reach reach;
   private final String reason;
 
-  Rule(Reach reach, String reason) {
+  PlanRule(Reach reach, String reason) {
     this.stage = Stage.PORT;
     this.reach = reach;
     this.reason = reason;
   }
 
-  Rule(Stage stage, String reason) {
+  PlanRule(Stage stage, String reason) {
     this.stage = stage;
     this.reach = Reach.UNCONFIRMED;
     this.reason = reason;
