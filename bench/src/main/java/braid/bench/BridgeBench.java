@@ -38,6 +38,9 @@ final class BridgeBench {
   private static final String CONTAINER = "10.77.0.21";
   private static final Duration IDLE = Duration.ofSeconds(10);
 
+  /// Packets a second each way, too few for an uplink to count as busy.
+  private static final int IDLE_RATE = 20;
+
   /// One pair of TCP streams varies by more than the difference that is looked for.
   private static final int PAIRS_PER_ROUND = 5;
 
@@ -148,13 +151,17 @@ final class BridgeBench {
       Namespace container,
       Namespace gateway,
       BiConsumer<UplinkFault, Boolean> faults) {
-    UdpProbe probe =
-        UdpProbe.start(
-            testbed, "udp-" + who, container, gateway, CONTAINER, Topology.GATEWAY, 5400);
+    var busy = UdpProbe.start(testbed, "udp-" + who, container, gateway, CONTAINER, Topology.GATEWAY, 5400);
+    outages(who, busy, List.of(UplinkFault.CABLE, UplinkFault.SILENT), faults);
+    var idle = UdpProbe.start(testbed, "idle-" + who, container, gateway, CONTAINER, Topology.GATEWAY, 5401, IDLE_RATE);
+    outages(who + " nearly idle", idle, List.of(UplinkFault.SILENT), faults);
+  }
+
+  private void outages(String who, UdpProbe probe, List<UplinkFault> kinds, BiConsumer<UplinkFault, Boolean> faults) {
     List<Window> windows = new ArrayList<>();
     Deadline.pause(CALM);
     for (int i = 0; i < options.rounds(); i++) {
-      for (UplinkFault fault : List.of(UplinkFault.CABLE, UplinkFault.SILENT)) {
+      for (UplinkFault fault : kinds) {
         windows.add(window("floor", probe, () -> {}));
         windows.add(
             window(fault.name().toLowerCase(Locale.ROOT), probe, () -> faults.accept(fault, true)));

@@ -70,6 +70,12 @@ class BeaconsOnALanTest {
 
     host.run("ip -n lan link set p0 master lan");
     node.awaitText("all: a2 -> a0 (fail back)");
+
+    String check = "braid status --check >/dev/null; echo ends with $?";
+    assertThat(host.run(check)).contains("ends with 0");
+    host.run("for n in 0 2; do ip -n lan link set p$n nomaster; done");
+    node.awaitText("does not reach the LAN through any member");
+    assertThat(host.run(check)).contains("ends with 1");
   }
 
   @Test

@@ -100,15 +100,12 @@ public final class UdpProbe {
       String from,
       String to,
       int port) {
-    return start(
-        testbed,
-        name,
-        new InNamespace(testbed, name + "-guest", guest),
-        peer,
-        from,
-        to,
-        port,
-        RATE);
+    return start(testbed, name, guest, peer, from, to, port, RATE);
+  }
+
+  /// The same between two namespaces, at so many packets a second each way.
+  public static UdpProbe start(Testbed testbed, String name, Namespace guest, Namespace peer, String from, String to, int port, int rate) {
+    return start(testbed, name, new InNamespace(testbed, name + "-guest", guest), peer, from, to, port, rate);
   }
 
   private static UdpProbe start(

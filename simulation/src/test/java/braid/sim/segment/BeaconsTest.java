@@ -247,7 +247,7 @@ class BeaconsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"CAPABILITIES", "NONE"})
+  @EnumSource(names = {"CAPABILITIES", "EARLY", "NONE"})
   void aTargetOrAnAggregatedLinkIsNotOverruled(BondFacts.Use use) {
     a.use = use;
     remote(LAN);
@@ -258,6 +258,17 @@ class BeaconsTest {
     world.run(10 * SECOND);
     assertThat(a.plan().members().values())
         .allMatch(verdict -> verdict.standing() == Standing.NORMAL);
+  }
+
+  @Test
+  void anIdleSilentPortIsLeftBeforeARarelyProbedTargetCanTell() {
+    a.use = BondFacts.Use.EARLY;
+    BeaconNic other = remote(LAN);
+    gateway();
+    world.run(5 * SECOND);
+    a0.jack.silent(true);
+    world.run(SECOND / 2);
+    assertThat(a.active()).isEqualTo(other);
   }
 
   @Test

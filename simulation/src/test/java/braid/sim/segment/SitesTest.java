@@ -1,5 +1,12 @@
 package braid.sim.segment;
 
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static braid.sim.segment.SiteFault.Kind.FLAPPING;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import static braid.sim.segment.SiteFault.Kind.CABLE;
 import static braid.sim.segment.SiteFault.Kind.GATEWAY_DOWN;
 import static braid.sim.segment.SiteFault.Kind.HOSTILE_GUEST;
@@ -250,6 +257,62 @@ class SitesTest {
         .isEqualTo(PlanFinding.Kind.MEMBER_LIMITED);
     run.until(10);
     assertThat(node(0).active().name).isEqualTo("c0");
+  }
+
+  @Test
+  void aHostThatBootsOnASwitchThatIsCutOffKeepsTheSegmentOfItsNeighbour() {
+    Host second = new Host(true, false, Address.STATIC, true, false, false);
+    start(List.of(PLAIN, second, second), Gateway.PLAIN, List.of(), new SiteFault(REBOOT, 2, 10, 0), new SiteFault(SPLIT, 0, 0, 5_000));
+    run.until(20_000);
+    assertThat(nicsInUse()).containsOnly("a0");
+  }
+
+  @Test
+  void aGatewaySideThatHasRestartedIsRecognizedByTheGatewaysMac() {
+    Host second = new Host(true, false, Address.STATIC, true, false, false);
+    start(List.of(PLAIN, second, second), Gateway.PLAIN, List.of(), SiteFault.of(SPLIT, 0), new SiteFault(REBOOT, 0, 15, 5_000));
+    run.until(30_000);
+    assertThat(nicsInUse()).containsOnly("a0");
+  }
+
+  @Test
+  void anIsolatedPortWithoutAnswersIsNoStandby() {
+    Site site = Site.of(hosts(2), Gateway.PLAIN, List.of(), SiteFault.of(SILENT, 1), new SiteFault(REBOOT, 1, 5, 1_000));
+    run = new SiteRun(site.with(true, false, site.reselect(), 2));
+    run.until(20_000);
+    assertThat(node(0).plan().bridge()).isEqualTo(PlanRule.NO_STANDBY);
+  }
+
+  @Test
+  void anIsolatedPortThatKeepsOnlyAPcIsLeftForOneThatReachesTheGateway() {
+    Host second = new Host(true, false, Address.STATIC, true, false, false);
+    Site site = Site.of(List.of(PLAIN, second), Gateway.PLAIN, List.of(new Pc(true, false)), SiteFault.of(SPLIT, 0));
+    run = new SiteRun(site.with(true, false, site.reselect(), 2));
+    run.until(8_000);
+    assertThat(nicsInUse()).containsOnly("a0");
+  }
+
+  @Test
+  void aFlappingPortIsNotLeftForALenderThatPassesNoIpPackets() {
+    Host docker = new Host(true, false, Address.STATIC, false, false, true);
+    start(List.of(docker, PLAIN), Gateway.PLAIN, List.of(), new SiteFault(FLAPPING, 1, 750, 0));
+    run.until(59_000);
+    assertThat(node(1).changes).isZero();
+  }
+
+  /// These need rules that only about one site in ten thousand depends on.
+  @ParameterizedTest
+  @ValueSource(longs = {2_339, 4_323, 4_934, 12_838, 16_523, 19_070, 31_019, 45_962, 47_713, 49_149, 54_322, 54_626, 61_472, 65_086, 69_432, 72_635, 97_624})
+  void rareSitesKeepTheFourProperties(long seed) {
+    assertThatCode(() -> SiteRun.check(SiteGenerator.site(seed))).doesNotThrowAnyException();
+  }
+
+  @Test
+  void theManualListsEveryRuleInTheOrderOfTheCode() throws IOException {
+    String page = Files.readString(Path.of("..", "docs", "beacons.md"));
+    List<String> listed = Pattern.compile("(?m)^\\|[^|]*\\| `([a-z-]+)` \\|[^|]+\\|[^|]+\\|$").matcher(page).results().map(row -> row.group(1)).toList();
+
+    assertThat(listed).isEqualTo(Stream.of(PlanRule.values()).map(PlanRule::text).toList());
   }
 
   @Test

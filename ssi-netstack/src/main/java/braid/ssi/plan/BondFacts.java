@@ -31,15 +31,25 @@ public record BondFacts(
     ALL,
     /// An ARP or NS target shows whether a member reaches the LAN, and beacons what it carries.
     CAPABILITIES,
+    /// The same with a target that is probed rarely. Beacons take a silent member out of use until that target has had its time.
+    EARLY,
     /// The members are one aggregated link, whose ports do not hear each other.
     NONE;
 
     /// The use that follows from a bond's settings.
     public static Use of(BondConfig settings) {
-      boolean target =
-          settings.health().monitors().stream()
-              .anyMatch(monitor -> monitor instanceof ArpTarget || monitor instanceof NsTarget);
-      return settings.aggregated() ? NONE : target ? CAPABILITIES : ALL;
+      if (settings.aggregated()) {
+        return NONE;
+      }
+      for (var monitor : settings.health().monitors()) {
+        if (monitor instanceof ArpTarget target) {
+          return target.limited() ? EARLY : CAPABILITIES;
+        }
+        if (monitor instanceof NsTarget target) {
+          return target.limited() ? EARLY : CAPABILITIES;
+        }
+      }
+      return ALL;
     }
   }
 

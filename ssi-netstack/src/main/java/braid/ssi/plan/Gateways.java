@@ -25,6 +25,11 @@ record Gateways(Set<Long> macs, Set<Long> clusterStations) {
     return false;
   }
 
+  /// Whether frames that leave through this NIC's host get to the gateway.
+  boolean reachedBy(NicFacts nic) {
+    return nic.port().gatewayAnswers() || runsBehind(nic);
+  }
+
   /// Whether this NIC's gateway is a station of the cluster, whose ARP replies do not count.
   boolean inCluster(NicFacts nic) {
     return runsBehind(nic) || clusterStations.contains(nic.port().gatewayMac());

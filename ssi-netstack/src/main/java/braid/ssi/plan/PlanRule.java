@@ -33,6 +33,7 @@ public enum PlanRule {
   NOT_HEARD(Stage.LAN, "it exchanges no beacons with the LAN of the reference"),
   NOT_COMPARED(Stage.LAN, "the reference hears no other NIC"),
 
+  BEFORE_TARGET(Stage.RANK, "no answer comes through it, and its target is still being asked"),
   INHERITED_FAILOVER(Stage.RANK, "the previous process had left it, and nothing has answered yet"),
   SILENT_PORT(Stage.RANK, "no answer comes through it"),
   UNANSWERED(Stage.RANK, "another NIC of its LAN gets answers, and it gets none"),

@@ -24,16 +24,14 @@ final class RankRules {
   /// After this time, every NIC that a fault concerns has published its verdict on its peers.
   private static final long PEERS_NANOS = 3 * SECOND / 2;
 
-  /// The same for LAN hosts, which are asked less often. Other NICs also have this time to find
-  /// the loss that one NIC reports.
+  /// The same for LAN hosts, which are asked less often.
   private static final long HOSTS_NANOS = 3 * SECOND;
 
   /// A gateway that has been away is asked only every 5 s, so NICs find it up to that time apart.
   private static final long GATEWAY_NANOS = 11 * SECOND / 2;
 
-  /// Loss that comes back with the traffic is caused by it, as behind a policer. Such a member is
-  /// tried again only after this time.
-  private static final long RELAPSE_NANOS = 600 * SECOND;
+  /// A target with the default intervals has found a silent port after this time.
+  private static final long TARGET_NANOS = 2 * SECOND;
 
   // What speaks against a member, each more than all below it. Each missing VLAN counts one.
   private static final int ASSUMED = 1 << 8;
@@ -70,8 +68,8 @@ final class RankRules {
     }
     boolean none = !any(member -> member.usable() && member.nic().confirmed());
     this.nothingConfirmed = history.lasted(Topic.NOTHING_CONFIRMED, "", none, PEERS_NANOS);
-    if (bond.use() == Use.ALL) {
-      List<RankedMember> judged = members.stream().map(one -> one.with(judge(one))).toList();
+    if (bond.use() == Use.ALL || bond.use() == Use.EARLY) {
+      List<RankedMember> judged = members.stream().map(one -> one.with(bond.use() == Use.ALL ? judge(one) : judgeEarly(one))).toList();
       members.clear();
       members.addAll(judged);
     }
@@ -130,8 +128,17 @@ final class RankRules {
     return history.lasted(Topic.UNANSWERED, nic.name(), byPeer || byHost, wait);
   }
 
+  /// The traffic moves only to a member that the target answers, and the target has the last word.
+  private PlanRule judgeEarly(RankedMember member) {
+    PlanRule port = member.nic().port().rule();
+    boolean lost = port == PlanRule.HOSTS_LOST || port == PlanRule.PEERS_LOST;
+    boolean targetDecides = history.lasted(Topic.NO_ANSWER, member.name(), lost, TARGET_NANOS);
+    boolean alternative = steady.stream().anyMatch(other -> other.nic().confirmed() && other.member().healthy());
+    return lost && alternative && !targetDecides ? PlanRule.BEFORE_TARGET : PlanRule.NO_OBJECTION;
+  }
+
   private PlanRule judge(RankedMember member) {
-    PlanRule byLoss = judgeLoss(member);
+    PlanRule byLoss = new LossRules(members, history).judge(member);
     PlanRule rule = judgeReach(member);
     return history.note(Topic.DEMOTED, member.name(), rule != PlanRule.NO_OBJECTION)
         ? rule
@@ -156,19 +163,19 @@ final class RankRules {
     if (nothingConfirmed && yieldsToGatewayHolder(member)) {
       return PlanRule.GATEWAY_HOLDER;
     }
-    if (member.nic().port().rule() == PlanRule.GATEWAY_SIDE_LOST
-        && any(
-            other ->
-                other.proven()
-                    && (other.nic().port().rule() == PlanRule.ANSWERED || keeps(other, member)))) {
+    if (member.nic().port().rule() == PlanRule.GATEWAY_SIDE_LOST && hasWayToGateway(member)) {
       return PlanRule.CUT_OFF;
     }
     return isolatedFromGateway ? PlanRule.ISOLATED_CUT_OFF : PlanRule.NO_OBJECTION;
   }
 
-  /// Whether the bond has left `left` for `other`.
-  private boolean keeps(RankedMember other, RankedMember left) {
-    return history.was(Topic.DEMOTED, left.name()) && other.name().equals(bond.active());
+  /// A bond that has left a member for this reason stays away while its lender misses a few replies of the gateway.
+  private boolean hasWayToGateway(RankedMember cutOff) {
+    if (history.was(Topic.DEMOTED, cutOff.name()) && any(other -> other.proven() && other.name().equals(bond.active()))) {
+      return true;
+    }
+    return any(other -> other.nic().confirmed() && gateways.reachedBy(other.nic()))
+        && any(other -> other.proven() && other.nic().port().rule() == PlanRule.ANSWERED);
   }
 
   /// An isolated port has no peers that could show where the gateway is, so only its own replies
@@ -243,37 +250,6 @@ final class RankRules {
     return member.nic().beacons()
         && !gateways.runsBehind(member.nic())
         && any(other -> other.usable() && gateways.runsBehind(other.nic()));
-  }
-
-  private PlanRule judgeLoss(RankedMember member) {
-    String name = member.name();
-    boolean was = history.was(Topic.LOSSY, name);
-    boolean found = history.lasted(Topic.LOSING, name, losesMore(member), HOSTS_NANOS);
-    boolean alternative =
-        any(other -> !other.name().equals(name) && other.proven() && !losesMore(other));
-    boolean continues = was && member.nic().port().loss() != Loss.NONE && alternative;
-    boolean lossy = history.note(Topic.LOSSY, name, found || continues);
-    boolean returned = history.within(Topic.RETURNED, name, was && !lossy, RELAPSE_NANOS);
-    boolean relapsed =
-        history.within(Topic.RELAPSED, name, returned && lossy && !was, RELAPSE_NANOS);
-    if (lossy) {
-      return PlanRule.LOSSY;
-    }
-    return relapsed && alternative ? PlanRule.LOSSY_AGAIN : PlanRule.NO_OBJECTION;
-  }
-
-  /// Whether this member loses probes of a kind of which another member loses none. Beacons alone
-  /// cannot tell two NICs apart, because each of them crosses both ports.
-  private boolean losesMore(RankedMember member) {
-    PortEvidence own = member.nic().port();
-    boolean beacons = own.peerLoss() == Loss.LASTING && own.hostLoss() != Loss.NONE;
-    boolean arp = own.hostLoss() == Loss.LASTING && own.peerLoss() != Loss.NONE;
-    return (beacons || arp)
-        && any(
-            other ->
-                other.proven()
-                    && ((beacons && other.nic().port().peerLoss() == Loss.NONE)
-                        || (arp && other.nic().port().hostLoss() == Loss.NONE)));
   }
 
   /// A bridge's uplink is never used last: what it carries is what the bridge has without Braid.

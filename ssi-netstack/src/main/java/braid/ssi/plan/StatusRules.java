@@ -159,7 +159,7 @@ final class StatusRules {
 
   /// The cause as the end of a sentence; empty if the rule does not apply.
   private String unreachable() {
-    if (bond.use() == Use.CAPABILITIES) {
+    if (bond.use() == Use.CAPABILITIES || bond.use() == Use.EARLY) {
       boolean targetLost =
           bond.members().stream().anyMatch(BondFacts.Member::connected)
               && bond.members().stream().noneMatch(BondFacts.Member::healthy);
