@@ -151,13 +151,28 @@ final class BridgeBench {
       Namespace container,
       Namespace gateway,
       BiConsumer<UplinkFault, Boolean> faults) {
-    var busy = UdpProbe.start(testbed, "udp-" + who, container, gateway, CONTAINER, Topology.GATEWAY, 5400);
+    var busy =
+        UdpProbe.start(
+            testbed, "udp-" + who, container, gateway, CONTAINER, Topology.GATEWAY, 5400);
     outages(who, busy, List.of(UplinkFault.CABLE, UplinkFault.SILENT), faults);
-    var idle = UdpProbe.start(testbed, "idle-" + who, container, gateway, CONTAINER, Topology.GATEWAY, 5401, IDLE_RATE);
+    var idle =
+        UdpProbe.start(
+            testbed,
+            "idle-" + who,
+            container,
+            gateway,
+            CONTAINER,
+            Topology.GATEWAY,
+            5401,
+            IDLE_RATE);
     outages(who + " nearly idle", idle, List.of(UplinkFault.SILENT), faults);
   }
 
-  private void outages(String who, UdpProbe probe, List<UplinkFault> kinds, BiConsumer<UplinkFault, Boolean> faults) {
+  private void outages(
+      String who,
+      UdpProbe probe,
+      List<UplinkFault> kinds,
+      BiConsumer<UplinkFault, Boolean> faults) {
     List<Window> windows = new ArrayList<>();
     Deadline.pause(CALM);
     for (int i = 0; i < options.rounds(); i++) {

@@ -104,8 +104,24 @@ public final class UdpProbe {
   }
 
   /// The same between two namespaces, at so many packets a second each way.
-  public static UdpProbe start(Testbed testbed, String name, Namespace guest, Namespace peer, String from, String to, int port, int rate) {
-    return start(testbed, name, new InNamespace(testbed, name + "-guest", guest), peer, from, to, port, rate);
+  public static UdpProbe start(
+      Testbed testbed,
+      String name,
+      Namespace guest,
+      Namespace peer,
+      String from,
+      String to,
+      int port,
+      int rate) {
+    return start(
+        testbed,
+        name,
+        new InNamespace(testbed, name + "-guest", guest),
+        peer,
+        from,
+        to,
+        port,
+        rate);
   }
 
   private static UdpProbe start(

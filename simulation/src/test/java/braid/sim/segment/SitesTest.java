@@ -1,13 +1,7 @@
 package braid.sim.segment;
 
-import static org.assertj.core.api.Assertions.assertThatCode;
-import static braid.sim.segment.SiteFault.Kind.FLAPPING;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import static braid.sim.segment.SiteFault.Kind.CABLE;
+import static braid.sim.segment.SiteFault.Kind.FLAPPING;
 import static braid.sim.segment.SiteFault.Kind.GATEWAY_DOWN;
 import static braid.sim.segment.SiteFault.Kind.HOSTILE_GUEST;
 import static braid.sim.segment.SiteFault.Kind.HUNG_SWITCH;
@@ -17,6 +11,7 @@ import static braid.sim.segment.SiteFault.Kind.SATURATED;
 import static braid.sim.segment.SiteFault.Kind.SILENT;
 import static braid.sim.segment.SiteFault.Kind.SPLIT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import braid.sim.segment.Site.Address;
 import braid.sim.segment.Site.Gateway;
@@ -26,10 +21,15 @@ import braid.sim.segment.Site.Place;
 import braid.ssi.plan.PlanFinding;
 import braid.ssi.plan.PlanRule;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -262,7 +262,12 @@ class SitesTest {
   @Test
   void aHostThatBootsOnASwitchThatIsCutOffKeepsTheSegmentOfItsNeighbour() {
     Host second = new Host(true, false, Address.STATIC, true, false, false);
-    start(List.of(PLAIN, second, second), Gateway.PLAIN, List.of(), new SiteFault(REBOOT, 2, 10, 0), new SiteFault(SPLIT, 0, 0, 5_000));
+    start(
+        List.of(PLAIN, second, second),
+        Gateway.PLAIN,
+        List.of(),
+        new SiteFault(REBOOT, 2, 10, 0),
+        new SiteFault(SPLIT, 0, 0, 5_000));
     run.until(20_000);
     assertThat(nicsInUse()).containsOnly("a0");
   }
@@ -270,14 +275,25 @@ class SitesTest {
   @Test
   void aGatewaySideThatHasRestartedIsRecognizedByTheGatewaysMac() {
     Host second = new Host(true, false, Address.STATIC, true, false, false);
-    start(List.of(PLAIN, second, second), Gateway.PLAIN, List.of(), SiteFault.of(SPLIT, 0), new SiteFault(REBOOT, 0, 15, 5_000));
+    start(
+        List.of(PLAIN, second, second),
+        Gateway.PLAIN,
+        List.of(),
+        SiteFault.of(SPLIT, 0),
+        new SiteFault(REBOOT, 0, 15, 5_000));
     run.until(30_000);
     assertThat(nicsInUse()).containsOnly("a0");
   }
 
   @Test
   void anIsolatedPortWithoutAnswersIsNoStandby() {
-    Site site = Site.of(hosts(2), Gateway.PLAIN, List.of(), SiteFault.of(SILENT, 1), new SiteFault(REBOOT, 1, 5, 1_000));
+    Site site =
+        Site.of(
+            hosts(2),
+            Gateway.PLAIN,
+            List.of(),
+            SiteFault.of(SILENT, 1),
+            new SiteFault(REBOOT, 1, 5, 1_000));
     run = new SiteRun(site.with(true, false, site.reselect(), 2));
     run.until(20_000);
     assertThat(node(0).plan().bridge()).isEqualTo(PlanRule.NO_STANDBY);
@@ -286,7 +302,12 @@ class SitesTest {
   @Test
   void anIsolatedPortThatKeepsOnlyAPcIsLeftForOneThatReachesTheGateway() {
     Host second = new Host(true, false, Address.STATIC, true, false, false);
-    Site site = Site.of(List.of(PLAIN, second), Gateway.PLAIN, List.of(new Pc(true, false)), SiteFault.of(SPLIT, 0));
+    Site site =
+        Site.of(
+            List.of(PLAIN, second),
+            Gateway.PLAIN,
+            List.of(new Pc(true, false)),
+            SiteFault.of(SPLIT, 0));
     run = new SiteRun(site.with(true, false, site.reselect(), 2));
     run.until(8_000);
     assertThat(nicsInUse()).containsOnly("a0");
@@ -302,7 +323,11 @@ class SitesTest {
 
   /// These need rules that only about one site in ten thousand depends on.
   @ParameterizedTest
-  @ValueSource(longs = {2_339, 4_323, 4_934, 12_838, 16_523, 19_070, 31_019, 45_962, 47_713, 49_149, 54_322, 54_626, 61_472, 65_086, 69_432, 72_635, 97_624})
+  @ValueSource(
+      longs = {
+        2_339, 4_323, 4_934, 12_838, 16_523, 19_070, 31_019, 45_962, 47_713, 49_149, 54_322, 54_626,
+        61_472, 65_086, 69_432, 72_635, 97_624
+      })
   void rareSitesKeepTheFourProperties(long seed) {
     assertThatCode(() -> SiteRun.check(SiteGenerator.site(seed))).doesNotThrowAnyException();
   }
@@ -310,7 +335,12 @@ class SitesTest {
   @Test
   void theManualListsEveryRuleInTheOrderOfTheCode() throws IOException {
     String page = Files.readString(Path.of("..", "docs", "beacons.md"));
-    List<String> listed = Pattern.compile("(?m)^\\|[^|]*\\| `([a-z-]+)` \\|[^|]+\\|[^|]+\\|$").matcher(page).results().map(row -> row.group(1)).toList();
+    List<String> listed =
+        Pattern.compile("(?m)^\\|[^|]*\\| `([a-z-]+)` \\|[^|]+\\|[^|]+\\|$")
+            .matcher(page)
+            .results()
+            .map(row -> row.group(1))
+            .toList();
 
     assertThat(listed).isEqualTo(Stream.of(PlanRule.values()).map(PlanRule::text).toList());
   }

@@ -31,7 +31,8 @@ public record BondFacts(
     ALL,
     /// An ARP or NS target shows whether a member reaches the LAN, and beacons what it carries.
     CAPABILITIES,
-    /// The same with a target that is probed rarely. Beacons take a silent member out of use until that target has had its time.
+    /// The same with a target that is probed rarely. Beacons take a silent member out of use until
+    /// that target has had its time.
     EARLY,
     /// The members are one aggregated link, whose ports do not hear each other.
     NONE;

@@ -27,7 +27,8 @@ final class LossRules {
     boolean was = history.was(Topic.LOSSY, name);
     boolean found = history.lasted(Topic.LOSING, name, losesMore(member), COMPARE_NANOS);
     boolean alternative =
-        members.stream().anyMatch(other -> !other.name().equals(name) && other.proven() && !losesMore(other));
+        members.stream()
+            .anyMatch(other -> !other.name().equals(name) && other.proven() && !losesMore(other));
     boolean continues = was && member.nic().port().loss() != Loss.NONE && alternative;
     boolean lossy = history.note(Topic.LOSSY, name, found || continues);
     boolean returned = history.within(Topic.RETURNED, name, was && !lossy, RELAPSE_NANOS);
@@ -46,10 +47,11 @@ final class LossRules {
     boolean beacons = own.peerLoss() == Loss.LASTING && own.hostLoss() != Loss.NONE;
     boolean arp = own.hostLoss() == Loss.LASTING && own.peerLoss() != Loss.NONE;
     return (beacons || arp)
-        && members.stream().anyMatch(
-            other ->
-                other.proven()
-                    && ((beacons && other.nic().port().peerLoss() == Loss.NONE)
-                        || (arp && other.nic().port().hostLoss() == Loss.NONE)));
+        && members.stream()
+            .anyMatch(
+                other ->
+                    other.proven()
+                        && ((beacons && other.nic().port().peerLoss() == Loss.NONE)
+                            || (arp && other.nic().port().hostLoss() == Loss.NONE)));
   }
 }

@@ -69,7 +69,10 @@ final class RankRules {
     boolean none = !any(member -> member.usable() && member.nic().confirmed());
     this.nothingConfirmed = history.lasted(Topic.NOTHING_CONFIRMED, "", none, PEERS_NANOS);
     if (bond.use() == Use.ALL || bond.use() == Use.EARLY) {
-      List<RankedMember> judged = members.stream().map(one -> one.with(bond.use() == Use.ALL ? judge(one) : judgeEarly(one))).toList();
+      List<RankedMember> judged =
+          members.stream()
+              .map(one -> one.with(bond.use() == Use.ALL ? judge(one) : judgeEarly(one)))
+              .toList();
       members.clear();
       members.addAll(judged);
     }
@@ -133,7 +136,8 @@ final class RankRules {
     PlanRule port = member.nic().port().rule();
     boolean lost = port == PlanRule.HOSTS_LOST || port == PlanRule.PEERS_LOST;
     boolean targetDecides = history.lasted(Topic.NO_ANSWER, member.name(), lost, TARGET_NANOS);
-    boolean alternative = steady.stream().anyMatch(other -> other.nic().confirmed() && other.member().healthy());
+    boolean alternative =
+        steady.stream().anyMatch(other -> other.nic().confirmed() && other.member().healthy());
     return lost && alternative && !targetDecides ? PlanRule.BEFORE_TARGET : PlanRule.NO_OBJECTION;
   }
 
@@ -169,9 +173,11 @@ final class RankRules {
     return isolatedFromGateway ? PlanRule.ISOLATED_CUT_OFF : PlanRule.NO_OBJECTION;
   }
 
-  /// A bond that has left a member for this reason stays away while its lender misses a few replies of the gateway.
+  /// A bond that has left a member for this reason stays away while its lender misses a few replies
+  /// of the gateway.
   private boolean hasWayToGateway(RankedMember cutOff) {
-    if (history.was(Topic.DEMOTED, cutOff.name()) && any(other -> other.proven() && other.name().equals(bond.active()))) {
+    if (history.was(Topic.DEMOTED, cutOff.name())
+        && any(other -> other.proven() && other.name().equals(bond.active()))) {
       return true;
     }
     return any(other -> other.nic().confirmed() && gateways.reachedBy(other.nic()))
