@@ -1,12 +1,12 @@
 package braid.daemon.bridge;
 
-import braid.daemon.runtime.TimedLoop;
 import braid.daemon.host.Uplinks;
+import braid.daemon.runtime.TimedLoop;
 import braid.kernel.LinuxException;
+import braid.kernel.link.NicBacklog;
 import braid.kernel.net.Link;
 import braid.kernel.net.LinkReset;
 import braid.kernel.net.Netlink;
-import braid.kernel.net.NicBacklog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

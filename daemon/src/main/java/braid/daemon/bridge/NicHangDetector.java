@@ -1,6 +1,6 @@
 package braid.daemon.bridge;
 
-import braid.kernel.net.NicBacklog;
+import braid.kernel.link.NicBacklog;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package braid.daemon.bridge;
 
 import braid.daemon.snapshot.HostSnapshot;
 import braid.kernel.LinuxException;
+import braid.kernel.link.VlanDevices;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
-import braid.kernel.net.VlanDevices;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

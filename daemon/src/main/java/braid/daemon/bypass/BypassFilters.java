@@ -1,24 +1,19 @@
 package braid.daemon.bypass;
 
-import java.util.concurrent.atomic.AtomicBoolean;
+import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.TimedLoop;
 import braid.daemon.snapshot.HostSnapshot;
-import braid.daemon.runtime.NodeThreads;
 import braid.kernel.LinuxException;
-import braid.kernel.net.BridgeBypass;
-import braid.kernel.net.BridgeBypass.Station;
+import braid.kernel.bpf.StationPrograms.Station;
+import braid.kernel.filter.BridgeBypass;
 import braid.kernel.net.BridgeDatabase;
-import braid.kernel.net.BridgePorts;
 import braid.kernel.net.Link;
-import braid.kernel.net.LinkDetails;
 import braid.kernel.net.Netlink;
 import braid.port.Clock;
-import braid.port.Threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
 /// Keeps the kernel's filters of one bypass in step with its [BypassPort] and with the bridge's
@@ -128,9 +123,7 @@ final class BypassFilters implements AutoCloseable {
         return Duration.ZERO;
       }
       updateDirect(now);
-      return stations.isEmpty()
-          ? Duration.ofNanos(TimedLoop.UNTIL_WOKEN)
-          : PERIOD;
+      return stations.isEmpty() ? Duration.ofNanos(TimedLoop.UNTIL_WOKEN) : PERIOD;
     } catch (LinuxException e) {
       return fallBack(
           e.getMessage() + ". The kernel needs the modules sch_ingress, cls_bpf and act_mirred");

@@ -1,7 +1,7 @@
 package braid.daemon.bypass;
 
-import braid.kernel.net.BridgeBypass;
-import braid.kernel.net.BridgeBypass.Station;
+import braid.kernel.bpf.StationPrograms.Station;
+import braid.kernel.filter.BridgeBypass;
 import braid.port.Cable;
 import braid.port.Clock;
 import braid.port.Counter;

@@ -1,6 +1,6 @@
 package braid.daemon.bypass;
 
-import braid.kernel.net.BridgeBypass.Station;
+import braid.kernel.bpf.StationPrograms.Station;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;

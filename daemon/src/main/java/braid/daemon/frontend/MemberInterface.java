@@ -1,6 +1,6 @@
 package braid.daemon.frontend;
 
-import braid.kernel.net.IngressDrop;
+import braid.kernel.filter.IngressDrop;
 import braid.kernel.net.IpAddress;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;

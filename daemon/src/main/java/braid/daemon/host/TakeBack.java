@@ -1,8 +1,8 @@
 package braid.daemon.host;
 
 import braid.kernel.LinuxException;
+import braid.kernel.filter.BridgeBypass;
 import braid.kernel.net.AddressMove;
-import braid.kernel.net.BridgeBypass;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
 import java.util.HashSet;

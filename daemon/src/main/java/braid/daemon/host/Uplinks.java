@@ -1,7 +1,7 @@
 package braid.daemon.host;
 
+import braid.kernel.link.PhysicalLinks;
 import braid.kernel.net.Link;
-import braid.kernel.net.PhysicalLinks;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;

@@ -21,8 +21,8 @@ import braid.daemon.uplink.NicUnit;
 import braid.daemon.wiring.Bonds;
 import braid.daemon.wiring.Nics;
 import braid.daemon.wiring.Wiring;
+import braid.kernel.filter.BridgePortRules;
 import braid.kernel.net.BridgeLease;
-import braid.kernel.net.BridgePortRules;
 import braid.kernel.net.Link;
 import braid.port.Clock;
 import java.util.ArrayList;
@@ -34,7 +34,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /// Carries out the commands whose changes are saved. Any thread; they run on the control thread.
 public final class Provisioner implements Provisioning {

@@ -2,8 +2,8 @@ package braid.daemon.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import braid.kernel.link.NicBacklog;
 import braid.kernel.net.Link;
-import braid.kernel.net.NicBacklog;
 import braid.kernel.net.QdiscCounts;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,8 +3,8 @@ package braid.daemon.bypass;
 import static braid.port.Ethernet.BROADCAST;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.kernel.net.BridgeBypass;
-import braid.kernel.net.BridgeBypass.Station;
+import braid.kernel.bpf.StationPrograms.Station;
+import braid.kernel.filter.BridgeBypass;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.FramePool;

@@ -4,6 +4,7 @@ import braid.kernel.LinuxException;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.ifaddrmsg;
 import braid.kernel.jextract.rtmsg;
+import braid.kernel.netlink.NetlinkMessage;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;

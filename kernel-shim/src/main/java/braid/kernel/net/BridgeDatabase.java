@@ -2,6 +2,7 @@ package braid.kernel.net;
 
 import braid.kernel.LinuxException;
 import braid.kernel.jextract.Sys;
+import braid.kernel.netlink.NetlinkMessage;
 import braid.port.Ethernet;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -81,7 +82,7 @@ public record BridgeDatabase(Netlink netlink, int bridge) {
     int end = all.size() + most;
     // With this body the kernel leaves other ports out.
     NetlinkMessage request =
-        BridgePorts.message(RTM_GETNEIGH, Sys.NLM_F_DUMP(), port)
+        NetlinkMessage.bridgePort(RTM_GETNEIGH, Sys.NLM_F_DUMP(), port)
             .attribute(Sys.IFLA_MASTER(), bridge);
     return reader.read(
         request,
@@ -112,7 +113,7 @@ public record BridgeDatabase(Netlink netlink, int bridge) {
   /// port's own. Its cost does not depend on the size of the FDB.
   public int portOf(long mac, int vlan) {
     NetlinkMessage out = new NetlinkMessage(RTM_GETNEIGH, Sys.NLM_F_ACK());
-    out.body(NDMSG_BYTES).set(ValueLayout.JAVA_BYTE, 0, (byte) BridgePorts.AF_BRIDGE);
+    out.body(NDMSG_BYTES).set(ValueLayout.JAVA_BYTE, 0, (byte) NetlinkMessage.AF_BRIDGE);
     withAddress(out, mac, vlan).attribute(NDA_MASTER, bridge);
     List<FdbEntry> found = new ArrayList<>();
     try {
@@ -133,7 +134,7 @@ public record BridgeDatabase(Netlink netlink, int bridge) {
         new NetlinkMessage(
             RTM_NEWNEIGH, Sys.NLM_F_ACK() | Sys.NLM_F_CREATE() | Sys.NLM_F_REPLACE());
     MemorySegment body = out.body(NDMSG_BYTES);
-    body.set(ValueLayout.JAVA_BYTE, 0, (byte) BridgePorts.AF_BRIDGE);
+    body.set(ValueLayout.JAVA_BYTE, 0, (byte) NetlinkMessage.AF_BRIDGE);
     body.set(ValueLayout.JAVA_INT, INDEX_AT, entry.port);
     body.set(ValueLayout.JAVA_SHORT, STATE_AT, NUD_REACHABLE);
     netlink.request(withAddress(out, entry.mac, entry.vlan), "change a bridge's FDB");
@@ -158,7 +159,7 @@ public record BridgeDatabase(Netlink netlink, int bridge) {
   static List<MdbEntry> groups(Netlink netlink, BiConsumer<List<MdbEntry>, MemorySegment> add) {
     try {
       return netlink.list(
-          Netlink.all(RTM_GETMDB, PORT_MESSAGE_BYTES, BridgePorts.AF_BRIDGE),
+          NetlinkMessage.all(RTM_GETMDB, PORT_MESSAGE_BYTES, NetlinkMessage.AF_BRIDGE),
           "read a bridge's MDB",
           ArrayList<MdbEntry>::new,
           add);

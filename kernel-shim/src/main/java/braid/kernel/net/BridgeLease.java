@@ -3,6 +3,8 @@ package braid.kernel.net;
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
 import braid.kernel.jextract.Sys;
+import braid.kernel.netlink.NetlinkMessage;
+import braid.kernel.netlink.NetlinkSocket;
 import braid.kernel.sys.Linux;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// it alone (Linux 5.13). Packet sockets on a blocked port still work. It uses netlink directly,
 /// because libnftables ends the process on some errors.
 ///
-/// While the rules exist, no frame passes between a standby port and any of the [PhysicalLinks], so
+/// While the rules exist, no frame passes between a standby port and any of the `PhysicalLinks`, so
 /// an uplink that joins the bridge meanwhile makes no loop.
 ///
 /// **Thread**: one at a time. **Errors**: [LinuxException]. A change is in force when its method

@@ -2,6 +2,7 @@ package braid.kernel.net;
 
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.ifinfomsg;
+import braid.kernel.netlink.NetlinkMessage;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -16,7 +17,6 @@ import java.util.Map;
 /// @param netlink stays the caller's
 public record BridgePorts(Netlink netlink) {
   // linux/if_link.h and linux/if_bridge.h
-  static final int AF_BRIDGE = 7;
   private static final int RTM_SETLINK = 19;
   private static final int IFLA_PROTINFO = 12;
   private static final int IFLA_AF_SPEC = 26;
@@ -48,17 +48,9 @@ public record BridgePorts(Netlink netlink) {
     }
   }
 
-  static NetlinkMessage message(int type, int flags, int port) {
-    NetlinkMessage message = new NetlinkMessage(type, flags);
-    MemorySegment body = message.body(ifinfomsg.sizeof());
-    ifinfomsg.ifi_family(body, (byte) AF_BRIDGE);
-    ifinfomsg.ifi_index(body, port);
-    return message;
-  }
-
   /// Removes the addresses that the bridge has learned at a port.
   public void flush(int port) {
-    NetlinkMessage out = message(RTM_SETLINK, Sys.NLM_F_ACK(), port);
+    NetlinkMessage out = NetlinkMessage.bridgePort(RTM_SETLINK, Sys.NLM_F_ACK(), port);
     netlink.request(
         out.nested(IFLA_PROTINFO, () -> out.attribute(FLUSH, new byte[0])),
         "flush bridge port " + port);
@@ -66,7 +58,7 @@ public record BridgePorts(Netlink netlink) {
 
   /// Lets a port get all broadcast, multicast and unknown unicast, or none.
   public void flood(int port, boolean on) {
-    NetlinkMessage out = message(RTM_SETLINK, Sys.NLM_F_ACK(), port);
+    NetlinkMessage out = NetlinkMessage.bridgePort(RTM_SETLINK, Sys.NLM_F_ACK(), port);
     byte[] flag = {(byte) (on ? 1 : 0)};
     out.nested(
         IFLA_PROTINFO,
@@ -84,7 +76,7 @@ public record BridgePorts(Netlink netlink) {
   public void expectMulticastRouter(int port) {
     int mode = multicastRouter(port);
     if (mode == ROUTER_BY_QUERY || mode == TEMPORARY_ROUTER) {
-      NetlinkMessage out = message(RTM_SETLINK, Sys.NLM_F_ACK(), port);
+      NetlinkMessage out = NetlinkMessage.bridgePort(RTM_SETLINK, Sys.NLM_F_ACK(), port);
       netlink.request(
           out.nested(
               IFLA_PROTINFO, () -> out.attribute(MULTICAST_ROUTER, new byte[] {TEMPORARY_ROUTER})),
@@ -111,7 +103,8 @@ public record BridgePorts(Netlink netlink) {
   /// The VLANs of all ports and bridges that have any, in ascending order.
   public Map<Integer, List<Vlans>> vlans() {
     return netlink.list(
-        message(Sys.RTM_GETLINK(), Sys.NLM_F_DUMP(), 0).attribute(IFLA_EXT_MASK, VLANS_COMPRESSED),
+        NetlinkMessage.bridgePort(Sys.RTM_GETLINK(), Sys.NLM_F_DUMP(), 0)
+            .attribute(IFLA_EXT_MASK, VLANS_COMPRESSED),
         "list VLANs of bridges",
         HashMap<Integer, List<Vlans>>::new,
         (all, body) ->
@@ -167,7 +160,7 @@ public record BridgePorts(Netlink netlink) {
   }
 
   private void change(int type, int port, Vlans range) {
-    NetlinkMessage out = message(type, Sys.NLM_F_ACK(), port);
+    NetlinkMessage out = NetlinkMessage.bridgePort(type, Sys.NLM_F_ACK(), port);
     int flags = (range.pvid ? PVID : 0) | (range.untagged ? UNTAGGED : 0);
     int list = out.open(IFLA_AF_SPEC);
     if (range.first == range.last) {

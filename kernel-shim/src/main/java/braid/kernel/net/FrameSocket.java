@@ -3,6 +3,9 @@ package braid.kernel.net;
 import braid.kernel.Fd;
 import braid.kernel.LinuxSocket;
 import braid.kernel.Poll;
+import braid.kernel.bpf.HostUnicastFilter;
+import braid.kernel.bpf.StationPrograms;
+import braid.kernel.bpf.StationPrograms.Station;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.sockaddr_ll;
 import braid.kernel.sys.Linux;
@@ -40,7 +43,7 @@ public final class FrameSocket implements AutoCloseable {
   ///
   /// @throws LinuxException ENODEV when the interface is gone
   public static FrameSocket forAddress(Link link, long mac) {
-    return filtered(link, StationPrograms.to(List.of(new BridgeBypass.Station(mac, 0))));
+    return filtered(link, StationPrograms.to(List.of(new Station(mac, 0))));
   }
 
   /// Opens one that receives ICMP over IPv4.

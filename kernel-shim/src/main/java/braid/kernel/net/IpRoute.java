@@ -2,6 +2,7 @@ package braid.kernel.net;
 
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.rtmsg;
+import braid.kernel.netlink.NetlinkMessage;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;

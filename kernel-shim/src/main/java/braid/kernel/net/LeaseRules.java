@@ -2,6 +2,8 @@ package braid.kernel.net;
 
 import braid.kernel.jextract.Sys;
 import braid.kernel.net.NftRule.Side;
+import braid.kernel.netlink.NetlinkMessage;
+import braid.kernel.netlink.PhysicalKinds;
 import braid.port.Ethernet;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -140,15 +142,15 @@ record LeaseRules(String table) {
         rule(chain).namePrefix(side, ports.standbyVlanPrefix()).hasZero(LEASE, false).drop());
   }
 
-  /// Drops frames that have a standby port on one side and one of the [PhysicalLinks] on the other.
+  /// Drops frames that have a standby port on one side and one of the `PhysicalLinks` on the other.
   private List<NetlinkMessage> keepFromNics(
       String chain, Side standby, Side other, BridgeLease.Ports ports) {
     List<NetlinkMessage> all = new ArrayList<>();
     all.add(chain(chain));
-    for (String kind : PhysicalLinks.KINDS) {
+    for (String kind : PhysicalKinds.KINDS) {
       all.add(rule(chain).kind(other, kind).drop());
     }
-    for (String prefix : PhysicalLinks.VETH_PREFIXES) {
+    for (String prefix : PhysicalKinds.VETH_PREFIXES) {
       all.add(rule(chain).namePrefix(other, prefix).kind(other, "veth").drop());
     }
     all.add(rule(chain).anyKind(other).accept());

@@ -1,6 +1,10 @@
 package braid.kernel.net;
 
 import braid.kernel.jextract.Sys;
+import braid.kernel.jextract.ifinfomsg;
+import braid.kernel.netlink.NetlinkMessage;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
 import java.util.List;
 
 /// A network interface as rtnetlink describes it.
@@ -49,5 +53,40 @@ public record Link(
   /// It is set up (`ip link set up`).
   public boolean up() {
     return (flags & Sys.IFF_UP()) != 0;
+  }
+
+  /// Reads an RTM_NEWLINK or RTM_DELLINK.
+  ///
+  /// @param body what follows the netlink header
+  static Link parse(MemorySegment body) {
+    MemorySegment attributes = body.asSlice(ifinfomsg.sizeof());
+    int flags = ifinfomsg.ifi_flags(body);
+    MemorySegment info = NetlinkMessage.find(attributes, Sys.IFLA_LINKINFO());
+    return new Link(
+        ifinfomsg.ifi_index(body),
+        NetlinkMessage.string(NetlinkMessage.find(attributes, Sys.IFLA_IFNAME())),
+        flags,
+        NetlinkMessage.mac(NetlinkMessage.find(attributes, Sys.IFLA_ADDRESS())),
+        NetlinkMessage.number(NetlinkMessage.find(attributes, Sys.IFLA_MTU()), 0),
+        NetlinkMessage.number(NetlinkMessage.find(attributes, Sys.IFLA_MASTER()), 0),
+        NetlinkMessage.string(NetlinkMessage.find(info, Sys.IFLA_INFO_KIND())),
+        (flags & Sys.IFF_LOWER_UP()) != 0,
+        NetlinkMessage.number(NetlinkMessage.find(attributes, Sys.IFLA_LINK()), 0),
+        parseAltnames(NetlinkMessage.find(attributes, Sys.IFLA_PROP_LIST())));
+  }
+
+  private static List<String> parseAltnames(MemorySegment properties) {
+    if (properties.byteSize() == 0) {
+      return List.of();
+    }
+    List<String> names = new ArrayList<>();
+    NetlinkMessage.each(
+        properties,
+        (type, value) -> {
+          if (type == Sys.IFLA_ALT_IFNAME()) {
+            names.add(NetlinkMessage.string(value));
+          }
+        });
+    return List.copyOf(names);
   }
 }

@@ -2,6 +2,7 @@ package braid.kernel.net;
 
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.ifinfomsg;
+import braid.kernel.netlink.NetlinkMessage;
 import braid.port.Ethernet;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

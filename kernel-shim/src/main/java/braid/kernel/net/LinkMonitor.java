@@ -5,6 +5,8 @@ import braid.kernel.Poll;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.ifinfomsg;
 import braid.kernel.jextract.nlmsghdr;
+import braid.kernel.netlink.NetlinkMessage;
+import braid.kernel.netlink.NetlinkSocket;
 import braid.kernel.process.ThreadPriority;
 import braid.port.Threads;
 import java.lang.foreign.MemorySegment;
@@ -256,7 +258,7 @@ public final class LinkMonitor implements AutoCloseable {
     if ((present || type == Sys.RTM_DELLINK())
         && body.byteSize() >= ifinfomsg.sizeof()
         && ifinfomsg.ifi_family(body) == 0) {
-      Link link = NetlinkMessage.parseLink(body);
+      Link link = Link.parse(body);
       if (present) {
         listed.add(link.index());
         Link before = known.put(link.index(), link);

@@ -3,6 +3,8 @@ package braid.kernel.net;
 import braid.kernel.LinuxException;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.ifinfomsg;
+import braid.kernel.netlink.NetlinkMessage;
+import braid.kernel.netlink.NetlinkSocket;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;

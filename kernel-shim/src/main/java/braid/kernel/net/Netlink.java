@@ -1,16 +1,15 @@
 package braid.kernel.net;
 
 import braid.kernel.LinuxException;
-import braid.kernel.Poll;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.ifaddrmsg;
 import braid.kernel.jextract.ifinfomsg;
-import braid.kernel.jextract.nlmsgerr;
-import braid.kernel.jextract.nlmsghdr;
 import braid.kernel.jextract.rtmsg;
+import braid.kernel.netlink.NetlinkClient;
+import braid.kernel.netlink.NetlinkMessage;
+import braid.kernel.netlink.NetlinkSocket;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -27,33 +26,21 @@ import java.util.function.Supplier;
 ///
 /// Any thread; one request at a time. Every change is acknowledged by the kernel before the method
 /// returns, and an error carries the kernel's own words.
-public final class Netlink implements AutoCloseable {
-  /// An answer in several datagrams has fewer than that.
-  private static final int DATAGRAMS_MAX = 100_000;
-
-  private static final int ANSWER_MILLISECONDS_MAX = 10_000;
-  private static final int DUMPS_MAX = 20;
+@SuppressWarnings("exports") // The superclass has no member that another module can use.
+public final class Netlink extends NetlinkClient.Owner implements AutoCloseable {
   static final List<Integer> FAMILIES = List.of(Sys.AF_INET(), Sys.AF_INET6());
-
-  private final NetlinkSocket socket;
-  private int sequence;
 
   /// Opens a socket.
   ///
   /// @throws LinuxException when the kernel refuses
   public Netlink() {
-    socket = new NetlinkSocket(0);
-  }
-
-  /// One for the requests and dumps of another netlink protocol.
-  Netlink(int protocol) {
-    socket = new NetlinkSocket(protocol, 0, "talk to netlink");
+    super(new NetlinkClient(new NetlinkSocket(0)));
   }
 
   /// One for which the kernel filters a dump by the attributes of its request.
   static Netlink filtering() {
     Netlink netlink = new Netlink();
-    netlink.socket.checkStrictly();
+    NetlinkClient.of(netlink).checkStrictly();
     return netlink;
   }
 
@@ -63,18 +50,20 @@ public final class Netlink implements AutoCloseable {
         NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_DUMP(), 0),
         "list interfaces",
         ArrayList<Link>::new,
-        (links, body) -> links.add(NetlinkMessage.parseLink(body)));
+        (links, body) -> links.add(Link.parse(body)));
   }
 
   /// The interface with that name.
   public Optional<Link> link(String name) {
     List<Link> links = new ArrayList<>();
     try {
-      request(
-          NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_ACK(), 0)
-              .attribute(Sys.IFLA_IFNAME(), name),
-          "look for interface " + name,
-          (_, body) -> links.add(NetlinkMessage.parseLink(body)));
+      boolean _ =
+          read(
+              NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_ACK(), 0)
+                  .attribute(Sys.IFLA_IFNAME(), name),
+              "look for interface " + name,
+              Integer.MAX_VALUE,
+              body -> links.add(Link.parse(body)));
     } catch (LinuxException e) {
       if (e.errno() == Sys.ENODEV()) {
         return Optional.empty();
@@ -200,7 +189,7 @@ public final class Netlink implements AutoCloseable {
     for (int family : FAMILIES) {
       all.addAll(
           list(
-              all(Sys.RTM_GETROUTE(), rtmsg.sizeof(), family),
+              NetlinkMessage.all(Sys.RTM_GETROUTE(), rtmsg.sizeof(), family),
               "list routes",
               LinkedHashSet<IpRoute>::new,
               (routes, body) -> {
@@ -234,7 +223,7 @@ public final class Netlink implements AutoCloseable {
     for (int family : FAMILIES) {
       told.addAll(
           list(
-              all(type, bodyBytes, family),
+              NetlinkMessage.all(type, bodyBytes, family),
               tried,
               ArrayList<MemorySegment>::new,
               (bodies, body) -> {
@@ -244,34 +233,6 @@ public final class Netlink implements AutoCloseable {
               }));
     }
     return told;
-  }
-
-  static NetlinkMessage all(int type, long bodyBytes, int family) {
-    NetlinkMessage message = new NetlinkMessage(type, Sys.NLM_F_DUMP());
-    // The family is the first byte of all of them.
-    message.body(bodyBytes).set(ValueLayout.JAVA_BYTE, 0, (byte) family);
-    return message;
-  }
-
-  /// Collects a dump, and repeats it if a change interrupted it. On a host that never stops
-  /// changing the last one counts.
-  <C> C list(
-      NetlinkMessage message, String tried, Supplier<C> empty, BiConsumer<C, MemorySegment> add) {
-    for (int attempt = 1; ; attempt++) {
-      C found = empty.get();
-      Answer answer = request(message, tried, (_, body) -> add.accept(found, body));
-      if (!answer.interrupted || attempt == DUMPS_MAX) {
-        return found;
-      }
-    }
-  }
-
-  /// Gives `each` the bodies of an answer, and stops at the end of the datagram that exceeds
-  /// `most`. After such a stop this socket takes no other dump.
-  ///
-  /// @return whether the answer was complete
-  boolean read(NetlinkMessage message, String tried, int most, Consumer<MemorySegment> each) {
-    return request(message, tried, most, (_, body) -> each.accept(body)).complete;
   }
 
   /// Gives an interface an additional name (altname).
@@ -372,84 +333,21 @@ public final class Netlink implements AutoCloseable {
     request(message, tried);
   }
 
-  /// Asks for a change, and returns when it is made.
-  ///
-  /// @throws LinuxException when the kernel refuses
   void request(NetlinkMessage message, String tried) {
-    request(message, tried, (_, _) -> {});
+    NetlinkClient.of(this).request(message, tried);
   }
 
-  private Answer request(NetlinkMessage message, String tried, NetlinkSocket.Receiver things) {
-    return request(message, tried, Integer.MAX_VALUE, things);
+  <C> C list(
+      NetlinkMessage message, String tried, Supplier<C> empty, BiConsumer<C, MemorySegment> add) {
+    return NetlinkClient.of(this).list(message, tried, empty, add);
   }
 
-  private synchronized Answer request(
-      NetlinkMessage message, String tried, int most, NetlinkSocket.Receiver things) {
-    int mine = ++sequence;
-    socket.send(message.finish(mine), tried);
-    Answer answer = new Answer(mine, tried, things);
-    for (int i = 0; i < DATAGRAMS_MAX && !answer.complete && answer.count <= most; i++) {
-      if (!Poll.readable(socket.fd(), ANSWER_MILLISECONDS_MAX)) {
-        throw new LinuxException("recv", Sys.ETIMEDOUT(), tried);
-      }
-      socket.receive(answer);
-    }
-    if (answer.error != 0) {
-      throw new LinuxException(
-          "rtnetlink", answer.error, answer.words.isEmpty() ? tried : tried + answer.words);
-    }
-    return answer;
-  }
-
-  /// Collects messages until the acknowledgement or the end of the list.
-  private static final class Answer implements NetlinkSocket.Receiver {
-    private final int sequence;
-    private final String tried;
-    private final NetlinkSocket.Receiver things;
-    private boolean complete;
-    private boolean interrupted;
-    private int count;
-    private int error;
-    private String words = "";
-
-    Answer(int sequence, String tried, NetlinkSocket.Receiver things) {
-      this.sequence = sequence;
-      this.tried = tried;
-      this.things = things;
-    }
-
-    @Override
-    public void message(MemorySegment header, MemorySegment body) {
-      if (nlmsghdr.nlmsg_seq(header) != sequence) {
-        return;
-      }
-      interrupted |= NetlinkMessage.interrupted(header);
-      int type = nlmsghdr.nlmsg_type(header) & 0xffff;
-      if (type == Sys.NLMSG_DONE()) {
-        complete = true;
-      } else if (type == Sys.NLMSG_ERROR()) {
-        complete = true;
-        error = -nlmsgerr.error(body);
-        if ((nlmsghdr.nlmsg_flags(header) & Sys.NLM_F_ACK_TLVS()) != 0) {
-          String said =
-              NetlinkMessage.string(
-                  NetlinkMessage.find(body.asSlice(nlmsgerr.sizeof()), Sys.NLMSGERR_ATTR_MSG()));
-          words = said.isEmpty() ? "" : " (kernel: " + said + ")";
-        }
-      } else {
-        count++;
-        things.message(header, body);
-      }
-    }
-
-    @Override
-    public String toString() {
-      return tried;
-    }
+  boolean read(NetlinkMessage message, String tried, int most, Consumer<MemorySegment> each) {
+    return NetlinkClient.of(this).read(message, tried, most, each);
   }
 
   @Override
   public void close() {
-    socket.close();
+    NetlinkClient.of(this).close();
   }
 }

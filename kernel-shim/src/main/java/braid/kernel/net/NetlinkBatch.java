@@ -4,6 +4,8 @@ import braid.kernel.Poll;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.nlmsgerr;
 import braid.kernel.jextract.nlmsghdr;
+import braid.kernel.netlink.NetlinkMessage;
+import braid.kernel.netlink.NetlinkSocket;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;

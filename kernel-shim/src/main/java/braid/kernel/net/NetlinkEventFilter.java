@@ -2,7 +2,9 @@ package braid.kernel.net;
 
 import braid.kernel.Fd;
 import braid.kernel.LinuxSocket;
+import braid.kernel.bpf.HostUnicastFilter;
 import braid.kernel.jextract.Sys;
+import braid.kernel.netlink.NetlinkMessage;
 import braid.kernel.sys.Linux;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -11,8 +13,8 @@ import java.lang.foreign.ValueLayout;
 /// Keeps the socket of [NetlinkEvents] from overflowing with notifications that nobody needs.
 ///
 /// A classic BPF program drops those about routes other than default routes, of which a router has
-/// millions, about new tc filters, about IPv6 neighbours, and about permanent FDB entries, of which a bridge has one for
-/// each VLAN of each port.
+/// millions, about new tc filters, about IPv6 neighbours, and about permanent FDB entries, of which
+/// a bridge has one for each VLAN of each port.
 final class NetlinkEventFilter {
   /// The kernel doubles this, which makes room for about 5,000 FDB notifications.
   private static final int QUEUE_BYTES = 2 << 20;
@@ -69,7 +71,7 @@ final class NetlinkEventFilter {
       // A neighbour.
       instruction(LOAD_BYTE, FAMILY_AT, 0, 0),
       instruction(JUMP_IF_EQUAL, Sys.AF_INET(), 3, 0),
-      instruction(JUMP_IF_EQUAL, BridgePorts.AF_BRIDGE, 0, 3),
+      instruction(JUMP_IF_EQUAL, NetlinkMessage.AF_BRIDGE, 0, 3),
       instruction(LOAD_BYTE, NEIGHBOUR_STATE_AT, 0, 0),
       instruction(JUMP_IF_SET, NUD_PERMANENT, 1, 0),
       // Accept, and drop.

@@ -4,6 +4,8 @@ import braid.kernel.Fd;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.ifinfomsg;
 import braid.kernel.jextract.nlmsghdr;
+import braid.kernel.netlink.NetlinkMessage;
+import braid.kernel.netlink.NetlinkSocket;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
@@ -11,7 +13,8 @@ import java.util.List;
 import java.util.Map;
 
 /// Receives rtnetlink's notifications about interfaces, addresses, default routes, ARP entries,
-/// traffic control and the databases of bridges, in the network namespace of the thread that opened it.
+/// traffic control and the databases of bridges, in the network namespace of the thread that opened
+/// it.
 ///
 /// The kernel queues a notification before the call that caused it returns. So a caller that
 /// changes an interface and then calls [#drain] sees its own change. There are three exceptions: a
@@ -129,7 +132,7 @@ public final class NetlinkEvents implements AutoCloseable {
   public static void dumpNeighbours(Netlink netlink, Listener listener) {
     boolean _ =
         netlink.read(
-            Netlink.all(RTM_GETNEIGH, NDMSG_BYTES, Sys.AF_INET()),
+            NetlinkMessage.all(RTM_GETNEIGH, NDMSG_BYTES, Sys.AF_INET()),
             "list ARP entries",
             Integer.MAX_VALUE,
             body -> neighbour(listener, body, true));
@@ -138,7 +141,7 @@ public final class NetlinkEvents implements AutoCloseable {
   private static void dispatch(Listener listener, MemorySegment header, MemorySegment body) {
     int type = nlmsghdr.nlmsg_type(header) & 0xffff;
     if (type == Sys.RTM_NEWLINK() || type == Sys.RTM_DELLINK()) {
-      if (ifinfomsg.ifi_family(body) == BridgePorts.AF_BRIDGE) {
+      if (ifinfomsg.ifi_family(body) == NetlinkMessage.AF_BRIDGE) {
         listener.bridgePort();
       } else if (ifinfomsg.ifi_family(body) == 0) {
         Map.Entry<Link, LinkDetails> link = parseLink(body);
@@ -160,7 +163,7 @@ public final class NetlinkEvents implements AutoCloseable {
   }
 
   private static Map.Entry<Link, LinkDetails> parseLink(MemorySegment body) {
-    Link link = NetlinkMessage.parseLink(body);
+    Link link = Link.parse(body);
     return Map.entry(link, LinkDetails.parse(link.kind(), body.asSlice(ifinfomsg.sizeof())));
   }
 

@@ -1,6 +1,7 @@
 package braid.kernel.net;
 
 import braid.kernel.jextract.Sys;
+import braid.kernel.netlink.NetlinkMessage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

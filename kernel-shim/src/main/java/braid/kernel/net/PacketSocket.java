@@ -3,6 +3,7 @@ package braid.kernel.net;
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
 import braid.kernel.LinuxSocket;
+import braid.kernel.bpf.HostUnicastFilter;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.cmsghdr;
 import braid.kernel.jextract.iovec;

@@ -1,5 +1,6 @@
 package braid.kernel.net;
 
+import braid.kernel.netlink.NetlinkMessage;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ public record QdiscCounts(long sent, long backlog) {
   public static QdiscCounts of(Netlink netlink, Set<Integer> links) {
     List<QdiscCounts> roots =
         netlink.list(
-            Netlink.all(RTM_GETQDISC, TCMSG_BYTES, 0),
+            NetlinkMessage.all(RTM_GETQDISC, TCMSG_BYTES, 0),
             "list queueing disciplines",
             ArrayList<QdiscCounts>::new,
             (found, body) -> {

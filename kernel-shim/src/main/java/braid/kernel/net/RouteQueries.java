@@ -3,6 +3,7 @@ package braid.kernel.net;
 import braid.kernel.LinuxException;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.rtmsg;
+import braid.kernel.netlink.NetlinkMessage;
 import java.lang.foreign.MemorySegment;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -83,7 +84,8 @@ public final class RouteQueries {
       // A socket of its own: closing it is the only way to end a dump early.
       try (Netlink netlink = Netlink.filtering()) {
         netlink.read(
-            Netlink.all(Sys.RTM_GETROUTE(), rtmsg.sizeof(), family).attribute(Sys.RTA_OIF(), link),
+            NetlinkMessage.all(Sys.RTM_GETROUTE(), rtmsg.sizeof(), family)
+                .attribute(Sys.RTA_OIF(), link),
             "list routes",
             ROUTES_MAX,
             body -> {

@@ -3,6 +3,8 @@ package braid.kernel.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import braid.kernel.netlink.NetlinkMessage;
+import braid.kernel.netlink.NetlinkSocket;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.FramePool;

@@ -9,6 +9,8 @@ import static org.mockito.Mockito.mock;
 
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.nlmsghdr;
+import braid.kernel.netlink.NetlinkMessage;
+import braid.kernel.netlink.NetlinkSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -31,7 +33,7 @@ class LinkMonitorTest {
       if (faulty && done) {
         nlmsghdr.nlmsg_flags(header, (short) NetlinkMessage.DUMP_INTERRUPTED);
       }
-      if (done || !faulty || !NetlinkMessage.parseLink(body).name().equals("lo")) {
+      if (done || !faulty || !Link.parse(body).name().equals("lo")) {
         monitor.message(header, body);
       }
       if (done) {

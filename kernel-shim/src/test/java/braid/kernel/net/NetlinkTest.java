@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import braid.kernel.LinuxException;
 import braid.kernel.jextract.Sys;
+import braid.kernel.netlink.NetlinkMessage;
+import braid.kernel.netlink.NetlinkSocket;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -223,7 +225,7 @@ class NetlinkTest {
           "list interfaces",
           ArrayList<String>::new,
           (names, body) -> {
-            Link link = NetlinkMessage.parseLink(body);
+            Link link = Link.parse(body);
             names.add(link.name());
             if (link.name().equals("many0")) {
               writer.delete(link.index());

@@ -1,4 +1,4 @@
-package braid.kernel.net;
+package braid.kernel.netlink;
 
 import braid.kernel.Fd;
 import braid.kernel.LinuxSocket;
@@ -12,10 +12,10 @@ import java.lang.foreign.ValueLayout;
 
 /// A socket of rtnetlink: sends requests, and splits the datagrams that come into messages. One
 /// thread at a time.
-final class NetlinkSocket implements AutoCloseable {
+public final class NetlinkSocket implements AutoCloseable {
   /// Takes one received message.
   @FunctionalInterface
-  interface Receiver {
+  public interface Receiver {
     /// One message.
     ///
     /// @param header its netlink header
@@ -36,17 +36,17 @@ final class NetlinkSocket implements AutoCloseable {
   ///
   /// @param groups RTMGRP_* bits to listen to, 0 for answers only
   /// @throws LinuxException when the kernel refuses
-  NetlinkSocket(int groups) {
+  public NetlinkSocket(int groups) {
     this(Sys.NETLINK_ROUTE(), groups, "talk to rtnetlink");
   }
 
   /// Takes over a socket that another process has opened.
-  NetlinkSocket(Fd fd) {
+  public NetlinkSocket(Fd fd) {
     this.fd = fd;
   }
 
   /// Opens one of another netlink protocol.
-  NetlinkSocket(int protocol, int groups, String tried) {
+  public NetlinkSocket(int protocol, int groups, String tried) {
     fd =
         new Fd(
             Linux.check(
@@ -81,14 +81,15 @@ final class NetlinkSocket implements AutoCloseable {
     long _ = enable(GET_STRICT_CHECK);
   }
 
-  Fd fd() {
+  /// Its descriptor, which stays owned by this object.
+  public Fd fd() {
     return fd;
   }
 
   /// Sends a request.
   ///
   /// @throws LinuxException when the kernel refuses
-  void send(MemorySegment message, String tried) {
+  public void send(MemorySegment message, String tried) {
     Linux.check(LinuxSocket.send(fd, message.address(), message.byteSize(), 0), "send", tried);
   }
 
@@ -96,14 +97,14 @@ final class NetlinkSocket implements AutoCloseable {
   ///
   /// @return false when the kernel had to drop some (ENOBUFS): ask for everything again
   /// @throws LinuxException for anything else
-  boolean receive(Receiver receiver) {
+  public boolean receive(Receiver receiver) {
     return receive(receiver, 0) != -Sys.ENOBUFS();
   }
 
   /// The same with flags of recv(2).
   ///
   /// @return the datagram's length, -ENOBUFS, or with MSG_DONTWAIT also -EAGAIN
-  long receive(Receiver receiver, int flags) {
+  public long receive(Receiver receiver, int flags) {
     long bytes;
     do {
       bytes = LinuxSocket.recv(fd, buffer.address(), BUFFER_BYTES, flags);

@@ -1,7 +1,7 @@
-package braid.kernel.net;
+package braid.kernel.bpf;
 
-import static braid.kernel.net.HostUnicastFilter.jump;
-import static braid.kernel.net.HostUnicastFilter.statement;
+import static braid.kernel.bpf.HostUnicastFilter.jump;
+import static braid.kernel.bpf.HostUnicastFilter.statement;
 
 import braid.port.Ethernet;
 import java.util.ArrayList;
@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /// Classic BPF programs that select frames by their addresses, for tc and for packet sockets. Each
 /// element of a program is one `struct sock_filter`. Sets are searched as binary trees.
-final class StationPrograms {
+public final class StationPrograms {
   // linux/bpf_common.h and linux/filter.h
   private static final int LOAD_WORD = 0x20;
   private static final int LOAD_HALF = 0x28;
@@ -41,23 +41,29 @@ final class StationPrograms {
   private static final int VLAN_BITS = 12;
   private static final int LEAF_STATIONS = 16;
 
-  private static final Comparator<BridgeBypass.Station> BY_LOW_BITS =
+  private static final Comparator<Station> BY_LOW_BITS =
       Comparator.comparingLong(station -> station.mac() & 0xffff_ffffL);
+
+  /// A MAC address in a VLAN.
+  ///
+  /// @param mac  in the low 48 bits
+  /// @param vlan of its outer tag on the wire, 0 for none
+  public record Station(long mac, int vlan) {}
 
   private StationPrograms() {}
 
   /// Selects every frame.
-  static List<Long> all() {
+  public static List<Long> all() {
     return List.of(MATCH);
   }
 
   /// Selects broadcast and multicast.
-  static List<Long> group() {
+  public static List<Long> group() {
     return List.of(statement(LOAD_BYTE, Ethernet.DESTINATION), jump(IF_SET, 1, 0, 1), MATCH, MISS);
   }
 
   /// Selects ICMP over IPv4.
-  static List<Long> icmp() {
+  public static List<Long> icmp() {
     return List.of(
         statement(LOAD_HALF, Ethernet.TYPE),
         jump(IF_EQUAL, Ethernet.TYPE_IPV4, 0, 3),
@@ -69,7 +75,7 @@ final class StationPrograms {
 
   /// Selects unicast for these stations in any VLAN. Only the low 32 bits are compared, so it may
   /// select more.
-  static List<Long> to(Collection<BridgeBypass.Station> stations) {
+  public static List<Long> to(Collection<Station> stations) {
     List<Long> code =
         new ArrayList<>(
             List.of(
@@ -83,8 +89,7 @@ final class StationPrograms {
   }
 
   /// Selects exactly the frames from one of `sources` to one of `destinations` in their VLAN.
-  static List<Long> between(
-      Collection<BridgeBypass.Station> sources, Collection<BridgeBypass.Station> destinations) {
+  public static List<Long> between(Collection<Station> sources, Collection<Station> destinations) {
     return Stream.of(
             exact(Ethernet.DESTINATION, destinations), exact(Ethernet.SOURCE, sources), all())
         .flatMap(List::stream)
@@ -93,7 +98,7 @@ final class StationPrograms {
 
   /// Goes on after its end if the address at `offset` is in the set. X holds the high bits and the
   /// VLAN, and A the low bits.
-  private static List<Long> exact(int offset, Collection<BridgeBypass.Station> stations) {
+  private static List<Long> exact(int offset, Collection<Station> stations) {
     long loadLow = statement(LOAD_WORD, offset + LOW);
     List<Long> code =
         new ArrayList<>(
@@ -115,9 +120,7 @@ final class StationPrograms {
   /// @param leaf  tests a few stations; it ends in a miss, and a hit jumps over the next
   ///     instruction
   private static List<Long> tree(
-      List<BridgeBypass.Station> sorted,
-      int after,
-      Function<List<BridgeBypass.Station>, List<Long>> leaf) {
+      List<Station> sorted, int after, Function<List<Station>, List<Long>> leaf) {
     int split = split(sorted);
     List<Long> code = new ArrayList<>();
     if (split == 0) {
@@ -136,7 +139,7 @@ final class StationPrograms {
   }
 
   /// Where to divide the stations so that equal low bits stay together; 0 for a leaf.
-  private static int split(List<BridgeBypass.Station> sorted) {
+  private static int split(List<Station> sorted) {
     int middle = sorted.size() / 2;
     for (int away = 0; sorted.size() > LEAF_STATIONS && away < middle; away++) {
       for (int at : new int[] {middle - away, middle + away + 1}) {
@@ -148,7 +151,7 @@ final class StationPrograms {
     return 0;
   }
 
-  private static List<Long> lowLeaf(List<BridgeBypass.Station> stations) {
+  private static List<Long> lowLeaf(List<Station> stations) {
     int[] lows = stations.stream().mapToInt(station -> (int) station.mac()).distinct().toArray();
     List<Long> code = new ArrayList<>();
     for (int i = 0; i < lows.length; i++) {
@@ -158,10 +161,10 @@ final class StationPrograms {
   }
 
   /// A conditional jump is too short for one address in many VLANs, so hits use a plain one.
-  private static List<Long> exactLeaf(List<BridgeBypass.Station> stations, long loadLow) {
+  private static List<Long> exactLeaf(List<Station> stations, long loadLow) {
     List<Long> code = new ArrayList<>();
     for (int i = 0; i < stations.size(); i++) {
-      BridgeBypass.Station station = stations.get(i);
+      Station station = stations.get(i);
       code.add(jump(IF_EQUAL, (int) station.mac(), 0, 4));
       code.add(statement(X_TO_A, 0));
       code.add(jump(IF_EQUAL, (int) (station.mac() >>> 32) << VLAN_BITS | station.vlan(), 0, 1));

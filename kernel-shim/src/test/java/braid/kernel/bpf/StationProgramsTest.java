@@ -1,8 +1,9 @@
-package braid.kernel.net;
+package braid.kernel.bpf;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.kernel.net.BridgeBypass.Station;
+import braid.kernel.bpf.StationPrograms.Station;
+import braid.kernel.filter.BridgeBypass;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;

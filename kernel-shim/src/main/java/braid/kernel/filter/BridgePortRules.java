@@ -1,7 +1,12 @@
-package braid.kernel.net;
+package braid.kernel.filter;
 
 import braid.kernel.LinuxException;
 import braid.kernel.jextract.Sys;
+import braid.kernel.net.Link;
+import braid.kernel.net.Netlink;
+import braid.kernel.netlink.NetlinkClient;
+import braid.kernel.netlink.NetlinkMessage;
+import braid.kernel.netlink.NetlinkSocket;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
@@ -44,7 +49,8 @@ public final class BridgePortRules {
   public static List<String> find(Link port) {
     List<String> found = new ArrayList<>();
     try (Netlink route = new Netlink();
-        Netlink filter = new Netlink(NETLINK_NETFILTER)) {
+        NetlinkClient filter =
+            new NetlinkClient(new NetlinkSocket(NETLINK_NETFILTER, 0, "talk to netlink"))) {
       if (BridgeBypass.hasOtherFilters(route, port)) {
         found.add("its tc filters");
       }
@@ -57,9 +63,9 @@ public final class BridgePortRules {
   }
 
   private static Set<String> chains(
-      Netlink netlink, int type, int nameAttribute, Predicate<MemorySegment> selected) {
-    return netlink.list(
-        Netlink.all(type, HEADER_BYTES, 0),
+      NetlinkClient client, int type, int nameAttribute, Predicate<MemorySegment> selected) {
+    return client.list(
+        NetlinkMessage.all(type, HEADER_BYTES, 0),
         "read the rules of nftables",
         LinkedHashSet<String>::new,
         (all, body) -> {

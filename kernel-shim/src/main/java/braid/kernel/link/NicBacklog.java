@@ -1,7 +1,12 @@
-package braid.kernel.net;
+package braid.kernel.link;
 
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.ifinfomsg;
+import braid.kernel.net.Link;
+import braid.kernel.net.Netlink;
+import braid.kernel.net.QdiscCounts;
+import braid.kernel.netlink.NetlinkClient;
+import braid.kernel.netlink.NetlinkMessage;
 import java.io.IOException;
 import java.lang.foreign.ValueLayout;
 import java.nio.file.DirectoryIteratorException;
@@ -30,7 +35,7 @@ public record NicBacklog(QdiscCounts qdisc, long inFlight) {
 
   /// The packets that a NIC has sent so far.
   public static long packetsSent(Netlink netlink, Link nic) {
-    return netlink
+    return NetlinkClient.of(netlink)
         .list(
             NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_ACK(), nic.index()),
             "look at interface " + nic.name(),

@@ -1,10 +1,18 @@
-package braid.kernel.net;
+package braid.kernel.filter;
 
 import braid.kernel.LinuxException;
+import braid.kernel.bpf.StationPrograms;
+import braid.kernel.bpf.StationPrograms.Station;
+import braid.kernel.filter.TrafficControl.Hook;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.ifinfomsg;
-import braid.kernel.net.TrafficControl.Action;
-import braid.kernel.net.TrafficControl.Hook;
+import braid.kernel.net.BridgeDatabase;
+import braid.kernel.net.BridgePorts;
+import braid.kernel.net.Link;
+import braid.kernel.net.Netlink;
+import braid.kernel.netlink.NetlinkClient;
+import braid.kernel.netlink.NetlinkMessage;
+import braid.kernel.netlink.TcAction;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
@@ -48,12 +56,6 @@ public final class BridgeBypass {
   private static final byte DISABLED = 0;
   private static final byte FORWARDING = 3;
 
-  /// A MAC address in a VLAN.
-  ///
-  /// @param mac  in the low 48 bits
-  /// @param vlan of its outer tag on the wire, 0 for none
-  public record Station(long mac, int vlan) {}
-
   private final Netlink netlink;
   private final Link tap;
   private final Link uplink;
@@ -96,14 +98,14 @@ public final class BridgeBypass {
     stations(stations);
     direct(List.of(), List.of());
     for (Hook hook : Hook.values()) {
-      atUplink.put(hook, OTHERS, StationPrograms.group(), Action.copyTo(tap));
+      atUplink.put(hook, OTHERS, StationPrograms.group(), TcAction.copyTo(tap.index()));
     }
     atTap.put(
         Hook.INGRESS,
         OTHERS,
         StationPrograms.all(),
-        Action.alsoCopyTo(uplink),
-        Action.receiveAt(uplink));
+        TcAction.alsoCopyTo(uplink.index()),
+        TcAction.receiveAt(uplink.index()));
     portState(DISABLED);
     new BridgePorts(netlink).flush(tap.index());
   }
@@ -112,7 +114,7 @@ public final class BridgeBypass {
   public void stations(Collection<Station> stations) {
     List<Long> program = StationPrograms.to(stations);
     for (Hook hook : Hook.values()) {
-      atUplink.put(hook, UNICAST, program, Action.copyTo(tap));
+      atUplink.put(hook, UNICAST, program, TcAction.copyTo(tap.index()));
     }
   }
 
@@ -120,9 +122,15 @@ public final class BridgeBypass {
   /// [#atUplink], and each set has at most [#DIRECT_MAX].
   public void direct(Collection<Station> behindTap, Collection<Station> onLan) {
     atUplink.put(
-        Hook.INGRESS, DIRECT, StationPrograms.between(onLan, behindTap), Action.sendOn(tap));
+        Hook.INGRESS,
+        DIRECT,
+        StationPrograms.between(onLan, behindTap),
+        TcAction.sendOn(tap.index()));
     atTap.put(
-        Hook.INGRESS, DIRECT, StationPrograms.between(behindTap, onLan), Action.sendOn(uplink));
+        Hook.INGRESS,
+        DIRECT,
+        StationPrograms.between(behindTap, onLan),
+        TcAction.sendOn(uplink.index()));
   }
 
   /// Whether the bridge has learned an address at its uplink, so that it would not deliver a frame
@@ -149,11 +157,12 @@ public final class BridgeBypass {
     List<MemorySegment> answers = new ArrayList<>();
     try {
       boolean _ =
-          netlink.read(
-              request,
-              "look at the bridge of " + uplink.name(),
-              Integer.MAX_VALUE,
-              body -> answers.add(MemorySegment.ofArray(body.toArray(ValueLayout.JAVA_BYTE))));
+          NetlinkClient.of(netlink)
+              .read(
+                  request,
+                  "look at the bridge of " + uplink.name(),
+                  Integer.MAX_VALUE,
+                  body -> answers.add(MemorySegment.ofArray(body.toArray(ValueLayout.JAVA_BYTE))));
     } catch (LinuxException e) {
       if (e.errno() != Sys.ENOENT() && e.errno() != Sys.ENODEV()) {
         throw e;
@@ -189,9 +198,10 @@ public final class BridgeBypass {
   }
 
   private void portState(byte state) {
-    NetlinkMessage out = BridgePorts.message(RTM_SETLINK, Sys.NLM_F_ACK(), tap.index());
-    netlink.request(
-        out.nested(IFLA_PROTINFO, () -> out.attribute(PORT_STATE, new byte[] {state})),
-        "set the state of bridge port " + tap.name());
+    NetlinkMessage out = NetlinkMessage.bridgePort(RTM_SETLINK, Sys.NLM_F_ACK(), tap.index());
+    NetlinkClient.of(netlink)
+        .request(
+            out.nested(IFLA_PROTINFO, () -> out.attribute(PORT_STATE, new byte[] {state})),
+            "set the state of bridge port " + tap.name());
   }
 }

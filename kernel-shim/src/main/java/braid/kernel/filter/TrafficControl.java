@@ -1,7 +1,13 @@
-package braid.kernel.net;
+package braid.kernel.filter;
 
 import braid.kernel.LinuxException;
 import braid.kernel.jextract.Sys;
+import braid.kernel.net.Link;
+import braid.kernel.net.Netlink;
+import braid.kernel.netlink.NetlinkClient;
+import braid.kernel.netlink.NetlinkMessage;
+import braid.kernel.netlink.TcAction;
+import braid.kernel.netlink.TcMessages;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
@@ -14,7 +20,7 @@ import java.util.List;
 ///
 /// @param netlink stays the caller's
 record TrafficControl(Netlink netlink, Link link) {
-  // linux/rtnetlink.h, linux/pkt_sched.h, linux/pkt_cls.h and linux/tc_act/tc_mirred.h
+  // linux/rtnetlink.h, linux/pkt_sched.h and linux/pkt_cls.h
   private static final int RTM_DELQDISC = 37;
   private static final int RTM_GETQDISC = 38;
   private static final int RTM_NEWTFILTER = 44;
@@ -27,11 +33,6 @@ record TrafficControl(Netlink netlink, Link link) {
   private static final int TCA_BPF_ACT = 1;
   private static final int TCA_BPF_OPS_LEN = 4;
   private static final int TCA_BPF_OPS = 5;
-  private static final int TCA_ACT_OPTIONS = 2;
-  private static final int TCA_MIRRED_PARMS = 2;
-  private static final int TC_ACT_UNSPEC = -1;
-  private static final int TC_ACT_PIPE = 3;
-  private static final int TC_ACT_STOLEN = 4;
   private static final int EVERY_PROTOCOL = 0x0300;
   private static final int HANDLE = 1;
   private static final int MESSAGE_BYTES = 512;
@@ -48,58 +49,20 @@ record TrafficControl(Netlink netlink, Link link) {
     }
   }
 
-  /// A `mirred` action.
-  ///
-  /// @param kind    the kernel's `eaction`
-  /// @param verdict what happens to the frame afterwards
-  record Action(int kind, int verdict, Link target) {
-    /// The frame leaves by `target` instead.
-    static Action sendOn(Link target) {
-      return new Action(1, TC_ACT_STOLEN, target);
-    }
-
-    /// A copy leaves by `target`, and the frame goes on to the next filter.
-    static Action copyTo(Link target) {
-      return new Action(2, TC_ACT_UNSPEC, target);
-    }
-
-    /// A copy leaves by `target`, and the frame goes on to the next action.
-    static Action alsoCopyTo(Link target) {
-      return new Action(2, TC_ACT_PIPE, target);
-    }
-
-    /// The frame arrives at `target` instead.
-    static Action receiveAt(Link target) {
-      return new Action(3, TC_ACT_STOLEN, target);
-    }
-
-    /// Appends it to an open list of actions.
-    ///
-    /// @param position in that list, from 1
-    void write(NetlinkMessage out, int position) {
-      // struct tc_mirred: index, capab, action, refcnt, bindcnt, eaction, ifindex.
-      int[] mirred = {0, 0, verdict, 0, 0, kind, target.index()};
-      int action = out.open(position);
-      out.attribute(TCA_KIND, "mirred")
-          .nested(
-              TCA_ACT_OPTIONS, () -> out.attribute(TCA_MIRRED_PARMS, MemorySegment.ofArray(mirred)))
-          .close(action);
-    }
-  }
-
   /// The kind of the qdisc in the place of `clsact`; empty when there is none.
   String qdisc() {
     List<String> kinds = new ArrayList<>();
     try {
       boolean _ =
-          netlink.read(
-              message(RTM_GETQDISC, Sys.NLM_F_ACK() | NLM_F_ECHO, 0, TC_H_CLSACT, 0, 0),
-              "read the qdisc of " + link.name(),
-              Integer.MAX_VALUE,
-              body ->
-                  kinds.add(
-                      NetlinkMessage.string(
-                          NetlinkMessage.find(body.asSlice(TCMSG_BYTES), TCA_KIND))));
+          NetlinkClient.of(netlink)
+              .read(
+                  message(RTM_GETQDISC, Sys.NLM_F_ACK() | NLM_F_ECHO, 0, TC_H_CLSACT, 0, 0),
+                  "read the qdisc of " + link.name(),
+                  Integer.MAX_VALUE,
+                  body ->
+                      kinds.add(
+                          NetlinkMessage.string(
+                              NetlinkMessage.find(body.asSlice(TCMSG_BYTES), TCA_KIND))));
     } catch (LinuxException e) {
       unlessAbsent(e);
     }
@@ -107,15 +70,17 @@ record TrafficControl(Netlink netlink, Link link) {
   }
 
   void addQdisc() {
-    netlink.request(IngressRedirect.qdisc(link, "clsact"), "add a clsact qdisc to " + link.name());
+    NetlinkClient.of(netlink)
+        .request(TcMessages.qdisc(link.index(), "clsact"), "add a clsact qdisc to " + link.name());
   }
 
   /// Removes the `clsact` qdisc unless it has a filter.
   void removeUnusedQdisc() {
     if (qdisc().equals("clsact") && !hasFilters(Hook.INGRESS) && !hasFilters(Hook.EGRESS)) {
-      netlink.request(
-          message(RTM_DELQDISC, Sys.NLM_F_ACK(), 0, TC_H_CLSACT, 0, 0),
-          "remove the clsact qdisc of " + link.name());
+      NetlinkClient.of(netlink)
+          .request(
+              message(RTM_DELQDISC, Sys.NLM_F_ACK(), 0, TC_H_CLSACT, 0, 0),
+              "remove the clsact qdisc of " + link.name());
     }
   }
 
@@ -125,18 +90,20 @@ record TrafficControl(Netlink netlink, Link link) {
 
   /// The priorities of all filters at a hook, perhaps with repetitions.
   List<Integer> priorities(Hook hook) {
-    return netlink.list(
-        message(RTM_GETTFILTER, Sys.NLM_F_DUMP(), 0, hook.parent, 0, 0),
-        "list the tc filters of " + link.name(),
-        ArrayList<Integer>::new,
-        (all, body) -> all.add(body.get(ValueLayout.JAVA_INT, 16) >>> 16));
+    return NetlinkClient.of(netlink)
+        .list(
+            message(RTM_GETTFILTER, Sys.NLM_F_DUMP(), 0, hook.parent, 0, 0),
+            "list the tc filters of " + link.name(),
+            ArrayList<Integer>::new,
+            (all, body) -> all.add(body.get(ValueLayout.JAVA_INT, 16) >>> 16));
   }
 
   /// Whether [#put] has made this filter. Its program must be short enough for one page of memory.
   boolean has(Hook hook, int priority) {
     try {
-      netlink.request(
-          filter(RTM_GETTFILTER, 0, hook, priority, 0), "read a tc filter of " + link.name());
+      NetlinkClient.of(netlink)
+          .request(
+              filter(RTM_GETTFILTER, 0, hook, priority, 0), "read a tc filter of " + link.name());
       return true;
     } catch (LinuxException e) {
       unlessAbsent(e);
@@ -145,7 +112,7 @@ record TrafficControl(Netlink netlink, Link link) {
   }
 
   /// Adds a filter, or replaces it in one step.
-  void put(Hook hook, int priority, List<Long> program, Action... actions) {
+  void put(Hook hook, int priority, List<Long> program, TcAction... actions) {
     long[] code = program.stream().mapToLong(Long::longValue).toArray();
     NetlinkMessage out =
         filter(
@@ -154,23 +121,25 @@ record TrafficControl(Netlink netlink, Link link) {
             hook,
             priority,
             code.length * Long.BYTES);
-    int options = out.open(IngressRedirect.TCA_OPTIONS);
+    int options = out.open(TcMessages.TCA_OPTIONS);
     out.attribute(TCA_BPF_OPS_LEN, MemorySegment.ofArray(new short[] {(short) code.length}))
         .attribute(TCA_BPF_OPS, MemorySegment.ofArray(code));
     int list = out.open(TCA_BPF_ACT);
     for (int i = 0; i < actions.length; i++) {
       actions[i].write(out, i + 1);
     }
-    netlink.request(out.close(list).close(options), "add a tc filter to " + link.name());
+    NetlinkClient.of(netlink)
+        .request(out.close(list).close(options), "add a tc filter to " + link.name());
   }
 
   /// Removes a filter if it is there. One of another kind at that priority stays.
   void remove(Hook hook, int priority) {
     try {
-      netlink.request(
-          message(RTM_DELTFILTER, Sys.NLM_F_ACK(), 0, hook.parent, priority << 16, 0)
-              .attribute(TCA_KIND, "bpf"),
-          "remove a tc filter of " + link.name());
+      NetlinkClient.of(netlink)
+          .request(
+              message(RTM_DELTFILTER, Sys.NLM_F_ACK(), 0, hook.parent, priority << 16, 0)
+                  .attribute(TCA_KIND, "bpf"),
+              "remove a tc filter of " + link.name());
     } catch (LinuxException e) {
       unlessAbsent(e);
     }

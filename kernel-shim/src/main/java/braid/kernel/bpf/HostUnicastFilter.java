@@ -1,4 +1,4 @@
-package braid.kernel.net;
+package braid.kernel.bpf;
 
 import braid.port.Ethernet;
 import java.lang.foreign.Arena;
@@ -14,9 +14,9 @@ import java.util.stream.LongStream;
 /// packet type, so it stays right when that address changes. Of what the host sends, it takes only
 /// multicast, ARP replies and frames for given stations. Addresses are compared by their low 32
 /// bits.
-final class HostUnicastFilter {
+public final class HostUnicastFilter {
   /// `SO_ATTACH_FILTER` of asm-generic/socket.h, which is `SO_GET_FILTER` when read.
-  static final int ATTACH = 26;
+  public static final int ATTACH = 26;
 
   // linux/bpf_common.h, linux/filter.h and linux/if_packet.h.
   private static final int LOAD_WORD = 0x20; // BPF_LD | BPF_W | BPF_ABS
@@ -52,7 +52,7 @@ final class HostUnicastFilter {
   /// @param pass     whether unicast for the host is received after all
   /// @param host     the interface's address; other senders on this host are left out
   /// @param stations low 32 bits of their addresses
-  static MemorySegment program(Arena arena, boolean pass, long host, int[] stations) {
+  public static MemorySegment program(Arena arena, boolean pass, long host, int[] stations) {
     LongStream.Builder code = LongStream.builder();
     LongStream.of(
             statement(LOAD_WORD, PACKET_TYPE),
@@ -82,7 +82,7 @@ final class HostUnicastFilter {
   }
 
   /// A `struct sock_fprog` of these instructions, in `arena`.
-  static MemorySegment program(Arena arena, long[] code) {
+  public static MemorySegment program(Arena arena, long[] code) {
     long address = arena.allocateFrom(ValueLayout.JAVA_LONG, code).address();
     return arena.allocateFrom(ValueLayout.JAVA_LONG, code.length, address);
   }
@@ -92,7 +92,7 @@ final class HostUnicastFilter {
   ///
   /// @param alias a further address of the host
   /// @param master the address of the interface's bridge
-  static MemorySegment only(Arena arena, long alias, long master, int type, int otherType) {
+  public static MemorySegment only(Arena arena, long alias, long master, int type, int otherType) {
     long[] code = {
       LOAD_DESTINATION,
       jump(JUMP_IF_EQUAL, (int) alias, 3, 0),
@@ -109,12 +109,12 @@ final class HostUnicastFilter {
   }
 
   /// A `struct sock_fprog` that passes no frame.
-  static MemorySegment nothing(Arena arena) {
+  public static MemorySegment nothing(Arena arena) {
     return program(arena, new long[] {statement(RETURN, 0)});
   }
 
   /// The stations of a [#program], from its instructions.
-  static int[] stations(long[] code) {
+  public static int[] stations(long[] code) {
     return Arrays.stream(code)
         .dropWhile(instruction -> instruction != LOAD_DESTINATION)
         .filter(instruction -> (instruction & 0xffff) == JUMP_IF_EQUAL)

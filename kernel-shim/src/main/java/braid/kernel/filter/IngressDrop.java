@@ -1,7 +1,12 @@
-package braid.kernel.net;
+package braid.kernel.filter;
 
 import braid.kernel.LinuxException;
 import braid.kernel.jextract.Sys;
+import braid.kernel.net.Link;
+import braid.kernel.net.Netlink;
+import braid.kernel.netlink.NetlinkClient;
+import braid.kernel.netlink.NetlinkMessage;
+import braid.kernel.netlink.TcMessages;
 import java.lang.foreign.MemorySegment;
 
 /// Keeps all that an interface receives from the kernel's protocols, as
@@ -34,21 +39,21 @@ public final class IngressDrop {
   public static void add(Netlink netlink, Link link) {
     String tried = "drop what " + link.name() + " receives";
     try {
-      netlink.request(IngressRedirect.qdisc(link, "clsact"), tried);
+      NetlinkClient.of(netlink).request(TcMessages.qdisc(link.index(), "clsact"), tried);
     } catch (LinuxException e) {
       if (e.errno() != Sys.EEXIST()) {
         throw e;
       }
       remove(netlink, link);
     }
-    NetlinkMessage filter = IngressRedirect.filter(link, CLSACT_INGRESS, PRIORITY, "bpf");
-    int options = filter.open(IngressRedirect.TCA_OPTIONS);
+    NetlinkMessage filter = TcMessages.filter(link.index(), CLSACT_INGRESS, PRIORITY, "bpf");
+    int options = filter.open(TcMessages.TCA_OPTIONS);
     // One struct sock_filter: the code with two jump offsets of 0, and the operand.
     filter
         .attribute(TCA_BPF_OPS_LEN, MemorySegment.ofArray(new short[] {1}))
         .attribute(TCA_BPF_OPS, MemorySegment.ofArray(new int[] {BPF_RET_K, TC_ACT_SHOT}))
         .attribute(TCA_BPF_FLAGS, MemorySegment.ofArray(new int[] {TCA_BPF_FLAG_ACT_DIRECT}));
-    netlink.request(filter.close(options), tried);
+    NetlinkClient.of(netlink).request(filter.close(options), tried);
   }
 
   /// Removes the filter if it is there. The qdisc stays, and does nothing without filters.
@@ -58,7 +63,7 @@ public final class IngressDrop {
         MemorySegment.ofArray(new int[] {0, link.index(), 0, CLSACT_INGRESS, PRIORITY << 16});
     message.body(body.byteSize()).copyFrom(body);
     try {
-      netlink.request(message, "let " + link.name() + " receive again");
+      NetlinkClient.of(netlink).request(message, "let " + link.name() + " receive again");
     } catch (LinuxException e) {
       // EINVAL: the interface has no such qdisc, or that has no filters.
       if (e.errno() != Sys.ENOENT() && e.errno() != Sys.EINVAL()) {

@@ -1,6 +1,10 @@
-package braid.kernel.net;
+package braid.kernel.link;
 
 import braid.kernel.jextract.Sys;
+import braid.kernel.net.Link;
+import braid.kernel.net.Netlink;
+import braid.kernel.netlink.NetlinkClient;
+import braid.kernel.netlink.NetlinkMessage;
 
 /// Makes VLAN devices of IEEE 802.1Q.
 ///
@@ -24,6 +28,6 @@ public record VlanDevices(Netlink netlink) {
         () ->
             out.attribute(Sys.IFLA_INFO_KIND(), "vlan")
                 .nested(Sys.IFLA_INFO_DATA(), () -> out.attribute(IFLA_VLAN_ID, id)));
-    netlink.request(out, "make VLAN device " + name + " on " + lower.name());
+    NetlinkClient.of(netlink).request(out, "make VLAN device " + name + " on " + lower.name());
   }
 }

@@ -1,7 +1,8 @@
-package braid.kernel.net;
+package braid.kernel.filter;
 
 import braid.kernel.Fd;
 import braid.kernel.LinuxSocket;
+import braid.kernel.bpf.HostUnicastFilter;
 import braid.kernel.jextract.Sys;
 import braid.kernel.sys.Linux;
 import java.lang.foreign.Arena;

@@ -1,0 +1,43 @@
+package braid.kernel.netlink;
+
+import braid.kernel.jextract.Sys;
+import java.lang.foreign.MemorySegment;
+
+/// The requests that create a qdisc or a tc filter for received frames. Interfaces are given by
+/// their index.
+public final class TcMessages {
+  /// The attribute that holds the options of a filter.
+  public static final int TCA_OPTIONS = 2;
+
+  /// The handle of the qdisc that [#qdisc] creates.
+  public static final int INGRESS_HANDLE = 0xffff_0000;
+
+  // linux/rtnetlink.h and linux/pkt_sched.h.
+  private static final int RTM_NEWQDISC = 36;
+  private static final int RTM_NEWTFILTER = 44;
+  private static final int TC_H_INGRESS = 0xffff_fff1;
+  static final int TCA_KIND = 1;
+
+  private TcMessages() {}
+
+  /// The request for a qdisc of the kind `ingress` or `clsact`.
+  public static NetlinkMessage qdisc(int link, String kind) {
+    return message(RTM_NEWQDISC, link, INGRESS_HANDLE, TC_H_INGRESS, 0, kind);
+  }
+
+  /// The request for a filter of all protocols; its options are to follow.
+  public static NetlinkMessage filter(int link, int parent, int priority, String kind) {
+    int everyProtocol = Short.reverseBytes((short) Sys.ETH_P_ALL()) & 0xffff;
+    return message(RTM_NEWTFILTER, link, 0, parent, priority << 16 | everyProtocol, kind);
+  }
+
+  private static NetlinkMessage message(
+      int type, int link, int handle, int parent, int info, String kind) {
+    NetlinkMessage message =
+        new NetlinkMessage(type, Sys.NLM_F_ACK() | Sys.NLM_F_CREATE() | Sys.NLM_F_EXCL());
+    // struct tcmsg: family and padding, ifindex, handle, parent, info.
+    MemorySegment body = MemorySegment.ofArray(new int[] {0, link, handle, parent, info});
+    message.body(body.byteSize()).copyFrom(body);
+    return message.attribute(TCA_KIND, kind);
+  }
+}
