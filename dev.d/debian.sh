@@ -63,3 +63,16 @@ debian_vm_root() {
     serial-getty@ttyS0 getty@tty1 getty-static
   quiet chroot "$root" /usr/lib/systemd/systemd-update-done
 }
+
+# Debian 13's ifupdown2, with which a test makes that machine a hypervisor. It conflicts with ifupdown,
+# so it is not in the image.
+need_ifupdown2() {
+  [ ! -f "$DEBIANS/ifupdown2.deb" ] || return 0
+  trixie_refresh
+  local work=$DEBIANS/ifupdown2.new
+  rm -rf "$work"
+  mkdir -p "$work"
+  (cd "$work" && quiet trixie_apt apt-get download -q ifupdown2)
+  mv "$work"/ifupdown2_*.deb "$DEBIANS/ifupdown2.deb"
+  rmdir "$work"
+}

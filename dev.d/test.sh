@@ -18,6 +18,7 @@ need_all_tests() {
   need_prometheus
   need_debians
   need_debian_vm
+  need_ifupdown2
   need_browser
   need_packages "the tests of completion" fish zsh
   need_packages "the tests of network boot" dnsmasq-base ipxe-qemu ovmf

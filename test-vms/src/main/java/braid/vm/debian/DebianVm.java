@@ -4,6 +4,7 @@ import braid.vm.Agent;
 import braid.vm.Deadline;
 import braid.vm.Guest;
 import braid.vm.GuestFiles;
+import braid.vm.Namespace;
 import braid.vm.QemuVm;
 import braid.vm.Qmp;
 import braid.vm.Testbed;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -32,6 +34,7 @@ public final class DebianVm {
 
   private final Testbed testbed;
   private final String name;
+  private final @Nullable Namespace namespace;
   private final Path disk;
   private final Path archive;
   private QemuVm qemu;
@@ -42,7 +45,18 @@ public final class DebianVm {
   /// @param hardware further arguments of QEMU, such as an IOMMU and NICs; the memory is shared
   /// @param files    of this machine, at least one; the guest gets copies in `/root`
   public DebianVm(Testbed testbed, String name, List<String> hardware, List<Path> files) {
+    this(testbed, name, null, hardware, files);
+  }
+
+  /// The same with QEMU in a network namespace, where it makes its TAPs; null for this process's.
+  public DebianVm(
+      Testbed testbed,
+      String name,
+      @Nullable Namespace namespace,
+      List<String> hardware,
+      List<Path> files) {
     this.testbed = testbed;
+    this.namespace = namespace;
     this.name = name;
     disk = testbed.directory().resolve(name + ".img");
     archive = testbed.directory().resolve(name + ".tar");
@@ -63,7 +77,8 @@ public final class DebianVm {
 
   private QemuVm start(List<String> hardware) {
     // Of two equal options QEMU uses the later, so these replace the builder's small guest.
-    return QemuVm.builder(name + "-" + ++starts)
+    QemuVm.Builder builder = QemuVm.builder(name + "-" + ++starts);
+    return (namespace == null ? builder : builder.namespace(namespace))
         .memory(1024)
         .more("-kernel", image("vmlinux"), "-initrd", image("initrd"), "-append", KERNEL_WORDS)
         .more("-action", "reboot=reset")

@@ -224,7 +224,7 @@ class GuestEnableTest {
         .toList();
   }
 
-  private static Path debianPackage() throws IOException {
+  static Path debianPackage() throws IOException {
     try (DirectoryStream<Path> all =
         Files.newDirectoryStream(Path.of("..", "target"), "braid_*.deb")) {
       for (Path each : all) {
