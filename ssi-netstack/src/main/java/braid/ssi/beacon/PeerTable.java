@@ -75,6 +75,7 @@ final class PeerTable {
   private int cursor;
   private int burst;
   private long searchedAt = NEVER;
+  private boolean allOverdue;
   private boolean changeReported;
   private boolean lossReported;
 
@@ -230,7 +231,7 @@ final class PeerTable {
   /// @param force it takes the place of the oldest otherwise
   void enlist(Peer peer, boolean force, long now) {
     if (!witnesses.contains(peer)) {
-      if (force && witnesses.size() == WITNESSES) {
+      if ((force || allOverdue) && witnesses.size() == WITNESSES) {
         witnesses.removeFirst();
       }
       if (witnesses.size() < WITNESSES) {
@@ -242,7 +243,7 @@ final class PeerTable {
 
   /// A peer has sent a probe; it is the next to be tried if it is of interest.
   void called(Peer peer, boolean otherSegment) {
-    if (otherSegment || (witnesses.size() < WITNESSES && !witnesses.contains(peer))) {
+    if (otherSegment || (wantsWitness() && !witnesses.contains(peer))) {
       caller = peer;
     }
   }
@@ -275,6 +276,7 @@ final class PeerTable {
   /// @param seeking a peer that reaches the gateway is wanted
   /// @param rule    what is known of the port
   void search(Schedule turn, int segment, boolean seeking, PlanRule rule) {
+    followWitnesses();
     long slow =
         switch (rule) {
           case GATEWAY_SIDE_LOST, AWAITING_REPLY -> LOST_NANOS;
@@ -292,6 +294,22 @@ final class PeerTable {
     }
   }
 
+  /// All witnesses may have failed together, with their switch, while another NIC still answers.
+  private void followWitnesses() {
+    boolean overdue = witnesses.size() == WITNESSES;
+    for (int i = 0; i < witnesses.size(); i++) {
+      overdue &= witnesses.get(i).witness.overdueSince() != NEVER;
+    }
+    if (overdue && !allOverdue) {
+      search();
+    }
+    allOverdue = overdue;
+  }
+
+  private boolean wantsWitness() {
+    return witnesses.size() < WITNESSES || allOverdue;
+  }
+
   private void ask(Peer peer, long now) {
     peer.witness.asked(now);
     prober.probe(peer, 0, 0);
@@ -303,9 +321,7 @@ final class PeerTable {
       cursor = (cursor + 1) % all.length;
       Peer peer = all[cursor];
       boolean wanted =
-          seeking
-              ? peer.record.gateway()
-              : witnesses.size() < WITNESSES || peer.record.segment() != segment;
+          seeking ? peer.record.gateway() : wantsWitness() || peer.record.segment() != segment;
       if (wanted && peer.record.up() && !witnesses.contains(peer)) {
         return peer;
       }

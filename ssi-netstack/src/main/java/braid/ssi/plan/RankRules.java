@@ -124,11 +124,18 @@ final class RankRules {
         boolean sameGateway = gateway != 0 && other.gateway() == gateway;
         byPeer |= nic.segment() != 0 && other.segment() == nic.segment();
         byHost |= sameGateway && other.port().gatewayAnswers();
-        byHost |= other.former().contains(nic.clusterName());
+        byHost |= rememberedIn(other.segment(), nic);
       }
     }
     long wait = (byPeer ? PEERS_NANOS : HOSTS_NANOS) * Planner.scale(bond.candidates().size());
     return history.lasted(Topic.UNANSWERED, nic.name(), byPeer || byHost, wait);
+  }
+
+  /// Whether a NIC of this segment, working or not, remembers `nic` on its LAN.
+  private boolean rememberedIn(int segment, NicFacts nic) {
+    return bond.candidates().stream()
+        .anyMatch(
+            other -> other.segment() == segment && other.former().contains(nic.clusterName()));
   }
 
   /// The traffic moves only to a member that the target answers, and the target has the last word.
