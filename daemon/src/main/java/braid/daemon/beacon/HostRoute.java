@@ -4,17 +4,11 @@ import braid.daemon.snapshot.DefaultRoutes;
 import braid.kernel.net.IpAddress;
 import braid.kernel.net.Link;
 import braid.ssi.beacon.BeaconSettings.Host;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.Inet4Address;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /// Finds this host's IPv4 settings on a NIC's LAN.
 final class HostRoute {

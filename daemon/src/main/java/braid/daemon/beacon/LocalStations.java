@@ -1,13 +1,11 @@
 package braid.daemon.beacon;
 
-import braid.daemon.snapshot.HostSnapshot;
 import braid.daemon.host.HostMark;
 import braid.daemon.host.Uplinks;
+import braid.daemon.snapshot.HostSnapshot;
 import braid.kernel.LinuxException;
 import braid.kernel.net.BridgeDatabase;
-import braid.kernel.net.BridgePorts;
 import braid.kernel.net.Link;
-import braid.kernel.net.LinkDetails;
 import braid.kernel.net.Netlink;
 import java.util.List;
 import java.util.Set;

@@ -1,16 +1,16 @@
 package braid.daemon.bridge;
 
-import java.util.Set;
-import braid.kernel.net.IpAddress;
 import braid.daemon.config.BridgeSpec;
 import braid.daemon.host.Uplinks;
 import braid.daemon.snapshot.HostSnapshot;
+import braid.kernel.net.IpAddress;
 import braid.kernel.net.Link;
 import braid.kernel.net.LinkDetails;
 import braid.port.Ethernet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// Sorts the VLAN devices on the uplink of a protected bridge. Their frames never enter that
 /// bridge, so each one either is the uplink of a [VlanBridge] or does not fail over. It also
@@ -66,12 +66,15 @@ public final class VlanBridges {
         .map(address -> "it has the address %s itself. Move that to %s".formatted(address, bridge))
         .ifPresent(why -> unprotected.add(new Unprotected(uplink.name(), why)));
     for (Link device : host.links()) {
-      if (device.lower() == 0 || device.index() == uplink.index() || PAIRS.contains(device.kind())) {
+      if (device.lower() == 0
+          || device.index() == uplink.index()
+          || PAIRS.contains(device.kind())) {
         continue;
       }
       boolean onUplink = device.lower() == uplink.index();
       host.link(device.lower())
-          .filter(lower -> onUplink ? !device.kind().equals("vlan") : lower.master() == uplink.index())
+          .filter(
+              lower -> onUplink ? !device.kind().equals("vlan") : lower.master() == uplink.index())
           .map(lower -> "it is bound to %s. Bind it to %s".formatted(lower.name(), bridge))
           .ifPresent(why -> unprotected.add(new Unprotected(device.name(), why)));
     }

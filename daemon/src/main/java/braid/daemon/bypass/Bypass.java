@@ -9,7 +9,6 @@ import braid.kernel.net.Link;
 import braid.port.Port;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,22 +1,20 @@
 package braid.daemon.drill;
 
-import braid.daemon.runtime.TimedLoop;
-import braid.daemon.snapshot.HostSnapshot;
 import braid.daemon.bond.BondUnit;
 import braid.daemon.bridge.BridgeUnit;
 import braid.daemon.config.MacAddresses;
 import braid.daemon.datapath.CheckPort;
 import braid.daemon.runtime.ControlFrames;
 import braid.daemon.runtime.NodeThreads;
+import braid.daemon.runtime.TimedLoop;
+import braid.daemon.snapshot.HostSnapshot;
 import braid.daemon.uplink.NicUnit;
 import braid.daemon.wiring.NicRecords;
 import braid.daemon.wiring.Wiring;
 import braid.kernel.LinuxException;
 import braid.kernel.net.Link;
-import braid.kernel.net.Netlink;
 import braid.port.Clock;
 import braid.port.FramePool;
-import braid.port.Threads;
 import braid.ssi.Fitness;
 import braid.ssi.MemberStatus;
 import braid.ssi.plan.StandbyCheck;
@@ -28,8 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /// Checks the standby members of all protected bridges without moving traffic, and tells their

@@ -1,12 +1,10 @@
 package braid.daemon.drill;
 
-import braid.daemon.snapshot.HostSnapshot;
 import braid.daemon.host.HostMark;
+import braid.daemon.snapshot.HostSnapshot;
 import braid.kernel.net.BridgeDatabase;
 import braid.kernel.net.BridgePorts;
 import braid.kernel.net.Link;
-import braid.kernel.net.LinkDetails;
-import braid.kernel.net.Netlink;
 import braid.port.Ethernet;
 import java.util.List;
 import java.util.Set;

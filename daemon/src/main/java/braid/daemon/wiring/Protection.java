@@ -125,7 +125,8 @@ public final class Protection {
 
   /// Whether [#follow] should be repeated even if the host does not change.
   boolean unfinished() {
-    return units.values().stream().anyMatch(unit -> !unit.obstacle().isEmpty() || unit.borrowing() || unit.bypassChanged());
+    return units.values().stream()
+        .anyMatch(unit -> !unit.obstacle().isEmpty() || unit.borrowing() || unit.bypassChanged());
   }
 
   /// Once a second: reads the counters of the uplinks.

@@ -2,13 +2,13 @@ package braid.daemon.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.InetAddress;
-import braid.kernel.net.IpAddress;
 import braid.daemon.snapshot.BridgeEntries;
 import braid.daemon.snapshot.DefaultRoutes;
 import braid.daemon.snapshot.HostSnapshot;
+import braid.kernel.net.IpAddress;
 import braid.kernel.net.Link;
 import braid.kernel.net.LinkDetails;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -53,7 +53,8 @@ class OverlappingFaultsTest {
       if (settle && world.nics.stream().anyMatch(each -> each.jack.works())) {
         assertThat(world.nodes)
             .filteredOn(node -> !node.active().jack.works())
-            .extracting(node -> node.name + " on " + node.active().name + ": " + node.plan().members())
+            .extracting(
+                node -> node.name + " on " + node.active().name + ": " + node.plan().members())
             .as("seed %d: %s", seed, story)
             .isEmpty();
       }
