@@ -165,6 +165,11 @@ final class SiteOracle {
     if (!network.reachesGateway(node, from) && network.reachesGateway(node, to)) {
       return; // the uplink is cut off from the gateway, so it does not work
     }
+    if (world.lans.split && !network.gatewayWorks() && active(Kind.HOSTILE_GUEST)) {
+      met.add(Undecidable.IMITATED_GATEWAY);
+      require(!healthOk(node), () -> "honesty: " + node.name + " moves without a warning");
+      return;
+    }
     String move = "no harm: " + node.name + " left its working uplink for " + to.name;
     require(
         !network.reachesGateway(node, from)

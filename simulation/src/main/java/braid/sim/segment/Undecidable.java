@@ -13,5 +13,8 @@ enum Undecidable {
   /// Frames are lost between the only two NICs, and no LAN host answers both.
   LOSS_AT_EITHER_END,
   /// A host has booted with a broken uplink, so it could not check which lender has a firewall.
-  UNCHECKED_LENDER
+  UNCHECKED_LENDER,
+  /// The LAN is split and its gateway is down, while a guest on one side answers in its place, as a
+  /// backup router would.
+  IMITATED_GATEWAY
 }
