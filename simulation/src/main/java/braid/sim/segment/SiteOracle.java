@@ -36,8 +36,9 @@ final class SiteOracle {
 
   static final long HONESTY_NANOS = 15 * SECOND;
 
-  /// A port that flaps is left at most so often before its hold time outlasts its good phases.
-  private static final int FLAPPING_MOVES = 20;
+  /// The hold time grows only for failures within 5 s of a return. So in the 60 s of a fault it
+  /// allows twelve failovers, each with its return.
+  private static final int FLAPPING_MOVES = 24;
 
   /// What is known of one host.
   private static final class Watched {

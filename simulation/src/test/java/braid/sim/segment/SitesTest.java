@@ -326,7 +326,7 @@ class SitesTest {
   @ValueSource(
       longs = {
         2_339, 4_323, 4_934, 12_838, 16_523, 19_070, 19_084, 19_650, 26_274, 31_019, 36_942, 45_962,
-        47_713, 49_149, 54_322, 54_626, 61_472, 65_086, 69_432, 72_635, 97_624
+        47_713, 49_149, 54_322, 54_626, 61_472, 65_086, 69_432, 72_635, 78_168, 90_520, 97_624
       })
   void rareSitesKeepTheFourProperties(long seed) {
     assertThatCode(() -> SiteRun.check(SiteGenerator.site(seed))).doesNotThrowAnyException();

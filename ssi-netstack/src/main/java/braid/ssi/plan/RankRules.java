@@ -198,11 +198,13 @@ final class RankRules {
     NicFacts nic = member.nic();
     boolean isolated = nic.segment() == 0 && nic.gateway() != 0;
     boolean answers = nic.port().gatewayAnswers();
+    // A node that has just started has no history of the NICs of other nodes.
+    boolean told = nic.name().equals(nic.clusterName()) && nic.port().gatewayMac() != 0;
     boolean answeredOnce =
         history.note(
             Topic.HAD_GATEWAY,
             nic.name(),
-            isolated && (answers || history.was(Topic.HAD_GATEWAY, nic.name())));
+            isolated && (answers || told || history.was(Topic.HAD_GATEWAY, nic.name())));
     boolean asksAsHost = nic.available() && !bond.borrowsInsteadOf(nic.name());
     boolean lost =
         answeredOnce
