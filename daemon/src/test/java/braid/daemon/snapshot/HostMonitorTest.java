@@ -3,6 +3,7 @@ package braid.daemon.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import braid.kernel.filter.BridgeBypass;
 import braid.kernel.net.BridgeDatabase;
 import braid.kernel.net.IpAddress;
 import braid.kernel.net.Link;
@@ -106,6 +107,26 @@ class HostMonitorTest {
                   assertThat(current().links())
                       .containsExactlyInAnyOrderElementsOf(netlink.links()));
       assertThat(current().addresses()).containsExactlyInAnyOrderElementsOf(netlink.addresses());
+    }
+  }
+
+  /// Otherwise a bypass, which looks at the qdisc after each such change, would never come to rest.
+  @Test
+  void readingAQdiscIsNoChangeOfAPort() {
+    host.exec("tc qdisc add dev guest0 clsact");
+    Link port = monitor.current().link("guest0").orElseThrow();
+    AtomicInteger changes = new AtomicInteger();
+    monitor.onPortChange(this, changes::incrementAndGet);
+
+    try (Netlink netlink = host.run(Netlink::new).join()) {
+      assertThat(BridgeBypass.qdisc(netlink, port)).isEqualTo("clsact");
+      HostSnapshot _ = monitor.current();
+      assertThat(changes).hasValue(0);
+
+      host.exec("tc qdisc delete dev guest0 clsact");
+      assertThat(BridgeBypass.qdisc(netlink, port)).isEmpty();
+      HostSnapshot _ = monitor.current();
+      assertThat(changes).hasPositiveValue();
     }
   }
 

@@ -12,6 +12,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /// The `clsact` qdisc of one interface, and classic BPF filters with `mirred` actions in it. A
 /// filter is identified by its hook and priority.
@@ -26,9 +27,10 @@ record TrafficControl(Netlink netlink, Link link) {
   private static final int RTM_NEWTFILTER = 44;
   private static final int RTM_DELTFILTER = 45;
   private static final int RTM_GETTFILTER = 46;
-  private static final int NLM_F_ECHO = 8;
   private static final int TC_H_CLSACT = 0xffff_fff1;
   private static final int TCMSG_BYTES = 20;
+  private static final int TCM_IFINDEX = 4;
+  private static final int TCM_PARENT = 12;
   private static final int TCA_KIND = 1;
   private static final int TCA_BPF_ACT = 1;
   private static final int TCA_BPF_OPS_LEN = 4;
@@ -51,22 +53,28 @@ record TrafficControl(Netlink netlink, Link link) {
 
   /// The kind of the qdisc in the place of `clsact`; empty when there is none.
   String qdisc() {
-    List<String> kinds = new ArrayList<>();
-    try {
-      boolean _ =
-          NetlinkClient.of(netlink)
-              .read(
-                  message(RTM_GETQDISC, Sys.NLM_F_ACK() | NLM_F_ECHO, 0, TC_H_CLSACT, 0, 0),
-                  "read the qdisc of " + link.name(),
-                  Integer.MAX_VALUE,
-                  body ->
-                      kinds.add(
-                          NetlinkMessage.string(
-                              NetlinkMessage.find(body.asSlice(TCMSG_BYTES), TCA_KIND))));
-    } catch (LinuxException e) {
-      unlessAbsent(e);
-    }
-    return kinds.isEmpty() || kinds.getFirst().equals("noop") ? "" : kinds.getFirst();
+    return qdiscs(
+            TC_H_CLSACT,
+            body -> NetlinkMessage.string(NetlinkMessage.find(body.asSlice(TCMSG_BYTES), TCA_KIND)))
+        .stream()
+        .findFirst()
+        .orElse("");
+  }
+
+  /// It lists all qdiscs of the host, because the kernel answers a request for a single one by a
+  /// notification to every listener, which looks like a change.
+  private <T> List<T> qdiscs(int parent, Function<MemorySegment, T> property) {
+    return NetlinkClient.of(netlink)
+        .list(
+            NetlinkMessage.all(RTM_GETQDISC, TCMSG_BYTES, 0),
+            "read the qdisc of " + link.name(),
+            ArrayList<T>::new,
+            (found, body) -> {
+              if (body.get(ValueLayout.JAVA_INT, TCM_IFINDEX) == link.index()
+                  && body.get(ValueLayout.JAVA_INT, TCM_PARENT) == parent) {
+                found.add(property.apply(body));
+              }
+            });
   }
 
   void addQdisc() {
