@@ -235,6 +235,21 @@ class SitesTest {
   }
 
   @Test
+  void aCableThatLosesFramesAgainSoonAfterItsReturnIsNotTriedForTenMinutes() {
+    start(
+        hosts(3),
+        Gateway.PLAIN,
+        List.of(),
+        new SiteFault(LOSS, 0, 15, 0),
+        new SiteFault(LOSS, 0, 15, 120_000));
+    run.until(119_000);
+    assertThat(node(0).failedOver()).isFalse();
+    run.until(300_000);
+    assertThat(node(0).plan().member("a0").rule()).isEqualTo(PlanRule.LOSSY_AGAIN);
+    assertThat(moves()).isEqualTo(3);
+  }
+
+  @Test
   void theGatewayShowsWhichOfTwoCablesIsLossy() {
     start(hosts(2), Gateway.PLAIN, List.of(), new SiteFault(LOSS, 1, 5, 0));
     run.until(30_000);
