@@ -60,11 +60,11 @@ public final class JoinCommand implements Callable<Integer> {
                 .resolve();
     NewHost host = NewHost.of(options);
     InstantSource time = InstantSource.system();
-    SecureRandom random = new SecureRandom();
+    // Before the call: on a slow host this takes longer than the other end waits for a request.
+    SigningRequest own = SigningRequest.make(host.node(), new SecureRandom());
     try (JoinCall call = JoinCall.open(read, there, time)) {
       HostPort fabric = host.address(call.localAddress());
       host.check(fabric);
-      SigningRequest own = SigningRequest.make(host.node(), random);
       Welcome welcome = call.ask(new Request(read.secret(), host.node(), own.request()));
       host.write(
           new Identity(welcome.certificate(), own.key()),

@@ -56,7 +56,8 @@ final class JoinListener implements AutoCloseable {
   /// that somebody tries.
   static final int WRONG_MAX = 20;
 
-  private static final int SILENCE_MILLIS = 10_000;
+  /// A busy host may need many seconds for its first TLS handshake, and to write its files.
+  private static final int SILENCE_MILLIS = 60_000;
 
   /// A cluster, as a new node needs it.
   ///

@@ -281,6 +281,17 @@ class JoinListenerTest {
   }
 
   @Test
+  void aSlowHostMayPauseBeforeItsRequest() throws InterruptedException {
+    JoinToken token = listener.token();
+    SigningRequest own = SigningRequest.make("beta", RANDOM);
+    try (JoinCall call = call(token)) {
+      Thread.sleep(Duration.ofSeconds(11));
+      assertThat(call.ask(new Request(token.secret(), "beta", own.request())).cluster())
+          .isEqualTo("lab");
+    }
+  }
+
+  @Test
   void anyBytesAndSilentConnectionsDoNotKeepAHostOut() throws IOException {
     long seed = RANDOM.nextLong();
     Random bytes = new Random(seed);
