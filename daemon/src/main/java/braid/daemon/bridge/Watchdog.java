@@ -22,13 +22,15 @@ final class Watchdog implements AutoCloseable {
       """
       trap '' HUP INT TERM
       exec 3>&1 >/dev/null
-      while read -r port; do
+      while read -r port seconds; do
         while [ "$port" != 0 ]; do
-          read -r -t 1 next || { "$@" "$port"; next=0; }
+          read -r -t "$seconds" next seconds || { "$@" "$port"; next=0; }
           port=$next
         done
       done
       """;
+
+  private static final int SETUP_SECONDS = 60;
 
   private final MemFd stations = MemFd.createUnsealed("braid-stations", 0);
   private final ProcessBuilder command;
@@ -94,13 +96,23 @@ final class Watchdog implements AutoCloseable {
   /// @param standby the interface index of the standby port to arm it, 0 to disarm it
   /// @return false when it had ended
   boolean feed(int standby) {
+    return feed(standby, 1);
+  }
+
+  /// Arms it while the bridge is being set up. No sign of life comes until that is done, which may
+  /// take many seconds on a busy host.
+  boolean armForSetup(int standby) {
+    return feed(standby, SETUP_SECONDS);
+  }
+
+  private boolean feed(int standby, int seconds) {
     boolean alive = shell.isAlive();
     try {
       if (!alive) {
         shell = command.start();
       }
       OutputStream input = shell.getOutputStream();
-      input.write(Integer.toString(standby).getBytes(StandardCharsets.US_ASCII));
+      input.write((standby + " " + seconds).getBytes(StandardCharsets.US_ASCII));
       input.write('\n');
       input.flush();
       return alive;
