@@ -2,6 +2,11 @@
 # A guest is a network namespace on a veth. Each VLAN V is the subnet 10.V.0.0/24; untagged is 10.77.
 # shellcheck shell=sh
 
+# Under emulation interpreted and profiled code is so slow that a node misses its peers' deadlines.
+# So Java compiles early, and only with its fast compiler.
+export BRAID_JAVA_OPTIONS="-XX:TieredStopAtLevel=1 -XX:Tier3InvocationThreshold=200 \
+-XX:Tier3MinInvocationThreshold=100 -XX:Tier3CompileThreshold=2000"
+
 # name MAC NAME: gives a NIC its name, now and at each boot.
 name() {
   printf '[Match]\nPermanentMACAddress=%s\n[Link]\nName=%s\n' "$1" "$2" >"/etc/systemd/network/10-$2.link"
@@ -12,8 +17,17 @@ name() {
 install_host() {
   hostname pve
   echo pve >/etc/hostname
+  echo '10.77.0.20 pve' >>/etc/hosts # as the installer of Proxmox VE does
   printf '[Match]\nOriginalName=*\n[Link]\nMACAddressPolicy=none\n' >/etc/systemd/network/98-no-mac.link
   udevadm control --reload
+  # Under emulation one change can keep the node busy for longer than the unit's watchdog allows.
+  mkdir /etc/systemd/system/braid.service.d
+  printf '[Service]\nWatchdogSec=180\nEnvironment="BRAID_JAVA_OPTIONS=%s"\n' "$BRAID_JAVA_OPTIONS" \
+    >/etc/systemd/system/braid.service.d/emulation.conf
+  # Proxmox VE's ifupdown2 waits until the NICs have their names, and Debian's does not.
+  mkdir /etc/systemd/system/networking.service.d
+  printf '[Unit]\nAfter=systemd-udev-trigger.service\n[Service]\nExecStartPre=udevadm settle\n' \
+    >/etc/systemd/system/networking.service.d/names.conf
   dpkg -i ifupdown2.deb braid_*.deb
   cat >/etc/systemd/system/pve-guests.service <<END
 [Service]

@@ -38,6 +38,14 @@ final class Hypervisor {
   private static final Pattern JOIN = Pattern.compile("^(braid join \\S+)$");
   private static final String FUNCTIONS = ". ./hypervisor.sh\n";
 
+  /// Takes the example guest and its bond out of the packaged configuration. Their connections
+  /// would double the work of the emulated processor.
+  private static final String ONLY_THE_NIC =
+      "sed -i '/^bonds:/,/^auto-guests:/d' " + Machine.CONFIGURATION;
+
+  /// An emulated processor cannot answer the default of 300 continuity checks a second.
+  private static final String PROTECT = "braid protect vmbr0 ccm=1s";
+
   /// A NIC of the booted host, and the TAP that is its cable.
   private record Cable(String nic, String model, String mac, String tap) {
     Stream<String> arguments() {
@@ -116,15 +124,19 @@ final class Hypervisor {
   void install(String style) {
     Machine alpha = others.getFirst();
     alpha.run("braid cluster init");
+    alpha.shell(ONLY_THE_NIC);
     alpha.startNode();
     run("install_host; interfaces <<END\n" + style + "END");
     alpha.awaitNode();
     others.getLast().run(invitation("beta"));
+    others.getLast().shell(ONLY_THE_NIC);
     others.getLast().startNode();
-    run(invitation("pve") + "\nsystemctl start --no-block braid pve-guests");
+    run(invitation("pve"));
+    run(ONLY_THE_NIC + "\nsystemctl start --no-block braid pve-guests");
     vm.await("systemctl is-active braid"); // under emulation that can outlast the start job
-    run("braid protect vmbr0");
-    others.forEach(host -> host.run("braid protect vmbr0"));
+    others.forEach(host -> host.run(PROTECT));
+    // Under emulation the node may finish the change only after the command has given up.
+    run("until " + PROTECT + "; do sleep 10; done");
     run("station lan 200; station tenant 201");
   }
 

@@ -175,7 +175,6 @@ class HypervisorTest {
         """
         systemctl stop pve-guests braid
         test -e stopped-with-network
-        mkdir /etc/systemd/system/braid.service.d
         printf '[Service]\\nExecStart=\\nExecStart=/bin/sleep infinity\\n' \\
           >/etc/systemd/system/braid.service.d/hang.conf
         systemctl daemon-reload
@@ -190,7 +189,7 @@ class HypervisorTest {
     return await()
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
-        .pollInterval(Duration.ofSeconds(1))
+        .pollInterval(Duration.ofSeconds(3))
         .atMost(Duration.ofMinutes(2))
         .ignoreException(TestbedException.class);
   }
