@@ -361,6 +361,20 @@ class SitesTest {
   }
 
   @Test
+  void anIsolatedLenderThatLosesTheGatewayIsNoStandbyEvenBeforeItIsDemoted() {
+    Host second = new Host(false, false, Address.STATIC, true, false, false);
+    Site site =
+        Site.of(
+            List.of(PLAIN, second),
+            Gateway.PLAIN,
+            List.of(new Pc(true, false)),
+            SiteFault.of(SPLIT, 0));
+    run = new SiteRun(site.with(true, false, site.reselect(), 2));
+    run.until(5_000);
+    assertThat(node(0).plan().bridge()).isEqualTo(PlanRule.NO_STANDBY);
+  }
+
+  @Test
   void aGuestThatImitatesTheGatewayAndFloodsArpMovesNobody() {
     start(hosts(2), Gateway.PLAIN, ONE_PC, SiteFault.of(HOSTILE_GUEST, 0));
     run.until(63_000);

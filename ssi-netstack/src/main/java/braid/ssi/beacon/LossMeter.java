@@ -18,6 +18,10 @@ final class LossMeter {
 
   private static final int LASTING_RATIO = 50;
 
+  /// So many replies without a loss end a lasting loss. Time alone does not, because late replies
+  /// are not measured.
+  private static final int CLEAN_REPLIES = 60;
+
   private final int lastingSeconds;
   private final int[] sent;
   private final int[] lost;
@@ -29,6 +33,8 @@ final class LossMeter {
   private long settlesAt;
   private long provenAt;
   private boolean proven;
+  private int repliesNeeded;
+  private int lastingPercent;
 
   /// @param windowSeconds  how long a lost probe is remembered
   /// @param lastingSeconds in how many different seconds probes must be lost for the loss to last
@@ -42,6 +48,7 @@ final class LossMeter {
   void restart(long now) {
     provenAt = now + sent.length * SECOND / 3;
     proven = false;
+    repliesNeeded = 0;
   }
 
   /// Counts a reply, and the probes before it that have had none.
@@ -49,6 +56,7 @@ final class LossMeter {
     advance(now);
     sent[slot()] += missed + 1;
     sentTotal += missed + 1;
+    repliesNeeded = Math.max(0, repliesNeeded - 1);
     if (missed > 0) {
       settlesAt = unsettled == 0 ? now + LATE_NANOS : settlesAt;
       unsettled += missed;
@@ -84,6 +92,10 @@ final class LossMeter {
     lost[slot()] += unsettled;
     lostTotal += unsettled;
     unsettled = 0;
+    if (level() == Loss.LASTING) {
+      repliesNeeded = CLEAN_REPLIES;
+      lastingPercent = percent();
+    }
     return first;
   }
 
@@ -94,14 +106,18 @@ final class LossMeter {
   /// The loss in the window, as of the last [#advance].
   Loss level() {
     if (lostTotal == 0 || lostTotal * CLEAN_RATIO < sentTotal) {
-      return proven ? Loss.NONE : Loss.UNKNOWN;
+      return repliesNeeded > 0 ? Loss.SOME : proven ? Loss.NONE : Loss.UNKNOWN;
     }
     boolean lasting = lossySeconds >= lastingSeconds && lostTotal * LASTING_RATIO >= sentTotal;
     return lasting ? Loss.LASTING : Loss.SOME;
   }
 
-  /// The share of lost probes in the window, 0 to 100.
+  /// The share of lost probes in the window, 0 to 100. While a lasting loss has left the window but
+  // not ended, it is the last share of that.
   int percent() {
+    if (lostTotal == 0 && repliesNeeded > 0) {
+      return lastingPercent;
+    }
     return level().seen() ? Math.ceilDiv(100 * lostTotal, Math.max(lostTotal, sentTotal)) : 0;
   }
 }
