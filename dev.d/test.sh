@@ -58,6 +58,7 @@ all_tests() {
   keep_processors_awake
   in_background guests_in_own_session
   stage modules module_tests
+  stage debian guest_tests -Dgroups=debian
   # One at a time leaves the guests a processor.
   stage fuzz fuzz_search '*FuzzTest' -Dfuzz.forks=1
   wait
@@ -93,7 +94,7 @@ guest_tests() {
 guests_in_own_session() {
   # shellcheck disable=SC2016,SC2034  # for the inner shell; used by maven
   local MAVEN=(setsid --wait sh -c 'echo $$ >"$0" && exec mvn "$@"' "$TEST_LOGS/session")
-  stage guests guest_tests
+  stage guests guest_tests -DexcludedGroups=debian
 }
 
 # Tests of a tree that is built. A module that fails does not keep the later ones from running;

@@ -28,6 +28,7 @@ import tools.jackson.databind.JsonNode;
 /// systemd and one processor, on three hosts with the packaged configuration.
 @Tag("real")
 @Tag("long")
+@Tag("debian")
 class GuestEnableTest {
   private static final Pattern DEVICE_ARGUMENT = Pattern.compile("-(device|chardev|netdev) (\\S+)");
   private static final String NIC = "enp1s0";

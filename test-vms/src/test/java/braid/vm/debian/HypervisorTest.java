@@ -22,6 +22,7 @@ import tools.jackson.databind.JsonNode;
 /// docs/proxmox.md on a booted [Hypervisor], in both ways in which Proxmox VE arranges VLANs.
 @Tag("real")
 @Tag("long")
+@Tag("debian")
 class HypervisorTest {
   private static final String VLAN_AWARE =
       """
