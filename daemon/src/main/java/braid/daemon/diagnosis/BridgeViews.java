@@ -70,7 +70,7 @@ final class BridgeViews {
                   Level.WARNING,
                   unit.spec()
                       + " has no healthy NIC on its LAN that it reaches without "
-                      + bridge.uplink(),
+                      + (bridge.uplink().isEmpty() ? "its uplink" : bridge.uplink()),
                   "See 'braid bond show "
                       + name
                       + "' and 'braid nics'; protect the bridge on the other hosts too"));
