@@ -20,6 +20,7 @@ nav:
       - Failure detection: failure-detection.md
       - Beacons: beacons.md
       - Guests: guests.md
+      - Kernel offload: offload.md
       - Clusters: cluster.md
       - Upgrades and migration: upgrades.md
       - Operating a node: operating.md

@@ -58,6 +58,7 @@ final class PathBench {
       List<Way> own =
           List.of(
               new Way("Linux bridge", PathPeers.bridge(testbed).bridgedGuest()),
+              new Way("tap, offloaded", rig.bridgedTapGuest(rig.cluster().alpha())),
               new Way("tap, own NIC", tap),
               new Way("vhost-user, own NIC", vhost),
               new Way("Open vSwitch", PathPeers.openVswitch(testbed)));

@@ -57,6 +57,21 @@ final class PathRig {
     return connect(guest, name);
   }
 
+  /// A container in a bridge with the TAP of a guest. The TAP stays on the host, so the kernel can
+  /// forward for it.
+  PathClient bridgedTapGuest(Machine host) {
+    String name = "guest" + ++guests;
+    Namespace guest = testbed.namespace(name);
+    host.run("braid guests add " + name + " tap=" + name);
+    Namespace network = host.network();
+    network.ip("link", "add", "br-" + name, "up", "type", "bridge");
+    network.veth("to-" + name, guest, "eth0");
+    for (String port : List.of(name, "to-" + name)) {
+      network.ip("link", "set", port, "up", "master", "br-" + name);
+    }
+    return connect(guest, "eth0");
+  }
+
   /// Our driver at the first host's packaged socket; once.
   PathClient vhostGuest() {
     String name = "guest" + ++guests;

@@ -255,6 +255,8 @@ public final class NodeView {
   /// @param view     it may list the NICs of its bond
   /// @param nic      the one NIC that this device of a `per-nic` guest uses, as `NODE/NIC`; else
   ///     empty
+  /// @param offloaded    the kernel forwards its unicast to and from the LAN
+  /// @param notOffloaded why it does not; empty when it does, or the node has no offload
   public record Guest(
       String name,
       String socket,
@@ -267,7 +269,9 @@ public final class NodeView {
       String mode,
       String tap,
       boolean view,
-      String nic) {
+      String nic,
+      boolean offloaded,
+      String notOffloaded) {
     /// One that uses a whole bond or NIC, and gets no list of NICs.
     public Guest(
         String name,
@@ -280,7 +284,9 @@ public final class NodeView {
         int queues,
         String mode,
         String tap) {
-      this(name, socket, attached, mac, mtu, uplink, refusal, queues, mode, tap, false, "");
+      this(
+          name, socket, attached, mac, mtu, uplink, refusal, queues, mode, tap, false, "", false,
+          "");
     }
 
     /// One on a vhost-user socket.

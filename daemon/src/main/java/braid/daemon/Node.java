@@ -347,14 +347,20 @@ public final class Node implements NodeControl, AutoCloseable {
     threads.onControl(
         () -> {
           List<NicUnit> open = wiring.nics().stream().filter(nic -> !nic.waiting()).toList();
-          successor =
-              Successor.give(
-                  threads,
-                  open,
-                  wiring.guests(),
-                  wiring.protection().all(),
-                  cluster.members(),
-                  socket);
+          wiring.suspendOffload(true);
+          try {
+            successor =
+                Successor.give(
+                    threads,
+                    open,
+                    wiring.guests(),
+                    wiring.protection().all(),
+                    cluster.members(),
+                    socket);
+          } catch (RuntimeException e) {
+            wiring.suspendOffload(false);
+            throw e;
+          }
           cluster.handedOver();
           wiring.handedOver();
           ending = true;
@@ -568,6 +574,7 @@ public final class Node implements NodeControl, AutoCloseable {
 
   @Override
   public NodeView.Status status() {
+    wiring.offload().refresh();
     Diagnosis.About about = about();
     return views.status(
         new NodeViews.About(
@@ -624,6 +631,7 @@ public final class Node implements NodeControl, AutoCloseable {
   private boolean takeDown() {
     ending = true;
     events.publish(new NodeEvent.NodeChanged(config().node(), "stopping", ""));
+    wiring.suspendOffload(true);
     frontEnd.ifPresent(GuestFrontEnd::close);
     wiring.close();
     return true;

@@ -19,6 +19,8 @@ public final class CapturePort extends ThroughPort {
   /// Replaced as a whole; null costs least to look at.
   private volatile Tap @Nullable [] taps;
 
+  private volatile Runnable onAttach = () -> {};
+
   /// Nothing attached.
   ///
   /// @param inner the port that can be watched; name and counters are its own
@@ -30,7 +32,18 @@ public final class CapturePort extends ThroughPort {
   /// all its frames then lie in the order in which they passed.
   ///
   /// @param port number of this port in the capture's interface descriptions, from 0
-  public synchronized void attach(CaptureRing ring, int port) {
+  public void attach(CaptureRing ring, int port) {
+    add(ring, port);
+    onAttach.run();
+  }
+
+  /// Sets what runs at the end of each [#attach], on its thread. It lets frames that have been
+  /// going around this port return to it before the capture begins.
+  public void onAttach(Runnable action) {
+    onAttach = action;
+  }
+
+  private synchronized void add(CaptureRing ring, int port) {
     Tap[] before = taps;
     Tap[] after = before == null ? new Tap[1] : Arrays.copyOf(before, before.length + 1);
     after[after.length - 1] = new Tap(ring, port);

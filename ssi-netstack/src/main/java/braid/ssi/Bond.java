@@ -217,6 +217,12 @@ public final class Bond implements Port, AutoCloseable {
     health.wake();
   }
 
+  /// Tells the bond that frames of its hosts have just passed the active member without passing the
+  /// bond, so that it checks its members as often as under traffic.
+  public void carriedElsewhere() {
+    health.carried(clock.nanos());
+  }
+
   /// The member of [#setActive], empty while the bond chooses by its own rules.
   public String pinned() {
     return election.pinned();

@@ -146,7 +146,7 @@ final class Screens {
   }
 
   static Table guests(List<NodeView.Guest> guests) {
-    Table table = new Table("GUEST", "STATE", "MAC", ">MTU", "UPLINK", "SOCKET");
+    Table table = new Table("GUEST", "STATE", "MAC", ">MTU", "UPLINK", "SOCKET", "OFFLOAD");
     for (NodeView.Guest guest : guests) {
       table
           .row()
@@ -155,9 +155,18 @@ final class Screens {
           .cell(guest.mac())
           .cell(guest.mtu())
           .cell(guest.uplink())
-          .cell(guest.tap().isEmpty() ? guest.socket() : "tap " + guest.tap());
+          .cell(guest.tap().isEmpty() ? guest.socket() : "tap " + guest.tap())
+          .cell(offload(guest));
     }
     return table;
+  }
+
+  /// Whether the kernel forwards a guest's frames, and otherwise why not.
+  static String offload(NodeView.Guest guest) {
+    if (guest.tap().isEmpty() || guest.notOffloaded().isEmpty()) {
+      return guest.offloaded() ? "yes" : "no";
+    }
+    return "no: " + guest.notOffloaded();
   }
 
   static String state(NodeView.Guest guest) {

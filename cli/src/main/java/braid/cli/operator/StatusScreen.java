@@ -225,14 +225,17 @@ final class StatusScreen {
     if (guests.isEmpty()) {
       return "";
     }
-    Table table = new Table("GUEST", "STATE", "MAC", "UPLINK").within(COLUMNS);
+    boolean taps = guests.stream().anyMatch(guest -> !guest.tap().isEmpty());
+    Table table =
+        new Table("GUEST", "STATE", "MAC", "UPLINK", taps ? "OFFLOAD" : "").within(COLUMNS);
     for (NodeView.Guest guest : guests.subList(0, rows)) {
       table
           .row()
           .cell(guest.name())
           .cell(Screens.state(guest), Screens.mood(guest))
           .cell(guest.mac())
-          .cell(guest.uplink());
+          .cell(guest.uplink())
+          .cell(taps ? Screens.offload(guest) : "");
     }
     return section(table, rows, guests.size(), "guests");
   }

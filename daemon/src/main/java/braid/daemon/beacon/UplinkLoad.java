@@ -41,7 +41,7 @@ final class UplinkLoad {
       received = in;
       sent = out;
     }
-    return saturated ? Load.SATURATED : busy ? Load.BUSY : Load.IDLE;
+    return saturated ? Load.SATURATED : busy || nic.carriesOffloaded() ? Load.BUSY : Load.IDLE;
   }
 
   private static long read(Link wire, String counter) {

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param tap       the kernel interface that it is, in place of a socket; empty for none
 /// @param view      it gets the list of its bond's NICs when it asks for it
 /// @param perNic    whether it has one device for each NIC of its bond
+/// @param offload   of a `tap` guest: the kernel may forward its frames
 public record GuestSpec(
     String name,
     Path socket,
@@ -43,7 +44,8 @@ public record GuestSpec(
     int drop,
     String tap,
     boolean view,
-    PerNicSpec perNic) {
+    PerNicSpec perNic,
+    boolean offload) {
   /// A guest with one device that gets no list of NICs.
   public GuestSpec(
       String name,
@@ -78,7 +80,8 @@ public record GuestSpec(
         drop,
         tap,
         false,
-        PerNicSpec.OFF);
+        PerNicSpec.OFF,
+        true);
   }
 
   /// A guest on a vhost-user socket.
@@ -106,7 +109,7 @@ public record GuestSpec(
       List.of("socket", SocketSpec.OWNER, SocketSpec.GROUP, SocketSpec.MODE, "mode", "queues");
 
   /// The keys that [#with] takes.
-  public static final List<String> FRONT_END_KEYS = List.of("view", "per-nic", "devices");
+  public static final List<String> OVERRIDE_KEYS = List.of("view", "per-nic", "devices", "offload");
 
   static final List<String> KEYS =
       List.of(
@@ -128,6 +131,7 @@ public record GuestSpec(
           "view",
           "per-nic",
           "devices",
+          "offload",
           "pcap",
           "drop");
   private static final int QUEUES_MAX = 8;
@@ -190,7 +194,8 @@ public record GuestSpec(
         field.percent("drop", 0, 0),
         kernel ? field.interfaceName("tap", field.required("tap", "braid0")) : "",
         field.flag("view", false),
-        PerNicSpec.OFF.with(field));
+        PerNicSpec.OFF.with(field),
+        field.flag("offload", true));
   }
 
   private static SocketSpec access(Field field, Mode mode) {
@@ -248,14 +253,14 @@ public record GuestSpec(
   public GuestSpec access(SocketSpec other) {
     return new GuestSpec(
         name, socket, other, behind, mode, mac, mtu, queues, vlan, rateMbps, antiSpoof, allow, pcap,
-        drop, tap, view, perNic);
+        drop, tap, view, perNic, offload);
   }
 
-  /// The same with those of `view`, `per-nic` and `devices` that `field` has.
+  /// The same with those of [#OVERRIDE_KEYS] that `field` has.
   ///
   /// @throws ConfigException when a value is wrong, or `field` has another key
   public GuestSpec with(Field field) {
-    field.only(FRONT_END_KEYS);
+    field.only(OVERRIDE_KEYS);
     return new GuestSpec(
         name,
         socket,
@@ -273,7 +278,8 @@ public record GuestSpec(
         drop,
         tap,
         field.flag("view", view),
-        perNic.with(field));
+        perNic.with(field),
+        field.flag("offload", offload));
   }
 
   /// Its devices as the node serves them: the guest itself, or one for each NIC of [#perNic]. The
@@ -308,7 +314,8 @@ public record GuestSpec(
         drop,
         tap,
         view,
-        layout);
+        layout,
+        offload);
   }
 
   /// Of a device of a per-NIC guest: the addresses that may move between the guest's devices.

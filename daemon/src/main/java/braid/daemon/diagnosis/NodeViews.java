@@ -140,7 +140,9 @@ public final class NodeViews {
                     Field.word(guest.spec().mode()),
                     guest.spec().tap(),
                     guest.spec().view(),
-                    guest.dedicatedNic()))
+                    guest.dedicatedNic(),
+                    wiring.offload().obstacle(guest).isEmpty(),
+                    wiring.offload().obstacle(guest)))
         .toList();
   }
 

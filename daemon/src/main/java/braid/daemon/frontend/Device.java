@@ -3,6 +3,7 @@ package braid.daemon.frontend;
 import braid.daemon.bond.BondUnit;
 import braid.daemon.bond.DeviceMember;
 import braid.daemon.config.MacAddresses;
+import braid.daemon.offload.Uplink;
 import braid.daemon.runtime.NodeThreads;
 import braid.port.CapturePort;
 import braid.port.LinkState;
@@ -85,6 +86,13 @@ final class Device {
 
   DeviceDriver driver() {
     return driver;
+  }
+
+  /// The device as an interface that the kernel can forward to; empty if our driver has it.
+  Optional<Uplink> uplink() {
+    return driver instanceof KernelDriver kernel
+        ? Optional.of(Uplink.device(kernel.link(), kernel.socket(), point))
+        : Optional.empty();
   }
 
   String note() {

@@ -11,6 +11,7 @@ import braid.daemon.config.FrontEndSpec.Driver;
 import braid.daemon.config.MacAddresses;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.guest.KernelAttachment;
+import braid.daemon.offload.Uplink;
 import braid.daemon.runtime.CoalescedTask;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.wiring.Wiring;
@@ -25,6 +26,7 @@ import braid.ssi.MemberStatus;
 import braid.ssi.view.NicList;
 import braid.ssi.view.NicList.State;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -202,6 +204,7 @@ public final class GuestFrontEnd {
     String name = device.name();
     devices.remove(device);
     device.leave(bond());
+    followOffload();
     try {
       device.driver().close();
     } catch (LinuxException e) {
@@ -228,7 +231,15 @@ public final class GuestFrontEnd {
       }
       device.join(bond(), mac, devices);
     }
+    followOffload();
     show(tap.location(), mac, mtu);
+  }
+
+  private void followOffload() {
+    Map<String, Uplink> uplinks = new HashMap<>();
+    devices.forEach(device -> device.uplink().ifPresent(it -> uplinks.put(device.name(), it)));
+    wiring.offload().devices(uplinks);
+    wiring.followOffload();
   }
 
   private void show(String interfaceName, long mac, int mtu) {

@@ -23,6 +23,7 @@ final class KernelDriver implements DeviceDriver {
   private final InterfaceQueues queues;
   private final UplinkPort port;
   private final long mac;
+  private final PacketSocket socket;
   private Link link;
   private @Nullable Boolean carrier;
 
@@ -34,7 +35,7 @@ final class KernelDriver implements DeviceDriver {
     this.netlink = netlink;
     this.link = link;
     this.mac = link.mac();
-    PacketSocket socket = PacketSocket.open(link, InterfaceQueues.wanted(threads));
+    this.socket = PacketSocket.open(link, InterfaceQueues.wanted(threads));
     try {
       MemberInterface.take(netlink, link);
     } catch (LinuxException e) {
@@ -54,6 +55,11 @@ final class KernelDriver implements DeviceDriver {
   /// The kernel's interface, as last seen.
   Link link() {
     return link;
+  }
+
+  /// The socket through which its frames pass; it stays this driver's.
+  PacketSocket socket() {
+    return socket;
   }
 
   @Override

@@ -31,7 +31,9 @@ public record HostMark(Did did, int detail, boolean up, String process, int link
     /// Its MTU was `detail`.
     MTU,
     /// It has tc filters of a node; `detail` is 1 if that node also added the qdisc.
-    FILTER
+    FILTER,
+    /// It has redirects of a guest's frames, or leads them to a guest; `detail` as for [#FILTER].
+    OFFLOAD
   }
 
   private static final Pattern TEXT =

@@ -1,5 +1,6 @@
 package braid.daemon.host;
 
+import braid.kernel.filter.ReceiveVeth;
 import braid.kernel.net.Link;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -57,7 +58,9 @@ public record Leftovers(List<Undo> undone, List<Kept> kept) {
       if (addresses != null) {
         parts.add("gets the addresses and routes of " + addresses.name());
       }
-      if (marks.stream().anyMatch(mark -> mark.did() == HostMark.Did.FILTER)) {
+      if (marks.stream()
+          .anyMatch(
+              mark -> mark.did() == HostMark.Did.FILTER || mark.did() == HostMark.Did.OFFLOAD)) {
         parts.add("tc filters removed");
       }
       if (down) {
@@ -175,7 +178,7 @@ public record Leftovers(List<Undo> undone, List<Kept> kept) {
     return new Undo(
         link,
         marks,
-        marks.stream().anyMatch(mark -> mark.did() == HostMark.Did.MADE),
+        marks.stream().anyMatch(mark -> mark.did() == HostMark.Did.MADE) || ReceiveVeth.is(link),
         bridge(links, marks, HostMark.Did.PORT, index -> index == link.master()),
         bridge(links, marks, HostMark.Did.HOST, _ -> true),
         link.up() && marks.stream().anyMatch(mark -> !mark.up()),

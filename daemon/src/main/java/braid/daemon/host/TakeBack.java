@@ -2,6 +2,8 @@ package braid.daemon.host;
 
 import braid.kernel.LinuxException;
 import braid.kernel.filter.BridgeBypass;
+import braid.kernel.filter.ReceiveVeth;
+import braid.kernel.filter.Redirect;
 import braid.kernel.net.AddressMove;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
@@ -33,6 +35,14 @@ public final class TakeBack {
     return back.problems;
   }
 
+  private void removeOffload(Link link, boolean qdisc) {
+    Redirect.removeAll(netlink, link);
+    ReceiveVeth.delete(netlink, link);
+    if (qdisc) {
+      Redirect.removeUnusedQdisc(netlink, link);
+    }
+  }
+
   private void undo(Leftovers.Undo undo) {
     Link link = undo.link();
     try {
@@ -50,6 +60,8 @@ public final class TakeBack {
       for (HostMark mark : undo.marks()) {
         if (mark.did() == HostMark.Did.FILTER) {
           BridgeBypass.removeFilters(netlink, link, mark.detail() == 1);
+        } else if (mark.did() == HostMark.Did.OFFLOAD) {
+          removeOffload(link, mark.detail() == 1);
         }
       }
       if (undo.bridge() != null) {

@@ -92,7 +92,7 @@ public final class Provisioner implements Provisioning {
           if (config.sectionOf(name) == Section.OVERRIDE
               && given.keySet().stream()
                   .map(Field::canonical)
-                  .allMatch(GuestSpec.FRONT_END_KEYS::contains)) {
+                  .allMatch(GuestSpec.OVERRIDE_KEYS::contains)) {
             return saveGuest(name, merged(config.saved().settings(Section.OVERRIDE, name), given));
           }
           refuseUnlessSaved(Section.GUEST, name);

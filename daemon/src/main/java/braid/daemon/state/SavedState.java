@@ -41,7 +41,7 @@ record SavedState(ObjectNode json) {
     NIC,
     BOND,
     GUEST,
-    /// [GuestSpec#FRONT_END_KEYS] for a guest of the configuration file.
+    /// [GuestSpec#OVERRIDE_KEYS] for a guest of the configuration file.
     OVERRIDE,
     BRIDGE;
 
@@ -137,9 +137,9 @@ record SavedState(ObjectNode json) {
     if (section != Section.GUEST) {
       return new SavedState(next);
     }
-    entry.remove(GuestSpec.FRONT_END_KEYS);
+    entry.remove(GuestSpec.OVERRIDE_KEYS);
     Map<String, String> options = new LinkedHashMap<>(settings);
-    options.keySet().retainAll(GuestSpec.FRONT_END_KEYS);
+    options.keySet().retainAll(GuestSpec.OVERRIDE_KEYS);
     return new SavedState(next).withGuestOptions(name, options);
   }
 

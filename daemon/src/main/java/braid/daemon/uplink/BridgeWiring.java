@@ -13,6 +13,7 @@ import braid.daemon.host.TakeBack;
 import braid.daemon.runtime.NodeThreads;
 import braid.kernel.LinuxException;
 import braid.kernel.filter.BridgeBypass;
+import braid.kernel.filter.Redirect;
 import braid.kernel.net.AddressMove;
 import braid.kernel.net.IpAddress;
 import braid.kernel.net.Link;
@@ -347,6 +348,34 @@ public final class BridgeWiring implements AutoCloseable, Bypass.Marks {
     }
   }
 
+  /// Marks an interface before it gets redirects.
+  public void markOffload(Link link) {
+    try (HeldName _ = HostLock.take()) {
+      int ourQdisc = BridgeBypass.qdisc(netlink, link).isEmpty() ? 1 : 0;
+      HostMark mark =
+          new HostMark(HostMark.Did.OFFLOAD, ourQdisc, true, process, link.index(), node);
+      netlink.addName(link.index(), mark.text());
+    }
+  }
+
+  /// Removes that mark, and the qdisc if it was added afterwards and is unused. The mark may have
+  /// kept the interface from being restored when its NIC was removed, which is then done too.
+  public void unmarkOffload(Link link) {
+    try (HeldName _ = HostLock.take()) {
+      for (Link now : netlink.links()) {
+        for (HostMark mark : now.index() == link.index() ? own(now) : List.<HostMark>of()) {
+          if (mark.did() == HostMark.Did.OFFLOAD) {
+            if (mark.detail() == 1) {
+              Redirect.removeUnusedQdisc(netlink, now);
+            }
+            netlink.removeName(now.index(), mark.text());
+          }
+        }
+      }
+      takeBack();
+    }
+  }
+
   private static List<HostMark> filterMarks(Link link) {
     return HostMark.of(link).stream().filter(mark -> mark.did() == HostMark.Did.FILTER).toList();
   }
@@ -406,10 +435,11 @@ public final class BridgeWiring implements AutoCloseable, Bypass.Marks {
     if (!mark.process().equals(process)) {
       return HostView.living(mark);
     }
-    return Stream.concat(nics.values().stream(), former.values().stream())
-        .flatMap(nic -> Stream.of(nic.interfaceName(), nic.made(), nic.bridge(), nic.uplink()))
-        .filter(Objects::nonNull)
-        .anyMatch(name -> HostView.named(link, name));
+    return mark.did() == HostMark.Did.OFFLOAD
+        || Stream.concat(nics.values().stream(), former.values().stream())
+            .flatMap(nic -> Stream.of(nic.interfaceName(), nic.made(), nic.bridge(), nic.uplink()))
+            .filter(Objects::nonNull)
+            .anyMatch(name -> HostView.named(link, name));
   }
 
   /// A persistent TAP was there before, and stays.

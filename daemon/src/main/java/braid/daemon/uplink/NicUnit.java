@@ -72,6 +72,9 @@ public final class NicUnit {
   /// An attempt that fails sets interfaces up and down, so it is not repeated at once.
   private static final long RETRY_NANOS = 10_000_000_000L;
 
+  /// Offloaded frames are counted twice a second, and the beacons follow once a second.
+  private static final long BUSY_NANOS = 2_000_000_000L;
+
   private final NodeThreads threads;
   private final BridgeWiring bridges;
   private final SwitchUsers users;
@@ -106,6 +109,7 @@ public final class NicUnit {
   private volatile String unconnected = "";
   private volatile PlanRule lending = PlanRule.LENT;
   private volatile int mtu;
+  private volatile long offloadedAt = Clock.SYSTEM.nanos() - BUSY_NANOS;
 
   private NicUnit(NodeThreads threads, BridgeWiring bridges, NicSpec spec, NodeConfig config) {
     this.threads = threads;
@@ -372,6 +376,16 @@ public final class NicUnit {
 
   public void draining(boolean on) {
     draining = on;
+  }
+
+  /// Notes that the kernel has just forwarded frames of a guest through it; any thread.
+  public void carriedOffloaded() {
+    offloadedAt = Clock.SYSTEM.nanos();
+  }
+
+  /// Whether it has lately done that; any thread.
+  public boolean carriesOffloaded() {
+    return Clock.SYSTEM.nanos() - offloadedAt < BUSY_NANOS;
   }
 
   /// Frames that the kernel has not taken yet; the worker.

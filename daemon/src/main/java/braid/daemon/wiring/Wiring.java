@@ -24,6 +24,7 @@ import braid.daemon.guest.PairBalance;
 import braid.daemon.guest.VhostAttachment;
 import braid.daemon.host.HostView;
 import braid.daemon.host.Neighbours;
+import braid.daemon.offload.KernelOffload;
 import braid.daemon.runtime.CounterText;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.SwitchUsers;
@@ -75,6 +76,7 @@ public final class Wiring {
   private final Reconciler reconciler;
   private final Planning planning;
   private final Protection protection;
+  private final KernelOffload offload;
   private final Map<String, NicUnit> nics = new ConcurrentHashMap<>();
   private final Map<String, BondUnit> bonds = new ConcurrentHashMap<>();
   private final Map<String, GuestUnit> guests = new ConcurrentHashMap<>();
@@ -88,6 +90,9 @@ public final class Wiring {
 
   /// The first configuration is in force.
   private boolean started;
+
+  /// The node ends, or hands over to a process that may be of a release without offload.
+  private boolean offloadSuspended;
 
   public Wiring(NodeThreads threads, BridgeWiring bridges, Cluster cluster) {
     this.threads = threads;
@@ -103,6 +108,34 @@ public final class Wiring {
     this.planning = new Planning(threads, this, cluster, neighbours);
     this.dedicated = new DedicatedBonds(threads, cluster);
     this.protection = new Protection(threads, this, cluster);
+    this.offload = new KernelOffload(threads, bridges);
+  }
+
+  /// What lets the kernel forward the frames of its `tap` guests; any thread.
+  public KernelOffload offload() {
+    return offload;
+  }
+
+  /// Lets the offload follow the guests, the members and the host's interfaces.
+  public void followOffload() {
+    offload.follow(
+        guests.values().stream()
+            .filter(guest -> guest.tap().isPresent() && before == null && !offloadSuspended)
+            .map(this::candidate)
+            .toList());
+  }
+
+  private KernelOffload.Candidate candidate(GuestUnit guest) {
+    GuestSpec.Behind behind = guest.spec().behind();
+    return behind.bond()
+        ? new KernelOffload.Candidate(guest, bonds.get(behind.name()), null)
+        : new KernelOffload.Candidate(guest, null, nics.get(behind.name()));
+  }
+
+  /// While this is on, all frames pass the node, and the host has no redirect of it.
+  public void suspendOffload(boolean on) {
+    offloadSuspended = on;
+    followOffload();
   }
 
   /// What makes and applies its failover plan; any thread.
@@ -279,6 +312,7 @@ public final class Wiring {
       followTaps(host());
     }
     planning.follow();
+    followOffload();
     return problems;
   }
 
@@ -312,7 +346,7 @@ public final class Wiring {
       }
       for (BondSpec bond : diff.bonds().added()) {
         if (!bonds.containsKey(bond.name())) {
-          made.add(BondUnit.open(threads, cluster.node(), bond, planning::wake));
+          made.add(BondUnit.open(threads, cluster.node(), bond, this::bondChanged));
         }
       }
       for (ConfigDiff.Change<BondSpec> change : diff.bonds().changed()) {
@@ -330,6 +364,12 @@ public final class Wiring {
       nics.put(nic.spec().name(), nic);
     }
     made.forEach(bond -> bonds.put(bond.spec().name(), bond));
+  }
+
+  /// On any thread.
+  private void bondChanged() {
+    offload.wake();
+    planning.wake();
   }
 
   private static <T> T unit(Map<String, T> units, String name) {
@@ -473,6 +513,7 @@ public final class Wiring {
   private void close(String guest) {
     GuestUnit unit = guests.remove(guest);
     if (unit != null) {
+      followOffload();
       cluster.forget(unit);
       unit.close();
       LOG.info("{}: {}", unit, unit.counted());
@@ -646,6 +687,7 @@ public final class Wiring {
   void closeNic(String name) {
     NicUnit unit = nics.remove(name);
     if (unit != null) {
+      followOffload();
       Nics.takeLeave(threads, cluster, name);
       planning.beacons().remove(unit);
       cluster.withdraw(unit, "the NIC was removed");
@@ -672,6 +714,7 @@ public final class Wiring {
     nics.values().forEach(NicUnit::restore);
     protection.follow();
     followTaps(host());
+    followOffload();
     bridges.addresses();
   }
 
@@ -692,6 +735,7 @@ public final class Wiring {
     nics.values().forEach(nic -> nic.bypass().guestsRun(guestsRun));
     nics.values().forEach(nic -> nic.look(host));
     protection.measure();
+    followOffload();
   }
 
   /// Stops following the host, because another process does that from now on.

@@ -5,6 +5,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.LongStream;
 
 /// The classic BPF programs by which a packet socket leaves out, or selects, the host's own
@@ -52,8 +53,11 @@ public final class HostUnicastFilter {
   /// @param pass     whether unicast for the host is received after all
   /// @param host     the interface's address; other senders on this host are left out
   /// @param stations low 32 bits of their addresses
-  public static MemorySegment program(Arena arena, boolean pass, long host, int[] stations) {
+  /// @param first    instructions that run before, and may drop a frame
+  public static MemorySegment program(
+      Arena arena, boolean pass, long host, int[] stations, List<Long> first) {
     LongStream.Builder code = LongStream.builder();
+    first.forEach(code::add);
     LongStream.of(
             statement(LOAD_WORD, PACKET_TYPE),
             jump(JUMP_IF_EQUAL, PACKET_HOST, 0, 1),
@@ -115,8 +119,8 @@ public final class HostUnicastFilter {
 
   /// The stations of a [#program], from its instructions.
   public static int[] stations(long[] code) {
-    return Arrays.stream(code)
-        .dropWhile(instruction -> instruction != LOAD_DESTINATION)
+    int last = Arrays.stream(code).boxed().toList().lastIndexOf(LOAD_DESTINATION);
+    return Arrays.stream(code, last < 0 ? code.length : last, code.length)
         .filter(instruction -> (instruction & 0xffff) == JUMP_IF_EQUAL)
         .mapToInt(instruction -> (int) (instruction >>> 32))
         .toArray();

@@ -15,23 +15,23 @@ import java.util.stream.Stream;
 /// element of a program is one `struct sock_filter`. Sets are searched as binary trees.
 public final class StationPrograms {
   // linux/bpf_common.h and linux/filter.h
-  private static final int LOAD_WORD = 0x20;
-  private static final int LOAD_HALF = 0x28;
-  private static final int LOAD_BYTE = 0x30;
+  static final int LOAD_WORD = 0x20;
+  static final int LOAD_HALF = 0x28;
+  static final int LOAD_BYTE = 0x30;
   private static final int SHIFT_LEFT = 0x64;
   private static final int AND = 0x54;
   private static final int OR_X = 0x4c;
   private static final int A_TO_X = 0x07;
   private static final int X_TO_A = 0x87;
-  private static final int JUMP = 0x05;
-  private static final int IF_EQUAL = 0x15;
+  static final int JUMP = 0x05;
+  static final int IF_EQUAL = 0x15;
   private static final int IF_GREATER = 0x25;
-  private static final int IF_SET = 0x45;
+  static final int IF_SET = 0x45;
   private static final int RETURN = 0x06;
   private static final int VLAN_TAG = -0x1000 + 44;
 
-  private static final long MATCH = statement(RETURN, -1);
-  private static final long MISS = statement(RETURN, 0);
+  static final long MATCH = statement(RETURN, -1);
+  static final long MISS = statement(RETURN, 0);
 
   /// Offset of the low 32 bits in an address.
   private static final int LOW = 2;
@@ -78,13 +78,16 @@ public final class StationPrograms {
   public static List<Long> to(Collection<Station> stations) {
     List<Long> code =
         new ArrayList<>(
-            List.of(
-                statement(LOAD_BYTE, Ethernet.DESTINATION),
-                jump(IF_SET, 1, 0, 1),
-                MISS,
-                statement(LOAD_WORD, Ethernet.DESTINATION + LOW)));
-    code.addAll(tree(stations.stream().sorted(BY_LOW_BITS).toList(), 0, StationPrograms::lowLeaf));
+            List.of(statement(LOAD_BYTE, Ethernet.DESTINATION), jump(IF_SET, 1, 0, 1), MISS));
+    code.addAll(low(Ethernet.DESTINATION, stations));
     code.add(MATCH);
+    return code;
+  }
+
+  /// Goes on after its end if the low bits of the address at `offset` are those of a station.
+  static List<Long> low(int offset, Collection<Station> stations) {
+    List<Long> code = new ArrayList<>(List.of(statement(LOAD_WORD, offset + LOW)));
+    code.addAll(tree(stations.stream().sorted(BY_LOW_BITS).toList(), 0, StationPrograms::lowLeaf));
     return code;
   }
 
@@ -98,7 +101,7 @@ public final class StationPrograms {
 
   /// Goes on after its end if the address at `offset` is in the set. X holds the high bits and the
   /// VLAN, and A the low bits.
-  private static List<Long> exact(int offset, Collection<Station> stations) {
+  static List<Long> exact(int offset, Collection<Station> stations) {
     long loadLow = statement(LOAD_WORD, offset + LOW);
     List<Long> code =
         new ArrayList<>(

@@ -15,12 +15,14 @@ import java.util.List;
 import java.util.function.Function;
 
 /// The `clsact` qdisc of one interface, and classic BPF filters with `mirred` actions in it. A
-/// filter is identified by its hook and priority.
+/// filter is identified by its hook, its priority and its handle, which is 1 unless it is given.
 ///
 /// **Thread**: any. **Errors**: [LinuxException] when the kernel refuses.
 ///
 /// @param netlink stays the caller's
-record TrafficControl(Netlink netlink, Link link) {
+/// @param index   of the interface
+/// @param name    of the interface, for messages
+record TrafficControl(Netlink netlink, int index, String name) {
   // linux/rtnetlink.h, linux/pkt_sched.h and linux/pkt_cls.h
   private static final int RTM_DELQDISC = 37;
   private static final int RTM_GETQDISC = 38;
@@ -38,6 +40,12 @@ record TrafficControl(Netlink netlink, Link link) {
   private static final int EVERY_PROTOCOL = 0x0300;
   private static final int HANDLE = 1;
   private static final int MESSAGE_BYTES = 512;
+  private static final int TC_H_ROOT = -1;
+  private static final int TCM_HANDLE = 8;
+  private static final int TCM_INFO = 16;
+
+  /// `TCA_OPTIONS`, `TCA_BPF_ACT`, the first action, `TCA_ACT_STATS` and `TCA_STATS_BASIC`.
+  private static final List<Integer> PATH_TO_STATS = List.of(2, TCA_BPF_ACT, 1, 4, 1);
 
   /// Where a filter sees frames.
   enum Hook {
@@ -49,6 +57,22 @@ record TrafficControl(Netlink netlink, Link link) {
     Hook(int parent) {
       this.parent = parent;
     }
+  }
+
+  /// A filter as the kernel lists it.
+  ///
+  /// @param handle  0 in the entry that stands for a whole priority
+  /// @param packets that its first action has seen, if it is one of [#put]; 32 bits that wrap
+  record Filter(int priority, int handle, int packets, long bytes) {}
+
+  TrafficControl(Netlink netlink, Link link) {
+    this(netlink, link.index(), link.name());
+  }
+
+  /// Whether somebody has replaced the root qdisc. The kernel's default has no handle.
+  boolean hasOwnRootQdisc() {
+    return qdiscs(TC_H_ROOT, body -> body.get(ValueLayout.JAVA_INT, TCM_HANDLE)).stream()
+        .anyMatch(handle -> handle != 0);
   }
 
   /// The kind of the qdisc in the place of `clsact`; empty when there is none.
@@ -67,10 +91,10 @@ record TrafficControl(Netlink netlink, Link link) {
     return NetlinkClient.of(netlink)
         .list(
             NetlinkMessage.all(RTM_GETQDISC, TCMSG_BYTES, 0),
-            "read the qdisc of " + link.name(),
+            "read the qdisc of " + name,
             ArrayList<T>::new,
             (found, body) -> {
-              if (body.get(ValueLayout.JAVA_INT, TCM_IFINDEX) == link.index()
+              if (body.get(ValueLayout.JAVA_INT, TCM_IFINDEX) == index
                   && body.get(ValueLayout.JAVA_INT, TCM_PARENT) == parent) {
                 found.add(property.apply(body));
               }
@@ -79,7 +103,7 @@ record TrafficControl(Netlink netlink, Link link) {
 
   void addQdisc() {
     NetlinkClient.of(netlink)
-        .request(TcMessages.qdisc(link.index(), "clsact"), "add a clsact qdisc to " + link.name());
+        .request(TcMessages.qdisc(index, "clsact"), "add a clsact qdisc to " + name);
   }
 
   /// Removes the `clsact` qdisc unless it has a filter.
@@ -88,7 +112,7 @@ record TrafficControl(Netlink netlink, Link link) {
       NetlinkClient.of(netlink)
           .request(
               message(RTM_DELQDISC, Sys.NLM_F_ACK(), 0, TC_H_CLSACT, 0, 0),
-              "remove the clsact qdisc of " + link.name());
+              "remove the clsact qdisc of " + name);
     }
   }
 
@@ -98,12 +122,31 @@ record TrafficControl(Netlink netlink, Link link) {
 
   /// The priorities of all filters at a hook, perhaps with repetitions.
   List<Integer> priorities(Hook hook) {
+    return filters(hook).stream().map(Filter::priority).toList();
+  }
+
+  List<Filter> filters(Hook hook) {
     return NetlinkClient.of(netlink)
         .list(
             message(RTM_GETTFILTER, Sys.NLM_F_DUMP(), 0, hook.parent, 0, 0),
-            "list the tc filters of " + link.name(),
-            ArrayList<Integer>::new,
-            (all, body) -> all.add(body.get(ValueLayout.JAVA_INT, 16) >>> 16));
+            "list the tc filters of " + name,
+            ArrayList<Filter>::new,
+            (all, body) -> all.add(parse(body)));
+  }
+
+  private static Filter parse(MemorySegment body) {
+    MemorySegment stats = body.asSlice(TCMSG_BYTES);
+    boolean bpf = NetlinkMessage.string(NetlinkMessage.find(stats, TCA_KIND)).equals("bpf");
+    for (int type : PATH_TO_STATS) {
+      stats = bpf ? NetlinkMessage.find(stats, type) : MemorySegment.NULL;
+    }
+    // struct gnet_stats_basic: bytes u64, packets u32.
+    boolean counted = stats.byteSize() >= Long.BYTES + Integer.BYTES;
+    return new Filter(
+        body.get(ValueLayout.JAVA_INT, TCM_INFO) >>> 16,
+        body.get(ValueLayout.JAVA_INT, TCM_HANDLE),
+        counted ? stats.get(ValueLayout.JAVA_INT_UNALIGNED, Long.BYTES) : 0,
+        counted ? stats.get(ValueLayout.JAVA_LONG_UNALIGNED, 0) : 0);
   }
 
   /// Whether [#put] has made this filter. Its program must be short enough for one page of memory.
@@ -111,7 +154,7 @@ record TrafficControl(Netlink netlink, Link link) {
     try {
       NetlinkClient.of(netlink)
           .request(
-              filter(RTM_GETTFILTER, 0, hook, priority, 0), "read a tc filter of " + link.name());
+              filter(RTM_GETTFILTER, 0, hook, priority, HANDLE, 0), "read a tc filter of " + name);
       return true;
     } catch (LinuxException e) {
       unlessAbsent(e);
@@ -121,6 +164,11 @@ record TrafficControl(Netlink netlink, Link link) {
 
   /// Adds a filter, or replaces it in one step.
   void put(Hook hook, int priority, List<Long> program, TcAction... actions) {
+    put(hook, priority, HANDLE, program, actions);
+  }
+
+  /// The same for one of several filters with this priority.
+  void put(Hook hook, int priority, int handle, List<Long> program, TcAction... actions) {
     long[] code = program.stream().mapToLong(Long::longValue).toArray();
     NetlinkMessage out =
         filter(
@@ -128,6 +176,7 @@ record TrafficControl(Netlink netlink, Link link) {
             Sys.NLM_F_CREATE() | Sys.NLM_F_REPLACE(),
             hook,
             priority,
+            handle,
             code.length * Long.BYTES);
     int options = out.open(TcMessages.TCA_OPTIONS);
     out.attribute(TCA_BPF_OPS_LEN, MemorySegment.ofArray(new short[] {(short) code.length}))
@@ -136,18 +185,22 @@ record TrafficControl(Netlink netlink, Link link) {
     for (int i = 0; i < actions.length; i++) {
       actions[i].write(out, i + 1);
     }
-    NetlinkClient.of(netlink)
-        .request(out.close(list).close(options), "add a tc filter to " + link.name());
+    NetlinkClient.of(netlink).request(out.close(list).close(options), "add a tc filter to " + name);
   }
 
   /// Removes a filter if it is there. One of another kind at that priority stays.
   void remove(Hook hook, int priority) {
+    remove(hook, priority, 0);
+  }
+
+  /// The same for one of several filters with this priority; a handle of 0 stands for all.
+  void remove(Hook hook, int priority, int handle) {
     try {
       NetlinkClient.of(netlink)
           .request(
-              message(RTM_DELTFILTER, Sys.NLM_F_ACK(), 0, hook.parent, priority << 16, 0)
+              message(RTM_DELTFILTER, Sys.NLM_F_ACK(), handle, hook.parent, priority << 16, 0)
                   .attribute(TCA_KIND, "bpf"),
-              "remove a tc filter of " + link.name());
+              "remove a tc filter of " + name);
     } catch (LinuxException e) {
       unlessAbsent(e);
     }
@@ -160,9 +213,10 @@ record TrafficControl(Netlink netlink, Link link) {
     }
   }
 
-  private NetlinkMessage filter(int type, int flags, Hook hook, int priority, int moreBytes) {
+  private NetlinkMessage filter(
+      int type, int flags, Hook hook, int priority, int handle, int moreBytes) {
     int info = priority << 16 | EVERY_PROTOCOL;
-    return message(type, flags | Sys.NLM_F_ACK(), HANDLE, hook.parent, info, moreBytes)
+    return message(type, flags | Sys.NLM_F_ACK(), handle, hook.parent, info, moreBytes)
         .attribute(TCA_KIND, "bpf");
   }
 
@@ -172,7 +226,7 @@ record TrafficControl(Netlink netlink, Link link) {
     // struct tcmsg: family and padding, ifindex, handle, parent, info.
     message
         .body(TCMSG_BYTES)
-        .copyFrom(MemorySegment.ofArray(new int[] {0, link.index(), handle, parent, info}));
+        .copyFrom(MemorySegment.ofArray(new int[] {0, index, handle, parent, info}));
     return message;
   }
 }

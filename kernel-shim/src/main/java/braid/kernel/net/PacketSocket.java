@@ -19,6 +19,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /// A packet socket (packet(7)) on an existing interface, beside the host's own use of it.
@@ -85,6 +86,11 @@ public final class PacketSocket implements FrameFile {
 
   private final List<PacketSocket> queues = new ArrayList<>(List.of(this));
   private long overruns;
+
+  /// What the socket's filter was last made of.
+  private record Filter(List<Long> first, boolean hostUnicast, long host, List<Integer> stations) {}
+
+  private Filter filter = new Filter(List.of(), true, 0, List.of());
 
   private PacketSocket(Fd fd, String name) {
     this.fd = fd;
@@ -233,16 +239,34 @@ public final class PacketSocket implements FrameFile {
     filter(false, host, stations);
   }
 
-  private void filter(boolean hostUnicast, long host, int[] stations) {
+  /// Sets classic BPF instructions that run before the other filters. They either drop a frame or
+  /// go on after their end. Does nothing on a closed socket. Any thread.
+  ///
+  /// @param code each element is a `struct sock_filter`; empty for none
+  /// @throws LinuxException when the kernel refuses
+  public synchronized void prefilter(List<Long> code) {
+    if (queues.stream().allMatch(queue -> queue.fd.isOpen())) {
+      attach(new Filter(List.copyOf(code), filter.hostUnicast, filter.host, filter.stations));
+    }
+  }
+
+  private synchronized void filter(boolean hostUnicast, long host, int[] stations) {
+    attach(new Filter(filter.first, hostUnicast, host, Arrays.stream(stations).boxed().toList()));
+  }
+
+  private void attach(Filter next) {
+    int[] stations = next.stations.stream().mapToInt(Integer::intValue).toArray();
     String tried = "filter frames of " + name;
     try (Arena arena = Arena.ofConfined()) {
       // A fanout group does not heed PACKET_IGNORE_OUTGOING.
       MemorySegment program =
-          HostUnicastFilter.program(arena, hostUnicast, stations.length == 0 ? 0 : host, stations);
+          HostUnicastFilter.program(
+              arena, next.hostUnicast, stations.length == 0 ? 0 : next.host, stations, next.first);
       queues.forEach(
           queue -> set(queue.fd, Sys.SOL_SOCKET(), HostUnicastFilter.ATTACH, program, tried));
     }
     set(fd, Sys.SOL_PACKET(), Sys.PACKET_IGNORE_OUTGOING(), stations.length == 0 ? 1 : 0, tried);
+    filter = next;
   }
 
   /// The stations last given to [#receiveFromHost], also by another process.

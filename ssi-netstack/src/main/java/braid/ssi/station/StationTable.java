@@ -51,6 +51,7 @@ public final class StationTable {
   private @Nullable Station lastStation;
   private @Nullable PortStations lastGuarded;
 
+  private Runnable changed = () -> {};
   private int size;
   private int learned;
   private long sweepAt = Long.MAX_VALUE;
@@ -69,6 +70,33 @@ public final class StationTable {
     this.learnedByMac = new LongMap<>(seed);
     this.guardedByMac = new LongMap<>(seed);
     this.bindings = new IpBindings(seed);
+  }
+
+  /// A station that is behind a port.
+  ///
+  /// @param segment see [Segments]
+  public record Entry(StationPort port, long mac, int segment) {}
+
+  /// Sets what runs when [#entries] may have changed, other than by ageing. It must not block.
+  public void onChange(Runnable action) {
+    changed = action;
+  }
+
+  /// The stations that are behind attached ports now. Allocates.
+  public List<Entry> entries(long now) {
+    return ports.stream()
+        .filter(port -> port.attached)
+        .flatMap(
+            port ->
+                port.stations.stream()
+                    .filter(station -> !expired(station, now))
+                    .map(station -> new Entry(port.port(), station.mac(), station.segment())))
+        .toList();
+  }
+
+  /// An upper limit for the number of [#entries].
+  public int size() {
+    return size;
   }
 
   // Ports
@@ -117,6 +145,7 @@ public final class StationTable {
       }
     }
     port.attached = attached;
+    changed.run();
     boolean due = attached && port.missed;
     port.missed &= !attached;
     return due;
@@ -287,6 +316,7 @@ public final class StationTable {
     byKey.put(key, station);
     lastKey = NO_KEY;
     size++;
+    changed.run();
     if (!station.guarded) {
       Station sibling = learnedByMac.get(key & Ethernet.BROADCAST);
       if (sibling != null) {
@@ -310,6 +340,7 @@ public final class StationTable {
     byKey.remove(station.key);
     lastKey = NO_KEY;
     size--;
+    changed.run();
     if (station.port != null) {
       station.port.remove(station);
     }

@@ -1,0 +1,226 @@
+package braid.daemon.offload;
+
+import braid.daemon.bond.BondUnit;
+import braid.daemon.offload.Route.Branch;
+import braid.daemon.runtime.NodeThreads;
+import braid.daemon.uplink.NicUnit;
+import braid.kernel.LinuxException;
+import braid.kernel.bpf.OffloadPrograms;
+import braid.kernel.bpf.StationPrograms.Station;
+import braid.kernel.filter.Redirect;
+import braid.kernel.filter.Redirect.End;
+import braid.kernel.filter.Redirect.Survey;
+import braid.kernel.net.Netlink;
+import braid.kernel.net.QdiscCounts;
+import braid.port.Clock;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The two redirects of one guest. A turn calls [#count], [#choose], [#putOutbound] and
+/// [#putInbound], in this order. After a refusal of the kernel, the guest's frames pass the node
+/// for some time.
+///
+/// **Thread**: one at a time.
+final class GuestRedirects {
+  private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
+
+  private static final Comparator<Station> BY_ADDRESS =
+      Comparator.comparingLong(Station::mac).thenComparingInt(Station::vlan);
+
+  private final NodeThreads threads;
+  private final Netlink netlink;
+  private final CountedRedirect outbound = new CountedRedirect();
+  private final CountedRedirect inbound = new CountedRedirect();
+
+  private Route route;
+  private Forwarding wanted = Forwarding.refused("it has just been added");
+  private List<Station> stations = List.of();
+
+  /// The one that [#outbound] leads to.
+  private @Nullable Branch inUse;
+
+  private boolean sending;
+  private @Nullable Contention contention;
+  private @Nullable NicUnit contended;
+  private String failure = "";
+  private long failedAt;
+
+  /// @param netlink stays the caller's
+  GuestRedirects(NodeThreads threads, Netlink netlink, Route route) {
+    this.threads = threads;
+    this.netlink = netlink;
+    this.route = route;
+  }
+
+  Route route() {
+    return route;
+  }
+
+  void route(Route next) {
+    route = next;
+  }
+
+  /// Why its frames pass the node; empty while the kernel forwards them.
+  String obstacle() {
+    return wanted.obstacle();
+  }
+
+  /// The interface whose frames the kernel is to forward; null for none.
+  @Nullable Uplink uplink() {
+    Branch branch = wanted.branch();
+    return branch == null ? null : branch.uplink();
+  }
+
+  /// The stations for which it is to do that.
+  List<Station> stations() {
+    return stations;
+  }
+
+  /// Reports what the kernel has forwarded since the last call.
+  void count(Function<End, Survey> surveys) {
+    Branch branch = inUse;
+    Route present = route;
+    attempt(
+        () -> {
+          OffloadedTraffic traffic =
+              new OffloadedTraffic(outbound.take(surveys), inbound.take(surveys));
+          sending = traffic.out().frames() != 0;
+          if (branch != null && traffic.any()) {
+            threads.worker().submit(() -> traffic.report(present, branch));
+          }
+        });
+  }
+
+  /// Decides what the kernel is to forward.
+  ///
+  /// @param room gives how many more stations an interface can have
+  void choose(
+      Forwarding forwarding,
+      Function<End, Survey> surveys,
+      Function<Uplink, Integer> room,
+      long now) {
+    Branch branch = forwarding.branch();
+    wanted = forwarding;
+    stations = List.of();
+    if (branch == null) {
+      return;
+    }
+    if (!failure.isEmpty() && now - failedAt < RETRY_NANOS) {
+      refuse(failure);
+      return;
+    }
+    failure = "";
+    int most = room.apply(branch.uplink());
+    stations = forwarding.stations().stream().sorted(BY_ADDRESS).limit(most).toList();
+    attempt(
+        () -> {
+          String own = surveys.apply(End.egress(route.tap())).obstacle();
+          String other = surveys.apply(branch.uplink().fromLan()).obstacle();
+          if (!own.isEmpty() || !other.isEmpty()) {
+            refuse(own.isEmpty() ? other : own);
+          } else if (most == 0) {
+            refuse(KernelOffload.STATIONS_MAX + " stations are offloaded on its NIC already");
+          } else if (contended(branch.uplink(), forwarding, now)) {
+            refuse("its uplink is saturated, and others use it too");
+          }
+        });
+  }
+
+  private boolean contended(Uplink uplink, Forwarding forwarding, long now) {
+    NicUnit nic = uplink.nic();
+    if (nic == null) {
+      return false;
+    }
+    Contention.Sample sample =
+        new Contention.Sample(
+            now,
+            uplink.point().counters().txBytes.get(),
+            forwarding.othersSent(),
+            nic.link().speedMbps(),
+            forwarding.queued());
+    Contention known = contention;
+    if (known == null || !nic.equals(contended)) {
+      known = new Contention(sample);
+      contention = known;
+      contended = nic;
+    }
+    return known.contended(sample, () -> QdiscCounts.of(netlink, uplink.queues()).backlog() > 0);
+  }
+
+  /// Lets its frames pass the node from the next [#putOutbound] and [#putInbound] on.
+  void refuse(String why) {
+    wanted = Forwarding.refused(why);
+    stations = List.of();
+  }
+
+  /// The same after a refusal of the kernel.
+  void fail(LinuxException e, long now) {
+    failure = e.getMessage() + ". The kernel needs the modules sch_ingress, cls_bpf and act_mirred";
+    failedAt = now;
+    refuse(failure);
+  }
+
+  /// Puts or removes the redirect from the guest to the LAN.
+  void putOutbound() {
+    Branch branch = wanted.branch();
+    Branch before = inUse;
+    if (branch != null) {
+      Redirect redirect = new Redirect(End.egress(route.tap()), route.tap().index());
+      List<Long> program =
+          OffloadPrograms.from(stations, wanted.local().stream().sorted().toList());
+      attempt(() -> outbound.put(netlink, redirect, program, branch.uplink().toLan()));
+    }
+    if (wanted.branch() == null) {
+      attempt(() -> outbound.remove(netlink));
+    }
+    inUse = wanted.branch();
+    BondUnit bond = route.bond();
+    if (before != null && bond != null && sending) {
+      announceAfterMove(bond, before);
+    }
+  }
+
+  /// Frames that left by the former member after the bond's announcements have misled the LAN.
+  private void announceAfterMove(BondUnit bond, Branch former) {
+    Branch present = inUse;
+    if (present != null && present.uplink().point().equals(former.uplink().point())) {
+      return;
+    }
+    Route known = route;
+    threads
+        .worker()
+        .submit(
+            () -> {
+              Branch active = known.branches().get(bond.bond().activeMember());
+              if (active == null || !active.uplink().point().equals(former.uplink().point())) {
+                bond.bond().announce();
+              }
+            });
+  }
+
+  /// Puts or removes the redirect from the LAN to the guest.
+  void putInbound() {
+    Branch branch = wanted.branch();
+    if (branch != null) {
+      Uplink uplink = branch.uplink();
+      Redirect redirect = new Redirect(uplink.fromLan(), route.tap().index());
+      // Only through a TAP does the host's traffic arrive together with the LAN's.
+      List<Long> program = OffloadPrograms.to(stations, uplink.tap() ? uplink.host() : List.of());
+      attempt(() -> inbound.put(netlink, redirect, program, branch.toGuest()));
+    }
+    if (wanted.branch() == null) {
+      attempt(() -> inbound.remove(netlink));
+    }
+  }
+
+  private void attempt(Runnable change) {
+    try {
+      change.run();
+    } catch (LinuxException e) {
+      fail(e, Clock.SYSTEM.nanos());
+    }
+  }
+}

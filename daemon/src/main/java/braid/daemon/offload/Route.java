@@ -1,0 +1,29 @@
+package braid.daemon.offload;
+
+import braid.daemon.bond.BondUnit;
+import braid.daemon.guest.GuestUnit;
+import braid.kernel.filter.Redirect.End;
+import braid.kernel.net.Link;
+import braid.ssi.vswitch.Switch;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The interfaces between which the kernel may forward the frames of one guest. Immutable.
+///
+/// @param tap      the guest's interface
+/// @param bond     null when the guest uses one NIC
+/// @param branches by the name of the bond's member; that of a single NIC has the name [#ONLY]
+record Route(GuestUnit guest, Link tap, @Nullable BondUnit bond, Map<String, Branch> branches) {
+  static final String ONLY = "";
+
+  /// A switch, and the name of the port by which the guest's frames enter it.
+  record Hop(Switch hub, String port) {}
+
+  /// The way through one member.
+  ///
+  /// @param hops     the switches, beginning at the guest
+  /// @param toGuest  where frames from the LAN are to go
+  /// @param obstacle why it cannot be used; empty if it can
+  record Branch(Uplink uplink, List<Hop> hops, End toGuest, String obstacle) {}
+}
