@@ -28,7 +28,7 @@ install_host() {
   mkdir /etc/systemd/system/networking.service.d
   printf '[Unit]\nAfter=systemd-udev-trigger.service\n[Service]\nExecStartPre=udevadm settle\n' \
     >/etc/systemd/system/networking.service.d/names.conf
-  dpkg -i ifupdown2.deb braid_*.deb
+  dpkg -i ifupdown2.deb
   cat >/etc/systemd/system/pve-guests.service <<END
 [Service]
 Type=oneshot

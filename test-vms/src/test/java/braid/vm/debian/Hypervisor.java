@@ -126,7 +126,10 @@ final class Hypervisor {
     alpha.run("braid cluster init");
     alpha.shell(ONLY_THE_NIC);
     alpha.startNode();
-    run("install_host; interfaces <<END\n" + style + "END");
+    // Each of these can take minutes under emulation, and each call has its own time limit.
+    run("dpkg -i braid_*.deb");
+    run("install_host");
+    run("interfaces <<END\n" + style + "END");
     alpha.awaitNode();
     others.getLast().run(invitation("beta"));
     others.getLast().shell(ONLY_THE_NIC);
