@@ -7,6 +7,7 @@ import braid.vm.GuestFiles;
 import braid.vm.Lan;
 import braid.vm.Namespace;
 import braid.vm.Testbed;
+import braid.vm.TestbedException;
 import braid.vm.wiring.Machine;
 import braid.vm.wiring.Topology;
 import java.io.IOException;
@@ -154,8 +155,15 @@ final class Hypervisor {
   }
 
   /// Asks the booted host's node for an operation without arguments.
+  ///
+  /// @throws TestbedException if the node refuses, as it does while it is too busy to answer in
+  // time
   JsonNode ask(String operation) {
-    return Json.parse(run("ask " + operation)).required("result");
+    JsonNode answer = Json.parse(run("ask " + operation));
+    if (!answer.has("result")) {
+      throw new TestbedException(operation + ": " + answer);
+    }
+    return answer.required("result");
   }
 
   /// Pulls the cable of `eno1`, or puts it back.
