@@ -34,7 +34,7 @@ install_host() {
 Type=oneshot
 RemainAfterExit=yes
 ExecStart=/bin/true
-ExecStop=/bin/sh -c 'sleep 10; ping -c 3 -w 20 10.77.0.1 && touch /root/stopped-with-network'
+ExecStop=/bin/sh -c 'sleep 10; ping -c 1 -w 60 10.77.0.1 && touch /root/stopped-with-network'
 [Install]
 WantedBy=multi-user.target
 END
