@@ -146,7 +146,9 @@ final class Screens {
   }
 
   static Table guests(List<NodeView.Guest> guests) {
-    Table table = new Table("GUEST", "STATE", "MAC", ">MTU", "UPLINK", "SOCKET", "OFFLOAD");
+    boolean taps = anyTap(guests);
+    Table table =
+        new Table("GUEST", "STATE", "MAC", ">MTU", "UPLINK", "SOCKET", taps ? "OFFLOAD" : "");
     for (NodeView.Guest guest : guests) {
       table
           .row()
@@ -156,9 +158,14 @@ final class Screens {
           .cell(guest.mtu())
           .cell(guest.uplink())
           .cell(guest.tap().isEmpty() ? guest.socket() : "tap " + guest.tap())
-          .cell(offload(guest));
+          .cell(taps ? offload(guest) : "");
     }
     return table;
+  }
+
+  /// Only a `tap` guest can be offloaded, so without one that column is left out.
+  static boolean anyTap(List<NodeView.Guest> guests) {
+    return guests.stream().anyMatch(guest -> !guest.tap().isEmpty());
   }
 
   /// Whether the kernel forwards a guest's frames, and otherwise why not.

@@ -225,7 +225,7 @@ final class StatusScreen {
     if (guests.isEmpty()) {
       return "";
     }
-    boolean taps = guests.stream().anyMatch(guest -> !guest.tap().isEmpty());
+    boolean taps = Screens.anyTap(guests);
     Table table =
         new Table("GUEST", "STATE", "MAC", "UPLINK", taps ? "OFFLOAD" : "").within(COLUMNS);
     for (NodeView.Guest guest : guests.subList(0, rows)) {
