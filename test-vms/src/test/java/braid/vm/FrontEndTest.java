@@ -161,7 +161,15 @@ class FrontEndTest {
         .untilAsserted(() -> assertThat(guest.run("ethtool ssi0")).contains(" " + mbps + "Mb/s"));
   }
 
+  /// A few frames may arrive twice while the kernel takes the forwarding over, so that is awaited.
   private void pingWithoutDuplicates() {
+    await()
+        .until(
+            () ->
+                Json.read(NodeView.Status.class, guest.ask("status"))
+                    .guests()
+                    .getFirst()
+                    .offloaded());
     assertThat(guest.run("ping -c5 -i0.01 -w30 -s1300 " + GATEWAY)).doesNotContain("DUP");
   }
 }

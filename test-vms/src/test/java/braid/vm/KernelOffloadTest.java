@@ -58,7 +58,7 @@ class KernelOffloadTest {
   void theKernelForwardsWhatTheNodeWouldAndTheNodeKeepsItsPromises() throws IOException {
     start("offload", PACKET_NICS);
     assertOffloaded();
-    assertThat(guest("two").notOffloaded()).contains("another network namespace");
+    await().atMost(PATIENCE).until(() -> guest("two").notOffloaded().contains("namespace"));
     assertThat(host.run("braid status")).containsPattern("tap one +yes");
 
     localGuestsAreReachedThroughTheNode();

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class GuestRedirects {
   private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
 
+  /// The kernel's answer to an unknown kind of qdisc, filter or action.
+  private static final int ENOENT = 2;
+
   private static final Comparator<Station> BY_ADDRESS =
       Comparator.comparingLong(Station::mac).thenComparingInt(Station::vlan);
 
@@ -158,7 +161,8 @@ final class GuestRedirects {
 
   /// The same after a refusal of the kernel.
   void fail(LinuxException e, long now) {
-    failure = e.getMessage() + ". The kernel needs the modules sch_ingress, cls_bpf and act_mirred";
+    String modules = ". The kernel needs the modules sch_ingress, cls_bpf and act_mirred";
+    failure = e.getMessage() + (e.errno() == ENOENT ? modules : "");
     failedAt = now;
     refuse(failure);
   }

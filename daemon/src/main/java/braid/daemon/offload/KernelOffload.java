@@ -61,8 +61,7 @@ public final class KernelOffload {
 
   /// One without guests, which has no thread and no socket.
   ///
-  /// @param marks marks the interfaces that get redirects, so that these are removed if the process
-  // dies
+  /// @param marks marks the interfaces that get redirects, for the clean-up after a kill
   public KernelOffload(NodeThreads threads, BridgeWiring marks) {
     this.threads = threads;
     this.changes = new HostChanges(marks);

@@ -1,7 +1,6 @@
 package braid.daemon.wiring;
 
 import braid.daemon.snapshot.HostMonitor;
-import braid.daemon.snapshot.HostSnapshot;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -21,7 +20,7 @@ final class Reconciler {
   private final Runnable pass;
   private final AtomicBoolean scheduled = new AtomicBoolean();
 
-  /// The [HostSnapshot#version] with which the last complete pass began.
+  /// The version of the snapshot with which the last complete pass began.
   private long reconciled = -1;
 
   private boolean running;

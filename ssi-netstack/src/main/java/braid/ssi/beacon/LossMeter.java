@@ -112,8 +112,8 @@ final class LossMeter {
     return lasting ? Loss.LASTING : Loss.SOME;
   }
 
-  /// The share of lost probes in the window, 0 to 100. While a lasting loss has left the window but
-  // not ended, it is the last share of that.
+  /// The share of lost probes in the window, 0 to 100. While a lasting loss has left the window
+  /// but not ended, it is the last share of that loss.
   int percent() {
     if (lostTotal == 0 && repliesNeeded > 0) {
       return lastingPercent;

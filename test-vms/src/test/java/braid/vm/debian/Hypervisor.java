@@ -156,8 +156,7 @@ final class Hypervisor {
 
   /// Asks the booted host's node for an operation without arguments.
   ///
-  /// @throws TestbedException if the node refuses, as it does while it is too busy to answer in
-  // time
+  /// @throws TestbedException if the node refuses, as it does while it is too busy
   JsonNode ask(String operation) {
     JsonNode answer = Json.parse(run("ask " + operation));
     if (!answer.has("result")) {
