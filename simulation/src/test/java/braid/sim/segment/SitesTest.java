@@ -49,6 +49,17 @@ class SitesTest {
     run = new SiteRun(Site.of(hosts, gateway, pcs, faults));
   }
 
+  /// The second host keeps only a PC when the link between the switches is cut.
+  private void splitIsolatedPorts(Host second) {
+    Site site =
+        Site.of(
+            List.of(PLAIN, second),
+            Gateway.PLAIN,
+            List.of(new Pc(true, false)),
+            SiteFault.of(SPLIT, 0));
+    run = new SiteRun(site.with(true, false, site.reselect(), 2));
+  }
+
   @AfterEach
   void finish() {
     if (run != null) {
@@ -316,14 +327,7 @@ class SitesTest {
 
   @Test
   void anIsolatedPortThatKeepsOnlyAPcIsLeftForOneThatReachesTheGateway() {
-    Host second = new Host(true, false, Address.STATIC, true, false, false);
-    Site site =
-        Site.of(
-            List.of(PLAIN, second),
-            Gateway.PLAIN,
-            List.of(new Pc(true, false)),
-            SiteFault.of(SPLIT, 0));
-    run = new SiteRun(site.with(true, false, site.reselect(), 2));
+    splitIsolatedPorts(new Host(true, false, Address.STATIC, true, false, false));
     run.until(8_000);
     assertThat(nicsInUse()).containsOnly("a0");
   }
@@ -362,14 +366,7 @@ class SitesTest {
 
   @Test
   void anIsolatedLenderThatLosesTheGatewayIsNoStandbyEvenBeforeItIsDemoted() {
-    Host second = new Host(false, false, Address.STATIC, true, false, false);
-    Site site =
-        Site.of(
-            List.of(PLAIN, second),
-            Gateway.PLAIN,
-            List.of(new Pc(true, false)),
-            SiteFault.of(SPLIT, 0));
-    run = new SiteRun(site.with(true, false, site.reselect(), 2));
+    splitIsolatedPorts(new Host(false, false, Address.STATIC, true, false, false));
     run.until(5_000);
     assertThat(node(0).plan().bridge()).isEqualTo(PlanRule.NO_STANDBY);
   }
