@@ -24,7 +24,7 @@ class PathBenchRunTest {
         .isZero();
 
     JsonNode rows = JsonMapper.shared().readTree(json).required("values");
-    assertThat(rows).hasSize(12).allMatch(row -> row.size() == 8);
+    assertThat(rows).hasSize(12).allMatch(row -> row.size() == 9);
     assertThat(rows.required("1 stream out, Gbit/s"))
         .allMatch(cell -> cell.required(0).doubleValue() > 0);
   }
