@@ -19,7 +19,8 @@ GUEST_SOURCE=$ROOT/test-vms/src/main/guest
 
 # Drivers the guests use; what these need comes with them.
 GUEST_MODULES=(virtio_pci virtio_net virtio_blk virtio_console qemu_fw_cfg squashfs tun vfio-pci
-  vfio_iommu_type1 bonding bridge veth e1000e 8021q nft_meta_bridge crc32c_generic sch_ingress cls_bpf)
+  vfio_iommu_type1 bonding bridge veth e1000e 8021q nft_meta_bridge crc32c_generic sch_ingress cls_bpf
+  act_mirred)
 
 need_guests() {
   need_packages "the virtual machines" qemu-system-x86 user-mode-linux iproute2 iputils-ping \

@@ -4,7 +4,7 @@
 # second NIC of the host: two nodes with TLS are too slow under emulation.
 set -eu
 trap 'tail -n 40 /run/a.log' EXIT
-modprobe -a bridge veth 8021q crc32c_generic nft_meta_bridge
+modprobe -a bridge veth 8021q crc32c_generic nft_meta_bridge sch_ingress cls_bpf act_mirred
 modprobe bonding max_bonds=0
 mkdir -p /var/run
 ip() { /sbin/ip "$@"; }
