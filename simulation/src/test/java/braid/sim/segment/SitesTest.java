@@ -286,6 +286,16 @@ class SitesTest {
   }
 
   @Test
+  void aFailoverToALenderThatDropsBorrowedTrafficIsAFault() {
+    Host docker = new Host(true, false, Address.STATIC, false, false, true);
+    start(List.of(PLAIN, docker, docker), Gateway.PLAIN, List.of(), SiteFault.of(CABLE, 0));
+    run.until(5_000);
+    assertThat(node(0).plan().findings())
+        .extracting(PlanFinding::kind)
+        .containsExactly(PlanFinding.Kind.LAN_UNREACHABLE);
+  }
+
+  @Test
   void aHostThatBootsOnASwitchThatIsCutOffKeepsTheSegmentOfItsNeighbour() {
     Host second = new Host(true, false, Address.STATIC, true, false, false);
     start(

@@ -168,6 +168,9 @@ final class StatusRules {
     if (active == null || bond.use() != Use.ALL) {
       return "";
     }
+    if (active.member().check().outcome() == StandbyCheck.Outcome.BLOCKED) {
+      return ": " + active.name() + " is in use, and passed no IP packets in its last check";
+    }
     PlanRule port = active.nic().port().rule();
     boolean lost =
         active.silent() ? port != PlanRule.AWAITING_REPLY : port == PlanRule.ISOLATED_HOSTS_LOST;
