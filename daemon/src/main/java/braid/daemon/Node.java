@@ -429,7 +429,7 @@ public final class Node implements NodeControl, AutoCloseable {
     List<Condition> found = new ArrayList<>(diagnosis.look(about, Instant.now()));
     found.addAll(waiting.conditions());
     found.addAll(layers.conditions());
-    found.addAll(cluster.corosyncWarnings(changes.config()));
+    found.addAll(cluster.pathWarnings(changes.config()));
     frontEnd.ifPresent(devices -> found.addAll(devices.conditions()));
     return health.update(found);
   }

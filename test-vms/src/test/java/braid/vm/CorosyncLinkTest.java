@@ -56,9 +56,10 @@ class CorosyncLinkTest {
       cluster.set(alpha, UplinkFault.CABLE, false);
 
       alpha.stopNode();
-      alpha.shell("sed -i 's/also-listen:/exclude: [eth1], &/' " + Machine.CONFIGURATION);
+      alpha.shell("sed -i 's/also-listen:/exclude: [eth1, eht2], &/' " + Machine.CONFIGURATION);
       alpha.startNode();
       alpha.awaitNode();
+      assertThat(conditions(alpha)).containsOnlyOnce("excluded-missing");
       nodes.awaitAllMembers();
       nodes.await("no second path", () -> conditions(alpha).contains("bridge-unprotected"));
       assertThat(alpha.run("ss -Htn state established state listening src 10.78.0.11")).isBlank();

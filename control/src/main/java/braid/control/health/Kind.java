@@ -86,7 +86,9 @@ public enum Kind {
   /// Subject: the bridge. The LAN answers through its uplink, but the default gateway does not.
   GATEWAY_SILENT,
   /// Subject: the bond's member. It loses frames.
-  MEMBER_LOSSY;
+  MEMBER_LOSSY,
+  /// Subject: a name in the fabric's `exclude`. The host has no such interface.
+  EXCLUDED_MISSING;
 
   /// Its name in JSON and metrics.
   public String text() {

@@ -203,9 +203,9 @@ public final class Cluster implements AutoCloseable {
         .collect(Collectors.toSet());
   }
 
-  /// See [NodePaths#corosyncWarnings]; any thread.
-  public List<Condition> corosyncWarnings(NodeConfig config) {
-    return addresses.corosyncWarnings(
+  /// See [NodePaths#warnings]; any thread.
+  public List<Condition> pathWarnings(NodeConfig config) {
+    return addresses.warnings(
         config.bridges(),
         map.nics().stream()
             .filter(nic -> !nic.node().equals(node) && nic.fabricAddress() != null)

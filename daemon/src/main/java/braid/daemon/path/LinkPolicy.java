@@ -1,5 +1,9 @@
 package braid.daemon.path;
 
+import braid.control.health.Condition;
+import braid.control.health.Kind;
+import braid.control.health.Level;
+import braid.daemon.config.DidYouMean;
 import braid.daemon.host.Speeds;
 import braid.kernel.net.IpAddress;
 import braid.kernel.net.Link;
@@ -70,6 +74,23 @@ record LinkPolicy(List<String> excluded, Map<String, Integer> speeds, Set<String
   /// The interface is excluded, or one below it is.
   boolean excludes(HostNetwork host, Link link) {
     return !excluded.isEmpty() && host.stack(link.name()).stream().anyMatch(excluded::contains);
+  }
+
+  /// A warning for each excluded interface that the host lacks, because a mistyped name would leave
+  /// the intended link in use.
+  List<Condition> warnings(HostNetwork host) {
+    List<String> names = host.links().stream().map(Link::name).toList();
+    return excluded.stream()
+        .filter(name -> !names.contains(name))
+        .map(
+            name ->
+                Condition.of(
+                    Kind.EXCLUDED_MISSING,
+                    name,
+                    Level.WARNING,
+                    "'exclude' names " + name + ", which is no interface of this host",
+                    "Correct it, and restart the node. " + DidYouMean.didYouMean(name, names)))
+        .toList();
   }
 
   /// An address of this host is on an excluded interface.

@@ -221,8 +221,14 @@ public final class NodePaths implements HostAddresses {
     return policy.paces(host, own);
   }
 
+  /// What is wrong with the links that the fabric would use; any thread.
+  public List<Condition> warnings(List<BridgeSpec> bridges, List<NicRecord> others) {
+    return Stream.concat(policy.warnings(host).stream(), corosyncWarnings(bridges, others).stream())
+        .toList();
+  }
+
   /// A warning for each bridge without a rate whose failover would have to share Corosync's link.
-  public List<Condition> corosyncWarnings(List<BridgeSpec> bridges, List<NicRecord> others) {
+  private List<Condition> corosyncWarnings(List<BridgeSpec> bridges, List<NicRecord> others) {
     Set<String> shared = policy.corosync();
     List<BridgeSpec> unlimited = bridges.stream().filter(one -> one.rateMbps() == 0).toList();
     if (shared.isEmpty() || unlimited.isEmpty()) {
