@@ -7,6 +7,7 @@ import braid.control.health.Kind;
 import braid.control.health.Level;
 import braid.daemon.bridge.BridgeUnit;
 import braid.daemon.bridge.VlanBridges;
+import braid.ssi.ActiveChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -73,7 +74,8 @@ final class BridgeViews {
                       + (bridge.uplink().isEmpty() ? "its uplink" : bridge.uplink()),
                   "See 'braid bond show "
                       + name
-                      + "' and 'braid nics'; protect the bridge on the other hosts too"));
+                      + "' and 'braid nics'. Another host must lend a NIC on this LAN, over a link"
+                      + " that works and is not in 'exclude'"));
       case FAILED_OVER ->
           Optional.of(
               Condition.of(
@@ -81,8 +83,9 @@ final class BridgeViews {
                   name,
                   Level.WARNING,
                   unit.spec()
-                      + " forwards through "
-                      + bridge.via()
+                      + (bridge.via().equals(ActiveChange.NONE)
+                          ? " has no NIC to forward through"
+                          : " forwards through " + bridge.via())
                       + " instead of "
                       + bridge.uplink(),
                   "'braid events' has the cause; it returns when the uplink forwards"));

@@ -392,7 +392,15 @@ public final class Diagnosis {
         .filter(peer -> !peer.reason().isEmpty())
         .findFirst()
         .map(peer -> ": " + peer.reason())
-        .orElse(member.link().up() ? ": " + rule.reason() : ": no carrier");
+        .orElse(member.link().up() ? ": " + rule.reason() : whyNoLink(member.name()));
+  }
+
+  /// A NIC that its node does not lend looks like one without carrier.
+  private String whyNoLink(String member) {
+    boolean withheld =
+        cluster.map().nics().stream()
+            .anyMatch(nic -> member.equals(nic.node() + "/" + nic.nic()) && nic.lan().withheld());
+    return withheld ? ": it is drained, or its bridge has failed over" : ": no carrier";
   }
 
   private boolean nothingFits(MemberPattern pattern) {
@@ -418,7 +426,7 @@ public final class Diagnosis {
               "directory",
               Level.WARNING,
               "the map of NICs is stale: " + staleness.reason(),
-              "Traffic goes on; see the other nodes and the network to them"));
+              "This alone stops no traffic; see the other nodes and the network to them"));
     }
     List<Condition> nodes = cluster.judge(now);
     found.addAll(nodes);

@@ -174,8 +174,12 @@ public final class NodeViews {
                     .thenComparing(NodeView.Member::name))
             .toList(),
         failures.found(),
-        failures.none(),
+        failures.none() && unit.plan().findings().isEmpty() && hasStandbyIfBridge(unit),
         BondPaths.of(unit));
+  }
+
+  private boolean hasStandbyIfBridge(BondUnit unit) {
+    return wiring.protection().get(unit.spec().name()) == null || unit.plan().standby();
   }
 
   private NodeView.Member member(BondUnit bond, MemberStatus status) {

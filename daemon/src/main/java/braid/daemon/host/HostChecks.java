@@ -111,8 +111,8 @@ public final class HostChecks {
             "bridges",
             Level.WARNING,
             "this host's packet filter sees what crosses a bridge, and may drop guests' frames",
-            "Leave the sysctl on: firewalls need it. Frames of other hosts pass around a bridge that"
-                + " is protected; allow those of this node's guests in the FORWARD chain")
+            "Leave bridge-nf-call-iptables on: firewalls need it. Frames of other hosts pass around"
+                + " a bridge that is protected; allow those of this node's guests in the FORWARD chain")
         : Finding.good("bridges", "this host's packet filter leaves them alone");
   }
 
