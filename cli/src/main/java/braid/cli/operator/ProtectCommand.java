@@ -1,9 +1,14 @@
 package braid.cli.operator;
 
 import braid.control.Json;
+import braid.control.NodeView;
 import braid.control.Provisioning;
+import braid.control.health.Kind;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,6 +28,9 @@ import tools.jackson.databind.JsonNode;
     },
     footer = {"", "Examples:", "  braid protect vmbr0 --dry-run", "  braid protect vmbr0 hold=5s"})
 public final class ProtectCommand implements Runnable {
+  private static final Duration STANDBY_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration POLL = Duration.ofMillis(250);
+
   @Mixin private final Operator operator = new Operator();
 
   @Parameters(index = "0", paramLabel = "BRIDGE", description = "A bridge of this host.")
@@ -62,13 +70,38 @@ public final class ProtectCommand implements Runnable {
             .filter(step -> step.startsWith("  note: "))
             .map(note -> "\n" + note)
             .collect(Collectors.joining());
-    String outcome =
-        dryRun
-            ? "nothing was changed; the node would" + steps
-            : "protected. Test it with 'braid drill'" + notes;
+    String outcome;
+    if (dryRun && !steps.isEmpty()) {
+      outcome = "nothing was changed; the node would" + steps;
+    } else {
+      String done = steps.isEmpty() ? "protected already" : "protected. Test it with 'braid drill'";
+      outcome =
+          awaitStandby().map(why -> "configured, but unprotected: " + why).orElse(done) + notes;
+    }
     String warnings = UnprotectedInterfaces.warnings(operator, List.of(bridge));
-    operator.done(
-        result,
-        warnings + "bridge " + bridge + ": " + (steps.isEmpty() ? "protected already" : outcome));
+    operator.done(result, warnings + "bridge " + bridge + ": " + outcome);
+  }
+
+  /// Gives new members some time to prove themselves.
+  ///
+  /// @return why the bridge is still unprotected; empty if it is not
+  private Optional<String> awaitStandby() {
+    long end = System.nanoTime() + STANDBY_PATIENCE.toNanos();
+    Optional<String> why = whyUnprotected();
+    while (why.isPresent() && System.nanoTime() - end < 0) {
+      LockSupport.parkNanos(POLL.toNanos());
+      why = whyUnprotected();
+    }
+    return why;
+  }
+
+  private Optional<String> whyUnprotected() {
+    return Json.read(NodeView.Status.class, operator.ask("status", Json.object()))
+        .conditions()
+        .stream()
+        .filter(condition -> condition.kind().equals(Kind.BRIDGE_UNPROTECTED.text()))
+        .filter(condition -> condition.subject().equals(bridge))
+        .map(condition -> Table.clean(condition.line()))
+        .findFirst();
   }
 }

@@ -14,15 +14,15 @@ import java.util.stream.Collectors;
 /// Finds out which of a few MAC addresses are this host's, or those of guests on a NIC's bridge.
 /// Such a station fails together with the NIC, so it is no witness for the LAN.
 ///
-/// **Thread**: the control thread.
-final class LocalStations {
+/// **Thread**: any but the worker.
+public final class LocalStations {
   private LocalStations() {}
 
   /// Those of `macs` that are on this side of `wire`.
   ///
   /// @param wire    the interface by which the NIC reaches the LAN
   /// @param standby the MAC address of the bridge's standby port, which leads to the LAN too
-  static Set<Long> find(HostSnapshot host, Link wire, long standby, Set<Long> macs) {
+  public static Set<Long> find(HostSnapshot host, Link wire, long standby, Set<Long> macs) {
     List<Link> links = host.links();
     Set<Long> found =
         links.stream().map(Link::mac).filter(macs::contains).collect(Collectors.toSet());

@@ -94,6 +94,11 @@ final class BridgeProbe implements GatewayProbe {
   }
 
   @Override
+  public long targetMac() {
+    return targetMac;
+  }
+
+  @Override
   public boolean answered(Duration patience) {
     long end = Clock.SYSTEM.nanos() + patience.toNanos();
     Frame frame = Objects.requireNonNull(memory.pool().take());

@@ -3,13 +3,16 @@ package braid.daemon.drill;
 import braid.control.DrillReport;
 import braid.control.RefusedException;
 import braid.control.RefusedException.Kind;
+import braid.daemon.beacon.LocalStations;
 import braid.daemon.bond.BondUnit;
 import braid.daemon.bond.UplinkMember;
 import braid.daemon.bridge.BridgeUnit;
 import braid.daemon.runtime.NodeThreads;
+import braid.daemon.snapshot.HostSnapshot;
 import braid.daemon.wiring.Bonds;
 import braid.daemon.wiring.NicRecords;
 import braid.daemon.wiring.Wiring;
+import braid.kernel.net.Link;
 import braid.port.Clock;
 import braid.ssi.Bond;
 import braid.ssi.Fitness;
@@ -23,6 +26,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -126,6 +130,14 @@ public final class Drill {
         return notRun(
             unit, target, "no answer even without a failover. Name another host with --target");
       }
+      if (bridge != null && runsOn(bridge, probe.targetMac())) {
+        return notRun(
+            unit,
+            target,
+            target
+                + " runs on this host, so its answers prove nothing. Name a host of the LAN with"
+                + " --target");
+      }
       probe.calibrate(GAP);
       List<DrillReport.Step> steps =
           visitAll(unit, probe, bridge == null ? Map.of() : checks.now(bridge));
@@ -135,6 +147,14 @@ public final class Drill {
           steps.stream().allMatch(step -> step.failure().isEmpty()),
           steps);
     }
+  }
+
+  private boolean runsOn(BridgeUnit bridge, long mac) {
+    HostSnapshot host = threads.host().current();
+    long standby = host.link(bridge.spec().standby()).map(Link::mac).orElse(0L);
+    return host.link(bridge.uplink())
+        .filter(uplink -> !LocalStations.find(host, uplink, standby, Set.of(mac)).isEmpty())
+        .isPresent();
   }
 
   private Optional<GatewayProbe> bondProbe(BondUnit unit, int given) {

@@ -15,6 +15,11 @@ interface GatewayProbe extends AutoCloseable {
   /// @return whether a reply came within `patience`
   boolean answered(Duration patience);
 
+  /// The MAC address of its last reply; 0 if that is not known.
+  default long targetMac() {
+    return 0;
+  }
+
   /// Finds out which ICMP echo requests the host answers before a failover. Only those are asked
   /// for afterwards, because many gateways answer none. It follows an [#answered] that succeeded.
   default void calibrate(Duration patience) {}

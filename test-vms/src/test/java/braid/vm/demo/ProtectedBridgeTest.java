@@ -214,6 +214,8 @@ class ProtectedBridgeTest {
     }
     assertThatThrownBy(() -> alpha.run("braid drill --target 10.77.0.99"))
         .hasMessageContainingAll("failed with 1", "no answer");
+    assertThatThrownBy(() -> alpha.run("braid drill --target " + CONTAINER))
+        .hasMessageContainingAll("failed with 1", "runs on this host");
 
     long before = BridgeCluster.bridge(alpha).required("failovers").longValue();
     Child drill = alpha.start("drill", "braid drill");
@@ -227,6 +229,9 @@ class ProtectedBridgeTest {
   void unprotectAndADryRunLeaveTheHostAsItWas() {
     assertThat(host()).isEqualTo(unprotected.replace("eth0\n", "eth0\ntapb-vmbr0\n"));
     assertThat(alpha.run("braid protect vmbr0")).contains("protected already");
+    assertThat(alpha.run("braid protect vmbr0 members=btea/lan")).contains("but unprotected");
+    alpha.run("braid protect vmbr0 members=");
+    cluster.awaitHealthy();
     BridgeCluster.use(alpha, "beta/lan");
     cluster.awaitLender(alpha);
 
