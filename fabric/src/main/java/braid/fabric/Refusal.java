@@ -66,7 +66,7 @@ final class Refusal {
           refused("the peer does not speak TLS: does another program use the fabric's port?");
       case SslHandshakeTimeoutException _ ->
           new CloseReason(
-              FabricEvent.Kind.HUNG, "the TLS handshake took too long: does the peer hang?");
+              FabricEvent.Kind.HUNG, "the TLS handshake took too long, so the peer may hang");
       case CertificateExpiredException e ->
           refused(
               "the peer's certificate has expired ("
