@@ -1,29 +1,12 @@
 #!/bin/sh
-# Runs in user-mode Linux, for BridgeVlanDevicesTest; $app is the built application and $modules the
-# kernel's modules. A host has a plain vmbr0 on eth0 and bridges such as vmbr0v20 on eth0.20, as
+# Runs in user-mode Linux, for BridgeVlanDevicesTest; UmlScript says what it finds there.
+# A host has a plain vmbr0 on eth0 and bridges such as vmbr0v20 on eth0.20, as
 # Proxmox VE makes them. The standby is a second NIC of the host.
 set -eu
 trap 'tail -n 40 /run/a.log' EXIT
-mkdir -p /run/modules/lib
-ln -s "${modules:?}" /run/modules/lib/modules
 modprobe -d /run/modules -a bridge veth tun 8021q crc32c_generic nf_tables sch_tbf
 braid() { "${app:?}/bin/braid" "$@" --socket /run/a.sock; }
 step() { echo "$(cut -d' ' -f1 /proc/uptime) $*"; }
-
-# await COMMAND...: for less time than a switch keeps an address.
-await() {
-  end=$(($(date +%s) + 120))
-  until "$@" >/dev/null 2>&1; do
-    [ "$(date +%s)" -lt $end ] || { echo "failed: $*" && exit 1; }
-    sleep 0.3
-  done
-}
-
-space() {
-  ip netns add "$1"
-  ip -n "$1" link set lo up
-  ip netns exec "$1" sysctl -qw net.ipv6.conf.default.disable_ipv6=1
-}
 
 space lan
 space a

@@ -4,6 +4,7 @@ import braid.kernel.filter.Redirect;
 import braid.kernel.filter.Redirect.Counts;
 import braid.kernel.filter.Redirect.End;
 import braid.kernel.filter.Redirect.Survey;
+import braid.kernel.filter.Redirect.TagEdit;
 import braid.kernel.net.Netlink;
 import java.util.List;
 import java.util.function.Function;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread**: one at a time. **Errors**: [braid.kernel.LinuxException].
 final class CountedRedirect {
-  private record Installed(Redirect redirect, List<Long> program, End to) {}
+  private record Installed(Redirect redirect, List<Long> program, TagEdit tags, End to) {}
 
   private @Nullable Installed installed;
   private Counts counted = Counts.NONE;
@@ -34,16 +35,16 @@ final class CountedRedirect {
   }
 
   /// Puts it into place unless it is there.
-  void put(Netlink netlink, Redirect redirect, List<Long> program, End to) {
+  void put(Netlink netlink, Redirect redirect, List<Long> program, TagEdit tags, End to) {
     Installed before = installed;
-    Installed next = new Installed(redirect, program, to);
+    Installed next = new Installed(redirect, program, tags, to);
     if (next.equals(before)) {
       return;
     }
     if (before != null && !before.redirect.equals(redirect)) {
       remove(netlink);
     }
-    redirect.put(netlink, program, to);
+    redirect.put(netlink, program, tags, to);
     installed = next;
     counted = Counts.NONE;
   }

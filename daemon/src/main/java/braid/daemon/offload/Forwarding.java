@@ -9,10 +9,12 @@ import braid.port.CapturePort;
 import braid.port.Ethernet;
 import braid.port.Port;
 import braid.ssi.station.StationTable;
+import braid.ssi.vswitch.Switch;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// How the node forwards the frames of one guest at one moment, which is what the kernel is to do.
@@ -39,11 +41,23 @@ record Forwarding(
     return new Forwarding(null, why, Set.of(), Set.of(), 0, false);
   }
 
+  /// A guest that has not sent yet keeps a place for its first station.
+  StationShares.Demand demand() {
+    return branch == null
+        ? new StationShares.Demand(0, 0)
+        : new StationShares.Demand(branch.uplink().link().index(), Math.max(1, stations.size()));
+  }
+
   /// Reads it; on the worker.
   ///
+  /// @param tables          gives the stations of a switch
   /// @param stationsChanged is to run, on the worker, when a switch on the way learns or forgets
   /// @param captureStarts   is to run, on any thread, when a capture on the way starts
-  static Forwarding read(Route route, long now, Runnable stationsChanged, Runnable captureStarts) {
+  static Forwarding read(
+      Route route,
+      Function<Switch, List<StationTable.Entry>> tables,
+      Runnable stationsChanged,
+      Runnable captureStarts) {
     BondUnit bond = route.bond();
     String active = bond == null ? Route.ONLY : bond.bond().activeMember();
     Branch branch = route.branches().get(active);
@@ -63,7 +77,7 @@ record Forwarding(
     points.forEach(point -> point.onAttach(captureStarts));
     branch.hops().forEach(hop -> hop.hub().stations().onChange(stationsChanged));
     String obstacle = obstacle(branch, points);
-    return obstacle.isEmpty() ? read(branch, now) : refused(obstacle);
+    return obstacle.isEmpty() ? read(branch, route.vlan(), tables) : refused(obstacle);
   }
 
   private static String obstacle(Branch branch, List<CapturePort> points) {
@@ -85,17 +99,18 @@ record Forwarding(
     return "more than " + LOCAL_MAX + " stations use its NIC";
   }
 
-  private static Forwarding read(Branch branch, long now) {
+  private static Forwarding read(
+      Branch branch, int vlan, Function<Switch, List<StationTable.Entry>> tables) {
     Set<Long> local = new HashSet<>(branch.uplink().host());
     Set<Station> own = null;
     long othersSent = 0;
     for (Hop hop : branch.hops()) {
       Set<Station> here = new HashSet<>();
-      for (StationTable.Entry entry : hop.hub().stations().entries(now)) {
+      for (StationTable.Entry entry : tables.apply(hop.hub())) {
         local.add(entry.mac());
         if (entry.port() instanceof Port port
             && port.name().equals(hop.port())
-            && entry.segment() < Ethernet.VLAN_MASK
+            && (vlan == 0 ? entry.segment() < Ethernet.VLAN_MASK : entry.segment() == vlan)
             && !branch.uplink().host().contains(entry.mac())
             && (own == null || own.contains(new Station(entry.mac(), entry.segment())))) {
           here.add(new Station(entry.mac(), entry.segment()));

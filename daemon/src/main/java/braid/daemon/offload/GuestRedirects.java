@@ -10,6 +10,7 @@ import braid.kernel.bpf.StationPrograms.Station;
 import braid.kernel.filter.Redirect;
 import braid.kernel.filter.Redirect.End;
 import braid.kernel.filter.Redirect.Survey;
+import braid.kernel.filter.Redirect.TagEdit;
 import braid.kernel.net.Netlink;
 import braid.kernel.net.QdiscCounts;
 import braid.port.Clock;
@@ -99,12 +100,8 @@ final class GuestRedirects {
 
   /// Decides what the kernel is to forward.
   ///
-  /// @param room gives how many more stations an interface can have
-  void choose(
-      Forwarding forwarding,
-      Function<End, Survey> surveys,
-      Function<Uplink, Integer> room,
-      long now) {
+  /// @param most how many of its stations may be offloaded
+  void choose(Forwarding forwarding, Function<End, Survey> surveys, int most, long now) {
     Branch branch = forwarding.branch();
     wanted = forwarding;
     stations = List.of();
@@ -116,7 +113,6 @@ final class GuestRedirects {
       return;
     }
     failure = "";
-    int most = room.apply(branch.uplink());
     stations = forwarding.stations().stream().sorted(BY_ADDRESS).limit(most).toList();
     attempt(
         () -> {
@@ -125,7 +121,7 @@ final class GuestRedirects {
           if (!own.isEmpty() || !other.isEmpty()) {
             refuse(own.isEmpty() ? other : own);
           } else if (most == 0) {
-            refuse(KernelOffload.STATIONS_MAX + " stations are offloaded on its NIC already");
+            refuse(StationShares.STATIONS_MAX + " guests are offloaded on its NIC already");
           } else if (contended(branch.uplink(), forwarding, now)) {
             refuse("its uplink is saturated, and others use it too");
           }
@@ -161,7 +157,10 @@ final class GuestRedirects {
 
   /// The same after a refusal of the kernel.
   void fail(LinuxException e, long now) {
-    String modules = ". The kernel needs the modules sch_ingress, cls_bpf and act_mirred";
+    String modules =
+        ". The kernel needs the modules sch_ingress, cls_bpf"
+            + (route.vlan() == 0 ? "" : ", act_vlan")
+            + " and act_mirred";
     failure = e.getMessage() + (e.errno() == ENOENT ? modules : "");
     failedAt = now;
     refuse(failure);
@@ -173,9 +172,11 @@ final class GuestRedirects {
     Branch before = inUse;
     if (branch != null) {
       Redirect redirect = new Redirect(End.egress(route.tap()), route.tap().index());
-      List<Long> program =
-          OffloadPrograms.from(stations, wanted.local().stream().sorted().toList());
-      attempt(() -> outbound.put(netlink, redirect, program, branch.uplink().toLan()));
+      List<Station> asSent =
+          stations.stream().map(it -> route.vlan() == 0 ? it : new Station(it.mac(), 0)).toList();
+      List<Long> program = OffloadPrograms.from(asSent, wanted.local().stream().sorted().toList());
+      TagEdit tags = new TagEdit(false, route.vlan());
+      attempt(() -> outbound.put(netlink, redirect, program, tags, branch.uplink().toLan()));
     }
     if (wanted.branch() == null) {
       attempt(() -> outbound.remove(netlink));
@@ -213,7 +214,8 @@ final class GuestRedirects {
       Redirect redirect = new Redirect(uplink.fromLan(), route.tap().index());
       // Only through a TAP does the host's traffic arrive together with the LAN's.
       List<Long> program = OffloadPrograms.to(stations, uplink.tap() ? uplink.host() : List.of());
-      attempt(() -> inbound.put(netlink, redirect, program, branch.toGuest()));
+      TagEdit tags = new TagEdit(route.vlan() != 0, 0);
+      attempt(() -> inbound.put(netlink, redirect, program, tags, branch.toGuest()));
     }
     if (wanted.branch() == null) {
       attempt(() -> inbound.remove(netlink));

@@ -11,8 +11,9 @@ import braid.kernel.filter.Redirect.End;
 import braid.kernel.filter.Redirect.Survey;
 import braid.kernel.net.Netlink;
 import braid.port.Clock;
+import braid.ssi.station.StationTable;
+import braid.ssi.vswitch.Switch;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -28,10 +29,6 @@ import org.jspecify.annotations.Nullable;
 /// while a guest has a route, so that a failover waits for no reload. Both hold this object's
 /// monitor only while they change or read the redirects.
 public final class KernelOffload {
-  /// The most stations on one interface. Two filters for so many fit into the memory that a socket
-  /// has for options before Linux 6.9.
-  static final int STATIONS_MAX = 64;
-
   /// Between two readings of the kernel's counters. It is shorter than the second after which a
   /// bond counts as idle.
   private static final long PERIOD_NANOS = Duration.ofMillis(500).toNanos();
@@ -68,8 +65,12 @@ public final class KernelOffload {
   }
 
   /// Sets the devices of a front-end that the kernel drives, by their names in its bond.
-  public void devices(Map<String, Uplink> next) {
+  ///
+  /// @return whether they have changed, so that [#follow] is due
+  public boolean devices(Map<String, Uplink> next) {
+    boolean changed = !devices.equals(next);
     devices = Map.copyOf(next);
+    return changed;
   }
 
   /// Follows the guests' settings and the host's interfaces; after each change of them. The
@@ -178,28 +179,24 @@ public final class KernelOffload {
     all.forEach(guest -> guest.count(surveys));
     List<Forwarding> found = threads.call(() -> read(routes));
     long now = Clock.SYSTEM.nanos();
-    Map<Integer, Integer> used = new HashMap<>();
+    List<Integer> shares = StationShares.of(found.stream().map(Forwarding::demand).toList());
     for (int i = 0; i < all.size(); i++) {
-      GuestRedirects guest = all.get(i);
-      guest.choose(
-          found.get(i), surveys, at -> STATIONS_MAX - used.getOrDefault(at.link().index(), 0), now);
-      Uplink uplink = guest.uplink();
-      if (uplink != null) {
-        used.merge(uplink.link().index(), guest.stations().size(), Integer::sum);
-      }
+      all.get(i).choose(found.get(i), surveys, shares.get(i), now);
     }
     apply(now);
     publish();
     turnedAt = now;
   }
 
-  /// On the worker.
+  /// On the worker, which lists each switch's stations once.
   private List<Forwarding> read(List<Route> routes) {
-    List<Forwarding> found = new ArrayList<>();
-    for (Route route : routes) {
-      found.add(Forwarding.read(route, threads.clock().nanos(), stationsChanged, captureStarts));
-    }
-    return found;
+    long now = threads.clock().nanos();
+    Map<Switch, List<StationTable.Entry>> read = new HashMap<>();
+    Function<Switch, List<StationTable.Entry>> tables =
+        hub -> read.computeIfAbsent(hub, _ -> hub.stations().entries(now));
+    return routes.stream()
+        .map(route -> Forwarding.read(route, tables, stationsChanged, captureStarts))
+        .toList();
   }
 
   /// Reads each end once.

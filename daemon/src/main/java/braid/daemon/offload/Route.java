@@ -12,9 +12,11 @@ import org.jspecify.annotations.Nullable;
 /// The interfaces between which the kernel may forward the frames of one guest. Immutable.
 ///
 /// @param tap      the guest's interface
+/// @param vlan     whose tag the guest's frames have only on the LAN; 0 if they pass unchanged
 /// @param bond     null when the guest uses one NIC
 /// @param branches by the name of the bond's member; that of a single NIC has the name [#ONLY]
-record Route(GuestUnit guest, Link tap, @Nullable BondUnit bond, Map<String, Branch> branches) {
+record Route(
+    GuestUnit guest, Link tap, int vlan, @Nullable BondUnit bond, Map<String, Branch> branches) {
   static final String ONLY = "";
 
   /// A switch, and the name of the port by which the guest's frames enter it.

@@ -61,7 +61,7 @@ final class RouteFinder {
     try {
       Map<String, Branch> branches =
           bond == null ? branches(guest, tap, nic) : branches(guest, tap, bond);
-      routes.add(new Route(guest, tap, bond, branches));
+      routes.add(new Route(guest, tap, guest.spec().vlan(), bond, branches));
     } catch (LinuxException e) {
       obstacles.put(guest, String.valueOf(e.getMessage()));
     }
@@ -73,9 +73,6 @@ final class RouteFinder {
     }
     if (spec.rateMbps() > 0) {
       return "it has a 'rate'";
-    }
-    if (spec.vlan() != 0) {
-      return "it has a 'vlan'";
     }
     if (spec.drop() > 0) {
       return "it has 'drop'";

@@ -22,11 +22,15 @@ import java.util.stream.Stream;
 ///
 /// Only *simple* frames are selected: unicast that carries IPv4, or IPv6 directly followed by TCP
 /// or UDP. So ARP, neighbour discovery and whatever an extension header could hide are left to the
-/// node, which checks them.
+/// node, which checks them. So are frames with a service tag (802.1ad), which are in no guest's
+/// VLAN.
 public final class OffloadPrograms {
   // linux/filter.h and linux/if_packet.h
   private static final int PACKET_TYPE = -0x1000 + 4;
   private static final int PACKET_OUTGOING = 4;
+  private static final int TAG_TYPE = -0x1000 + 60;
+
+  private static final int TYPE_SERVICE_TAG = 0x88a8;
 
   private static final int NEXT_HEADER = Ethernet.HEADER_BYTES + 6;
   private static final int TCP = 6;
@@ -35,6 +39,8 @@ public final class OffloadPrograms {
   /// Goes on after its end for a simple frame.
   private static final List<Long> SIMPLE =
       List.of(
+          statement(LOAD_WORD, TAG_TYPE),
+          jump(IF_EQUAL, TYPE_SERVICE_TAG, 8, 0),
           statement(LOAD_BYTE, Ethernet.DESTINATION),
           jump(IF_SET, 1, 6, 0),
           statement(LOAD_HALF, Ethernet.TYPE),

@@ -80,20 +80,19 @@ public final class BridgeBypass {
     return new TrafficControl(netlink, link).qdisc();
   }
 
-  /// Whether an interface has tc filters that are not those of a bypass.
+  /// Whether an interface has tc filters that are not those of a bypass or a [Redirect].
   public static boolean hasOtherFilters(Netlink netlink, Link link) {
     TrafficControl control = new TrafficControl(netlink, link);
     return List.of(Hook.values()).stream()
         .flatMap(hook -> control.priorities(hook).stream())
+        .filter(priority -> !Redirect.hasPriority(priority))
         .anyMatch(priority -> priority < DIRECT || priority > OTHERS);
   }
 
   /// Takes the TAP out of the bridge's forwarding and adds the filters.
   public void open(Collection<Station> stations) {
     for (TrafficControl control : List.of(atUplink, atTap)) {
-      if (control.qdisc().isEmpty()) {
-        control.addQdisc();
-      }
+      control.addQdisc();
     }
     stations(stations);
     direct(List.of(), List.of());

@@ -38,14 +38,8 @@ public final class IngressDrop {
   /// Adds the filter, in place of one that an earlier process has left.
   public static void add(Netlink netlink, Link link) {
     String tried = "drop what " + link.name() + " receives";
-    try {
-      NetlinkClient.of(netlink).request(TcMessages.qdisc(link.index(), "clsact"), tried);
-    } catch (LinuxException e) {
-      if (e.errno() != Sys.EEXIST()) {
-        throw e;
-      }
-      remove(netlink, link);
-    }
+    new TrafficControl(netlink, link).addQdisc();
+    remove(netlink, link);
     NetlinkMessage filter = TcMessages.filter(link.index(), CLSACT_INGRESS, PRIORITY, "bpf");
     int options = filter.open(TcMessages.TCA_OPTIONS);
     // One struct sock_filter: the code with two jump offsets of 0, and the operand.

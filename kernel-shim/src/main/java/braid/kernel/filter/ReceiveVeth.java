@@ -84,7 +84,7 @@ public final class ReceiveVeth {
     Link exit = netlink.requireLink(EXIT + tap.index());
     netlink.setMac(exit.index(), tap.mac());
     new Redirect(End.ingress(exit), tap.index())
-        .put(netlink, OffloadPrograms.simple(), End.ingress(tap));
+        .put(netlink, OffloadPrograms.simple(), Redirect.TagEdit.NONE, End.ingress(tap));
     for (Link end : List.of(entry, exit)) {
       preventIpv6Addresses(netlink, end);
       netlink.setUp(end.index(), true);

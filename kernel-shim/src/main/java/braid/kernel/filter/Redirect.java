@@ -3,10 +3,10 @@ package braid.kernel.filter;
 import braid.kernel.LinuxException;
 import braid.kernel.filter.TrafficControl.Filter;
 import braid.kernel.filter.TrafficControl.Hook;
-import braid.kernel.jextract.Sys;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
 import braid.kernel.netlink.TcAction;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 /// to be the first, because a packet socket no longer takes the frames that it selects.
 ///
 /// **Thread**: one at a time. **Errors**: [LinuxException] when the kernel refuses; it needs
-/// `sch_ingress`, `cls_bpf` and `act_mirred`.
+/// `sch_ingress`, `cls_bpf` and `act_mirred`, and `act_vlan` to change tags.
 ///
 /// @param at the interface whose frames it takes
 /// @param id tells it from the other redirects at that place; not 0
@@ -54,6 +54,14 @@ public record Redirect(End at, int id) {
     private TrafficControl control(Netlink netlink) {
       return new TrafficControl(netlink, link, name);
     }
+  }
+
+  /// What a redirect does with the VLAN tags of its frames.
+  ///
+  /// @param pop  it removes the outer tag
+  /// @param push the VLAN of the tag that it adds; 0 for none
+  public record TagEdit(boolean pop, int push) {
+    public static final TagEdit NONE = new TagEdit(false, 0);
   }
 
   /// What a redirect has taken since it was last put.
@@ -112,17 +120,23 @@ public record Redirect(End at, int id) {
   ///
   /// @param program selects the frames
   /// @param to      where they go on
-  public void put(Netlink netlink, List<Long> program, End to) {
-    TrafficControl control = at.control(netlink);
-    try {
-      control.addQdisc();
-    } catch (LinuxException e) {
-      if (e.errno() != Sys.EEXIST()) {
-        throw e;
-      }
+  public void put(Netlink netlink, List<Long> program, TagEdit tags, End to) {
+    List<TcAction> actions = new ArrayList<>();
+    if (tags.pop) {
+      actions.add(TcAction.popTag());
     }
-    TcAction action = to.egress ? TcAction.sendOn(to.link) : TcAction.receiveAt(to.link);
-    control.put(at.hook(), at.priority(), id, program, action);
+    if (tags.push != 0) {
+      actions.add(TcAction.pushTag(tags.push));
+    }
+    actions.add(to.egress ? TcAction.sendOn(to.link) : TcAction.receiveAt(to.link));
+    TrafficControl control = at.control(netlink);
+    control.addQdisc();
+    control.put(at.hook(), at.priority(), id, program, actions.toArray(TcAction[]::new));
+  }
+
+  /// Whether redirects have this priority.
+  static boolean hasPriority(int priority) {
+    return priority == INGRESS_PRIORITY || priority == EGRESS_PRIORITY;
   }
 
   /// Removes it if it is there.

@@ -101,9 +101,16 @@ record TrafficControl(Netlink netlink, int index, String name) {
             });
   }
 
+  /// Adds the `clsact` qdisc, unless the interface has it or an `ingress` qdisc.
   void addQdisc() {
-    NetlinkClient.of(netlink)
-        .request(TcMessages.qdisc(index, "clsact"), "add a clsact qdisc to " + name);
+    try {
+      NetlinkClient.of(netlink)
+          .request(TcMessages.qdisc(index, "clsact"), "add a clsact qdisc to " + name);
+    } catch (LinuxException e) {
+      if (e.errno() != Sys.EEXIST()) {
+        throw e;
+      }
+    }
   }
 
   /// Removes the `clsact` qdisc unless it has a filter.
