@@ -1,9 +1,11 @@
 package braid.vm.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import braid.control.ControlClient;
 import braid.control.Json;
+import braid.control.NodeView;
 import braid.vm.BraidProgram;
 import braid.vm.Child;
 import braid.vm.Lan;
@@ -14,10 +16,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /// A node with three guests behind a bond of two `packet` NICs, and their LAN. The guests `g0` and
 /// `g1` may use any address; `g2` is guarded.
 final class BraidSide {
+  static final int GUESTS = 3;
   static final long GUARDED_MAC = 0x02dd_ffff_ffffL;
   static final List<String> PORTS = List.of("p0", "p1");
 
@@ -28,20 +32,35 @@ final class BraidSide {
       bonds:
         b: {members: [a0, a1], reselect: failure, hold: %dms}
       guests:
-        g0: {socket: g0.sock, bond: b, mtu: 9000, anti-spoof: off}
-        g1: {socket: g1.sock, bond: b, mtu: 9000, anti-spoof: off}
-        g2: {socket: g2.sock, bond: b, mtu: 9000, mac: "02:dd:ff:ff:ff:ff"}
+        g0: {%s, bond: b, mtu: 9000, anti-spoof: off}
+        g1: {%s, bond: b, mtu: 9000, anti-spoof: off}
+        g2: {%s, bond: b, mtu: 9000, mac: "02:dd:ff:ff:ff:ff"}
       control: node.sock
       """;
 
+  /// How the guests are attached. A TAP is in a bridge of its own, through which the test sends.
+  enum Guests {
+    VHOST_USER("socket: %s.sock"),
+    TAP("tap: %s, offload: off"),
+    OFFLOADED_TAP("tap: %s");
+
+    private final String keys;
+
+    Guests(String keys) {
+      this.keys = keys;
+    }
+  }
+
   final Lan lan;
+  private final Guests guests;
   private final Testbed testbed;
   private final Namespace host;
   private final Path file;
   private Child node;
   private int changes;
 
-  BraidSide(Testbed testbed) throws IOException {
+  BraidSide(Testbed testbed, Guests guests) throws IOException {
+    this.guests = guests;
     this.testbed = testbed;
     lan = Lan.create(testbed, "lan");
     host = testbed.namespace("host");
@@ -56,12 +75,57 @@ final class BraidSide {
     // Linux merges a UDP tunnel only if the host has a socket for its port.
     host.ip("link", "add", "own", "up", "type", "vxlan", "id", "99", "dstport", "4789");
     file = testbed.directory().resolve("braid.yaml");
-    Files.writeString(file, CONFIG.formatted(100));
+    write(100);
     node = BraidProgram.node(testbed, "node", host, "--config", file.toString());
+    for (int i = 0; guests != Guests.VHOST_USER && i < GUESTS; i++) {
+      host.ip("link", "add", "br" + i, "type", "bridge", "mcast_snooping", "0");
+      // A bridge keeps the frames for the addresses of its ports.
+      host.ip("link", "set", "g" + i, "address", "02:00:00:00:01:0" + i, "master", "br" + i);
+      host.ip("link", "set", "br" + i, "up");
+    }
   }
 
-  Path socket(int guest) {
-    return testbed.directory().resolve("g" + guest + ".sock");
+  private void write(int holdMillis) throws IOException {
+    String keys = guests.keys;
+    Files.writeString(
+        file,
+        CONFIG.formatted(
+            holdMillis, keys.formatted("g0"), keys.formatted("g1"), keys.formatted("g2")));
+  }
+
+  /// Starts a guest.
+  Ends.End connect(Ends ends, int guest) {
+    return guests == Guests.VHOST_USER
+        ? ends.guest(testbed.directory().resolve("g" + guest + ".sock"))
+        : ends.tap(host, "br" + guest);
+  }
+
+  /// Waits until the kernel forwards for the stations that the node knows now, if it is to. Frames
+  /// may be reordered or duplicated while they change their path.
+  void awaitOffload() {
+    if (guests == Guests.OFFLOADED_TAP) {
+      await()
+          .pollDelay(Duration.ZERO)
+          .atMost(Duration.ofSeconds(30))
+          .untilAsserted(() -> assertThat(status().guests()).allMatch(NodeView.Guest::offloaded));
+    }
+  }
+
+  /// The sum of one counter of all ports.
+  long count(String counter) {
+    return status().ports().stream()
+        .mapToLong(port -> port.counters().getOrDefault(counter, 0L))
+        .sum();
+  }
+
+  private NodeView.Status status() {
+    return Json.read(NodeView.Status.class, ask("status"));
+  }
+
+  private JsonNode ask(String operation) {
+    try (ControlClient client = ControlClient.connect(testbed.directory().resolve("node.sock"))) {
+      return client.ask(operation, Json.object());
+    }
   }
 
   void gro(boolean on) {
@@ -72,10 +136,8 @@ final class BraidSide {
 
   /// Reloads a file in which a key of the bond has changed.
   void reload() throws IOException {
-    Files.writeString(file, CONFIG.formatted(101 + changes++ % 100));
-    try (ControlClient client = ControlClient.connect(testbed.directory().resolve("node.sock"))) {
-      assertThat(client.ask("reload", Json.object()).get("changes")).isNotEmpty();
-    }
+    write(101 + changes++ % 100);
+    assertThat(ask("reload").get("changes")).isNotEmpty();
   }
 
   void takeover() {

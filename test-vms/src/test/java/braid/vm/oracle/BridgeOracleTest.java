@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -23,6 +24,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,7 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BridgeOracleTest {
   /// Places 0 to 2 are guests, the others hosts on the LAN.
-  private static final int GUESTS = 3;
+  private static final int GUESTS = BraidSide.GUESTS;
 
   private static final int GUARDED = 2;
   private static final int PLACES = 5;
@@ -104,15 +106,22 @@ class BridgeOracleTest {
     return LongStream.range(first, first + Long.getLong("braid.seeds", 3));
   }
 
+  /// Subclasses run the same scenarios with other guests.
+  BraidSide.Guests guests() {
+    return BraidSide.Guests.VHOST_USER;
+  }
+
   @BeforeAll
   void open() throws IOException {
-    testbed = Testbed.open(Path.of("target", "logs", "bridge-oracle"));
-    side = new BraidSide(testbed);
+    testbed =
+        Testbed.open(
+            Path.of("target", "logs", "bridge-oracle-" + guests().name().toLowerCase(Locale.ROOT)));
+    side = new BraidSide(testbed, guests());
     Lan oracle = Lan.create(testbed, "oracle");
     ends = testbed.own(new Ends());
     for (int place = 0; place < PLACES; place++) {
       bridge.add(ends.tap(oracle.namespace()));
-      braid.add(place < GUESTS ? ends.guest(side.socket(place)) : ends.tap(side.lan.namespace()));
+      braid.add(place < GUESTS ? side.connect(ends, place) : ends.tap(side.lan.namespace()));
     }
   }
 
@@ -124,15 +133,7 @@ class BridgeOracleTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void everyReceiverGetsWhatItGetsOnABridge(long seed) throws IOException {
-    random = new Random(seed * 0x9e37_79b9_7f4a_7c15L);
-    stations.clear();
-    side.lan.plug("p0");
-    side.lan.plug("p1");
-    side.gro(true);
-    IntStream.range(0, GUESTS).forEach(this::reconnect);
-    for (int place = 0; place < PLACES; place++) {
-      appear(new Station(place == GUARDED ? BraidSide.GUARDED_MAC : newMac(), 0, place));
-    }
+    begin(seed);
     // Some seeds have more stations than fit into any small table.
     for (int i = seed % 3 == 1 ? 100 : 4; i > 0; i--) {
       take(Step.APPEAR);
@@ -149,6 +150,67 @@ class BridgeOracleTest {
         awaitNetwork();
       }
       take(steps.get(i));
+    }
+    assertOffloadedIfWanted();
+  }
+
+  /// The frames are of the kind that the kernel forwards for an offloaded guest.
+  @Test
+  void nobodySendsFromOrReceivesForAnAddressThatIsNotItsOwn() {
+    begin(0);
+    // GRO would hold a single segment back, so that the marker overtakes it.
+    side.gro(false);
+    awaitNetwork();
+    Station open = stations.getFirst();
+    Station guarded = stations.get(GUARDED);
+    Station router = stations.get(GUESTS);
+    for (String stack : List.of("ip4 tcp", "ip6 tcp")) {
+      compare(guarded, router.place(), stack, List.of(segment(router, guarded, stack)));
+      for (long mac : List.of(newMac(), open.mac(), router.mac(), guarded.mac() ^ 4L << 40)) {
+        for (int vlan : List.of(0, 7)) {
+          assertDropped(guarded, segment(router, new Station(mac, vlan, GUARDED), stack));
+        }
+      }
+      assertDropped(open, segment(router, guarded, stack));
+      compare(router, GUARDED, stack, List.of(segment(guarded, router, stack)));
+      assertThat(received(braid.get(open.place()))).isEmpty();
+    }
+    assertOffloadedIfWanted();
+  }
+
+  private void assertDropped(Station sender, byte[] frame) {
+    side.awaitOffload();
+    braid.forEach(end -> end.got.clear());
+    braid.get(sender.place()).send(List.of(frame));
+    mark(braid, sender);
+    assertThat(braid).flatMap(end -> end.got).noneMatch(got -> Arrays.equals(got, frame));
+  }
+
+  private static byte[] segment(Station to, Station from, String stack) {
+    return segment(to, from, stack, 0, new byte[100]);
+  }
+
+  private static byte[] segment(Station to, Station from, String stack, int index, byte[] payload) {
+    byte[] bytes = Layers.packet(List.of(("eth " + stack).split(" ")), index, payload);
+    byte[] packet = Arrays.copyOfRange(bytes, Ethernet.HEADER_BYTES, bytes.length);
+    return ethernet(to.mac(), from, type(bytes), packet);
+  }
+
+  private void assertOffloadedIfWanted() {
+    assertThat(side.count("rx_offloaded") + side.count("tx_offloaded") > 0)
+        .as("the kernel has forwarded frames")
+        .isEqualTo(guests() == BraidSide.Guests.OFFLOADED_TAP);
+  }
+
+  private void begin(long seed) {
+    random = new Random(seed * 0x9e37_79b9_7f4a_7c15L);
+    stations.clear();
+    side.lan.plug("p0");
+    side.lan.plug("p1");
+    side.gro(true);
+    IntStream.range(0, GUESTS).forEach(this::reconnect);
+    for (int place = 0; place < PLACES; place++) {
+      appear(new Station(place == GUARDED ? BraidSide.GUARDED_MAC : newMac(), 0, place));
     }
   }
 
@@ -191,7 +253,7 @@ class BridgeOracleTest {
 
   private void reconnect(int guest) {
     braid.get(guest).close();
-    braid.set(guest, ends.guest(side.socket(guest)));
+    braid.set(guest, side.connect(ends, guest));
   }
 
   private void appear(Station station) {
@@ -259,15 +321,14 @@ class BridgeOracleTest {
     for (int i = 0, count = 2 + random.nextInt(30); i < count; i++) {
       byte[] payload = new byte[i + 1 < count ? Layers.MSS : 100];
       random.nextBytes(payload);
-      byte[] bytes = Layers.packet(List.of(("eth " + stack).split(" ")), i, payload);
-      byte[] packet = Arrays.copyOfRange(bytes, Ethernet.HEADER_BYTES, bytes.length);
-      frames.add(ethernet(to.mac(), from, type(bytes), packet));
+      frames.add(segment(to, from, stack, i, payload));
     }
     compare(from, to.place(), stack, frames);
   }
 
   /// @param place of the addressee, the only one that counts; -1 for all
   private void compare(Station from, int place, String what, List<byte[]> frames) {
+    side.awaitOffload();
     for (List<Ends.End> world : List.of(bridge, braid)) {
       world.forEach(end -> end.got.clear());
       world.get(from.place()).send(frames);

@@ -40,6 +40,7 @@ final class Ends implements AutoCloseable {
   private final Segmenter segmenter = new Segmenter(new SegmentMemory());
   private final Frame whole = new SegmentMemory().frame();
   private final Tunnel tunnel = new Tunnel();
+  private int taps;
 
   /// One guest or host.
   final class End implements AutoCloseable {
@@ -106,11 +107,16 @@ final class Ends implements AutoCloseable {
 
   /// A TAP without offloads in the bridge `br0` of a namespace.
   End tap(Namespace space) {
+    return tap(space, "br0");
+  }
+
+  /// The same in another bridge.
+  End tap(Namespace space, String bridge) {
     Tap tap = Tap.open("brd-or" + ProcessHandle.current().pid());
     tap.offload(false, false, false, false, false);
-    String name = "t" + ends.size();
+    String name = "t" + taps++;
     Testbed.run(List.of("ip", "link", "set", tap.name(), "netns", space.name(), "name", name));
-    space.ip("link", "set", name, "mtu", "9000", "master", "br0", "up");
+    space.ip("link", "set", name, "mtu", "9000", "master", bridge, "up");
     Arena arena = Arena.ofAuto();
     KernelPort port =
         new KernelPort(
