@@ -96,13 +96,14 @@ final class NodeCommand implements Callable<Integer> {
     Threads.catchOthers();
     CountDownLatch end = new CountDownLatch(1);
     CompletableFuture<Boolean> vacant = new CompletableFuture<>();
+    CompletableFuture<Node> started = new CompletableFuture<>();
     Shutdown.onSignal(
         () -> {
           end.countDown();
           vacant.complete(false);
-        });
+        },
+        () -> started.isDone() && started.join().forwardsWithoutProcess());
     // A reload requested during the start is done after it.
-    CompletableFuture<Node> started = new CompletableFuture<>();
     Runnable reload =
         () -> {
           var _ = started.thenAccept(Node::reloadQuietly);

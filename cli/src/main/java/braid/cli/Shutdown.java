@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /// SIGTERM and SIGINT: the main thread closes everything in order and returns, and the process ends
 /// with its exit code: 0 on success.
@@ -37,14 +38,29 @@ final class Shutdown {
     Runnable end = () -> Runtime.getRuntime().halt(0);
     boolean _ = Signals.each("TERM", end);
     boolean _ = Signals.each("INT", end);
+    boolean _ = Signals.each("USR1", end);
   }
 
   /// From now on a signal runs `signal`, which makes the main thread leave its wait, now or as soon
   /// as it begins to.
   static void onSignal(Runnable signal) {
+    onSignal(signal, () -> false);
+  }
+
+  /// The same. SIGUSR1, which announces a restart, counts as SIGTERM unless `leavesAll` says that
+  /// the process is to end at once and leave everything to the next one.
+  static void onSignal(Runnable signal, BooleanSupplier leavesAll) {
     Shutdown shutdown = new Shutdown(signal, PATIENCE, Shutdown::giveUp);
     boolean _ = Signals.each("TERM", shutdown::begin);
     boolean _ = Signals.each("INT", shutdown::begin);
+    Runnable restart =
+        () -> {
+          if (leavesAll.getAsBoolean()) {
+            Runtime.getRuntime().halt(0);
+          }
+          shutdown.begin();
+        };
+    boolean _ = Signals.each("USR1", restart);
   }
 
   /// A signal came.

@@ -28,6 +28,7 @@ import braid.daemon.diagnosis.NodeViews;
 import braid.daemon.drill.Drill;
 import braid.daemon.drill.StandbyChecks;
 import braid.daemon.frontend.GuestFrontEnd;
+import braid.daemon.frontend.StoredTap;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.guest.VhostAttachment;
 import braid.daemon.host.Preflight;
@@ -132,6 +133,7 @@ public final class Node implements NodeControl, AutoCloseable {
   private final AtomicInteger ticksToDiagnosis = new AtomicInteger();
   private volatile String refused = "";
   private volatile String door = "";
+  private final StoredTap storedTap;
   private final HangDetector hangs;
   private final Runnable over;
   private volatile @Nullable Successor successor;
@@ -152,8 +154,9 @@ public final class Node implements NodeControl, AutoCloseable {
     threads.onFailure(over);
     // Before the directory, which sends events at once.
     threads.start(this::onFault);
+    this.storedTap = undo.own(StoredTap.of(config));
     try {
-      this.bridges = undo.own(new BridgeWiring(threads, config.node()));
+      this.bridges = undo.own(new BridgeWiring(threads, config.node(), storedTap.inherited()));
       this.cluster = undo.own(new Cluster(threads, config));
       if (!apart) {
         cluster.join(config);
@@ -166,14 +169,15 @@ public final class Node implements NodeControl, AutoCloseable {
     this.lists = new NicListPublisher(threads, wiring, cluster);
     this.frontEnd =
         Optional.ofNullable(config.frontEnd())
-            .map(spec -> new GuestFrontEnd(threads, wiring, config.node(), spec));
+            .map(spec -> new GuestFrontEnd(threads, wiring, config.node(), spec, storedTap));
     this.loads = new NicLoads();
     wiring.planning().onPlan(this::publishRecords);
     this.changes =
         new Reconfiguration(
             config.empty(), startedAt, wiring, events, this::publish, () -> links().settle());
     this.layers =
-        new LayeredConfig(config, changes, new WaitingGuests(changes, waiting, source.name));
+        new LayeredConfig(
+            config, changes, new WaitingGuests(changes, waiting, source.name, storedTap::holds));
     this.provisioner = new Provisioner(threads, wiring, layers);
     this.standbyChecks = new StandbyChecks(threads, wiring, config.node());
     this.drill = new Drill(threads, wiring, config.node(), standbyChecks);
@@ -611,6 +615,12 @@ public final class Node implements NodeControl, AutoCloseable {
   @Override
   public Map<String, CapturePort> taps() {
     return views.taps();
+  }
+
+  /// Whether the kernel would go on forwarding for a front-end if this process died now. Any
+  /// thread.
+  public boolean forwardsWithoutProcess() {
+    return storedTap.stored();
   }
 
   /// The worker stopped by itself.

@@ -25,6 +25,7 @@ import braid.port.Clock;
 import braid.ssi.MemberStatus;
 import braid.ssi.view.NicList;
 import braid.ssi.view.NicList.State;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -48,10 +49,14 @@ public final class GuestFrontEnd {
   /// As many as a bond can have members.
   private static final int DEVICES_MAX = 64;
 
+  /// How long the redirects of the previous process stay if the bond gets no link.
+  private static final long REDIRECTS_NANOS = Duration.ofSeconds(10).toNanos();
+
   private final NodeThreads threads;
   private final Wiring wiring;
   private final String node;
   private final FrontEndSpec spec;
+  private final StoredTap stored;
   private final CoalescedTask soon;
   private final DeviceScan scan;
   private final List<Device> devices = new ArrayList<>();
@@ -62,14 +67,19 @@ public final class GuestFrontEnd {
   /// Null before the start and after the end.
   private @Nullable Netlink netlink;
 
+  private long startedAt;
   private ClusterNics nics = ClusterNics.NONE;
   private volatile NodeView.FrontEnd view = NodeView.FrontEnd.NONE;
   private volatile List<Condition> conditions = List.of();
 
   /// A front-end without devices. It must exist before the wiring opens its interface.
   ///
-  /// @param node this node's name
-  public GuestFrontEnd(NodeThreads threads, Wiring wiring, String node, FrontEndSpec spec) {
+  /// @param node   this node's name
+  /// @param stored stays the caller's
+  public GuestFrontEnd(
+      NodeThreads threads, Wiring wiring, String node, FrontEndSpec spec, StoredTap stored) {
+    this.stored = stored;
+    wiring.storedTaps(stored::descriptor);
     this.threads = threads;
     this.wiring = wiring;
     this.node = node;
@@ -85,7 +95,9 @@ public final class GuestFrontEnd {
   public void start() {
     Netlink opened = new Netlink();
     netlink = opened;
+    startedAt = Clock.SYSTEM.nanos();
     bond().onChange(soon);
+    guest().flatMap(GuestUnit::tap).ifPresent(tap -> tap.onLink(soon));
     scan.first(opened.links()).forEach(found -> take(opened, found));
     if (devices.isEmpty() && !failures.isEmpty()) {
       throw new ConfigException("front-end", failures.values().iterator().next());
@@ -115,6 +127,7 @@ public final class GuestFrontEnd {
         .forEach(found -> take(open, found));
     failures.keySet().removeIf(key -> !scan.sees(key));
     guest().ifPresent(guest -> adapt(guest, links));
+    followStore();
   }
 
   private BondUnit bond() {
@@ -235,11 +248,27 @@ public final class GuestFrontEnd {
     show(tap.location(), mac, mtu);
   }
 
+  /// Takes over from the redirects of the previous process when the bond can carry the traffic, and
+  /// then keeps the store up to date.
+  private void followStore() {
+    Optional<KernelAttachment> tap = guest().flatMap(GuestUnit::tap);
+    if (wiring.tapsHeld()) {
+      boolean linked = tap.filter(it -> it.link().up()).isPresent();
+      if (!linked && Clock.SYSTEM.nanos() - startedAt < REDIRECTS_NANOS) {
+        return;
+      }
+      wiring.replaceRedirects();
+    }
+    boolean offloaded = guest().map(wiring.offload()::obstacle).filter(String::isEmpty).isPresent();
+    tap.ifPresentOrElse(it -> stored.follow(it.file(), offloaded), stored::close);
+  }
+
   private void followOffload() {
     Map<String, Uplink> uplinks = new HashMap<>();
     devices.forEach(device -> device.uplink().ifPresent(it -> uplinks.put(device.name(), it)));
-    wiring.offload().devices(uplinks);
-    wiring.followOffload();
+    if (wiring.offload().devices(uplinks)) {
+      wiring.followOffload();
+    }
   }
 
   private void show(String interfaceName, long mac, int mtu) {

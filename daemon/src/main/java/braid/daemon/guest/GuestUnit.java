@@ -6,7 +6,6 @@ import braid.daemon.config.ConfigException;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.config.MacAddresses;
 import braid.daemon.host.SocketReach;
-import braid.daemon.queues.QueueDescriptors;
 import braid.daemon.runtime.ClosingStack;
 import braid.daemon.runtime.CoalescedTask;
 import braid.daemon.runtime.ControlFrames;
@@ -130,11 +129,7 @@ public final class GuestUnit {
         spec.vhost()
             ? new VhostAttachment(
                 threads, from, spec, spec.deviceMac(node), this::mayTake, this::hangsUpOnLinkDown)
-            : new KernelAttachment(
-                threads,
-                spec,
-                spec.deviceMac(node),
-                QueueDescriptors.tap(KernelAttachment.key(spec), spec.tap(), inherited));
+            : new KernelAttachment(threads, spec, spec.deviceMac(node), inherited);
     Port port = attachment.port();
     ControlFrames control = ControlFrames.of(CONTROL_FRAMES);
     undo.own(() -> control.retire(threads));

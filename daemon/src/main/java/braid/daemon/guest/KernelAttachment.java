@@ -3,8 +3,10 @@ package braid.daemon.guest;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.host.Uplinks;
 import braid.daemon.queues.InterfaceQueues;
+import braid.daemon.queues.QueueDescriptors;
 import braid.daemon.runtime.NodeThreads;
 import braid.guest.Offloads;
+import braid.kernel.Fd;
 import braid.kernel.LinuxException;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
@@ -17,6 +19,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /// A guest that is a TAP interface of the kernel. Its carrier and speed follow the bond or NIC
 /// behind it.
@@ -42,6 +45,7 @@ public final class KernelAttachment implements Attachment {
   private Tap tap;
   private boolean made;
   private LinkState link = LinkState.DOWN;
+  private Runnable linkListener = () -> {};
   private int shownSpeed = -1;
   private Offloads offloads = Offloads.ALL;
   private boolean held = true;
@@ -50,12 +54,13 @@ public final class KernelAttachment implements Attachment {
 
   /// Opens the TAP. It has no carrier until [#follow], and is not read until [#hold] ends.
   ///
-  /// @param inherited from the node that this one replaces
-  KernelAttachment(NodeThreads threads, GuestSpec spec, long mac, Optional<Tap> inherited) {
+  /// @param descriptors gives those of the node that this one replaces, or one for [#storedKey]
+  KernelAttachment(
+      NodeThreads threads, GuestSpec spec, long mac, Function<String, Optional<Fd>> descriptors) {
     this.threads = threads;
     this.spec = spec;
     this.mac = mac;
-    this.tap = open(inherited, InterfaceQueues.wanted(threads));
+    this.tap = open(descriptors, InterfaceQueues.wanted(threads));
     this.queues = new InterfaceQueues(threads, spec.name(), tap, false);
     this.port = queues.port();
     queues.hold(true);
@@ -67,16 +72,26 @@ public final class KernelAttachment implements Attachment {
     return "tap:" + guest.tap();
   }
 
-  private Tap open(Optional<Tap> inherited, int count) {
+  /// Names the descriptor of a TAP that is open already. It gets the guest's settings, and keeps
+  /// its carrier until [#hold] ends.
+  public static String storedKey(GuestSpec guest) {
+    return "stored:" + guest.tap();
+  }
+
+  private Tap open(Function<String, Optional<Fd>> descriptors, int count) {
+    Optional<Tap> inherited = QueueDescriptors.tap(key(spec), spec.tap(), descriptors);
     try (Netlink netlink = new Netlink()) {
       Optional<Link> before = netlink.link(spec.tap());
       made = before.map(link -> link.altnames().contains(MADE + spec.tap())).orElse(true);
       if (inherited.isPresent()) {
         return inherited.get();
       }
-      Tap opened = Tap.open(spec.tap(), count);
+      Optional<Tap> stored = QueueDescriptors.tap(storedKey(spec), spec.tap(), descriptors);
+      Tap opened = stored.orElseGet(() -> Tap.open(spec.tap(), count));
       try {
-        opened.carrier(false);
+        if (stored.isEmpty()) {
+          opened.carrier(false);
+        }
         int index = netlink.requireLink(spec.tap()).index();
         if (before.isEmpty() || spec.mac() != 0) {
           netlink.setMac(index, mac);
@@ -132,7 +147,7 @@ public final class KernelAttachment implements Attachment {
   public void follow(List<Link> links, Set<String> ours) {
     try {
       if (threads.call(port::gone)) {
-        Tap next = open(Optional.empty(), queues.size());
+        Tap next = open(_ -> Optional.empty(), queues.size());
         if (!queues.attach(next)) {
           next.close();
           obstacle = spec.tap() + " was made again with one queue. Delete it, or restart the node";
@@ -199,6 +214,16 @@ public final class KernelAttachment implements Attachment {
     showCarrier();
   }
 
+  /// Sets what runs after each report of the [#link()].
+  public void onLink(Runnable listener) {
+    linkListener = listener;
+  }
+
+  /// The link of the bond or NIC behind it, as last reported.
+  public LinkState link() {
+    return link;
+  }
+
   /// No frame that was read is still to be passed on.
   public boolean quiet() {
     return queues.quiet();
@@ -232,6 +257,7 @@ public final class KernelAttachment implements Attachment {
   public void link(LinkState state) {
     link = state;
     showCarrier();
+    linkListener.run();
   }
 
   @Override

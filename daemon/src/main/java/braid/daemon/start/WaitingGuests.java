@@ -24,10 +24,14 @@ public final class WaitingGuests {
   private final Reconfiguration changes;
   private final WaitingParts parts;
   private final String source;
+  private final Predicate<GuestSpec> open;
   private final List<GuestSpec> waiting = new ArrayList<>();
 
   /// @param source where the configuration is from, for messages
-  public WaitingGuests(Reconfiguration changes, WaitingParts parts, String source) {
+  /// @param open   whether this process has a guest's TAP open already
+  public WaitingGuests(
+      Reconfiguration changes, WaitingParts parts, String source, Predicate<GuestSpec> open) {
+    this.open = open;
     this.changes = changes;
     this.parts = parts;
     this.source = source;
@@ -41,7 +45,7 @@ public final class WaitingGuests {
     for (GuestSpec guest : wanted.config().guests()) {
       try {
         Preflight.checkGuest(wanted.config(), guest, wanted.places());
-        if (!guest.vhost() && !connected.test(guest)) {
+        if (!guest.vhost() && !connected.test(guest) && !open.test(guest)) {
           Tap.open(guest.tap()).close(); // another process may hold it
         }
       } catch (ConfigException | LinuxException e) {

@@ -85,6 +85,8 @@ public final class BridgeWiring implements AutoCloseable, Bypass.Marks {
   /// Addresses that came to uplinks after they had joined their bridges.
   private volatile Map<String, String> stranded = Map.of();
 
+  private boolean keepsRedirects;
+
   /// Why an uplink is kept out of its bridge.
   ///
   /// @param bridge  its name
@@ -95,8 +97,10 @@ public final class BridgeWiring implements AutoCloseable, Bypass.Marks {
 
   /// Takes back what dead nodes left on this host.
   ///
-  /// @param node name of this node, for the marks
-  public BridgeWiring(NodeThreads threads, String node) {
+  /// @param node           name of this node, for the marks
+  /// @param keepsRedirects their redirects stay until [#removeRedirects]
+  public BridgeWiring(NodeThreads threads, String node, boolean keepsRedirects) {
+    this.keepsRedirects = keepsRedirects;
     this.node = node;
     this.life =
         HeldName.hold(HostView.nameOf(process))
@@ -348,6 +352,17 @@ public final class BridgeWiring implements AutoCloseable, Bypass.Marks {
     }
   }
 
+  /// Whether the redirects of dead nodes are still in place.
+  public boolean keepsRedirects() {
+    return keepsRedirects;
+  }
+
+  /// Removes the redirects of dead nodes.
+  public void removeRedirects() {
+    keepsRedirects = false;
+    out();
+  }
+
   /// Marks an interface before it gets redirects.
   public void markOffload(Link link) {
     try (HeldName _ = HostLock.take()) {
@@ -433,7 +448,7 @@ public final class BridgeWiring implements AutoCloseable, Bypass.Marks {
 
   private boolean needed(Link link, HostMark mark) {
     if (!mark.process().equals(process)) {
-      return HostView.living(mark);
+      return (keepsRedirects && mark.did() == HostMark.Did.OFFLOAD) || HostView.living(mark);
     }
     return mark.did() == HostMark.Did.OFFLOAD
         || Stream.concat(nics.values().stream(), former.values().stream())

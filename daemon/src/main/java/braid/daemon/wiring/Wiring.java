@@ -94,6 +94,8 @@ public final class Wiring {
   /// The node ends, or hands over to a process that may be of a release without offload.
   private boolean offloadSuspended;
 
+  private Function<GuestSpec, Optional<Fd>> storedTaps = _ -> Optional.empty();
+
   public Wiring(NodeThreads threads, BridgeWiring bridges, Cluster cluster) {
     this.threads = threads;
     this.reconciler =
@@ -120,7 +122,7 @@ public final class Wiring {
   public void followOffload() {
     offload.follow(
         guests.values().stream()
-            .filter(guest -> guest.tap().isPresent() && before == null && !offloadSuspended)
+            .filter(guest -> guest.tap().isPresent() && !tapsHeld() && !offloadSuspended)
             .map(this::candidate)
             .toList());
   }
@@ -135,6 +137,23 @@ public final class Wiring {
   /// While this is on, all frames pass the node, and the host has no redirect of it.
   public void suspendOffload(boolean on) {
     offloadSuspended = on;
+    followOffload();
+  }
+
+  /// Sets what gives a descriptor of a guest's TAP that is open already.
+  public void storedTaps(Function<GuestSpec, Optional<Fd>> descriptors) {
+    storedTaps = descriptors;
+  }
+
+  /// Another process, or the redirects that one has left, still forward for the `tap` guests.
+  public boolean tapsHeld() {
+    return before != null || bridges.keepsRedirects();
+  }
+
+  /// Takes the `tap` guests over from the redirects of a process that has ended.
+  public void replaceRedirects() {
+    taps().forEach(tap -> tap.hold(false));
+    bridges.removeRedirects();
     followOffload();
   }
 
@@ -301,7 +320,7 @@ public final class Wiring {
     next.nics().forEach(nic -> attempt(problems, nic, () -> mtu(nic, next)));
     reserveAddresses();
     for (GuestUnit guest : fresh) {
-      guest.tap().ifPresent(tap -> tap.hold(before != null));
+      guest.tap().ifPresent(tap -> tap.hold(tapsHeld()));
       if (before != null) {
         threads.run(() -> guest.hold(true));
         before.resume(guest);
@@ -421,7 +440,10 @@ public final class Wiring {
             outlet(guest),
             groups,
             cluster::attached,
-            this::inherited);
+            key ->
+                key.equals(KernelAttachment.storedKey(guest))
+                    ? storedTaps.apply(guest)
+                    : inherited(key));
     guests.put(guest.name(), unit);
     return unit;
   }

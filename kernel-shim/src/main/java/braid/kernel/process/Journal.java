@@ -3,6 +3,7 @@ package braid.kernel.process;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +83,7 @@ public final class Journal {
     field(entry, "PRIORITY", String.valueOf(priority));
     field(entry, "SYSLOG_IDENTIFIER", "braid");
     fields.forEach((name, value) -> field(entry, name, value));
-    return Datagram.send(address, entry.toString());
+    return Datagram.send(address, entry.toString(), List.of());
   }
 
   /// A value of several lines would need a length in binary; ours are lines.

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.kernel.Fd;
 import braid.kernel.LinuxSocket;
+import braid.kernel.UnixSocket;
 import braid.kernel.jextract.Sys;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +43,15 @@ class SupervisorTest {
       assertThat(next(fd, arena)).isEqualTo("READY=1\nSTATUS=1 of 2 guests attached");
       supervisor.alive();
       assertThat(next(fd, arena)).isEqualTo("WATCHDOG=1");
+      assertThat(supervisor.store("ssi0", fd)).isTrue();
+      List<Fd> stored = new ArrayList<>();
+      MemorySegment message = arena.allocate(200);
+      assertThat(new UnixSocket(fd).receive(message, stored)).isPositive();
+      assertThat(message.getString(0)).isEqualTo("FDSTORE=1\nFDNAME=ssi0");
+      assertThat(stored).extracting(Fd::identity).containsExactly(fd.identity());
+      stored.forEach(Fd::close);
+      supervisor.removeStored("ssi0");
+      assertThat(next(fd, arena)).isEqualTo("FDSTOREREMOVE=1\nFDNAME=ssi0");
       assertThat(next(fd, arena)).as("nothing else").isEmpty();
     }
   }

@@ -86,8 +86,8 @@ class GuestEnableTest {
     pullTwoCables();
     migrateToBeta();
     unplugAndPlugTheDevice();
-    restartBy("kill -9 $(" + MAIN_PID + ")");
-    restartBy("dpkg -i braid_*.deb");
+    restartBy("kill -9 $(" + MAIN_PID + ")", !iommu);
+    restartBy("dpkg -i braid_*.deb", !iommu);
     assertThat(settings()).isEqualTo(before.replace(NIC, "ssi0"));
     assertTransferIntact();
 
@@ -330,10 +330,18 @@ class GuestEnableTest {
     awaitTransfer();
   }
 
-  private void restartBy(String command) {
+  /// @param offloaded the kernel forwards, also while there is no process
+  private void restartBy(String command, boolean offloaded) {
+    String stored = "systemctl show --value -p NFileDescriptorStore braid-guest";
+    vm.await("[ $(%s) = %d ]".formatted(stored, offloaded ? 1 : 0));
+    String losses = "cat /sys/class/net/ssi0/carrier_down_count";
+    String lossesBefore = vm.run(losses);
     String before = vm.run(MAIN_PID);
     vm.run(command);
     vm.await("[ $(%s) != %s ] && systemctl is-active braid-guest".formatted(MAIN_PID, before));
     awaitTransfer();
+    assertThat(vm.run(losses).equals(lossesBefore))
+        .as("ssi0 kept its carrier")
+        .isEqualTo(offloaded);
   }
 }
