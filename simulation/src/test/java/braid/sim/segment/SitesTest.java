@@ -290,9 +290,8 @@ class SitesTest {
     Host docker = new Host(true, false, Address.STATIC, false, false, true);
     start(List.of(PLAIN, docker, docker), Gateway.PLAIN, List.of(), SiteFault.of(CABLE, 0));
     run.until(5_000);
-    assertThat(node(0).plan().findings())
-        .extracting(PlanFinding::kind)
-        .containsExactly(PlanFinding.Kind.LAN_UNREACHABLE);
+    assertThat(findings(0)).containsExactly(PlanFinding.Kind.LAN_UNREACHABLE);
+    assertThat(node(0).plan().standby()).isFalse();
   }
 
   @Test
@@ -386,5 +385,20 @@ class SitesTest {
     start(hosts(2), Gateway.PLAIN, ONE_PC, SiteFault.of(HOSTILE_GUEST, 0));
     run.until(63_000);
     assertThat(moves()).isZero();
+  }
+
+  @Test
+  void aForgedReplyThatComesFirstDoesNotReplaceTheGateway() {
+    start(hosts(2), Gateway.PLAIN, ONE_PC);
+    SwitchedLans.Jack gateway = run.network.gatewayJack;
+    SwitchedLans.Jack pc = run.network.pcs.getFirst();
+    BeaconNic nic = node(1).nics.getFirst();
+    byte[] forged = new ArpResponder(pc.mac, SiteNetwork.GATEWAY, false).reply(nic.hostMac);
+    gateway.queueNanos = 3 * SegmentWorld.MS;
+    for (int millis = 0; millis <= 6_000; millis += 2) {
+      run.world.lans.send(pc, forged);
+      run.until(millis);
+      assertThat(nic.report().gatewayMac()).isEqualTo(gateway.mac);
+    }
   }
 }
