@@ -235,7 +235,10 @@ class LenderFirewallTest {
   @Test
   void anIngressQdiscOfTheOperatorLeavesTheFramesToTheBridge() {
     borrow();
-    beta.shell("tc qdisc del dev eth0 clsact; tc qdisc replace dev eth0 ingress");
+    // The node puts its own qdisc back at once, and may be faster than the second command.
+    beta.shell(
+        "until printf 'qdisc del dev eth0 clsact\\nqdisc add dev eth0 ingress\\n' | tc -batch -;"
+            + " do sleep 0.1; done");
     try {
       awaitBypass(false);
       cluster.awaitPing(BORROWED);
