@@ -38,6 +38,7 @@ class BeaconsOnALanTest {
   }
 
   @Test
+  @Tag("long")
   void aSilentPortIsLeftForTheSameLanAndNotUsedAgainUntilItForwards() throws Exception {
     host.run(
         "ip address add 10.0.0.3/24 dev eth0 && ip route add default via 10.0.0.9"

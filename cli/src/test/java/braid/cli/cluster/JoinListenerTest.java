@@ -47,6 +47,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -281,6 +282,7 @@ class JoinListenerTest {
   }
 
   @Test
+  @Tag("long")
   void aSlowHostMayPauseBeforeItsRequest() throws InterruptedException {
     JoinToken token = listener.token();
     SigningRequest own = SigningRequest.make("beta", RANDOM);
