@@ -9,6 +9,7 @@ export BRAID_JAVA_OPTIONS="-XX:TieredStopAtLevel=1 -XX:Tier3InvocationThreshold=
 
 # name MAC NAME: gives a NIC its name, now and at each boot.
 name() {
+  udevadm settle # otherwise udev may still be about to give the NIC a name of its own choice
   printf '[Match]\nPermanentMACAddress=%s\n[Link]\nName=%s\n' "$1" "$2" >"/etc/systemd/network/10-$2.link"
   ip link set "$(basename "$(dirname "$(grep -l "$1" /sys/class/net/*/address)")")" name "$2"
 }
