@@ -164,7 +164,7 @@ public final class PciFunction {
     List<String> names = new ArrayList<>();
     Path own = bus.resolve("devices").resolve(address);
     // Virtio devices have a bus of their own in between.
-    try (Stream<Path> below = Files.find(own, 3, (path, _) -> inNet(path))) {
+    try (Stream<Path> below = Files.find(own.toRealPath(), 3, (path, _) -> inNet(path))) {
       below.map(path -> path.getFileName().toString()).sorted().forEach(names::add);
       return names;
     } catch (IOException e) {

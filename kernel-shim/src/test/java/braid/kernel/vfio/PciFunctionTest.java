@@ -55,6 +55,9 @@ class PciFunctionTest {
   void aFunctionNamesItsInterfacesAlsoBehindAVirtioBus() throws IOException {
     Files.createDirectories(bus.resolve("devices/" + ADDRESS + "/virtio0/net/eth1/queues"));
     Files.createDirectories(bus.resolve("devices/0000:00:1f.2/net/eth0/queues"));
+    // The entries of a real bus are symbolic links.
+    Path entry = bus.resolve("devices/" + ADDRESS);
+    Files.createSymbolicLink(entry, Files.move(entry, bus.resolve("function")));
     assertThat(PciFunction.at(bus, ADDRESS).interfaces()).containsExactly("eth1");
     assertThat(PciFunction.at(bus, "0000:00:1f.2").interfaces()).containsExactly("eth0");
     assertThat(PciFunction.at(bus, "0000:00:03.0").interfaces()).isEmpty();
