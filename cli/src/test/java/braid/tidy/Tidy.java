@@ -72,7 +72,7 @@ final class Tidy {
         BackgroundHandler DropWatch Nics HostLock: look again after a while, on their own thread
       LockSupport.parkNanos
         Tap: waits for udev, not without end
-        BridgeRecovery Drill Provisioner: wait for the LAN or the cluster, on their own thread
+        BridgeRecovery Drill Provisioner ProtectCommand: wait for the LAN or the cluster
         ParkWaiter: is how a worker without io_uring waits
         Capture ControlServer GuestRehearsal: look again after a while, on their own thread
         VhostUserTransport VirtioPciTransport E1000Port: a device changes its registers without a word

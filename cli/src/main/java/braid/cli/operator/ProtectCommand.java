@@ -4,6 +4,7 @@ import braid.control.Json;
 import braid.control.NodeView;
 import braid.control.Provisioning;
 import braid.control.health.Kind;
+import braid.port.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,9 +87,9 @@ public final class ProtectCommand implements Runnable {
   ///
   /// @return why the bridge is still unprotected; empty if it is not
   private Optional<String> awaitStandby() {
-    long end = System.nanoTime() + STANDBY_PATIENCE.toNanos();
+    long end = Clock.SYSTEM.nanos() + STANDBY_PATIENCE.toNanos();
     Optional<String> why = whyUnprotected();
-    while (why.isPresent() && System.nanoTime() - end < 0) {
+    while (why.isPresent() && Clock.SYSTEM.nanos() - end < 0) {
       LockSupport.parkNanos(POLL.toNanos());
       why = whyUnprotected();
     }

@@ -1,6 +1,5 @@
 package braid.kernel.filter;
 
-import braid.kernel.LinuxException;
 import braid.kernel.filter.TrafficControl.Filter;
 import braid.kernel.filter.TrafficControl.Hook;
 import braid.kernel.net.Link;
@@ -18,8 +17,8 @@ import java.util.stream.Collectors;
 /// At the egress it is the last filter, so those of the operator apply first. At the ingress it has
 /// to be the first, because a packet socket no longer takes the frames that it selects.
 ///
-/// **Thread**: one at a time. **Errors**: [LinuxException] when the kernel refuses; it needs
-/// `sch_ingress`, `cls_bpf` and `act_mirred`, and `act_vlan` to change tags.
+/// **Thread**: one at a time. **Errors**: [braid.kernel.LinuxException] when the kernel refuses; it
+/// needs `sch_ingress`, `cls_bpf` and `act_mirred`, and `act_vlan` to change tags.
 ///
 /// @param at the interface whose frames it takes
 /// @param id tells it from the other redirects at that place; not 0
