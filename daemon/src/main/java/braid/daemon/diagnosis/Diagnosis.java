@@ -399,7 +399,7 @@ public final class Diagnosis {
   private String whyNoLink(String member) {
     boolean withheld =
         cluster.map().nics().stream()
-            .anyMatch(nic -> member.equals(nic.node() + "/" + nic.nic()) && nic.lan().withheld());
+            .anyMatch(nic -> member.equals(nic.name()) && nic.lan().withheld());
     return withheld ? ": it is drained, or its bridge has failed over" : ": no carrier";
   }
 

@@ -30,8 +30,6 @@ public final class OffloadPrograms {
   private static final int PACKET_OUTGOING = 4;
   private static final int TAG_TYPE = -0x1000 + 60;
 
-  private static final int TYPE_SERVICE_TAG = 0x88a8;
-
   private static final int NEXT_HEADER = Ethernet.HEADER_BYTES + 6;
   private static final int TCP = 6;
   private static final int UDP = 17;
@@ -40,7 +38,7 @@ public final class OffloadPrograms {
   private static final List<Long> SIMPLE =
       List.of(
           statement(LOAD_WORD, TAG_TYPE),
-          jump(IF_EQUAL, TYPE_SERVICE_TAG, 8, 0),
+          jump(IF_EQUAL, Ethernet.TYPE_SERVICE_VLAN, 8, 0),
           statement(LOAD_BYTE, Ethernet.DESTINATION),
           jump(IF_SET, 1, 6, 0),
           statement(LOAD_HALF, Ethernet.TYPE),
