@@ -400,7 +400,8 @@ public final class JGroupsDirectory implements Directory {
     count(strangers);
     keeper.members(members, strangers);
     thread.once(Troubles.SETTLING, troubles::ask);
-    exchange.members(members, strangers);
+    // After a merge, JGroups no longer repeats a lost message to all, not even within one part.
+    exchange.members(members, view instanceof MergeView ? members : strangers);
     limiter.gap(
         Math.max(DirectoryThread.LOAD_GAP.toNanos(), LOAD_SHARE.toNanos() * members.size()));
     showNow();
