@@ -135,8 +135,9 @@ public final class Frame {
   }
 
   /// It goes back to `maker` when it is released.
+  @SuppressWarnings("ReferenceEquality") // with several makers, equals is a virtual call per frame
   public boolean madeBy(FrameSource maker) {
-    return source.equals(maker);
+    return source == maker;
   }
 
   /// The number given at [#open].
@@ -262,7 +263,9 @@ public final class Frame {
 
   /// 48-bit MAC address at `offset` of the head, as the low bits of a long.
   public long mac(int offset) {
-    return ((long) u16(offset) << 32) | (i32(offset + 2) & 0xffff_ffffL);
+    assert offset + 6 <= headLength : offset;
+    // One load. The two bytes before the address are own memory too, at least the header's.
+    return Long.reverseBytes(Memory.getLong(base + HEADER_BYTES + offset - 2)) & Ethernet.BROADCAST;
   }
 
   /// Writes a byte at `offset` of the head.

@@ -68,12 +68,17 @@ final class Station {
 
   /// Counts a frame from it or to it.
   void count(long now) {
+    count(1, now);
+  }
+
+  /// Counts several.
+  void count(int more, long now) {
     int current = (int) (now >> HALF_LIFE_SHIFT);
     if (current != period) {
       frames = recentFrames(current);
       period = current;
     }
-    frames++;
+    frames += more;
   }
 
   /// How busy it is: the binary logarithm of its recent frames.

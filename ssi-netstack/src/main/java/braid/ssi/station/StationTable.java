@@ -276,6 +276,17 @@ public final class StationTable {
     }
   }
 
+  /// Counts further frames as activity of the stations that [#seen] and [#destination] have just
+  /// found.
+  public void repeated(PortStations port, int frames, long now) {
+    if (port.last != null) {
+      port.last.count(frames, now);
+    }
+    if (lastStation != null) {
+      lastStation.count(frames, now);
+    }
+  }
+
   /// A frame from `mac` came from the LAN: a learned station with that address has moved there.
   public void seenOnLan(int segment, long mac, long now) {
     Station station = learned == 0 ? null : station(Station.key(segment, mac), now);

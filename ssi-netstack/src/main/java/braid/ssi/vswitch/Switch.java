@@ -406,6 +406,23 @@ public final class Switch implements LocalAddresses {
     return refused == null ? route(from, frame, now) : drop(frame, refused);
   }
 
+  /// Decides once for a run of frames from a guarded port ([IngressFilter#endOfRun]).
+  ///
+  /// @return the port to [#deliver] them to; null when each has to take [#forward]
+  @Nullable SwitchPort routeRun(SwitchPort from, Frame first, int frames, long now) {
+    long destination = first.mac(Ethernet.DESTINATION);
+    if (Ethernet.group(destination) || filter.judge(from, false, first, now) != null) {
+      return null;
+    }
+    SwitchPort to = portOf(stations.destination(filter.segment(), destination, now));
+    ForwardingRule rule = from.rule(destination, to);
+    if (rule != ForwardingRule.KNOWN && rule != ForwardingRule.UPLINK) {
+      return null;
+    }
+    stations.repeated(from.stations, frames - 1, now);
+    return to;
+  }
+
   /// Takes a frame of the node's own. Its source is not learned, and may be a guest's address.
   boolean inject(SwitchPort from, Frame frame) {
     Counter refused = filter.enter(from, frame);
@@ -531,7 +548,10 @@ public final class Switch implements LocalAddresses {
     }
   }
 
-  private boolean deliver(SwitchPort to, SwitchPort from, Frame frame, long now) {
+  /// Queues a frame at `to`, in the VLAN of the frame that the filter has accepted last.
+  ///
+  /// @return false when it was dropped
+  boolean deliver(SwitchPort to, SwitchPort from, Frame frame, long now) {
     if (!to.takes(frame)) {
       return false;
     }

@@ -41,7 +41,10 @@ sealed class SwitchPort implements Port, StationPort permits SwitchUplink {
   final PortStations stations;
   private final WireLength wire = new WireLength();
   private final @Nullable Frame[] queue;
-  private final @Nullable SwitchPort[] from;
+
+  /// Per place in the queue: the frame came from the uplink.
+  private final boolean[] fromUplink;
+
   private final long[] since;
   private SwitchPortConfig config;
   private long[] macs;
@@ -118,7 +121,7 @@ sealed class SwitchPort implements Port, StationPort permits SwitchUplink {
     this.name = name;
     this.hub = hub;
     this.queue = new Frame[queueFrames];
-    this.from = new SwitchPort[queueFrames];
+    this.fromUplink = new boolean[queueFrames];
     this.since = new long[queueFrames];
     this.config = config;
     this.macs = macs(config);
@@ -218,22 +221,32 @@ sealed class SwitchPort implements Port, StationPort permits SwitchUplink {
     long now = hub.now();
     int kept = 0;
     long bytes = 0;
-    for (int i = 0; i < count; i++) {
-      Frame frame = frames[i];
-      int length = frame.length();
-      if (!attached) {
-        drops.detached.add(1);
-        frame.release();
-      } else if (sending.limits() && !charge(frame, now)) {
-        drops.header.add(1);
-        frame.release();
-      } else if (forward(frame, now)) {
-        kept++;
-        bytes += length;
+    int i = 0;
+    while (i < count) {
+      boolean runs = attached && macs.length > 0 && !sending.limits();
+      int end = runs ? IngressFilter.endOfRun(frames, i, count) : i + 1;
+      SwitchPort to = end - i > 1 ? hub.routeRun(this, frames[i], end - i, now) : null;
+      for (; i < end; i++) {
+        Frame frame = frames[i];
+        int length = frame.length();
+        if (to != null ? hub.deliver(to, this, frame, now) : send(frame, now)) {
+          kept++;
+          bytes += length;
+        }
       }
     }
     counters.txFrames.add(kept);
     counters.txBytes.add(bytes);
+  }
+
+  /// @return false when the frame was dropped
+  private boolean send(Frame frame, long now) {
+    if (attached && (!sending.limits() || charge(frame, now))) {
+      return forward(frame, now);
+    }
+    (attached ? drops.header : drops.detached).add(1);
+    frame.release();
+    return false;
   }
 
   /// Charges a frame to the rate.
@@ -312,7 +325,7 @@ sealed class SwitchPort implements Port, StationPort permits SwitchUplink {
   void put(Frame frame, SwitchPort sender, long now) {
     int at = place(waiting);
     queue[at] = frame;
-    from[at] = sender;
+    fromUplink[at] = sender == hub.top();
     since[at] = now;
     waiting++;
     copies += hub.isCopy(frame) ? 1 : 0;
@@ -337,10 +350,9 @@ sealed class SwitchPort implements Port, StationPort permits SwitchUplink {
     Frame frame = Objects.requireNonNull(queue[head]);
 
     queue[head] = null;
-    from[head] = null;
     head = place(1);
     waiting--;
-    copies -= hub.isCopy(frame) ? 1 : 0;
+    copies -= copies > 0 && hub.isCopy(frame) ? 1 : 0;
     settled = Math.max(0, settled - 1);
     return frame;
   }
@@ -383,7 +395,7 @@ sealed class SwitchPort implements Port, StationPort permits SwitchUplink {
     while (settled < waiting && now - since[place(settled)] >= LENT_NANOS) {
       int at = place(settled);
       Frame frame = Objects.requireNonNull(queue[at]);
-      if (from[at] == hub.top() || hub.isCopy(frame) || !hub.canCopy(frame)) {
+      if (fromUplink[at] || hub.isCopy(frame) || !hub.canCopy(frame)) {
         settled++;
       } else if (mayCopy()) {
         replace(at, frame);
