@@ -250,14 +250,16 @@ final class DriverQueues {
   /// Posts idle receive buffers and publishes all queues, with at most one notification for each.
   void flush(VirtioTransport transport) {
     for (int pair = 0; pair < receive.length; pair++) {
+      // Frames first, and both rings before a fence, which waits for lines that the device has.
+      transmit[pair].publish();
       receivers[pair].post();
-      publish(receive[pair], transport, 2 * pair);
-      publish(transmit[pair], transport, 2 * pair + 1);
+      receive[pair].publish();
+      kick(receive[pair], transport, 2 * pair);
+      kick(transmit[pair], transport, 2 * pair + 1);
     }
   }
 
-  private static void publish(DriverQueue queue, VirtioTransport transport, int index) {
-    queue.publish();
+  private static void kick(DriverQueue queue, VirtioTransport transport, int index) {
     if (queue.kickNeeded()) {
       transport.notifyQueue(index);
     }

@@ -171,7 +171,9 @@ final class FramePlaces {
 
   /// The device has read what the slot has.
   void free(int slot) {
-    bounces.free(bounceOf[slot]);
-    bounceOf[slot] = BounceBuffers.NONE;
+    if (bounceOf[slot] != BounceBuffers.NONE) {
+      bounces.free(bounceOf[slot]);
+      bounceOf[slot] = BounceBuffers.NONE;
+    }
   }
 }

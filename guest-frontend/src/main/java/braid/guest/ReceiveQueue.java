@@ -53,6 +53,9 @@ final class ReceiveQueue implements FrameSource {
   private static final byte DEVICE = 1;
   private static final byte HELD = 2;
 
+  /// Native address of the first buffer.
+  private final long base;
+
   private final Frame[] frames;
   private final byte[] state;
   private final int[] follower;
@@ -87,10 +90,9 @@ final class ReceiveQueue implements FrameSource {
     follower = new int[buffers];
     idle = new int[buffers];
     back = new Burst(buffers);
-    long base = memory.take(bytes(buffers), 64).address();
+    base = memory.take(bytes(buffers), 64).address();
     for (int i = 0; i < buffers; i++) {
-      frames[i] =
-          new Frame(this, base + (long) i * STRIDE, BUFFER_BYTES, BUFFERS_PER_FRAME_MAX - 1);
+      frames[i] = new Frame(this, addressOf(i), BUFFER_BYTES, BUFFERS_PER_FRAME_MAX - 1);
       follower[i] = NONE;
       idle[idleCount++] = buffers - 1 - i;
     }
@@ -132,12 +134,16 @@ final class ReceiveQueue implements FrameSource {
   /// Gives all idle buffers to the device; [DriverQueue#publish] is the caller's.
   void post() {
     DriverQueue ring = queue;
-    if (ring == null) {
-      return;
+    // Idle turns end here: they must not count in the profile of what follows.
+    if (ring != null && idleCount > 0) {
+      post(ring);
     }
+  }
+
+  private void post(DriverQueue ring) {
     for (int i = 0; i < idleCount; i++) {
       int buffer = idle[idleCount - 1 - i];
-      back.offer(i, buffer, frames[buffer].base() + delta, BUFFER_BYTES);
+      back.offer(i, buffer, addressOf(buffer) + delta, BUFFER_BYTES);
     }
     int added = ring.add(back, idleCount, true);
     for (int i = 0; i < added; i++) {
@@ -179,7 +185,7 @@ final class ReceiveQueue implements FrameSource {
   private boolean open(DriverQueue ring, Frame[] into, int from) {
     long sum = 0;
     for (int i = 0; i < backCount; i++) {
-      sum += Memory.getByte(frames[back.head(i)].base());
+      sum += Memory.getByte(addressOf(back.head(i)));
     }
     touched = sum;
     int count = 0;
@@ -225,7 +231,7 @@ final class ReceiveQueue implements FrameSource {
   private @Nullable Frame alone() {
     int buffer = back.head(backNext);
     int filled = back.length(backNext);
-    long header = frames[buffer].base();
+    long header = addressOf(buffer);
     if (filled < LEAST_BYTES
         || !NetHeader.alone(
             Memory.getLong(header), Memory.getInt(header + NetHeader.CSUM_OFFSET))) {
@@ -310,7 +316,11 @@ final class ReceiveQueue implements FrameSource {
 
   /// The buffer of a frame, by its address, because its holder may change the token.
   private int bufferOf(Frame frame) {
-    return (int) ((frame.base() - frames[0].base()) / STRIDE);
+    return (int) ((frame.base() - base) / STRIDE);
+  }
+
+  private long addressOf(int buffer) {
+    return base + (long) buffer * STRIDE;
   }
 
   @Override

@@ -242,18 +242,23 @@ final class TransmitQueue {
     DriverQueue ring = queue;
     int most = ring == null ? 0 : Math.min(to - from, Math.min(freeSlotCount, ring.free()));
     int count = 0;
-    long bytes = 0;
     while (count < most && plain(frames[from + count])) {
-      Frame taken = frames[from + count];
-      int slot = freeSlots[freeSlotCount - 1];
       // No flags and no num_buffers from a driver (VIRTIO 1.3, 5.1.6.2.1).
-      Memory.putLong(taken.base(), 0);
-      Memory.putInt(taken.base() + NetHeader.CSUM_OFFSET, 0);
-      burst.offer(count, slot, taken.base() + delta, Frame.HEADER_BYTES + taken.headLength());
-      occupy(slot, taken);
-      bytes += taken.headLength();
+      long header = frames[from + count].base();
+      Memory.putLong(header, 0);
+      Memory.putInt(header + NetHeader.CSUM_OFFSET, 0);
       count++;
     }
+    long bytes = 0;
+    int top = freeSlotCount - 1;
+    for (int i = 0; i < count; i++) {
+      Frame taken = frames[from + i];
+      int slot = freeSlots[top - i];
+      burst.offer(i, slot, taken.base() + delta, Frame.HEADER_BYTES + taken.headLength());
+      occupy(slot, taken, given + i);
+      bytes += taken.headLength();
+    }
+    occupied(count);
     if (ring != null && count > 0) {
       int added = ring.add(burst, count, false);
       assert added == count : "there was room";
@@ -297,18 +302,26 @@ final class TransmitQueue {
       drop(taken, dropFull);
       return;
     }
-    occupy(slot, taken);
+    occupy(slot, taken, given);
+    occupied(1);
     txFrames.add(1);
     txBytes.add(length);
   }
 
-  /// The device gets the frame: the last free slot is its.
-  private void occupy(int slot, Frame taken) {
-    freeSlotCount--;
+  /// The device gets the frame; [#occupied] follows.
+  ///
+  /// @param number of frames that were given before it
+  private void occupy(int slot, Frame taken, long number) {
     state[slot] = DEVICE;
     frame[slot] = taken;
-    order[slot] = given++;
-    inFlight++;
+    order[slot] = number;
+  }
+
+  /// So many of the last free slots are the device's now.
+  private void occupied(int count) {
+    freeSlotCount -= count;
+    given += count;
+    inFlight += count;
   }
 
   /// A driver sets num_buffers to 0 and no flag except NEEDS_CSUM (VIRTIO 1.3, 5.1.6.2.1).
@@ -352,29 +365,27 @@ final class TransmitQueue {
   /// the ring.
   void complete(DriverQueue ring) {
     for (int count = ring.poll(burst, slots); count > 0; count = ring.poll(burst, slots)) {
-      int back = 0;
-      for (int i = 0; i < count; i++) {
-        Frame one = completed(burst.head(i));
-        if (one != null) {
-          done[back++] = one;
-        }
-      }
-      Frame.release(done, 0, back);
+      Frame.release(done, 0, completed(count));
     }
   }
 
-  /// The device has completed the frame of `slot`.
+  /// Frees the slots in the burst, which the device has completed, and puts their frames into
+  /// `done`. A frame stays in its slot while a view of it is out.
   ///
-  /// @return the frame, to be released; null while a view of it is out
-  private @Nullable Frame completed(int slot) {
-    inFlight--;
-    if (state[slot] == SHARED) {
-      state[slot] = VIEW;
-      return null;
+  /// @return how many frames are to be released
+  private int completed(int count) {
+    int back = 0;
+    for (int i = 0; i < count; i++) {
+      int slot = burst.head(i);
+      if (state[slot] == SHARED) {
+        state[slot] = VIEW;
+      } else {
+        done[back++] = frameOf(slot);
+        free(slot);
+      }
     }
-    Frame whole = frameOf(slot);
-    free(slot);
-    return whole;
+    inFlight -= count;
+    return back;
   }
 
   private Frame frameOf(int slot) {

@@ -8,7 +8,6 @@ import static braid.virtio.ring.SplitRing.U64;
 import braid.virtio.Feature;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -36,8 +35,9 @@ public final class PackedDriverQueue implements DriverQueue {
   private final boolean inOrder;
   private final @Nullable IndirectTables tables;
 
-  /// Per id that is free: the next free one.
-  private final int[] link;
+  /// The free ids, in a circle from `nextId` up to `oldestId`. With IN_ORDER they come back in the
+  /// order in which they were used, so each stays at its own index.
+  private final char[] ids;
 
   /// Per id: how many entries of the ring its chain has.
   private final char[] count;
@@ -48,10 +48,8 @@ public final class PackedDriverQueue implements DriverQueue {
   /// Per id: the number of its submission.
   private final long[] serial;
 
-  /// By the low bits of that number: the id.
-  private final char[] order;
-
-  private int freeId;
+  private int nextId;
+  private int oldestId;
   private int free;
   private int next;
   private int published;
@@ -92,13 +90,14 @@ public final class PackedDriverQueue implements DriverQueue {
     desc.fill((byte) 0);
     driver.fill((byte) 0);
     device.fill((byte) 0);
-    link = new int[size];
-    Arrays.setAll(link, i -> i + 1);
+    ids = new char[size];
+    for (int i = 0; i < size; i++) {
+      ids[i] = (char) i;
+    }
     count = new char[size];
     token = new int[size];
     writable = new int[size];
     serial = new long[size];
-    order = new char[Integer.highestOneBit(2 * size - 1)];
     free = size;
   }
 
@@ -160,43 +159,53 @@ public final class PackedDriverQueue implements DriverQueue {
   @Override
   public int add(Burst from, int count, boolean write) {
     int most = Math.min(count, free);
-    int position = next;
-    int id = freeId;
-    long number = submissions;
-    for (int i = 0; i < most; i++) {
-      int bytes = from.length[i];
-      long at = (long) entry(position, size) * DESC_BYTES;
-      long word =
-          (bytes & 0xffff_ffffL)
-              | (long) id << 32
-              | (write ? PackedRing.WRITE : 0)
-              | PackedRing.available(position, size);
-      desc.set(U64, at, from.address[i]);
-      if (position == published) {
-        first = word;
-      } else {
-        desc.set(U64, at + 8, word);
-      }
-      this.count[id] = 1;
-      writable[id] = write ? bytes : 0;
-      token[id] = from.head[i];
-      order[(int) (number + i) & (order.length - 1)] = (char) id;
-      serial[id] = number + i;
-      position = after(position, 1, size);
-      id = link[id];
+    int done = 0;
+    while (done < most) {
+      // Not beyond the end of the ring, where the flags change, or that of the ids.
+      int run = Math.min(most - done, size - Math.max(entry(next, size), nextId));
+      describe(from, done, run, write);
+      offer(from, done, run, write);
+      done += run;
     }
-    next = position;
-    freeId = id;
-    submissions = number + most;
-    free -= most;
-    outstanding += most;
     return most;
+  }
+
+  /// Writes the next descriptors, one for each of `run` buffers from `begin` on.
+  private void describe(Burst from, int begin, int run, boolean write) {
+    long flags = (write ? PackedRing.WRITE : 0) | PackedRing.available(next, size);
+    int entry = entry(next, size);
+    int cursor = nextId;
+    describe(from.address[begin], from.length[begin], flags & PackedRing.WRITE);
+    for (int i = 1; i < run; i++) {
+      long at = (long) (entry + i) * DESC_BYTES;
+      long word = (from.length[begin + i] & 0xffff_ffffL) | (long) ids[cursor + i] << 32 | flags;
+      desc.set(U64, at, from.address[begin + i]);
+      desc.set(U64, at + 8, word);
+    }
+    next = after(next, run - 1, size);
+  }
+
+  /// Notes those buffers as outstanding.
+  private void offer(Burst from, int begin, int run, boolean write) {
+    int cursor = nextId;
+    long number = submissions;
+    for (int i = 0; i < run; i++) {
+      int id = ids[cursor + i];
+      count[id] = 1;
+      writable[id] = write ? from.length[begin + i] : 0;
+      token[id] = from.head[begin + i];
+      serial[id] = number + i;
+    }
+    nextId = entry(cursor + run, size);
+    submissions = number + run;
+    free -= run;
+    outstanding += run;
   }
 
   private int addIndirect(
       IndirectTables indirect, long[] address, int[] length, int readable, int buffers, int label) {
     MemorySegment memory = indirect.memory();
-    long table = (long) freeId * indirect.entries() * DESC_BYTES;
+    long table = (long) ids[nextId] * indirect.entries() * DESC_BYTES;
     int room = 0;
     for (int i = 0; i < buffers; i++) {
       room += i < readable ? 0 : length[i];
@@ -216,7 +225,7 @@ public final class PackedDriverQueue implements DriverQueue {
     long at = (long) entry(position, size) * DESC_BYTES;
     long word =
         (length & 0xffff_ffffL)
-            | (long) freeId << 32
+            | (long) ids[nextId] << 32
             | flags
             | PackedRing.available(position, size);
     desc.set(U64, at, address);
@@ -229,13 +238,12 @@ public final class PackedDriverQueue implements DriverQueue {
   }
 
   private int offer(int descriptors, int room, int label) {
-    int id = freeId;
-    freeId = link[id];
+    int id = ids[nextId];
+    nextId = entry(nextId + 1, size);
     free -= descriptors;
     count[id] = (char) descriptors;
     writable[id] = room;
     token[id] = label;
-    order[(int) submissions & (order.length - 1)] = (char) id;
     serial[id] = submissions++;
     outstanding++;
     return id;
@@ -284,8 +292,7 @@ public final class PackedDriverQueue implements DriverQueue {
         return result;
       }
     }
-    int oldest = (int) submissions - outstanding;
-    int id = inOrder ? order[oldest & (order.length - 1)] : named;
+    int id = inOrder ? oldestId : named;
     boolean last = id == named;
     usedId = id;
     usedToken = token[id];
@@ -294,8 +301,8 @@ public final class PackedDriverQueue implements DriverQueue {
     lastUsed = after(lastUsed, count[id], size);
     free += count[id];
     count[id] = NOT_OUTSTANDING;
-    link[id] = freeId;
-    freeId = id;
+    ids[oldestId] = (char) id;
+    oldestId = entry(oldestId + 1, size);
     outstanding--;
     return TAKEN;
   }
@@ -303,82 +310,75 @@ public final class PackedDriverQueue implements DriverQueue {
   @Override
   public int poll(Burst into, int max) {
     int most = fault == RingFault.NONE ? Math.min(Math.min(max, into.most()), outstanding) : 0;
-    int done = named == NONE ? takeEach(into, most) : 0;
+    int done = 0;
+    // Idle turns end here: they must not count in the profile of the loops.
     while (done < most && (named != NONE || read() == TAKEN)) {
-      int before = done;
-      done = takeNamed(into, done, most);
-      if (done == before) {
-        // A chain of several entries.
-        poll();
-        into.done(done++, usedToken, usedWritten);
+      int run = inOrder && named != oldestId ? takeSkipped(into, done, most) : 0;
+      if (run > 0) {
+        done += run;
+        continue;
       }
+      poll();
+      into.done(done++, usedToken, usedWritten);
+      done += named == NONE ? takeEach(into, done, most) : 0;
     }
     return done;
   }
 
   /// Takes back chains of one entry, as long as the device has named each.
-  private int takeEach(Burst into, int most) {
-    int oldest = (int) submissions - outstanding;
+  ///
+  /// @param from the first free place in the burst
+  /// @return how many
+  private int takeEach(Burst into, int from, int most) {
     int begin = entry(lastUsed, size);
-    // Not beyond the ring's end, where the flags change; the next call goes on there.
-    int end = Math.min(most, size - begin);
+    int cursor = oldestId;
+    int end = Math.min(most - from, size - Math.max(begin, cursor));
     long flags = PackedRing.used(lastUsed, size);
-    int head = freeId;
     int done = 0;
     while (done < end) {
-      long word = SplitRing.u64Opaque(desc, (long) (begin + done) * DESC_BYTES + 8);
+      long word = desc.get(U64, (long) (begin + done) * DESC_BYTES + 8);
       int id = (int) (word >>> 32) & 0xffff;
       long bytes = (word & PackedRing.WRITE) != 0 ? word & 0xffff_ffffL : 0;
       if ((word & (PackedRing.AVAIL | PackedRing.USED)) != flags
           || id >= size
           || count[id] != 1
           || bytes > writable[id]
-          || (inOrder && id != order[(oldest + done) & (order.length - 1)])) {
+          || (inOrder && id != cursor + done)) {
         break;
       }
-      into.head[done] = token[id];
-      into.length[done] = (int) bytes;
+      into.done(from + done, token[id], (int) bytes);
       count[id] = NOT_OUTSTANDING;
-      link[id] = head;
-      head = id;
+      ids[cursor + done] = (char) id;
       done++;
     }
     // Acquire: what the device wrote to buffers comes before the flags.
     VarHandle.acquireFence();
-    freeId = head;
-    lastUsed = after(lastUsed, done, size);
-    free += done;
-    outstanding -= done;
-    return done;
+    return tookBack(done);
   }
 
-  /// Takes back the chains of one entry up to the one that the device has named.
-  private int takeNamed(Burst into, int from, int most) {
-    int last = named;
-    int oldest = (int) submissions - outstanding;
-    int head = freeId;
-    int done = from;
-    boolean more = true;
-    while (more && done < most) {
-      int id = inOrder ? order[(oldest + done - from) & (order.length - 1)] : last;
-      if (count[id] != 1) {
-        break;
-      }
-      more = id != last;
-      into.head[done] = token[id];
-      into.length[done] = more ? writable[id] : namedWritten;
-      count[id] = NOT_OUTSTANDING;
-      link[id] = head;
-      head = id;
+  /// With IN_ORDER, takes back chains of one entry before the one that the device has named.
+  ///
+  /// @param from the first free place in the burst
+  /// @return how many
+  private int takeSkipped(Burst into, int from, int most) {
+    int begin = oldestId;
+    int end = Math.min(most - from, (named > begin ? named : size) - begin);
+    int done = 0;
+    while (done < end && count[begin + done] == 1) {
+      into.done(from + done, token[begin + done], writable[begin + done]);
+      count[begin + done] = NOT_OUTSTANDING;
       done++;
     }
-    int taken = done - from;
-    freeId = head;
-    named = more ? last : NONE;
-    lastUsed = after(lastUsed, taken, size);
-    free += taken;
-    outstanding -= taken;
-    return done;
+    return tookBack(done);
+  }
+
+  /// Frees the entries and ids of so many chains of one entry, and returns that number.
+  private int tookBack(int chains) {
+    oldestId = entry(oldestId + chains, size);
+    lastUsed = after(lastUsed, chains, size);
+    free += chains;
+    outstanding -= chains;
+    return chains;
   }
 
   /// Reads the next used descriptor.
