@@ -5,6 +5,7 @@ import braid.kernel.Mapping;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.iovec;
 import braid.kernel.net.FrameFile;
+import braid.kernel.net.PacketSocket;
 import braid.kernel.uring.IoUring;
 import braid.port.Clock;
 import braid.port.Counter;
@@ -351,7 +352,7 @@ public final class KernelPort implements UplinkPort {
     reads.close();
   }
 
-  /// One frame on its way into the kernel, with its place for iovecs.
+  /// One frame on its way into the kernel, with its place for iovecs or for a short copy.
   private final class Write implements IoUring.Completion {
     private final long vector;
     private @Nullable Frame frame;
@@ -362,18 +363,30 @@ public final class KernelPort implements UplinkPort {
     }
 
     boolean start(Frame next) {
-      boolean whole = file.writtenHeaderBytes() == Frame.HEADER_BYTES;
-      long operation =
-          whole && next.pieces() == 0
-              ? ring.write(
-                  file.writeFd(), next.base(), Frame.HEADER_BYTES + next.headLength(), this)
-              : ring.writev(file.writeFd(), vector, describe(next, whole), this);
+      long operation = queue(next);
       if (operation == IoUring.NONE) {
         return false;
       }
       frame = next;
       done = false;
       return true;
+    }
+
+    private long queue(Frame next) {
+      int header = file.writtenHeaderBytes();
+      int bytes = header + next.headLength();
+      boolean whole = header == Frame.HEADER_BYTES;
+      if (next.pieces() == 0 && whole) {
+        return ring.write(file.writeFd(), next.base(), bytes, this);
+      }
+      if (next.pieces() == 0 && bytes <= WRITE_BYTES && file instanceof PacketSocket) {
+        // Joining the shorter header and a short frame costs less than the kernel's work on iovecs.
+        Memory.putLong(vector, Memory.getLong(next.base()));
+        Memory.putInt(vector + Long.BYTES, Memory.getInt(next.base() + Long.BYTES));
+        Memory.copy(next.head(), vector + header, next.headLength());
+        return ring.send(file.writeFd(), vector, bytes, this);
+      }
+      return ring.writev(file.writeFd(), vector, describe(next, whole), this);
     }
 
     /// Fills the iovecs.

@@ -73,6 +73,9 @@ public final class IoUring implements Waiter {
 
   private static final int CLOSE_WAITS = 100;
 
+  /// `IORING_OP_SEND` of linux/io_uring.h, since Linux 5.6.
+  private static final int OP_SEND = 26;
+
   private static final long OPCODE = io_uring_sqe.opcode$offset();
   private static final long FD = io_uring_sqe.fd$offset();
   private static final long OFFSET = io_uring_sqe.off$offset();
@@ -170,6 +173,19 @@ public final class IoUring implements Waiter {
   /// @return the operation, or [#NONE]
   public long write(Fd fd, long address, int length, Completion completion) {
     return queue(Sys.IORING_OP_WRITE(), fd, address, length, completion);
+  }
+
+  /// Queues a send on a socket, which costs the kernel less than a write.
+  ///
+  /// @return the operation, or [#NONE]
+  public long send(Fd fd, long address, int length, Completion completion) {
+    long entry = entry(OP_SEND, fd, completion);
+    if (entry == 0) {
+      return NONE;
+    }
+    Memory.putLong(entry + ADDRESS, address);
+    Memory.putInt(entry + LENGTH, length);
+    return Memory.getLong(entry + USER_DATA);
   }
 
   /// Queues a read into `count` structs iovec at `vectors`, which live until the completion.
