@@ -78,9 +78,6 @@ final class GuestTransmitQueue {
 
   private int trouble;
 
-  /// Frames that [#dequeueSimple] has made, and nobody has counted yet.
-  private int simple;
-
   /// Bytes of the frames that this call of [#dequeue] has made.
   private long frameBytes;
 
@@ -200,10 +197,12 @@ final class GuestTransmitQueue {
     boolean whole = false;
     try {
       while (done < taken && !effort.much()) {
-        dequeueSimple(into, at + count, done, taken, memory);
+        int simple = copySimple(burst, done, taken);
+        // A page that is gone shows here, before a frame is out.
+        Memory.settle();
+        lendSimple(into, at + count, done, simple, memory);
         count += simple;
         done += simple;
-        simple = 0;
         if (done < taken) {
           Frame frame = plain(burst, done, memory);
           done++;
@@ -215,56 +214,59 @@ final class GuestTransmitQueue {
       Memory.settle();
       whole = true;
     } finally {
-      queue.rewind(taken - done - simple);
+      queue.rewind(taken - done);
       if (!whole) {
-        giveUp(into, at, count + simple);
-        simple = 0;
+        giveUp(into, at, count);
       }
     }
     return count;
   }
 
-  /// Makes frames of the next chains of the burst, as long as they leave nothing to a device.
-  ///
-  /// [#simple] says how many, also after a fault.
+  /// Copies the heads of the next chains of the burst into free frames, as long as they leave
+  /// nothing to a device. The frames stay free until [#lendSimple].
   ///
   /// @param from the first of them
-  private void dequeueSimple(Frame[] into, int at, int from, int taken, GuestMemory memory) {
-    Burst burst = pool.burst();
-    int count = 0;
-    long sum = 0;
-    out.ready(taken - from);
-    try {
-      while (from + count < taken) {
-        long data = burst.address(from + count);
-        int bytes = burst.length(from + count);
-        if (bytes < before + Ethernet.HEADER_BYTES
-            || bytes > before + Frame.BYTES_MAX
-            || (Memory.getLong(data) & VirtioHeader.OFFLOADS) != 0) {
-          break;
-        }
-        GuestFrame slot = out.next(count);
-        Frame frame = slot.frame;
-        int own = Math.min(bytes, copied);
-        Memory.copy(data + before, frame.head(), own - before);
-        if (!frame.hasPlainHeader()) {
-          frame.plainHeader();
-        }
-        out.lendNext(slot, burst.head(from + count), memory, own - before);
-        if (bytes > own) {
-          frame.addPiece(data + own, bytes - own);
-        }
-        into[at + count++] = frame;
-        sum += bytes - before;
+  /// @return how many
+  private int copySimple(Burst burst, int from, int taken) {
+    int most = taken - from;
+    out.ready(most);
+    for (int i = 0; i < most; i++) {
+      long data = burst.address(from + i);
+      int length = burst.length(from + i) - before;
+      if (length < Ethernet.HEADER_BYTES
+          || length > Frame.BYTES_MAX
+          || (Memory.getLong(data) & VirtioHeader.OFFLOADS) != 0) {
+        return i;
       }
-    } finally {
-      out.went(count, memory);
-      simple = count;
-      frameBytes += sum;
+      Frame frame = out.next(i).frame;
+      if (!frame.hasPlainHeader()) {
+        frame.plainHeader();
+      }
+      Memory.copy(data + before, frame.head(), Math.min(length, Frame.HEAD_BYTES));
     }
+    return most;
   }
 
-  /// A chain of a burst that [#dequeueSimple] left, as a frame; null when it was dropped.
+  /// Hands out the frames that [#copySimple] has filled. This is a loop of its own because the
+  /// call of a copy makes the compiler keep all other values on the stack.
+  private void lendSimple(Frame[] into, int at, int from, int count, GuestMemory memory) {
+    Burst burst = pool.burst();
+    long sum = 0;
+    for (int i = 0; i < count; i++) {
+      GuestFrame slot = out.next(i);
+      int length = burst.length(from + i) - before;
+      out.lendNext(slot, burst.head(from + i), memory, Math.min(length, Frame.HEAD_BYTES));
+      if (length > Frame.HEAD_BYTES) {
+        slot.frame.addPiece(burst.address(from + i) + copied, length - Frame.HEAD_BYTES);
+      }
+      into[at + i] = slot.frame;
+      sum += length;
+    }
+    out.went(count, memory);
+    frameBytes += sum;
+  }
+
+  /// A chain of a burst that [#copySimple] left, as a frame; null when it was dropped.
   private @Nullable Frame plain(Burst burst, int i, GuestMemory memory) {
     long from = burst.address(i);
     int bytes = burst.length(i);

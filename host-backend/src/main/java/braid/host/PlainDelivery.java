@@ -3,6 +3,7 @@ package braid.host;
 import braid.host.memory.DirtyLog;
 import braid.port.Frame;
 import braid.port.Memory;
+import braid.virtio.net.NetHeader;
 import braid.virtio.ring.Burst;
 import braid.virtio.ring.DeviceQueue;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// **Never**: allocation, system calls. **Thread**: the worker's.
 final class PlainDelivery {
   private static final int HEADER = Frame.HEADER_BYTES;
-  private static final int MISFIT = -1;
+
+  /// The last four bytes of a plain header; the others are 0.
+  private static final int PLAIN_LAST = NetHeader.last(0, 1);
 
   private final DeviceQueue queue;
   private final VirtioHeader header;
@@ -47,8 +50,8 @@ final class PlainDelivery {
   /// Delivers frames as long as each is one of these. The frames stay the caller's.
   ///
   /// The guest's buffers lie in another processor's cache, and fetching a line takes longer than
-  /// copying a frame. So all lines that small frames cover are touched before the first copy, and
-  /// arrive at the same time.
+  /// copying a frame. So the first lines of all are touched before the first copy, and arrive at
+  /// the same time.
   ///
   /// @param longest bytes of a frame without VLAN tags
   /// @return how many were delivered
@@ -56,17 +59,10 @@ final class PlainDelivery {
     Burst burst = pool.burst();
     int taken = queue.take(burst, to - from, true);
     int done = 0;
-    long sum = 0;
     try {
       touch(burst, taken, frames, from);
-      while (done < taken) {
-        int length = copied(frames[from + done], burst, done, longest);
-        if (length == MISFIT) {
-          break;
-        }
-        sum += length;
-        done++;
-      }
+      done = writeHeaders(burst, taken, frames, from, longest);
+      copy(burst, done, frames, from);
       Memory.settle();
     } catch (InternalError fault) {
       // One by one it shows whose memory is gone.
@@ -82,7 +78,6 @@ final class PlainDelivery {
       }
     }
     queue.complete(burst, done);
-    bytes = sum;
     return done;
   }
 
@@ -105,40 +100,59 @@ final class PlainDelivery {
     touched = sum;
   }
 
-  /// Copies a frame into buffer `i` of a burst.
+  /// Writes the headers of the first frames that fit their buffers as they are, and notes their
+  /// lengths in the burst.
   ///
-  /// @return its length; [#MISFIT] when it does not fit as it is
-  private int copied(Frame frame, Burst burst, int i, int longest) {
-    int length = frame.length();
-    if (before + length > burst.length(i) || length > longest) {
-      return MISFIT;
+  /// @return how many
+  private int writeHeaders(Burst burst, int taken, Frame[] frames, int from, int longest) {
+    long sum = 0;
+    int i = 0;
+    for (; i < taken; i++) {
+      Frame frame = frames[from + i];
+      int length = frame.length();
+      if (before + length > burst.length(i) || length > longest) {
+        break;
+      }
+      long first = 0;
+      int last = PLAIN_LAST;
+      if (!frame.hasPlainHeader()) {
+        if (header.forGuest(frame) != VirtioHeader.Delivery.AS_IT_IS) {
+          break;
+        }
+        first = Memory.getLong(frame.base());
+        last = Memory.getInt(frame.base() + Long.BYTES);
+      }
+      long to = burst.address(i);
+      // Drivers leave the header of the frame before: not written, its line stays in both caches.
+      if (Memory.getLong(to) != first) {
+        Memory.putLong(to, first);
+      }
+      if (before < HEADER) {
+        Memory.putShort(to + Long.BYTES, (short) last);
+      } else if (Memory.getInt(to + Long.BYTES) != last) {
+        Memory.putInt(to + Long.BYTES, last);
+      }
+      if (report != null) {
+        Memory.putLong(to + HEADER, report.of(frame));
+      }
+      burst.done(i, burst.head(i), before + length);
+      sum += length;
     }
-    if (!frame.hasPlainHeader() && header.forGuest(frame) != VirtioHeader.Delivery.AS_IT_IS) {
-      return MISFIT;
+    bytes = sum;
+    return i;
+  }
+
+  /// Copies the frames behind their headers. This is a loop of its own because the call of a copy
+  /// makes the compiler keep all other values on the stack.
+  private void copy(Burst burst, int count, Frame[] frames, int from) {
+    for (int i = 0; i < count; i++) {
+      Frame frame = frames[from + i];
+      long to = burst.address(i) + before;
+      Memory.copy(frame.head(), to, frame.headLength());
+      if (frame.pieces() > 0) {
+        copyPieces(frame, to + frame.headLength());
+      }
     }
-    long first = Memory.getLong(frame.base());
-    int last = Memory.getInt(frame.base() + Long.BYTES);
-    long to = burst.address(i);
-    // Drivers leave the header of the frame before: not written, its line stays in both caches.
-    if (Memory.getLong(to) != first) {
-      Memory.putLong(to, first);
-    }
-    if (before < HEADER) {
-      Memory.putShort(to + Long.BYTES, (short) last);
-    } else if (Memory.getInt(to + Long.BYTES) != last) {
-      Memory.putInt(to + Long.BYTES, last);
-    }
-    if (report != null) {
-      Memory.putLong(to + HEADER, report.of(frame));
-    }
-    to += before;
-    int own = frame.headLength();
-    Memory.copy(frame.head(), to, own);
-    if (own < length) {
-      copyPieces(frame, to + own);
-    }
-    burst.done(i, burst.head(i), before + length);
-    return length;
   }
 
   private static void copyPieces(Frame frame, long at) {

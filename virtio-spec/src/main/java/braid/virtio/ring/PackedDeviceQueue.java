@@ -309,6 +309,10 @@ public final class PackedDeviceQueue implements DeviceQueue {
         break;
       }
       int count = 1;
+      if ((word & PackedRing.NEXT) == 0 && original == null) {
+        count += singles(position, room);
+        ready += count - 1;
+      }
       while ((word & PackedRing.NEXT) != 0 && count < room) {
         word = word(entry(after(position, count, size), size));
         count++;
@@ -318,6 +322,24 @@ public final class PackedDeviceQueue implements DeviceQueue {
       ready++;
     }
     seen = position;
+  }
+
+  /// Counts the offered chains of one entry that directly follow a position, up to the ring's end.
+  ///
+  /// @param room entries that can be the driver's, from that position on
+  private int singles(int position, int room) {
+    int begin = entry(position, size) + 1;
+    int end = Math.min(begin - 1 + room, size);
+    long wanted = PackedRing.available(position, size);
+    MemorySegment table = desc;
+    int at = begin;
+    while (at < end
+        && (table.get(U64, (long) at * DESC_BYTES + 8)
+                & (PackedRing.AVAIL | PackedRing.USED | PackedRing.NEXT))
+            == wanted) {
+      at++;
+    }
+    return at - begin;
   }
 
   @Override
@@ -363,12 +385,13 @@ public final class PackedDeviceQueue implements DeviceQueue {
 
   @Override
   public void complete(Burst burst, int count) {
-    int entry = entry(oldest, size);
+    int begin = entry(oldest, size);
+    int most = suspended ? 0 : Math.min(count, size - begin);
     int i = 0;
     // Nearly always the oldest ones, in order, each in one entry.
-    while (i < count && !suspended && burst.head[i] == entry && entries[entry] == 1) {
-      done(entry, burst.length[i++]);
-      entry = entry + 1 == size ? 0 : entry + 1;
+    while (i < most && burst.head[i] == begin + i && entries[begin + i] == 1) {
+      done(begin + i, burst.length[i]);
+      i++;
     }
     givenBack += i;
     oldest = after(oldest, i, size);
