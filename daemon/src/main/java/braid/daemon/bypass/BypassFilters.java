@@ -69,7 +69,7 @@ final class BypassFilters implements AutoCloseable {
     this.links = links;
     this.kernel = new BridgeBypass(netlink, links.tap, links.uplink);
     this.database = new BridgeDatabase(netlink, links.bridge.index());
-    this.loop = TimedLoop.background("bypass-" + links.bridge.name(), this::turn);
+    this.loop = new TimedLoop("bypass-" + links.bridge.name(), this::turn);
   }
 
   void start() {

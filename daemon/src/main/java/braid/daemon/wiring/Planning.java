@@ -36,7 +36,10 @@ public final class Planning {
   private final PlanFacts facts;
   private final Cluster cluster;
   private final CoalescedTask follow;
-  private final TimedLoop loop = new TimedLoop("braid-plan", this::turn);
+
+  /// A lost carrier starts a plan too, which must not take the processor from the failover.
+  private final TimedLoop loop = TimedLoop.background("braid-plan", this::turn);
+
   private volatile NodePlan plan = NodePlan.NONE;
   private volatile Runnable publisher = () -> {};
   private volatile long plannedAt;
