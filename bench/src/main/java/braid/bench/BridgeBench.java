@@ -47,6 +47,12 @@ final class BridgeBench {
   /// Longer than a bond takes a failure for flapping.
   private static final Duration CALM = Duration.ofSeconds(6);
 
+  /// A port that answers again within a second counts as overloaded, and then gets more time.
+  private static final Duration LASTING = Duration.ofSeconds(2);
+
+  /// Of the frames in each direction.
+  private static final int LOSS_PERCENT = 5;
+
   private record Window(String name, UdpProbe.Mark from, UdpProbe.Mark to) {}
 
   private final TurnOptions options;
@@ -77,6 +83,7 @@ final class BridgeBench {
           container,
           cluster.nodes().lan().namespace(),
           (fault, on) -> cluster.set(alpha, fault, on));
+      lossyCable(cluster);
     }
     try (Testbed testbed = Testbed.open(logs)) {
       testbed.endsFirst();
@@ -137,6 +144,24 @@ final class BridgeBench {
                 - (double) failovers));
   }
 
+  /// Only once, because a cable that loses frames again is avoided for ten minutes.
+  private void lossyCable(BridgeCluster cluster) {
+    Machine alpha = cluster.nodes().alpha();
+    String rules =
+        """
+        add table bridge lossy
+        add chain bridge lossy in { type filter hook prerouting priority 0; }
+        add chain bridge lossy out { type filter hook postrouting priority 0; }
+        add rule bridge lossy in iifname "%1$s" numgen random mod 100 < %2$d drop
+        add rule bridge lossy out oifname "%1$s" numgen random mod 100 < %2$d drop
+        """
+            .formatted(Topology.port(alpha), LOSS_PERCENT);
+    cluster.nodes().lan().namespace().run("nft", rules.strip().replace('\n', ';'));
+    long start = System.nanoTime();
+    cluster.awaitLender(alpha);
+    report("Braid lossy cable, seconds", List.of((System.nanoTime() - start) / 1e9));
+  }
+
   private static double ratio(Namespace first, Namespace second, int seconds) {
     return rate(first, seconds) / rate(second, seconds);
   }
@@ -178,8 +203,11 @@ final class BridgeBench {
     for (int i = 0; i < options.rounds(); i++) {
       for (UplinkFault fault : kinds) {
         windows.add(window("floor", probe, () -> {}));
+        // An outage that begins at the last packet of a window would count in it.
+        Deadline.pause(Duration.ofMillis(200));
         windows.add(
             window(fault.name().toLowerCase(Locale.ROOT), probe, () -> faults.accept(fault, true)));
+        Deadline.pause(LASTING);
         windows.add(
             window(
                 "return",
