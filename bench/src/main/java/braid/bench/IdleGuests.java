@@ -22,7 +22,7 @@ import java.time.Duration;
 final class IdleGuests {
   private static final int QUEUE = 64;
   private static final long BYTES_EACH = 1 << 20;
-  private static final int GUESTS_MAX = 256;
+  static final int GUESTS_MAX = 1_000;
 
   private IdleGuests() {}
 

@@ -48,8 +48,12 @@ final class NodeDevice implements Side.Device {
   /// @return ready
   static PeerProcess start(Path directory, Namespace host, String nic, Path socket) {
     Path control = directory.resolve(socket.getFileName() + "-control");
-    PeerProcess node =
-        PeerProcess.startPlain("braid node", host.within(command(nic, control, List.of(socket))));
+    return start(host, command(nic, control, List.of(socket)));
+  }
+
+  /// The same with any command line of `braid node`.
+  static PeerProcess start(Namespace host, List<String> command) {
+    PeerProcess node = PeerProcess.startPlain("braid node", host.within(command));
     try {
       node.await(READY, SECONDS);
       return node;

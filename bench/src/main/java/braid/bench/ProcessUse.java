@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The resources of a process, as the kernel counts them.
@@ -14,6 +16,7 @@ import java.util.stream.Stream;
 /// @param pid of the process
 record ProcessUse(long pid) {
   private static final double KIBIBYTES_PER_MEBIBYTE = 1024;
+  private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
 
   /// User and system time of all threads; ticks are 10 ms on every Linux that Java runs on.
   long processorMillis() throws IOException {
@@ -50,9 +53,23 @@ record ProcessUse(long pid) {
   /// it has freed, which would be used again unseen: MiB. A compiler's memory is freed only up to
   /// five seconds after its work.
   double ownMebibytes() throws IOException {
-    Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-    Testbed.run(List.of(jcmd.toString(), Long.toString(pid), "System.trim_native_heap"));
+    String _ = jcmd("System.trim_native_heap");
     return status("RssAnon") + status("RssFile");
+  }
+
+  /// The live objects of a JVM, KiB. It causes a full collection.
+  double heapKibibytes() {
+    String histogram = jcmd("GC.class_histogram");
+    Matcher total = HISTOGRAM_TOTAL.matcher(histogram);
+    if (!total.find()) {
+      throw new IllegalStateException("no class histogram of process " + pid + ":\n" + histogram);
+    }
+    return Long.parseLong(total.group(1)) / 1024.0;
+  }
+
+  private String jcmd(String command) {
+    Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+    return Testbed.run(List.of(jcmd.toString(), Long.toString(pid), command));
   }
 
   private double status(String name) throws IOException {

@@ -8,20 +8,20 @@ import braid.vm.JavaProcess;
 import braid.vm.Testbed;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/// `bench scale`: what idle guests of a `braid node` cost, and what a busy one loses by them.
+/// `bench scale`: what idle guests of a `braid node` cost, and what a busy one loses by them; then
+/// the same for flows and stations ([TableScale]). Each has a usual number, and ten times as many.
 ///
 /// The busy one is DPDK's virtio-user with two ports, which send to each other through the node's
-/// switch. Beside it, in turn, the same on a second node without any other guest.
+/// switch. Beside it, in turn, the same on a second node without any other guest. Each number of
+/// guests has new nodes, because a guest costs something as soon as it is configured.
 final class ScaleBench {
-  private static final int[] CROWDS = {1, 8, 64, 256};
   private static final int BUSY = 2;
   private static final int FRAME_BYTES = 64;
   private static final int WARM_MILLIS = 10_000;
@@ -29,62 +29,110 @@ final class ScaleBench {
   private static final int IDLE_MILLIS = 5_000;
   private static final int SECONDS = 60;
 
-  /// The heap is there as a whole from the start, or its growth would look like a guest's memory.
-  private static final String FULL_HEAP = "-Xms96m -XX:+AlwaysPreTouch";
+  /// The default heap admits fewer than 500 guests. It is there as a whole from the start, so that
+  /// the growth of the process is memory outside the heap.
+  private static final String FULL_HEAP = "-Xms256m -Xmx256m -XX:+AlwaysPreTouch";
 
   private static final Pattern ATTACHED = Pattern.compile("attached\n");
 
   private final TurnOptions options;
-  private final PrintStream out;
+  private final Comparison comparison;
 
   ScaleBench(TurnOptions options, PrintStream out) {
     this.options = options;
-    this.out = out;
+    this.comparison = new Comparison("scale", options, out);
   }
 
   /// Runs it.
   ///
   /// @return the exit code
   int run() throws IOException {
-    return new Comparison("scale", options, out).run(this::start);
+    return comparison.run(
+        List.of(
+            testbed -> guests(testbed, IdleGuests.GUESTS_MAX / 10),
+            testbed -> guests(testbed, IdleGuests.GUESTS_MAX),
+            testbed -> new TableScale(testbed, options).matches(comparison)));
   }
 
-  private List<Match> start(Testbed testbed) throws IOException {
+  private List<Match> guests(Testbed testbed, int count) throws IOException {
     testbed.own(new OwnPriority());
     testbed.own(new HugePages(2 * Testpmd.HUGE_PAGES));
-    Crowd crowd = new Crowd(testbed);
+    String name = String.format(Locale.ROOT, "%,d idle guests", count);
+    Busy crowd = new Busy(testbed, "crowd", count);
+    double attachSeconds = attach(testbed, crowd.sockets.subList(BUSY, BUSY + count));
     Busy alone = new Busy(testbed, "alone", 0);
-    List<Match> all = new ArrayList<>();
-    for (int guests : CROWDS) {
-      String name = guests == 1 ? "1 idle guest" : guests + " idle guests";
-      all.add(
-          new Match(
-              List.of(new Task("a busy guest beside " + name, "Mpps", "")),
-              List.of(
-                  Entrant.of("beside them", () -> crowd.of(guests).busy.rate(options.seconds())),
-                  Entrant.of("alone", () -> alone.rate(options.seconds())))));
-      all.add(
-          new Match(
-              List.of(
-                  new Task("the node's own memory for each of " + name, "MiB", ""),
-                  new Task("the idle node's processor time with " + name, "% of a core", "")),
-              List.of(new Entrant("braid node", () -> crowd.of(guests).cost()))));
+    List<Entrant> sides =
+        List.of(
+            Entrant.of("with them", () -> crowd.rate(options.seconds())),
+            Entrant.of("without", () -> alone.rate(options.seconds())));
+
+    Task start = new Task(name + ": start of the node", "s", "");
+    comparison.once(start, sides, List.of(crowd.startSeconds, alone.startSeconds));
+    Task attach = new Task(name + ": attaching one after the other", "s", "");
+    comparison.once(attach, sides.subList(0, 1), List.of(attachSeconds));
+    crowd.warmUp();
+    alone.warmUp();
+    costs(name, count, sides, crowd.node.use(), alone.node.use());
+    return List.of(new Match(List.of(new Task(name + ": a busy guest", "Mpps", "")), sides));
+  }
+
+  /// Attaches a silent guest to each socket.
+  ///
+  /// @return the seconds that it took
+  private static double attach(Testbed testbed, List<Path> sockets) {
+    PeerProcess guests =
+        testbed.own(
+            PeerProcess.start("idle guests", JavaProcess.line(IdleGuests.class, List.of())));
+    guests.await(Pattern.compile("ready\n"), SECONDS);
+    long began = System.nanoTime();
+    for (Path socket : sockets) {
+      guests.say(socket.toString());
+      guests.await(ATTACHED, SECONDS);
     }
-    return all;
+    return (System.nanoTime() - began) / 1e9;
+  }
+
+  /// Measures processor time while nobody sends, and then the memory for each idle guest.
+  private void costs(
+      String name, int count, List<Entrant> sides, ProcessUse crowd, ProcessUse alone)
+      throws IOException {
+    long crowdBefore = crowd.processorMillis();
+    long aloneBefore = alone.processorMillis();
+    Side.sleep(IDLE_MILLIS);
+    comparison.once(
+        new Task(name + ": the idle node", "% of a core", ""),
+        sides,
+        List.of(
+            100.0 * (crowd.processorMillis() - crowdBefore) / IDLE_MILLIS,
+            100.0 * (alone.processorMillis() - aloneBefore) / IDLE_MILLIS));
+    comparison.once(
+        new Task(name + ": memory outside the heap for each", "KiB", ""),
+        sides.subList(0, 1),
+        List.of(1024 * (crowd.ownMebibytes() - alone.ownMebibytes()) / count));
+    comparison.once(
+        new Task(name + ": heap for each", "KiB", ""),
+        sides.subList(0, 1),
+        List.of((crowd.heapKibibytes() - alone.heapKibibytes()) / count));
   }
 
   /// A node with a busy guest and room for idle ones.
   private static final class Busy {
     final NodeDevice node;
     final List<Path> sockets;
+    final double startSeconds;
     private final Side side;
 
     Busy(Testbed testbed, String name, int idle) throws IOException {
       Path directory = Files.createDirectory(testbed.directory().resolve(name));
       sockets = IntStream.range(0, BUSY + idle).mapToObj(i -> directory.resolve("s" + i)).toList();
+      long began = System.nanoTime();
       node = new NodeDevice(directory, sockets, Contest.DEVICE_CPU, FULL_HEAP);
+      startSeconds = (System.nanoTime() - began) / 1e9;
       side =
           testbed.own(new Side(node, sockets.subList(0, BUSY), Contest.FRONT_CPU, RingKind.SPLIT));
+    }
+
+    void warmUp() {
       side.measure(FRAME_BYTES, WARM_MILLIS, SETTLE_MILLIS);
     }
 
@@ -92,46 +140,6 @@ final class ScaleBench {
     double rate(double seconds) {
       Side.Sample sample = side.measure(FRAME_BYTES, SETTLE_MILLIS, (int) (seconds * 1000));
       return sample.valid() ? sample.pps() / 1e6 : 0;
-    }
-  }
-
-  /// The idle guests, attached as they are needed.
-  private static final class Crowd {
-    final Busy busy;
-    private final PeerProcess guests;
-    private final double mebibytesBefore;
-    private int attached;
-
-    Crowd(Testbed testbed) throws IOException {
-      busy = new Busy(testbed, "crowd", CROWDS[CROWDS.length - 1]);
-      Side.sleep(IDLE_MILLIS);
-      mebibytesBefore = busy.node.use().ownMebibytes();
-      guests =
-          testbed.own(
-              PeerProcess.start("idle guests", JavaProcess.line(IdleGuests.class, List.of())));
-      guests.await(Pattern.compile("ready\n"), SECONDS);
-    }
-
-    /// Attaches more until there are `count`.
-    Crowd of(int count) {
-      for (; attached < count; attached++) {
-        guests.say(busy.sockets.get(BUSY + attached).toString());
-        guests.await(ATTACHED, SECONDS);
-      }
-      return this;
-    }
-
-    /// Memory for each, and processor time while nobody sends.
-    double[] cost() {
-      try {
-        ProcessUse use = busy.node.use();
-        long before = use.processorMillis();
-        Side.sleep(IDLE_MILLIS);
-        double percent = 100.0 * (use.processorMillis() - before) / IDLE_MILLIS;
-        return new double[] {(use.ownMebibytes() - mebibytesBefore) / attached, percent};
-      } catch (IOException e) {
-        throw new UncheckedIOException("the node is gone", e);
-      }
     }
   }
 }
