@@ -10,13 +10,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.DoubleUnaryOperator;
+import java.util.stream.Stream;
 
 /// Groups of bars, each with its least and most, as SVG of a few kilobytes. Values that differ more
 /// than a hundredfold get a logarithmic scale.
 ///
 /// The chart libraries for Java draw by AWT: they need fonts on the machine, and turn each letter
 /// into an outline.
-final class BarChart {
+public final class BarChart {
   private static final double LINEAR_MAX = 100;
   private static final int BAR = 16;
   private static final int STEP = 22;
@@ -27,9 +28,10 @@ final class BarChart {
 
   private final String title;
   private final Map<String, Map<String, Spread>> groups = new LinkedHashMap<>();
+  private final List<Double> references = new ArrayList<>();
 
   /// @param title with the unit of the values
-  BarChart(String title) {
+  public BarChart(String title) {
     this.title = title;
   }
 
@@ -37,8 +39,13 @@ final class BarChart {
   ///
   /// @param group what was measured
   /// @param side  whose value it is; the same side has the same colour in all groups
-  void bar(String group, String side, Spread value) {
+  public void bar(String group, String side, Spread value) {
     groups.computeIfAbsent(group, _ -> new LinkedHashMap<>()).put(side, value);
+  }
+
+  /// Draws a dashed line across all bars at a value.
+  public void reference(double value) {
+    references.add(value);
   }
 
   /// Writes it beside `json`, with the ending svg.
@@ -50,9 +57,12 @@ final class BarChart {
   }
 
   /// The SVG document.
-  String text() {
+  public String text() {
     List<Spread> all = groups.values().stream().flatMap(g -> g.values().stream()).toList();
-    DoubleUnaryOperator scale = scale(all);
+    DoubleUnaryOperator scale =
+        scale(
+            Stream.concat(all.stream(), references.stream().map(at -> new Spread(at, at, at)))
+                .toList());
     List<String> sides =
         new ArrayList<>(
             new LinkedHashSet<>(
@@ -69,6 +79,9 @@ final class BarChart {
         y += STEP;
       }
       y += STEP / 2;
+    }
+    for (double value : references) {
+      body.append(dashedLine(scale.applyAsDouble(value), y));
     }
     return """
         <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" font-family="sans-serif" \
@@ -110,6 +123,16 @@ final class BarChart {
             y + BAR / 2,
             far)
         + label((int) far + 8, y + 12, "start", "normal", value.toString());
+  }
+
+  private static String dashedLine(double x, int bottom) {
+    return String.format(
+        Locale.ROOT,
+        """
+        <line x1="%1$.1f" y1="40" x2="%1$.1f" y2="%2$d" stroke="gray" stroke-dasharray="4"/>
+        """,
+        x,
+        bottom);
   }
 
   private static String label(int x, int y, String anchor, String weight, String text) {

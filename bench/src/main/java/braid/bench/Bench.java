@@ -15,13 +15,17 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Exit codes: 0 done, 1 nothing valid was measured or the machine lacks something (with the
 /// remedy), 2 wrong arguments.
-final class Bench {
+public final class Bench {
   /// How long the worker of `braid node` spins by default.
   static final int NODE_SPIN_NANOS = 50_000;
 
   private static final String USAGE =
       """
-      usage: bench ring [--json FILE] [--minutes N] [--forks N] [--pairs N] [--sizes 64,256,1500]
+      usage: bench all [--only LIST] [--resume] [--list]
+
+        The benchmarks below, one after the other; writes their tables into the documentation.
+
+             bench ring [--json FILE] [--minutes N] [--forks N] [--pairs N] [--sizes 64,256,1500]
                         [--ring KIND] [--quick] [--self-check] [--jvm-arg ARG]...
 
         DPDK's virtio-user front-end, in a loop, against our device and, in turn within the same
@@ -67,7 +71,8 @@ final class Bench {
 
              bench scale [options]
 
-        A busy guest among 1, 8, 64 and 256 idle ones, beside one alone; what the idle ones cost.
+        A busy guest among 100 and 1,000 idle ones, beside one alone; a guest with 1,000 and 10,000
+        flows or stations, beside one with a single flow; the time and memory that they cost.
 
              bench gso [options]
 
@@ -212,6 +217,18 @@ final class Bench {
   /// See the class.
   public static void main(String[] args) {
     System.exit(run(List.of(args)));
+  }
+
+  /// Checks a command line, and runs nothing.
+  ///
+  /// @param args the name of a benchmark, and its options
+  /// @throws IllegalArgumentException if the name or an option is wrong
+  public static void check(List<String> args) {
+    Program program = program(args.getFirst());
+    if (program == null) {
+      throw new IllegalArgumentException("there is no benchmark " + args.getFirst());
+    }
+    Run _ = program.prepare(args.subList(1, args.size()));
   }
 
   static int run(List<String> args) {

@@ -8,17 +8,29 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Repeated measurements by row and column, printed as medians; the JSON has every value.
-final class ResultTable {
+public final class ResultTable {
   private final Map<String, Map<String, List<Double>>> rows = new LinkedHashMap<>();
+
+  ResultTable() {}
+
+  /// Reads the JSON that [#report] has written.
+  public static ResultTable read(JsonNode result) {
+    ResultTable table = new ResultTable();
+    for (Map.Entry<String, JsonNode> row : result.required("values").properties()) {
+      for (Map.Entry<String, JsonNode> cell : row.getValue().properties()) {
+        cell.getValue().forEach(value -> table.add(row.getKey(), cell.getKey(), value.asDouble()));
+      }
+    }
+    return table;
+  }
 
   void add(String row, String column, double value) {
     rows.computeIfAbsent(row, _ -> new LinkedHashMap<>())
@@ -30,16 +42,7 @@ final class ResultTable {
   ///
   /// @param json where to write it as well, null for nowhere
   void report(String bench, PrintStream out, @Nullable Path json) throws IOException {
-    List<String> columns =
-        rows.values().stream().flatMap(row -> row.keySet().stream()).distinct().toList();
-    out.println("| | " + String.join(" | ", columns) + " |");
-    out.println("|---".repeat(columns.size() + 1) + "|");
-    rows.forEach(
-        (name, row) ->
-            out.println(
-                columns.stream()
-                    .map(column -> median(row.get(column)))
-                    .collect(Collectors.joining(" | ", "| " + name + " | ", " |"))));
+    out.print(medians());
     out.println("medians; load average " + Environment.load());
     if (json != null) {
       ObjectNode result = JsonNodeFactory.instance.objectNode().put("bench", bench);
@@ -48,11 +51,18 @@ final class ResultTable {
     }
   }
 
+  /// The median of each cell.
+  public MarkdownTable medians() {
+    List<String> columns =
+        rows.values().stream().flatMap(row -> row.keySet().stream()).distinct().toList();
+    MarkdownTable table = new MarkdownTable("", columns);
+    rows.forEach(
+        (name, row) ->
+            table.row(name, columns.stream().map(column -> median(row.get(column))).toList()));
+    return table;
+  }
+
   private static String median(@Nullable List<Double> values) {
-    if (values == null) {
-      return "";
-    }
-    double median = Spread.of(values, value -> value).median();
-    return String.format(Locale.ROOT, median < 20 ? "%.2f" : "%,.0f", median);
+    return values == null ? "" : MarkdownTable.figure(Spread.of(values, value -> value).median());
   }
 }

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /// The middle and the ends of some values.
-record Spread(double median, double least, double most) {
+public record Spread(double median, double least, double most) {
   /// The spread of `of` over all elements; at least one.
-  static <T> Spread of(List<T> list, ToDoubleFunction<T> of) {
+  public static <T> Spread of(List<T> list, ToDoubleFunction<T> of) {
     double[] values = list.stream().mapToDouble(of).sorted().toArray();
     return new Spread(PairStatistics.median(values), values[0], values[values.length - 1]);
   }

@@ -16,6 +16,9 @@
 /// `bench failover` is another kind: times, not rates. Read [FailoverBench] (the method),
 /// [Contenders], [Outages] (the results).
 ///
+/// `bench all` runs them one after the other, and writes the documentation's tables: see
+/// [braid.bench.all].
+///
 /// **Processes**: everything measured is a child in a session of its own, with a raised scheduler
 /// group unless the kernel has to move its frames; all are ended by pid, huge pages are given back.
 package braid.bench;

@@ -1,0 +1,27 @@
+package braid.bench.all;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import braid.bench.Bench;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class BenchAllTest {
+  @Test
+  void everyBenchmarkAcceptsItsOptions() throws Exception {
+    assertThat(BenchAll.run(List.of("--list"))).isZero();
+    assertThatThrownBy(() -> Bench.check(List.of("path", "--round", "3")))
+        .hasMessageContaining("--round");
+  }
+
+  @Test
+  void aWrongArgumentIsNamed() {
+    assertThatThrownBy(() -> BenchAll.Options.parse(List.of("--only", "ring,rnig")))
+        .hasMessageContainingAll("'rnig'", "path,workers");
+    assertThatThrownBy(() -> BenchAll.Options.parse(List.of("--only")))
+        .hasMessageContaining("--only wants");
+    assertThatThrownBy(() -> BenchAll.Options.parse(List.of("--json")))
+        .hasMessageContaining("--json");
+  }
+}

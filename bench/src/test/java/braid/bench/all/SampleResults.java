@@ -1,0 +1,142 @@
+package braid.bench.all;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Made-up JSON in the format of each benchmark.
+final class SampleResults {
+  private SampleResults() {}
+
+  /// @param args of the benchmark
+  static String of(List<String> args) {
+    String json =
+        switch (args.getFirst()) {
+          case "path", "workers", "fairness" -> path();
+          case "bridge" -> bridge();
+          case "failover" -> failover();
+          case "restart" -> restart();
+          case "ring" ->
+              rings(args.contains("packed-in-order") ? "packed-in-order-loop" : "split-mrg-loop");
+          case "frontend" -> rings("packed-mrg-driver");
+          case "switch" -> rings("split-mrg-switch");
+          case "fabric" -> fabric();
+          case "node" ->
+              """
+              {'listening_ms': 507, 'rss_mib': 120, 'idle_cpu_percent': 1.2, 'guests': 8,
+               'guest_own_mib_each': 0.4, 'cluster_ready_ms': 6200}""";
+          default -> comparison();
+        };
+    return json.replace('\'', '"');
+  }
+
+  private static String path() {
+    return """
+        {'values': {'1 stream out, Gbit/s': ROW, '1 stream in, Gbit/s': ROW}}"""
+        .replace(
+            "ROW",
+            """
+            {'Linux bridge': [10, 20, 40], 'tap, offloaded': [9, 10, 40], 'tap, own NIC': [5, 10, 20],
+             'vhost-user, own NIC': [4, 8, 16], 'VXLAN': [8, 8, 8], 'tap, remote NIC': [2, 2, 2]}""");
+  }
+
+  private static String bridge() {
+    List<String> fields = new ArrayList<>(List.of("'tcp_ratio_to_a_plain_bridge': [0.9, 1]"));
+    for (String event : List.of("floor", "cable", "silent", "return", "nearly_idle_silent")) {
+      fields.add("'braid_%s_outage_ms': [9, 35, 8]".formatted(event));
+      fields.add("'rstp_%s_outage_ms': [4029, 3360, 5316]".formatted(event));
+    }
+    for (String state : List.of("unprotected_idle", "protected_idle", "protected_under_tcp")) {
+      fields.add("'node_%1$s_percent_of_a_core': [7.7], 'node_%1$s_mib': [139]".formatted(state));
+    }
+    return "{" + String.join(",", fields) + "}";
+  }
+
+  private static String failover() {
+    String row =
+        """
+        {'contender': '%s', 'fault': '%s', 'p50_ms': 3.4, 'max_ms': 5.9, 'lost_from_guest': 2,
+         'lost_to_guest': 7, 'duplicated': 1}""";
+    List<String> rows = new ArrayList<>();
+    for (String fault : List.of("none", "carrier off", "silent blackhole", "carrier back")) {
+      rows.add(row.formatted(OutageTables.DEFAULTS, fault));
+      rows.add(row.formatted(OutageTables.IN_NODE, fault));
+    }
+    rows.add(row.formatted("DPDK net_bonding, Open vSwitch", "none"));
+    rows.add(row.formatted("DPDK net_bonding, Open vSwitch", "kill -9"));
+    return results(rows);
+  }
+
+  private static String restart() {
+    return Stream.of("dpdk", "qemu", "qemu_packed")
+        .flatMap(guest -> Stream.of("kill", "standby", "takeover").map(way -> guest + " " + way))
+        .map(
+            "'%s': {'outage_median_ms': 24, 'outage_longest_ms': 1184, 'packets': 900, 'lost': 0}"
+                ::formatted)
+        .collect(Collectors.joining(",", "{", "}"));
+  }
+
+  /// The state with fewer pairs has the better ratio.
+  private static String rings(String path) {
+    String row =
+        """
+        {'path': '%s', 'size': %d, 'state': '%s', 'pairs': %d, 'ratio_median': %s, 'ratio_min': 0.5,
+         'ratio_max': 2.5, 'ours_mpps': 12, 'peer_mpps': 16}""";
+    return results(
+        List.of(
+            row.formatted(path, 64, "NEAR", 4, "0.75"),
+            row.formatted(path, 64, "FAR", 2, "2.25"),
+            row.formatted(path, 1500, "FAR", 6, "1.5")));
+  }
+
+  private static String fabric() {
+    List<String> times = new ArrayList<>(List.of("'64 bytes, shared memory': [12.5, 6.4]"));
+    for (String ends : List.of("both poll", "both sleep")) {
+      times.add("'%s, idle, plain TCP': [18, 50]".formatted(ends));
+      for (String load : List.of("idle", "under load")) {
+        times.add(
+            "'%1$s, %2$s, TCP+TLS': [32, 79], '%1$s, %2$s, shared memory': [2, 3]"
+                .formatted(ends, load));
+      }
+    }
+    return """
+        {'fabric_1514': {'unit': 'Gbit/s', 'median': 10, 'iperf3': 20, 'ratio': 0.5},
+         'fabric_gso': {'unit': 'Gbit/s', 'median': 12, 'iperf3': 20, 'ratio': 0.6},
+         'fabric_1514_to_tls': {'unit': 'Gbit/s', 'median': 10, 'TLS': 11, 'ratio': 0.9},
+         'fabric_64': {'unit': 'Mpps', 'median': 5, 'tunnel': 0.2, 'ratio': 25},
+         'latency': {%s}}"""
+        .formatted(String.join(",", times));
+  }
+
+  private static String comparison() {
+    List<String> rows = new ArrayList<>();
+    for (String task :
+        List.of(
+            RatioChart.SSI_OUT, RatioChart.SSI_IN, "guest to TAP, 64 B", "guest to veth, 64 B")) {
+      rows.add(side(task, "ours", 600, ""));
+      rows.add(side(task, "peer", 800, ", 'ratio_median': 0.75, 'ratio_min': 0.5, 'ratio_max': 1"));
+    }
+    rows.add(side("alone", "ours", 1, ""));
+    rows.add(side("two peers", "ours", 2, ""));
+    rows.add(side("two peers", "one", 1, ", 'ratio_median': 2, 'ratio_min': 2, 'ratio_max': 2"));
+    rows.add(
+        side(
+            "two peers",
+            "zero",
+            0,
+            ", 'ratio_median': Infinity, 'ratio_min': 2, 'ratio_max': Infinity"));
+    return results(rows);
+  }
+
+  private static String side(String task, String side, int value, String ratio) {
+    return """
+        {'task': '%s', 'unit': 'Mbit/s', 'state': 'FAR', 'rounds': 3, 'side': '%s',
+         'value_median': %d %s}"""
+        .formatted(task, side, value, ratio);
+  }
+
+  private static String results(List<String> rows) {
+    return "{'results': [" + String.join(",", rows) + "]}";
+  }
+}

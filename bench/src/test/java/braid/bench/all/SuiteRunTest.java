@@ -1,0 +1,209 @@
+package braid.bench.all;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.w3c.dom.Document;
+import org.w3c.dom.Element;
+import org.w3c.dom.NodeList;
+
+/// The whole suite on pages of its own. [SampleResults] take the place of the measurements.
+class SuiteRunTest {
+  @TempDir Path root;
+
+  private final List<String> launched = new ArrayList<>();
+  private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+  private String commit = "first";
+  private String failing = "";
+  private String incomplete = "";
+  private String interrupting = "";
+
+  @BeforeEach
+  void writePages() throws IOException {
+    Files.createDirectories(root.resolve("docs/pictures"));
+    Files.writeString(root.resolve("README.md"), marked("headlines"));
+    Files.writeString(
+        root.resolve("docs/numbers.md"),
+        Suite.ENTRIES.stream()
+            .flatMap(entry -> entry.tables().stream())
+            .map(table -> marked(table.marker()))
+            .collect(Collectors.joining("", marked("ratios"), "")));
+  }
+
+  private static String marked(String name) {
+    return "Prose.\n<!-- bench %1$s -->\nold %1$s.\n<!-- end -->\n".formatted(name);
+  }
+
+  private void launch(List<String> args, Path log, Duration timeout)
+      throws IOException, InterruptedException {
+    String name = args.getFirst();
+    launched.add(name);
+    if (name.equals(interrupting)) {
+      throw new InterruptedException();
+    }
+    // A benchmark that fails may have written its JSON too.
+    Files.writeString(
+        Path.of(args.getLast()), name.equals(incomplete) ? "{}" : SampleResults.of(args));
+    if (name.equals(failing)) {
+      throw new IllegalStateException("exit code 1; see " + log);
+    }
+  }
+
+  private int run(String... args) throws IOException, InterruptedException {
+    launched.clear();
+    output.reset();
+    PrintStream out = new PrintStream(output, true, StandardCharsets.UTF_8);
+    ResultStore store = new ResultStore(root.resolve("results"));
+    BenchAll.Options options = BenchAll.Options.parse(List.of(args));
+    Publisher publisher = new Publisher(root, Suite.ENTRIES, store, out);
+    return new SuiteRun(store, publisher, this::launch, commit, out)
+        .run(options.entries(), options.resume());
+  }
+
+  private String numbers() throws IOException {
+    return Files.readString(root.resolve("docs/numbers.md"));
+  }
+
+  private String readme() throws IOException {
+    return Files.readString(root.resolve("README.md"));
+  }
+
+  private String printed() {
+    return output.toString(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void aRunReplacesEveryTable() throws Exception {
+    assertThat(run()).as(this::printed).isZero();
+
+    assertThat(numbers())
+        .doesNotContain("\nold ")
+        .contains(
+            "`./dev bench path --rounds 3 --seconds 1` at commit first, on ",
+            "| 1 stream in, Gbit/s | 20 | 10.00 | 10.00 | 8.00 | 8.00 | 2.00 |\n",
+            "| RSTP | 4,029 (3,360..5,316) |",
+            "| idle, protected | 7.70 | 139 | |\n",
+            "| carrier back | 3.4 / 5.9 | 2 / 7 | 1 |\n",
+            "| Braid, bond below the guest | 3.4 / 5.9 | 3.4 / 5.9 | not detected | 3.4 / 5.9 | 4 | 2 |\n",
+            "| not detected | 3.4 / 5.9 | not detected | not counted | not counted |\n",
+            "| QEMU, packed rings | 24.0 / 1,184 | 24.0 / 1,184 | 24.0 / 1,184 | 0 of 900 |\n",
+            "| packed-in-order | 64 | NEAR | 4 | 12.00 | 16.00 | 0.75 (0.50..2.50) |\n",
+            "| guest to TAP, 64 B, Mbit/s | FAR | 3 | ours: 600 | peer: 800 | 0.75 (0.50..1.00) |\n",
+            "| alone, Mbit/s | FAR | 3 | ours: 1.00 | | |\n",
+            "| two peers, Mbit/s | FAR | 3 | ours: 2.00 | one: 1.00 | 2.00 (2.00..2.00) |\n",
+            "| two peers, Mbit/s | FAR | 3 | ours: 2.00 | zero: 0.00 | |\n",
+            "| 64 bytes, TLS | 5.00 Mpps | a plain UDP tunnel: 0.20 | 25 |\n",
+            "| both sleep | 32 / 79 | 2.00 / 3.00 | 18.00 / 50 |\n",
+            "| resident memory without guests, MiB | 120 |\n",
+            "](pictures/ratios.svg)");
+    assertThat(readme())
+        .contains(
+            "silent port | 9.0 / 9.0 ms |",
+            "two processors | 0.75 and 0.75 (out, in) |",
+            "against a Linux bridge | 0.90 and 0.90 (out, in) |",
+            "| 0.75 to 2.25 times",
+            "`./dev bench all` at commit first.");
+  }
+
+  @Test
+  void theChartHasTheCommonestStateAndALineAtOne() throws Exception {
+    assertThat(run()).isZero();
+
+    Document svg =
+        DocumentBuilderFactory.newInstance()
+            .newDocumentBuilder()
+            .parse(root.resolve("docs/pictures/ratios.svg").toFile());
+    assertThat(elements(svg, "text").stream().map(Element::getTextContent))
+        .containsSequence("The driver, against DPDK", "64 bytes (NEAR)", "0.75 (0.50..2.50)")
+        .doesNotContain("64 bytes (FAR)");
+    Element offloaded = elements(svg, "rect").get(1); // The first is the background.
+    double one = attribute(elements(svg, "line").getFirst(), "x1") - attribute(offloaded, "x");
+    assertThat(attribute(offloaded, "width") / one).isBetween(0.895, 0.905);
+  }
+
+  private static List<Element> elements(Document svg, String name) {
+    NodeList all = svg.getElementsByTagName(name);
+    return IntStream.range(0, all.getLength()).mapToObj(i -> (Element) all.item(i)).toList();
+  }
+
+  private static double attribute(Element element, String name) {
+    return Double.parseDouble(element.getAttribute(name));
+  }
+
+  @Test
+  void aFailureKeepsItsOldTablesAndIsTheOnlyOneToRunAgain() throws Exception {
+    failing = "bridge";
+    assertThat(run()).isOne();
+
+    assertThat(numbers().lines().filter(line -> line.startsWith("old ")))
+        .containsExactly("old bridge.", "old bridge-cost.");
+    assertThat(readme()).isEqualTo(marked("headlines"));
+    assertThat(printed()).containsSubsequence("scale: done", "have failed", "bridge: exit code 1");
+
+    failing = "";
+    commit = "second";
+    assertThat(run("--resume")).isZero();
+
+    assertThat(launched).containsExactly("bridge");
+    assertThat(numbers()).doesNotContain("\nold ");
+    assertThat(readme()).contains("at commit first and commit second.");
+  }
+
+  @Test
+  void aResultThatLacksAFigureIsAFailure() throws Exception {
+    incomplete = "fabric";
+    assertThat(run()).isOne();
+
+    assertThat(numbers().lines().filter(line -> line.startsWith("old ")))
+        .containsExactly("old fabric.", "old fabric-latency.");
+    assertThat(printed()).containsSubsequence("have failed", "fabric: ");
+  }
+
+  @Test
+  void aResumedRunTakesNothingFromTheRunBefore() throws Exception {
+    assertThat(run()).isZero();
+    commit = "second";
+    interrupting = "node";
+    assertThatThrownBy(this::run).isInstanceOf(InterruptedException.class);
+
+    interrupting = "";
+    assertThat(run("--resume")).isZero();
+
+    assertThat(launched).containsExactly("node", "scale");
+    assertThat(numbers() + readme()).doesNotContain("commit first");
+  }
+
+  @Test
+  void onlyTheSelectedOnesRun() throws Exception {
+    assertThat(run("--only", "node,gso")).isZero();
+
+    assertThat(launched).containsExactly("gso", "node");
+    assertThat(numbers())
+        .contains("old path.", "old ratios.")
+        .doesNotContain("old gso", "old node");
+    assertThat(printed()).contains("the chart: unchanged, because there is no result of path,");
+  }
+
+  @Test
+  void aMissingMarkerIsFoundBeforeAnythingRuns() throws IOException {
+    Files.writeString(root.resolve("docs/numbers.md"), numbers().replace("bench scale", "other"));
+
+    assertThatThrownBy(this::run).hasMessageContaining("<!-- bench scale -->");
+    assertThat(launched).isEmpty();
+  }
+}
