@@ -1,9 +1,11 @@
 package braid.bench.all;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import braid.bench.Bench;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -13,6 +15,14 @@ class BenchAllTest {
     assertThat(BenchAll.run(List.of("--list"))).isZero();
     assertThatThrownBy(() -> Bench.check(List.of("path", "--round", "3")))
         .hasMessageContaining("--round");
+  }
+
+  @Test
+  void thePagesHaveAPlaceForEveryTable() {
+    Publisher publisher =
+        new Publisher(Path.of(".."), Suite.ENTRIES, new ResultStore(Path.of("unused")), System.out);
+
+    assertThatCode(() -> publisher.check(Suite.ENTRIES)).doesNotThrowAnyException();
   }
 
   @Test
