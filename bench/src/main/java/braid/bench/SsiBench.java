@@ -20,10 +20,13 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// `bench ssi`: TCP of an emulated guest through Braid's front-end, beside the kernel's driver in
-/// the same guest; and through three limited uplinks, beside one.
+/// the same guest, with and without an IOMMU; and through three limited uplinks, beside one.
+///
+/// A round takes too long for one state of the machine, so all rounds count.
 final class SsiBench {
   private static final String STOCK_SOCKET = "/run/braid/stock.sock";
   private static final String STOCK_MAC = "02:00:00:00:76:02";
@@ -63,28 +66,41 @@ final class SsiBench {
     if (options.parts().contains(Part.START) || options.parts().contains(Part.STEADY)) {
       options.processors().forEach(count -> setups.add(testbed -> drivers(testbed, count)));
     }
+    if (options.parts().contains(Part.KERNEL)) {
+      setups.add(this::kernelMember);
+    }
     if (options.parts().contains(Part.UPLINKS)) {
       setups.add(this::uplinks);
     }
     return comparison.run(setups);
   }
 
-  /// One host, and a guest with a device for each driver.
-  private List<Match> drivers(Testbed testbed, int processors) {
+  /// Starts one host, and a guest with a device for `ssi0` and one for the stock driver.
+  private static FrontEndVm twoDevices(
+      Testbed testbed, int processors, Function<Machine, FrontEndVm.Definition> define) {
     DefaultCluster cluster = DefaultCluster.startFirstHost(testbed, Topology.ONE_NIC);
     Machine host = cluster.alpha();
     cluster.lan().address(STOCK_PEER + "/24");
     Iperf.serve(testbed, cluster.lan().namespace());
     String _ = host.run("braid guests add stock socket=" + STOCK_SOCKET + " bond=all");
-    FrontEndVm.Definition definition = FrontEndVm.define(host).ignore(STOCK_MAC);
+    FrontEndVm.Definition definition = define.apply(host).ignore(STOCK_MAC);
     definition
         .machine()
         .processors(processors)
         .kernelWord("iommu=pt")
         .nic(new Nic.VhostUser(host.file(STOCK_SOCKET), STOCK_MAC));
-    FrontEndVm frontEnd = definition.start(testbed);
+    return definition.start(testbed);
+  }
+
+  private static String describe(int processors) {
+    return processors == 1 ? "1 processor" : processors + " processors";
+  }
+
+  /// Braid's driver beside the kernel's.
+  private List<Match> drivers(Testbed testbed, int processors) {
+    FrontEndVm frontEnd = twoDevices(testbed, processors, FrontEndVm::define);
     Guest vm = frontEnd.vm();
-    String guest = processors == 1 ? "1 processor" : processors + " processors";
+    String guest = describe(processors);
     List<Entrant> sides =
         List.of(
             new Entrant("Braid's driver", () -> eachWay(vm, Topology.GATEWAY)),
@@ -102,8 +118,24 @@ final class SsiBench {
     }
     compareStart(guest, sides, early);
     return options.parts().contains(Part.STEADY)
-        ? List.of(new Match(tasks(guest + ", steady", "at least 0.8"), sides))
+        ? List.of(new Match(tasks(guest + ", steady", "at least 0.8"), sides, false))
         : List.of();
+  }
+
+  /// The kernel's driver below an offloaded `ssi0`, beside the same driver alone.
+  private List<Match> kernelMember(Testbed testbed) {
+    int processors = options.processors().getLast();
+    FrontEndVm frontEnd = twoDevices(testbed, processors, FrontEndVm::defineWithoutIommu);
+    Guest vm = frontEnd.vm();
+    frontEnd.connect(Scene.GUEST);
+    String _ = vm.check(STOCK_SET_UP);
+    List<Entrant> sides =
+        List.of(
+            new Entrant("ssi0, offloaded", () -> eachWay(vm, Topology.GATEWAY)),
+            new Entrant("virtio_net", () -> eachWay(vm, STOCK_PEER)));
+    // The frames do not pass the JVM, so it needs no warm-up.
+    return List.of(
+        new Match(tasks(describe(processors) + ", no IOMMU", "at least 0.95"), sides, false));
   }
 
   private void compareStart(String guest, List<Entrant> sides, List<StartRates.Rates> early) {
@@ -127,8 +159,8 @@ final class SsiBench {
 
   private double[] eachWay(Guest vm, String peer) {
     return new double[] {
-      Iperf.run(vm, peer, 1, options.seconds(), false).total(),
-      Iperf.run(vm, peer, 1, options.seconds(), true).total()
+      Iperf.whole(vm, peer, options.seconds(), false).total(),
+      Iperf.whole(vm, peer, options.seconds(), true).total()
     };
   }
 

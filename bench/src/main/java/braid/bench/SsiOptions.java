@@ -25,9 +25,10 @@ record SsiOptions(
         TCP of a guest through Braid's front-end, beside the kernel's driver in the same guest; and
         three limited uplinks beside one. Defaults: 3 forks, 3 rounds, 3 s; about 40 minutes.
 
-        --part NAME     only this: start, steady or uplinks; may be repeated
-        --processors N  only a guest with N processors (default: 1 and 2; uplinks: 2)
-        --warm-up S     seconds of traffic before the steady rates (default 60; --quick: 5)
+        --part NAME     only this: start, steady, kernel (a guest without an IOMMU) or uplinks;
+                        may be repeated
+        --processors N  only a guest with N processors (default: 1 and 2; kernel and uplinks: 2)
+        --warm-up S     seconds of traffic before the steady rates (default 90; --quick: 5)
         --uplink MBIT   the limit of each uplink (default 50)
       """;
 
@@ -37,6 +38,8 @@ record SsiOptions(
     START,
     /// TCP after a warm-up.
     STEADY,
+    /// TCP in a guest without an IOMMU, where the kernel drives the member of `ssi0`.
+    KERNEL,
     /// Three uplinks beside one.
     UPLINKS
   }
@@ -45,7 +48,7 @@ record SsiOptions(
   static SsiOptions parse(List<String> args) {
     Set<Part> parts = EnumSet.noneOf(Part.class);
     List<Integer> processors = List.of(1, 2);
-    int warmUp = args.contains("--quick") ? 5 : 60;
+    int warmUp = args.contains("--quick") ? 5 : 90;
     int uplink = 50;
     List<String> rest = new ArrayList<>(List.of("--forks", "3"));
     for (Iterator<String> words = args.iterator(); words.hasNext(); ) {
@@ -78,9 +81,11 @@ record SsiOptions(
     return switch (name) {
       case "start" -> Part.START;
       case "steady" -> Part.STEADY;
+      case "kernel" -> Part.KERNEL;
       case "uplinks" -> Part.UPLINKS;
       default ->
-          throw new IllegalArgumentException("--part is start, steady or uplinks, not " + name);
+          throw new IllegalArgumentException(
+              "--part is start, steady, kernel or uplinks, not " + name);
     };
   }
 

@@ -292,6 +292,14 @@ public final class QemuVm implements Guest {
       return this;
     }
 
+    /// Takes back the DMA translation that [#braid] has asked for.
+    ///
+    /// @return this
+    public Builder withoutIommu() {
+      iommu = null;
+      return this;
+    }
+
     /// Starts the machine; returns when QEMU answers, while the guest is booting. With vhost-user
     /// NICs QEMU answers only after their back-ends do.
     ///

@@ -4,6 +4,7 @@ import braid.vm.AppDisk;
 import braid.vm.Console;
 import braid.vm.Guest;
 import braid.vm.GuestFiles;
+import braid.vm.Nic;
 import braid.vm.QemuVm;
 import braid.vm.Testbed;
 import braid.vm.TestbedException;
@@ -25,11 +26,14 @@ public final class FrontEndVm {
   private static final Pattern READY = Pattern.compile("node is ready|^the engine ended");
   private static final Pattern MAC = Pattern.compile("mac=([0-9a-f:]{17})");
   private static final Pattern WORD_GAP = Pattern.compile("[\\s\\\\]+");
+  private static final Pattern OFFLOADED = Pattern.compile("\"offloaded\" ?: ?true");
 
   private final QemuVm vm;
+  private final boolean iommu;
 
-  private FrontEndVm(QemuVm vm) {
+  private FrontEndVm(QemuVm vm, boolean iommu) {
     this.vm = vm;
+    this.iommu = iommu;
   }
 
   /// Defines a machine for the host's guest `vm1` by the QEMU arguments that the host's `braid
@@ -55,19 +59,32 @@ public final class FrontEndVm {
         QemuVm.builder("vm1")
             .braid(AppDisk.braid())
             .definition(WORD_GAP.splitAsStream(arguments).toList());
-    return new Definition(machine, mac.group(1));
+    return new Definition(machine, mac.group(1), true);
+  }
+
+  /// Defines a machine for the same guest without an IOMMU, so that the kernel drives its device.
+  public static Definition defineWithoutIommu(Machine host) {
+    String mac = define(host).mac;
+    QemuVm.Builder machine =
+        QemuVm.builder("vm1")
+            .braid(AppDisk.braid())
+            .withoutIommu()
+            .nic(new Nic.VhostUser(host.file("/run/braid/vm1.sock"), mac));
+    return new Definition(machine, mac, false);
   }
 
   /// A machine that has not been started.
   public static final class Definition {
     private final QemuVm.Builder machine;
     private final String mac;
+    private final boolean iommu;
     private final List<String> ignored = new ArrayList<>();
     private String mode = "active-backup";
 
-    private Definition(QemuVm.Builder machine, String mac) {
+    private Definition(QemuVm.Builder machine, String mac, boolean iommu) {
       this.machine = machine;
       this.mac = mac;
+      this.iommu = iommu;
     }
 
     /// For further settings, such as the number of processors.
@@ -89,13 +106,13 @@ public final class FrontEndVm {
 
     /// Returns while the guest boots. It starts the engine by itself, and ends with the testbed.
     public FrontEndVm start(Testbed testbed) {
-      return new FrontEndVm(machine.script(script()).start(testbed));
+      return new FrontEndVm(machine.script(script()).start(testbed), iommu);
     }
 
     /// The kernel's driver has the NICs first, as in a distribution.
     private String script() {
       return """
-      modprobe virtio_net
+      modprobe -a virtio_net %s
       mkdir -p /etc/braid /run/braid-guest /var/lib/braid-guest
       cat >/etc/braid/guest.yaml <<END
       control: /run/braid-guest/node.sock
@@ -110,7 +127,8 @@ public final class FrontEndVm {
       braid node --config /etc/braid/guest.yaml
       echo the engine ended with $?
       """
-          .formatted(String.join(", ", ignored), mode, mac);
+          .formatted(
+              iommu ? "" : "sch_ingress cls_bpf act_mirred", String.join(", ", ignored), mode, mac);
     }
   }
 
@@ -132,10 +150,12 @@ public final class FrontEndVm {
   /// Waits until the engine is ready, gives `ssi0` an address, and waits until the gateway answers.
   ///
   /// @param address on the LAN, without a prefix length
-  /// @throws TestbedException also if Braid's driver has no device, or the JVM no class archive
+  /// @throws TestbedException also if the JVM has no class archive; with an IOMMU, if Braid's
+  ///     driver has no device; without one, if `ssi0` is not offloaded
   public void connect(String address) {
     log().await(READY, PATIENCE);
-    if (vm.check("ls /sys/bus/pci/drivers/vfio-pci").lines().noneMatch(f -> f.contains(":"))) {
+    if (iommu
+        && vm.check("ls /sys/bus/pci/drivers/vfio-pci").lines().noneMatch(f -> f.contains(":"))) {
       throw new TestbedException(
           "Braid's driver has no device; the guest logged:\n" + String.join("\n", log().tail(20)));
     }
@@ -145,6 +165,12 @@ public final class FrontEndVm {
     }
     String _ = vm.check("ip address add " + address + "/24 dev ssi0 && ip link set ssi0 up");
     vm.pingUntilAnswered(Topology.GATEWAY);
+    if (!iommu) {
+      String status = vm.agent().check("braid status -o json", PATIENCE);
+      if (!OFFLOADED.matcher(status).find()) {
+        throw new TestbedException("ssi0 is not offloaded:\n" + status);
+      }
+    }
   }
 
   /// What `braid status` prints in the guest.
