@@ -2,6 +2,7 @@ package braid.bench;
 
 import braid.vm.BraidProgram;
 import braid.vm.Namespace;
+import braid.vm.Testbed;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,6 +72,11 @@ final class NodeDevice implements Side.Device {
       command.add("g%d=%s,nic=a0,mac=%s".formatted(i, sockets.get(i), Testpmd.mac(i)));
     }
     return command;
+  }
+
+  /// Sends its process a signal, such as STOP.
+  void signal(String name) {
+    String _ = Testbed.run(List.of("kill", "-" + name, Long.toString(node.pid())));
   }
 
   /// What it uses.

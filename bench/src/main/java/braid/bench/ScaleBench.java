@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.DoubleSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -24,10 +25,13 @@ import java.util.stream.IntStream;
 final class ScaleBench {
   private static final int BUSY = 2;
   private static final int FRAME_BYTES = 64;
-  private static final int WARM_MILLIS = 10_000;
+  private static final int WARM_SECONDS = 8;
   private static final int SETTLE_MILLIS = 500;
   private static final int IDLE_MILLIS = 5_000;
   private static final int SECONDS = 60;
+
+  /// Processes of idle guests. With a single one, 1,000 guests take 90 s to attach.
+  private static final int ATTACHING = 5;
 
   /// The default heap admits fewer than 500 guests. It is there as a whole from the start, so that
   /// the growth of the process is memory outside the heap.
@@ -64,14 +68,14 @@ final class ScaleBench {
     List<Entrant> sides =
         List.of(
             Entrant.of("with them", () -> crowd.rate(options.seconds())),
-            Entrant.of("without", () -> alone.rate(options.seconds())));
+            Entrant.of("without", () -> crowd.whileStopped(() -> alone.rate(options.seconds()))));
 
     Task start = new Task(name + ": start of the node", "s", "");
     comparison.once(start, sides, List.of(crowd.startSeconds, alone.startSeconds));
-    Task attach = new Task(name + ": attaching one after the other", "s", "");
+    Task attach = new Task(name + ": attaching, " + ATTACHING + " at a time", "s", "");
     comparison.once(attach, sides.subList(0, 1), List.of(attachSeconds));
-    crowd.warmUp();
-    alone.warmUp();
+    double _ = crowd.rate(WARM_SECONDS);
+    double _ = crowd.whileStopped(() -> alone.rate(WARM_SECONDS));
     costs(name, count, sides, crowd.node.use(), alone.node.use());
     return List.of(new Match(List.of(new Task(name + ": a busy guest", "Mpps", "")), sides));
   }
@@ -80,14 +84,18 @@ final class ScaleBench {
   ///
   /// @return the seconds that it took
   private static double attach(Testbed testbed, List<Path> sockets) {
-    PeerProcess guests =
-        testbed.own(
-            PeerProcess.start("idle guests", JavaProcess.line(IdleGuests.class, List.of())));
-    guests.await(Pattern.compile("ready\n"), SECONDS);
+    List<String> line = JavaProcess.line(IdleGuests.class, List.of());
+    List<PeerProcess> processes =
+        IntStream.range(0, ATTACHING)
+            .mapToObj(_ -> testbed.own(PeerProcess.start("idle guests", line)))
+            .toList();
+    processes.forEach(process -> process.await(Pattern.compile("ready\n"), SECONDS));
     long began = System.nanoTime();
-    for (Path socket : sockets) {
-      guests.say(socket.toString());
-      guests.await(ATTACHED, SECONDS);
+    for (int i = 0; i < sockets.size(); i++) {
+      processes.get(i % ATTACHING).say(sockets.get(i).toString());
+    }
+    for (int i = 0; i < sockets.size(); i++) {
+      processes.get(i % ATTACHING).await(ATTACHED, SECONDS);
     }
     return (System.nanoTime() - began) / 1e9;
   }
@@ -132,14 +140,20 @@ final class ScaleBench {
           testbed.own(new Side(node, sockets.subList(0, BUSY), Contest.FRONT_CPU, RingKind.SPLIT));
     }
 
-    void warmUp() {
-      side.measure(FRAME_BYTES, WARM_MILLIS, SETTLE_MILLIS);
+    /// Measures something else while this node takes no processor time from it.
+    double whileStopped(DoubleSupplier measurement) {
+      node.signal("STOP");
+      try {
+        return measurement.getAsDouble();
+      } finally {
+        node.signal("CONT");
+      }
     }
 
-    /// Mpps that come back to the guest; 0 when something else had its processors.
+    /// Mpps that come back to the guest. A sample counts even if the pollers had to share their
+    /// processors, because the node's other threads are part of what idle guests cost.
     double rate(double seconds) {
-      Side.Sample sample = side.measure(FRAME_BYTES, SETTLE_MILLIS, (int) (seconds * 1000));
-      return sample.valid() ? sample.pps() / 1e6 : 0;
+      return side.measure(FRAME_BYTES, SETTLE_MILLIS, (int) (seconds * 1000)).pps() / 1e6;
     }
   }
 }
