@@ -45,7 +45,7 @@ public final class Bench {
         Start, memory and idle processor time of `braid node`, and what each idle guest adds.
 
              bench fabric [--json FILE] [--rounds N] [--seconds S] [--transport auto] [--spin 50]
-                          [--kills N]
+                          [--kills N] [--no-stages]
 
         Frames between two nodes with TLS, beside iperf3 and a UDP tunnel without; and through
         shared memory. One frame there and back by both, beside plain TCP and two eventfds.

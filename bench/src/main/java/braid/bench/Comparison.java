@@ -1,11 +1,13 @@
 package braid.bench;
 
+import braid.vm.Deadline;
 import braid.vm.Environment;
 import braid.vm.ResultFile;
 import braid.vm.Testbed;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -25,6 +27,12 @@ import java.util.function.Supplier;
 final class Comparison {
   /// Rounds that are tried for each one wanted.
   private static final int PATIENCE = 2;
+
+  /// Rounds that are tried however few are wanted, or a short run would often end without a result.
+  private static final int ATTEMPTS_MIN = 8;
+
+  /// One short measurement would leave the JIT compiling during the first rounds.
+  private static final Duration WARM_UP = Duration.ofMillis(1500);
 
   private static final Class<MachineState> STATES = MachineState.class;
 
@@ -51,8 +59,8 @@ final class Comparison {
   ///
   /// @param tasks   one for each value of a measurement
   /// @param sides   ours is the first
-  /// @param byState false if the sides are not limited by the distance between the cores; then all
-  ///                rounds count, and are reported as MIXED
+  /// @param byState false if the state of the machine does not matter to the sides, or a round is
+  ///                too long for one state; then all rounds count, and are reported as MIXED
   record Match(List<Task> tasks, List<Entrant> sides, boolean byState) {
     /// One whose rounds count only within one state of the machine.
     Match(List<Task> tasks, List<Entrant> sides) {
@@ -137,11 +145,10 @@ final class Comparison {
   private void rounds(int fork, Match match, StateProbe probe) {
     List<Entrant> sides = match.sides;
     match.tasks.forEach(task -> results.computeIfAbsent(task, _ -> new EnumMap<>(STATES)));
-    for (Entrant side : sides) {
-      double[] _ = side.measure.get(); // warms it up
-    }
+    sides.forEach(Comparison::warmUp);
     int valid = 0;
-    for (int i = 0; valid < options.rounds() && i < PATIENCE * options.rounds(); i++) {
+    int attempts = Math.max(ATTEMPTS_MIN, PATIENCE * options.rounds());
+    for (int i = 0; valid < options.rounds() && i < attempts; i++) {
       double[][] values = new double[sides.size()][];
       double[] probes = new double[sides.size() + 1];
       for (int j = 0; j < sides.size(); j++) {
@@ -166,6 +173,13 @@ final class Comparison {
       valid += good ? 1 : 0;
       rejected += good ? 0 : 1;
     }
+  }
+
+  private static void warmUp(Entrant side) {
+    Deadline end = Deadline.in(WARM_UP);
+    do {
+      double[] _ = side.measure.get();
+    } while (!end.passed());
   }
 
   private void say(int fork, Task task, List<Entrant> sides, List<Double> row, String state) {

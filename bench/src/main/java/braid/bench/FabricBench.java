@@ -62,8 +62,15 @@ final class FabricBench {
   /// @param transport of the fabric: auto, worker, io_uring, epoll, nio
   /// @param spin      of both workers while rates are measured, µs
   /// @param kills     how often the far node is killed, over TCP and over shared memory
+  /// @param stages    a round trip is also split into its stages
   record Options(
-      @Nullable Path json, int rounds, double seconds, String transport, int spin, int kills) {
+      @Nullable Path json,
+      int rounds,
+      double seconds,
+      String transport,
+      int spin,
+      int kills,
+      boolean stages) {
     static Options parse(List<String> args) {
       @Nullable Path json = null;
       int rounds = 5;
@@ -71,12 +78,17 @@ final class FabricBench {
       String transport = "auto";
       int spin = Bench.NODE_SPIN_NANOS / 1000;
       int kills = 10;
-      for (int i = 0; i < args.size(); i += 2) {
+      boolean stages = true;
+      for (int i = 0; i < args.size(); i++) {
         String name = args.get(i);
-        if (i + 1 == args.size()) {
+        if (name.equals("--no-stages")) {
+          stages = false;
+          continue;
+        }
+        if (++i == args.size()) {
           throw new IllegalArgumentException(name + " needs a value");
         }
-        String value = args.get(i + 1);
+        String value = args.get(i);
         switch (name) {
           case "--json" -> json = Path.of(value);
           case "--rounds" -> rounds = (int) Bench.number(name, value, 1, 100);
@@ -87,7 +99,7 @@ final class FabricBench {
           default -> throw new IllegalArgumentException("unknown option " + name);
         }
       }
-      return new Options(json, rounds, seconds, transport, spin, kills);
+      return new Options(json, rounds, seconds, transport, spin, kills, stages);
     }
   }
 

@@ -151,7 +151,9 @@ final class FabricLatency {
         round(tcp, shm, plain, events);
       }
       table();
-      stages(plain);
+      if (options.stages()) {
+        stages(plain);
+      }
     }
   }
 

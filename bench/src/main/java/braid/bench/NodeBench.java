@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// a connection, memory, processor time while idle; then the cost of each idle guest (user-mode
 /// Linux with its stock driver); and how long a cluster takes to start ([ClusterStart]).
 final class NodeBench {
-  private static final int RUNS = 7;
-  private static final int CLUSTER_RUNS = 3;
+  private static final int RUNS = 3;
   private static final int GUESTS = 8;
   private static final int GUEST_MEBIBYTES = 96;
   private static final long SETTLE_MILLIS = 2_000;
@@ -76,7 +75,7 @@ final class NodeBench {
             run.idlePercent);
       }
       ClusterStart cluster = new ClusterStart(testbed);
-      for (int i = 0; i < CLUSTER_RUNS; i++) {
+      for (int i = 0; i < RUNS; i++) {
         ClusterStart.Result result = cluster.run("r" + i);
         clusters.add(result);
         out.printf(

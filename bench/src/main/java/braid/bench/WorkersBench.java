@@ -14,6 +14,7 @@ import java.util.Map;
 /// it needs no processor for each.
 record WorkersBench(TurnOptions options, PrintStream out) {
   private static final String FLOWS = "-P 128 --bidir";
+  private static final int WARM_UPS_MIN = 2;
 
   int run() throws IOException {
     ResultTable table = new ResultTable();
@@ -35,7 +36,7 @@ record WorkersBench(TurnOptions options, PrintStream out) {
   private void measure(ResultTable table, String row, PathClient guest, ProcessUse node)
       throws IOException {
     int seconds = (int) Math.ceil(options.seconds());
-    for (int round = 0; round < options.rounds(); round++) {
+    for (int round = 0; round < Math.max(WARM_UPS_MIN, options.rounds()); round++) {
       PathClient.Transfer _ = guest.transfer(seconds, FLOWS);
       Deadline.pause(Duration.ofSeconds(1)); // busy workers leave the JIT no processor
     }

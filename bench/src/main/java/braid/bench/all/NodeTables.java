@@ -98,6 +98,9 @@ final class NodeTables {
               pair(latency, ends + ", under load, shared memory"),
               ""));
     }
+    table.row(
+        "from `kill -9` until the other node knows, median / longest in ms",
+        List.of(pair(latency, "kill, TCP+TLS"), pair(latency, "kill, shared memory"), ""));
     return table;
   }
 

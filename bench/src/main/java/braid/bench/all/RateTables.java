@@ -7,9 +7,33 @@ import braid.bench.MarkdownTable;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/// The tables of the benchmarks that measure in turns, with a row for each state of the machine.
+/// The tables of the benchmarks that measure rates in turn with their peers.
 final class RateTables {
+  private record Pair(String ours, String peer) {}
+
+  private static final List<Pair> PATHS =
+      List.of(
+          new Pair("tap, offloaded", "Linux bridge"),
+          new Pair("tap, own NIC", "Linux bridge"),
+          new Pair("tap, remote NIC", "VXLAN"),
+          new Pair("vhost-user, remote NIC", "VXLAN"));
+
   private RateTables() {}
+
+  /// Of `path`: each figure as a multiple of the kernel's with the same wiring.
+  static MarkdownTable pathRatios(JsonNode result) {
+    MarkdownTable table =
+        new MarkdownTable(
+            "ratio of", PATHS.stream().map(pair -> pair.ours + " / " + pair.peer).toList());
+    for (String row : result.required("values").propertyNames()) {
+      table.row(
+          row,
+          PATHS.stream()
+              .map(pair -> Figures.pathRatio(result, row, pair.ours, pair.peer).toString())
+              .toList());
+    }
+    return table;
+  }
 
   /// Of `ssi`, `guest`, `gso`, `uplink`, `latency`, `tail` and `scale`: a row for each peer.
   static MarkdownTable comparison(JsonNode result) {

@@ -28,7 +28,7 @@ class BenchAllTest {
   @Test
   void aWrongArgumentIsNamed() {
     assertThatThrownBy(() -> BenchAll.Options.parse(List.of("--only", "ring,rnig")))
-        .hasMessageContainingAll("'rnig'", "path,workers");
+        .hasMessageContainingAll("'rnig'", "path,ssi");
     assertThatThrownBy(() -> BenchAll.Options.parse(List.of("--only")))
         .hasMessageContaining("--only wants");
     assertThatThrownBy(() -> BenchAll.Options.parse(List.of("--json")))

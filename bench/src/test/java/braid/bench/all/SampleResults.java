@@ -38,7 +38,8 @@ final class SampleResults {
             "ROW",
             """
             {'Linux bridge': [10, 20, 40], 'tap, offloaded': [9, 10, 40], 'tap, own NIC': [5, 10, 20],
-             'vhost-user, own NIC': [4, 8, 16], 'VXLAN': [8, 8, 8], 'tap, remote NIC': [2, 2, 2]}""");
+             'vhost-user, own NIC': [4, 8, 16], 'VXLAN': [8, 8, 8], 'tap, remote NIC': [2, 2, 2],
+             'vhost-user, remote NIC': [4, 2, 6]}""");
   }
 
   private static String bridge() {
@@ -92,6 +93,7 @@ final class SampleResults {
 
   private static String fabric() {
     List<String> times = new ArrayList<>(List.of("'64 bytes, shared memory': [12.5, 6.4]"));
+    times.add("'kill, TCP+TLS': [1.8, 2.1], 'kill, shared memory': [2.5, 3]");
     for (String ends : List.of("both poll", "both sleep")) {
       times.add("'%s, idle, plain TCP': [18, 50]".formatted(ends));
       for (String load : List.of("idle", "under load")) {

@@ -95,7 +95,9 @@ class SuiteRunTest {
         .doesNotContain("\nold ")
         .contains(
             "`./dev bench path --rounds 3 --seconds 1` at commit first, on ",
-            "| 1 stream in, Gbit/s | 20 | 10.00 | 10.00 | 8.00 | 8.00 | 2.00 |\n",
+            "| 1 stream in, Gbit/s | 20 | 10.00 | 10.00 | 8.00 | 8.00 | 2.00 | 4.00 |\n",
+            "| 0.90 (0.50..1.00) | 0.50 (0.50..0.50) | 0.25 (0.25..0.25) | 0.50 (0.25..0.75) |\n",
+            "longest in ms | 1.80 / 2.10 | 2.50 / 3.00 | |\n",
             "| RSTP | 4,029 (3,360..5,316) |",
             "| idle, protected | 7.70 | 139 | |\n",
             "| carrier back | 3.4 / 5.9 | 2 / 7 | 1 |\n",
