@@ -115,6 +115,14 @@ final class OutageTables {
     return table;
   }
 
+  /// How long a protected bridge stays on a cable that loses frames.
+  static MarkdownTable lossyCable(JsonNode result) {
+    MarkdownTable table = new MarkdownTable("one fault, nearly idle", List.of("left after, s"));
+    Spread seconds = Figures.spread(result.required("braid_lossy_cable_seconds"));
+    table.row("5 % loss each way", List.of(MarkdownTable.figure(seconds.median())));
+    return table;
+  }
+
   static Spread bridgeOutage(JsonNode result, String who, String event) {
     return Figures.spread(
         result.required(who.toLowerCase(Locale.ROOT) + "_" + event + "_outage_ms"));

@@ -25,13 +25,14 @@ final class Suite {
               List.of(
                   Table.of("path", Suite::medians),
                   Table.of("path-ratios", RateTables::pathRatios))),
-          turns("ssi", 230, "ssi --part start --part steady --warm-up 10", 3, "2"),
+          turns("ssi", 270, "ssi --part start --part steady --warm-up 30", 3, "2"),
           new SuiteEntry(
               "bridge",
-              330,
+              360,
               List.of("bridge --rounds 3 --seconds 1"),
               List.of(
                   Table.of("bridge", OutageTables::bridge),
+                  Table.of("bridge-loss", OutageTables::lossyCable),
                   Table.of("bridge-cost", NodeTables::bridgeCost))),
           entry(
               "failover-defaults",

@@ -44,6 +44,7 @@ final class SampleResults {
 
   private static String bridge() {
     List<String> fields = new ArrayList<>(List.of("'tcp_ratio_to_a_plain_bridge': [0.9, 1]"));
+    fields.add("'braid_lossy_cable_seconds': [12]");
     for (String event : List.of("floor", "cable", "silent", "return", "nearly_idle_silent")) {
       fields.add("'braid_%s_outage_ms': [9, 35, 8]".formatted(event));
       fields.add("'rstp_%s_outage_ms': [4029, 3360, 5316]".formatted(event));
