@@ -3,12 +3,14 @@ package braid.bench;
 import braid.bench.Comparison.Entrant;
 import braid.bench.Comparison.Match;
 import braid.bench.Comparison.Task;
+import braid.vm.Deadline;
 import braid.vm.HugePages;
 import braid.vm.Namespace;
 import braid.vm.Testbed;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -28,6 +30,9 @@ final class UplinkBench {
   private static final int UDP_HEADERS = 14 + 20 + 8;
   private static final int POLLERS = 6;
   private static final int SETTLE_MILLIS = 200;
+
+  /// A node compiles its data path with C2 only after some seconds of traffic.
+  private static final Duration WARM_UP = Duration.ofSeconds(12);
 
   /// What testpmd sends to and from unless told otherwise.
   private static final String KERNEL = "198.18.0.2";
@@ -56,6 +61,8 @@ final class UplinkBench {
     Path flood = UdpTunnel.compile(testbed.directory());
     List<Uplink> taps = List.of(braidTap(testbed), dpdkTap(testbed));
     List<Uplink> sockets = List.of(braidSocket(testbed), dpdkSocket(testbed));
+    warmUp(taps.getFirst(), flood);
+    warmUp(sockets.getFirst(), flood);
     List<Match> all = new ArrayList<>();
     for (int size : SIZES) {
       ToDoubleFunction<Uplink> toKernel = uplink -> toKernel(uplink, size);
@@ -66,6 +73,13 @@ final class UplinkBench {
       all.add(match("veth to guest, " + size + " B", "", sockets, toGuest));
     }
     return all;
+  }
+
+  private void warmUp(Uplink ours, Path flood) {
+    Deadline end = Deadline.in(WARM_UP);
+    while (!end.passed()) {
+      double _ = toKernel(ours, SIZES[0]) + toGuest(ours, SIZES[0], flood);
+    }
   }
 
   private static Match match(

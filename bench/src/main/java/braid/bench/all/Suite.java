@@ -49,7 +49,7 @@ final class Suite {
               "ring --ring packed-vectorized --sizes 64,256"),
           rings("frontend", 25, "frontend"),
           rings("switch", 40, "switch"),
-          turns("uplink", 95, "uplink", 3, "0.5"),
+          turns("uplink", 120, "uplink", 3, "0.5"),
           turns("ssi-kernel", 90, "ssi --part kernel", 3, "2"),
           turns("ssi-uplinks", 205, "ssi --part uplinks", 3, "2"),
           new SuiteEntry(

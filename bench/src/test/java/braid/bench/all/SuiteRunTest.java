@@ -153,7 +153,7 @@ class SuiteRunTest {
     assertThat(run()).isOne();
 
     assertThat(numbers().lines().filter(line -> line.startsWith("old ")))
-        .containsExactly("old bridge.", "old bridge-cost.");
+        .containsExactly("old bridge.", "old bridge-loss.", "old bridge-cost.");
     assertThat(readme()).isEqualTo(marked("headlines"));
     assertThat(printed()).containsSubsequence("scale: done", "have failed", "bridge: exit code 1");
 
