@@ -256,7 +256,7 @@ class LenderFirewallTest {
     beta.node().awaitExit(Guest.BOOT);
     cluster.awaitPing(ON_LENDER);
 
-    assertThat(beta.run("braid clean")).contains("tc filters removed");
+    assertThat(beta.run("braid clean")).contains("cleared of the node's tc filters");
 
     assertThat(filters()).contains("pref 5 u32").doesNotContain("bpf", "braid.");
     beta.run("tc qdisc del dev eth0 clsact");

@@ -61,7 +61,7 @@ public record Leftovers(List<Undo> undone, List<Kept> kept) {
       if (marks.stream()
           .anyMatch(
               mark -> mark.did() == HostMark.Did.FILTER || mark.did() == HostMark.Did.OFFLOAD)) {
-        parts.add("tc filters removed");
+        parts.add("cleared of the node's tc filters");
       }
       if (down) {
         parts.add("set down");
