@@ -41,6 +41,9 @@ final class FailoverBench {
   /// Longer than a return usually takes.
   private static final long CALM_MILLIS = 5000;
 
+  /// Beacons take a port that answers again within a second for overloaded, and give it more time.
+  private static final long LASTING_MILLIS = 1500;
+
   private static final long POLL_MILLIS = 50;
   private static final long PATIENCE_NANOS = 60_000_000_000L;
 
@@ -159,13 +162,17 @@ final class FailoverBench {
     awaitPath(contender, 1);
     pause(SETTLE_MILLIS);
     UdpProbe.Mark after = contender.probe().mark();
+    if (kind == FaultKind.SILENT) {
+      pause(LASTING_MILLIS);
+    }
+    UdpProbe.Mark mending = contender.probe().mark();
     double mended = System.currentTimeMillis();
     contender.rig().set(kind, false);
     awaitPath(contender, 0);
     pause(SETTLE_MILLIS);
     UdpProbe.Mark end = contender.probe().mark();
     score.faults.computeIfAbsent(kind, k -> new Outages()).add(before, broken, after);
-    score.failBacks.computeIfAbsent(kind, k -> new Outages()).add(after, mended, end);
+    score.failBacks.computeIfAbsent(kind, k -> new Outages()).add(mending, mended, end);
   }
 
   private static void awaitPath(Contender contender, int path) {

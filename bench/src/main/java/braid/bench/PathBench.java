@@ -1,6 +1,7 @@
 package braid.bench;
 
 import braid.vm.Testbed;
+import braid.vm.wiring.Machine;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -55,10 +56,12 @@ final class PathBench {
       PathRig rig = new PathRig(testbed, 1);
       PathClient tap = rig.tapGuest(rig.cluster().alpha());
       PathClient vhost = rig.vhostGuest();
+      // On the first host, the other guests' streams would end its offload for some seconds.
+      Machine alone = rig.cluster().beta();
       List<Way> own =
           List.of(
               new Way("Linux bridge", PathPeers.bridge(testbed).bridgedGuest()),
-              new Way("tap, offloaded", rig.bridgedTapGuest(rig.cluster().alpha())),
+              new Way("tap, offloaded", rig.bridgedTapGuest(alone)),
               new Way("tap, own NIC", tap),
               new Way("vhost-user, own NIC", vhost),
               new Way("Open vSwitch", PathPeers.openVswitch(testbed)));
@@ -74,6 +77,9 @@ final class PathBench {
           PathClient.Transfer _ = cold.transfer(options.rounds() * seconds, "--bidir");
         }
         compare(ways);
+        if (ways.equals(own)) {
+          PathRig.requireOffloaded(alone);
+        }
       }
     }
     table.report("path", out, options.json());

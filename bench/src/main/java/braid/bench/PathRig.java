@@ -3,17 +3,21 @@ package braid.bench;
 import braid.vm.JavaProcess;
 import braid.vm.Namespace;
 import braid.vm.Testbed;
+import braid.vm.TestbedException;
 import braid.vm.wiring.DefaultCluster;
 import braid.vm.wiring.Machine;
 import braid.vm.wiring.Topology;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /// Hosts with the packaged configuration, whose guests are namespaces.
 ///
 /// One thread; failures are [braid.vm.TestbedException].
 final class PathRig {
+  private static final double OFFLOADED_SHARE = 0.99;
+
   private final Testbed testbed;
   private final DefaultCluster cluster;
   private int guests;
@@ -70,6 +74,19 @@ final class PathRig {
       network.ip("link", "set", port, "up", "master", "br-" + name);
     }
     return connect(guest, "eth0");
+  }
+
+  /// Fails unless the kernel has forwarded nearly all frames of the host's only `tap` guest.
+  static void requireOffloaded(Machine host) {
+    JsonNode status = host.ask("status").required("ports");
+    for (String way : List.of("rx", "tx")) {
+      JsonNode counters = status.findParent(way + "_offloaded");
+      if (counters == null
+          || counters.required(way + "_offloaded").longValue()
+              < OFFLOADED_SHARE * counters.required(way + "_frames").longValue()) {
+        throw new TestbedException("frames of the offloaded guest passed the node: " + status);
+      }
+    }
   }
 
   /// Our driver at the first host's packaged socket; once.
