@@ -8,7 +8,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/// The benchmarks of `bench all`. Their options shorten them, so that together they take about 42
+/// The benchmarks of `bench all`. Their options shorten them, so that together they take about 45
 /// minutes on two cores; the rigs and the methods are those of a longer run. Those that the README
 /// and the chart need come first.
 final class Suite {
