@@ -1,7 +1,6 @@
 package braid.bench;
 
 import braid.guest.DmaMemory;
-import braid.guest.VhostUserTransport;
 import braid.guest.VirtioNetPort;
 import braid.kernel.uring.IoUring;
 import braid.port.Clock;
@@ -12,7 +11,6 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 
 /// A guest as a process: a [FlowSource] on our driver.
 ///
@@ -31,15 +29,7 @@ final class FlowGuest {
     IoUring ring = new IoUring(URING_OPERATIONS);
     try (DmaMemory memory = DmaMemory.shared(DmaMemory.BYTES_DEFAULT);
         Worker worker = new Worker("bench-flows", Clock.SYSTEM, ring, Bench.NODE_SPIN_NANOS)) {
-      VirtioNetPort port =
-          new VirtioNetPort(
-              "driver",
-              VhostUserTransport.connect(
-                  Path.of(args[0]), memory, 0, worker::submit, Duration.ofSeconds(30)),
-              memory,
-              worker.clock(),
-              new VirtioNetPort.Options(RING, RING, 0));
-      port.open();
+      VirtioNetPort port = BenchDriver.open(Path.of(args[0]), memory, worker, RING);
       FramePool pool =
           new FramePool(memory.take(FramePool.bytesFor(RING, FRAME_BYTES), 64), FRAME_BYTES, 0);
       FlowSource source = new FlowSource(port, pool);
