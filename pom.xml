@@ -57,6 +57,9 @@
     <!-- ./dev says which commit it builds, and its date. -->
     <braid.commit/>
     <argLine/>
+    <!-- For modules whose tests mostly wait for nodes and other programs, which need the processors more
+         than C2 does. Modules of the data path keep C2: their tests count allocations and run races. -->
+    <quick.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</quick.jvm>
     <!-- JUnit tags to leave out. "real": starts processes, namespaces or machines. "long": not in the default ./dev test. -->
     <excludedGroups/>
   </properties>

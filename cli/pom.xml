@@ -7,6 +7,9 @@
   <artifactId>cli</artifactId>
   <name>Braid: cli</name>
   <description>braid node, braid guest and the commands of operators</description>
+  <properties>
+    <argLine>${quick.jvm}</argLine>
+  </properties>
   <dependencies>
     <dependency><groupId>braid</groupId><artifactId>port</artifactId></dependency>
     <dependency><groupId>braid</groupId><artifactId>kernel-shim</artifactId></dependency>

@@ -7,6 +7,9 @@
   <artifactId>daemon</artifactId>
   <name>Braid: daemon</name>
   <description>The running node: configuration and wiring</description>
+  <properties>
+    <argLine>${quick.jvm}</argLine>
+  </properties>
   <dependencies>
     <dependency><groupId>braid</groupId><artifactId>port</artifactId></dependency>
     <dependency><groupId>braid</groupId><artifactId>kernel-shim</artifactId></dependency>

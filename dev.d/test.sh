@@ -31,21 +31,18 @@ fast_tests() {
   stage modules maven_tests -T 2 -DexcludedGroups=real,long
 }
 
-# Nodes run at nice -20, and would starve another test that waits in real time. So the guests come
-# last, and only the format check runs beside them. Among the other modules those that start nodes
-# (daemon, cli, conformance) come one after the other, since each depends on the one before.
+# Two lanes of about the same length. The guests mostly wait, and one lane would take twice as long.
 default_tests() {
   need_default_tests
   build_app
-  stage lint lint_scripts
-  stage modules module_tests -T 2 -DexcludedGroups=long
   keep_processors_awake
-  in_background stage format check_format
-  stage guests guest_tests -DexcludedGroups=long
+  in_background in_own_session stage guests guest_tests -DexcludedGroups=long
+  stage modules module_tests -DexcludedGroups=long
+  stage lint lint_scripts
+  stage format check_format
   wait
 }
 
-# Two lanes of about the same length. The guests mostly wait, and one lane would take twice as long.
 all_tests() {
   need_all_tests
   need_released
@@ -56,12 +53,16 @@ all_tests() {
   stage format check_format
   wait
   keep_processors_awake
-  in_background guests_in_own_session
+  in_background in_own_session all_guests_then_fuzz
   stage modules module_tests
   stage debian guest_tests -Dgroups=debian
-  # One at a time leaves the guests a processor.
-  stage fuzz fuzz_search '*FuzzTest' -Dfuzz.forks=1
   wait
+}
+
+all_guests_then_fuzz() {
+  stage guests guest_tests -DexcludedGroups=debian
+  # One at a time leaves the other lane a processor.
+  stage fuzz fuzz_search '*FuzzTest' -Dfuzz.forks=1
 }
 
 # fuzz_tests CLASS OPTION...
@@ -89,12 +90,12 @@ guest_tests() {
     -Dsurefire.failIfNoSpecifiedTests=false -Dbraid.app="$APP" "$@"
 }
 
-# The scheduler shares the processors equally among sessions (autogroup), whatever the nice values
-# within each. That leaves the other lane its processor.
-guests_in_own_session() {
+# in_own_session COMMAND...: nodes run at nice -20, and would starve the other lane's tests. But the
+# scheduler shares the processors equally among sessions (autogroup), whatever the nice values within each.
+in_own_session() {
   # shellcheck disable=SC2016,SC2034  # for the inner shell; used by maven
   local MAVEN=(setsid --wait sh -c 'echo $$ >"$0" && exec mvn "$@"' "$TEST_LOGS/session")
-  stage guests guest_tests -DexcludedGroups=debian
+  "$@"
 }
 
 # Tests of a tree that is built. A module that fails does not keep the later ones from running;

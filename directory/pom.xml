@@ -7,6 +7,9 @@
   <artifactId>directory</artifactId>
   <name>Braid: directory</name>
   <description>Which NICs there are, and who owns which address</description>
+  <properties>
+    <argLine>${quick.jvm}</argLine>
+  </properties>
   <dependencies>
     <dependency><groupId>braid</groupId><artifactId>port</artifactId></dependency>
     <dependency><groupId>braid</groupId><artifactId>pki</artifactId></dependency>

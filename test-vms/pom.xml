@@ -8,8 +8,7 @@
   <name>Braid: test-vms</name>
   <description>Guest images, VM launcher, demos</description>
   <properties>
-    <!-- These tests wait for other programs, which need the processors. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+    <argLine>${quick.jvm}</argLine>
   </properties>
   <dependencies>
     <!-- Run, not called: as a process on the host and as the guest's application. -->
