@@ -93,8 +93,8 @@ class PackageTest {
       network.address("eth0", HOST + "/24");
       network.ip("route", "add", "default", "via", PEER);
       DebianBox box = testbed.own(new DebianBox(testbed, release, network, deb.getParent()));
-      assertThat(follow(box, 2)).contains("/etc/braid/braid.yaml").containsPattern("health +ok");
-      assertThat(follow(box, 3)).contains("vhostuser", "-netdev vhost-user");
+      assertThat(follow(box, 3)).contains("/etc/braid/braid.yaml").containsPattern("health +ok");
+      assertThat(follow(box, 4)).contains("vhostuser", "-netdev vhost-user");
       return new Host(lan, network, box);
     }
   }
@@ -269,7 +269,7 @@ class PackageTest {
     lan.attach("to-host-1", host.network(), "eth1");
     String changes = vm.check("cat /sys/class/net/eth0/carrier_changes");
     Files.writeString(box.file("/etc/braid/braid.yaml"), firstPage("yaml").getFirst());
-    assertThat(follow(box, 4)).contains("uplinks", "left", "right");
+    assertThat(follow(box, 5)).contains("uplinks", "left", "right");
     new Pings(3, 200, PEER).assertAnswered(vm);
     await()
         .atMost(WAIT)
@@ -278,7 +278,7 @@ class PackageTest {
                 assertThat(box.run("braid", "bond", "show")).doesNotContain("holding", "probing"));
     lan.unplug("to-host");
     assertThat(vm.check("ping -c 5 -i 0.2 -w 10 " + PEER)).contains("5 received");
-    assertThat(follow(box, 5)).contains("uplinks: left -> right (carrier");
+    assertThat(follow(box, 6)).contains("uplinks: left -> right (carrier");
     assertThat(
             box.run("journalctl", "--unit=braid", "BRAID_EVENT=active-changed", "BRAID_FROM=left"))
         .contains("uplinks: left -> right (carrier");

@@ -70,7 +70,7 @@ final class Headlines {
     table.row(
         "outage of a vhost-user guest with default settings: cable pulled / silent port",
         List.of(
-            "%s / %s ms, where the rig alone shows %s"
+            "%s / %s ms; the test setup shows %s ms without a fault"
                 .formatted(
                     millis(outage.applyAsDouble(FaultKind.CARRIER.text())),
                     millis(outage.applyAsDouble(FaultKind.SILENT.text())),
@@ -95,7 +95,7 @@ final class Headlines {
 
   private static List<String> outAndIn(Function<String, Spread> ratio, String out, String in) {
     return List.of(
-        "%s and %s (out, in)"
+        "%s times as fast when sending, %s when receiving"
             .formatted(
                 MarkdownTable.figure(ratio.apply(out).median()),
                 MarkdownTable.figure(ratio.apply(in).median())));

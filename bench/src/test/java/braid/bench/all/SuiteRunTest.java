@@ -116,8 +116,8 @@ class SuiteRunTest {
     assertThat(readme())
         .contains(
             "silent port | 9.0 / 9.0 ms |",
-            "two processors | 0.75 and 0.75 (out, in) |",
-            "against a Linux bridge | 0.90 and 0.90 (out, in) |",
+            "two processors | 0.75 times as fast when sending, 0.75 when receiving |",
+            "against a Linux bridge | 0.90 times as fast when sending, 0.90 when receiving |",
             "| 0.75 to 2.25 times",
             "`./dev bench all` at commit first.");
   }
