@@ -83,11 +83,12 @@ class DocsClusterTest {
     }
   }
 
-  /// With one NIC on each host, the fabric runs over the very NICs that are lent.
+  /// With one NIC on each host, the fabric runs over the very NICs that are lent. The nodes have
+  /// run alone before, as in the last step of docs/start.md.
   @Test
   void anIdleClusterWithOneNicOnEachHostDoesNotFloodTheLan() {
     try (Testbed testbed = Testbed.open(Path.of("target", "logs", "idle-cluster"))) {
-      DefaultCluster cluster = DefaultCluster.start(testbed, Topology.ONE_NIC);
+      DefaultCluster cluster = DefaultCluster.startAloneFirst(testbed, Topology.ONE_NIC);
       assertThat(cluster.measureLanLoad(WINDOW)).isBetween(1L, 100_000L);
 
       // A switch that forgets every address at once shows each host the others' fabric.

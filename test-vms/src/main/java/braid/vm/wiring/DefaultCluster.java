@@ -46,8 +46,8 @@ public final class DefaultCluster {
     hosts = topology.wire(testbed, lan, clusterSwitch);
   }
 
-  /// Wires the hosts and does what the README says: starts the nodes, forms the cluster, restarts
-  /// them. Then waits until each bond can use each host's NIC.
+  /// Wires the hosts and does what the README says: forms the cluster and starts the nodes. Then
+  /// waits until each bond can use each host's NIC.
   ///
   /// The working directory must be in the source tree, which has the packaged configuration.
   public static DefaultCluster start(Testbed testbed, Topology topology) {
@@ -58,9 +58,18 @@ public final class DefaultCluster {
   public static DefaultCluster start(Testbed testbed, Topology topology, Consumer<Machine> edit) {
     DefaultCluster cluster = installed(testbed, topology);
     cluster.hosts.forEach(edit);
+    cluster.form();
     cluster.startNodes();
-    String _ = cluster.alpha().run("braid cluster init");
-    cluster.others().forEach(cluster::join);
+    cluster.awaitAllMembers();
+    return cluster;
+  }
+
+  /// As [#start(Testbed, Topology)], but the nodes run alone while the cluster is formed, and are
+  /// restarted afterwards.
+  public static DefaultCluster startAloneFirst(Testbed testbed, Topology topology) {
+    DefaultCluster cluster = installed(testbed, topology);
+    cluster.startNodes();
+    cluster.form();
     cluster.hosts.forEach(Machine::stopNode);
     cluster.startNodes();
     cluster.awaitAllMembers();
@@ -93,6 +102,11 @@ public final class DefaultCluster {
     DefaultCluster cluster = new DefaultCluster(testbed, topology);
     cluster.hosts.forEach(host -> host.install(configuration));
     return cluster;
+  }
+
+  private void form() {
+    String _ = alpha().run("braid cluster init");
+    others().forEach(this::join);
   }
 
   private void startNodes() {
