@@ -31,18 +31,22 @@ fast_tests() {
   stage modules maven_tests -T 2 -DexcludedGroups=real,long
 }
 
-# Two lanes of about the same length. The guests mostly wait, and one lane would take twice as long.
+# Nodes run at nice -20, and would starve another test that waits in real time. So the guests come
+# last, and only the format check runs beside them. A lane of their own gains nothing on two
+# processors, which these tests keep busy. Among the other modules those that start nodes (daemon,
+# cli, conformance) come one after the other, since each depends on the one before.
 default_tests() {
   need_default_tests
   build_app
-  keep_processors_awake
-  in_background in_own_session stage guests guest_tests -DexcludedGroups=long
-  stage modules module_tests -DexcludedGroups=long
   stage lint lint_scripts
-  stage format check_format
+  stage modules module_tests -T 2 -DexcludedGroups=long
+  keep_processors_awake
+  in_background stage format check_format
+  stage guests guest_tests -DexcludedGroups=long
   wait
 }
 
+# Two lanes of about the same length. The long tests mostly wait, and one lane would take twice as long.
 all_tests() {
   need_all_tests
   need_released
