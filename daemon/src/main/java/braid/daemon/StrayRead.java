@@ -6,21 +6,15 @@ import braid.guest.DriverPort;
 import braid.guest.Lent;
 import braid.guest.TransportException;
 import braid.guest.VfioNics;
+import braid.kernel.log.KernelLog;
 import braid.kernel.vfio.PciFunction;
 import braid.port.Clock;
 import braid.port.Ethernet;
-import braid.port.Failures;
 import braid.port.Frame;
 import braid.port.FramePool;
-import braid.port.Threads;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,16 +24,13 @@ import org.slf4j.LoggerFactory;
 /// **Thread**: any.
 public final class StrayRead {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
-  private static final Path KERNEL_LOG = Path.of("/dev/kmsg");
-  private static final Path UPTIME = Path.of("/proc/uptime");
 
   /// I/O addresses at which nothing is mapped.
   private static final Lent NOTHING = new Lent(0x1000, 4096, 0x7ead_0000L);
 
   private static final int FRAME_BYTES = 128;
   private static final int HEAD_BYTES = 60;
-  private static final int MICROS = 1_000_000;
-  private static final long WAIT_SECONDS = 5;
+  private static final Duration WAIT = Duration.ofSeconds(5);
 
   private StrayRead() {}
 
@@ -50,24 +41,16 @@ public final class StrayRead {
   /// @throws TransportException                 when there is no driver for it here
   /// @throws braid.kernel.LinuxException with the remedy
   public static Optional<String> by(String address) {
-    LinkedBlockingQueue<String> faults = new LinkedBlockingQueue<>();
-    long since = uptimeMicros();
-    Thread reader = Threads.daemon("kernel-log", () -> follow(since, faults));
     try (ClosingStack undo = new ClosingStack(LOG)) {
       DmaMemory memory = undo.own(DmaMemory.pinned(VfioNics.DRIVER_BYTES));
       PciFunction function = PciFunction.at(PciFunction.SYSFS_PCI, address);
       VfioNics nics = undo.own(VfioNics.open(List.of(function), memory));
       DriverPort port = undo.own(nics.drive(0, "stray", Clock.SYSTEM));
-      reader.start();
+      KernelLog log = undo.own(KernelLog.open());
       port.lend(List.of(NOTHING));
       port.send(new Frame[] {frame(memory)}, 1);
       port.flush();
-      return Optional.ofNullable(faults.poll(WAIT_SECONDS, TimeUnit.SECONDS));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return Optional.empty();
-    } finally {
-      reader.interrupt();
+      return log.await(Long.toHexString(NOTHING.iova()), WAIT);
     }
   }
 
@@ -83,30 +66,5 @@ public final class StrayRead {
     frame.putMac(Ethernet.DESTINATION, 1L << 41);
     frame.addPiece(NOTHING.address(), (int) NOTHING.bytes() / 4);
     return frame;
-  }
-
-  private static long uptimeMicros() {
-    try {
-      String text = Files.readString(UPTIME);
-      return (long) (Double.parseDouble(text.substring(0, text.indexOf(' '))) * MICROS);
-    } catch (IOException e) {
-      throw new TransportException("cannot read " + UPTIME + ": " + Failures.words(e));
-    }
-  }
-
-  /// Collects what the kernel says of our address. A line: `level,number,micros,flags;text`.
-  private static void follow(long since, LinkedBlockingQueue<String> faults) {
-    String wanted = Long.toHexString(NOTHING.iova());
-    try (BufferedReader log = Files.newBufferedReader(KERNEL_LOG)) {
-      for (String line = log.readLine(); line != null; line = log.readLine()) {
-        int text = line.indexOf(';');
-        String[] head = text < 0 ? new String[0] : line.substring(0, text).split(",", -1);
-        if (head.length > 2 && Long.parseLong(head[2]) >= since && line.contains(wanted)) {
-          faults.add(line.substring(text + 1));
-        }
-      }
-    } catch (IOException e) {
-      LOG.debug("the kernel's log ends: {}", e.toString());
-    }
   }
 }
