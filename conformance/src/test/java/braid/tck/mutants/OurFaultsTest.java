@@ -9,6 +9,7 @@ import braid.tck.report.Subject;
 import braid.tck.report.Verdict;
 import braid.tck.rules.DeviceRules;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The kit on our device and our driver, in this process: it finds nothing, and it finds each fault
 /// that is planted in them.
@@ -45,6 +48,16 @@ class OurFaultsTest {
         assertThat(verdict.passed()).as(verdict.toString()).isTrue();
       }
     }
+  }
+
+  /// The long tests below would notice a change of the sources only much later.
+  @ParameterizedTest
+  @ValueSource(strings = {"our-device.yaml", "our-driver.yaml", "reference-device.yaml"})
+  void eachFaultCanStillBePlanted(String file) throws IOException {
+    assertThat(Mutant.read(file))
+        .isNotEmpty()
+        .allSatisfy(
+            each -> assertThat(each.mutated()).isNotEqualTo(Files.readString(each.source())));
   }
 
   @TestFactory

@@ -20,14 +20,14 @@ mutants:
   - {module: virtio-spec, package: braid.virtio.ring, in: PackedRing, change: [["return distance(before, event, size) <", "return distance(before, event, size) + 1 <"]], breaks: [2.8.10-4]}
   - {module: virtio-spec, package: braid.virtio.ring, in: PackedWalk, change: [["boolean mixed = n > 1 ||", "boolean mixed = (rest & PackedRing.WRITE) != 0 || n > 1 ||"]], breaks: [2.8.7-1]}
   - {module: virtio-spec, package: braid.virtio.ring, in: DescriptorWalk, change: [["if (bytes == 0) {", "if (bytes == 0 || bytes > 32) {"]], breaks: [2.7.5.3-1, 2.8.7-2]}
-  - {in: GuestTransmitQueue, change: [["Memory.copy(data + before, frame.head(), own - before);", "Memory.copy(data + before + (Memory.getLong(data) & 8), frame.head(), own - before);"]], breaks: [5.1.6.2.2-1]}
+  - {in: GuestTransmitQueue, change: [["Memory.copy(data + before, frame.head(),", "Memory.copy(data + before + (Memory.getLong(data) & 8), frame.head(),"]], breaks: [5.1.6.2.2-1]}
   - {in: VirtioHeader, change: [["if (guestCsum) {", "if (guestCsum || flags != 0) {"]], breaks: [5.1.6.4.1-5, 5.1.6.4.1-6]}
   - {in: VirtioHeader, change: [["case GSO_TCPV4 -> guestTso4 && (!ecn || guestEcn);", "case GSO_TCPV4 -> true;"]], breaks: [5.1.6.4.1-7, 5.1.6.4.1-14]}
   - {in: VirtioHeader, change: [["case GSO_TCPV6 -> guestTso6 && (!ecn || guestEcn);", "case GSO_TCPV6 -> true;"]], breaks: [5.1.6.4.1-9]}
   - {in: VirtioHeader, change: [["case GSO_UDP_L4 -> guestUso && !ecn;", "case GSO_UDP_L4 -> true;"]], breaks: [5.1.6.4.1-10]}
   - {in: VirtioHeader, change: [["guestTso4 && (!ecn || guestEcn)", "guestTso4"]], breaks: [5.1.6.4.1-11]}
   - {in: GuestReceiveQueue, change: [["patch(NetHeader.NUM_BUFFERS, chains & 0xff);", "patch(NetHeader.NUM_BUFFERS, chains - 1 & 0xff);"]], breaks: [5.1.6.4.1-2, 5.1.6.4.1-3, 5.1.6.4.1-4]}
-  - {in: PlainDelivery, change: [["int last = Memory.getInt(frame.base() + Long.BYTES);", "int last = 0;"]], breaks: [5.1.6.4.1-1]}
+  - {in: PlainDelivery, change: [["int last = PLAIN_LAST;", "int last = 0;"]], breaks: [5.1.6.4.1-1]}
   - {in: ReceiveFilter, change: [["open = in(PROMISCUOUS);", "open = true;"]], breaks: [5.1.6.5.1.1-2, 5.1.6.5.2.1-4]}
   - {in: ReceiveFilter, change: [["return in(NO_BROADCAST) ? broadcast : null;", "return null;"]], breaks: [5.1.6.5.1.1-8]}
   - {in: ReceiveFilter, change: [["in(NO_MULTICAST) || !(all || has(to))", "!(all || has(to))"]], breaks: [5.1.6.5.1.1-6]}

@@ -3,7 +3,7 @@
 module: guest-frontend
 package: braid.guest
 mutants:
-  - {in: TransmitQueue, change: [["Memory.putInt(taken.base() + NetHeader.CSUM_OFFSET, 0);", "Memory.putInt(taken.base() + NetHeader.CSUM_OFFSET, 1 << 16);"]], breaks: [5.1.6.2.1-1]}
+  - {in: TransmitQueue, change: [["Memory.putInt(header + NetHeader.CSUM_OFFSET, 0);", "Memory.putInt(header + NetHeader.CSUM_OFFSET, 1 << 16);"]], breaks: [5.1.6.2.1-1]}
   - {module: virtio-spec, package: braid.virtio.ring, in: SplitDriverQueue, change: [["return SplitRing.passed(event, idx, before);", "return idx % 4 != 0 && SplitRing.passed(event, idx, before);"]], breaks: [2.7.10.1-6]}
   - {module: virtio-spec, package: braid.virtio.ring, in: SplitDriverQueue, change: [["return SplitRing.passed(event, idx, before);", "return true;"]], breaks: [2.7.10.1-7]}
   - {module: virtio-spec, package: braid.virtio.ring, in: SplitDriverQueue, change: [["SplitRing.u16Release(avail, SplitRing.usedEventOffset(size), lastUsed);", "SplitRing.u16Release(avail, SplitRing.usedEventOffset(size), lastUsed); SplitRing.u16Release(avail, FLAGS, 1);"]], breaks: [2.7.7.1-2]}
