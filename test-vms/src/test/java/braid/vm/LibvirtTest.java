@@ -38,6 +38,11 @@ class LibvirtTest {
       </commandline>
       """;
 
+  private static final String OLD_MAC = "52:54:00:12:34:56";
+  private static final String ORDINARY_INTERFACE =
+      "<interface type='user'><mac address='%s'/><model type='virtio'/></interface>"
+          .formatted(OLD_MAC);
+
   private static final String HOT_PLUGGED =
       """
       <interface type='vhostuser'>
@@ -133,21 +138,22 @@ class LibvirtTest {
   }
 
   @Test
-  void aDomainForTheFrontEndHasItsDeviceInAnIommuGroupOfItsOwn() throws Exception {
+  void aDomainChangedForTheFrontEndKeepsItsMacAndHasItsDeviceInAnIommuGroupOfItsOwn()
+      throws Exception {
     try (Testbed testbed = Testbed.open(Path.of("target", "logs", "libvirt-ssi"))) {
       Lan lan = Lan.create(testbed, "lan");
       lan.address(PEER + "/24");
       LibvirtHost host = packagedHost(testbed, lan, 11);
       String printed = braid(host, "guest-config", "vm1", "--ssi", "--no-kvm");
       host.define(
-          domain(printed)
-              .replaceFirst("<type .*</type>", pieces(printed, "os"))
-              .replace("</features>", pieces(printed, "features") + "</features>")
+          domain(ORDINARY_INTERFACE, "")
               .replace("</cmdline>", " intel_iommu=on iommu=pt loglevel=7</cmdline>"));
+      host.define(withFrontEndParts(host.run("virsh", "dumpxml", "vm1"), printed));
 
       host.run("virsh", "start", "vm1");
       pings(lan);
 
+      assertThat(lan.namespace().ip("neigh", "show", GUEST)).contains(OLD_MAC);
       // Devices behind root ports are on other buses than 00.
       String log = host.run("cat", "/var/log/vm1.log");
       List<String> groups =
@@ -185,6 +191,10 @@ class LibvirtTest {
 
   /// A whole domain: each printed piece where its comment says, and a kernel to boot.
   private static String domain(String printed) {
+    return domain(pieces(printed, "devices"), pieces(printed, "domain"));
+  }
+
+  private static String domain(String devices, String others) {
     return """
     <domain type='qemu'>
       <name>vm1</name>
@@ -203,10 +213,23 @@ class LibvirtTest {
       %s
     </domain>
     """
-        .formatted(
-            LibvirtHost.kernel("braid.ip=" + GUEST + "/24"),
-            pieces(printed, "devices"),
-            pieces(printed, "domain"));
+        .formatted(LibvirtHost.kernel("braid.ip=" + GUEST + "/24"), devices, others);
+  }
+
+  /// An existing q35 domain after the edits of docs/front-end.md.
+  private static String withFrontEndParts(String existing, String printed) {
+    String old = first("(?s)<interface .*</interface>", existing);
+    String devices = pieces(printed, "devices");
+    String kept = first("<mac [^>]*>", old) + first("<address [^>]*>", old);
+    return existing
+        .replace(old, devices.replace(first("<mac [^>]*>", devices), kept))
+        .replace(first("<type .*</type>", existing), pieces(printed, "os"))
+        .replace("</features>", pieces(printed, "features") + "</features>")
+        .replace("</domain>", pieces(printed, "domain") + "</domain>");
+  }
+
+  private static String first(String pattern, String text) {
+    return Pattern.compile(pattern).matcher(text).results().findFirst().orElseThrow().group();
   }
 
   private static String pieces(String printed, String place) {
