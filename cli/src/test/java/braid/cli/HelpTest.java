@@ -22,10 +22,11 @@ import picocli.CommandLine.Model.OptionSpec;
 class HelpTest {
   private static final int COLUMNS = 100;
   private static final Set<String> UNITS = Set.of("MICROSECONDS", "MS", "SECONDS", "BYTES", "N");
+  private static final CommandLine BRAID = Braid.commandLine();
 
   static List<String> commands() {
     List<String> names = new ArrayList<>(List.of(""));
-    collect(Braid.commandLine(), "", names);
+    collect(BRAID, "", names);
     return names;
   }
 
@@ -43,7 +44,7 @@ class HelpTest {
   }
 
   private static CommandLine command(String names) {
-    CommandLine command = Braid.commandLine();
+    CommandLine command = BRAID;
     for (String name : names.isEmpty() ? new String[0] : names.split(" ")) {
       command = command.getSubcommands().get(name);
     }

@@ -39,7 +39,7 @@ class FdUseTest {
     List<List<UnixSocket>> pairs = new ArrayList<>();
     for (int i = 0; i < OTHERS; i++) {
       List<UnixSocket> pair = UnixSocket.pair();
-      pair.forEach(each -> each.timeouts(Duration.ofMillis(200), Duration.ofMillis(200)));
+      pair.forEach(each -> each.timeouts(Duration.ofMillis(10), Duration.ofMillis(200)));
       pairs.add(pair);
     }
     return pairs;
