@@ -25,8 +25,9 @@ import tools.jackson.databind.node.ObjectNode;
 ///
 /// One thread. A command that fails or takes too long is a [TestbedException].
 public final class DebianVm {
-  /// How long a command or a boot may take. Installing the package takes over a minute.
-  public static final Duration PATIENCE = Duration.ofMinutes(6);
+  /// How long a command or a boot may take. The longest is installing the package, which trains
+  /// the archive of classes: that can take over six minutes beside another emulated guest.
+  public static final Duration PATIENCE = Duration.ofMinutes(15);
 
   private static final Pattern READY = Pattern.compile("READY [0-9a-f-]{36}");
   private static final String KERNEL_WORDS =
