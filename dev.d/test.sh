@@ -32,9 +32,8 @@ fast_tests() {
 }
 
 # Nodes run at nice -20, and would starve another test that waits in real time. So the guests come
-# last, and only the format check runs beside them. A lane of their own gains nothing on two
-# processors, which these tests keep busy. Among the other modules those that start nodes (daemon,
-# cli, conformance) come one after the other, since each depends on the one before.
+# last, and only the format check runs beside them. Among the other modules those that start nodes
+# (daemon, cli, conformance) come one after the other, since each depends on the one before.
 default_tests() {
   need_default_tests
   build_app
@@ -46,7 +45,7 @@ default_tests() {
   wait
 }
 
-# Two lanes of about the same length. The long tests mostly wait, and one lane would take twice as long.
+# Two lanes of about the same length. One lane alone would leave a processor idle much of the time.
 all_tests() {
   need_all_tests
   need_released
