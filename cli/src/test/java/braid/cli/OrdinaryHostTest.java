@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -57,6 +58,34 @@ class OrdinaryHostTest {
     until("ip -n vm address add 10.0.0.50/24 dev ssi0 2>/dev/null");
   }
 
+  private void isRestoredAfterEachStepOfIfreload(String tap, String bridge) throws Exception {
+    for (String step : List.of("nomaster", "down")) {
+      host.run("ip link set " + tap + " " + step);
+      until("ip link show up master " + bridge + " | grep -q " + tap);
+    }
+  }
+
+  @Test
+  void configuredTapsAndMacvtapsAreRestoredButABareTapStaysDown() throws Exception {
+    Files.writeString(
+        host.file(FILE),
+        """
+        nics:
+          a0: {tap: brd-a0, bridge: br0, uplink: eth0}
+          a1: {macvtap: eth1}
+          a2: {tap: brd-a2}
+        guests:
+          vm1: {socket: /run/braid/vm1.sock, nic: a0}
+        """);
+    host.type(NODE).awaitText(READY);
+
+    host.run("ip link set brd-a2 down && ip link set brd-eth1 down");
+
+    until("ip link show up | grep -q brd-eth1");
+    isRestoredAfterEachStepOfIfreload("brd-a0", "br0");
+    assertThat(host.run("ip link show up")).doesNotContain("brd-a2");
+  }
+
   @Test
   void aNodeWaitsForTheDefaultRouteAndFollowsItOntoABridge() throws Exception {
     assertThat(refusal()).contains("default route, and there is none");
@@ -74,8 +103,8 @@ class OrdinaryHostTest {
     until("ip link show master vmbr0 | grep -q brd-lan");
     guestReaches("10.0.0.9");
     assertThat(host.run("ip link show vmbr0")).contains("mtu 9000");
-    host.run("ip link set brd-lan nomaster");
-    until("ip link show master vmbr0 | grep -q brd-lan");
+    isRestoredAfterEachStepOfIfreload("brd-lan", "vmbr0");
+    guestReaches("10.0.0.9");
 
     Typed next = host.type(NODE + " --takeover");
     next.awaitText(READY);

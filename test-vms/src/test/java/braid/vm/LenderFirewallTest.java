@@ -219,7 +219,11 @@ class LenderFirewallTest {
   void theBypassOutlastsAnUpgradeAndWhatAdministratorsDo() {
     filter("ip", "drop", "counter");
     borrow();
-    for (String command : List.of("tc qdisc del dev eth0 clsact", "ip link set brd-lan nomaster")) {
+    for (String command :
+        List.of(
+            "tc qdisc del dev eth0 clsact",
+            "ip link set brd-lan nomaster",
+            "ip link set brd-lan down")) {
       beta.run(command);
       cluster.awaitPing(BORROWED);
     }

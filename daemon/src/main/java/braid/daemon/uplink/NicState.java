@@ -18,7 +18,7 @@ enum NicState {
   /// All its interfaces are in place.
   OPEN,
 
-  /// It was open, and then its TAP, its bridge or its uplink went away.
+  /// It was open, and then its TAP, its bridge or its uplink went away, or its TAP was detached.
   INCOMPLETE,
 
   /// It was removed.

@@ -410,10 +410,18 @@ public final class NicUnit {
     if (ours && !present) {
       lostInterface();
     }
-    boolean unbridged = now.bridge() != null && changed.equals(now.made()) && link.master() == 0;
-    if (ours && (incomplete() || ((news || unbridged) && now.auto()))) {
+    if (ours && (incomplete() || ((news || detached(now, link)) && now.auto()))) {
       threads.later(this::restore);
     }
+  }
+
+  /// Whether this is the NIC's own TAP or macvtap, and another program has set it down or taken it
+  /// out of its bridge. `ifreload` does both, one after the other. A TAP without a bridge or an
+  /// uplink is the operator's to set down, and its NIC then has no carrier.
+  private static boolean detached(NicSpec nic, Link link) {
+    boolean unbridged = nic.bridge() != null && link.master() == 0;
+    boolean down = !link.up() && (nic.bridge() != null || !link.name().equals(nic.watched()));
+    return link.name().equals(nic.made()) && (unbridged || down);
   }
 
   /// Tells the worker the state of the watched interface.
@@ -486,6 +494,9 @@ public final class NicUnit {
           if (configured.auto()) {
             followRoute();
           }
+          if (threads.host().current().links().stream().anyMatch(link -> detached(spec, link))) {
+            lostInterface();
+          }
           if (phase.get() == NicState.INCOMPLETE) {
             repair();
           }
@@ -515,14 +526,10 @@ public final class NicUnit {
 
   private void followRoute() {
     try {
-      List<Link> links = bridges.links();
-      NicSpec next = auto.resolve(configured, config, links, spec.toString());
+      NicSpec next = auto.resolve(configured, config, bridges.links(), spec.toString());
       if (!next.equals(spec)) {
         move(next, config.mtuOf(next));
         LOG.info("{}: uses {} now", spec, spec.watched());
-      } else if (links.stream()
-          .anyMatch(link -> link.name().equals(next.made()) && link.master() == 0)) {
-        lostInterface(); // the host's network manager has taken the TAP out of the bridge
       }
     } catch (LinuxException | ConfigException e) {
       disconnect();
