@@ -9,6 +9,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Remembers since when each condition holds, and reports when one comes, changes its level or
 /// cause, or goes. One that changes all the time is reported once in [#PAUSE], and a warning only
@@ -30,6 +32,13 @@ public final class Health {
   /// A shorter warning is not reported: members connect, and nodes start one after the other.
   static final Duration SETTLING = Duration.ofSeconds(3);
 
+  /// For this long after the first update, a node may still be joining its cluster. Nodes that
+  /// start together can each form a group, and it takes several seconds until those have merged.
+  static final Duration JOINING = Duration.ofSeconds(15);
+
+  private static final Set<String> WHILE_JOINING =
+      Set.of(Kind.NODE_UNSEEN.text(), Kind.DIRECTORY_STALE.text());
+
   private static final int REMEMBERED_MAX = 1024;
   private static final Comparator<Condition> WORST_FIRST =
       Comparator.comparing(Condition::level)
@@ -46,6 +55,8 @@ public final class Health {
 
   /// When a condition was last reported; the oldest is dropped first.
   private final Map<String, Instant> told = new LinkedHashMap<>();
+
+  private @Nullable Instant firstUpdate;
 
   /// Without conditions so far.
   public Health(InstantSource time, Listener listener) {
@@ -68,7 +79,11 @@ public final class Health {
           each.since(since),
           (one, other) -> one.level().compareTo(other.level()) >= 0 ? one : other);
     }
-    tell(next, instant);
+    if (firstUpdate == null) {
+      firstUpdate = instant;
+    }
+    // The wall clock may be set back after a boot.
+    tell(next, instant, Duration.between(firstUpdate, instant).abs().compareTo(JOINING) < 0);
     now.clear();
     now.putAll(next);
     List<Condition> sorted = new ArrayList<>(next.values());
@@ -77,7 +92,7 @@ public final class Health {
   }
 
   /// Reports the differences to the listener.
-  private void tell(Map<String, Condition> next, Instant instant) {
+  private void tell(Map<String, Condition> next, Instant instant, boolean joining) {
     believed
         .entrySet()
         .removeIf(
@@ -92,8 +107,10 @@ public final class Health {
         (key, each) -> {
           Condition before = believed.get(key);
           boolean other = before != null && before.level() != each.level();
+          boolean expected = joining && WHILE_JOINING.contains(each.kind());
           boolean settled =
-              each.level() == Level.FAULT || !instant.isBefore(each.since().plus(SETTLING));
+              each.level() == Level.FAULT
+                  || (!expected && !instant.isBefore(each.since().plus(SETTLING)));
           boolean news = settled && (before == null || !each.sameCause(before));
           if (other || (news && due(key, instant))) {
             remember(key, instant);

@@ -54,6 +54,19 @@ class HealthTest {
   }
 
   @Test
+  void aMissingClusterIsListedAtOnceButToldOnlyWhenTheNodeHasHadTimeToJoin() {
+    Condition unseen = Condition.of(Kind.NODE_UNSEEN, "alpha", Level.WARNING, "never seen");
+    Condition stale = Condition.of(Kind.DIRECTORY_STALE, "directory", Level.WARNING, "stale");
+
+    assertThat(settled(unseen, stale, one("a0", Level.WARNING))).hasSize(3);
+    assertThat(told).containsExactly("+a0 WARNING");
+
+    after(Health.JOINING);
+    health.update(List.of(unseen, stale));
+    assertThat(told).endsWith("+alpha WARNING", "+directory WARNING");
+  }
+
+  @Test
   void gettingWorseIsToldAndDoesNotBeginAnew() {
     settled(one("a0", Level.WARNING));
     List<Condition> worse = health.update(List.of(one("a0", Level.FAULT)));
@@ -114,6 +127,6 @@ class HealthTest {
   }
 
   private static Condition because(String text) {
-    return Condition.of(Kind.NODE_UNSEEN, "b", Level.WARNING, text, "Mend it");
+    return Condition.of(Kind.NODE_LOST, "b", Level.WARNING, text, "Mend it");
   }
 }
