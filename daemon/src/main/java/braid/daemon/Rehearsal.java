@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 public final class Rehearsal implements AutoCloseable {
   private Rehearsal() {}
 
-  /// Runs it once. A failure is logged as a warning.
+  /// Runs it once. A failure is logged as a warning, unless the host was too slow.
   ///
   /// @param enough ends it early; any thread
   public static void run(BooleanSupplier enough) {

@@ -161,6 +161,7 @@ public final class GuestRehearsal implements AutoCloseable {
 
   /// Runs it, and tells how many frames came back to the guest: -1 when it failed.
   static int run(BooleanSupplier enough, boolean whole) {
+    long start = System.nanoTime();
     // Nothing else uses these parts yet, so their messages are irrelevant here.
     try (Hush _ = Hush.of("braid.host", Level.WARNING);
         Hush _ = Hush.of("braid.guest", Level.SEVERE);
@@ -169,9 +170,12 @@ public final class GuestRehearsal implements AutoCloseable {
       rehearsal.perform();
       return rehearsal.returned;
     } catch (IOException | LinuxException | TransportException | IllegalStateException failure) {
-      LOG.warn(
-          "the first guest will wait longer than others, this did not work: {}",
-          failure instanceof IOException ? Failures.words(failure) : failure.getMessage());
+      // A slow or busy host exceeds the time limits, and that is no fault.
+      boolean slow = System.nanoTime() - start > PATIENCE.toNanos();
+      (slow ? LOG.atDebug() : LOG.atWarn())
+          .log(
+              "the first guest will wait longer than others, this did not work: {}",
+              failure instanceof IOException ? Failures.words(failure) : failure.getMessage());
       return -1;
     }
   }
