@@ -3,8 +3,8 @@ package braid.vm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import braid.vm.debian.DebianPackage;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,16 +51,6 @@ class PackageTest {
       print "home: $!\n" unless opendir(D, "/home");
       """;
 
-  private static Path debianPackage() throws IOException {
-    try (DirectoryStream<Path> all =
-        Files.newDirectoryStream(Path.of("..", "target"), "braid_*.deb")) {
-      for (Path each : all) {
-        return each.toRealPath();
-      }
-    }
-    throw new TestbedException("there is no target/braid_*.deb: run ./dev package");
-  }
-
   /// Runs a block of commands of docs/start.md.
   ///
   /// @return what they printed
@@ -85,7 +75,7 @@ class PackageTest {
   /// A host on a LAN with the package installed as docs/start.md says, and not touched otherwise.
   private record Host(Lan lan, Namespace network, DebianBox box) {
     static Host install(Testbed testbed, String release) throws IOException {
-      Path deb = debianPackage();
+      Path deb = DebianPackage.file();
       Lan lan = Lan.create(testbed, "lan");
       lan.address(PEER + "/24");
       Namespace network = testbed.namespace("host");
@@ -189,7 +179,7 @@ class PackageTest {
     cluster.attach("to-" + number, network, "eth1");
     network.address("eth1", "10.10.0." + number + "/24");
     DebianBox box =
-        testbed.own(new DebianBox(testbed, "trixie", network, debianPackage().getParent()));
+        testbed.own(new DebianBox(testbed, "trixie", network, DebianPackage.file().getParent()));
     box.shell(
         """
         hostname h%1$d
@@ -232,7 +222,7 @@ class PackageTest {
           dpkg-deb -Znone --build /tmp/old /tmp/old.deb
           dpkg --install /tmp/old.deb
           """
-              .formatted(debianPackage().getFileName()));
+              .formatted(DebianPackage.file().getFileName()));
       assertThat(mainProcess(box)).isNotEqualTo(before);
       new Pings(5, 200, PEER).assertAnswered(vm);
       assertThat(box.run("dpkg-query", "--show", "braid")).contains("0.0.1");
@@ -246,7 +236,7 @@ class PackageTest {
     Deadline.pause(Duration.ofMillis(500)); // until both ends listen
     UdpProbe.Mark begin = probe.mark();
     String before = mainProcess(box);
-    box.run("dpkg", "--install", "/mnt/" + debianPackage().getFileName());
+    box.run("dpkg", "--install", "/mnt/" + DebianPackage.file().getFileName());
     assertThat(mainProcess(box)).isNotEqualTo(before);
     UdpProbe.Mark end = probe.mark();
     Deadline.pause(Duration.ofMillis(500));

@@ -14,7 +14,6 @@ import braid.vm.wiring.DefaultCluster;
 import braid.vm.wiring.Machine;
 import braid.vm.wiring.Topology;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -64,6 +63,7 @@ class GuestEnableTest {
   private void aConnectionOutlivesEveryFaultAndDisableRestoresTheMachine(boolean iommu)
       throws IOException {
     boot("enable-dhcp-" + (iommu ? "vfio" : "kernel"), iommu);
+    vm.run(DebianPackage.INSTALL_WITH_ARCHIVE);
     vm.run(
         """
         printf '[Match]\\nName=en*\\n[Network]\\nDHCP=ipv4\\n' >/etc/systemd/network/80-lan.network
@@ -107,6 +107,7 @@ class GuestEnableTest {
   @Test
   void ifupdownKeepsItsSettingsAndGetsThemBackWhenJavaCannotStart() throws IOException {
     boot("enable-ifupdown", true);
+    vm.run(DebianPackage.INSTALL_WITH_ARCHIVE);
     vm.run(
         """
         cat >/etc/network/interfaces.d/lan <<END
@@ -146,6 +147,8 @@ class GuestEnableTest {
   @Test
   void netplanKeepsItsSettingsAndAPowerFailureUndoesAnUnfinishedEnable() throws IOException {
     boot("enable-netplan", false);
+    // Only here does the package train its class archive in the slow guest.
+    assertThat(vm.run("dpkg -i braid_*.deb")).doesNotContain("WARNING", "starts slowly");
     vm.run(
         """
         umask 077
@@ -214,8 +217,13 @@ class GuestEnableTest {
     Testbed.run(List.of("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key()));
     vm =
         new DebianVm(
-            testbed, "vm", on(cluster.alpha()), List.of(debianPackage(), Path.of(key() + ".pub")));
-    vm.run("dpkg -i braid_*.deb");
+            testbed,
+            "vm",
+            on(cluster.alpha()),
+            List.of(
+                DebianPackage.file(),
+                DebianPackage.classArchive(testbed),
+                Path.of(key() + ".pub")));
   }
 
   /// The machine's devices, with the sockets of this host.
@@ -223,16 +231,6 @@ class GuestEnableTest {
     return hardware.stream()
         .map(word -> word.replace("path=/run/braid", "path=" + host.file("/run/braid")))
         .toList();
-  }
-
-  static Path debianPackage() throws IOException {
-    try (DirectoryStream<Path> all =
-        Files.newDirectoryStream(Path.of("..", "target"), "braid_*.deb")) {
-      for (Path each : all) {
-        return each.toRealPath();
-      }
-    }
-    throw new TestbedException("there is no target/braid_*.deb: run ./dev package");
   }
 
   private Path leases() {

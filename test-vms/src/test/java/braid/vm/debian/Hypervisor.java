@@ -87,7 +87,8 @@ final class Hypervisor {
             qemu,
             CABLES.stream().flatMap(Cable::arguments).toList(),
             List.of(
-                GuestEnableTest.debianPackage(),
+                DebianPackage.file(),
+                DebianPackage.classArchive(testbed),
                 GuestFiles.here().debian("ifupdown2.deb"),
                 BraidProgram.source("test-vms/src/test/resources/hypervisor.sh")));
     plug(qemu, CABLES.get(0), lan.namespace(), "br0");
@@ -128,7 +129,7 @@ final class Hypervisor {
     alpha.shell(ONLY_THE_NIC);
     alpha.startNode();
     // Each of these can take minutes under emulation, and each call has its own time limit.
-    run("dpkg -i braid_*.deb");
+    vm.run(DebianPackage.INSTALL_WITH_ARCHIVE);
     run("install_host");
     run("interfaces <<END\n" + style + "END");
     alpha.awaitNode();
