@@ -20,7 +20,7 @@ record DocumentedCommand(String page, String text) {
   private static final Path ROOT = Path.of("..");
   private static final String FENCE = "```";
   private static final Set<String> SHELL = Set.of("", "sh");
-  private static final Set<String> OTHER = Set.of("text", "yaml", "ini", "xml", "java");
+  private static final Set<String> OTHER = Set.of("text", "yaml", "ini", "xml", "java", "diff");
   private static final Pattern COMMENT = Pattern.compile("(^| +)#.*");
   private static final Pattern MENTION = Pattern.compile("`((?:braid|\\./dev) [^`]+)`");
 

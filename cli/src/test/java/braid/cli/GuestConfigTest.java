@@ -72,6 +72,17 @@ class GuestConfigTest {
   }
 
   @Test
+  void theLinesThatTheGuideAddsToADomainArePrinted() throws IOException {
+    assertThat(run("vm1", "--ssi", "--config", "../packaging/debian/braid.yaml")).isZero();
+    String printed = out.toString();
+
+    assertThat(Files.readAllLines(Path.of("..", "docs", "front-end.md")))
+        .filteredOn(line -> line.startsWith("+ "))
+        .isNotEmpty()
+        .allSatisfy(line -> assertThat(printed).contains(line.substring(1).strip()));
+  }
+
+  @Test
   void aFrontEndGetsAnIommuAndIsToldWhenViewIsOff() throws IOException {
     String file =
         Files.writeString(
