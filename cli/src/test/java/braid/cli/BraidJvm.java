@@ -12,8 +12,18 @@ public final class BraidJvm {
 
   /// The command line of `braid ARGUMENTS`; the caller may change the list.
   ///
-  /// @param options more options of the JVM
+  /// @param options more options of the JVM. Without any, it is the built application if there is
+  ///                one, which starts faster from its archive of classes
   public static List<String> command(List<String> options, String... arguments) {
+    String app = System.getProperty("braid.app");
+    List<String> command =
+        new ArrayList<>(
+            app != null && options.isEmpty() ? List.of(app + "/bin/braid") : java(options));
+    command.addAll(List.of(arguments));
+    return command;
+  }
+
+  private static List<String> java(List<String> options) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     // These processes end before C2 would pay for itself.
@@ -21,7 +31,6 @@ public final class BraidJvm {
     command.add("--enable-native-access=ALL-UNNAMED");
     command.addAll(options);
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), Braid.class.getName()));
-    command.addAll(List.of(arguments));
     return command;
   }
 }

@@ -117,9 +117,7 @@ final class RunningHost implements AutoCloseable {
   /// @param logs a folder for what the commands print
   RunningHost(Path logs) throws IOException {
     this.logs = Files.createDirectories(logs);
-    // The built application starts faster, from its archive of classes.
-    String app = System.getProperty("braid.app");
-    String braid = app == null ? String.join(" ", BraidJvm.command(List.of())) : app + "/bin/braid";
+    String braid = String.join(" ", BraidJvm.command(List.of()));
     shell =
         new ProcessBuilder(
                 "unshare",
