@@ -106,15 +106,24 @@ final class Tidy {
     this.lines = text.lines().toList();
   }
 
-  /// What is wrong with a file.
+  /// What is wrong with these files. They share one compiler, which is slow to set up.
   ///
-  /// @param path     from the root of the checkout, with `/`
+  /// @param texts    by their paths from the root of the checkout, with `/`
   /// @param excepted gets the exceptions that were needed, as `CALL CLASS`
-  static List<String> check(String path, String text, Set<String> excepted) {
-    Tidy tidy = new Tidy(path, text, excepted);
-    tidy.text();
-    tidy.trees(text);
-    return tidy.found;
+  static List<String> check(Map<String, String> texts, Set<String> excepted) throws IOException {
+    List<JavaFileObject> sources = new ArrayList<>();
+    texts.forEach((path, text) -> sources.add(source(path, text)));
+    JavacTask task =
+        (JavacTask) JAVAC.getTask(null, FILES, _ -> {}, List.of("-proc:none"), null, sources);
+    List<String> found = new ArrayList<>();
+    for (CompilationUnitTree unit : task.parse()) {
+      String path = unit.getSourceFile().toUri().getPath().substring(1);
+      Tidy tidy = new Tidy(path, texts.get(path), excepted);
+      tidy.text();
+      tidy.new Rules(unit, Trees.instance(task).getSourcePositions()).scan(unit, null);
+      found.addAll(tidy.found);
+    }
+    return found;
   }
 
   /// The table of exceptions as `CALL CLASS`.
@@ -173,24 +182,8 @@ final class Tidy {
     return text.startsWith("/// ") ? "///" : text.startsWith("// ") ? "//" : "";
   }
 
-  private void trees(String text) {
-    JavaFileObject source =
-        new SimpleJavaFileObject(URI.create("string:///" + path), JavaFileObject.Kind.SOURCE) {
-          @Override
-          public CharSequence getCharContent(boolean ignored) {
-            return text;
-          }
-        };
-    JavacTask task =
-        (JavacTask)
-            JAVAC.getTask(null, FILES, _ -> {}, List.of("-proc:none"), null, List.of(source));
-    try {
-      for (CompilationUnitTree unit : task.parse()) {
-        new Rules(unit, Trees.instance(task).getSourcePositions()).scan(unit, null);
-      }
-    } catch (IOException e) {
-      throw new AssertionError(e);
-    }
+  private static JavaFileObject source(String path, String text) {
+    return SimpleJavaFileObject.forSource(URI.create("string:///" + path), text);
   }
 
   private final class Rules extends TreeScanner<Void, Void> {

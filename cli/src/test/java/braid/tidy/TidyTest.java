@@ -29,12 +29,12 @@ class TidyTest {
 
   @Test
   void everySourceFileIsTidy() throws IOException {
-    List<String> found = new ArrayList<>();
+    Map<String, String> texts = new TreeMap<>();
     Set<String> excepted = new TreeSet<>();
     for (Map.Entry<String, Path> file : sources().entrySet()) {
-      found.addAll(Tidy.check(file.getKey(), Files.readString(file.getValue()), excepted));
+      texts.put(file.getKey(), Files.readString(file.getValue()));
     }
-    assertThat(found).as("rules: CONTRIBUTING.md").isEmpty();
+    assertThat(Tidy.check(texts, excepted)).as("rules: CONTRIBUTING.md").isEmpty();
     assertThat(excepted).as("exceptions that are needed").isEqualTo(Tidy.exceptions());
   }
 
@@ -83,8 +83,10 @@ class TidyTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("broken")
-  void aBrokenRuleIsFoundAndTheRemedyIsSaid(String rule, String text, String told) {
-    assertThat(Tidy.check("port/src/main/java/braid/port/Planted.java", text, new TreeSet<>()))
+  void aBrokenRuleIsFoundAndTheRemedyIsSaid(String rule, String text, String told)
+      throws IOException {
+    assertThat(
+            Tidy.check(Map.of("port/src/main/java/braid/port/Planted.java", text), new TreeSet<>()))
         .singleElement()
         .asString()
         .startsWith("port/src/main/java/braid/port/Planted.java:")
