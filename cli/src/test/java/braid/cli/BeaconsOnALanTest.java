@@ -15,6 +15,7 @@ import org.junit.jupiter.api.TestInfo;
 /// A node with default monitors, whose three interfaces lead to a Linux bridge. A port outside the
 /// bridge keeps its carrier and forwards nothing.
 @Tag("real")
+@Tag("long")
 class BeaconsOnALanTest {
   private static final String FILE = "/etc/braid/braid.yaml";
 
@@ -38,7 +39,6 @@ class BeaconsOnALanTest {
   }
 
   @Test
-  @Tag("long")
   void aSilentPortIsLeftForTheSameLanAndNotUsedAgainUntilItForwards() throws Exception {
     host.run(
         "ip address add 10.0.0.3/24 dev eth0 && ip route add default via 10.0.0.9"
