@@ -59,7 +59,7 @@
     <argLine/>
     <!-- For modules whose tests mostly wait for nodes and other programs, which need the processors more
          than C2 does. Modules of the data path keep C2: their tests count allocations and run races. -->
-    <quick.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</quick.jvm>
+    <quick.jvm>-XX:TieredStopAtLevel=1</quick.jvm>
     <!-- JUnit tags to leave out. "real": starts processes, namespaces or machines. "long": not in the default ./dev test. -->
     <excludedGroups/>
   </properties>
@@ -175,7 +175,8 @@
         <configuration>
           <!-- Class path at run time: what the application does too (module-info is the compile-time border). -->
           <useModulePath>false</useModulePath>
-          <argLine>@{argLine} ${mockito.agent} -ea --enable-native-access=ALL-UNNAMED -Xshare:auto</argLine>
+          <!-- The application's collector too. -->
+          <argLine>@{argLine} ${mockito.agent} -XX:+UseSerialGC -ea --enable-native-access=ALL-UNNAMED -Xshare:auto</argLine>
           <excludedGroups>${excludedGroups}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
         </configuration>

@@ -7,6 +7,9 @@
   <artifactId>control</artifactId>
   <name>Braid: control</name>
   <description>What operators see and do: protocol, events, metrics, health</description>
+  <properties>
+    <argLine>${quick.jvm}</argLine>
+  </properties>
   <dependencies>
     <dependency><groupId>braid</groupId><artifactId>port</artifactId></dependency>
     <dependency><groupId>braid</groupId><artifactId>kernel-shim</artifactId></dependency>

@@ -3,6 +3,11 @@
 
 TEST_LOGS=$ROOT/target/test-logs
 
+# The modules by what their tests run: nodes, code in virtual time, and guests. All others are libraries.
+NODE_MODULES=control,daemon,cli,conformance
+SIMULATED_MODULES=ssi-netstack,simulation
+GUEST_TEST_MODULES=test-vms,bench
+
 need_default_tests() {
   need_guests
   need_packages "the tests of captures" tshark
@@ -31,18 +36,25 @@ fast_tests() {
   stage modules maven_tests -T 2 -DexcludedGroups=real,long
 }
 
-# Nodes run at nice -20, and would starve another test that waits in real time. So the guests come
-# last, and only the format check runs beside them. Among the other modules those that start nodes
-# (daemon, cli, conformance) come one after the other, since each depends on the one before.
+# Maven's own parallel build would leave a processor idle, because it tests a module only after those
+# that it depends on. The guests share the processors only with work that has no deadlines.
 default_tests() {
   need_default_tests
   build_app
   stage lint lint_scripts
-  stage modules module_tests -T 2 -DexcludedGroups=long
   keep_processors_awake
-  in_background stage format check_format
-  stage guests guest_tests -DexcludedGroups=long
+  in_background in_own_session stage nodes tests_of "$NODE_MODULES" -DexcludedGroups=long
+  stage libraries tests_without "$NODE_MODULES,$SIMULATED_MODULES,$GUEST_TEST_MODULES" -DexcludedGroups=long
   wait
+  in_background simulated_tests_then_format
+  stage guests tests_of "$GUEST_TEST_MODULES" -DexcludedGroups=long
+  wait
+}
+
+simulated_tests_then_format() {
+  local MAVEN=(nice -n 5 mvn)
+  stage simulated tests_of "$SIMULATED_MODULES" -DexcludedGroups=long
+  stage format check_format
 }
 
 # Two lanes of about the same length. One lane alone would leave a processor idle much of the time.
@@ -57,13 +69,13 @@ all_tests() {
   wait
   keep_processors_awake
   in_background in_own_session all_guests_then_fuzz
-  stage modules module_tests
-  stage debian guest_tests -Dgroups=debian
+  stage modules tests_without "$GUEST_TEST_MODULES"
+  stage debian tests_of "$GUEST_TEST_MODULES" -Dgroups=debian
   wait
 }
 
 all_guests_then_fuzz() {
-  stage guests guest_tests -DexcludedGroups=debian
+  stage guests tests_of "$GUEST_TEST_MODULES" -DexcludedGroups=debian
   # One at a time leaves the other lane a processor.
   stage fuzz fuzz_search '*FuzzTest' -Dfuzz.forks=1
 }
@@ -83,14 +95,20 @@ check_format() {
   maven spotless:check
 }
 
-module_tests() {
-  maven_tests -pl '!test-vms,!bench' -Dbraid.app="$APP" "$@"
+# tests_without MODULES OPTION...: the tests of all other modules, none of which may depend on these.
+# Nodes start as users start them: from target/app, with its archive of classes.
+tests_without() {
+  maven_tests -pl "!${1//,/,!}" -Dbraid.app="$APP" "${@:2}"
 }
 
-# Their nodes start as users start them: from target/app, with its archive of classes.
-guest_tests() {
-  maven_tests -pl test-vms,bench -am -Dtest='braid/vm/**/*Test,braid/bench/**/*Test' \
-    -Dsurefire.failIfNoSpecifiedTests=false -Dbraid.app="$APP" "$@"
+# tests_of MODULES OPTION...: Maven needs the modules that these depend on in the same run, and would
+# test them too. So the classes are named.
+tests_of() {
+  local module classes=
+  for module in ${1//,/ }; do
+    classes+=$(find "$ROOT/$module/src/test/java" -name '*Test.java' -printf '%P,')
+  done
+  maven_tests -pl "$1" -am -Dtest="${classes%,}" -Dsurefire.failIfNoSpecifiedTests=false -Dbraid.app="$APP" "${@:2}"
 }
 
 # in_own_session COMMAND...: nodes run at nice -20, and would starve the other lane's tests. But the
@@ -99,6 +117,7 @@ in_own_session() {
   # shellcheck disable=SC2016,SC2034  # for the inner shell; used by maven
   local MAVEN=(setsid --wait sh -c 'echo $$ >"$0" && exec mvn "$@"' "$TEST_LOGS/session")
   "$@"
+  rm -f "$TEST_LOGS/session"
 }
 
 # Tests of a tree that is built. A module that fails does not keep the later ones from running;
