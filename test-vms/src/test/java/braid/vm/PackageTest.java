@@ -137,11 +137,14 @@ class PackageTest {
               .until(
                   () -> first.shell("grep '^braid join' /run/token").strip(),
                   line -> !line.isEmpty());
-      String commands = firstPage("").get(1);
-      assertThat(commands.lines()).hasSizeLessThanOrEqualTo(5);
+      List<String> commands = (firstPage("").get(1) + firstPage("").get(2)).lines().toList();
+      assertThat(commands).hasSizeLessThanOrEqualTo(5);
+      List<String> untilProtected = commands.subList(0, commands.size() - 1);
 
-      assertThat(box.shell("cd /mnt\n" + commands.replace("braid join TOKEN", join)))
-          .contains("drill of vmbr0: passed");
+      box.shell("cd /mnt\n" + String.join("\n", untilProtected).replace("braid join TOKEN", join));
+      first.shell(untilProtected.getLast());
+
+      assertThat(box.shell(commands.getLast())).contains("drill of vmbr0: passed");
 
       lan.silence("to-2");
       awaitHost(lan);
