@@ -137,7 +137,8 @@ final class PathState implements PathDialer.Outcome {
     } else {
       String detail =
           state == State.PROVING
-              ? "it connects, but full-sized packets get no answer: compare the MTUs on the way"
+              ? "it connects, but full-sized packets get no answer: unless the peer is"
+                  + " overloaded, compare the MTUs on the way"
               : "it stopped answering probes";
       fail(new CloseReason(FabricEvent.Kind.HUNG, detail), now);
     }
