@@ -57,7 +57,8 @@ simulated_tests_then_format() {
   stage format check_format
 }
 
-# Two lanes of about the same length. One lane alone would leave a processor idle much of the time.
+# Two lanes, because one would leave a processor idle much of the time. The emulated Debians run alone:
+# with less than a processor, a node in them misses the deadlines of its peers and of 'braid guest enable'.
 all_tests() {
   need_all_tests
   need_released
@@ -68,16 +69,12 @@ all_tests() {
   stage format check_format
   wait
   keep_processors_awake
-  in_background in_own_session all_guests_then_fuzz
+  in_background in_own_session stage guests tests_of "$GUEST_TEST_MODULES" -DexcludedGroups=debian
   stage modules tests_without "$GUEST_TEST_MODULES"
-  stage debian tests_of "$GUEST_TEST_MODULES" -Dgroups=debian
-  wait
-}
-
-all_guests_then_fuzz() {
-  stage guests tests_of "$GUEST_TEST_MODULES" -DexcludedGroups=debian
   # One at a time leaves the other lane a processor.
   stage fuzz fuzz_search '*FuzzTest' -Dfuzz.forks=1
+  wait
+  stage debian tests_of "$GUEST_TEST_MODULES" -Dgroups=debian
 }
 
 # fuzz_tests CLASS OPTION...
