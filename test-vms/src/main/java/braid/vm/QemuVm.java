@@ -145,7 +145,6 @@ public final class QemuVm implements Guest {
     private @Nullable String script;
     private @Nullable String iommu;
     private int memory = 256;
-    private int translationCache = 128;
     private int processors = 1;
 
     private Builder(String name) {
@@ -184,15 +183,6 @@ public final class QemuVm implements Guest {
     /// @return this
     public Builder memory(int mebibytes) {
       memory = mebibytes;
-      return this;
-    }
-
-    /// Sets how much translated code QEMU keeps. When that is full, it translates everything again.
-    ///
-    /// @param mebibytes of the cache
-    /// @return this
-    public Builder translationCache(int mebibytes) {
-      translationCache = mebibytes;
       return this;
     }
 
@@ -355,7 +345,7 @@ public final class QemuVm implements Guest {
               "-nodefaults",
               "-no-reboot",
               "-accel",
-              "tcg,thread=multi,tb-size=" + translationCache,
+              "tcg,thread=multi",
               "-cpu",
               "max",
               "-smp",

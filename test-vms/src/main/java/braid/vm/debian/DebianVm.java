@@ -81,7 +81,6 @@ public final class DebianVm {
     QemuVm.Builder builder = QemuVm.builder(name + "-" + ++starts);
     return (namespace == null ? builder : builder.namespace(namespace))
         .memory(1024)
-        .translationCache(1024)
         .more("-kernel", image("vmlinux"), "-initrd", image("initrd"), "-append", KERNEL_WORDS)
         .more("-action", "reboot=reset")
         .more(hardware.toArray(String[]::new))
