@@ -260,15 +260,24 @@ final class Enablement {
       out.accept("ssi0 is up and starts at each boot. 'braid status' lists the cluster's NICs.");
       return;
     }
+    String failure = trialFailure();
     var _ = machine.run("systemctl", "reset-failed", TRIAL);
-    List<String> missing = machine.read(MISSING).lines().filter(line -> !line.isEmpty()).toList();
     throw new RefusedException(
         FAILED,
-        (missing.isEmpty()
-                ? "braid-guest.service could not be started and enabled"
-                : "ssi0 did not get " + list(missing))
-            + ", so the old settings were restored",
+        failure + ", so the old settings were restored",
         "'journalctl -t braid-guest' has the details");
+  }
+
+  /// Call this before `reset-failed`, which clears the unit's result.
+  private String trialFailure() {
+    List<String> missing = machine.read(MISSING).lines().filter(line -> !line.isEmpty()).toList();
+    if (!missing.isEmpty()) {
+      return "ssi0 did not get " + list(missing);
+    }
+    String result = machine.run("systemctl", "show", "--value", "-p", "Result", TRIAL).text();
+    return result.contains("timeout")
+        ? "braid-guest.service was not ready within 120 s"
+        : "braid-guest.service could not be started and enabled";
   }
 
   private void runScript(String verb) {

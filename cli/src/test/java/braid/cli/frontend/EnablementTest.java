@@ -329,6 +329,17 @@ class EnablementTest {
   }
 
   @Test
+  void aTrialThatTimesOutSaysSo() {
+    String result = "systemctl show --value -p Result braid-guest-trial";
+    machine.uninstall(TRIAL);
+    machine.answer(result, "timeout");
+    assertThatThrownBy(() -> enablement.enable(Request.DEFAULT))
+        .hasMessageContainingAll("was not ready within 120 s", "were restored");
+    assertThat(machine.commands)
+        .containsSubsequence(result, "systemctl reset-failed braid-guest-trial");
+  }
+
+  @Test
   void disableRunsTheScriptOnlyAfterAnEnable() {
     String script = Enablement.SCRIPT + " disable";
     machine.answer(script, "");
