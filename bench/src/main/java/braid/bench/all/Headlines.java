@@ -26,7 +26,8 @@ final class Headlines {
     outages(table, bridge, Figures.of(results, "failover-defaults").getFirst());
     List<JsonNode> ssi = Figures.of(results, "ssi");
     table.row(
-        "one TCP stream through `ssi0` against virtio_net, in an emulated guest with two processors",
+        "one TCP stream through `ssi0` with Braid's driver against virtio_net,"
+            + " in an emulated guest with two processors",
         outAndIn(
             task -> Figures.ratio(Figures.taskRow(ssi, task)),
             RatioChart.SSI_OUT,
