@@ -62,7 +62,7 @@ second_lane() {
 }
 
 # Two lanes, because one would leave a processor idle much of the time. The emulated Debians run alone:
-# with less than a processor, a node in them misses the deadlines of its peers and of 'braid guest enable'.
+# beside other tests, a node in them misses the deadlines of its peers and of 'braid guest enable'.
 all_tests() {
   need_all_tests
   need_released

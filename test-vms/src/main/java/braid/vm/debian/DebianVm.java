@@ -19,7 +19,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// A Debian 13 in QEMU with one emulated processor, 1 GiB of memory and a disk of its own. It has
+/// A Debian 13 in QEMU with emulated processors, 1 GiB of memory and a disk of its own. It has
 /// systemd-networkd, netplan, ifupdown and an SSH server, and none of them is configured. Commands
 /// reach it through a serial port, so they work without a network. It ends with its testbed.
 ///
@@ -36,29 +36,35 @@ public final class DebianVm {
   private final Testbed testbed;
   private final String name;
   private final @Nullable Namespace namespace;
+  private final int processors;
   private final Path disk;
   private final Path archive;
   private QemuVm qemu;
   private int starts;
 
-  /// Boots a fresh copy of the image, and waits until systemd has started everything.
+  /// Boots a fresh copy of the image on one processor, and waits until systemd has started
+  /// everything.
   ///
   /// @param hardware further arguments of QEMU, such as an IOMMU and NICs; the memory is shared
   /// @param files    of this machine, at least one; the guest gets copies in `/root`
   public DebianVm(Testbed testbed, String name, List<String> hardware, List<Path> files) {
-    this(testbed, name, null, hardware, files);
+    this(testbed, name, null, 1, hardware, files);
   }
 
   /// The same with QEMU in a network namespace, where it makes its TAPs; null for this process's.
+  ///
+  /// @param processors with more than one, `hardware` must not have an IOMMU
   public DebianVm(
       Testbed testbed,
       String name,
       @Nullable Namespace namespace,
+      int processors,
       List<String> hardware,
       List<Path> files) {
     this.testbed = testbed;
     this.namespace = namespace;
     this.name = name;
+    this.processors = processors;
     disk = testbed.directory().resolve(name + ".img");
     archive = testbed.directory().resolve(name + ".tar");
     Testbed.run(List.of("cp", "--sparse=always", image("disk.img"), disk.toString()));
@@ -81,6 +87,7 @@ public final class DebianVm {
     QemuVm.Builder builder = QemuVm.builder(name + "-" + ++starts);
     return (namespace == null ? builder : builder.namespace(namespace))
         .memory(1024)
+        .processors(processors)
         .more("-kernel", image("vmlinux"), "-initrd", image("initrd"), "-append", KERNEL_WORDS)
         .more("-action", "reboot=reset")
         .more(hardware.toArray(String[]::new))

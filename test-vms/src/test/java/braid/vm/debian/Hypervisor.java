@@ -47,6 +47,10 @@ final class Hypervisor {
   /// An emulated processor cannot answer the default of 300 continuity checks a second.
   private static final String PROTECT = "braid protect vmbr0 ccm=1s";
 
+  /// During the faults the node needs more than one emulated processor. With only one it misses the
+  /// fabric's deadline, and the new TLS handshakes delay it further.
+  private static final int PROCESSORS = 2;
+
   /// A NIC of the booted host, and the TAP that is its cable.
   private record Cable(String nic, String model, String mac, String tap) {
     Stream<String> arguments() {
@@ -85,6 +89,7 @@ final class Hypervisor {
             testbed,
             "pve",
             qemu,
+            PROCESSORS,
             CABLES.stream().flatMap(Cable::arguments).toList(),
             List.of(
                 DebianPackage.file(),
