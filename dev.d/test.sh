@@ -3,9 +3,8 @@
 
 TEST_LOGS=$ROOT/target/test-logs
 
-# The modules by what their tests run: nodes, code in virtual time, and guests. All others but
-# conformance are libraries.
-NODE_MODULES=control,daemon,cli
+# The modules by what their tests run: nodes, code in virtual time, and guests. All others are libraries.
+NODE_MODULES=control,daemon,cli,conformance
 SIMULATED_MODULES=ssi-netstack,simulation
 GUEST_TEST_MODULES=test-vms,bench
 
@@ -38,24 +37,21 @@ fast_tests() {
 }
 
 # Maven's own parallel build would leave a processor idle, because it tests a module only after those
-# that it depends on. The second lane ends first, which leaves both processors to the demos.
+# that it depends on. The guests share the processors only with work that has no deadlines.
 default_tests() {
   need_default_tests
   build_app
   stage lint lint_scripts
   keep_processors_awake
-  in_background second_lane
-  stage nodes tests_of "$NODE_MODULES" -DexcludedGroups=long
-  stage guests tests_of "$GUEST_TEST_MODULES" -DexcludedGroups=long,setup -Dsurefire.runOrder=alphabetical
+  in_background in_own_session stage nodes tests_of "$NODE_MODULES" -DexcludedGroups=long
+  stage libraries tests_without "$NODE_MODULES,$SIMULATED_MODULES,$GUEST_TEST_MODULES" -DexcludedGroups=long
+  wait
+  in_background simulated_tests_then_format
+  stage guests tests_of "$GUEST_TEST_MODULES" -DexcludedGroups=long
   wait
 }
 
-second_lane() {
-  in_own_session stage libraries tests_without "$NODE_MODULES,conformance,$SIMULATED_MODULES,$GUEST_TEST_MODULES" \
-    -DexcludedGroups=long
-  in_own_session stage conformance tests_of conformance -DexcludedGroups=long
-  # Surefire deletes its temporary directory at the end, and the first lane tests the same module.
-  in_own_session stage setup tests_of test-vms -Dgroups=setup -DexcludedGroups=long -DtempDir=surefire-setup
+simulated_tests_then_format() {
   local MAVEN=(nice -n 5 mvn)
   stage simulated tests_of "$SIMULATED_MODULES" -DexcludedGroups=long
   stage format check_format

@@ -18,7 +18,6 @@ import tools.jackson.databind.JsonNode;
 
 /// Guests, bridges, NICs and bond options that commands save, on one host with the packaged file.
 @Tag("real")
-@Tag("setup")
 class SavedChangesTest {
   private static final String STATE = "/var/lib/braid/state.json";
   private static final Path PACKAGING = Path.of("..", "packaging", "debian").toAbsolutePath();
