@@ -27,8 +27,6 @@ record RunElsewhere(String begin, String page, String test, String why) {
           here("./dev ", "builds, and runs these tests"),
           here("mvn ", "as ./dev test does"),
           new RunElsewhere("", "docs/start.md", VMS + "PackageTest.java", "needs systemd"),
-          new RunElsewhere(
-              "", "docs/front-end.md", VMS + "debian/GuestEnableTest.java", "needs a guest"),
           by("braid guest enable", "debian/GuestEnableTest", "needs a guest with systemd"),
           by("braid guest disable", "debian/GuestEnableTest", "needs a guest with systemd"),
           by("braid protect ", "demo/ProtectedBridgeTest", "needs other hosts"),
