@@ -30,6 +30,15 @@ import java.lang.invoke.VarHandle;
 ///
 /// @param address where it is
 public record CFunction(MemorySegment address) {
+  static {
+    // Every call into the kernel passes this class, so a library's user gets the reason at once.
+    String platform = System.getProperty("os.name") + " on " + System.getProperty("os.arch");
+    if (!platform.equals("Linux on amd64")) {
+      throw new UnsatisfiedLinkError(
+          "Braid runs only on Linux on x86-64, and this Java runtime is for " + platform);
+    }
+  }
+
   private static final Linker LINKER = Linker.nativeLinker();
   private static final StructLayout CAPTURE = Linker.Option.captureStateLayout();
   private static final VarHandle ERRNO =
