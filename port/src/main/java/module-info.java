@@ -6,6 +6,11 @@ module braid.port {
   requires transitive org.slf4j;
 
   exports braid.port;
+  exports braid.port.file to
+      braid.cli,
+      braid.daemon,
+      braid.directory,
+      braid.pki;
   exports braid.port.flow;
   exports braid.port.loopback to
       braid.daemon;

@@ -1,11 +1,11 @@
 package braid.directory;
 
 import braid.port.Counter;
+import braid.port.file.FileReplacement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -96,8 +96,7 @@ final class FileFolder {
   void write(String name, byte[] bytes) throws IOException {
     // Only the holder of the lock writes, so the temporary name is free.
     Path temporary = folder.resolve(name + TEMPORARY);
-    Files.write(temporary, bytes);
-    Files.move(temporary, folder.resolve(name + TEXT), StandardCopyOption.ATOMIC_MOVE);
+    new FileReplacement(folder.resolve(name + TEXT), temporary).replaceWithoutSync(bytes);
   }
 
   /// There is data of `name`, alive or not.

@@ -3,12 +3,11 @@ package braid.directory;
 import braid.directory.DirectoryException.Reason;
 import braid.pki.Revocations;
 import braid.port.Failures;
+import braid.port.file.FileReplacement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Collections;
@@ -90,10 +89,9 @@ public record Roster(
               json.writeEndObject();
               writeRevocations(json, revocations);
             });
-    Path draft = folder.resolve(node + ".roster.new");
-    Files.deleteIfExists(draft);
-    Files.write(draft, bytes, StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
-    Files.move(draft, file(folder, node), StandardCopyOption.ATOMIC_MOVE);
+    FileReplacement replacement = new FileReplacement(file(folder, node));
+    Files.deleteIfExists(replacement.temporary());
+    replacement.replace(bytes);
   }
 
   private static Path file(Path folder, String node) {

@@ -1,6 +1,7 @@
 package braid.pki;
 
 import braid.port.Failures;
+import braid.port.file.FileReplacement;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
@@ -244,20 +244,17 @@ public final class PemFiles {
       throw new IOException(file + " is not a file name");
     }
     Path temporary = Files.createTempFile(folder, "." + file.getFileName(), null, attribute);
-    try {
+    try (FileReplacement replacement = new FileReplacement(file, temporary)) {
       Files.setPosixFilePermissions(temporary, attribute.value());
-      Files.writeString(temporary, text, StandardCharsets.US_ASCII);
+      replacement.write(text.getBytes(StandardCharsets.US_ASCII));
       if (replace) {
         inherit(file, temporary);
-        Files.move(
-            temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        replacement.commit();
       } else {
         Files.createLink(file, temporary); // unlike a rename, never replaces
       }
     } catch (FileAlreadyExistsException _) {
       throw exists(file);
-    } finally {
-      Files.deleteIfExists(temporary);
     }
   }
 

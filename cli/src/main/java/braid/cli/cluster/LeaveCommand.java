@@ -13,7 +13,9 @@ import braid.daemon.config.NodeYaml;
 import braid.daemon.config.StandaloneText;
 import braid.pki.TlsFiles;
 import braid.port.Failures;
+import braid.port.file.FileReplacement;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -113,8 +115,7 @@ final class LeaveCommand implements Callable<Integer> {
     Files.copy(file, kept.resolve(file.getFileName()), StandardCopyOption.COPY_ATTRIBUTES);
     Path draft = file.resolveSibling("." + kept.getFileName());
     Files.copy(file, draft, StandardCopyOption.COPY_ATTRIBUTES);
-    Files.writeString(draft, alone);
-    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+    new FileReplacement(file, draft).replace(alone.getBytes(StandardCharsets.UTF_8));
     // Files in other places may be shared with other programs.
     TlsFiles joined = TlsFiles.in(folder, node);
     List<Path> used = List.of(files.ca(), files.certificate(), files.key());

@@ -2,19 +2,18 @@ package braid.cli.frontend;
 
 import static braid.control.RefusedException.Kind.CONFLICT;
 import static braid.control.RefusedException.Kind.FAILED;
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.SYNC;
-import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import braid.cli.frontend.MemberChoice.Candidate;
 import braid.control.RefusedException;
 import braid.port.Failures;
+import braid.port.file.FileReplacement;
 import braid.ssi.BondMode;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -242,13 +241,7 @@ final class Enablement {
   }
 
   private static void write(Path file, String text) throws IOException {
-    Path temporary = file.resolveSibling(file.getFileName() + ".new");
-    try {
-      Files.writeString(temporary, text, CREATE, TRUNCATE_EXISTING, WRITE, SYNC);
-      Files.move(temporary, file, ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(temporary);
-    }
+    new FileReplacement(file).replace(text.getBytes(StandardCharsets.UTF_8));
   }
 
   private void runTrial() {

@@ -2,13 +2,12 @@ package braid.daemon.bridge;
 
 import braid.kernel.net.BridgePorts.Vlans;
 import braid.port.Failures;
+import braid.port.file.FileReplacement;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -97,15 +96,10 @@ final class LastUplink {
     Path draft = Path.of(file + ":new");
     try {
       Files.createDirectories(folder);
-      Files.writeString(
-          draft,
-          uplink + "\n" + carried.stream().map(LastUplink::line).collect(Collectors.joining()),
-          StandardOpenOption.CREATE,
-          StandardOpenOption.TRUNCATE_EXISTING,
-          StandardOpenOption.DSYNC);
-      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+      String text =
+          uplink + "\n" + carried.stream().map(LastUplink::line).collect(Collectors.joining());
+      new FileReplacement(file, draft).replace(text.getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
-      boolean _ = draft.toFile().delete();
       LOG.warn(
           "cannot write {}: {}. The bridge will not fail over if the host boots without {}",
           file,

@@ -1,10 +1,11 @@
 package braid.daemon.config;
 
 import braid.port.Failures;
+import braid.port.file.FileReplacement;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
@@ -103,11 +104,7 @@ public final class ClusterFile {
   /// @param nics  as in `--nic`; of a blank file
   /// @throws ConfigException when the file cannot be written, or would be wrong
   public void check(Place place, List<String> nics) {
-    try {
-      Files.deleteIfExists(draft(place, nics));
-    } catch (IOException e) {
-      throw unwritable(e);
-    }
+    draft(place, nics).close();
   }
 
   /// Writes the file, complete or not at all.
@@ -116,35 +113,36 @@ public final class ClusterFile {
   /// @param nics  as in `--nic`; of a blank file
   /// @throws ConfigException when it cannot be written, or would be wrong
   public void write(Place place, List<String> nics) {
-    Path draft = draft(place, nics);
-    try {
-      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    try (FileReplacement replacement = draft(place, nics)) {
+      replacement.commit();
     } catch (IOException e) {
       throw unwritable(e);
     }
   }
 
   /// The new text in a file of its own beside the other, read as a node will.
-  private Path draft(Place place, List<String> nics) {
+  private FileReplacement draft(Place place, List<String> nics) {
     Path whole = file.toAbsolutePath();
     Path folder = Objects.requireNonNullElse(whole.getParent(), whole);
     try {
       Files.createDirectories(folder);
       Path draft = Files.createTempFile(folder, "." + file.getFileName(), null);
+      FileReplacement replacement = new FileReplacement(file, draft);
       try {
-        Files.writeString(draft, text + (text.isEmpty() ? "" : "\n") + sections(place, nics));
+        String content = text + (text.isEmpty() ? "" : "\n") + sections(place, nics);
+        replacement.write(content.getBytes(StandardCharsets.UTF_8));
         Files.setPosixFilePermissions(
             draft,
             Files.exists(file)
                 ? Files.getPosixFilePermissions(file)
                 : PosixFilePermissions.fromString("rw-r--r--"));
         NodeConfig _ = NodeYaml.read(draft);
-        return draft;
+        return replacement;
       } catch (ConfigException e) {
-        Files.deleteIfExists(draft);
+        replacement.close();
         throw misfit(draft, e);
       } catch (IOException e) {
-        Files.deleteIfExists(draft);
+        replacement.close();
         throw e;
       }
     } catch (IOException e) {

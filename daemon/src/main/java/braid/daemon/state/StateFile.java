@@ -5,13 +5,12 @@ import braid.control.RefusedException;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.NodeConfig;
 import braid.port.Failures;
+import braid.port.file.FileReplacement;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Objects;
 import tools.jackson.core.JacksonException;
 
@@ -61,14 +60,12 @@ record StateFile(Path path) {
           "Remove guests that are not used");
     }
     Path folder = Objects.requireNonNullElse(path.getParent(), path);
-    Path draft = Path.of(path + ".new");
-    try {
+    try (FileReplacement replacement = new FileReplacement(path)) {
       Files.createDirectories(folder);
-      Files.write(draft, bytes);
-      sync(draft);
+      replacement.write(bytes);
       apply.run();
       try {
-        Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE);
+        replacement.commit();
       } catch (IOException e) {
         undo.run();
         throw e;
@@ -78,19 +75,6 @@ record StateFile(Path path) {
           RefusedException.Kind.FAILED,
           "cannot save " + path + ": " + Failures.words(e),
           "Nothing was changed. Make room there, or name another file by 'state'.");
-    } finally {
-      boolean _ = draft.toFile().delete();
-    }
-    try {
-      sync(folder);
-    } catch (IOException _) {
-      // Some file systems cannot sync a folder; the file has its new content.
-    }
-  }
-
-  private static void sync(Path file) throws IOException {
-    try (FileChannel channel = FileChannel.open(file)) {
-      channel.force(true);
     }
   }
 }

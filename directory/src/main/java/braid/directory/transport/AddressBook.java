@@ -1,12 +1,13 @@
 package braid.directory.transport;
 
+import braid.port.file.FileReplacement;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -32,7 +33,7 @@ final class AddressBook {
   static final int ADDRESSES_MAX = 16;
 
   /// Most nodes; the one that changed longest ago gives way.
-  private static final int NODES_MAX = 4096;
+  static final int NODES_MAX = 4096;
 
   /// Where a node listens.
   ///
@@ -139,10 +140,9 @@ final class AddressBook {
   }
 
   private void save(Path to) {
-    Path draft = to.resolveSibling(to.getFileName() + ".new");
     try {
-      Files.writeString(draft, text(entries.values()));
-      Files.move(draft, to, StandardCopyOption.ATOMIC_MOVE);
+      new FileReplacement(to)
+          .replaceWithoutSync(text(entries.values()).getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
       LOG.warn(
           "{} cannot be written; a restart finds only the configured addresses: {}",
