@@ -47,6 +47,7 @@
     <version.tcnative>2.0.87.Final</version.tcnative>
     <version.jgroups>5.4.13.Final</version.jgroups>
     <version.jgroups-raft>1.1.4.Final</version.jgroups-raft>
+    <version.caffeine>3.3.1</version.caffeine>
     <version.bouncycastle>1.87</version.bouncycastle>
     <version.prometheus>1.10.0</version.prometheus>
     <version.jcstress>0.16</version.jcstress>
@@ -93,6 +94,7 @@
       <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>${version.tcnative}</version><classifier>linux-x86_64</classifier></dependency>
       <dependency><groupId>org.jgroups</groupId><artifactId>jgroups</artifactId><version>${version.jgroups}</version></dependency>
       <dependency><groupId>org.jgroups</groupId><artifactId>jgroups-raft</artifactId><version>${version.jgroups-raft}</version></dependency>
+      <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${version.caffeine}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${version.bouncycastle}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>${version.prometheus}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${version.prometheus}</version></dependency>

@@ -1,12 +1,16 @@
 /// See the package documentation of {@code braid.directory}.
 @org.jspecify.annotations.NullMarked
+@SuppressWarnings("module") // the daemon is compiled later
 module braid.directory {
   requires static transitive org.jspecify;
   requires transitive braid.port;
   requires transitive braid.pki;
+  requires com.github.benmanes.caffeine;
   requires org.jgroups;
   requires org.jgroups.raft;
   requires tools.jackson.core;
 
   exports braid.directory;
+  exports braid.directory.table to
+      braid.daemon;
 }

@@ -2,12 +2,12 @@ package braid.directory;
 
 import braid.directory.ClusterTrouble.Cause;
 import braid.directory.ClusterTrouble.Told;
+import braid.directory.table.BoundedMaps;
 import braid.pki.NodeIdentity;
 import braid.pki.RefusedPeer;
 import braid.port.Clock;
 import braid.port.Threads;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -37,7 +37,7 @@ final class Troubles {
   /// How long a host's handshakes must keep failing to finish before that is reported.
   private static final Duration UNFINISHED = Duration.ofMinutes(1);
 
-  /// Further hosts with unfinished handshakes are not followed.
+  /// How many hosts with unfinished handshakes are followed.
   private static final int UNFINISHED_HOSTS_MAX = 64;
 
   private static final Pattern FIGURES = Pattern.compile("[0-9]+");
@@ -49,7 +49,10 @@ final class Troubles {
   private final Map<String, String> last = new ConcurrentHashMap<>();
   private final Map<String, String> hosts = new ConcurrentHashMap<>();
   private final Set<String> asked = ConcurrentHashMap.newKeySet();
-  private final Map<String, Streak> unfinished = new HashMap<>();
+
+  /// When each host had the first of its unfinished handshakes, with no gap of [#TRYING] since.
+  private final Map<String, Long> unfinishedSince;
+
   private volatile Map<String, Endpoint> voters = Map.of();
   private volatile MemberProbe probe;
   private volatile Set<String> present = Set.of();
@@ -58,15 +61,13 @@ final class Troubles {
 
   private record Heard(String text, long at) {}
 
-  /// The first and the last of a host's unfinished handshakes, with no gap of [#TRYING] between.
-  private record Streak(long first, long last) {}
-
   /// @param told gets refused nodes, few lines
   Troubles(ClusterSettings settings, Clock clock, Consumer<String> told) {
     this.settings = settings;
     this.clock = clock;
     this.probe = new MemberProbe(settings.bind(), settings.identity());
     this.log = new WarningLimiter(told, clock);
+    this.unfinishedSince = BoundedMaps.expiring(UNFINISHED_HOSTS_MAX, clock, _ -> TRYING);
     voters(settings.voters());
   }
 
@@ -181,15 +182,9 @@ final class Troubles {
   }
 
   /// Records an unfinished handshake, and returns whether that host has had them for long enough.
-  private synchronized boolean goesOn(String host) {
+  private boolean goesOn(String host) {
     long now = clock.nanos();
-    unfinished.values().removeIf(streak -> now - streak.last >= TRYING.toNanos());
-    Streak before = unfinished.get(host);
-    if (before == null && unfinished.size() >= UNFINISHED_HOSTS_MAX) {
-      return false;
-    }
-    long first = before == null ? now : before.first;
-    unfinished.put(host, new Streak(first, now));
+    long first = unfinishedSince.merge(host, now, (before, _) -> before);
     return now - first >= UNFINISHED.toNanos();
   }
 

@@ -5,18 +5,22 @@ import braid.control.EventHub;
 import braid.control.NodeEvent;
 import braid.control.NodeView;
 import braid.daemon.path.NodePaths;
+import braid.directory.table.BoundedMaps;
 import braid.fabric.FabricEvent;
 import braid.fabric.FabricListener;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /// The connections to other nodes, and their events: a fault that repeats with every new attempt is
@@ -37,11 +41,9 @@ public final class Peers implements FabricListener {
   ///
   /// @param event     the last change of its state
   /// @param since     when that was
-  /// @param last      when the same happened last
   /// @param toldFull  when it was last reported as full
   /// @param full      it was reported as full, and not yet as free
-  private record Known(
-      FabricEvent event, Instant since, Instant last, Instant toldFull, boolean full) {
+  private record Known(FabricEvent event, Instant since, Instant toldFull, boolean full) {
     boolean connected() {
       return event.kind() == FabricEvent.Kind.CONNECTED;
     }
@@ -50,17 +52,22 @@ public final class Peers implements FabricListener {
   private final EventHub events;
   private final InstantSource date;
   private final UnaryOperator<String> addressOf;
-  private final LinkedHashMap<String, Known> sessions = new LinkedHashMap<>();
+  private final Map<String, Known> sessions;
 
   /// How often each event happened, by session, also after its end: a session that comes back does
   /// not begin at 0. Guarded by `sessions`.
-  private final LinkedHashMap<String, Map<FabricEvent.Kind, Long>> counts = new LinkedHashMap<>();
+  private final Map<String, Map<FabricEvent.Kind, Long>> counts = BoundedMaps.of(SESSIONS_MAX);
 
   /// @param addressOf returns a node's address, as far as known
   public Peers(EventHub events, InstantSource date, UnaryOperator<String> addressOf) {
     this.events = events;
     this.date = date;
     this.addressOf = addressOf;
+    this.sessions =
+        BoundedMaps.expiring(
+            SESSIONS_MAX,
+            () -> TimeUnit.MILLISECONDS.toNanos(date.millis()),
+            known -> known.connected() ? ChronoUnit.FOREVER.getDuration() : TRYING);
   }
 
   @Override
@@ -95,9 +102,6 @@ public final class Peers implements FabricListener {
       counts
           .computeIfAbsent(session(event), _ -> new EnumMap<>(FabricEvent.Kind.class))
           .merge(event.kind(), 1L, Long::sum);
-      if (counts.size() > SESSIONS_MAX) {
-        counts.pollFirstEntry();
-      }
     }
   }
 
@@ -118,21 +122,16 @@ public final class Peers implements FabricListener {
       Known before = sessions.get(session(event));
       if (before != null && !before.connected() && before.event.kind() == event.kind()) {
         // The present fault, with the time since when the session does not work.
-        sessions.put(
-            session(event), new Known(event, before.since, date.instant(), Instant.MIN, false));
+        sessions.put(session(event), new Known(event, before.since, Instant.MIN, false));
         return false;
       }
       if (before != null && hidesPath(event, before)) {
         return true;
       }
-      Instant now = date.instant();
       if (ended(event)) {
         sessions.remove(session(event));
       } else {
-        sessions.put(session(event), new Known(event, now, now, Instant.MIN, false));
-        if (sessions.size() > SESSIONS_MAX) {
-          sessions.pollFirstEntry();
-        }
+        sessions.put(session(event), new Known(event, date.instant(), Instant.MIN, false));
       }
       return true;
     }
@@ -158,7 +157,7 @@ public final class Peers implements FabricListener {
         return false;
       }
       Instant told = now ? time : known.toldFull;
-      sessions.put(session(event), new Known(known.event, known.since, known.last, told, now));
+      sessions.put(session(event), new Known(known.event, known.since, told, now));
       return true;
     }
   }
@@ -196,9 +195,7 @@ public final class Peers implements FabricListener {
   List<NodeView.Peer> view() {
     List<NodeView.Peer> peers = new ArrayList<>();
     synchronized (sessions) {
-      Instant gone = date.instant().minus(TRYING);
-      sessions.values().removeIf(known -> !known.connected() && known.last.isBefore(gone));
-      for (Known known : sessions.values()) {
+      for (Known known : new TreeMap<>(sessions).values()) {
         boolean connected = known.connected();
         peers.add(
             new NodeView.Peer(

@@ -1,17 +1,18 @@
 package braid.directory.transport;
 
+import braid.directory.table.BoundedMaps;
 import braid.port.Clock;
 import braid.port.Threads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import org.jgroups.Address;
 import org.jgroups.stack.IpAddress;
@@ -39,7 +40,7 @@ final class MessageRelay {
   private static final int WAITING_MAX = 256;
 
   /// Two heartbeats, and less than the silence after which a node is suspected.
-  private static final long ROUTE_NANOS = 1_200_000_000;
+  private static final Duration ROUTE_LIFETIME = Duration.ofMillis(1200);
 
   /// The transport, in which nodes are known by their identities.
   interface Neighbours {
@@ -53,20 +54,19 @@ final class MessageRelay {
     void deliver(Address sender, byte[] message, int offset);
   }
 
-  private record Route(Address via, long heardAt) {}
-
   private final Neighbours neighbours;
-  private final Map<Address, Route> routes = new ConcurrentHashMap<>();
+
+  /// The neighbour through which each node was last heard.
+  private final Map<Address, Address> routes =
+      BoundedMaps.expiring(AddressBook.NODES_MAX, Clock.SYSTEM, _ -> ROUTE_LIFETIME);
   private final Semaphore waiting = new Semaphore(WAITING_MAX);
 
   MessageRelay(Neighbours neighbours) {
     this.neighbours = neighbours;
   }
 
-  /// The nodes whose messages have lately come through a neighbour. Forgets the others.
+  /// The nodes whose messages have lately come through a neighbour.
   Set<Address> relayed() {
-    long now = Clock.SYSTEM.nanos();
-    routes.values().removeIf(route -> now - route.heardAt > ROUTE_NANOS);
     return routes.keySet();
   }
 
@@ -74,11 +74,11 @@ final class MessageRelay {
   ///
   /// @return false when there is none
   boolean sendByRoute(Address node, byte[] data, int offset, int length) {
-    Route route = routes.get(node);
-    if (route == null || !neighbours.all().contains(route.via)) {
+    Address via = routes.get(node);
+    if (via == null || !neighbours.all().contains(via)) {
       return false;
     }
-    neighbours.send(route.via, wrap(FORWARD, node, data, offset, length));
+    neighbours.send(via, wrap(FORWARD, node, data, offset, length));
     return true;
   }
 
@@ -115,7 +115,7 @@ final class MessageRelay {
             InetAddress.getByAddress(Arrays.copyOfRange(message, at, at + bytes)),
             in.getChar(at + bytes));
     if (kind == FORWARDED) {
-      routes.put(node, new Route(neighbour, Clock.SYSTEM.nanos()));
+      routes.put(node, neighbour);
       neighbours.deliver(node, message, offset);
     } else if (neighbours.all().contains(node)) {
       sendLater(node, wrap(FORWARDED, neighbour, message, offset, message.length - offset));
