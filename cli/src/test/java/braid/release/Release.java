@@ -10,7 +10,7 @@ import java.util.List;
 record Release(String commit) {
   /// The oldest first. The baselines of 995bdbcc cover the first release, 22f9e7f, too.
   static List<Release> all() {
-    return List.of(new Release("995bdbcc"), new Release("66bed8d0"));
+    return List.of(new Release("995bdbcc"), new Release("66bed8d0"), new Release("56e4a02c"));
   }
 
   /// One of the files that [RecordRelease] wrote for it.

@@ -60,6 +60,7 @@ class ReleasedSavedChangesTest {
     assertThat(named(now, "bonds", "vmbr0").at("/options/hold").stringValue()).isEqualTo("5s");
     JsonNode rewritten = read("state.json");
     assertThat(((ObjectNode) rewritten.required("guests")).remove("later")).isNotNull();
+    ((ObjectNode) rewritten.required("guest-options")).remove("later");
     assertThat(rewritten.properties()).containsAll(saved.properties());
   }
 

@@ -1,5 +1,6 @@
 package braid.release;
 
+import braid.cli.frontend.EnabledGuests;
 import braid.daemon.TestGuest;
 import braid.daemon.host.HostMark;
 import braid.directory.ClusterSettings;
@@ -60,6 +61,7 @@ final class StoredFiles {
     Path files = Files.createDirectories(scratch.resolve("stored"));
     cluster(files);
     savedChanges(files.resolve("saved"));
+    EnabledGuests.record(files.resolve("guests"));
     raftLog(files.resolve("raft"));
     try (FileDirectory directory =
         FileDirectory.open(files.resolve("directory"), "alpha", Clock.sinceEpoch())) {
