@@ -255,8 +255,9 @@ public final class NodeView {
   /// @param view     it may list the NICs of its bond
   /// @param nic      the one NIC that this device of a `per-nic` guest uses, as `NODE/NIC`; else
   ///     empty
-  /// @param offloaded    the kernel forwards its unicast to and from the LAN
-  /// @param notOffloaded why it does not; empty when it does, or the node has no offload
+  /// @param offloaded    the kernel forwards its unicast to the LAN, from it, or both
+  /// @param notOffloaded why a direction passes the node; empty when none does, or the node has no
+  ///     offload
   public record Guest(
       String name,
       String socket,

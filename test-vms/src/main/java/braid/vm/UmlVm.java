@@ -34,7 +34,7 @@ public final class UmlVm implements Guest {
       return this == NEW ? GuestFiles.here().newUml() : Path.of("/usr/bin/linux.uml");
     }
 
-    private Path modules() {
+    Path modules() {
       return this == NEW ? GuestFiles.here().newUmlModules() : Path.of("/usr/lib/uml/modules");
     }
   }

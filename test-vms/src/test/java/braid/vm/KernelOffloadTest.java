@@ -39,7 +39,7 @@ class KernelOffloadTest {
       bonds:
         all: {members: ["*"], primary: a}
       guests:
-        one: {tap: one, bond: all, mac: %s}
+        one: {tap: one, bond: all, mac: %s, anti-spoof: off}
         two: {tap: two, bond: all}
       """
           .formatted(MAC);
@@ -62,7 +62,7 @@ class KernelOffloadTest {
     assertThat(host.run("braid status")).containsPattern("tap one +yes");
 
     localGuestsAreReachedThroughTheNode();
-    aForeignSourceAddressIsStillDropped();
+    aGuardedGuestSendsThroughTheNode();
 
     Child stream = startStream();
     failsOver(() -> lan.unplug("p0"), () -> lan.plug("p0"));
@@ -166,6 +166,22 @@ class KernelOffloadTest {
     long before = throughWorker("rx");
     assertThat(host.run(ping(NEIGHBOUR))).contains(" 0% packet loss").doesNotContain("DUP");
     assertThat(throughWorker("rx") - before).isGreaterThanOrEqualTo(PINGS);
+  }
+
+  private void aGuardedGuestSendsThroughTheNode() {
+    host.shell("sed -i 's/spoof: off/spoof: on/' " + Machine.CONFIGURATION + "; braid reload");
+    assertThat(host.run("tc filter show dev one egress")).isEmpty();
+    assertThat(host.run("braid status")).containsPattern("tap one +receive only: .*'anti-spoof'");
+    awaitAnswer(GATEWAY);
+    assertThat(guest("one").offloaded()).isTrue();
+    Map<String, Long> before = counters("one");
+    assertThat(host.run(ping(GATEWAY))).contains(" 0% packet loss").doesNotContain("DUP");
+    Map<String, Long> after = counters("one");
+    assertThat(grown(before, after, "rx_offloaded")).isZero();
+    assertThat(grown(before, after, "tx_offloaded")).isGreaterThanOrEqualTo(PINGS);
+    aForeignSourceAddressIsStillDropped();
+    host.shell("sed -i 's/spoof: on/spoof: off/' " + Machine.CONFIGURATION + "; braid reload");
+    assertOffloaded();
   }
 
   private void aForeignSourceAddressIsStillDropped() {

@@ -38,15 +38,19 @@ final class UmlScript {
 
   /// Runs `src/test/resources/NAME.sh`, which must succeed, and returns what it has printed.
   static String run(String name) throws IOException {
-    try (Testbed testbed = Testbed.open(Path.of("target", "logs", name))) {
-      UmlVm vm =
-          UmlVm.start(testbed, new UmlVm.Options("host", 1536, List.of(), "", UmlVm.Kernel.NEW));
+    return run(name, UmlVm.Kernel.NEW);
+  }
+
+  /// The same in the given kernel.
+  static String run(String name, UmlVm.Kernel kernel) throws IOException {
+    try (Testbed testbed = Testbed.open(Path.of("target", "logs", name + "-" + kernel))) {
+      UmlVm vm = UmlVm.start(testbed, new UmlVm.Options("host", 1536, List.of(), "", kernel));
       vm.awaitReady(Guest.BOOT);
       String setUp =
           SET_UP.formatted(
               System.getProperty("java.home"),
               BraidProgram.launcher().toRealPath().getParent().getParent(),
-              GuestFiles.here().newUmlModules().toRealPath());
+              kernel.modules().toRealPath());
       String script = Files.readString(Path.of("src", "test", "resources", name + ".sh"));
       return vm.agent().check(setUp + script, Duration.ofMinutes(15));
     }

@@ -173,7 +173,7 @@ final class Screens {
     if (guest.tap().isEmpty() || guest.notOffloaded().isEmpty()) {
       return guest.offloaded() ? "yes" : "no";
     }
-    return "no: " + guest.notOffloaded();
+    return (guest.offloaded() ? "receive only: " : "no: ") + guest.notOffloaded();
   }
 
   static String state(NodeView.Guest guest) {

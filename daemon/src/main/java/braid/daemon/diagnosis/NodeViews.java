@@ -141,7 +141,7 @@ public final class NodeViews {
                     guest.spec().tap(),
                     guest.spec().view(),
                     guest.dedicatedNic(),
-                    wiring.offload().obstacle(guest).isEmpty(),
+                    wiring.offload().state(guest).offloaded(),
                     wiring.offload().obstacle(guest)))
         .toList();
   }

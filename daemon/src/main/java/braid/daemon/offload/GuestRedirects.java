@@ -43,7 +43,7 @@ final class GuestRedirects {
   private Forwarding wanted = Forwarding.refused("it has just been added");
   private List<Station> stations = List.of();
 
-  /// The one that [#outbound] leads to.
+  /// The one that the redirects use.
   private @Nullable Branch inUse;
 
   private boolean sending;
@@ -67,9 +67,17 @@ final class GuestRedirects {
     route = next;
   }
 
-  /// Why its frames pass the node; empty while the kernel forwards them.
-  String obstacle() {
-    return wanted.obstacle();
+  OffloadState state() {
+    if (wanted.branch() == null) {
+      return OffloadState.refused(wanted.obstacle());
+    }
+    String key = route.vlan() == 0 ? "'anti-spoof'" : "'vlan'";
+    return new OffloadState(true, offloadsSending() ? "" : "only the node can enforce its " + key);
+  }
+
+  private boolean offloadsSending() {
+    Uplink uplink = uplink();
+    return uplink != null && !route.checksSending(uplink);
   }
 
   /// The interface whose frames the kernel is to forward; null for none.
@@ -116,13 +124,13 @@ final class GuestRedirects {
     stations = forwarding.stations().stream().sorted(BY_ADDRESS).limit(most).toList();
     attempt(
         () -> {
-          String own = surveys.apply(End.egress(route.tap())).obstacle();
+          String own = offloadsSending() ? surveys.apply(End.egress(route.tap())).obstacle() : "";
           String other = surveys.apply(branch.uplink().fromLan()).obstacle();
           if (!own.isEmpty() || !other.isEmpty()) {
             refuse(own.isEmpty() ? other : own);
           } else if (most == 0) {
             refuse(StationShares.STATIONS_MAX + " guests are offloaded on its NIC already");
-          } else if (contended(branch.uplink(), forwarding, now)) {
+          } else if (offloadsSending() && contended(branch.uplink(), forwarding, now)) {
             refuse("its uplink is saturated, and others use it too");
           }
         });
@@ -170,7 +178,7 @@ final class GuestRedirects {
   void putOutbound() {
     Branch branch = wanted.branch();
     Branch before = inUse;
-    if (branch != null) {
+    if (branch != null && offloadsSending()) {
       Redirect redirect = new Redirect(End.egress(route.tap()), route.tap().index());
       List<Station> asSent =
           stations.stream().map(it -> route.vlan() == 0 ? it : new Station(it.mac(), 0)).toList();
@@ -178,7 +186,7 @@ final class GuestRedirects {
       TagEdit tags = new TagEdit(false, route.vlan());
       attempt(() -> outbound.put(netlink, redirect, program, tags, branch.uplink().toLan()));
     }
-    if (wanted.branch() == null) {
+    if (!offloadsSending()) {
       attempt(() -> outbound.remove(netlink));
     }
     inUse = wanted.branch();

@@ -51,7 +51,7 @@ public final class KernelOffload {
 
   private Map<String, Uplink> devices = Map.of();
   private Map<GuestUnit, String> withoutRoute = Map.of();
-  private volatile Map<GuestUnit, String> obstacles = Map.of();
+  private volatile Map<GuestUnit, OffloadState> states = Map.of();
   private volatile @Nullable TimedLoop loop;
   private @Nullable Netlink netlink;
   private long turnedAt = Clock.SYSTEM.nanos();
@@ -233,15 +233,22 @@ public final class KernelOffload {
   }
 
   private void publish() {
-    Map<GuestUnit, String> next = new HashMap<>(withoutRoute);
-    guests.forEach((guest, redirects) -> next.put(guest, redirects.obstacle()));
-    obstacles = next;
+    Map<GuestUnit, OffloadState> next = new HashMap<>();
+    withoutRoute.forEach((guest, why) -> next.put(guest, OffloadState.refused(why)));
+    guests.forEach((guest, redirects) -> next.put(guest, redirects.state()));
+    states = next;
   }
 
-  /// Why the frames of a guest pass the node; empty while the kernel forwards them. Any thread.
+  /// Why frames of a guest pass the node; empty while the kernel forwards both directions. Any
+  // thread.
   public String obstacle(GuestUnit guest) {
+    return state(guest).obstacle();
+  }
+
+  /// What the kernel forwards for a guest. Any thread.
+  public OffloadState state(GuestUnit guest) {
     return guest.spec().vhost()
-        ? "it is a vhost-user guest"
-        : obstacles.getOrDefault(guest, "the node is starting or ending");
+        ? OffloadState.refused("it is a vhost-user guest")
+        : states.getOrDefault(guest, OffloadState.refused("the node is starting or ending"));
   }
 }

@@ -13,11 +13,27 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param tap      the guest's interface
 /// @param vlan     whose tag the guest's frames have only on the LAN; 0 if they pass unchanged
+/// @param guarded  anti-spoofing or a VLAN restricts what the guest may send
 /// @param bond     null when the guest uses one NIC
 /// @param branches by the name of the bond's member; that of a single NIC has the name [#ONLY]
 record Route(
-    GuestUnit guest, Link tap, int vlan, @Nullable BondUnit bond, Map<String, Branch> branches) {
+    GuestUnit guest,
+    Link tap,
+    int vlan,
+    boolean guarded,
+    @Nullable BondUnit bond,
+    Map<String, Branch> branches) {
   static final String ONLY = "";
+
+  /// Whether the node has to check each frame that the guest sends through this uplink.
+  ///
+  /// A sender can ask for a checksum at any offset and choose its value. The kernel writes it after
+  /// tc has classified the frame, and classic BPF cannot see the request. So no filter can vouch
+  /// for an address or a tag. A front-end's interface sends for its own machine, and needs no
+  // check.
+  boolean checksSending(Uplink uplink) {
+    return guarded && uplink.nic() != null;
+  }
 
   /// A switch, and the name of the port by which the guest's frames enter it.
   record Hop(Switch hub, String port) {}

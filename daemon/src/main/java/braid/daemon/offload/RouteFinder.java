@@ -61,7 +61,9 @@ final class RouteFinder {
     try {
       Map<String, Branch> branches =
           bond == null ? branches(guest, tap, nic) : branches(guest, tap, bond);
-      routes.add(new Route(guest, tap, guest.spec().vlan(), bond, branches));
+      int vlan = guest.spec().vlan();
+      routes.add(
+          new Route(guest, tap, vlan, guest.spec().antiSpoof() || vlan != 0, bond, branches));
     } catch (LinuxException e) {
       obstacles.put(guest, String.valueOf(e.getMessage()));
     }
