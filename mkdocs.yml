@@ -39,6 +39,7 @@ nav:
       - Security: security.md
   - Evidence:
       - Performance: numbers.md
+      - Further results: appendix/results.md
       - Benchmarking: benchmarking.md
       - Conformance: conformance.md
       - The paper's claims: claims.md

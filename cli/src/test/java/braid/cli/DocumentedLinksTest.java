@@ -114,8 +114,11 @@ class DocumentedLinksTest {
 
   private static List<Path> pages() throws IOException {
     List<Path> pages = new ArrayList<>();
-    for (Path folder : List.of(ROOT, ROOT.resolve("examples"), DOCS, DOCS.resolve("decisions"))) {
+    for (Path folder : List.of(ROOT, DOCS, DOCS.resolve("appendix"), DOCS.resolve("decisions"))) {
       pages.addAll(markdownIn(folder));
+    }
+    try (Stream<Path> folders = Files.list(ROOT)) {
+      folders.map(folder -> folder.resolve("README.md")).filter(Files::exists).forEach(pages::add);
     }
     return pages;
   }

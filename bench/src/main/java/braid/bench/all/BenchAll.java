@@ -18,7 +18,8 @@ final class BenchAll {
       usage: bench all [--only LIST] [--resume] [--list]
 
         Runs the benchmarks one after the other. Replaces their tables and the chart in
-        docs/numbers.md, and the figures in README.md. Results and logs are in target/bench-all.
+        docs/numbers.md and its appendix, and the figures in README.md.
+        Results and logs are in target/bench-all.
 
         --only LIST  only these benchmarks, with commas between their names
         --resume     use the results that are there, and run only the benchmarks without one

@@ -14,6 +14,11 @@ record MarkedPage(Path file) {
 
   private record Range(int from, int to) {}
 
+  /// Whether a part of this name begins in the file.
+  boolean has(String name) throws IOException {
+    return Files.readString(file).contains(BEGIN + name + " -->");
+  }
+
   /// Checks that a part can be replaced.
   ///
   /// @throws IllegalStateException if its comments are missing or ambiguous

@@ -99,8 +99,11 @@ final class NodeTables {
               ""));
     }
     table.row(
-        "from `kill -9` until the other node knows, median / longest in ms",
-        List.of(pair(latency, "kill, TCP+TLS"), pair(latency, "kill, shared memory"), ""));
+        "from `kill -9` until the other node knows, ms",
+        List.of(
+            element(latency.required("kill, TCP+TLS"), 0),
+            element(latency.required("kill, shared memory"), 0),
+            ""));
     return table;
   }
 

@@ -43,17 +43,29 @@ final class OutageTables {
             () -> new IllegalStateException("the result lacks " + contender + ": " + fault));
   }
 
+  private static boolean singleFault(JsonNode row) {
+    return row.required("faults").intValue() == 1;
+  }
+
+  /// One sample has neither a median nor a maximum.
+  private static String heading(JsonNode result) {
+    return Figures.rows(List.of(result))
+            .filter(row -> !text(row, "fault").startsWith(NO_FAULT))
+            .allMatch(OutageTables::singleFault)
+        ? "outage of one fault, ms"
+        : "median / longest outage, ms";
+  }
+
   private static String outage(JsonNode row) {
-    return millis(number(row, "p50_ms")) + " / " + millis(number(row, "max_ms"));
+    String median = millis(number(row, "p50_ms"));
+    return singleFault(row) ? median : median + " / " + millis(number(row, "max_ms"));
   }
 
   /// One contender, with a row for each fault and each recovery.
   static MarkdownTable byFault(JsonNode result, String contender) {
     MarkdownTable table =
         new MarkdownTable(
-            "event",
-            List.of(
-                "median / longest outage, ms", "packets lost from / to the guest", "duplicated"));
+            "event", List.of(heading(result), "packets lost from / to the guest", "duplicated"));
     table.row("floor", cells(row(result, contender, NO_FAULT)));
     for (FaultKind kind : FaultKind.values()) {
       for (String event : List.of(kind.text(), kind.back())) {
@@ -75,7 +87,7 @@ final class OutageTables {
     List<String> columns = new ArrayList<>(List.of("floor"));
     COMMON_FAULTS.forEach(kind -> columns.add(kind.text()));
     columns.addAll(List.of("lost from the guest", "duplicated"));
-    MarkdownTable table = new MarkdownTable("median / longest outage, ms", columns);
+    MarkdownTable table = new MarkdownTable(heading(result), columns);
     for (String contender :
         Figures.rows(List.of(result)).map(row -> text(row, "contender")).distinct().toList()) {
       List<Optional<JsonNode>> faults =

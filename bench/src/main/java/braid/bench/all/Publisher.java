@@ -20,6 +20,7 @@ final class Publisher {
   private static final String CHART = "pictures/ratios.svg";
 
   private final MarkedPage numbers;
+  private final MarkedPage appendix;
   private final MarkedPage readme;
   private final List<SuiteEntry> suite;
   private final ResultStore store;
@@ -29,6 +30,7 @@ final class Publisher {
   /// @param suite all benchmarks, also those that do not run now
   Publisher(Path root, List<SuiteEntry> suite, ResultStore store, PrintStream out) {
     this.numbers = new MarkedPage(root.resolve("docs/numbers.md"));
+    this.appendix = new MarkedPage(root.resolve("docs/appendix/results.md"));
     this.readme = new MarkedPage(root.resolve("README.md"));
     this.suite = suite;
     this.store = store;
@@ -41,11 +43,21 @@ final class Publisher {
   void check(List<SuiteEntry> entries) throws IOException {
     for (SuiteEntry entry : entries) {
       for (Table table : entry.tables()) {
-        numbers.check(table.marker());
+        pageOf(table.marker()).check(table.marker());
       }
     }
     numbers.check(RATIOS);
     readme.check(HEADLINES);
+  }
+
+  /// A table goes to the page that has its marker, so it can be moved without a change of the code.
+  private MarkedPage pageOf(String marker) throws IOException {
+    if (numbers.has(marker) && appendix.has(marker)) {
+      throw new IllegalStateException(
+          "the table %s is in both %s and %s; remove one"
+              .formatted(marker, numbers.file(), appendix.file()));
+    }
+    return numbers.has(marker) ? numbers : appendix;
   }
 
   /// Replaces all tables of a benchmark, or none if its result is incomplete.
@@ -67,7 +79,7 @@ final class Publisher {
         .forEach(
             table -> parts.put(table.marker(), table.render().apply(results) + "\n" + caption));
     for (Map.Entry<String, String> part : parts.entrySet()) {
-      numbers.replace(part.getKey(), part.getValue());
+      pageOf(part.getKey()).replace(part.getKey(), part.getValue());
     }
   }
 

@@ -5,6 +5,7 @@ import static braid.bench.all.Figures.text;
 
 import braid.bench.MarkdownTable;
 import java.util.List;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /// The tables of the benchmarks that measure rates in turn with their peers.
@@ -37,33 +38,59 @@ final class RateTables {
 
   /// Of `ssi`, `guest`, `gso`, `uplink`, `latency`, `tail` and `scale`: a row for each peer.
   static MarkdownTable comparison(JsonNode result) {
-    MarkdownTable table =
-        new MarkdownTable("", List.of("state", "rounds", "measured", "beside", "ratio"));
     // Our side has no ratio, and its peers follow it.
     List<JsonNode> sides = Figures.rows(List.of(result)).toList();
+    Column own = Column.of(sides.stream().filter(side -> !isPeer(side)), "Braid");
+    Column others = Column.of(sides.stream().filter(RateTables::isPeer), "compared with");
+    MarkdownTable table =
+        new MarkdownTable("", List.of(own.heading, others.heading, "ratio", "rounds"));
     for (int i = 0; i < sides.size(); i++) {
       JsonNode ours = sides.get(i);
-      if (ours.has("ratio_median")) {
+      if (isPeer(ours)) {
         continue;
       }
-      List<JsonNode> peers =
-          sides.stream().skip(i + 1L).takeWhile(side -> side.has("ratio_median")).toList();
+      String task = text(ours, "task") + ", " + text(ours, "unit");
+      List<JsonNode> peers = sides.stream().skip(i + 1L).takeWhile(RateTables::isPeer).toList();
       if (peers.isEmpty()) {
-        row(table, ours, "", "");
+        table.row(task, List.of(own.cell(ours), "", "", rounds(ours)));
       }
-      peers.forEach(peer -> row(table, ours, side(peer), ratio(peer, "rounds")));
+      for (JsonNode peer : peers) {
+        String ratio = Figures.number(ours, "value_median") > 0 ? ratio(peer, "rounds") : "";
+        table.row(task, List.of(own.cell(ours), others.cell(peer), ratio, rounds(ours)));
+      }
     }
     return table;
   }
 
-  private static void row(MarkdownTable table, JsonNode ours, String peer, String ratio) {
-    table.row(
-        text(ours, "task") + ", " + text(ours, "unit"),
-        List.of(text(ours, "state"), text(ours, "rounds"), side(ours), peer, ratio));
+  private static boolean isPeer(JsonNode side) {
+    return side.has("ratio_median");
   }
 
-  private static String side(JsonNode side) {
-    return text(side, "side") + ": " + figure(side, "value_median");
+  /// The state of the machine is named only if all rounds had the same.
+  private static String rounds(JsonNode side) {
+    String state = text(side, "state");
+    return text(side, "rounds") + (state.equals("MIXED") ? "" : " " + state);
+  }
+
+  /// A column of values. A name that all its sides share is the heading; otherwise each cell has
+  /// one.
+  private record Column(String heading, boolean namesInCells) {
+    static Column of(Stream<JsonNode> sides, String generalHeading) {
+      List<String> names = sides.map(side -> text(side, "side")).distinct().toList();
+      return names.size() == 1
+          ? new Column(names.getFirst(), /* namesInCells= */ false)
+          : new Column(generalHeading, /* namesInCells= */ true);
+    }
+
+    String cell(JsonNode side) {
+      String name = namesInCells ? text(side, "side") + ": " : "";
+      double value = Figures.number(side, "value_median");
+      if (value < 0) {
+        // A cost is the difference of two samples, and the noise was larger.
+        return name + "not measurable";
+      }
+      return name + (value == 0 ? "none" : MarkdownTable.figure(value));
+    }
   }
 
   /// A single sample has no range, and there is no ratio to a peer whose value is 0.

@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 /// @param commands what follows `./dev bench` in each of its runs, with single spaces between words
 /// @param tables   what is made of its results
 record SuiteEntry(String name, int seconds, List<String> commands, List<Table> tables) {
-  /// A table of docs/numbers.md.
+  /// A table of docs/numbers.md or of its appendix.
   ///
   /// @param marker the name in the comment before it
   /// @param render gets the JSON of each command

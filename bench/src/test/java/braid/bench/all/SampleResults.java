@@ -15,7 +15,7 @@ final class SampleResults {
         switch (args.getFirst()) {
           case "path", "workers", "fairness" -> path();
           case "bridge" -> bridge();
-          case "failover" -> failover();
+          case "failover" -> failover(args.get(args.indexOf("--faults") + 1));
           case "restart" -> restart();
           case "ring" ->
               rings(args.contains("packed-in-order") ? "packed-in-order-loop" : "split-mrg-loop");
@@ -55,11 +55,12 @@ final class SampleResults {
     return "{" + String.join(",", fields) + "}";
   }
 
-  private static String failover() {
+  private static String failover(String faults) {
     String row =
         """
         {'contender': '%s', 'fault': '%s', 'p50_ms': 3.4, 'max_ms': 5.9, 'lost_from_guest': 2,
-         'lost_to_guest': 7, 'duplicated': 1}""";
+         'lost_to_guest': 7, 'duplicated': 1, 'faults': COUNT}"""
+            .replace("COUNT", faults);
     List<String> rows = new ArrayList<>();
     for (String fault : List.of("none", "carrier off", "silent blackhole", "carrier back")) {
       rows.add(row.formatted(OutageTables.DEFAULTS, fault));
@@ -120,6 +121,9 @@ final class SampleResults {
       rows.add(side(task, "ours", 600, ""));
       rows.add(side(task, "peer", 800, ", 'ratio_median': 0.75, 'ratio_min': 0.5, 'ratio_max': 1"));
     }
+    rows.add(side("noise", "ours", -5, "").replace("FAR", "MIXED"));
+    rows.add(side("too early", "ours", 0, ""));
+    rows.add(side("too early", "one", 1, ", 'ratio_median': 0, 'ratio_min': 0, 'ratio_max': 0"));
     rows.add(side("alone", "ours", 1, ""));
     rows.add(side("two peers", "ours", 2, ""));
     rows.add(side("two peers", "one", 1, ", 'ratio_median': 2, 'ratio_min': 2, 'ratio_max': 2"));

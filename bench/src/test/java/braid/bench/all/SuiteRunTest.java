@@ -24,6 +24,8 @@ import org.w3c.dom.NodeList;
 
 /// The whole suite on pages of its own. [SampleResults] take the place of the measurements.
 class SuiteRunTest {
+  private static final String APPENDIX = "docs/appendix/results.md";
+
   @TempDir Path root;
 
   private final List<String> launched = new ArrayList<>();
@@ -37,10 +39,13 @@ class SuiteRunTest {
   void writePages() throws IOException {
     Files.createDirectories(root.resolve("docs/pictures"));
     Files.writeString(root.resolve("README.md"), marked("headlines"));
+    Files.createDirectories(root.resolve("docs/appendix"));
+    Files.writeString(root.resolve(APPENDIX), marked("tail"));
     Files.writeString(
         root.resolve("docs/numbers.md"),
         Suite.ENTRIES.stream()
             .flatMap(entry -> entry.tables().stream())
+            .filter(table -> !table.marker().equals("tail"))
             .map(table -> marked(table.marker()))
             .collect(Collectors.joining("", marked("ratios"), "")));
   }
@@ -97,22 +102,28 @@ class SuiteRunTest {
             "`./dev bench path --rounds 3 --seconds 1` at commit first, on ",
             "| 1 stream in, Gbit/s | 20 | 10.00 | 10.00 | 8.00 | 8.00 | 2.00 | 4.00 |\n",
             "| 0.90 (0.50..1.00) | 0.50 (0.50..0.50) | 0.25 (0.25..0.25) | 0.50 (0.25..0.75) |\n",
-            "longest in ms | 1.80 / 2.10 | 2.50 / 3.00 | |\n",
+            "knows, ms | 1.80 | 2.50 | |\n",
             "| RSTP | 4,029 (3,360..5,316) |",
             "| idle, protected | 7.70 | 139 | |\n",
             "| carrier back | 3.4 / 5.9 | 2 / 7 | 1 |\n",
-            "| Braid, bond below the guest | 3.4 / 5.9 | 3.4 / 5.9 | not detected | 3.4 / 5.9 | 4 | 2 |\n",
-            "| not detected | 3.4 / 5.9 | not detected | not counted | not counted |\n",
+            "| event | median / longest outage, ms |",
+            "| outage of one fault, ms | floor |",
+            "| Braid, bond below the guest | 3.4 | 3.4 | not detected | 3.4 | 4 | 2 |\n",
+            "| not detected | 3.4 | not detected | not counted | not counted |\n",
             "| QEMU, packed rings | 24.0 / 1,184 | 24.0 / 1,184 | 24.0 / 1,184 | 0 of 900 |\n",
             "| packed-in-order | 64 | NEAR | 4 | 12.00 | 16.00 | 0.75 (0.50..2.50) |\n",
-            "| guest to TAP, 64 B, Mbit/s | FAR | 3 | ours: 600 | peer: 800 | 0.75 (0.50..1.00) |\n",
-            "| alone, Mbit/s | FAR | 3 | ours: 1.00 | | |\n",
-            "| two peers, Mbit/s | FAR | 3 | ours: 2.00 | one: 1.00 | 2.00 (2.00..2.00) |\n",
-            "| two peers, Mbit/s | FAR | 3 | ours: 2.00 | zero: 0.00 | |\n",
+            "| | ours | compared with | ratio | rounds |\n",
+            "| guest to TAP, 64 B, Mbit/s | 600 | peer: 800 | 0.75 (0.50..1.00) | 3 FAR |\n",
+            "| noise, Mbit/s | not measurable | | | 3 |\n",
+            "| too early, Mbit/s | none | one: 1.00 | | 3 FAR |\n",
+            "| alone, Mbit/s | 1.00 | | | 3 FAR |\n",
+            "| two peers, Mbit/s | 2.00 | one: 1.00 | 2.00 (2.00..2.00) | 3 FAR |\n",
+            "| two peers, Mbit/s | 2.00 | zero: none | | 3 FAR |\n",
             "| 64 bytes, TLS | 5.00 Mpps | a plain UDP tunnel: 0.20 | 25 |\n",
             "| both sleep | 32 / 79 | 2.00 / 3.00 | 18.00 / 50 |\n",
             "| resident memory without guests, MiB | 120 |\n",
             "](pictures/ratios.svg)");
+    assertThat(root.resolve(APPENDIX)).content().contains("`./dev bench tail ");
     assertThat(readme())
         .contains(
             "silent port | 9.0 / 9.0 ms |",
@@ -199,6 +210,14 @@ class SuiteRunTest {
         .contains("old path.", "old ratios.")
         .doesNotContain("old gso", "old node");
     assertThat(printed()).contains("the chart: unchanged, because there is no result of path,");
+  }
+
+  @Test
+  void aTableOnBothPagesIsRefused() throws IOException {
+    Files.writeString(root.resolve(APPENDIX), marked("tail") + marked("scale"));
+
+    assertThatThrownBy(this::run).hasMessageContaining("scale is in both");
+    assertThat(launched).isEmpty();
   }
 
   @Test
