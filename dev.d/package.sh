@@ -12,6 +12,9 @@ PACKAGE_MODULES=java.base,java.logging,java.management,java.naming,java.xml,jdk.
 # jar; so it is put into the runtime, and the package is 6 MB smaller.
 PACKAGE_CASTLE=org.bouncycastle.provider,org.bouncycastle.util,org.bouncycastle.pkix
 
+# The C library of Debian 12, on which every package must run.
+PACKAGE_GLIBC=2.36
+
 PACKAGE_ROOT=$ROOT/target/package
 
 build_package() {
@@ -61,11 +64,28 @@ package_program() {
     --add-modules "$PACKAGE_MODULES,$PACKAGE_CASTLE" --strip-debug --no-header-files \
     --no-man-pages --vm server --output "$app/runtime"
   rm "$app"/lib/bc*-jdk*.jar
+  dpkg --compare-versions "$(glibc_needed "$app/runtime")" le "$PACKAGE_GLIBC" || bundle_glibc "$app/runtime"
   ln -s ../lib/braid/bin/braid "$1/usr/bin/braid"
 }
 
+# glibc_needed RUNTIME: the newest version of the C library that any part of it needs.
+glibc_needed() {
+  find "$1" -name '*.so' -o -path '*/runtime/bin/*' -type f | xargs objdump -T 2>/dev/null |
+    grep -oP 'GLIBC_\K[0-9.]+' | sort -uV | tail -n 1
+}
+
+# bundle_glibc RUNTIME: Debian's JDK 25 needs a newer C library than Debian 12 has, so its runtime gets a
+# copy. That includes the parts which Netty's libraries and the host's name services load later.
+bundle_glibc() {
+  need_packages "the package" patchelf file
+  say "this JDK needs glibc $(glibc_needed "$1"), so the package gets its own copy"
+  install -D -m 755 -t "$1/glibc" "$(guest_libc)"/{ld-linux-x86-64.so.2,lib{c,m,stdc++}.so.6,lib{dl,resolv}.so.2} \
+    "$(guest_libc)"/{libpthread.so.0,lib{rt,gcc_s,z}.so.1}
+  patch_private_jdk "$1" /usr/lib/braid/runtime/glibc
+}
+
 package_documents() {
-  local doc=$1/usr/share/doc/braid braid=$1/usr/lib/braid/bin/braid
+  local doc=$1/usr/share/doc/braid braid=$APP/bin/braid
   mkdir -p "$doc" "$1"/etc/braid "$1"/usr/lib/{systemd/system,udev/rules.d}
   install -D -m 644 "$PACKAGING/debian/braid.yaml" "$1/usr/share/braid/braid.yaml"
   install -m 644 "$PACKAGING"/debian/*.service "$1/usr/lib/systemd/system/"
@@ -96,10 +116,9 @@ package_control() {
   local root=$1 version=$2 control=$1/DEBIAN libc
   mkdir -p "$control"
   install -m 755 "$PACKAGING"/debian/{postinst,prerm,postrm} "$control/"
-  # The newest C library that any part of the runtime needs.
-  libc=$(find "$root" -name '*.so' -o -path '*/runtime/bin/*' -type f | xargs objdump -T 2>/dev/null |
-    grep -o 'GLIBC_[0-9.]*' | sort -uV | tail -n 1)
+  libc=$PACKAGE_GLIBC
+  [ -d "$root/usr/lib/braid/runtime/glibc" ] || libc=$(glibc_needed "$root/usr/lib/braid/runtime")
   sed -e "s/@VERSION@/$version/" -e "s/@ARCHITECTURE@/$(dpkg --print-architecture)/" \
-    -e "s/@LIBC@/${libc#GLIBC_}/" -e "s/@KIBIBYTES@/$(du -sk "$root" | cut -f 1)/" \
+    -e "s/@LIBC@/$libc/" -e "s/@KIBIBYTES@/$(du -sk "$root" | cut -f 1)/" \
     "$PACKAGING/debian/control" >"$control/control"
 }
