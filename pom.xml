@@ -36,9 +36,9 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
-    <version.errorprone>2.52.0</version.errorprone>
-    <version.nullaway>0.14.3</version.nullaway>
-    <version.jspecify>1.0.0</version.jspecify>
+    <version.errorprone>2.53.0</version.errorprone>
+    <version.nullaway>0.14.4</version.nullaway>
+    <version.jspecify>1.0.1</version.jspecify>
     <version.slf4j>2.0.20</version.slf4j>
     <version.picocli>4.7.7</version.picocli>
     <version.snakeyaml>3.2</version.snakeyaml>
@@ -61,8 +61,8 @@
     <!-- For modules whose tests mostly wait for nodes and other programs, which need the processors more
          than C2 does. Modules of the data path keep C2: their tests count allocations and run races. -->
     <quick.jvm>-XX:TieredStopAtLevel=1</quick.jvm>
-    <!-- JUnit tags to leave out. "real": starts processes, namespaces or machines. "long": not in the default ./dev test. -->
-    <excludedGroups/>
+    <!-- The JUnit tags of tests that need root, system tools, images or much time (docs/testing.md). -->
+    <excludedGroups>real,long</excludedGroups>
   </properties>
 
   <dependencyManagement>
@@ -99,10 +99,10 @@
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>${version.prometheus}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${version.prometheus}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>2.2.2</version></dependency>
-      <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>5.14.4</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>5.14.5</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.mockito</groupId><artifactId>mockito-bom</artifactId><version>${version.mockito}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>3.27.7</version></dependency>
-      <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.3.0</version></dependency>
+      <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.4.0</version></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><version>0.30.0</version></dependency>
       <dependency><groupId>org.openjdk.jcstress</groupId><artifactId>jcstress-core</artifactId><version>${version.jcstress}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${version.jmh}</version></dependency>
@@ -121,15 +121,15 @@
     <pluginManagement>
       <plugins>
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
+        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
-        <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
+        <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <!-- What is in the package, for ./dev package. -->
         <plugin>
           <groupId>org.cyclonedx</groupId>
           <artifactId>cyclonedx-maven-plugin</artifactId>
-          <version>2.9.1</version>
+          <version>2.9.3</version>
           <configuration><includeTestScope>false</includeTestScope><outputFormat>json</outputFormat></configuration>
         </plugin>
       </plugins>
@@ -137,7 +137,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.15.0</version>
+        <version>3.16.0</version>
         <configuration>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-restricted,-requires-automatic,-requires-transitive-automatic</arg>
@@ -173,20 +173,21 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.6.1</version>
         <configuration>
           <!-- Class path at run time: what the application does too (module-info is the compile-time border). -->
           <useModulePath>false</useModulePath>
           <!-- The application's collector too. -->
           <argLine>@{argLine} ${mockito.agent} -XX:+UseSerialGC -ea --enable-native-access=ALL-UNNAMED -Xshare:auto</argLine>
           <excludedGroups>${excludedGroups}</excludedGroups>
+          <environmentVariables><BRAID_TEST_JDK>${java.home}</BRAID_TEST_JDK></environmentVariables>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <excludes><exclude>**/jextract/**</exclude></excludes>
@@ -199,6 +200,36 @@
   </build>
 
   <profiles>
+    <!-- Without this, an older compiler would only complain about a flag. -->
+    <profile>
+      <id>old-jdk</id>
+      <activation><jdk>(,25)</jdk></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>3.8.0</version>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>Braid needs JDK 25, but Maven runs on Java ${java.version}: set JAVA_HOME to a JDK 25.</message>
+                </requireJavaVersion>
+              </rules>
+            </configuration>
+            <executions><execution><id>jdk</id><goals><goal>enforce</goal></goals></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- For root: no test is excluded, and each JVM has a network namespace of its own. -->
+    <profile>
+      <id>real</id>
+      <properties>
+        <excludedGroups/>
+        <jvm>${maven.multiModuleProjectDirectory}/dev.d/isolated/bin/java</jvm>
+      </properties>
+    </profile>
     <!-- For ./dev, which loads the compiler's plugins once for all modules (dev.d/build.sh). -->
     <profile>
       <id>compiler-plugins</id>
@@ -219,7 +250,7 @@
         <plugins>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+            <version>3.5.0</version>
             <configuration><outputDirectory>${project.build.directory}/library</outputDirectory></configuration>
             <executions><execution><id>sources</id><goals><goal>jar-no-fork</goal></goals></execution></executions>
           </plugin>

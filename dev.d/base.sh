@@ -76,8 +76,6 @@ need_packages() {
   DEBIAN_FRONTEND=noninteractive quiet apt-get install -q -y --no-install-recommends "${missing[@]}"
 }
 
-# shellcheck disable=SC2034  # used by qemu.sh
-DEBIAN_RELEASE=$(sed -n 's/^VERSION_ID="\{0,1\}\([0-9]*\).*/\1/p' /etc/os-release)
 DEBIAN_MIRROR=${BRAID_DEBIAN_MIRROR:-http://deb.debian.org}
 
 # Apt looking at Debian 13 only, with lists, state and archives of its own: the machine's own
@@ -110,8 +108,10 @@ CONF
 TRIXIE_FRESH=
 trixie_refresh() {
   [ -z "$TRIXIE_FRESH" ] || return 0
+  need_packages "Debian 13's packages" debian-archive-keyring
   say "read Debian 13's package lists (privately; this machine's apt sources stay as they are)"
-  quiet trixie_apt apt-get update -q
+  (quiet trixie_apt apt-get update -q) || die "Debian 13's package lists cannot be read" \
+    "if a key is missing, install Debian 12's or 13's debian-archive-keyring; BRAID_DEBIAN_MIRROR names another mirror"
   TRIXIE_FRESH=yes
 }
 

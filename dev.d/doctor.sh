@@ -15,7 +15,7 @@ note() { printf '  note  %s\n' "$1"; }
 
 doctor_packages() {
   local package
-  for package in maven gcc libc6-dev qemu-system-x86 user-mode-linux busybox-static cpio kmod \
+  for package in maven gcc libc6-dev busybox-static cpio kmod \
     xz-utils squashfs-tools iproute2 iputils-ping iperf3 tcpdump tshark ethtool dpdk-dev; do
     if has_package "$package"; then
       has "package $package $(dpkg-query -W -f '${Version}' "$package")"
@@ -26,19 +26,16 @@ doctor_packages() {
 }
 
 doctor_kernel() {
-  if [ -c /dev/net/tun ]; then has "/dev/net/tun"; else lacks "/dev/net/tun" "modprobe tun"; fi
-  if unshare --net true 2>/dev/null; then
-    has "network namespaces"
-  else
-    lacks "network namespaces" "run as root, outside a container that forbids them"
-  fi
+  local check before
+  for check in "${ALL_CHECKS[@]}"; do
+    before=$DOCTOR_LACKS
+    "check_$check" lacks
+    [ "$DOCTOR_LACKS" != "$before" ] || has "$check"
+  done
   if [ -c /dev/kvm ]; then
     note "/dev/kvm is there; the tests use emulation all the same, so that they run everywhere"
   else
     note "no /dev/kvm: not needed, the guests are emulated"
-  fi
-  if [ -r /proc/sys/kernel/io_uring_disabled ] && [ "$(cat /proc/sys/kernel/io_uring_disabled)" != 0 ]; then
-    lacks "io_uring (disabled for some)" "sysctl kernel.io_uring_disabled=0"
   fi
   note "kernel $(uname -r), $(nproc) processors, load $(cut -d' ' -f1-3 /proc/loadavg)"
   note "free under $CACHE: $(mkdir -p "$CACHE" && df -h --output=avail "$CACHE" | tail -n 1 | tr -d ' ') (about 1.5 GB are used)"
@@ -46,7 +43,6 @@ doctor_kernel() {
 
 verb_doctor() {
   local home file
-  if [ "$(id -u)" = 0 ]; then has "root"; else lacks "root" "tests of namespaces and machines need root"; fi
   if home=$(find_jdk); then has "JDK 25 at $home"; else lacks "a JDK 25" "./dev setup, or set JAVA_HOME"; fi
   doctor_packages
   if [ -x "$QEMU10/qemu-system-x86_64" ]; then
@@ -59,8 +55,8 @@ verb_doctor() {
   else
     lacks "Open vSwitch" "./dev setup"
   fi
-  if [ -d "$LIBVIRT/root" ]; then
-    has "libvirt at $LIBVIRT"
+  if [ -d "$CACHE/libvirt/root" ]; then
+    has "libvirt at $CACHE/libvirt"
   else
     lacks "libvirt" "./dev setup"
   fi

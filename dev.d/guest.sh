@@ -23,8 +23,8 @@ GUEST_MODULES=(virtio_pci virtio_net virtio_blk virtio_console qemu_fw_cfg squas
   act_mirred)
 
 need_guests() {
-  need_packages "the virtual machines" qemu-system-x86 user-mode-linux iproute2 iputils-ping \
-    iperf3 tcpdump ethtool procps
+  need_packages "the virtual machines" qemu-system-x86 iproute2 iputils-ping iperf3 tcpdump ethtool procps
+  [ "$DEBIAN_RELEASE" = 0 ] || need_packages "the virtual machines" user-mode-linux
   need_packages "the guest images" busybox-static cpio kmod xz-utils zstd squashfs-tools binutils
   # One at a time: the cache may serve several checkouts.
   mkdir -p "$GUEST"
@@ -67,17 +67,22 @@ done_making() {
 
 guest_kernel() {
   [ ! -f "$GUEST/vmlinux" ] || return 0
-  local package work=$GUEST/kernel.new image
-  has_candidate linux-image-amd64 || apt_refresh
-  package=$(LC_ALL=C apt-cache depends linux-image-amd64 | sed -n 's/^ *Depends: \(linux-image-[0-9].*\)/\1/p' | head -n 1)
+  local package work=$GUEST/kernel.new image apt=command
+  if [ "$DEBIAN_RELEASE" = 0 ]; then
+    trixie_refresh
+    apt=trixie_apt
+  else
+    has_candidate linux-image-amd64 || apt_refresh
+  fi
+  package=$(LC_ALL=C $apt apt-cache depends linux-image-amd64 | sed -n 's/^ *Depends: \(linux-image-[0-9].*\)/\1/p' | head -n 1)
   [ -n "$package" ] || die "apt knows no linux-image-amd64" "check the machine's package sources"
   say "download the guest's kernel: $package"
   rm -rf "$work"
   mkdir -p "$work"
-  if ! (cd "$work" && apt-get download -q "$package" >log 2>&1); then
+  if ! (cd "$work" && $apt apt-get download -q "$package" >log 2>&1); then
     # Package lists may be older than the archive.
     apt_refresh
-    (cd "$work" && quiet apt-get download -q "$package")
+    (cd "$work" && quiet $apt apt-get download -q "$package")
   fi
   unpack_debs "$work" "$work"/*.deb
   image=$(echo "$work"/boot/vmlinuz-*)

@@ -28,6 +28,8 @@ need_linters() {
   need_packages "the check of shell scripts" shellcheck
   [ -n "$(javascript_files)" ] || return 0
   command -v npm >/dev/null || need_packages "the check of JavaScript" nodejs npm
+  node -e 'process.exit(parseInt(process.versions.node) < 18 ? 1 : 0)' ||
+    die "ESLint needs Node.js 18, and this is $(node --version)" "put a newer node and npm on the PATH"
   made "$NODE_LINTERS/node_modules" "$LINT"/* && return 0
   say "install ESLint and TypeScript under $NODE_LINTERS"
   mkdir -p "$NODE_LINTERS"

@@ -1,111 +1,29 @@
-# The three tiers of ./dev test, and what is printed of them. Sourced, not run.
+# Runs the parts of the tests (parts.sh), and prints their progress and results. Sourced, not run.
 # shellcheck shell=bash
 
-TEST_LOGS=$ROOT/target/test-logs
-
-# The modules by what their tests run: nodes, code in virtual time, and guests. All others are libraries.
-NODE_MODULES=control,daemon,cli,conformance
-SIMULATED_MODULES=ssi-netstack,simulation
-GUEST_TEST_MODULES=test-vms,bench
-
-need_default_tests() {
-  need_guests
-  need_packages "the tests of captures" tshark
-  need_packages "the tests of protected bridges" nftables
-  need_linters
-}
-
-need_all_tests() {
-  need_default_tests
-  need_bench
-  need_libvirt
-  need_bridge_users
-  need_prometheus
-  need_debians
-  need_debian_vm
-  need_ifupdown2
-  need_browser
-  need_packages "the tests of completion" fish zsh
-  need_packages "the tests of network boot" dnsmasq-base ipxe-qemu ovmf
-  need_packages "the tests with network daemons" keepalived dnsmasq-base radvd
-}
-
-fast_tests() {
-  build_jars
-  stage format check_format
-  stage modules maven_tests -T 2 -DexcludedGroups=real,long
-}
-
-# Maven's own parallel build would leave a processor idle, because it tests a module only after those
-# that it depends on. The guests share the processors only with work that has no deadlines.
-default_tests() {
-  need_default_tests
-  build_app
-  stage lint lint_scripts
-  keep_processors_awake
-  in_background in_own_session stage nodes tests_of "$NODE_MODULES" -DexcludedGroups=long
-  stage libraries tests_without "$NODE_MODULES,$SIMULATED_MODULES,$GUEST_TEST_MODULES" -DexcludedGroups=long
-  wait
-  in_background simulated_tests_then_format
-  stage guests tests_of "$GUEST_TEST_MODULES" -DexcludedGroups=long
-  wait
-}
-
-simulated_tests_then_format() {
-  local MAVEN=(nice -n 5 mvn)
-  stage simulated tests_of "$SIMULATED_MODULES" -DexcludedGroups=long
-  stage format check_format
-}
-
-# Two lanes, because one would leave a processor idle much of the time. The emulated Debians run alone:
-# beside other tests, a node in them misses the deadlines of its peers and of 'braid guest enable'.
-all_tests() {
-  need_all_tests
-  need_released
-  package_files
-  in_background stage package package_archive
-  stage site build_site
-  stage lint lint_scripts
-  stage format check_format
-  wait
-  keep_processors_awake
-  in_background in_own_session stage guests tests_of "$GUEST_TEST_MODULES" -DexcludedGroups=debian
-  stage modules tests_without "$GUEST_TEST_MODULES"
-  # One at a time leaves the other lane a processor.
-  stage fuzz fuzz_search '*FuzzTest' -Dfuzz.forks=1
-  wait
-  stage debian tests_of "$GUEST_TEST_MODULES" -Dgroups=debian
-}
-
-# fuzz_tests CLASS OPTION...
-fuzz_tests() {
-  stage fuzz fuzz_search "$@"
-}
-
-fuzz_search() {
-  local class=$1
-  shift
-  maven_tests -Pfuzz -pl conformance -am -Dtest="$class" -Dsurefire.failIfNoSpecifiedTests=false "$@"
-}
+PASSED_PARTS=$ROOT/target/passed-parts
+TESTS_PASSED=0 TESTS_FAILED=0 TESTS_SKIPPED=0
 
 check_format() {
   maven spotless:check
 }
 
-# tests_without MODULES OPTION...: the tests of all other modules, none of which may depend on these.
-# Nodes start as users start them: from target/app, with its archive of classes.
-tests_without() {
-  maven_tests -pl "!${1//,/,!}" -Dbraid.app="$APP" "${@:2}"
+# modules_except MODULES: both lists are separated by commas.
+modules_except() {
+  modules | grep -vxF "${1//,/$'\n'}" | paste -sd ,
 }
 
 # tests_of MODULES OPTION...: Maven needs the modules that these depend on in the same run, and would
-# test them too. So the classes are named.
+# test them too. So their classes are excluded, and nested ones, which JUnit finds by itself.
+# Nodes start as users start them: from target/app.
 tests_of() {
-  local module classes=
-  for module in ${1//,/ }; do
-    classes+=$(find "$ROOT/$module/src/test/java" -name '*Test*.java' -printf '%P,')
-  done
-  maven_tests -pl "$1" -am -Dtest="${classes%,}" -Dsurefire.failIfNoSpecifiedTests=false -Dbraid.app="$APP" "${@:2}"
+  local module excludes=$TEST_LOGS/${1%%,*}.excludes
+  echo '**/*$*' >"$excludes"
+  for module in $(modules_except "$1" | tr , ' '); do
+    [ -d "$ROOT/$module/src/test/java" ] || continue
+    find "$ROOT/$module/src/test/java" -name '*Test*.java' -printf '%P\n'
+  done >>"$excludes"
+  maven_tests -pl "$1" -am -Dsurefire.excludesFile="$excludes" -Dbraid.app="$APP" "${@:2}"
 }
 
 # in_own_session COMMAND...: nodes run at nice -20, and would starve the other lane's tests. But the
@@ -125,7 +43,7 @@ maven_tests() {
 }
 
 # stage NAME COMMAND...: runs it with its output in a log, and shows the progress. A failure is noted
-# for run_tests and ends nothing.
+# for run_part and ends nothing.
 stage() {
   local name=$1 started=$SECONDS log=$TEST_LOGS/$1.log status
   shift
@@ -160,23 +78,57 @@ end_test_session() {
   [ ! -f "$TEST_LOGS/session" ] || kill -- "-$(cat "$TEST_LOGS/session")" 2>/dev/null || true
 }
 
-# run_tests COMMAND...: runs its stages, then says what was slow, what failed and how long it took.
-run_tests() {
+# Names the state of the tree: its commit, and a digest of all files that a test can read.
+tree_version() {
+  (cd "$ROOT" && find . \( -name .git -o -name target -o -name .cifuzz-corpus \) -prune -o -type f -print0 |
+    LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum | sed "s/-$/$COMMIT/")
+}
+
+has_passed() {
+  [ "$(cat "$PASSED_PARTS/$1" 2>/dev/null)" = "$(tree_version)" ]
+}
+
+# run_part NAME ARGUMENT...: runs its stages, then says what was slow, what failed and how long it took.
+run_part() {
+  local PART=$1 started=$SECONDS failed version
   lock_checkout
-  local failed
-  rm -rf "$TEST_LOGS" "$ROOT"/*/target/surefire-reports
-  mkdir -p "$TEST_LOGS"
+  TEST_LOGS=$ROOT/target/test-logs/$PART
+  version=$(tree_version)
+  rm -rf "$TEST_LOGS" "${PASSED_PARTS:?}/$PART" "$ROOT"/*/target/surefire-reports
+  mkdir -p "$TEST_LOGS" "$PASSED_PARTS"
   trap end_test_session EXIT
-  "$@"
+  "part_$PART" "${@:2}"
   trap - EXIT
   slowest_classes
   failed_tests
+  count_tests
   failed=$(find "$TEST_LOGS" -name '*.failed' -printf '%f ' | sed 's/\.failed//g')
   if [ -n "$failed" ]; then
-    say "FAILED after $SECONDS s: $failed(logs in ${TEST_LOGS#"$ROOT"/})"
-    return 1
+    say "part $PART FAILED after $((SECONDS - started)) s: $failed(logs in ${TEST_LOGS#"$ROOT"/})"
+  else
+    say "part $PART passed in $((SECONDS - started)) s"
+    # With arguments, only some of its tests have run.
+    [ $# -gt 1 ] || echo "$version" >"$PASSED_PARTS/$PART"
   fi
-  say "passed in $SECONDS s"
+}
+
+# Adds Surefire's totals of each module. A stage that failed without a failing test counts as one.
+count_tests() {
+  local log run failed skipped
+  for log in "$TEST_LOGS"/*.log; do
+    read -r run failed skipped < <(awk -F '[:,] ' '/Tests run: .*Skipped: [0-9]+$/ { r += $2; f += $4 + $6; s += $8 }
+      END { print r + 0, f + 0, s + 0 }' "$log")
+    TESTS_PASSED=$((TESTS_PASSED + run - failed - skipped))
+    [ "$failed" -gt 0 ] || [ ! -e "${log%.log}.failed" ] || failed=1
+    TESTS_FAILED=$((TESTS_FAILED + failed))
+    TESTS_SKIPPED=$((TESTS_SKIPPED + skipped))
+  done
+}
+
+# Prints the last line of a run, and fails if a test did.
+test_totals() {
+  echo "$TESTS_PASSED passed, $TESTS_FAILED failed, $TESTS_SKIPPED skipped"
+  [ "$TESTS_FAILED" = 0 ]
 }
 
 slowest_classes() {

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /// Two nodes with the packaged configuration and `workers: 4`.
 @Tag("real")
+@Tag("extended")
 class WorkersPathTest {
   private static final String UDP = "-u -P 128 -b 250K -l 500";
 

@@ -30,6 +30,7 @@ import picocli.CommandLine;
 /// and go.
 @Tag("real")
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class ClusterChangesTest {
   private static final long PID = ProcessHandle.current().pid();
   private static final List<String> HOSTS = List.of("alpha", "beta", "gamma");

@@ -29,6 +29,7 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// `braid config check` sees what a node would stumble over: place, what it means and the remedy in
 /// one line, exit code 2; and prints "good" when all is well.
+@Tag("real")
 class ConfigCheckTest {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final Instant NOW = Instant.now();

@@ -21,12 +21,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Two nodes of one machine, each with a guest that it calls vm1, and real front-ends.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("real")
 class GuestAddressTest {
   private static final String ID = "bg" + ProcessHandle.current().pid() + "-";
   private static final int EVENTS = 256;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.TestInfo;
 
 /// Which guests reach the host whose interface a `packet` NIC shares.
 @Tag("real")
+@Tag("extended")
 class HostAccessTest {
   private static final String FILE = "/etc/braid/braid.yaml";
   private static final String HOST = "10.0.0.3";

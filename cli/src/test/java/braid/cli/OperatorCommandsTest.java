@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -432,6 +433,7 @@ class OperatorCommandsTest {
   }
 
   @Test
+  @Tag("real")
   void configCheck() throws IOException {
     Path good =
         Files.writeString(

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.TestInfo;
 
 /// The packaged configuration on hosts as people have them.
 @Tag("real")
+@Tag("extended")
 class OrdinaryHostTest {
   private static final String FILE = "/etc/braid/braid.yaml";
   private static final String NODE = "braid node --config " + FILE;

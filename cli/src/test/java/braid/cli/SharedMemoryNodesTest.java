@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Two nodes of one host that share memory, and one of them is killed.
 @Tag("real")
+@Tag("extended")
 class SharedMemoryNodesTest {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final String NIC =

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Who can connect to the sockets that a node makes: no other user, whatever the umask is; and who
 /// may connect gets there.
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("real")
 class SocketRightsTest {
   /// Tries every socket in a directory, again and again, as `nobody`; prints those that let it in.
   private static final String INTRUDER =

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +59,7 @@ class StartTest {
   }
 
   @Test
+  @Tag("real")
   void soIsThatTheNodeMayNotMakeInterfaces() throws Exception {
     Process node =
         start(List.of("setpriv", "--bounding-set", "-net_admin"), "{a0: {tap: brd-none}}");

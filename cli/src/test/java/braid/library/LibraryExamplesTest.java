@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// installed jars, they talk to each other, and the conformance kit passes the device.
 @Tag("real")
 @Tag("long")
+@Tag("online")
 class LibraryExamplesTest {
   private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
   private static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));

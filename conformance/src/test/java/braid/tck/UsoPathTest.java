@@ -51,6 +51,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// The two TAPs at the sides take no offloads, so the kernel cuts what it has for them.
 @Tag("real")
 @Timeout(120)
+@Tag("extended")
 class UsoPathTest {
   private static final long USO =
       Features.of(Feature.HOST_USO, Feature.GUEST_USO4, Feature.GUEST_USO6);

@@ -14,12 +14,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node with three NICs on one LAN, whose control thread is stuck in a reload.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("real")
 class BlockedControlThreadTest {
   private static final String ID = "bc" + ProcessHandle.current().pid() + "-";
   private static final Duration PATIENCE = Duration.ofSeconds(30);

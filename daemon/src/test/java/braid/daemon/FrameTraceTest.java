@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A running node with TAPs of the kernel and guests that really send: a frame goes where `braid
 /// trace` says.
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("real")
 class FrameTraceTest {
   private static final String ID = "bt" + ProcessHandle.current().pid() + "-";
   private static final long FAR = 0x0200_0000_0fffL;

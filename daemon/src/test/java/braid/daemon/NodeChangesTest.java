@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// operator learns why. (The kernel gives no TAP an MTU of 65535: what passes every check and fails
 /// all the same.)
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("real")
 class NodeChangesTest {
   private static final String ID = "bc" + ProcessHandle.current().pid() + "-";
 

@@ -29,12 +29,14 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A running node with TAPs of the kernel reports its conditions.
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("real")
 class NodeHealthTest {
   private static final String ID = "bh" + ProcessHandle.current().pid() + "-";
 

@@ -26,12 +26,14 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Two nodes, and the way of a guest's frame from one out through the NIC of the other.
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("real")
 class NodeWaysTest {
   private static final String ID = "bw" + ProcessHandle.current().pid() + "-";
   private static final long FAR = 0x0200_0000_0fffL;

@@ -20,6 +20,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A guest with a device for each NIC on a running node. The NICs are TAPs in one bridge, which is
 /// the LAN, and the guest `peer` is a station of that LAN.
 @Timeout(60)
+@Tag("real")
 class PerNicTest {
   private static final String ID = "bp" + ProcessHandle.current().pid() + "-";
   private static final long GUEST = 0x0200_0000_0011L;

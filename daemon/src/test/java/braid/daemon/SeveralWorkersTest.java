@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Guests whose devices have workers of their own reach each other and the NICs as if there were
 /// one worker.
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("real")
 class SeveralWorkersTest {
   private static final String ID = "bw" + ProcessHandle.current().pid() + "-";
   private static final int FRAMES = 100;

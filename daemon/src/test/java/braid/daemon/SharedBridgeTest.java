@@ -11,12 +11,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Two nodes of one machine whose NICs are in one bridge.
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("real")
 class SharedBridgeTest {
   private static final String ID = "bs" + ProcessHandle.current().pid() + "-";
   private static final String BRIDGE = ID + "br";

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The stations of a running node. The guests `lan0` and `lan1` share the bond's NICs, and so see
 /// what it sends on each.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("real")
 class StationsTest {
   private static final Duration WAIT = Duration.ofMinutes(1);
   private static final long FIXED = 0x0200_0000_0011L;

@@ -36,6 +36,7 @@ import java.util.logging.Filter;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node takes over from another one while guests send. Both are in this process.
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("real")
+@Tag("extended")
 class TakeOverTest {
   private static final String ID = "bt" + ProcessHandle.current().pid() + "-";
   private static final Validity DAY = Validity.days(Instant.now(), 1);
@@ -135,6 +138,7 @@ class TakeOverTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
+  @Tag("proof")
   void guestsStayConnectedAndNoFrameIsLost(int workers) throws Exception {
     assertThatNoFrameIsLost(workers, () -> {});
   }

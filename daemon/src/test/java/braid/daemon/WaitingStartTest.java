@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A node starts without what the host lacks, says so, and takes it when it is there.
 @Tag("real")
+@Tag("extended")
 class WaitingStartTest {
   private static final String ID = "bw" + ProcessHandle.current().pid() + "-";
   private static final String BASE = "node: a\ncontrol: node.sock\n";

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Ownership follows the attached guests, with the real group and log. The first node votes alone.
 @Tag("real")
+@Tag("extended")
 class AttachedGuestsTest {
   private static final long MAC = 0x0200_0000_0001L;
 

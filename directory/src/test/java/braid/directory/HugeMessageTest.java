@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /// A member that sends what no directory sends.
 @Tag("real")
+@Tag("extended")
 class HugeMessageTest {
   @Test
   void aHundredMegabytesAndNonsenseAreRefusedWithALineAndTheMapGoesOn() throws Exception {

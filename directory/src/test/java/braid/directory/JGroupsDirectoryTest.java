@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Three members on loopback. What takes time is what must: finding no group, a silence, a merge.
 @Tag("real")
+@Tag("extended")
 class JGroupsDirectoryTest {
   private static final long MAC = 0x0200_0000_0001L;
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Changes of the voters and removals, in a cluster whose configuration names `a` alone.
 @Tag("real")
+@Tag("extended")
 class MembershipTest {
   private static final List<String> ALL = List.of("a", "b", "c");
 

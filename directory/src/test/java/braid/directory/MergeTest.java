@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /// What nodes know of each other's NICs after the parts of a divided group have merged.
 @Tag("real")
+@Tag("extended")
 class MergeTest {
   @Test
   void aChangeThatWasLostJustBeforeAMergeArrives() throws Exception {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes that know one member of the directory and are none themselves.
 @Tag("real")
+@Tag("extended")
 class SeedsTest {
   private static final long MAC = 0x0200_0000_0001L;
 

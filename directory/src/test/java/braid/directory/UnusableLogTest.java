@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Three voters, each with its log on a small file system of its own.
 @Tag("real")
+@Tag("extended")
 class UnusableLogTest {
   private static final List<String> ALL = List.of("a", "b", "c");
 
@@ -72,6 +73,7 @@ class UnusableLogTest {
   }
 
   @Test
+  @Tag("proof")
   void aFollowerDoesNotAcknowledgeWhatItCannotStore() throws Exception {
     granted("a");
     String leader = leader();

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("boringssl")
 @ParameterizedClass
 @EnumSource(names = {"WORKER", "IO_URING"})
+@Tag("extended")
 class WayTest {
   @Parameter TransportKind transport;
   @TempDir Path directory;

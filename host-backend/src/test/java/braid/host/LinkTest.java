@@ -14,6 +14,7 @@ import braid.virtio.vhostuser.FrontendMessage.*;
 import braid.virtio.vhostuser.VhostUserReply;
 import java.nio.file.Files;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -177,6 +178,7 @@ class LinkTest implements OnWorkers {
   }
 
   @Test
+  @Tag("real")
   void theSocketIsBackWhenTheFrontEndThatWasHungUpHasEnded() throws Exception {
     VhostNetDevice device = node.loop("restart");
     VhostUserEndpoint server = node.serve(device, false);

@@ -28,11 +28,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// What a guest costs, with as many as a host has; and what becomes of one too many.
 @Timeout(300)
+@Tag("extended")
 class ManyGuestsTest {
   private static final int GUESTS = 256;
 

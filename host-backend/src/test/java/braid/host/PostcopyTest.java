@@ -15,12 +15,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// A guest whose memory is still coming from another host. What it has written here is there; the
 /// buffers that it offers for frames are not, and nobody delivers them.
 @Timeout(60)
+@Tag("real")
 class PostcopyTest implements OnWorkers {
   private static final byte[] FRAME = new byte[100];
 

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ class LayoutTest {
   private final Map<String, Long> ours = new TreeMap<>();
 
   @Test
+  @Tag("real")
   void bindingsSayWhatTheCompilerSays(@TempDir Path work) throws Exception {
     for (String line : Files.readAllLines(BINDINGS.resolve("includes.args"))) {
       String[] words = line.split(" ", -1);

@@ -17,7 +17,7 @@ public final class KernelLag {
           dummy) none=numdummies=0 ;;
           *) none= ;;
         esac
-        file=$(find /usr/lib/uml/modules/$(uname -r) -name "$module.ko*" | head -n 1)
+        file=$(find $UML_MODULES -name "$module.ko*" | head -n 1)
         [ -z "$file" ] || insmod "$file" $none
       done
       """;

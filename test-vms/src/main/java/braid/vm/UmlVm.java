@@ -1,5 +1,6 @@
 package braid.vm;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,17 +26,23 @@ public final class UmlVm implements Guest {
 
   /// Which Linux is started.
   public enum Kernel {
-    /// The distribution's.
+    /// The distribution's, or Debian 13's where none is installed.
     INSTALLED,
     /// Debian 13's, 6.12.
     NEW;
 
+    private static final Path PROGRAM = Path.of("/usr/bin/linux.uml");
+
+    private boolean isPrivate() {
+      return this == NEW || Files.notExists(PROGRAM);
+    }
+
     private Path program() {
-      return this == NEW ? GuestFiles.here().newUml() : Path.of("/usr/bin/linux.uml");
+      return isPrivate() ? GuestFiles.here().newUml() : PROGRAM;
     }
 
     Path modules() {
-      return this == NEW ? GuestFiles.here().newUmlModules() : Path.of("/usr/lib/uml/modules");
+      return isPrivate() ? GuestFiles.here().newUmlModules() : Path.of("/usr/lib/uml/modules");
     }
   }
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 /// Three hosts whose operator got two things wrong: b has a certificate of another CA, c another
 /// cluster's name. Each is reported by name, once, and no longer after the repair.
 @Tag("real")
+@Tag("extended")
 class BadNeighboursTest {
   private static final Duration WAIT = Duration.ofMinutes(2);
   private static final List<String> HOSTS = List.of("a", "b", "c");

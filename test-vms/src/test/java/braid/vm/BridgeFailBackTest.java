@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /// A protected bridge whose uplink works leaves a silent lender, though no other lender is left.
 @Tag("real")
+@Tag("extended")
 class BridgeFailBackTest {
   private static Testbed testbed;
   private static BridgeCluster cluster;

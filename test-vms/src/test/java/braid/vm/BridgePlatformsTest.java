@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 /// A protected bridge with the real programs that manage and use one.
 @Tag("real")
 @Tag("long")
+@Tag("clusters")
 class BridgePlatformsTest {
   private static final String CONTAINER = "10.77.0.50";
 

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 /// A protected bridge whose uplink has VLAN devices, in a kernel that has them.
 @Tag("real")
 @Tag("long")
+@Tag("clusters")
 class BridgeVlanDevicesTest {
   /// The script has the steps and their checks.
   @Test

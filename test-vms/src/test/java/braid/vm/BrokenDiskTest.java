@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 /// A node of a cluster starts whatever state its disk is in, and recovers when that is repaired.
 @Tag("real")
 @Tag("long")
+@Tag("clusters")
 class BrokenDiskTest {
   /// The folder for temporary files, where Netty unpacks its libraries, is on the same disk.
   private static final String START =

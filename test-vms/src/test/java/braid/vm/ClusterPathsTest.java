@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /// to the LAN, eth1 to beta and eth2 to gamma.
 @Tag("real")
 @Tag("long")
+@Tag("clusters")
 class ClusterPathsTest {
   private static final Duration WAIT = Duration.ofMinutes(2);
 

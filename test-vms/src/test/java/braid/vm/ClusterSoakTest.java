@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 /// shows whether memory stays flat.
 @Tag("real")
 @Tag("long")
+@Tag("clusters")
 class ClusterSoakTest {
   @Test
   void nothingIsLostBetweenTheFaults() throws IOException {

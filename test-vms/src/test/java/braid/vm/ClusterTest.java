@@ -14,6 +14,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// kind of fault once. How fast and how long is the demo's business, not the test's.
 @Tag("real")
 @Tag("long")
+@Tag("clusters")
 class ClusterTest {
   @Test
   void aGuestsOneNicUsesThreeNodesNicsAndOutlivesEachFault() {

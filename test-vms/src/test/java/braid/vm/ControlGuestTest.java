@@ -165,7 +165,7 @@ class ControlGuestTest {
         """
         set -e
         for module in llc stp garp mrp 8021q; do
-          file=$(find /usr/lib/uml/modules/$(uname -r) -name "$module.ko*" | head -n 1)
+          file=$(find $UML_MODULES -name "$module.ko*" | head -n 1)
           [ -z "$file" ] || insmod "$file"
         done
         ip netns add far

@@ -18,6 +18,7 @@ import tools.jackson.databind.JsonNode;
 /// A protected bridge whose host has one second link, `eth1`, which Corosync uses too.
 @Tag("real")
 @Tag("long")
+@Tag("clusters")
 class CorosyncLinkTest {
   private static final String COROSYNC =
       """

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /// The cluster of three hosts in docs/cluster.md, exactly as written there: from nothing to a
 /// guest on the NICs of all three, by its commands alone.
 @Tag("real")
+@Tag("extended")
 class DocsClusterTest {
   private static final List<String> HOSTS = List.of("alpha", "beta", "gamma");
   private static final Pattern SECTION =

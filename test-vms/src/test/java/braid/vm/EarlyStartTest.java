@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 /// route or a name service, and has to join its cluster when they come.
 @Tag("real")
 @Tag("long")
+@Tag("clusters")
 class EarlyStartTest {
   private static final String NO_NETWORK = "ip address flush eth0; ip address flush eth1";
   private static final String NETWORK =

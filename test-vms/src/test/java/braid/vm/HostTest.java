@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /// is killed, and one whose uplinks meet in the LAN. The host is a namespace with two interfaces on
 /// one LAN.
 @Tag("real")
+@Tag("extended")
 class HostTest {
   private static final Duration WAIT = Duration.ofMinutes(1);
   private static final Pattern READY = Pattern.compile("node .*: ready");

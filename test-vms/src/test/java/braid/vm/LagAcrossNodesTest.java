@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 /// end is Linux's own bond in mode 802.3ad, in a virtual machine.
 @Tag("real")
 @Tag("long")
+@Tag("clusters")
 class LagAcrossNodesTest {
   private static final int NODES = 3;
   private static final int FLOWS = 24;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /// healthy.
 @Tag("real")
 @Tag("long")
+@Tag("clusters")
 class LenderFirewallTest {
   private static final String BORROWED = "10.77.0.21";
   private static final String ON_LENDER = "10.77.0.22";

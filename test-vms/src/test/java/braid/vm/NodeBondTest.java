@@ -21,6 +21,7 @@ import org.junit.jupiter.api.TestInfo;
 /// that share a NIC or a bond, a bond over this node's NICs and over another node's, and changes of
 /// all that in a running node.
 @Tag("real")
+@Tag("extended")
 class NodeBondTest {
   private static final Duration WAIT = Duration.ofMinutes(2);
   private static final String PEER = "10.9.0.1";

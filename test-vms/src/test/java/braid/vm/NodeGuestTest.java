@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 ///
 /// The system property `braid.kills` sets how often a node is killed under a guest.
 @Tag("real")
+@Tag("extended")
 class NodeGuestTest {
   private static final Duration WAIT = Duration.ofMinutes(2);
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /// of them, which ask a host on the LAN. Counted are questions on the LAN and lines in the logs.
 @Tag("real")
 @Tag("long")
+@Tag("clusters")
 class QuietClusterTest {
   private static final Duration WAIT = Duration.ofMinutes(2);
   private static final String PEER = "10.78.0.1";

@@ -18,6 +18,7 @@ import tools.jackson.databind.JsonNode;
 
 /// Guests, bridges, NICs and bond options that commands save, on one host with the packaged file.
 @Tag("real")
+@Tag("extended")
 class SavedChangesTest {
   private static final String STATE = "/var/lib/braid/state.json";
   private static final Path PACKAGING = Path.of("..", "packaging", "debian").toAbsolutePath();
@@ -82,6 +83,7 @@ class SavedChangesTest {
   }
 
   @Test
+  @Tag("proof")
   void savedChangesOutlastAReloadARestartAndAnUpgradeAndOthersDoNot() {
     assertThat(host.run("braid guests add vm2 vlan=20")).contains("added");
     assertThat(host.run("braid guests add vm2 VLAN=20")).contains("exists already");

@@ -13,6 +13,7 @@ import tools.jackson.databind.JsonNode;
 /// A node that gets no processor for a long time while it starts is healthy afterwards.
 @Tag("real")
 @Tag("long")
+@Tag("clusters")
 class SlowStartTest {
   /// Longer than a control thread may be silent.
   private static final Duration STARVED = Duration.ofSeconds(16);

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("real")
+@Tag("extended")
 class TestbedTest {
   private static final Path LOGS = Path.of("target", "logs", "testbed");
 

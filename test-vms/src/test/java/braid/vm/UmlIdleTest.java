@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /// The library `uml-idle`, under a program that treats signals as user-mode Linux does.
 @Tag("real")
+@Tag("extended")
 class UmlIdleTest {
   /// Tries another handler and puts the first back. Then it gets an interrupt just before it waits,
   /// and waits a second time. It prints its interrupts, and its timers after each wait.

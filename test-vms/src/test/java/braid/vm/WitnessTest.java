@@ -100,7 +100,7 @@ class WitnessTest {
   }
 
   private void module(String name) {
-    vm.check("insmod $(find /usr/lib/uml/modules/$(uname -r) -name " + name + ".ko)");
+    vm.check("insmod $(find $UML_MODULES -name " + name + ".ko)");
   }
 
   /// `works` holds at first, after a failover, after an upgrade, and after a failover of the new

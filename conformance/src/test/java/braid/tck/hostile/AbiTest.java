@@ -16,11 +16,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What braid.virtio and this kit took from the specification, against what the C compiler makes of
 /// the kernel's virtio headers: two independent readings of the same text.
+@Tag("real")
 class AbiTest {
   private static final List<String> HEADERS =
       List.of(

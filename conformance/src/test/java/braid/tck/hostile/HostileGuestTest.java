@@ -15,12 +15,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Every hostile shape against one real node on real sockets, one named test for each: the session
 /// ends or the chain is dropped, it is counted, the node lives, and another guest on the same
 /// worker, which exchanges frames all the time, loses none.
+@Tag("extended")
 class HostileGuestTest {
   /// Frames of the other guest that must pass after each shape.
   private static final int FRAMES = 64;

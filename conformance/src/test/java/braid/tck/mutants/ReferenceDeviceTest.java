@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The kit's device passes the kit, and each rule's tests fail on one with a fault: a test that
 /// cannot fail shows nothing.
+@Tag("extended")
 class ReferenceDeviceTest {
   private static final int PATIENCE_MILLIS = 2_000;
 

@@ -8,8 +8,10 @@ import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
 import braid.kernel.net.Tap;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real")
 class LocalStationsTest {
   private static final String ID = "ls" + ProcessHandle.current().pid() + "-";
   private static final long GUEST = 0x5254_0000_0001L;

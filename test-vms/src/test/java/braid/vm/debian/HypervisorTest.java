@@ -23,6 +23,7 @@ import tools.jackson.databind.JsonNode;
 @Tag("real")
 @Tag("long")
 @Tag("debian")
+@Tag("hypervisor")
 class HypervisorTest {
   private static final String VLAN_AWARE =
       """

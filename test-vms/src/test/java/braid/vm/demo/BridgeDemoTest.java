@@ -11,6 +11,7 @@ import tools.jackson.databind.JsonNode;
 /// A guest, a container and the host keep their connections on a protected bridge.
 @Tag("real")
 @Tag("long")
+@Tag("clusters")
 class BridgeDemoTest {
   @Test
   void noConnectionBreaks() {

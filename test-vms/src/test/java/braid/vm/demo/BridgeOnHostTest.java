@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 /// a boot. Each test leaves the cluster healthy.
 @Tag("real")
 @Tag("long")
+@Tag("clusters")
 class BridgeOnHostTest {
   private static final String CONTAINER = "10.77.0.21";
   private static final Duration PATIENCE = Duration.ofMinutes(1);

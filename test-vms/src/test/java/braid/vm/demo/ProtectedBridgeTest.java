@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// `braid protect` on a cluster with the packaged configuration. Each test leaves it healthy.
 @Tag("real")
+@Tag("extended")
 class ProtectedBridgeTest {
   private static final String CONTAINER = "10.77.0.21";
 
@@ -78,6 +79,7 @@ class ProtectedBridgeTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("proof")
   void aSilentContainerAndTheHostFollowAFailoverAndTheReturn(UplinkFault fault) {
     cluster.set(alpha, fault, true);
     Machine lender = cluster.awaitLender(alpha);
@@ -158,6 +160,7 @@ class ProtectedBridgeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"KILL", "STOP", "TERM"})
+  @Tag("proof")
   void aNodeThatFailsDuringAFailoverLeavesTheBridgeOnItsUplink(String signal) {
     cluster.set(alpha, UplinkFault.NO_TRANSMIT, true);
     awaitAlpha();
@@ -205,6 +208,7 @@ class ProtectedBridgeTest {
   }
 
   @Test
+  @Tag("proof")
   void aDrillTriesEachStandbyAndReturnsWithoutItsClient() {
     for (String name : List.of("vmbr0", "all")) {
       cluster.nodes().awaitAllMembers();

@@ -14,6 +14,7 @@ import tools.jackson.databind.JsonNode;
 
 /// With default settings a guest keeps its connections wherever the wiring leaves a path.
 @Tag("real")
+@Tag("extended")
 class WiringDemoTest {
   @Test
   void aLanAndAClusterSwitch() {
@@ -23,6 +24,7 @@ class WiringDemoTest {
   @Tag("long")
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "CLUSTER_SWITCH")
+  @Tag("clusters")
   void otherWirings(Topology topology) {
     survives(topology);
   }

@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("real")
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 class BridgeOracleTest {
   /// Places 0 to 2 are guests, the others hosts on the LAN.
   private static final int GUESTS = BraidSide.GUESTS;

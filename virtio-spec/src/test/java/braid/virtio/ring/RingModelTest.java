@@ -14,12 +14,14 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// The driver half against the device half through one piece of memory, step by random step, beside
 /// a plain queue as the model.
+@Tag("extended")
 class RingModelTest {
   private static final int SLOT = 256;
 

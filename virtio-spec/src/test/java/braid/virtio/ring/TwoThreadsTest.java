@@ -13,12 +13,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Driver half and device half on two threads over one memory, sleeping and waking each other by
 /// kicks and calls only: a lost one hangs the test, a reordered one shows a wrong number.
+@Tag("extended")
 class TwoThreadsTest {
   private static final int BYTES = 64;
 

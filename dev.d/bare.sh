@@ -1,0 +1,78 @@
+# A new user's first commands, in minimal Debian systems that lack this machine's tools. Sourced, not run.
+# shellcheck shell=bash
+
+# shellcheck disable=SC2153  # ROOT comes from dev
+BARE=$ROOT/target/bare
+
+# new_bare_root RELEASE: a copy of that Debian with a clone of the current commit in /braid. It downloads
+# with this machine's settings, and starts with its Maven repository.
+new_bare_root() {
+  local root=$BARE/$1 file
+  rm -rf "$root"
+  mkdir -p "$BARE"
+  cp -a "$DEBIANS/$1" "$root"
+  git clone --quiet --no-hardlinks "$ROOT" "$root/braid"
+  for file in /etc/{hosts,resolv.conf} /usr/local/share/ca-certificates; do
+    [ ! -e "$file" ] || cp -rL --remove-destination --parents "$file" "$root"
+  done
+  apt-config dump Acquire >"$root/etc/apt/apt.conf.d/90machine"
+  [ ! -d "$HOME/.m2" ] || cp -a "$HOME/.m2" "$root/root/"
+}
+
+# in_bare_root RELEASE SCRIPT [OPTION OF UNSHARE...]: its processes and mounts end with the script.
+in_bare_root() {
+  # shellcheck disable=SC2016  # for the inner shell
+  unshare --mount --pid --kill-child "${@:3}" sh -ec '
+    mount --bind "$0" "$0"
+    cd "$0"
+    mount -t proc proc proc
+    mount -t sysfs sysfs sys
+    mount -t tmpfs run run
+    mount --rbind /dev dev
+    pivot_root . mnt
+    umount --lazy /mnt
+    cd /braid
+    exec env -i HOME=/root PATH=/usr/sbin:/usr/bin BRAID_DEBIAN_MIRROR="$2" bash -ec "$1"' \
+    "$BARE/$1" "$2" "$DEBIAN_MIRROR"
+}
+
+verify_as_ordinary_user() {
+  new_bare_root trixie
+  in_bare_root trixie '
+    apt-get update -q
+    apt-get install -q -y --no-install-recommends openjdk-25-jdk-headless maven
+    apt-get purge -q -y iproute2
+    useradd --create-home user
+    mv /root/.m2 /home/user/
+    chown -R user /home/user /braid
+    runuser -u user -- mvn -B -ntp verify'
+  rm -rf "$BARE"
+}
+
+first_commands_on_bare_debian() {
+  local release
+  new_bare_root bookworm
+  in_bare_root bookworm './dev demo; ./dev package'
+  mv "$BARE"/bookworm/braid/target/braid_*.deb "$BARE/braid.deb"
+  for release in bookworm trixie; do
+    run_package_on "$release" "$BARE/braid.deb"
+  done
+  rm -rf "$BARE"
+}
+
+# run_package_on RELEASE PACKAGE: starts a node with the packaged file, in a network namespace.
+run_package_on() {
+  new_bare_root "$1"
+  cp "$2" "$BARE/$1/braid.deb"
+  in_bare_root "$1" '
+    ip link set lo up
+    dpkg -i /braid.deb
+    ip link add eth0 up type veth peer name switch
+    ip link set switch up
+    ip address add 192.0.2.2/24 dev eth0
+    ip route add default via 192.0.2.1
+    mkdir -p /run/braid/control /var/lib/braid
+    braid cluster init
+    braid node --config /etc/braid/braid.yaml &
+    timeout 120 sh -c "until braid status; do sleep 1; done"' --net
+}
