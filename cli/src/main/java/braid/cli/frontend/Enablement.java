@@ -122,7 +122,7 @@ final class Enablement {
     return new RefusedException(
         CONFLICT,
         "another 'braid guest enable' or 'disable' is under way",
-        "Wait for it to end; 'journalctl -t braid-guest' shows its progress");
+        "Wait for it to end; 'journalctl -u braid-guest\\*' shows its progress");
   }
 
   private boolean isEnabled() {
@@ -140,7 +140,7 @@ final class Enablement {
       throw new RefusedException(
           CONFLICT,
           "ssi0 is already enabled, but braid-guest.service is not running",
-          "'journalctl -t braid-guest' says why, and 'systemctl start braid-guest' starts it");
+          "'journalctl -u braid-guest\\*' says why, and 'systemctl start braid-guest' starts it");
     }
     out.accept("ssi0 is already enabled. Nothing was changed.");
   }
@@ -185,6 +185,8 @@ final class Enablement {
             request.driver().toString(),
             request.mode());
     FirewallRules.requireCarriedOver(machine, plan.renamed());
+    AttachedSettings.requireCarriedOver(machine, plan);
+    NameReferences.requireCarriedOver(machine, plan);
     return plan;
   }
 
@@ -211,6 +213,12 @@ final class Enablement {
             .formatted(
                 plan.settings().manager(),
                 list(choice.moved().stream().map(KernelNetwork.Device::name).toList())));
+    List<String> files = NameReferences.others(machine, choice.primary().name());
+    if (!files.isEmpty()) {
+      out.accept(
+          "These files name %s, so check whether they must name ssi0: %s."
+              .formatted(choice.primary().name(), list(files)));
+    }
   }
 
   private static String list(List<?> items) {
@@ -258,7 +266,7 @@ final class Enablement {
     throw new RefusedException(
         FAILED,
         failure + ", so the old settings were restored",
-        "'journalctl -t braid-guest' has the details");
+        "'journalctl -u braid-guest\\*' has the details");
   }
 
   /// Call this before `reset-failed`, which clears the unit's result.

@@ -127,8 +127,7 @@ record MemberChoice(
     for (Candidate member : members) {
       for (Device device : network.withUppers(member.device()).toList()) {
         if (!device.master().isEmpty()) {
-          throw new RefusedException(
-              CONFLICT,
+          throw Immovable.refusal(
               device.name() + " is a port of " + device.master() + ", which cannot move to ssi0",
               "Configure the addresses on " + device.name() + " itself, then try again");
         }
@@ -137,8 +136,7 @@ record MemberChoice(
         if (!member.equals(primary)
             || !upper.kind().equals("vlan")
             || !network.above(upper).isEmpty()) {
-          throw new RefusedException(
-              CONFLICT,
+          throw Immovable.refusal(
               "%s on %s would be lost; only plain VLANs on %s move to ssi0"
                   .formatted(upper.name(), member.name(), primary.name()),
               "Remove it, run this command again, and then create it on ssi0");
@@ -155,8 +153,7 @@ record MemberChoice(
           address.length() == 128 // DHCPv6 does not tell the prefix
               || primary.device().addresses().stream().anyMatch(own -> own.contains(address));
       if (!address.leased() || !sameLan) {
-        throw new RefusedException(
-            CONFLICT,
+        throw Immovable.refusal(
             "%s would lose its %s %s, because ssi0 gets the settings of %s only"
                 .formatted(
                     member.name(),

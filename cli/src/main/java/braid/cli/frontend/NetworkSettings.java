@@ -1,7 +1,5 @@
 package braid.cli.frontend;
 
-import static braid.control.RefusedException.Kind.CONFLICT;
-
 import braid.cli.frontend.KernelNetwork.Device;
 import braid.cli.frontend.KernelNetwork.Prefix;
 import braid.control.RefusedException;
@@ -38,8 +36,7 @@ sealed interface NetworkSettings permits NetworkdSettings, IfupdownSettings {
     String remedy = "Configure the network with systemd-networkd, netplan or ifupdown";
     for (String unit : UNSUPPORTED) {
       if (machine.isActive(unit)) {
-        throw new RefusedException(
-            CONFLICT,
+        throw Immovable.refusal(
             unit + " is running, and its settings cannot move to ssi0",
             remedy + ", disable " + unit + ", and try again");
       }
@@ -50,8 +47,7 @@ sealed interface NetworkSettings permits NetworkdSettings, IfupdownSettings {
             .or(() -> IfupdownSettings.find(machine, primary))
             .orElseThrow(
                 () ->
-                    new RefusedException(
-                        CONFLICT,
+                    Immovable.refusal(
                         "no supported network manager has configured " + primary.name(),
                         remedy + ", and try again"));
     choice.moved().forEach(device -> requireConfigured(settings, device));
@@ -92,8 +88,7 @@ sealed interface NetworkSettings permits NetworkdSettings, IfupdownSettings {
   }
 
   private static RefusedException unconfigured(NetworkSettings settings, String what) {
-    return new RefusedException(
-        CONFLICT,
+    return Immovable.refusal(
         what + " is not in the configuration of " + settings.manager() + ", and would be lost",
         "Add it there or remove it, and try again");
   }

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 /// | `interface` | the interface whose settings `ssi0` gets |
 /// | `member` | name and permanent MAC address of a member; repeated |
 /// | `manager` | `networkd` or `ifupdown` |
-/// | `network-file` | networkd's file for the interface |
+/// | `network-file` | networkd's file for the interface when it was enabled |
 /// | `vlan` | name of a VLAN on the interface, then networkd's file for it if any; repeated |
 /// | `persistent-name` | an interface, and the name that networkd hashes to its IAID; repeated |
 /// | `config-sha256` | of [#configuration], to tell whether the user has edited it |
@@ -49,7 +49,8 @@ record SwitchPlan(MemberChoice choice, NetworkSettings settings, String driver, 
     bonds:
       ssi: {members: ["*"], mode: %s}
     guests:
-      ssi0: {tap: ssi0, bond: ssi, mac: "%s", mtu: %d}
+      # The host decides which other MAC addresses this machine may use.
+      ssi0: {tap: ssi0, bond: ssi, mac: "%s", mtu: %d, anti-spoof: off}
     """
         .formatted(
             driver,
@@ -85,6 +86,13 @@ record SwitchPlan(MemberChoice choice, NetworkSettings settings, String driver, 
     } catch (NoSuchAlgorithmException e) {
       throw new AssertionError("every Java runtime has SHA-256", e);
     }
+  }
+
+  /// The manager's configuration of the interfaces whose settings move.
+  String movedConfiguration() {
+    return choice.moved().stream()
+        .flatMap(device -> settings.configuration(device).stream())
+        .collect(Collectors.joining("\n", "", "\n"));
   }
 
   /// For each interface whose traffic will pass under another name, that name.

@@ -2,8 +2,9 @@
 /// and back.
 ///
 /// This package checks and decides; it changes no network setting. [MemberChoice] picks the NICs,
-/// [NetworkSettings] finds out who configures them, and [FirewallRules] looks for rules that would
-/// stop matching. The result is a [SwitchPlan], which [Enablement] stores in two files.
+/// and [NetworkSettings] finds out who configures them. [FirewallRules], [AttachedSettings] and
+/// [NameReferences] look for what would be lost. The result is a [SwitchPlan], which [Enablement]
+/// stores in two files.
 ///
 /// The script `packaging/debian/guest-network` carries the plan out, at once and at each boot. It
 /// runs in systemd units, so it outlives an SSH connection, and it restores the old settings

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What `braid guest enable` decides and refuses. Each test starts with one NIC, which has a node
@@ -83,7 +84,7 @@ class EnablementTest {
             "manager=networkd",
             "network-file=" + FILE,
             "persistent-name=ssi0 ens3");
-    assertThat(configuration()).contains("mac: \"02:00:00:00:00:01\", mtu: 9000");
+    assertThat(configuration()).contains("mac: \"02:00:00:00:00:01\", mtu: 9000, anti-spoof: off");
   }
 
   @Test
@@ -249,22 +250,95 @@ class EnablementTest {
   @ValueSource(
       strings = {
         "iifname \"enp1s0\" drop",
-        "oif \"enp1s0\" masquerade comment \"not ssi0\"",
+        "oifname \"enp1s0\" masquerade comment \"not ssi0\"",
         "iifname \"en*\" tcp dport 22 accept",
         "elements = { \"lo\", \"enp1s0\" }",
+        "iifname enp1s0 accept\ntcp dport 22 drop\niifname ssi0 accept",
+        "iifname enp1s0 accept\n}\nchain other {\niifname ssi0 accept",
         "-A INPUT -i enp+ -j DROP",
         "-A INPUT -i enp1s0 -j DROP\n-A INPUT -i ssi0 -j ACCEPT"
       })
   void firewallRulesForTheOldNameAreRefused(String rules) {
     machine.answer(rules.startsWith("-A") ? "iptables-save" : "nft list ruleset", rules);
-    assertRefused("a firewall rule", "matches enp1s0", "Add the same rule for ssi0");
+    assertRefused("a firewall rule", "from enp1s0", "Add the same rule for ssi0");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "iif \"enp1s0\" accept;iifname \"ssi0\" accept | hold an index",
+        "oif != { lo, enp1s0, ssi0 } drop | hold an index",
+        "iif ssi0 accept | hold an index",
+        "type filter hook ingress device \"enp1s0\" priority 0 | bound to a device",
+        "iifname != enp1s0 drop;iifname != ssi0 drop | both names in one rule",
+        "-A INPUT ! -i enp1s0 -j DROP;-A INPUT ! -i ssi0 -j DROP | both names in one rule"
+      })
+  void firewallRulesThatACopyCannotMendAreRefused(String rules, String remedy) {
+    machine.answer("nft list ruleset", rules.replace(';', '\n'));
+    assertRefused(remedy, "--transparent");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "tc qdisc show dev enp1s0 | qdisc tbf 8001: root refcnt 2 rate 1Mbit",
+        "tc filter show dev enp1s0 ingress | filter protocol all pref 1 bpf chain 0",
+        "ip link show dev enp1s0 | prog/xdp id 7",
+        "ip -details link show | '    vxlan id 5 dev enp1s0 srcport 0 0'",
+        "ip -6 rule show | 100: from all oif enp1s0 lookup 100",
+        "ip neighbour show dev enp1s0 | 10.0.0.1 lladdr 02:00:00:00:00:09 PERMANENT",
+        "ip neighbour show proxy dev enp1s0 | 10.0.0.9 proxy"
+      })
+  void whatOtherProgramsAttachedToTheNicIsRefused(String command, String line) {
+    machine.answer(command, line);
+    assertRefused(line.strip(), "--transparent");
+  }
+
+  @Test
+  void theDefaultQdiscAndAConfiguredOnePass() {
+    machine.answer("tc qdisc show dev enp1s0", "qdisc fq_codel 0: root refcnt 2");
+    enablement.enable(new Request(List.of(), BondMode.ACTIVE_BACKUP, Driver.AUTO, true));
+    machine.answer("tc qdisc show dev enp1s0", "qdisc cake 8001: root refcnt 2");
+    machine.write(FILE + ".d/shape.conf", "[CAKE]\nBandwidth=10M\n");
+    assertThat(enabledPlan()).isNotEmpty();
+  }
+
+  @Test
+  void aContainerOnTheNicIsRefused() {
+    String links = "nsenter --net=/run/netns/app ip -d -o link";
+    machine.write("/run/netns/app", "");
+    machine.answer(links, "5: eth0@if1: <UP> \\    link/ether \\    macvlan mode bridge");
+    assertRefused("/run/netns/app has an interface on enp1s0");
+    machine.answer(links, "5: eth0@if1: <UP> \\    link/ether \\    veth addrgenmode eui64");
+    assertThat(enabledPlan()).isNotEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/opt/routes-enp1s0.sh", "/etc/network/if-up.d/routes", "/etc/rc.local"})
+  void aScriptThatNamesTheNicIsRefused(String script) {
+    ifupdown("iface enp1s0 inet dhcp\n  post-up /opt/routes-enp1s0.sh\n");
+    machine.write(script, "ip route add 10.9.0.0/24 dev enp1s0\n");
+    assertRefused(script + " names enp1s0", "--transparent");
+    machine.write(script, "# For enp1s0\nip route add 10.9.0.0/24 dev $IFACE\n");
+    assertThat(enabledPlan()).isNotEmpty();
+  }
+
+  @Test
+  void aSysctlSettingMustCoverSsi0() {
+    String setting = "net.ipv6.conf.enp1s0.accept_ra=2\n";
+    machine.write("/etc/sysctl.d/ra.conf", setting);
+    assertRefused("/etc/sysctl.d/ra.conf names enp1s0");
+    machine.write("/etc/sysctl.d/ra.conf", setting + setting.replace("enp1s0", "ssi0"));
+    assertThat(enabledPlan()).isNotEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {
         "iifname { \"enp1s0\", \"ssi0\" } drop",
-        "iif \"enp1s0\" counter packets 3 bytes 9 drop\niifname \"ssi0\" counter packets 0 bytes 0 drop",
+        "iifname \"enp1s0\" counter packets 3 bytes 9 drop\niifname \"ssi0\" counter packets 0 bytes 0 drop",
         "iifname \"enp1s01\" drop comment \"unlike enp1s0\"",
         "-A INPUT -i enp1s0 -m comment --comment old -j DROP\n-A INPUT -i ssi0 -j DROP"
       })
