@@ -1,5 +1,6 @@
 package braid.kernel.filter;
 
+import braid.kernel.Fd;
 import braid.kernel.LinuxException;
 import braid.kernel.jextract.Sys;
 import braid.kernel.net.Link;
@@ -37,6 +38,9 @@ record TrafficControl(Netlink netlink, int index, String name) {
   private static final int TCA_BPF_ACT = 1;
   private static final int TCA_BPF_OPS_LEN = 4;
   private static final int TCA_BPF_OPS = 5;
+  private static final int TCA_BPF_FD = 6;
+  private static final int TCA_BPF_FLAGS = 8;
+  private static final int DIRECT_ACTION = 1;
   private static final int EVERY_PROTOCOL = 0x0300;
   private static final int HANDLE = 1;
   private static final int MESSAGE_BYTES = 512;
@@ -193,6 +197,15 @@ record TrafficControl(Netlink netlink, int index, String name) {
       actions[i].write(out, i + 1);
     }
     NetlinkClient.of(netlink).request(out.close(list).close(options), "add a tc filter to " + name);
+  }
+
+  /// Adds or replaces a filter that is an eBPF program in direct-action mode.
+  void put(Hook hook, int priority, Fd program) {
+    NetlinkMessage out =
+        filter(RTM_NEWTFILTER, Sys.NLM_F_CREATE() | Sys.NLM_F_REPLACE(), hook, priority, HANDLE, 0);
+    int options = out.open(TcMessages.TCA_OPTIONS);
+    out.attribute(TCA_BPF_FD, program.number()).attribute(TCA_BPF_FLAGS, DIRECT_ACTION);
+    NetlinkClient.of(netlink).request(out.close(options), "add a tc filter to " + name);
   }
 
   /// Removes a filter if it is there. One of another kind at that priority stays.

@@ -1,7 +1,10 @@
 package braid.kernel.net;
 
+import static braid.kernel.bpf.Ebpf.instruction;
+
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
+import braid.kernel.bpf.Ebpf;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.xdp_md;
 import braid.kernel.sys.Linux;
@@ -47,7 +50,7 @@ final class XdpProgram implements AutoCloseable {
   ///     CAP_NET_ADMIN and CAP_BPF
   static XdpProgram attach(Link to, int queues) {
     String tried = "attach an XDP program to " + to.name();
-    Fd sockets = map(queues, tried);
+    Fd sockets = Ebpf.map(Sys.BPF_MAP_TYPE_XSKMAP(), Integer.BYTES, queues, 0, tried);
     try (Fd program = load(sockets, tried)) {
       int link = link(program, to, Sys.XDP_FLAGS_DRV_MODE());
       boolean generic = link < 0 && !taken(link);
@@ -77,17 +80,6 @@ final class XdpProgram implements AutoCloseable {
     return result == -Sys.EBUSY() || result == -Sys.EEXIST();
   }
 
-  private static Fd map(int queues, String tried) {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment map = arena.allocate(ATTRIBUTE_BYTES, Long.BYTES);
-      map.set(ValueLayout.JAVA_INT, 0, Sys.BPF_MAP_TYPE_XSKMAP());
-      map.set(ValueLayout.JAVA_INT, 4, Integer.BYTES); // key_size
-      map.set(ValueLayout.JAVA_INT, 8, Integer.BYTES); // value_size
-      map.set(ValueLayout.JAVA_INT, 12, queues); // max_entries
-      return new Fd(Linux.check(bpf(Sys.BPF_MAP_CREATE(), map), "bpf BPF_MAP_CREATE", tried));
-    }
-  }
-
   private static Fd load(Fd sockets, String tried) {
     long[] instructions = {
       instruction(LOAD_U32, 2, 1, (int) xdp_md.rx_queue_index$offset(), 0),
@@ -97,21 +89,7 @@ final class XdpProgram implements AutoCloseable {
       instruction(CALL, 0, 0, 0, Sys.BPF_FUNC_redirect_map()),
       instruction(EXIT, 0, 0, 0, 0)
     };
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment program = arena.allocate(ATTRIBUTE_BYTES, Long.BYTES);
-      program.set(ValueLayout.JAVA_INT, 0, Sys.BPF_PROG_TYPE_XDP());
-      program.set(ValueLayout.JAVA_INT, 4, instructions.length);
-      MemorySegment code = arena.allocateFrom(ValueLayout.JAVA_LONG, instructions);
-      program.set(ValueLayout.JAVA_LONG, 8, code.address());
-      program.set(ValueLayout.JAVA_LONG, 16, arena.allocateFrom("").address()); // license
-      program.setString(48, "braid"); // the name that 'ip -d link' shows
-      return new Fd(Linux.check(bpf(Sys.BPF_PROG_LOAD(), program), "bpf BPF_PROG_LOAD", tried));
-    }
-  }
-
-  /// A `struct bpf_insn`: code u8, destination and source u4, offset s16, immediate s32.
-  private static long instruction(int code, int destination, int source, int offset, int value) {
-    return (long) value << 32 | (long) offset << 16 | source << 12 | destination << 8 | code;
+    return Ebpf.load(Sys.BPF_PROG_TYPE_XDP(), instructions, tried);
   }
 
   private static int link(Fd program, Link to, int mode) {

@@ -1,0 +1,52 @@
+package braid.kernel.bpf;
+
+import braid.kernel.Fd;
+import braid.kernel.jextract.Sys;
+import braid.kernel.sys.Linux;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+
+/// Makes eBPF maps and loads eBPF programs.
+///
+/// **Thread**: any. **Errors**: [braid.kernel.LinuxException]; EPERM without CAP_BPF.
+public final class Ebpf {
+  /// Room for the part of `union bpf_attr` that we use; the kernel takes the rest for zeros.
+  private static final int ATTRIBUTE_BYTES = 64;
+
+  private Ebpf() {}
+
+  /// A `struct bpf_insn`: code u8, destination and source u4, offset s16, immediate s32.
+  public static long instruction(int code, int destination, int source, int offset, int value) {
+    return (long) value << 32 | (offset & 0xffffL) << 16 | source << 12 | destination << 8 | code;
+  }
+
+  /// Makes a map with keys of 32 bits, which the caller owns.
+  ///
+  /// @param tried the purpose, for the error
+  public static Fd map(int type, int valueBytes, int entries, int flags, String tried) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment map =
+          arena.allocateFrom(ValueLayout.JAVA_INT, type, Integer.BYTES, valueBytes, entries, flags);
+      int result = Linux.bpf(Sys.BPF_MAP_CREATE(), map.address(), (int) map.byteSize());
+      return new Fd(Linux.check(result, "bpf BPF_MAP_CREATE", tried));
+    }
+  }
+
+  /// Loads a program named `braid`, which the caller owns.
+  ///
+  /// @param tried the purpose, for the error
+  public static Fd load(int type, long[] instructions, String tried) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment program = arena.allocate(ATTRIBUTE_BYTES, Long.BYTES);
+      program.set(ValueLayout.JAVA_INT, 0, type);
+      program.set(ValueLayout.JAVA_INT, 4, instructions.length);
+      MemorySegment code = arena.allocateFrom(ValueLayout.JAVA_LONG, instructions);
+      program.set(ValueLayout.JAVA_LONG, 8, code.address());
+      program.set(ValueLayout.JAVA_LONG, 16, arena.allocateFrom("").address()); // license
+      program.setString(48, "braid");
+      int result = Linux.bpf(Sys.BPF_PROG_LOAD(), program.address(), ATTRIBUTE_BYTES);
+      return new Fd(Linux.check(result, "bpf BPF_PROG_LOAD", tried));
+    }
+  }
+}
