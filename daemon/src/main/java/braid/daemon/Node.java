@@ -434,7 +434,7 @@ public final class Node implements NodeControl, AutoCloseable {
     found.addAll(waiting.conditions());
     found.addAll(layers.conditions());
     found.addAll(cluster.pathWarnings(changes.config()));
-    frontEnd.ifPresent(devices -> found.addAll(devices.conditions()));
+    frontEnd.ifPresent(devices -> devices.amend(found));
     return health.update(found);
   }
 

@@ -43,6 +43,7 @@ import tools.jackson.databind.node.ObjectNode;
       "  braid guest-config vm1                       # XML, for 'virsh edit'",
       "  braid guest-config vm1 --format qemu --memory 4G",
       "  braid guest-config vm1 --ssi                 # for a guest that runs 'braid guest enable'",
+      "  braid guest-config vm1 --ssi --transparent",
       "  braid guest-config vm1 --ssi --per-nic",
       "  braid guest-config vm1 --config /etc/braid/braid.yaml"
     })
@@ -70,6 +71,12 @@ public final class GuestConfigCommand implements Runnable {
           "As --ssi, with one device for each NIC of the guest's bond, so that the guest's own bond"
               + " chooses. Saves per-nic=on for the guest.")
   private boolean perNic;
+
+  @Option(
+      names = "--transparent",
+      description =
+          "As --ssi, but the guest keeps an ordinary NIC, and devices are added for Braid's driver. Saves transparent=on for the guest.")
+  private boolean transparent;
 
   @Option(
       names = "--hot-plug",
@@ -110,7 +117,7 @@ public final class GuestConfigCommand implements Runnable {
       throw new RefusedException(
           INVALID, "--memory " + memory + " is no size", "Give one such as 512M or 4G.");
     }
-    boolean frontEnd = ssi || perNic || hotPlug != null;
+    boolean frontEnd = ssi || perNic || transparent || hotPlug != null;
     if (frontEnd && vmm == Vmm.CLOUD_HYPERVISOR) {
       throw new RefusedException(
           INVALID,
@@ -119,7 +126,10 @@ public final class GuestConfigCommand implements Runnable {
     }
     Qemu qemu = vmm == Vmm.CLOUD_HYPERVISOR ? Qemu.unknown(true) : qemu();
     List<Device> devices = config == null ? asked() : read(config);
-    if (perNic && devices.getFirst().nic.isEmpty()) {
+    if (transparent && !devices.getLast().device.added()) {
+      devices = turnOnTransparent();
+    }
+    if (perNic && devices.getLast().nic.isEmpty()) {
       devices = turnOnPerNic();
     }
     List<GuestDevice> all = devices.stream().map(Device::device).toList();
@@ -143,7 +153,12 @@ public final class GuestConfigCommand implements Runnable {
 
   private void advise(List<Device> devices, boolean frontEnd) {
     Device first = devices.getFirst();
-    if (!first.nic.isEmpty() && frontEnd) {
+    if (frontEnd && !transparent && devices.getLast().device.added()) {
+      say(
+          "guest %1$s is transparent, and so is this definition. 'braid guests set %1$s transparent=' undoes that."
+              .formatted(guest));
+    }
+    if (!devices.getLast().nic.isEmpty() && frontEnd) {
       say(
           "the devices use %s. When another NIC has joined, 'braid guest-config %s --hot-plug NODE/NIC' prints its device."
               .formatted(String.join(", ", nics(devices)), guest));
@@ -164,12 +179,12 @@ public final class GuestConfigCommand implements Runnable {
   }
 
   private static List<String> nics(List<Device> devices) {
-    return devices.stream().map(Device::nic).toList();
+    return devices.stream().map(Device::nic).filter(nic -> !nic.isEmpty()).toList();
   }
 
   private Vmm.Piece plugged(List<Device> devices, String nic, Qemu qemu) {
-    boolean single = devices.getFirst().nic.isEmpty();
-    int index = single ? -1 : nics(devices).indexOf(nic);
+    boolean single = devices.getLast().nic.isEmpty();
+    int index = nic.isEmpty() ? -1 : devices.stream().map(Device::nic).toList().indexOf(nic);
     if (index < 0) {
       throw new RefusedException(
           INVALID,
@@ -179,6 +194,26 @@ public final class GuestConfigCommand implements Runnable {
               : DidYouMean.didYouMean(nic, nics(devices)));
     }
     return vmm.hotPlugPiece(devices.get(index).device, index, qemu);
+  }
+
+  private List<Device> turnOnTransparent() {
+    if (config != null) {
+      throw new RefusedException(
+          INVALID,
+          "guest " + guest + " is not transparent in this file",
+          "Give it 'transparent: on', or leave out --config.");
+    }
+    if (!operator.ask("status", Json.object()).path("front_end").has("bond")) {
+      throw new RefusedException(
+          INVALID, "the running node is too old for --transparent", "Upgrade it first.");
+    }
+    ObjectNode arguments = Json.object().put("name", guest);
+    arguments.putObject("settings").put("transparent", "on");
+    JsonNode _ = operator.ask("guest.set", arguments);
+    say(
+        "saved transparent=on for guest %1$s. Run 'braid guests set %1$s transparent=on' on each host that it may migrate to."
+            .formatted(guest));
+    return asked();
   }
 
   private List<Device> turnOnPerNic() {
@@ -200,7 +235,7 @@ public final class GuestConfigCommand implements Runnable {
               .formatted(guest));
     }
     List<Device> devices = asked();
-    if (devices.getFirst().nic.isEmpty()) {
+    if (devices.getLast().nic.isEmpty()) {
       throw new RefusedException(
           RefusedException.Kind.CONFLICT,
           "the bond of guest " + guest + " has no member yet",
@@ -223,7 +258,7 @@ public final class GuestConfigCommand implements Runnable {
     if (!all.containsKey(guest) || guest.contains(":")) {
       throw unknown(all.keySet().stream().filter(name -> !name.contains(":")).toList());
     }
-    return IntStream.rangeClosed(1, PerNicSpec.DEVICES_MAX)
+    return IntStream.rangeClosed(1, PerNicSpec.DEVICES_MAX + 1)
         .mapToObj(number -> PerNicSpec.name(guest, number))
         .filter(all::containsKey)
         .map(all::get)

@@ -77,7 +77,7 @@ public final class GuestsCommand extends CommandGroup {
       description = {
         "Changes settings of an added guest.",
         "",
-        "'view', 'per-nic', 'devices' and 'offload' can also be set for a guest of the"
+        "'view', 'transparent', 'per-nic', 'devices' and 'offload' can also be set for a guest of the"
             + " configuration file."
       },
       footer = {"", "Example:", "  braid guests set vm2 rate=100 vlan="})

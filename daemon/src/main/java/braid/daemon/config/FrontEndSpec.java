@@ -14,9 +14,12 @@ import java.util.Optional;
 /// @param driver  how they are driven
 /// @param devices NICs that join even if no node answers on them
 /// @param ignore  NICs that are never touched
-public record FrontEndSpec(String bond, Driver driver, List<String> devices, List<String> ignore) {
+/// @param transparent the machine keeps its interface, and only the devices that were added for the
+///                front-end join the bond
+public record FrontEndSpec(
+    String bond, Driver driver, List<String> devices, List<String> ignore, boolean transparent) {
   static final String KEY = "front-end";
-  static final List<String> KEYS = List.of("bond", "driver", "devices", "ignore");
+  static final List<String> KEYS = List.of("bond", "driver", "devices", "ignore", "transparent");
 
   /// A node reports a failed NIC at once, so the interval only limits how soon a node that hangs is
   /// noticed. A shorter one costs an idle guest processor time.
@@ -40,6 +43,11 @@ public record FrontEndSpec(String bond, Driver driver, List<String> devices, Lis
     ignore = List.copyOf(ignore);
   }
 
+  /// One that is not transparent.
+  public FrontEndSpec(String bond, Driver driver, List<String> devices, List<String> ignore) {
+    this(bond, driver, devices, ignore, false);
+  }
+
   static FrontEndSpec read(Field field) {
     field.only(KEYS);
     List<String> devices = nics(field, "devices");
@@ -53,7 +61,8 @@ public record FrontEndSpec(String bond, Driver driver, List<String> devices, Lis
         field.required("bond", "ssi"),
         field.choice("driver", Driver.class, Driver.AUTO),
         devices,
-        ignore);
+        ignore,
+        field.flag("transparent", false));
   }
 
   private static List<String> nics(Field field, String key) {
@@ -117,6 +126,13 @@ public record FrontEndSpec(String bond, Driver driver, List<String> devices, Lis
           where,
           "the front-end needs one 'tap' guest on bond '" + bond + "', not " + behind.size(),
           "Write guests: {ssi0: {tap: ssi0, bond: " + bond + ", mac: ADDRESS}}");
+    }
+    GuestSpec tap = behind.getFirst();
+    if (transparent && (tap.mac() != 0 || tap.antiSpoof() || tap.offload())) {
+      throw new ConfigException(
+          where,
+          "the TAP of a transparent front-end only passes the frames of another interface",
+          "Give " + tap + " 'offload: off', and neither 'mac' nor 'anti-spoof'");
     }
   }
 

@@ -109,7 +109,8 @@ public record GuestSpec(
       List.of("socket", SocketSpec.OWNER, SocketSpec.GROUP, SocketSpec.MODE, "mode", "queues");
 
   /// The keys that [#with] takes.
-  public static final List<String> OVERRIDE_KEYS = List.of("view", "per-nic", "devices", "offload");
+  public static final List<String> OVERRIDE_KEYS =
+      List.of("view", "per-nic", "devices", "offload", "transparent");
 
   static final List<String> KEYS =
       List.of(
@@ -132,6 +133,7 @@ public record GuestSpec(
           "per-nic",
           "devices",
           "offload",
+          "transparent",
           "pcap",
           "drop");
   private static final int QUEUES_MAX = 8;
@@ -246,7 +248,7 @@ public record GuestSpec(
 
   /// Its address is learned from its first frame.
   public boolean learns() {
-    return antiSpoof && mac == 0 && perNic.device() == 0;
+    return antiSpoof && mac == 0 && (perNic.device() == 0 || perNic.nics().isEmpty());
   }
 
   /// The same with other rights for the socket.
@@ -282,16 +284,15 @@ public record GuestSpec(
         field.flag("offload", offload));
   }
 
-  /// Its devices as the node serves them: the guest itself, or one for each NIC of [#perNic]. The
+  /// Its devices as the node serves them: the guest itself, or those of [#perNic]. The
   /// first has the guest's name, socket and address; the second of `vm1` is named `vm1:2`.
   ///
   /// @param node this node's name
   public List<GuestSpec> devices(String node) {
-    return perNic.nics().isEmpty()
+    return perNic.nics().isEmpty() && !perNic.transparent()
         ? List.of(this)
-        : IntStream.rangeClosed(1, perNic.nics().size())
-            .mapToObj(
-                number -> device(new PerNicSpec(true, perNic.nics(), number, deviceMac(node))))
+        : IntStream.rangeClosed(1, perNic.count())
+            .mapToObj(number -> device(perNic.ofDevice(number, deviceMac(node))))
             .toList();
   }
 
@@ -320,7 +321,8 @@ public record GuestSpec(
 
   /// Of a device of a per-NIC guest: the addresses that may move between the guest's devices.
   public List<Long> sharedMacs() {
-    return Stream.concat(perNic.macs(), allow.stream()).distinct().toList();
+    Stream<Long> own = perNic.transparent() ? Stream.of(perNic.guestMac()) : perNic.macs();
+    return Stream.concat(own, allow.stream()).distinct().toList();
   }
 
   /// Only parts outside the device differ, so the guest need not notice.

@@ -8,6 +8,9 @@ public final class MacAddresses {
   private static final long PRIME = 0x100000001b3L;
   private static final long LOCAL = 0x02L << 40;
 
+  /// The first three bytes of an added device's address. The guest's udev rule has them too.
+  private static final long ADDED_PREFIX = 0xb2a1d0;
+
   private MacAddresses() {}
 
   /// A locally administered unicast address that is always the same for the same name (FNV-1a).
@@ -30,6 +33,17 @@ public final class MacAddresses {
   /// device.
   public static long ofMember(long device) {
     return of("member " + text(device));
+  }
+
+  /// The address of a device that is added to a transparent guest.
+  static long ofAddedDevice(String name) {
+    return ADDED_PREFIX << 24 | (of(name) & 0xff_ffff);
+  }
+
+  /// Whether an address marks a device that was added for a transparent front-end: it begins with
+  /// `b2:a1:d0`.
+  public static boolean isAddedDevice(long mac) {
+    return mac >>> 24 == ADDED_PREFIX;
   }
 
   /// In the usual notation.

@@ -291,6 +291,9 @@ public final class NodeChecks {
 
   private void perNicGuests() {
     config.guests().stream().filter(guest -> guest.perNic().on()).forEach(this::perNic);
+    config.guests().stream()
+        .filter(guest -> guest.perNic().transparent())
+        .forEach(this::transparent);
     // Addresses move between switches while frames flow, when a conflict can no longer be refused.
     Map<Long, GuestSpec> owners = new HashMap<>();
     for (GuestSpec guest : config.guests()) {
@@ -345,6 +348,17 @@ public final class NodeChecks {
         < nics.size()) {
       throw wrong(guest, "'devices' of " + guest + " has a NIC of this node twice", "Keep one");
     }
+    deviceSockets(guest);
+  }
+
+  private void transparent(GuestSpec guest) {
+    if (!guest.vhost()) {
+      throw wrong(guest, guest + " has 'transparent' without a 'socket'", "Remove it");
+    }
+    deviceSockets(guest);
+  }
+
+  private void deviceSockets(GuestSpec guest) {
     String last = PerNicSpec.file(guest.socket(), PerNicSpec.DEVICES_MAX).toString();
     String what = "the devices of " + guest;
     var _ =

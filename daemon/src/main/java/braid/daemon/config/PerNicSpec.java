@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The layout in which a guest has one device for each NIC of its bond.
+/// The layouts in which a guest has several devices: one for each NIC of its bond, the transparent
+/// one, or both.
 ///
 /// A device's name, socket and MAC address follow from the guest's and from the device's number,
 /// not from its NIC. A machine's definition therefore also fits another host, where the NICs have
@@ -16,8 +17,11 @@ import java.util.stream.Stream;
 ///                 for one of this node. Empty without `on`, and until the bond has a member
 /// @param device   in a result of [GuestSpec#devices], the number of that device, from 1; else 0
 /// @param guestMac in a result of [GuestSpec#devices], the first device's address; else 0
-public record PerNicSpec(boolean on, List<String> nics, int device, long guestMac) {
-  /// The most devices of one guest.
+/// @param transparent the first device is for the kernel's driver, and uses the whole bond. It is
+///                 followed by one for each of `nics`, or else by one that shares its switch port
+public record PerNicSpec(
+    boolean on, List<String> nics, int device, long guestMac, boolean transparent) {
+  /// The most devices of one guest, besides the kernel's NIC of a transparent one.
   public static final int DEVICES_MAX = 16;
 
   static final PerNicSpec OFF = new PerNicSpec(false, List.of(), 0, 0);
@@ -25,6 +29,21 @@ public record PerNicSpec(boolean on, List<String> nics, int device, long guestMa
   /// Copies the list.
   public PerNicSpec {
     nics = List.copyOf(nics);
+  }
+
+  /// A layout that is not transparent.
+  public PerNicSpec(boolean on, List<String> nics, int device, long guestMac) {
+    this(on, nics, device, guestMac, false);
+  }
+
+  /// The number of the guest's devices.
+  int count() {
+    return Math.max(1, nics.size()) + (transparent ? 1 : 0);
+  }
+
+  /// The layout of one of them.
+  PerNicSpec ofDevice(int number, long firstMac) {
+    return new PerNicSpec(on, nics, number, firstMac, transparent);
   }
 
   /// These settings with those that `field` has in their place.
@@ -37,7 +56,9 @@ public record PerNicSpec(boolean on, List<String> nics, int device, long guestMa
           "'devices' of " + field.what() + " is not a list of up to " + DEVICES_MAX + " NICs",
           "Write NIC for one of this node, and NODE/NIC for another's");
     }
-    return field.flag("per-nic", on) ? new PerNicSpec(true, named, 0, 0) : OFF;
+    boolean perNic = field.flag("per-nic", on);
+    return new PerNicSpec(
+        perNic, perNic ? named : List.of(), 0, 0, field.flag("transparent", transparent));
   }
 
   /// The name of a bond's member in the cluster, `NODE/NIC`.
@@ -47,16 +68,18 @@ public record PerNicSpec(boolean on, List<String> nics, int device, long guestMa
     return member.contains("/") ? member : node + "/" + member;
   }
 
-  /// The cluster's name of this device's NIC; empty if this is not one device.
+  /// The cluster's name of this device's NIC; empty unless it stands for one NIC.
   ///
   /// @param node this node's name
   public String nic(String node) {
-    return device == 0 ? "" : clusterName(node, nics.get(device - 1));
+    int index = device - (transparent ? 2 : 1);
+    return index < 0 || nics.isEmpty() ? "" : clusterName(node, nics.get(index));
   }
 
   /// The addresses of all devices of this device's guest.
   public Stream<Long> macs() {
-    return IntStream.rangeClosed(1, nics.size()).mapToObj(this::mac);
+    return IntStream.rangeClosed(1, nics.isEmpty() && !transparent ? 0 : count())
+        .mapToObj(this::mac);
   }
 
   /// The address of this device.
@@ -65,9 +88,11 @@ public record PerNicSpec(boolean on, List<String> nics, int device, long guestMa
   }
 
   private long mac(int number) {
-    return number == 1
-        ? guestMac
-        : MacAddresses.of("device " + number + " of " + MacAddresses.text(guestMac));
+    if (number == 1) {
+      return guestMac;
+    }
+    String name = "device " + number + " of " + MacAddresses.text(guestMac);
+    return transparent ? MacAddresses.ofAddedDevice(name) : MacAddresses.of(name);
   }
 
   /// The name of a guest's device: `vm1` for the first, `vm1:2` for the second. No guest can have

@@ -2,6 +2,8 @@ package braid.daemon.frontend;
 
 import braid.daemon.bond.BondUnit;
 import braid.daemon.bond.DeviceMember;
+import braid.daemon.claim.ClaimClientPort;
+import braid.daemon.claim.PathLease;
 import braid.daemon.config.MacAddresses;
 import braid.daemon.offload.Uplink;
 import braid.daemon.runtime.NodeThreads;
@@ -35,10 +37,12 @@ final class Device {
   private final String note;
   private final NamedPort port;
   private final CapturePort point;
+  private final Optional<ClaimClientPort> claim;
   private @Nullable NicList list;
   private @Nullable MemberConfig member;
 
   /// @param note    why the kernel's driver has it; empty when ours has, or that was configured
+  /// @param lease   of a transparent front-end
   /// @param changed runs on the control thread after each change of its list
   Device(
       NodeThreads threads,
@@ -46,6 +50,7 @@ final class Device {
       Candidate origin,
       DeviceDriver driver,
       String note,
+      Optional<PathLease> lease,
       Runnable changed) {
     this.threads = threads;
     this.number = number;
@@ -59,7 +64,9 @@ final class Device {
                   told(Optional.ofNullable(encoded).flatMap(NicList::decode).orElse(null));
                   changed.run();
                 });
-    this.port = new NamedPort(new ViewClientPort(driver.port(), mac(), threads.clock(), listener));
+    this.claim = lease.map(it -> new ClaimClientPort(driver.port(), mac(), threads.clock(), it));
+    Port below = claim.isPresent() ? claim.get() : driver.port();
+    this.port = new NamedPort(new ViewClientPort(below, mac(), threads.clock(), listener));
     this.point = new CapturePort(port);
   }
 
@@ -93,6 +100,11 @@ final class Device {
     return driver instanceof KernelDriver kernel
         ? Optional.of(Uplink.device(kernel.link(), kernel.socket(), point))
         : Optional.empty();
+  }
+
+  /// What claims it for a transparent front-end.
+  Optional<ClaimClientPort> claim() {
+    return claim;
   }
 
   String note() {

@@ -1,6 +1,7 @@
 package braid.daemon.frontend;
 
 import braid.daemon.config.FrontEndSpec;
+import braid.daemon.config.MacAddresses;
 import braid.kernel.LinuxException;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
@@ -28,6 +29,8 @@ import org.slf4j.LoggerFactory;
 /// | `ignore` names, or is a port of a bridge or bond | never touched |
 /// | `devices` names, or a killed front-end had | taken |
 /// | is another virtio NIC | probed, and taken if a node answers |
+///
+/// A transparent front-end takes the devices that were added for it, and no other.
 ///
 /// A NIC on which no node has answered is probed again only when its carrier comes back.
 ///
@@ -133,12 +136,26 @@ final class DeviceScan {
       Candidate nic = candidate(link);
       if ((nic.virtio() || nic.in(spec.devices()))
           && link.master() == 0
+          && MacAddresses.isAddedDevice(link.mac()) == spec.transparent()
           && !nic.in(spec.ignore())
           && !members.contains(nic.key())) {
         all.add(nic);
       }
     }
     return all;
+  }
+
+  /// The interfaces that a transparent front-end may serve.
+  List<Link> kernelNics(List<Link> links) {
+    return links.stream()
+        .filter(
+            link -> {
+              Candidate nic = candidate(link);
+              return (nic.virtio() || nic.in(spec.devices()))
+                  && !nic.in(spec.ignore())
+                  && !MacAddresses.isAddedDevice(link.mac());
+            })
+        .toList();
   }
 
   private Candidate candidate(Link link) {
@@ -169,7 +186,7 @@ final class DeviceScan {
     if (now < progress.notBefore && (progress.settled || link == null || !link.carrier())) {
       return Optional.empty();
     }
-    if (link == null || nic.leftOver() || nic.in(spec.devices())) {
+    if (link == null || spec.transparent() || nic.leftOver() || nic.in(spec.devices())) {
       return Optional.of(new Found(nic, null));
     }
     progress.probe =

@@ -3,7 +3,9 @@ package braid.daemon.frontend;
 import braid.control.NodeEvent;
 import braid.control.NodeView;
 import braid.control.health.Condition;
+import braid.control.health.Kind;
 import braid.daemon.bond.BondUnit;
+import braid.daemon.claim.PathLease;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.Field;
 import braid.daemon.config.FrontEndSpec;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -42,7 +45,7 @@ import org.slf4j.LoggerFactory;
 /// The front-end of a node that runs in a guest: keeps the machine's devices in a bond as they are
 /// plugged in and out, and shows the cluster's NICs behind them.
 ///
-/// **Thread**: the control thread; [#followSoon], [#view] and [#conditions] any.
+/// **Thread**: the control thread; [#followSoon], [#view] and [#amend] any.
 public final class GuestFrontEnd {
   private static final Logger LOG = LoggerFactory.getLogger("braid.guest");
 
@@ -67,6 +70,7 @@ public final class GuestFrontEnd {
   /// Null before the start and after the end.
   private @Nullable Netlink netlink;
 
+  private Optional<TransparentPath> transparent = Optional.empty();
   private long startedAt;
   private ClusterNics nics = ClusterNics.NONE;
   private volatile NodeView.FrontEnd view = NodeView.FrontEnd.NONE;
@@ -97,9 +101,12 @@ public final class GuestFrontEnd {
     netlink = opened;
     startedAt = Clock.SYSTEM.nanos();
     bond().onChange(soon);
+    if (spec.transparent()) {
+      transparent = Optional.of(new TransparentPath(threads, opened, bond(), soon));
+    }
     guest().flatMap(GuestUnit::tap).ifPresent(tap -> tap.onLink(soon));
     scan.first(opened.links()).forEach(found -> take(opened, found));
-    if (devices.isEmpty() && !failures.isEmpty()) {
+    if (devices.isEmpty() && !failures.isEmpty() && !spec.transparent()) {
       throw new ConfigException("front-end", failures.values().iterator().next());
     }
     follow();
@@ -183,12 +190,13 @@ public final class GuestFrontEnd {
     String name = Device.nameOf(number);
     String obstacle = nic.vfioObstacle();
     Link link = nic.link();
+    Optional<PathLease> lease = transparent.map(TransparentPath::lease);
     if (obstacle.isEmpty()) {
       PciFunction function = PciFunction.at(PciFunction.SYSFS_PCI, nic.address());
       try {
         if (spec.driver() != Driver.KERNEL) {
           DeviceDriver driver = VfioDriver.open(threads, name, function, soon, this::announce);
-          return new Device(threads, number, nic, driver, "", this::follow);
+          return new Device(threads, number, nic, driver, "", lease, this::follow);
         }
       } catch (LinuxException | TransportException e) {
         obstacle = String.valueOf(e.getMessage());
@@ -199,13 +207,22 @@ public final class GuestFrontEnd {
       // The kernel's driver may have made a new interface.
       link = function.interfaces().stream().findFirst().flatMap(open::link).orElse(null);
     }
-    if (link == null || spec.driver() == Driver.VFIO) {
+    // A second device on the kernel's driver would only slow a transparent guest down.
+    boolean vfioOnly =
+        spec.driver() == Driver.VFIO || (spec.transparent() && spec.driver() == Driver.AUTO);
+    if (link == null || vfioOnly) {
       throw new TransportException(
           obstacle.isEmpty() ? "the kernel has no driver for it" : obstacle);
     }
     String note = spec.driver() == Driver.KERNEL ? "" : obstacle;
     return new Device(
-        threads, number, nic, new KernelDriver(threads, open, name, link), note, this::follow);
+        threads,
+        number,
+        nic,
+        new KernelDriver(threads, open, name, link),
+        note,
+        lease,
+        this::follow);
   }
 
   /// On the worker: a device asks for announcements, as after a live migration.
@@ -216,6 +233,9 @@ public final class GuestFrontEnd {
   private void remove(Device device) {
     String name = device.name();
     devices.remove(device);
+    if (devices.isEmpty()) {
+      transparent.ifPresent(TransparentPath::detach);
+    }
     device.leave(bond());
     followOffload();
     try {
@@ -230,8 +250,20 @@ public final class GuestFrontEnd {
   /// Makes the devices, the bond and the interface agree.
   private void adapt(GuestUnit guest, List<Link> links) {
     KernelAttachment tap = guest.tap().orElseThrow();
+    transparent.ifPresent(
+        path ->
+            path.follow(
+                tap,
+                links,
+                scan.kernelNics(links),
+                devices.stream().flatMap(device -> device.claim().stream()).toList(),
+                failures.values()));
     Optional<Link> shown =
-        links.stream().filter(link -> link.name().equals(tap.location())).findFirst();
+        transparent
+            .flatMap(TransparentPath::link)
+            .or(
+                () ->
+                    links.stream().filter(link -> link.name().equals(tap.location())).findFirst());
     int mtu = shown.map(Link::mtu).orElse(guest.spec().mtu());
     long mac = shown.map(Link::mac).orElse(guest.spec().deviceMac(node));
     tap.offload(
@@ -245,7 +277,7 @@ public final class GuestFrontEnd {
       device.join(bond(), mac, devices);
     }
     followOffload();
-    show(tap.location(), mac, mtu);
+    show(shown.map(Link::name).orElse(tap.location()), mac, mtu);
   }
 
   /// Takes over from the redirects of the previous process when the bond can carry the traffic, and
@@ -294,9 +326,15 @@ public final class GuestFrontEnd {
               list == null ? "" : list.node(),
               device.note()));
     }
-    ClusterNics next = ClusterNics.of(sources);
+    ClusterNics next =
+        ClusterNics.of(
+            transparent
+                .flatMap(TransparentPath::kernelList)
+                .map(list -> List.of(new ClusterNics.Source(list, State.ACTIVE)))
+                .orElse(sources));
     next.changeFrom(nics, interfaceName).ifPresent(threads.events()::publish);
     nics = next;
+
     view =
         new NodeView.FrontEnd(
             interfaceName, spec.bond(), MacAddresses.text(mac), mtu, shown, next.all());
@@ -317,9 +355,14 @@ public final class GuestFrontEnd {
     return view;
   }
 
-  /// What is wrong with it.
-  public List<Condition> conditions() {
-    return conditions;
+  /// Adds what is wrong with it to the node's conditions. A transparent front-end removes those
+  /// that take an unusable bond for a machine without a network.
+  public void amend(List<Condition> found) {
+    if (spec.transparent()) {
+      Set<String> kinds = Set.of(Kind.BOND_DOWN.text(), Kind.PATTERN_EMPTY.text());
+      found.removeIf(condition -> kinds.contains(condition.kind()));
+    }
+    found.addAll(conditions);
   }
 
   /// Gives all devices back to the kernel, before the wiring closes.
@@ -327,6 +370,7 @@ public final class GuestFrontEnd {
     Netlink open = netlink;
     if (open != null) {
       netlink = null;
+      transparent.ifPresent(TransparentPath::close);
       scan.awaitProbes();
       List.copyOf(devices).reversed().forEach(this::remove);
       open.close();

@@ -3,6 +3,7 @@ package braid.daemon.guest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// stays for 100 ms, which keeps late frames of the old device from moving it back. If the guest
 /// goes on sending through both, it stays until the holder has been silent for that long. A holder
 /// whose link is down keeps nothing.
+///
+/// The kernel's NIC of a transparent guest holds all addresses that no other device does, and
+/// yields them at once.
 ///
 /// **Thread**: the worker's. Only [#configure] allocates.
 final class DeviceGroup {
@@ -38,7 +42,7 @@ final class DeviceGroup {
       if (!device.link().up()) {
         return false;
       }
-      if (holder.link().up() && now - heldUntil < 0) {
+      if (!holder.isKernelNic() && holder.link().up() && now - heldUntil < 0) {
         heldUntil = sentAt + HOLD_NANOS;
         return false;
       }
@@ -95,6 +99,19 @@ final class DeviceGroup {
   /// Some device of the guest may send from this address.
   boolean owns(long mac) {
     return Arrays.binarySearch(sorted, mac) >= 0;
+  }
+
+  /// Gives the addresses without a holder to the kernel's NIC, if the guest has one.
+  ///
+  /// @return that NIC
+  Optional<DevicePort> fallBack(long now) {
+    Optional<DevicePort> kernelNic = devices.stream().filter(DevicePort::isKernelNic).findAny();
+    for (Address address : shared) {
+      if (address.holder == null) {
+        kernelNic.ifPresent(nic -> address.moveTo(nic, now));
+      }
+    }
+    return kernelNic;
   }
 
   /// The shared addresses that a device holds.

@@ -12,7 +12,9 @@ import braid.ssi.guard.SourceAddresses;
 import braid.ssi.vswitch.PortHooks;
 import braid.ssi.vswitch.Switch;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Wraps the switch port of one device of a per-NIC guest, and applies the rules of its
 /// [DeviceGroup].
@@ -34,6 +36,7 @@ final class DevicePort extends ThroughPort {
   private final Clock clock;
   private final Counter dropHeld;
   private final Counter dropOwn;
+  private final Frame[] one = new Frame[1];
   private GuestSpec spec;
 
   /// Joins `group`, and holds no shared address yet.
@@ -70,6 +73,12 @@ final class DevicePort extends ThroughPort {
     spec = next;
     configureGroup();
     applyAddresses();
+    Optional<DevicePort> _ = group.fallBack(clock.nanos());
+  }
+
+  /// Whether it is the first device of a transparent guest.
+  boolean isKernelNic() {
+    return spec.perNic().transparent() && spec.perNic().device() == 1;
   }
 
   private void configureGroup() {
@@ -99,16 +108,22 @@ final class DevicePort extends ThroughPort {
     }
   }
 
-  /// Gives up all shared addresses, because the device's driver has left.
+  /// Gives up all shared addresses. The kernel's NIC of a transparent guest takes them and has them
+  /// announced, so that the LAN finds a guest that sends nothing.
   void release() {
+    if (held().isEmpty()) {
+      return;
+    }
+    byte[] stations = hub.saveStations(name());
     group.heldBy(this).forEach(address -> address.holder = null);
     applyAddresses();
+    group.fallBack(clock.nanos()).ifPresent(nic -> nic.hub.restoreStations(nic.name(), stations));
   }
 
   /// Leaves the group; before the port is removed from its switch.
   void close() {
-    release();
     group.devices.remove(this);
+    release();
   }
 
   @Override
@@ -117,7 +132,15 @@ final class DevicePort extends ThroughPort {
     int kept = 0;
     for (int i = 0; i < count; i++) {
       Frame frame = frames[i];
-      if (mayUse(source(frame), now)) {
+      DevicePort holder = isKernelNic() ? otherHolder(source(frame)) : null;
+      if (holder != null) {
+        // The kernel's NIC may always send, but the LAN must see an address at one port only.
+        one[0] = frame;
+        holder.send(one, 1);
+        if (spec.rateMbps() > 0) {
+          PortHooks.oweUntil(hub, name(), group.paidUntil);
+        }
+      } else if (mayUse(source(frame), now)) {
         frames[kept++] = frame;
       } else {
         dropHeld.add(1);
@@ -131,6 +154,12 @@ final class DevicePort extends ThroughPort {
     PortHooks.oweUntil(hub, name(), group.paidUntil);
     super.send(frames, kept);
     group.paidUntil = PortHooks.paidUntil(hub, name());
+  }
+
+  private @Nullable DevicePort otherHolder(long mac) {
+    DeviceGroup.Address address = group.find(mac);
+    DevicePort holder = address == null ? null : address.holder;
+    return holder != null && holder != this && holder.link().up() ? holder : null;
   }
 
   /// False only for an address that another device keeps; the switch judges all the others.

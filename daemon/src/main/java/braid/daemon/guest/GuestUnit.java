@@ -2,6 +2,8 @@ package braid.daemon.guest;
 
 import braid.control.CaptureFile;
 import braid.control.NodeEvent;
+import braid.daemon.claim.ClaimPort;
+import braid.daemon.claim.TransparentGuest;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.config.MacAddresses;
@@ -39,6 +41,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.BiConsumer;
@@ -54,6 +57,7 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// Each device of a per-NIC guest is a unit of its own, with a [DevicePort] before its switch port.
+/// So is each device of a [TransparentGuest], with a [ClaimPort] behind its attachment.
 ///
 /// **Thread**: the control thread, except methods marked as the worker's.
 public final class GuestUnit {
@@ -104,6 +108,7 @@ public final class GuestUnit {
   private @Nullable Cable cable;
   private @Nullable GuardPort guard;
   private @Nullable DevicePort devicePort;
+  private @Nullable ClaimPort claim;
 
   /// The debt of its rate limit when it was unplugged, see [PortHooks]; the worker's.
   private long paidUntil = Long.MIN_VALUE;
@@ -133,13 +138,17 @@ public final class GuestUnit {
     Port port = attachment.port();
     ControlFrames control = ControlFrames.of(CONTROL_FRAMES);
     undo.own(() -> control.retire(threads));
-    long own = MacAddresses.of(node + "/" + spec.name() + "@" + spec.behind());
+    long own = controlMac();
     this.view = new ViewPort(port, own, threads.clock());
     this.mep = new MepPort(view, Continuity.NODE, own, control.pool(), threads.clock());
     this.addresses =
         new SourceAddresses(threads.addresses(), new AddressUser(), spec.deviceMac(node), own);
     this.point = new CapturePort(wrapped(mep));
     this.watch = new LinkWatch(port, this::deviceChanged);
+  }
+
+  private long controlMac() {
+    return MacAddresses.of(node + "/" + spec.name() + "@" + spec.behind());
   }
 
   private final class AddressUser implements SourceAddresses.Guest {
@@ -254,7 +263,10 @@ public final class GuestUnit {
 
   /// Its port of the switch.
   public String endName() {
-    return spec.name() + "@" + spec.behind().name();
+    String name = spec.name();
+    return (sharesPort() ? name.substring(0, name.indexOf(':')) : name)
+        + "@"
+        + spec.behind().name();
   }
 
   private void configure(GuestSpec next) {
@@ -274,13 +286,27 @@ public final class GuestUnit {
   }
 
   private static boolean dedicated(GuestSpec spec) {
-    return spec.perNic().device() != 0;
+    return spec.perNic().device() != 0 && !spec.perNic().nics().isEmpty();
+  }
+
+  private boolean addedDevice() {
+    return spec.perNic().transparent() && spec.perNic().device() > 1;
+  }
+
+  /// It uses the switch port of its guest's first device.
+  private boolean sharesPort() {
+    return addedDevice() && !dedicated(spec);
   }
 
   private void plugIn() {
     SwitchUsers into = users;
     changeSwitch(
         () -> {
+          if (sharesPort()) {
+            into.listen(spec.name(), this::linkChanged);
+            connect(null);
+            return;
+          }
           Port end = into.plug(endName(), addresses.settings(), this::linkChanged);
           into.hub().occupied(endName(), ready());
           PortHooks.oweUntil(into.hub(), endName(), paidUntil);
@@ -291,9 +317,43 @@ public final class GuestUnit {
             end = devicePort;
           }
           guard = new GuardPort(end, into.lan(clock), addresses, LoopProbe.GROUP, clock);
-          cable = new Cable(point, guard);
-          threads.worker().add(cable);
+          if (devicePort != null) {
+            devicePort.configure(spec);
+          }
+          connect(guard);
         });
+  }
+
+  /// On the worker: adds the cable.
+  ///
+  /// @param switchPort null if it [#sharesPort]
+  private void connect(@Nullable Port switchPort) {
+    Port end = switchPort;
+    if (spec.perNic().transparent()) {
+      TransparentGuest guest = groups.transparent(spec.perNic().guestMac());
+      claim =
+          new ClaimPort(
+              attachment.port(),
+              guest,
+              addedDevice(),
+              controlMac(),
+              threads.clock(),
+              this::releaseAddresses);
+      view.inner(claim);
+      end =
+          addedDevice()
+              ? guest.connectAddedDevice(claim, end)
+              : guest.connectKernelNic(
+                  Objects.requireNonNull(end), !dedicated(spec), () -> ready() || departing);
+    }
+    cable = new Cable(point, Objects.requireNonNull(end));
+    threads.worker().add(cable);
+  }
+
+  private void releaseAddresses() {
+    if (devicePort != null) {
+      devicePort.release();
+    }
   }
 
   private void changeSwitch(Runnable change) {
@@ -318,8 +378,16 @@ public final class GuestUnit {
   private void unplug() {
     threads.run(
         () -> {
-          if (cable != null && guard != null) {
+          if (cable != null) {
             threads.worker().remove(cable);
+          }
+          if (claim != null) {
+            claim.close();
+            view.inner(attachment.port());
+          }
+          if (sharesPort()) {
+            users.unplug(spec.name());
+          } else if (guard != null) {
             if (devicePort != null) {
               devicePort.close();
             }
@@ -330,6 +398,7 @@ public final class GuestUnit {
           cable = null;
           guard = null;
           devicePort = null;
+          claim = null;
         });
   }
 
@@ -358,6 +427,9 @@ public final class GuestUnit {
   private void linkChanged(LinkState state) {
     // The guest's own continuity check first, because it is the fastest way.
     mep.uplink(state);
+    if (!state.up() && addedDevice()) {
+      releaseAddresses();
+    }
     threads.later(() -> attachment.link(linkToShow(state)));
   }
 
@@ -369,13 +441,16 @@ public final class GuestUnit {
   private void deviceChanged(LinkState state) {
     boolean up = state.up();
     // In a takeover it still receives the frames that are under way.
-    users.hub().occupied(endName(), up || departing);
+    if (guard != null) {
+      users.hub().occupied(endName(), up || departing);
+    }
     // A refused driver may only have reacted to its link going down: only another front-end can
     // bring another guest.
     if (!up && !refused() && !departing) {
       addresses.forget();
-      if (devicePort != null) {
-        devicePort.release();
+      releaseAddresses();
+      if (claim != null) {
+        claim.reset();
       }
     }
     threads
@@ -435,7 +510,9 @@ public final class GuestUnit {
   public void rewire(GuestSpec next, SwitchUsers other) {
     attachment.reconfigure(next);
     Optional<byte[]> stations = Optional.empty();
-    if (other != users) {
+    if (other != users
+        || dedicated(next) != dedicated(spec)
+        || next.perNic().transparent() != spec.perNic().transparent()) {
       stations = saveStations();
       unplug();
     }
@@ -451,7 +528,7 @@ public final class GuestUnit {
 
   /// What its switch knows of the stations behind it; empty while it is kept off the network.
   public Optional<byte[]> saveStations() {
-    return cable == null
+    return guard == null
         ? Optional.empty()
         : Optional.of(threads.call(() -> users.hub().saveStations(endName())));
   }
@@ -462,7 +539,7 @@ public final class GuestUnit {
   public void restoreStations(byte[] saved) {
     threads.run(
         () -> {
-          if (cable != null) {
+          if (guard != null) {
             users.hub().restoreStations(endName(), saved);
           }
         });
@@ -479,7 +556,7 @@ public final class GuestUnit {
     threads.run(
         () -> {
           SwitchPortConfig end = addresses.settings();
-          if (cable != null && spec.rateMbps() > 0) {
+          if (guard != null && spec.rateMbps() > 0) {
             RateLimit any = new RateLimit(end.sending().bitsPerSecond(), LIFTED_BURST_BYTES);
             users.hub().configure(endName(), end.limits(any, end.receiving()));
           }
@@ -488,8 +565,8 @@ public final class GuestUnit {
 
   /// On the worker: no frame is under way between its queues and the switch's uplink.
   public boolean quiet() {
-    return guard == null
-        || (guard.pending() == 0 && point.pending() == 0 && !guard.arm() && !point.arm());
+    boolean switchQuiet = guard == null || (guard.pending() == 0 && !guard.arm());
+    return cable == null || (switchQuiet && point.pending() == 0 && !point.arm());
   }
 
   /// The state of its guard, for [#restoreGuard] in another process.
@@ -502,6 +579,10 @@ public final class GuestUnit {
               devicePort == null
                   ? addresses.learned()
                   : new SourceAddresses.Learned(devicePort.held(), true);
+          if (claim != null && addedDevice()) {
+            // An added device is in the guest's bond exactly while it is claimed.
+            used = new SourceAddresses.Learned(used.learned(), claim.claimed());
+          }
           return new GuardState(used, Math.max(now, until) - now);
         });
   }
@@ -512,6 +593,9 @@ public final class GuestUnit {
         () -> {
           if (attachment.connection() != 0) {
             addresses.restore(state.addresses());
+            if (claim != null && addedDevice() && state.addresses().bonded()) {
+              claim.resume();
+            }
             if (devicePort != null) {
               devicePort.restore(state.addresses().learned());
             }
@@ -582,7 +666,7 @@ public final class GuestUnit {
   /// The address that the cluster knows its machine by, 0 while it is not known; any thread. All
   /// devices of a per-NIC guest have the same.
   public long ownerAddress() {
-    return dedicated(spec) ? spec.perNic().guestMac() : address;
+    return dedicated(spec) ? spec.perNic().guestMac() : sharesPort() ? 0 : address;
   }
 
   /// Its present configuration; any thread.

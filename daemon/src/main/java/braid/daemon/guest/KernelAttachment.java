@@ -50,6 +50,7 @@ public final class KernelAttachment implements Attachment {
   private Offloads offloads = Offloads.ALL;
   private boolean held = true;
   private boolean checked;
+  private boolean keepsCarrier;
   private volatile String obstacle = "";
 
   /// Opens the TAP. It has no carrier until [#follow], and is not read until [#hold] ends.
@@ -196,7 +197,7 @@ public final class KernelAttachment implements Attachment {
   private void showCarrier() {
     try {
       if (checked && !held && tap.fd().isOpen()) {
-        tap.carrier(link.up() && obstacle.isEmpty());
+        tap.carrier((link.up() || keepsCarrier) && obstacle.isEmpty());
         if (link.up() && link.speedMbps() != shownSpeed) {
           shownSpeed = link.speedMbps();
           tap.speed(shownSpeed);
@@ -205,6 +206,12 @@ public final class KernelAttachment implements Attachment {
     } catch (LinuxException _) {
       // The interface was deleted; the next one gets the carrier.
     }
+  }
+
+  /// From now on the TAP has carrier whatever the bond's link is.
+  public void keepCarrier() {
+    keepsCarrier = true;
+    showCarrier();
   }
 
   /// Leaves frames and carrier to another process, or takes them.

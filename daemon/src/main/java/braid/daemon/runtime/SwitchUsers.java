@@ -48,9 +48,14 @@ public final class SwitchUsers {
   public Port plug(
       String name, SwitchPortConfig end, UnaryOperator<Port> around, Consumer<LinkState> told) {
     Port port = around.apply(hub.attach(name, end));
+    listen(name, told);
+    return port;
+  }
+
+  /// Tells a user without a port of the link: now, and whenever it changes until [#unplug].
+  public void listen(String name, Consumer<LinkState> told) {
     plugged.add(new Plugged(name, told));
     told.accept(link);
-    return port;
   }
 
   /// Removes a port.

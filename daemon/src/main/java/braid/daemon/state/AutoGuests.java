@@ -55,7 +55,9 @@ record AutoGuests(Path sockets, Path domains) {
     Map<Path, Map<String, String>> found = interfaces();
     for (GuestSpec guest : config.guests()) {
       // Also the sockets of devices whose NICs this node has not seen yet.
-      int devices = guest.perNic().on() ? PerNicSpec.DEVICES_MAX : 1;
+      int devices =
+          (guest.perNic().on() ? PerNicSpec.DEVICES_MAX : 1)
+              + (guest.perNic().transparent() ? 1 : 0);
       for (int number = 1; number <= devices; number++) {
         found.remove(PerNicSpec.file(guest.socket(), number).toAbsolutePath().normalize());
       }

@@ -32,7 +32,21 @@ final class FrontEndMachine {
           "A guest that keeps the kernel's virtio_net driver is much faster with iommu=pt as well,",
           "but the IOMMU then no longer protects its memory from devices that the kernel drives.");
 
+  private static final List<String> TRANSPARENT =
+      List.of(
+          "Run 'braid guest enable --transparent' in the guest. A kernel with the IOMMU off needs",
+          "intel_iommu=on. Keep the MAC addresses that begin with b2:a1:d0: they mark the added devices.");
+
   private FrontEndMachine() {}
+
+  /// Whether one of a guest's devices is behind the IOMMU.
+  static boolean translated(GuestDevice device, List<GuestDevice> all) {
+    return device.added() || !all.getLast().added();
+  }
+
+  private static List<String> advice(List<GuestDevice> devices) {
+    return devices.getLast().added() ? TRANSPARENT : KERNEL;
+  }
 
   static List<Piece> libvirt(List<GuestDevice> devices, Qemu qemu) {
     List<Piece> pieces = new ArrayList<>();
@@ -48,7 +62,7 @@ final class FrontEndMachine {
             List.of("Beside acpi, which must be there. Interrupt remapping needs it."),
             "<ioapic driver='qemu'/>\n"));
     List<String> note = new ArrayList<>(List.of("The IOMMU."));
-    note.addAll(KERNEL);
+    note.addAll(advice(devices));
     pieces.add(
         new Piece(
             Vmm.DEVICES,
@@ -75,7 +89,7 @@ final class FrontEndMachine {
     GuestDevice first = devices.getFirst();
     List<String> note = new ArrayList<>();
     note.add("Guest " + first.name() + ": arguments for QEMU. Put them before any other -device.");
-    note.addAll(KERNEL);
+    note.addAll(advice(devices));
     note.addAll(Vmm.versionNotes(first, qemu));
     List<String> lines = new ArrayList<>();
     lines.add(Vmm.memory(memory, qemu.kvm() ? "q35,kernel-irqchip=split," : "q35,"));
@@ -96,7 +110,11 @@ final class FrontEndMachine {
     }
     for (int i = 0; i < devices.size(); i++) {
       GuestDevice device = devices.get(i);
-      lines.addAll(Vmm.arguments(device, qemu, placement(device, i)));
+      lines.addAll(
+          Vmm.arguments(
+              device,
+              qemu,
+              placement(device, i) + (translated(device, devices) ? TRANSLATED : "")));
     }
     return new Piece(Qemu.PROGRAM, note, Vmm.continued(lines));
   }
@@ -110,11 +128,11 @@ final class FrontEndMachine {
             .formatted(
                 Vmm.chardev(device, qemu),
                 Vmm.netdev(device),
-                Vmm.nic(device, qemu) + placement(device, index)));
+                Vmm.nic(device, qemu) + placement(device, index) + TRANSLATED));
   }
 
   private static String placement(GuestDevice device, int index) {
-    return ",id=" + Vmm.id(device) + "-nic,bus=" + port(index) + TRANSLATED;
+    return ",id=" + Vmm.id(device) + "-nic,bus=" + port(index);
   }
 
   private static String port(int index) {

@@ -17,6 +17,13 @@ public record GuestDevice(
     String name, String socket, String mac, int mtu, int queues, boolean vmmListens) {
   private static final String CLIENT = GuestSpec.Mode.CLIENT.name().toLowerCase(Locale.ROOT);
 
+  /// Whether it was added for a transparent front-end.
+  public boolean added() {
+    String digits = mac.replace(":", "");
+    return digits.matches("\\p{XDigit}{12}")
+        && MacAddresses.isAddedDevice(Long.parseLong(digits, 16));
+  }
+
   /// As configured.
   ///
   /// @param node the node's name

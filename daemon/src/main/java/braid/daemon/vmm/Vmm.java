@@ -62,7 +62,7 @@ public enum Vmm {
   }
 
   /// What to paste for a machine that runs Braid's front-end: the devices behind an IOMMU, and room
-  /// to hot-plug more.
+  /// to hot-plug more. The kernel's NIC of a transparent guest bypasses the IOMMU.
   ///
   /// @param devices of one guest; at least one
   /// @throws UnsupportedOperationException for [#CLOUD_HYPERVISOR], which has no Intel IOMMU
@@ -140,7 +140,14 @@ public enum Vmm {
     if (qemu.noMsiXWithoutKvm()) {
       note.add("A domain of type 'qemu' needs more: ask for it with the option no-kvm.");
     }
-    pieces.add(new Piece(DEVICES, note, each(devices, device -> element(device, translated))));
+    pieces.add(
+        new Piece(
+            DEVICES,
+            note,
+            each(
+                devices,
+                device ->
+                    element(device, translated && FrontEndMachine.translated(device, devices)))));
     note.clear();
     StringBuilder properties = new StringBuilder();
     if (qemu.noMsiX()) {

@@ -18,6 +18,7 @@ import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchConfig;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -114,6 +115,27 @@ class DevicePortTest {
         assertThat(device.sends(DevicePort.ownMac(other.spec))).isEqualTo(other.equals(device));
       }
     }
+  }
+
+  @Test
+  void theKernelsNicAlwaysSendsAndGetsReleasedAddressesBack() {
+    List<Device> all = devices(",transparent=on");
+    Device kernel = all.getFirst();
+    Device remote = all.getLast();
+    assertThat(all)
+        .extracting(one -> one.spec.perNic().nic("a"))
+        .containsExactly("", "a/lan", "b/lan", "c/lan");
+    assertThat(kernel.sends(GUEST)).isTrue();
+    assertThat(remote.sends(GUEST)).isTrue();
+    assertThat(passes(broadcast(GUEST), kernel.port, remote.hub.uplink())).isTrue();
+    assertThat(kernel.receives(GUEST)).isFalse();
+    List<Long> announced = new ArrayList<>();
+    kernel.hub.onUnannounced((_, now) -> announced.add(now));
+
+    remote.inner.release();
+
+    assertThat(all).filteredOn(one -> one.hub.contains(GUEST)).containsExactly(kernel);
+    assertThat(announced).hasSize(1);
   }
 
   @Test

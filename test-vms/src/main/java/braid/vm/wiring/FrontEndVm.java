@@ -21,6 +21,9 @@ import java.util.stream.Collectors;
 ///
 /// One thread. A wait that takes too long is a [TestbedException].
 public final class FrontEndVm {
+  /// What a transparent front-end logs when the traffic has moved to it.
+  public static final Pattern CARRIES = Pattern.compile("the front-end carries the traffic");
+
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final Pattern STARTS = Pattern.compile("^the engine starts");
   private static final Pattern READY = Pattern.compile("node is ready|^the engine ended");
@@ -29,9 +32,13 @@ public final class FrontEndVm {
   private static final Pattern OFFLOADED = Pattern.compile("\"offloaded\" ?: ?true");
 
   private final QemuVm vm;
+  private final String mac;
+  private final boolean transparent;
   private final boolean iommu;
 
-  private FrontEndVm(QemuVm vm, boolean iommu) {
+  private FrontEndVm(QemuVm vm, String mac, boolean iommu, boolean transparent) {
+    this.mac = mac;
+    this.transparent = transparent;
     this.vm = vm;
     this.iommu = iommu;
   }
@@ -59,7 +66,9 @@ public final class FrontEndVm {
         QemuVm.builder("vm1")
             .braid(AppDisk.braid())
             .definition(WORD_GAP.splitAsStream(arguments).toList());
-    return new Definition(machine, mac.group(1), true);
+    Definition definition = new Definition(machine, mac.group(1), true);
+    definition.transparent = List.of(options).contains("--transparent");
+    return definition;
   }
 
   /// Defines a machine for the same guest without an IOMMU, so that the kernel drives its device.
@@ -80,6 +89,7 @@ public final class FrontEndVm {
     private final boolean iommu;
     private final List<String> ignored = new ArrayList<>();
     private String mode = "active-backup";
+    private boolean transparent;
 
     private Definition(QemuVm.Builder machine, String mac, boolean iommu) {
       this.machine = machine;
@@ -106,7 +116,7 @@ public final class FrontEndVm {
 
     /// Returns while the guest boots. It starts the engine by itself, and ends with the testbed.
     public FrontEndVm start(Testbed testbed) {
-      return new FrontEndVm(machine.script(script()).start(testbed), iommu);
+      return new FrontEndVm(machine.script(script()).start(testbed), mac, iommu, transparent);
     }
 
     /// The kernel's driver has the NICs first, as in a distribution.
@@ -117,18 +127,22 @@ public final class FrontEndVm {
       cat >/etc/braid/guest.yaml <<END
       control: /run/braid-guest/node.sock
       state: /var/lib/braid-guest/state.json
-      front-end: {bond: ssi, ignore: [%s]}
+      front-end: {bond: ssi, ignore: [%s], transparent: %s}
       bonds:
         ssi: {members: ["*"], mode: %s}
       guests:
-        ssi0: {tap: ssi0, bond: ssi, mac: "%s"}
+        ssi0: {bond: ssi, %s}
       END
       echo the engine starts
       braid node --config /etc/braid/guest.yaml
       echo the engine ended with $?
       """
           .formatted(
-              iommu ? "" : "sch_ingress cls_bpf act_mirred", String.join(", ", ignored), mode, mac);
+              iommu && !transparent ? "" : "sch_ingress cls_bpf act_mirred",
+              String.join(", ", ignored),
+              transparent,
+              mode,
+              transparent ? "tap: braid-tap, offload: off" : "tap: ssi0, mac: '" + mac + "'");
     }
   }
 
@@ -163,7 +177,16 @@ public final class FrontEndVm {
     if (!vm.check("grep -h jsa /proc/$(pidof java)/maps; true").contains("braid.jsa")) {
       throw new TestbedException("the guest's JVM does not use the class archive of its disk");
     }
-    String _ = vm.check("ip address add " + address + "/24 dev ssi0 && ip link set ssi0 up");
+    String name =
+        transparent
+            ? vm.check("basename $(dirname $(grep -l " + mac + " /sys/class/net/*/address))")
+                .strip()
+            : "ssi0";
+    String _ =
+        vm.check("ip address add %s/24 dev %s && ip link set %2$s up".formatted(address, name));
+    if (transparent) {
+      log().await(CARRIES, PATIENCE);
+    }
     vm.pingUntilAnswered(Topology.GATEWAY);
     if (!iommu) {
       String status = vm.agent().check("braid status -o json", PATIENCE);

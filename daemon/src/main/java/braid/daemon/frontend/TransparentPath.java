@@ -1,0 +1,190 @@
+package braid.daemon.frontend;
+
+import braid.daemon.bond.BondUnit;
+import braid.daemon.claim.ClaimClientPort;
+import braid.daemon.claim.PathLease;
+import braid.daemon.guest.KernelAttachment;
+import braid.daemon.runtime.NodeThreads;
+import braid.kernel.LinuxException;
+import braid.kernel.filter.LeasedRedirect;
+import braid.kernel.net.Link;
+import braid.kernel.net.Netlink;
+import braid.port.Clock;
+import braid.ssi.view.NicList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Attaches a transparent front-end below the machine's own interface, while nothing rules that
+/// out.
+///
+/// ```
+///   eth0 ─┬─ until the deadline: TAP ── bond ── added devices
+///         └─ otherwise: the kernel's driver
+/// ```
+/// **Thread**: the control thread.
+final class TransparentPath {
+  private static final Logger LOG = LoggerFactory.getLogger("braid.guest");
+
+  /// How long the node gets to confirm that it delivers to the kernel's NIC again.
+  private static final long RELEASE_MILLIS = 500;
+
+  private final NodeThreads threads;
+  private final Netlink netlink;
+  private final BondUnit bond;
+  private final PathLease lease;
+  private final KernelNicChoice choice = new KernelNicChoice();
+  private @Nullable LeasedRedirect redirect;
+  private int tapIndex;
+  private String reason = "the front-end is starting";
+
+  /// Removes the filter that a killed process has left.
+  ///
+  /// @param netlink stays the caller's, and outlives this
+  /// @param changed runs on the worker when the traffic has changed its path
+  TransparentPath(NodeThreads threads, Netlink netlink, BondUnit bond, Runnable changed) {
+    this.threads = threads;
+    this.netlink = netlink;
+    this.bond = bond;
+    this.lease = new PathLease(() -> bond.link().up(), changed);
+    try {
+      netlink.link(KernelNicChoice.ALTNAME).ifPresent(nic -> LeasedRedirect.remove(netlink, nic));
+    } catch (LinuxException e) {
+      LOG.debug("an expired filter may stay: {}", e.getMessage());
+    }
+  }
+
+  PathLease lease() {
+    return lease;
+  }
+
+  /// The interface that it serves.
+  Optional<Link> link() {
+    return choice.link();
+  }
+
+  /// Why the kernel's driver carries the traffic; empty while the front-end does.
+  String reason() {
+    return reason;
+  }
+
+  /// The NICs behind the kernel's NIC, while that carries the traffic.
+  Optional<NicList> kernelList() {
+    return choice.list().filter(_ -> !reason.isEmpty());
+  }
+
+  /// Follows the interfaces and the devices.
+  ///
+  /// @param links all interfaces
+  /// @param nics those that it may serve
+  /// @param failures why added devices could not be taken
+  void follow(
+      KernelAttachment tap,
+      List<Link> links,
+      List<Link> nics,
+      List<ClaimClientPort> devices,
+      Collection<String> failures) {
+    String next;
+    try {
+      Optional<Link> tapLink =
+          links.stream().filter(link -> link.name().equals(tap.location())).findFirst();
+      tapLink.ifPresent(link -> prepare(tap, link));
+      choice.follow(netlink, links, nics, devices.stream().map(ClaimClientPort::tag).toList());
+      devices.forEach(device -> device.serve(choice.index()));
+      next = devices.isEmpty() ? withoutDevice(failures) : attach(tapLink, devices);
+    } catch (LinuxException e) {
+      next = e.getMessage() + ". Braid's path needs a kernel with eBPF, sch_ingress and cls_bpf";
+    }
+    if (!next.isEmpty()) {
+      detach();
+    } else if (!lease.active()) {
+      next =
+          silence(devices)
+              .orElseGet(
+                  () -> bond.link().up() ? lease.reason() : "no added device reaches the LAN");
+    }
+    if (!next.equals(reason)) {
+      reason = next;
+      LOG.info(
+          next.isEmpty()
+              ? "the front-end carries the traffic"
+              : "the kernel's NIC carries the traffic, because " + next);
+    }
+  }
+
+  private void prepare(KernelAttachment tap, Link link) {
+    MemberInterface.disableIpv6(link, true);
+    if (link.index() != tapIndex) {
+      tapIndex = link.index();
+      tap.abandon();
+      // Otherwise a slow control thread could leave the carrier off while the deadline is renewed.
+      tap.keepCarrier();
+    }
+  }
+
+  private static String withoutDevice(Collection<String> failures) {
+    return failures.stream()
+        .findFirst()
+        .orElse(
+            "the machine has no added device. 'braid guest-config --ssi --transparent' on the host prints one");
+  }
+
+  private static Optional<String> silence(List<ClaimClientPort> devices) {
+    return devices.stream().anyMatch(device -> device.answers(Clock.SYSTEM.nanos()))
+        ? Optional.empty()
+        : Optional.of(
+            "no node answers on the added device. The host's node must run, be up to date, and have 'transparent' on for this guest");
+  }
+
+  /// Makes sure that the redirect is in place.
+  ///
+  /// @return what rules it out; empty if nothing does
+  private String attach(Optional<Link> tapLink, List<ClaimClientPort> devices) {
+    Link nic = choice.link().filter(Link::carrier).orElse(null);
+    if (nic == null || devices.stream().noneMatch(device -> device.tag() == nic.index())) {
+      return silence(devices)
+          .orElse("the interface that the added device belongs to is down, or was not found yet");
+    }
+    Link tap = tapLink.filter(link -> link.carrier() && link.master() == 0).orElse(null);
+    if (tap == null) {
+      return "another program has changed the front-end's TAP. Exclude it there, and restart the service";
+    }
+    String obstacle = LeasedRedirect.obstacle(netlink, nic);
+    if (obstacle.isEmpty() && (redirect == null || !redirect.connects(nic, tap))) {
+      detach();
+      LeasedRedirect made = new LeasedRedirect(netlink, nic, tap);
+      redirect = made;
+      threads.run(() -> lease.start(made::renew));
+    }
+    return obstacle;
+  }
+
+  /// Returns the traffic to the kernel's NIC in both directions, and removes the redirect.
+  void detach() {
+    LeasedRedirect old = redirect;
+    if (old == null) {
+      return;
+    }
+    redirect = null;
+    boolean _ =
+        threads
+            .call(lease::stop)
+            .completeOnTimeout(false, RELEASE_MILLIS, TimeUnit.MILLISECONDS)
+            .join();
+    try {
+      old.close();
+    } catch (LinuxException e) {
+      LOG.warn("an expired filter stays: {}", e.getMessage());
+    }
+  }
+
+  /// Ends it. The interface keeps its alternative name for the next process.
+  void close() {
+    detach();
+    choice.close();
+  }
+}
