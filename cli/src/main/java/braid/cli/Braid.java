@@ -133,6 +133,13 @@ public final class Braid implements Runnable {
       System.exit(2);
     }
     String first = args.length == 0 ? "" : args[0];
+    if (args.length == 1 && first.equals("--version")) {
+      // picocli would first describe every command.
+      System.out.println(String.join("\n", new Versions().getVersion()));
+      return;
+    }
+    // No option needs these converters, which picocli would look up by reflection.
+    System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
     Handler log = LOG.contains(first) ? logToStderr() : null;
     // The launcher sets the property when the configuration is that of a front-end.
     if (first.equals("node") && args.length > 2 && !Boolean.getBoolean("braid.front-end")) {
@@ -142,8 +149,8 @@ public final class Braid implements Runnable {
       Shutdown.atOnce();
     }
     int code = run(commandLine(first), args);
-    WarmUp.unneeded();
     if (log != null) {
+      WarmUp.unneeded();
       log.flush();
     }
     if (code != 0 || log != null) {

@@ -34,23 +34,28 @@ import tools.jackson.databind.node.ObjectNode;
 /// Reading takes a key that is not there for empty, false, 0 or the first constant, and passes over
 /// keys that it does not know: nodes and clients of different age understand each other.
 public final class Json {
+  static final JsonFactory FACTORY =
+      JsonFactory.builder()
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
+          .streamReadConstraints(
+              StreamReadConstraints.builder()
+                  .maxNestingDepth(32)
+                  .maxNumberLength(64)
+                  .maxNameLength(1024)
+                  .maxStringLength(Protocol.REPLY_MAX)
+                  .maxDocumentLength(Protocol.REPLY_MAX)
+                  .build())
+          .build();
+
   private Json() {}
 
-  /// Made when the first line is read or written: a command that finds no node needs none.
-  private static final class Lazy {
+  /// Made at its first use, because most commands need only [DirectJson].
+  static final class Lazy {
+    private Lazy() {}
+
     static final JsonMapper MAPPER =
-        JsonMapper.builder(
-                JsonFactory.builder()
-                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                    .streamReadConstraints(
-                        StreamReadConstraints.builder()
-                            .maxNestingDepth(32)
-                            .maxNumberLength(64)
-                            .maxNameLength(1024)
-                            .maxStringLength(Protocol.REPLY_MAX)
-                            .maxDocumentLength(Protocol.REPLY_MAX)
-                            .build())
-                    .build())
+        JsonMapper.builder(FACTORY)
             .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
             .enumNamingStrategy(EnumNamingStrategies.KEBAB_CASE)
             .changeDefaultNullHandling(
@@ -61,7 +66,6 @@ public final class Json {
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS) // an id comes back as it was
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-            .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
             .build();
   }
 
@@ -74,7 +78,11 @@ public final class Json {
   ///
   /// @throws tools.jackson.core.JacksonException when it is not JSON, or beyond a limit
   public static JsonNode parse(String line) {
-    return Lazy.MAPPER.readTree(line);
+    try {
+      return DirectJson.parse(FACTORY, line);
+    } catch (DirectJson.NeedsMapper _) {
+      return Lazy.MAPPER.readTree(line);
+    }
   }
 
   /// A record, list, map or plain value as JSON.
@@ -84,13 +92,25 @@ public final class Json {
 
   /// JSON as a line, without its end.
   public static String line(JsonNode json) {
-    return Lazy.MAPPER.writeValueAsString(json);
+    try {
+      return DirectJson.line(FACTORY, json);
+    } catch (DirectJson.NeedsMapper _) {
+      return Lazy.MAPPER.writeValueAsString(json);
+    }
   }
 
   /// Reads a record.
   ///
   /// @throws IllegalArgumentException when a key's value is of another type, naming the key
   public static <R extends Record> R read(Class<R> type, JsonNode json) {
+    try {
+      return DirectJson.read(type, json);
+    } catch (DirectJson.NeedsMapper _) {
+      return bind(type, json);
+    }
+  }
+
+  private static <R> R bind(Class<R> type, JsonNode json) {
     try {
       return Lazy.MAPPER.treeToValue(json, type);
     } catch (DatabindException e) {
