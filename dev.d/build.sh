@@ -74,7 +74,7 @@ fingerprint() {
   (
     cd "$ROOT"
     echo "$ROOT $COMMIT $JAVA_HOME"
-    find pom.xml ./*/pom.xml ./*/src .mvn dev.d/{braid,build.sh} "$JAVA_HOME/release" -type f -print0 |
+    find pom.xml ./*/pom.xml ./*/src .mvn dev.d/{braid,build.sh,ArchivableJar.java} "$JAVA_HOME/release" -type f -print0 |
       LC_ALL=C sort -z | xargs -0 sha256sum
     find "$@" -type f -printf '%p %s %T@\n' 2>&1 | LC_ALL=C sort || true
   ) | sha256sum
@@ -111,6 +111,20 @@ app_fingerprint() {
   fingerprint "$ROOT"/cli/target/{*.jar,dependency} "$APP"
 }
 
+# make_archivable JAR...: replaces each by a copy whose classes the JVM can archive. Copies are cached.
+make_archivable() {
+  local tool=$ROOT/dev.d/ArchivableJar.java jar copy
+  mkdir -p "$CACHE/jars"
+  for jar; do
+    copy=$CACHE/jars/$(cat "$tool" "$JAVA_HOME/release" "$jar" | sha256sum | cut -c -16).jar
+    if [ ! -f "$copy" ]; then
+      TZ=UTC quiet "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -cp "$jar" "$tool" "$jar" "$copy.$$"
+      mv "$copy.$$" "$copy"
+    fi
+    cp "$copy" "$jar"
+  done
+}
+
 build_app() {
   build_jars
   local stamp=$ROOT/target/app.fingerprint
@@ -124,7 +138,7 @@ build_app() {
   mkdir -p "$APP/bin" "$APP/lib"
   cp "$ROOT"/cli/target/dependency/*.jar "$ROOT"/cli/target/cli-*.jar "$APP/lib/"
   install -m 755 "$ROOT/dev.d/braid" "$APP/bin/braid"
-  # An archive of loaded classes: starts a third faster. It is refused, not trusted, if a jar changes.
+  make_archivable "$APP"/lib/{picocli-,bc}*.jar
   "$APP/bin/braid" --train "$APP/braid.jsa" >/dev/null
   app_fingerprint >"$stamp"
   say "done: $APP/bin/braid"

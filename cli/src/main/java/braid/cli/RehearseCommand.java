@@ -5,7 +5,9 @@ import braid.daemon.Rehearsal;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -23,13 +25,24 @@ final class RehearseCommand implements Callable<Integer> {
   @Option(names = "--guest", description = "Only what 'braid guest' needs.")
   private boolean guest;
 
+  @Option(
+      names = "--class-lists",
+      hidden = true,
+      paramLabel = "DIR",
+      description = "Where to write the lists for the launcher's --train.")
+  private @Nullable Path classLists;
+
   @Override
   public Integer call() throws IOException {
     if (guest) {
       Rehearsal.run(() -> false);
     } else {
       failToStart();
-      ClusterRehearsal.run();
+      if (classLists == null) {
+        ClusterRehearsal.run();
+      } else {
+        Training.run(classLists);
+      }
     }
     return 0;
   }

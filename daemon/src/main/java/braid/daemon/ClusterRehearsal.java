@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.logging.Level;
 
 /// Nodes of a cluster in one process, for a moment, on the loopback interface: each reads its file,
@@ -39,14 +40,19 @@ public final class ClusterRehearsal {
   ///
   /// @throws IOException when the folder or a port of the loopback interface is not available
   public static void run() throws IOException {
+    run(_ -> {});
+  }
+
+  /// The same, and calls `client` once with the control socket of a node that runs meanwhile.
+  public static void run(Consumer<Path> client) throws IOException {
     // Nodes without NICs log many warnings, which are irrelevant here.
     try (Hush _ = Hush.of("braid", Level.OFF);
         Hush _ = Hush.of("braid.rehearsal", Level.WARNING)) {
-      perform();
+      perform(client);
     }
   }
 
-  private static void perform() throws IOException {
+  private static void perform(Consumer<Path> client) throws IOException {
     try (PrivateFolder folder = PrivateFolder.open()) {
       ClusterRehearsal rehearsal = new ClusterRehearsal(folder.path());
       rehearsal.certificates();
@@ -63,6 +69,7 @@ public final class ClusterRehearsal {
           Node b = rehearsal.start("b", directory.formatted("b", second))) {
         NodeView.Status _ = a.status();
         NodeView.NicMap _ = b.nics();
+        client.accept(folder.path().resolve("a.control"));
       }
     }
   }

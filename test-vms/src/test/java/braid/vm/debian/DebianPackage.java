@@ -15,9 +15,10 @@ public final class DebianPackage {
   /// valid archive that is there already.
   static final String INSTALL_WITH_ARCHIVE =
       """
-      install -D -m 444 braid.jsa /usr/lib/braid/braid.jsa
+      mkdir -p /usr/lib/braid
+      tar -xf archives.tar -C /usr/lib/braid
       dpkg -i braid_*.deb
-      cmp braid.jsa /usr/lib/braid/braid.jsa
+      tar --compare -f archives.tar -C /usr/lib/braid
       """;
 
   /// The archive records the paths of the jars, so they are mounted where the package puts them.
@@ -25,7 +26,8 @@ public final class DebianPackage {
       """
       dpkg-deb -x "$1" "$2"
       mount -t overlay overlay -o "lowerdir=$2/usr/lib:/usr/lib" /usr/lib
-      /usr/lib/braid/bin/braid --train "$3"
+      /usr/lib/braid/bin/braid --train "$2/braid.jsa"
+      tar -cf "$3" -C "$2" braid.jsa braid-client.jsa
       """;
 
   private DebianPackage() {}
@@ -43,13 +45,13 @@ public final class DebianPackage {
     throw new TestbedException("there is no target/braid_*.deb: run ./dev package");
   }
 
-  /// Trains the package's class archive on this machine, which takes seconds. An emulated guest
+  /// Trains the package's class archives on this machine, which takes seconds. An emulated guest
   /// needs minutes for that.
   ///
-  /// @return a file that is deleted with the testbed
+  /// @return a tar file that is deleted with the testbed
   static Path classArchive(Testbed testbed) throws IOException {
     Path unpacked = testbed.directory().resolve("package");
-    Path archive = testbed.directory().resolve("braid.jsa");
+    Path archive = testbed.directory().resolve("archives.tar");
     Child training =
         testbed.start(
             "training",
