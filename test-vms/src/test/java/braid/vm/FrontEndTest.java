@@ -59,6 +59,7 @@ class FrontEndTest {
 
       followsCables();
       survivesAKill();
+      undoesARenaming();
       followsHotPlug();
 
       guest.stopNode();
@@ -123,6 +124,21 @@ class FrontEndTest {
 
     assertThat(guest.run("ip address show ssi0")).contains("mtu 1400", MAC, "10.77.0.2/24");
     assertThat(guest.run("ip route")).contains("10.99.0.0/24");
+    pingWithoutDuplicates();
+  }
+
+  /// netplan and cloud-init rename the interface that has the NIC's MAC address.
+  private void undoesARenaming() {
+    String rename = "ip link set ssi0 down; ip link set ssi0 name lan0";
+    guest.shell(rename);
+    guest.node().console().await(Pattern.compile("renamed ssi0 to lan0"), Duration.ofMinutes(1));
+    pingWithoutDuplicates();
+
+    guest.stopNode();
+    guest.shell(rename);
+    guest.startNode();
+    guest.awaitNode();
+    assertThat(guest.run("ip address show ssi0")).contains("10.77.0.2/24");
     pingWithoutDuplicates();
   }
 

@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A guest that is a TAP interface of the kernel. Its carrier and speed follow the bond or NIC
 /// behind it.
@@ -30,6 +32,7 @@ import java.util.function.Function;
 /// **Thread**: the control thread, except where a method names another. Errors are
 /// [LinuxException].
 public final class KernelAttachment implements Attachment {
+  private static final Logger LOG = LoggerFactory.getLogger("braid.guest");
 
   /// Begins the altname of a TAP that a node has made.
   private static final String MADE = "braid-guest-";
@@ -82,7 +85,7 @@ public final class KernelAttachment implements Attachment {
   private Tap open(Function<String, Optional<Fd>> descriptors, int count) {
     Optional<Tap> inherited = QueueDescriptors.tap(key(spec), spec.tap(), descriptors);
     try (Netlink netlink = new Netlink()) {
-      Optional<Link> before = netlink.link(spec.tap());
+      Optional<Link> before = findRestoringName(netlink);
       made = before.map(link -> link.altnames().contains(MADE + spec.tap())).orElse(true);
       if (inherited.isPresent()) {
         return inherited.get();
@@ -109,6 +112,29 @@ public final class KernelAttachment implements Attachment {
         throw e;
       }
     }
+  }
+
+  /// Finds the TAP, and undoes a renaming of one that a node has made. netplan and cloud-init
+  /// rename whichever interface has a configured MAC address, and netplan leaves it down.
+  private Optional<Link> findRestoringName(Netlink netlink) {
+    Optional<Link> named = netlink.link(spec.tap());
+    if (named.isPresent()) {
+      return named;
+    }
+    Optional<Link> renamed = netlink.links().stream().filter(this::isRenamed).findFirst();
+    if (renamed.isEmpty()) {
+      return renamed;
+    }
+    int index = renamed.get().index();
+    netlink.setUp(index, false);
+    netlink.rename(index, spec.tap());
+    netlink.setUp(index, true);
+    LOG.warn("another program renamed {} to {}; that was undone", spec.tap(), renamed.get().name());
+    return netlink.link(spec.tap());
+  }
+
+  private boolean isRenamed(Link link) {
+    return link.altnames().contains(MADE + spec.tap()) && !link.name().equals(spec.tap());
   }
 
   /// A TAP that a node has made keeps an MTU that was set by other means, until the configured one
@@ -140,13 +166,18 @@ public final class KernelAttachment implements Attachment {
     return queues.memory();
   }
 
-  /// Makes a deleted TAP again, and keeps the carrier off while its bridge has another way to the
-  /// LAN: spanning tree could not see that loop.
+  /// Restores a deleted or renamed TAP, and keeps the carrier off while its bridge has another way
+  /// to the LAN: spanning tree could not see that loop.
   ///
   /// @param links all interfaces of the host
   /// @param ours  those of this node's NICs and guests
   public void follow(List<Link> links, Set<String> ours) {
     try {
+      if (links.stream().anyMatch(this::isRenamed)) {
+        try (Netlink netlink = new Netlink()) {
+          Optional<Link> _ = findRestoringName(netlink);
+        }
+      }
       if (threads.call(port::gone)) {
         Tap next = open(_ -> Optional.empty(), queues.size());
         if (!queues.attach(next)) {

@@ -115,6 +115,16 @@ public final class Netlink extends NetlinkClient.Owner implements AutoCloseable 
         "set the MTU of interface " + index + " to " + mtu);
   }
 
+  /// Renames an interface. Before Linux 6.2 it must be down.
+  ///
+  /// @throws LinuxException when the kernel refuses
+  public void rename(int index, String name) {
+    change(
+        index,
+        message -> message.attribute(Sys.IFLA_IFNAME(), name),
+        "rename interface " + index + " to " + name);
+  }
+
   /// Sets the hardware address.
   ///
   /// @param mac in the low 48 bits
