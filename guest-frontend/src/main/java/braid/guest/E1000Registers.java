@@ -1,8 +1,6 @@
 package braid.guest;
 
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.VarHandle;
 
 /// Registers of an Intel 82574L, and what is written to them (82574 GbE Controller Family
 /// Datasheet, chapter 10). All are 32 bits wide.
@@ -75,8 +73,6 @@ final class E1000Registers {
 
   static final int MTA_WORDS = 128;
 
-  private static final VarHandle INT = ValueLayout.JAVA_INT.varHandle();
-
   private final MemorySegment bar;
 
   /// @param bar the device's first, mapped
@@ -85,11 +81,11 @@ final class E1000Registers {
   }
 
   int read(int register) {
-    return (int) INT.getVolatile(bar, (long) register);
+    return Mmio.read32(bar, register);
   }
 
   void write(int register, int value) {
-    INT.setVolatile(bar, (long) register, value);
+    Mmio.write32(bar, register, value);
   }
 
   /// Sets the place of a ring, which is empty then.

@@ -1,5 +1,11 @@
 package braid.guest;
 
+import static braid.guest.Mmio.read16;
+import static braid.guest.Mmio.read32;
+import static braid.guest.Mmio.read8;
+import static braid.guest.Mmio.write16;
+import static braid.guest.Mmio.write32;
+import static braid.guest.Mmio.write8;
 import static braid.virtio.pci.CommonConfig.CONFIG_GENERATION;
 import static braid.virtio.pci.CommonConfig.CONFIG_MSIX_VECTOR;
 import static braid.virtio.pci.CommonConfig.DEVICE_FEATURE;
@@ -28,8 +34,8 @@ import braid.virtio.net.NetConfig;
 import braid.virtio.pci.PciCaps;
 import braid.virtio.ring.RingAreas;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -41,7 +47,7 @@ import org.slf4j.LoggerFactory;
 /// A modern virtio-pci device, driven through VFIO (VIRTIO 1.3, 4.1).
 ///
 /// Its registers lie in BARs, which are mapped; their places are in the capabilities ([PciCaps],
-/// [braid.virtio.pci.CommonConfig]). All access is volatile and as wide as the register; 64-bit
+/// [braid.virtio.pci.CommonConfig]). Each access is as wide as the register ([Mmio]); 64-bit
 /// registers are written as two halves (4.1.3.1).
 ///
 /// **Interrupts** come as eventfds: MSI-X with one vector each for configuration, receive and
@@ -62,9 +68,8 @@ public final class VirtioPciTransport implements VirtioTransport {
   private static final int RESET_READS_MAX = 1000;
   private static final long RESET_READ_NANOS = 1_000_000;
 
-  private static final VarHandle BYTE = ValueLayout.JAVA_BYTE.varHandle();
-  private static final VarHandle SHORT = ValueLayout.JAVA_SHORT.varHandle();
-  private static final VarHandle INT = ValueLayout.JAVA_INT.varHandle();
+  /// The widths in bytes of the fields of [NetConfig], in order. The MAC address is six fields.
+  private static final int[] CONFIG_WIDTHS = {1, 1, 1, 1, 1, 1, 2, 2, 2, 4, 1, 1, 2, 4};
 
   private final VfioDevice device;
   private final long delta;
@@ -172,7 +177,7 @@ public final class VirtioPciTransport implements VirtioTransport {
 
   @Override
   public void status(int bits) {
-    BYTE.setVolatile(common, (long) DEVICE_STATUS, (byte) bits);
+    write8(common, DEVICE_STATUS, bits);
   }
 
   @Override
@@ -242,22 +247,32 @@ public final class VirtioPciTransport implements VirtioTransport {
 
   @Override
   public void notifyQueue(int queue) {
-    SHORT.setVolatile(doorbells, notifyAt[queue], (short) queue);
+    write16(doorbells, notifyAt[queue], queue);
   }
 
   @Override
   public NetConfig config() {
-    byte[] bytes = new byte[(int) Math.min(NetConfig.BYTES, deviceConfig.byteSize())];
     for (int i = 0; i < CONFIG_READS_MAX; i++) {
       int before = read8(common, CONFIG_GENERATION);
-      for (int at = 0; at < bytes.length; at++) {
-        bytes[at] = (byte) read8(deviceConfig, at);
-      }
+      byte[] bytes = readConfig();
       if (read8(common, CONFIG_GENERATION) == before) {
         return parse(bytes);
       }
     }
     throw new TransportException(device.address() + ": its configuration never stands still");
+  }
+
+  private byte[] readConfig() {
+    int size = (int) Math.min(NetConfig.BYTES, deviceConfig.byteSize());
+    ByteBuffer bytes = ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
+    for (int i = 0; i < CONFIG_WIDTHS.length && CONFIG_WIDTHS[i] <= bytes.remaining(); i++) {
+      switch (CONFIG_WIDTHS[i]) {
+        case Byte.BYTES -> bytes.put((byte) read8(deviceConfig, bytes.position()));
+        case Short.BYTES -> bytes.putShort((short) read16(deviceConfig, bytes.position()));
+        default -> bytes.putInt(read32(deviceConfig, bytes.position()));
+      }
+    }
+    return bytes.array();
   }
 
   private NetConfig parse(byte[] bytes) {
@@ -309,26 +324,6 @@ public final class VirtioPciTransport implements VirtioTransport {
     } finally {
       events.forEach(EventFd::close);
     }
-  }
-
-  private static int read8(MemorySegment registers, long at) {
-    return (byte) BYTE.getVolatile(registers, at) & 0xff;
-  }
-
-  private static int read16(MemorySegment registers, long at) {
-    return (short) SHORT.getVolatile(registers, at) & 0xffff;
-  }
-
-  private static int read32(MemorySegment registers, long at) {
-    return (int) INT.getVolatile(registers, at);
-  }
-
-  private static void write16(MemorySegment registers, long at, int value) {
-    SHORT.setVolatile(registers, at, (short) value);
-  }
-
-  private static void write32(MemorySegment registers, long at, int value) {
-    INT.setVolatile(registers, at, value);
   }
 
   private static void write64(MemorySegment registers, long at, long value) {

@@ -61,6 +61,7 @@ class MultiqueueDriverTest {
     host.ip("link", "set", "br0", "address", "02:00:00:00:00:fe");
     Child node = node("node");
     boot();
+    assertRegistersAreAccessedOnceAtTheirWidth();
     Child server = testbed.start("iperf3", host, List.of("iperf3", "-s", "--forceflush"));
     server.console().await(Pattern.compile("Server listening"), WAIT);
     assertAllPairsCarryTraffic();
@@ -111,8 +112,10 @@ class MultiqueueDriverTest {
               + "iommu_platform=on,ats=on,mq=on,"
               + device.properties);
     }
+    machine.more("-D", registerTrace().toString());
     vm = machine.start(testbed);
     vm.awaitReady(Guest.BOOT);
+    traceRegisterReads(true);
     driver =
         vm.agent()
             .start(
@@ -134,6 +137,40 @@ class MultiqueueDriverTest {
           """
               .formatted(i, mac(i)));
     }
+  }
+
+  private Path registerTrace() {
+    return testbed.directory().resolve("registers.trace");
+  }
+
+  private void traceRegisterReads(boolean on) {
+    vm.qmp()
+        .execute(
+            "trace-event-set-state",
+            JsonNodeFactory.instance
+                .objectNode()
+                .put("name", "memory_region_ops_read")
+                .put("enable", on));
+  }
+
+  /// QEMU has traced the driver's start, in which it reads the configuration and rings doorbells.
+  private void assertRegistersAreAccessedOnceAtTheirWidth() throws IOException {
+    traceRegisterReads(false);
+    // Each region of registers begins on a page border.
+    List<String> reads =
+        Pattern.compile(
+                "addr 0x\\w*(\\w{3}) value \\w+ size (\\d) name 'virtio-pci-(notify|device)-virtio-net")
+            .matcher(Files.readString(registerTrace()))
+            .results()
+            .map(
+                read ->
+                    read.group(3) + " " + Integer.parseInt(read.group(1), 16) + ":" + read.group(2))
+            .distinct()
+            .toList();
+    assertThat(reads)
+        .as("reads as REGION OFFSET:BYTES")
+        .contains("device 6:2", "device 8:2", "device 10:2", "device 12:4")
+        .noneMatch(read -> read.matches("notify.*|device ([6-9]|1[0-5]):1"));
   }
 
   private static String mac(int device) {
