@@ -10,6 +10,7 @@ import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.PortCounters;
 import braid.port.VlanTag;
+import braid.port.offload.LargeReceive;
 import java.lang.foreign.MemorySegment;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ final class FrameReads {
   private final FramePool pool;
   private final int frameBytes;
   private final ReadSegments segments = new ReadSegments();
+  private final LargeReceive largeReceive = new LargeReceive();
   private final PortCounters counters;
   private final Counter starved;
   private final Counter full;
@@ -45,6 +47,7 @@ final class FrameReads {
   private final Counter segmented;
   private final Read[] reads = new Read[FrameFile.READS_MAX];
   private FrameFile file;
+  private volatile int mtu = Integer.MAX_VALUE;
 
   /// Reads of this batch, those of them that are done, and those whose frames were received.
   private int begun;
@@ -88,6 +91,11 @@ final class FrameReads {
     for (int i = 0; i < reads.length; i++) {
       reads[i] = new Read(i);
     }
+  }
+
+  /// See [KernelPort#receiveMtu]; any thread.
+  void mtu(int bytes) {
+    mtu = bytes;
   }
 
   /// Gives frames that have arrived; they are the caller's.
@@ -296,6 +304,7 @@ final class FrameReads {
       read.oneBuffer();
       read.headLength((int) bytes - Frame.HEADER_BYTES);
       tag = file.tag(index);
+      largeReceive.normalize(read, mtu);
       merged = segments.wanted(read);
       if (!merged && read.length() + (tag == 0 ? 0 : Ethernet.TAG_BYTES) > Frame.BYTES_MAX) {
         tooLong.add(1);

@@ -146,6 +146,12 @@ public final class KernelPort implements UplinkPort {
     return FramePool.bytesFor(frames, ReadSegments.FRAME_BYTES);
   }
 
+  /// Sets the MTU of the NIC that receives the frames, in bytes. A longer TCP packet is taken as
+  /// merged by that NIC, and is passed on as a GSO frame. At first none is. Any thread.
+  public void receiveMtu(int bytes) {
+    reads.mtu(bytes);
+  }
+
   @Override
   public String name() {
     return name;

@@ -114,6 +114,11 @@ public final class InterfaceQueues {
     return true;
   }
 
+  /// See [KernelPort#receiveMtu].
+  public void receiveMtu(int bytes) {
+    files.forEach(queue -> queue.receiveMtu(bytes));
+  }
+
   /// Lets frames that arrive wait in the kernel, or takes them again.
   public void hold(boolean on) {
     each(queue -> queue.hold(on));

@@ -600,6 +600,13 @@ public final class NicUnit {
   private void followHost(HostView now) {
     PacketSocket socket =
         queues.file().orElse(null) instanceof PacketSocket packets ? packets : null;
+    // Linux turns LRO off for the ports of a bridge, so a TAP gets no frames that a NIC has merged.
+    queues.receiveMtu(
+        now.links().stream()
+            .filter(link -> spec.kind() != NicSpec.Kind.TAP && link.name().equals(spec.watched()))
+            .mapToInt(Link::mtu)
+            .findFirst()
+            .orElse(Integer.MAX_VALUE));
     host.update(spec, config, socket, state.up(), now);
   }
 
