@@ -74,7 +74,12 @@ class ControlCommandFuzzTest {
     }
     commands =
         new ControlCommands(
-            counters, filter, new HashReport(), pairs, new Steering(), () -> PortListener.NOBODY);
+            counters,
+            filter,
+            new HashReport(),
+            List.of(pairs),
+            new Steering(),
+            () -> PortListener.NOBODY);
     FramePool pool =
         new FramePool(Arena.ofAuto().allocate(FramePool.bytesFor(probes.length, 128), 64), 128, 0);
     for (int i = 0; i < probes.length; i++) {

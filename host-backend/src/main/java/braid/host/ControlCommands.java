@@ -11,7 +11,6 @@ import java.nio.ByteOrder;
 import java.util.List;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /// Carries out what the guest's driver orders through the control queue (VIRTIO 1.3, 5.1.6.5).
 ///
@@ -70,7 +69,7 @@ final class ControlCommands {
 
   private final ReceiveFilter filter;
   private final HashReport report;
-  private final QueuePair[] pairs;
+  private final List<QueuePair> pairs;
   private final ReceiveSteering steering;
   private final Supplier<PortListener> listener;
   private final Counter all;
@@ -92,7 +91,7 @@ final class ControlCommands {
       PortCounters counters,
       ReceiveFilter filter,
       HashReport report,
-      QueuePair[] pairs,
+      List<QueuePair> pairs,
       ReceiveSteering steering,
       Supplier<PortListener> listener) {
     this.filter = filter;
@@ -102,8 +101,7 @@ final class ControlCommands {
     this.listener = listener;
     this.all = counters.counter("control_commands");
     this.refused = counters.counter("control_refused");
-    PortCounters[] each = Stream.of(pairs).map(QueuePair::own).toArray(PortCounters[]::new);
-    this.statistics = new DeviceStatistics(each, all, refused);
+    this.statistics = new DeviceStatistics(pair -> pairs.get(pair).own(), all, refused);
   }
 
   /// What the driver can ask about its queues.
@@ -126,7 +124,7 @@ final class ControlCommands {
     listener.get().address(mac);
     report.by(null);
     offloads(ALL_OFFLOADS);
-    steering.automatic(pairs.length);
+    steering.automatic(pairs.size());
     for (QueuePair pair : pairs) {
       pair.received().set(0, 0);
       pair.transmitted().set(0, 0);
@@ -145,7 +143,7 @@ final class ControlCommands {
     // A driver that can say how many pairs it wants begins with one (5.1.6.5.5).
     boolean chooses = (negotiated & NetDevice.SEVERAL_PAIRS) != 0;
     if (!steered) {
-      steering.automatic(chooses ? 1 : pairs.length);
+      steering.automatic(chooses ? 1 : pairs.size());
     }
     filter.features(negotiated);
   }
@@ -232,7 +230,7 @@ final class ControlCommands {
 
   private boolean statistics(int command, ByteBuffer data, ByteBuffer result) {
     // Without several pairs the driver's third queue is this one (5.1.2).
-    int control = (features & NetDevice.SEVERAL_PAIRS) != 0 ? 2 * pairs.length : 2;
+    int control = (features & NetDevice.SEVERAL_PAIRS) != 0 ? 2 * pairs.size() : 2;
     return switch (command) {
       case STATS_QUERY -> statistics.types(result);
       case STATS_GET -> statistics.get(data, control, result);
@@ -320,7 +318,7 @@ final class ControlCommands {
       return false;
     }
     int count = Short.toUnsignedInt(data.getShort());
-    if (count < 1 || count > pairs.length) {
+    if (count < 1 || count > pairs.size()) {
       return false;
     }
     steering.automatic(count);
@@ -329,7 +327,7 @@ final class ControlCommands {
   }
 
   private boolean scaling(ByteBuffer data) {
-    ReceiveScaling scaling = ReceiveScaling.parse(data, pairs.length);
+    ReceiveScaling scaling = ReceiveScaling.parse(data, pairs.size());
     if (scaling != null) {
       steering.scaled(scaling);
       steered = true;
@@ -377,10 +375,10 @@ final class ControlCommands {
       return false;
     }
     int index = data.getInt() & 0xffff; // the upper half is reserved
-    if (index >= 2 * pairs.length) {
+    if (index >= 2 * pairs.size()) {
       return false;
     }
-    QueuePair pair = pairs[index / 2];
+    QueuePair pair = pairs.get(index / 2);
     Coalescing queue = index % 2 == 1 ? pair.transmitted() : pair.received();
     if (!queue.enabled()) {
       return false;

@@ -3,6 +3,7 @@ package braid.host;
 import braid.port.Counter;
 import braid.port.PortCounters;
 import java.nio.ByteBuffer;
+import java.util.function.IntFunction;
 
 /// What a driver can learn about its queues ("Device Statistics" among the commands of the
 /// specification that follows VIRTIO 1.3; `ethtool -S`).
@@ -27,22 +28,22 @@ final class DeviceStatistics {
   /// Most bytes of an answer: each queue once.
   static final int BYTES_MAX = 2 * NetDevice.PAIRS_MAX * QUEUE_BYTES + CONTROL_BYTES;
 
-  private final PortCounters[] pairs;
+  private IntFunction<PortCounters> pairs;
   private final Counter commands;
   private final Counter refused;
 
   /// @param pairs    what each pair of queues counts
   /// @param commands that the driver gave
   /// @param refused  those of them that were not carried out
-  DeviceStatistics(PortCounters[] pairs, Counter commands, Counter refused) {
+  DeviceStatistics(IntFunction<PortCounters> pairs, Counter commands, Counter refused) {
     this.pairs = pairs;
     this.commands = commands;
     this.refused = refused;
   }
 
-  /// A pair counts there from now on.
-  void pair(int index, PortCounters counters) {
-    pairs[index] = counters;
+  /// Sets where each pair counts from now on.
+  void pairs(IntFunction<PortCounters> counters) {
+    pairs = counters;
   }
 
   /// Puts the types that there are.
@@ -96,11 +97,11 @@ final class DeviceStatistics {
       // This command is counted when it is over.
       result.putLong(commands.get() + 1).putLong(commands.get() + 1 - refused.get());
     } else if (type == RECEIVE) {
-      numbers(pairs[queue / 2], "tx", result);
-      result.putLong(sum(pairs[queue / 2], "tx_drop_no_buffer"));
+      numbers(pairs.apply(queue / 2), "tx", result);
+      result.putLong(sum(pairs.apply(queue / 2), "tx_drop_no_buffer"));
     } else {
-      numbers(pairs[queue / 2], "rx", result);
-      result.putLong(malformed(pairs[queue / 2]));
+      numbers(pairs.apply(queue / 2), "rx", result);
+      result.putLong(malformed(pairs.apply(queue / 2)));
     }
   }
 

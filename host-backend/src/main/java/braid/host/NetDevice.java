@@ -16,7 +16,7 @@ import braid.virtio.net.NetConfig;
 ///                 there are several pairs
 public record NetDevice(long mac, int mtu, int pairs, long features) {
   /// Most pairs of queues.
-  public static final int PAIRS_MAX = 8;
+  public static final int PAIRS_MAX = 64;
 
   /// Every feature that is supported here: a list, so that a new bit is not offered by accident.
   ///

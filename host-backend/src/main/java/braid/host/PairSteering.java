@@ -1,17 +1,19 @@
 package braid.host;
 
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Lets frames for the guest go only where the driver wants them. **Thread**: the worker's.
 final class PairSteering implements ReceiveSteering {
-  private final QueuePair[] pairs;
+  private final List<QueuePair> pairs;
   private final Runnable changed;
   private Consumer<@Nullable ReceiveScaling> spreading;
 
   /// @param changed   run when other pairs are wanted
   /// @param spreading gets how the driver spreads frames over the pairs, null for our own way
-  PairSteering(QueuePair[] pairs, Runnable changed, Consumer<@Nullable ReceiveScaling> spreading) {
+  PairSteering(
+      List<QueuePair> pairs, Runnable changed, Consumer<@Nullable ReceiveScaling> spreading) {
     this.pairs = pairs;
     this.changed = changed;
     this.spreading = spreading;
@@ -30,13 +32,13 @@ final class PairSteering implements ReceiveSteering {
 
   @Override
   public void scaled(ReceiveScaling scaling) {
-    want(pairs.length);
+    want(pairs.size());
     spreading.accept(scaling);
   }
 
   private void want(int count) {
-    for (int i = 0; i < pairs.length; i++) {
-      pairs[i].want(i < count);
+    for (int i = 0; i < pairs.size(); i++) {
+      pairs.get(i).want(i < count);
     }
     changed.run();
   }

@@ -1,6 +1,7 @@
 package braid.host;
 
 import braid.port.Clock;
+import java.util.List;
 
 /// Queues that stand still while their memory or settings change: their guest's link stays up and
 /// frames wait, at most [#NANOS_MAX]. **Thread**: the worker's.
@@ -9,12 +10,12 @@ final class Pauses {
   static final long NANOS_MAX = 1_000_000_000;
 
   private final Clock clock;
-  private final QueueState[] queues;
+  private final List<QueueState> queues;
 
   /// When to look whether one has lasted too long.
   private long next = Long.MAX_VALUE;
 
-  Pauses(Clock clock, QueueState[] queues) {
+  Pauses(Clock clock, List<QueueState> queues) {
     this.clock = clock;
     this.queues = queues;
   }

@@ -187,6 +187,15 @@ public final class QueuePair implements Port {
     link = up ? LinkState.UP : LinkState.DOWN;
   }
 
+  /// Both queues are disabled, and nothing is left to do for them until a kick or a command comes.
+  boolean idle() {
+    return !receive.enabled
+        && !transmit.enabled
+        && out.outstanding() == 0
+        && !into.stuck()
+        && deadline() == Long.MAX_VALUE;
+  }
+
   /// Whether the driver wants frames here; [#update] follows.
   void want(boolean on) {
     wanted = on;

@@ -8,6 +8,8 @@ import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.PortCounters;
 import braid.port.flow.FlowKey;
+import java.util.Arrays;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// All pairs of queues of a guest as one [Port] (VIRTIO 1.3, 5.1.6.5.5).
@@ -19,29 +21,33 @@ import org.jspecify.annotations.Nullable;
 /// with another, at worst. A driver may instead say itself which flows it wants where
 /// ([ReceiveScaling]). Only pairs *in use* get frames: those whose link is up.
 ///
+/// A driver that uses fewer pairs than it has uses the first ones. Idle pairs at the end are left
+/// armed when the worker sleeps, and cost no time from then on.
+///
 /// The pairs may belong to other workers; then these are the ends of pipes to them.
 ///
 /// One pair without room holds back all, so that a guest that is a little late loses nothing. After
 /// [ReceivePath#HELD_NANOS] it is *stalled*: until it has room again, its frames are dropped and
 /// counted, and the other pairs get theirs.
 ///
-/// **Never**: allocation. **Thread**: the worker's, except [#name] and [#counters].
+/// **Never**: allocation per frame. **Thread**: the worker's, except [#name] and [#counters].
 final class QueuePairs implements Port {
   private static final int FLOWS = 1024;
 
-  private final Port[] pairs;
+  private final Port first;
+  private Port[] pairs = {};
   private final FlowKey key = new FlowKey();
 
   /// By flow: the pair on which the guest sent it last, plus one.
   private final byte[] sentOn = new byte[FLOWS];
 
-  private final int[] inUse;
+  private int[] inUse = {};
   private int used;
 
   /// A bit for each pair in use.
-  private int links;
-  private final Frame[][] batches;
-  private final int[] counts;
+  private long links;
+  private Frame[][] batches = {};
+  private int[] counts = {};
 
   private @Nullable ReceiveScaling scaling;
 
@@ -52,25 +58,46 @@ final class QueuePairs implements Port {
   private final Counter noBuffer;
 
   /// A bit for each pair in use that had no room when it was asked last.
-  private int full;
+  private long full;
 
   /// A bit for each of those that is stalled.
-  private int stalled;
+  private long stalled;
 
   /// By pair that is full: when it is stalled.
-  private final long[] stalledAt;
+  private long[] stalledAt = {};
 
-  /// @param pairs at least two, which share their name and counters
+  private final IntPredicate idle;
+
+  /// How many pairs are polled, from the first on. The others are idle.
+  private int polled;
+
+  /// @param first the first pair, whose name and counters all share
   /// @param clock of the worker that has this port
-  QueuePairs(Port[] pairs, Clock clock) {
-    this.pairs = pairs;
+  /// @param idle  whether the pair with this index needs no attention until [#poll] names it
+  QueuePairs(Port first, Clock clock, IntPredicate idle) {
     this.clock = clock;
+    this.idle = idle;
     // The pairs count in counters of their own, so this thread is the only writer.
-    this.noBuffer = pairs[0].counters().shared("tx_drop_no_buffer");
-    this.stalledAt = new long[pairs.length];
-    this.inUse = new int[pairs.length];
-    this.batches = new Frame[pairs.length][Cable.BATCH];
-    this.counts = new int[pairs.length];
+    this.noBuffer = first.counters().shared("tx_drop_no_buffer");
+    this.first = first;
+    add(first);
+  }
+
+  /// Adds a pair, up to [NetDevice#PAIRS_MAX] in all; between two batches.
+  void add(Port pair) {
+    polled = pairs.length + 1;
+    pairs = Arrays.copyOf(pairs, polled);
+    pairs[polled - 1] = pair;
+    batches = Arrays.copyOf(batches, polled);
+    batches[polled - 1] = new Frame[Cable.BATCH];
+    stalledAt = Arrays.copyOf(stalledAt, polled);
+    inUse = Arrays.copyOf(inUse, polled);
+    counts = Arrays.copyOf(counts, polled);
+  }
+
+  /// Polls this pair and all before it, until they are found idle again.
+  void poll(int pair) {
+    polled = Math.max(polled, pair + 1);
   }
 
   /// Which pair gets a frame is the driver's choice from now on.
@@ -81,17 +108,17 @@ final class QueuePairs implements Port {
   }
 
   private void look() {
-    int up = 0;
-    for (int i = 0; i < pairs.length; i++) {
-      up |= pairs[i].link().up() ? 1 << i : 0;
+    long up = 0;
+    for (int i = 0; i < polled; i++) {
+      up |= pairs[i].link().up() ? 1L << i : 0;
     }
     if (up != links) {
       links = up;
       full &= up;
       stalled &= up;
       used = 0;
-      for (int i = 0; i < pairs.length; i++) {
-        if ((up & (1 << i)) != 0) {
+      for (int i = 0; i < polled; i++) {
+        if ((up & (1L << i)) != 0) {
           inUse[used++] = i;
         }
       }
@@ -100,11 +127,14 @@ final class QueuePairs implements Port {
 
   @Override
   public int receive(Frame[] into, int max) {
+    if (polled == 1) {
+      return first.receive(into, max);
+    }
     look();
     int count = 0;
-    for (int i = 0; i < pairs.length; i++) {
+    for (int i = 0; i < polled; i++) {
       int pair = next;
-      next = next + 1 == pairs.length ? 0 : next + 1;
+      next = next + 1 == polled ? 0 : next + 1;
       // Also without room: a pair has timers.
       Frame[] batch = batches[pair];
       int some = pairs[pair].receive(batch, Math.min(max - count, batch.length));
@@ -116,7 +146,7 @@ final class QueuePairs implements Port {
       }
     }
     // Another one is the first next time.
-    next = next + 1 == pairs.length ? 0 : next + 1;
+    next = next + 1 == polled ? 0 : next + 1;
     return count;
   }
 
@@ -142,7 +172,7 @@ final class QueuePairs implements Port {
         int pair = inUse[i];
         int some = counts[pair];
         counts[pair] = 0;
-        if (some > 0 && (stalled & (1 << pair)) != 0) {
+        if (some > 0 && (stalled & (1L << pair)) != 0) {
           noBuffer.add(some);
           Frame.release(batches[pair], 0, some);
         } else if (some > 0) {
@@ -163,7 +193,7 @@ final class QueuePairs implements Port {
   }
 
   private boolean inUse(int pair) {
-    return (links & (1 << pair)) != 0;
+    return (links & (1L << pair)) != 0;
   }
 
   @Override
@@ -181,7 +211,7 @@ final class QueuePairs implements Port {
 
   /// How many frames a pair lets through to all; any number when it is stalled.
   private int room(int pair) {
-    int bit = 1 << pair;
+    long bit = 1L << pair;
     int room = pairs[pair].room();
     if (room > 0) {
       full &= ~bit;
@@ -199,16 +229,16 @@ final class QueuePairs implements Port {
 
   @Override
   public void flush() {
-    for (Port pair : pairs) {
-      pair.flush();
+    for (int i = 0; i < polled; i++) {
+      pairs[i].flush();
     }
   }
 
   @Override
   public int pending() {
     int sum = 0;
-    for (Port pair : pairs) {
-      sum += pair.pending();
+    for (int i = 0; i < polled; i++) {
+      sum += pairs[i].pending();
     }
     return sum;
   }
@@ -222,8 +252,12 @@ final class QueuePairs implements Port {
   @Override
   public boolean arm() {
     boolean more = false;
-    for (Port pair : pairs) {
-      more |= pair.arm();
+    for (int i = 0; i < polled; i++) {
+      more |= pairs[i].arm();
+    }
+    while (!more && polled > 1 && idle.test(polled - 1)) {
+      pairs[--polled].flush();
+      next = 0;
     }
     return more;
   }
@@ -231,9 +265,9 @@ final class QueuePairs implements Port {
   @Override
   public long deadline() {
     long soonest = Long.MAX_VALUE;
-    for (int i = 0; i < pairs.length; i++) {
+    for (int i = 0; i < polled; i++) {
       soonest = Math.min(soonest, pairs[i].deadline());
-      if ((full & ~stalled & (1 << i)) != 0) {
+      if ((full & ~stalled & (1L << i)) != 0) {
         soonest = Math.min(soonest, stalledAt[i]);
       }
     }
@@ -242,11 +276,11 @@ final class QueuePairs implements Port {
 
   @Override
   public PortCounters counters() {
-    return pairs[0].counters();
+    return first.counters();
   }
 
   @Override
   public String name() {
-    return pairs[0].name();
+    return first.name();
   }
 }

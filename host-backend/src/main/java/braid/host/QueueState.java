@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class QueueState {
   private static final QueuePath NONE = new QueuePath() {};
 
-  /// Its number, as the specification counts.
-  final int index;
+  /// Its number, as the specification counts. That of the control queue rises when pairs are added.
+  int index;
 
   /// Where its frames go; it is called when the queue changes.
   QueuePath path = NONE;

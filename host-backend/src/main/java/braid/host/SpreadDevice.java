@@ -6,10 +6,16 @@ import braid.port.ThreadPipe;
 import braid.port.Worker;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A guest's device as its session has it: one [VhostNetDevice], or one on each of several workers,
@@ -70,10 +76,24 @@ public final class SpreadDevice {
   private final ReentrantLock lock = new ReentrantLock();
 
   /// By pair: which part has it.
-  private final int[] owners;
+  private final int[] owners = new int[NetDevice.PAIRS_MAX];
+
+  /// By pair: what it counts on all workers. Empty when the device is in one piece.
+  private final List<PortCounters> counted = new CopyOnWriteArrayList<>();
+
+  private final int firstOwner;
+  private volatile int pairs;
 
   /// By pair; empty when the device is in one piece and its port is used directly.
-  private List<ThreadPipe> pipes = List.of();
+  private final List<ThreadPipe> pipes = new CopyOnWriteArrayList<>();
+
+  /// Has a permit for each pair that may be added; null while the number of pairs is fixed.
+  private volatile @Nullable Semaphore budget;
+
+  private int added;
+
+  /// Makes an added pair part of the joined port.
+  private IntConsumer connect = _ -> {};
 
   /// Has the other ends.
   private @Nullable Worker joined;
@@ -91,10 +111,10 @@ public final class SpreadDevice {
   /// @param from index of the part that gets the first pair
   public SpreadDevice(List<Part> parts, int from) {
     this.parts = List.copyOf(parts);
-    this.owners = new int[first().pairs()];
+    this.firstOwner = from;
     this.control = new ControlPump(first());
-    for (int i = 0; i < owners.length; i++) {
-      owners[i] = (from + i) % parts.size();
+    while (pairs < first().pairs()) {
+      assignPair();
     }
     // The port of all pairs shows the counters of the first.
     PortCounters all = part(0).device.pair(0).counters();
@@ -102,10 +122,18 @@ public final class SpreadDevice {
       all.include(parts.get((from + i) % parts.size()).device.pair(0).counters());
     }
     if (parts.size() > 1) {
-      for (int i = 0; i < owners.length; i++) {
-        first().commands().statistics().pair(i, together(i));
-      }
+      first().commands().statistics().pairs(counted::get);
     }
+  }
+
+  /// Gives the next pair, which all parts have, to one of them.
+  private void assignPair() {
+    int pair = pairs;
+    owners[pair] = (firstOwner + pair) % parts.size();
+    if (parts.size() > 1) {
+      counted.add(together(pair));
+    }
+    pairs = pair + 1;
   }
 
   /// What a pair counts, on whichever worker.
@@ -122,24 +150,76 @@ public final class SpreadDevice {
   ///               now on
   /// @param worker whose port it is
   public Port join(List<ThreadPipe> ends, Worker worker) {
-    pipes = List.copyOf(ends);
+    Port all = joinAll(ends, worker);
+    return ends.size() == 1 ? ends.getFirst().port() : all;
+  }
+
+  private QueuePairs joinAll(List<ThreadPipe> ends, Worker worker) {
     joined = worker;
-    for (int i = 0; i < owners.length; i++) {
-      Worker owner = part(i).worker;
-      ThreadPipe pipe = pipes.get(i);
-      owner.run(() -> owner.add(pipe));
-    }
-    Port[] ports = ends.stream().map(ThreadPipe::port).toArray(Port[]::new);
-    QueuePairs all = ports.length == 1 ? null : new QueuePairs(ports, worker.clock());
-    Consumer<@Nullable ReceiveScaling> spreading =
-        all == null ? _ -> {} : by -> worker.submit(() -> all.scaled(by));
+    QueuePairs all = new QueuePairs(pump(ends.getFirst()), worker.clock(), _ -> false);
+    ends.stream().skip(1).forEach(end -> all.add(pump(end)));
     Part first = parts.getFirst();
     first.run(
         device -> {
-          device.lead(new Rest(worker), spreading);
+          device.lead(new Rest(worker), by -> worker.submit(() -> all.scaled(by)));
           first.worker.add(control);
         });
-    return all == null ? ports[0] : all;
+    return all;
+  }
+
+  /// Starts the pipe of the next pair, and returns its other end.
+  private Port pump(ThreadPipe pipe) {
+    Worker owner = part(pipes.size()).worker;
+    pipes.add(pipe);
+    owner.run(() -> owner.add(pipe));
+    return pipe.port();
+  }
+
+  /// Makes one port of all pairs, including those that [#grow] adds. Call it once, in place of
+  /// [#join] and before there is a session. A [#ledger] needs room for [NetDevice#PAIRS_MAX] pairs.
+  ///
+  /// @param worker  whose port it is: that of the only part, or one that has no part
+  /// @param pipeOf  makes the pipe from a pair to that worker, if that has no part
+  /// @param permits each added pair holds one until [#close]; devices may share them
+  public Port growingPort(Worker worker, IntFunction<ThreadPipe> pipeOf, Semaphore permits) {
+    budget = permits;
+    if (has(worker)) {
+      return first().allPairs();
+    }
+    QueuePairs all = joinAll(IntStream.range(0, pairs).mapToObj(pipeOf).toList(), worker);
+    connect =
+        pair -> {
+          Port end = pump(pipeOf.apply(pair));
+          worker.run(() -> all.add(end));
+        };
+    return all;
+  }
+
+  /// Whether it has a [#growingPort]; any thread.
+  public boolean grows() {
+    return budget != null;
+  }
+
+  /// Adds pairs of queues until there are `count`. They stay until [#close]. The control queue must
+  /// be stopped, because its number changes.
+  ///
+  /// @param count at most [NetDevice#PAIRS_MAX]
+  /// @throws NoMemoryException when a pair is missing, and there is no permit for it
+  public synchronized void grow(int count) {
+    Objects.checkIndex(count - 1, NetDevice.PAIRS_MAX);
+    while (pairs < count) {
+      Semaphore permits = budget;
+      if (permits == null || !permits.tryAcquire()) {
+        throw new NoMemoryException(
+            "the node has no room for more than "
+                + pairs
+                + " queue pairs of this guest: give the machines fewer queues, or the node more heap, open files or workers");
+      }
+      added++;
+      each(VhostNetDevice::addPair);
+      assignPair();
+      connect.accept(pairs - 1);
+    }
   }
 
   /// A session begins: all parts report to it, and the first answers for its heap.
@@ -223,7 +303,7 @@ public final class SpreadDevice {
 
   /// The queues are to start soon, in a session that goes on here: frames for the guest wait.
   public void expect() {
-    for (int i = 0; i < owners.length; i++) {
+    for (int i = 0; i < pairs; i++) {
       int pair = i;
       part(i).run(device -> device.expect(pair));
     }
@@ -263,7 +343,7 @@ public final class SpreadDevice {
 
   /// The pair that a queue belongs to, -1 for the control queue.
   public int pairOf(int queue) {
-    return queue == 2 * owners.length ? -1 : queue / 2;
+    return queue == 2 * pairs ? -1 : queue / 2;
   }
 
   /// The guest transmits to that queue.
@@ -345,7 +425,12 @@ public final class SpreadDevice {
   }
 
   /// Ends the pipes; no session is left.
-  public void close() {
+  public synchronized void close() {
+    Semaphore permits = budget;
+    budget = null;
+    if (permits != null) {
+      permits.release(added);
+    }
     for (int i = 0; i < pipes.size(); i++) {
       Worker owner = part(i).worker;
       ThreadPipe pipe = pipes.get(i);
@@ -364,6 +449,6 @@ public final class SpreadDevice {
 
   @Override
   public String toString() {
-    return first().pair(0).name() + Arrays.toString(owners);
+    return first().pair(0).name() + Arrays.toString(Arrays.copyOf(owners, pairs));
   }
 }

@@ -5,6 +5,7 @@ import braid.host.memory.GuestMemory;
 import braid.kernel.Fd;
 import braid.kernel.uring.IoUring;
 import braid.port.Clock;
+import braid.port.Frame;
 import braid.port.Memory;
 import braid.port.Port;
 import braid.port.PortCounters;
@@ -12,8 +13,11 @@ import braid.virtio.ProtocolException;
 import braid.virtio.ring.DeviceQueue;
 import braid.virtio.ring.RingFault;
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -47,16 +51,20 @@ public final class VhostNetDevice {
   /// How often a control queue without a kick eventfd is looked at while the worker sleeps.
   private static final long POLLED_NANOS = 100_000;
 
+  private final String name;
   private final Clock clock;
+  private final IoUring ring;
+  private final PortCounters counters = new PortCounters();
   private final GuestPool pool;
   private final RingFaults faults;
   private final GuestAddresses addresses;
-  private final QueuePair[] pairs;
 
-  /// All pairs together; null when there is one.
-  private final @Nullable QueuePairs together;
+  /// Control threads read this list too.
+  private final List<QueuePair> pairs = new CopyOnWriteArrayList<>();
 
-  private final QueueState[] queues;
+  private final QueuePairs together;
+  private final List<QueueState> queues = new ArrayList<>();
+  private final QueueState controlState;
   private final Pauses pauses;
   private final ReceiveFilter filter;
   private final HashReport report = new HashReport();
@@ -66,6 +74,8 @@ public final class VhostNetDevice {
 
   private PortListener listener = PortListener.NOBODY;
   private boolean served = true;
+  private int mtu = Frame.BYTES_MAX;
+  private @Nullable SentLedger ledger;
 
   /// Heap reserved for the session, without its rings.
   private long reserved;
@@ -89,27 +99,42 @@ public final class VhostNetDevice {
   public VhostNetDevice(String name, Clock clock, IoUring ring, GuestPool pool, int pairs) {
     this.clock = clock;
     this.pool = pool;
-    PortCounters counters = new PortCounters();
+    this.name = name;
+    this.ring = ring;
     this.faults = new RingFaults(counters);
     this.addresses =
         new GuestAddresses(clock, counters, pool.preview(), (at, how) -> listener.miss(at, how));
-    this.queues = new QueueState[2 * pairs + 1];
-    for (int i = 0; i < queues.length; i++) {
-      queues[i] = new QueueState(i, ring, pool, addresses);
-    }
+    this.controlState = new QueueState(0, ring, pool, addresses);
+    queues.add(controlState);
     this.pauses = new Pauses(clock, queues);
     this.filter = new ReceiveFilter(counters);
-    this.pairs = new QueuePair[pairs];
-    for (int i = 0; i < pairs; i++) {
-      this.pairs[i] = new QueuePair(name, clock, counters, this, queues[2 * i], queues[2 * i + 1]);
+    this.together = new QueuePairs(newPair(), clock, pair -> this.pairs.get(pair).idle());
+    while (this.pairs.size() < pairs) {
+      addPair();
     }
-    this.together = pairs > 1 ? new QueuePairs(this.pairs, clock) : null;
-    this.steering =
-        new PairSteering(this.pairs, this::update, together == null ? _ -> {} : together::scaled);
+    this.steering = new PairSteering(this.pairs, this::update, together::scaled);
     this.commands =
         new ControlCommands(counters, filter, report, this.pairs, steering, () -> listener);
     this.control = new ControlQueue(orders(), pool, addresses.log(), commands, this::serveControl);
     orders().path = control;
+  }
+
+  /// Adds a pair of queues before the control queue, which must be stopped.
+  void addPair() {
+    together.add(newPair());
+  }
+
+  private QueuePair newPair() {
+    int index = controlState.index;
+    QueueState receive = new QueueState(index, ring, pool, addresses);
+    QueueState transmit = new QueueState(index + 1, ring, pool, addresses);
+    transmit.sent = ledger == null ? null : ledger.of(pairs.size());
+    QueuePair pair = new QueuePair(name, clock, counters, this, receive, transmit);
+    pair.into().mtu(mtu);
+    queues.addAll(index, List.of(receive, transmit));
+    controlState.index += 2;
+    pairs.add(pair);
+    return pair;
   }
 
   // For the parts of a device that is spread over workers, before they start and on their workers.
@@ -127,13 +152,14 @@ public final class VhostNetDevice {
 
   /// The queue runs on another worker, or does not.
   void elsewhere(int index, boolean on) {
-    queues[index].elsewhere = on;
+    queues.get(index).elsewhere = on;
   }
 
   /// What was passed on is noted there from now on; before there is a session.
   void ledger(@Nullable SentLedger ledger) {
-    for (int i = 0; i < pairs.length; i++) {
-      queues[2 * i + 1].sent = ledger == null ? null : ledger.of(i);
+    this.ledger = ledger;
+    for (int i = 0; i < pairs.size(); i++) {
+      queues.get(2 * i + 1).sent = ledger == null ? null : ledger.of(i);
     }
   }
 
@@ -141,9 +167,9 @@ public final class VhostNetDevice {
   ///
   /// @return the frames that wait for it; empty when it was not to go on soon
   Optional<ReceiveBacklog> give(int pair) {
-    boolean paused = queues[2 * pair].paused;
+    boolean paused = queues.get(2 * pair).paused;
     Optional<ReceiveBacklog> waiting =
-        paused ? Optional.of(pairs[pair].into().give()) : Optional.empty();
+        paused ? Optional.of(pairs.get(pair).into().give()) : Optional.empty();
     stop(2 * pair);
     stop(2 * pair + 1);
     return waiting;
@@ -151,44 +177,49 @@ public final class VhostNetDevice {
 
   /// Takes a pair of queues that another part gave, to start it soon.
   void take(int pair, ReceiveBacklog waiting) {
-    pairs[pair].into().take(waiting);
+    pairs.get(pair).into().take(waiting);
     expect(pair);
   }
 
   /// A pair of queues is to start soon: frames for it wait.
   void expect(int pair) {
     for (int i = 2 * pair; i < 2 * pair + 2; i++) {
-      pauses.begin(queues[i]);
-      queues[i].path.pause();
+      pauses.begin(queues.get(i));
+      queues.get(i).path.pause();
     }
     update();
   }
 
   /// How many queues there can be.
   public int queues() {
-    return queues.length;
+    return 2 * pairs.size() + 1;
   }
 
   /// How many pairs of queues there are.
   public int pairs() {
-    return pairs.length;
+    return pairs.size();
   }
 
   /// The guest as one port, however many pairs of queues it has.
   public Port port() {
-    return together == null ? pairs[0] : together;
+    return pairs.size() == 1 ? pairs.getFirst() : together;
+  }
+
+  /// The guest as one port that also includes the pairs that are added later.
+  public Port allPairs() {
+    return together;
   }
 
   /// The port that is a pair of queues.
   ///
   /// @param index from 0 on
   public QueuePair pair(int index) {
-    return pairs[index];
+    return pairs.get(index);
   }
 
   /// The control queue.
   private QueueState orders() {
-    return queues[queues.length - 1];
+    return controlState;
   }
 
   // For the pairs.
@@ -339,6 +370,7 @@ public final class VhostNetDevice {
 
   /// The largest packet that the guest takes, if it negotiated MTU.
   public void mtu(int bytes) {
+    mtu = bytes;
     for (QueuePair pair : pairs) {
       pair.into().mtu(bytes);
     }
@@ -403,7 +435,7 @@ public final class VhostNetDevice {
   /// @throws ProtocolException when the ring is not in the guest's memory
   /// @throws NoMemoryException when it does not fit into ours
   public boolean start(int index, QueueSetup setup) throws ProtocolException {
-    QueueState queue = queues[index];
+    QueueState queue = queues.get(index);
     halt(queue);
     DeviceQueue device = queue.open("ring " + index, setup);
     if (device == null) {
@@ -422,7 +454,7 @@ public final class VhostNetDevice {
   private void goOn(QueueState queue) {
     if (queue != orders()) {
       queue.disarm();
-      pairs[queue.index / 2].awake();
+      pairs.get(queue.index / 2).awake();
     }
     Memory.settle();
     update();
@@ -432,7 +464,7 @@ public final class VhostNetDevice {
   ///
   /// @return position from which to go on, -1 when it was not started
   public int stop(int index) {
-    QueueState queue = queues[index];
+    QueueState queue = queues.get(index);
     boolean waited = queue.paused;
     int base = halt(queue);
     if (waited || base >= 0) {
@@ -445,7 +477,7 @@ public final class VhostNetDevice {
 
   /// Stops a queue as [#stop] does, but it is to go on soon: what is for the guest waits.
   public int pause(int index) {
-    QueueState queue = queues[index];
+    QueueState queue = queues.get(index);
     boolean broken = queue.broken;
     int base = halt(queue);
     if (base >= 0 && !broken) {
@@ -467,29 +499,33 @@ public final class VhostNetDevice {
 
   /// A queue is started, and its ring may be touched.
   boolean started(int index) {
-    return queues[index].live();
+    return queues.get(index).live();
   }
 
   /// Enables or disables a queue.
   public void enable(int index, boolean on) {
-    queues[index].enabled = on;
+    queues.get(index).enabled = on;
     update();
     serveControl();
   }
 
   /// Exchanges the eventfd of our notifications, if the queue is started.
   public void call(int index, @Nullable Fd fd) {
-    queues[index].call(fd);
+    queues.get(index).call(fd);
   }
 
   /// Exchanges the eventfd that reports a broken ring.
   public void error(int index, @Nullable Fd fd) {
-    queues[index].error.fd(fd);
+    queues.get(index).error.fd(fd);
   }
 
   /// Exchanges the eventfd of the guest's notifications, if the queue is started.
   public void kick(int index, @Nullable Fd fd) {
-    queues[index].watch(fd, queues[index] == orders() ? this::serveControl : () -> {});
+    QueueState queue = queues.get(index);
+    queue.watch(fd, queue == orders() ? this::serveControl : () -> together.poll(index / 2));
+    if (queue != orders()) {
+      together.poll(index / 2);
+    }
   }
 
   /// No frame is taken from this queue until it is started again.
@@ -497,12 +533,13 @@ public final class VhostNetDevice {
   /// @param index of a queue that the guest transmits to
   /// @return done when all frames taken from it so far have come back
   public CompletableFuture<Void> drain(int index) {
-    return pairs[index / 2].out().drain();
+    return pairs.get(index / 2).out().drain();
   }
 
   private void update() {
     for (QueuePair pair : pairs) {
       pair.update(served);
     }
+    together.poll(pairs.size() - 1);
   }
 }

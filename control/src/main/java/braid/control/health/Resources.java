@@ -21,6 +21,13 @@ public final class Resources {
 
   private Resources() {}
 
+  /// How many files the process may have open; [Long#MAX_VALUE] when that is not known.
+  public static long filesMax() {
+    return SYSTEM instanceof UnixOperatingSystemMXBean system
+        ? system.getMaxFileDescriptorCount()
+        : Long.MAX_VALUE;
+  }
+
   /// Files, heap and threads.
   public static List<Condition> judge() {
     List<Condition> found = new ArrayList<>();

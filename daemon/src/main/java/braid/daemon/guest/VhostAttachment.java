@@ -88,7 +88,7 @@ public final class VhostAttachment implements Attachment {
           "its directory cannot be made: " + Failures.words(e),
           "Choose another place");
     }
-    SentLedger.beside(spec.socket(), spec.queues())
+    SentLedger.beside(spec.socket(), NetDevice.PAIRS_MAX)
         .ifPresent(
             ledger -> {
               undo.own(ledger);

@@ -2,6 +2,7 @@ package braid.daemon.runtime;
 
 import braid.control.EventHub;
 import braid.control.RefusedException;
+import braid.control.health.Resources;
 import braid.daemon.config.ConfigException;
 import braid.daemon.snapshot.HostMonitor;
 import braid.host.GuestPool;
@@ -29,11 +30,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +55,10 @@ public final class NodeThreads implements AutoCloseable {
   /// Frames on their way to another worker, each way.
   private static final int PIPE_FRAMES = 256;
 
+  /// So many of a guest's configured pairs of queues are made with its device, and never refused.
+  /// Further pairs come out of the [PairBudget], and have shorter pipes.
+  private static final int FIRST_PAIRS = 8;
+
   /// All other workers wake the first, which would spend most of its time on turns for one frame.
   private static final long COALESCE_NANOS = 200_000;
 
@@ -71,6 +76,7 @@ public final class NodeThreads implements AutoCloseable {
   private final TargetWatch targets = new TargetWatch();
   private final NodeAddresses addresses = new NodeAddresses();
   private @Nullable HostMonitor host;
+  private @Nullable Semaphore addedPairs;
   private volatile Runnable failed = () -> {};
   private LongFunction<MemorySegment> tapMemory = NodeThreads::sparseMemory;
 
@@ -133,31 +139,35 @@ public final class NodeThreads implements AutoCloseable {
             .map(
                 each -> {
                   VhostNetDevice part =
-                      new VhostNetDevice(name, each.clock(), each.ring(), each.guests(), pairs);
+                      new VhostNetDevice(
+                          name,
+                          each.clock(),
+                          each.ring(),
+                          each.guests(),
+                          Math.min(pairs, FIRST_PAIRS));
                   return new SpreadDevice.Part(part, each.worker());
                 })
             .toList();
     return new SpreadDevice(parts, from);
   }
 
-  /// That device as one port of the first worker.
+  /// That device as one port of the first worker; the control thread.
   public Port port(SpreadDevice device) {
-    if (oneWorker()) {
-      return device.first().port();
+    if (addedPairs == null) {
+      addedPairs =
+          new Semaphore(
+              PairBudget.pairs(
+                  workers.size(), Runtime.getRuntime().maxMemory(), Resources.filesMax()));
     }
-    List<ThreadPipe> pipes =
-        IntStream.range(0, device.first().pairs())
-            .mapToObj(
-                pair -> {
-                  SpreadDevice.Part part = device.part(pair);
-                  return new ThreadPipe(
-                      part.device().pair(pair),
-                      memory(ThreadPipe.bytesFor(PIPE_FRAMES)),
-                      part.worker()::wake,
-                      main.worker()::wake);
-                })
-            .toList();
-    return device.join(pipes, main.worker());
+    return device.growingPort(main.worker(), pair -> pipe(device.part(pair), pair), addedPairs);
+  }
+
+  private ThreadPipe pipe(SpreadDevice.Part part, int pair) {
+    return new ThreadPipe(
+        part.device().pair(pair),
+        memory(ThreadPipe.bytesFor(pair < FIRST_PAIRS ? PIPE_FRAMES : PIPE_FRAMES / 4)),
+        part.worker()::wake,
+        main.worker()::wake);
   }
 
   public Worker worker() {

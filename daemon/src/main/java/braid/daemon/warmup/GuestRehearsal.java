@@ -121,7 +121,7 @@ public final class GuestRehearsal implements AutoCloseable {
   private final Worker guest = new Worker("rehearsal-guest", Clock.SYSTEM, guestRing, 0);
   private final VhostNetDevice device = new VhostNetDevice("rehearsal", node.clock(), nodeRing);
   private final MepPort mep =
-      new MepPort(device.pair(0), Continuity.NODE, NODE_MAC, control(), node.clock());
+      new MepPort(device.allPairs(), Continuity.NODE, NODE_MAC, control(), node.clock());
   private final PipePort network = new PipePort("rehearsal-nic", "rehearsal-lan", 2 * QUEUE);
   private final PipePort host = new PipePort("rehearsal-host", "rehearsal-stack", 2 * QUEUE);
   private final Frame[] batch = new Frame[BATCH];

@@ -1,6 +1,5 @@
 package braid.host.session;
 
-import braid.host.NetDevice;
 import braid.host.QueueSetup;
 import braid.host.SpreadDevice;
 import braid.host.VhostNetDevice;
@@ -15,7 +14,6 @@ import braid.virtio.ProtocolException;
 import braid.virtio.ring.RingFormat;
 import braid.virtio.vhostuser.MemoryRegion;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -48,7 +46,8 @@ final class GuestRings {
   private static final long DRAIN_MILLIS = 500;
 
   private final SpreadDevice device;
-  private final Vring[] rings;
+  private final VringTable vrings;
+  private final List<Vring> rings;
   private GuestMemory memory = GuestMemory.empty();
   private long features;
   private boolean negotiated;
@@ -56,15 +55,14 @@ final class GuestRings {
   private Supplier<List<byte[]>> orders;
   private final FrontEndLog log;
 
+  /// @param pairs  of the card
   /// @param orders of the guest's driver, which hold when its queue for them starts; asked then
-  GuestRings(SpreadDevice device, Supplier<List<byte[]>> orders) {
+  GuestRings(SpreadDevice device, int pairs, Supplier<List<byte[]>> orders) {
     this.device = device;
     this.orders = orders;
     this.log = new FrontEndLog(device);
-    this.rings = new Vring[device.first().queues()];
-    for (int i = 0; i < rings.length; i++) {
-      rings[i] = new Vring(i);
-    }
+    this.vrings = new VringTable(device, pairs);
+    this.rings = vrings.all();
   }
 
   SpreadDevice device() {
@@ -76,33 +74,9 @@ final class GuestRings {
     return device.lock();
   }
 
-  /// The ring with that number. Without MQ and RSS there is one pair, and the control queue, if it
-  /// is ours, follows that one (VIRTIO 5.1.2).
-  Vring ring(int number, String clause) throws ProtocolException {
-    int index = number == 2 && controlQueueIsThird() ? rings.length - 1 : number;
-    if (index < 0 || index >= rings.length) {
-      throw new ProtocolException(
-          clause,
-          "ring %s, there are %d: the guest's 'queues' is %d, give the VMM no more pairs"
-              .formatted(Integer.toUnsignedString(index), rings.length, rings.length / 2));
-    }
-    return rings[index];
-  }
-
-  /// The number that [#ring] takes for it.
-  int number(Vring ring) {
-    return ring.index() == rings.length - 1 && controlQueueIsThird() ? 2 : ring.index();
-  }
-
-  private boolean controlQueueIsThird() {
-    return Feature.CTRL_VQ.in(features) && (features & NetDevice.SEVERAL_PAIRS) == 0;
-  }
-
-  /// The rings that the front-end can name with the present features, the control queue last.
-  List<Vring> all() {
-    return controlQueueIsThird()
-        ? List.of(rings[0], rings[1], rings[rings.length - 1])
-        : List.of(rings);
+  /// The rings and their numbers.
+  VringTable vrings() {
+    return vrings;
   }
 
   /// Whether SET_FEATURES has come.
@@ -138,7 +112,7 @@ final class GuestRings {
     List<Retelling.Halted> halted = new ArrayList<>();
     for (Vring ring : rings) {
       if (ring.kicked() && device.transmits(ring.index()) == sending) {
-        halted.add(new Retelling.Halted(number(ring), base(ring), ring.kick()));
+        halted.add(new Retelling.Halted(vrings.number(ring), base(ring), ring.kick()));
       }
     }
     return halted;
@@ -154,6 +128,7 @@ final class GuestRings {
     }
     log.on(Feature.LOG_ALL.in(acked), running);
     features = acked;
+    vrings.features(acked);
     negotiated = true;
     boolean translated = Feature.ACCESS_PLATFORM.in(acked);
     device.each(
@@ -167,19 +142,19 @@ final class GuestRings {
   }
 
   private boolean running() {
-    return Arrays.stream(rings).anyMatch(Vring::running);
+    return rings.stream().anyMatch(Vring::running);
   }
 
   /// No ring runs, and none waits for its memory or its translations.
   private boolean stopped() {
-    return Arrays.stream(rings).noneMatch(ring -> ring.running() || ring.ready());
+    return rings.stream().noneMatch(ring -> ring.running() || ring.ready());
   }
 
   /// Pages are being noted for a migration, or are about to be. The feature alone does not say so:
   /// front-ends do not take it back from a device that they have stopped.
   boolean logging() {
     return (Feature.LOG_ALL.in(features) || log.prepared())
-        && Arrays.stream(rings).anyMatch(Vring::kicked);
+        && rings.stream().anyMatch(Vring::kicked);
   }
 
   /// SET_FEATURES only switches the log on or off.
@@ -264,7 +239,7 @@ final class GuestRings {
 
   /// Stops all rings, as a reset does.
   void stopAll() {
-    Arrays.stream(rings).forEach(this::stop);
+    rings.forEach(this::stop);
   }
 
   /// The driver may be served: with STATUS negotiated, from DRIVER_OK to the reset (VIRTIO 3.1).
@@ -299,7 +274,7 @@ final class GuestRings {
   /// Lets rings stand still while something under them changes. [#startReady] lets them go on where
   /// they were; frames for the guest wait meanwhile.
   private void pause(Predicate<Vring> which) {
-    List<Vring> standing = Arrays.stream(rings).filter(which).toList();
+    List<Vring> standing = rings.stream().filter(which).toList();
     // Before any ring stops: frames that come back slowly must not delay the frames of other
     // guests.
     drain(standing);
@@ -353,9 +328,10 @@ final class GuestRings {
       throw new ProtocolException(
           "VHOST_USER_SET_FEATURES", "ring " + ring.index() + " is started before the features");
     }
+    vrings.requireRoom(ring);
     QueueSetup setup =
         new QueueSetup(ring.place(format()), features, ring.base(), ring.kick(), ring.call());
-    boolean takesOrders = ring.index() == rings.length - 1;
+    boolean takesOrders = ring == rings.getLast();
     List<byte[]> earlier = takesOrders ? orders.get() : List.of();
     boolean started =
         device

@@ -8,6 +8,9 @@ interface Owner {
   /// The card.
   NetDevice device();
 
+  /// Whether a front-end that keeps the control queue may choose the number of pairs.
+  boolean automaticPairs();
+
   /// The uplink's carrier and speed.
   LinkState link();
 

@@ -57,7 +57,7 @@ final class Retelling {
       say(new SetFeatures(rings.features()));
     }
     memory(rings.regions(), protocol == null ? 0 : protocol);
-    rings.all().forEach(ring -> settings(rings, ring));
+    rings.vrings().negotiated().forEach(ring -> settings(rings, ring));
   }
 
   private void memory(List<Region> regions, long protocolFeatures) {
@@ -73,7 +73,7 @@ final class Retelling {
 
   /// What is set of a ring; it does not start.
   private void settings(GuestRings rings, Vring ring) {
-    int index = rings.number(ring);
+    int index = rings.vrings().number(ring);
     if (ring.size() > 0) {
       say(new SetVringNum(index, ring.size()));
     }

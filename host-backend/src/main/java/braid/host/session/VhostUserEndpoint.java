@@ -87,6 +87,7 @@ public final class VhostUserEndpoint implements AutoCloseable {
   private final Condition changed = lock.newCondition();
   private volatile LinkState link = LinkState.UP;
   private volatile boolean closed;
+  private volatile boolean automaticPairs;
   private volatile @Nullable VhostUserSession session;
   private @Nullable UnixListener listener;
   private SocketAccess access = SocketAccess.OWN;
@@ -141,6 +142,11 @@ public final class VhostUserEndpoint implements AutoCloseable {
     }
 
     @Override
+    public boolean automaticPairs() {
+      return automaticPairs;
+    }
+
+    @Override
     public LinkState link() {
       return link;
     }
@@ -179,6 +185,14 @@ public final class VhostUserEndpoint implements AutoCloseable {
     } finally {
       lock.unlock();
     }
+  }
+
+  /// Sets whether front-ends that connect from now on get as many pairs of queues as they set up,
+  /// up to [NetDevice#PAIRS_MAX]; off at first. It needs a device that [SpreadDevice#grows], and
+  /// applies to front-ends that keep the configuration space and the control queue, as QEMU does.
+  /// Others get the card's pairs. Any thread.
+  public void automaticPairs(boolean on) {
+    automaticPairs = on;
   }
 
   /// Sets a session that this endpoint goes on with, before [#start].
@@ -279,7 +293,8 @@ public final class VhostUserEndpoint implements AutoCloseable {
   /// @param from null for a session that begins here
   private void serve(FrontEndStream stream, @Nullable Inherited from) {
     sessions.add(1);
-    GuestRings rings = new GuestRings(device, from == null ? List::of : from.orders());
+    GuestRings rings =
+        new GuestRings(device, settings.device.pairs(), from == null ? List::of : from.orders());
     try (VhostUserSession now = new VhostUserSession(settings.name, stream, rings, owner)) {
       device.attach(now);
       device.each(

@@ -113,6 +113,12 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
   ///
   /// @throws ProtocolException when it does what the protocol does not allow
   void run() throws ProtocolException {
+    rings.lock().lock();
+    try {
+      rings.vrings().open();
+    } finally {
+      rings.lock().unlock();
+    }
     VhostUserHeader header = stream.next();
     while (header != null) {
       handle(header, stream.payload(), stream.fds());
@@ -205,7 +211,7 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
       case GetProtocolFeatures() -> reply = new VhostUserReply.U64(PROTOCOL);
       case SetProtocolFeatures(long features) -> setProtocolFeatures(features);
       // cloud-hypervisor compares it with its queues; QEMU with its pairs, which are fewer.
-      case GetQueueNum() -> reply = new VhostUserReply.U64(2L * owner.device().pairs());
+      case GetQueueNum() -> reply = new VhostUserReply.U64(2L * pairsMax());
       case GetMaxMemSlots() -> reply = new VhostUserReply.U64(GuestMemory.SLOTS_MAX);
       // SET_OWNER needs no action; RESET_OWNER is deprecated and best ignored.
       case SetOwner(), ResetOwner() -> {}
@@ -279,7 +285,7 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
       return null;
     }
     String clause = "VHOST_USER_" + message.request();
-    Vring ring = rings.ring(message.index(), clause);
+    Vring ring = rings.vrings().ring(message.index(), clause);
     switch (message) {
       case SetVringNum(_, int num) -> ring.size(num, rings.format());
       case SetVringAddr(_, _, long descriptor, long used, long available, _) ->
@@ -299,8 +305,16 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
     return null;
   }
 
+  private int pairsMax() {
+    return rings.vrings().frontEndChooses() ? NetDevice.PAIRS_MAX : owner.device().pairs();
+  }
+
+  private long cardFeatures() {
+    return owner.device().features() | (rings.vrings().frontEndChooses() ? Feature.MQ.mask() : 0);
+  }
+
   private long offer() {
-    long offer = owner.device().features();
+    long offer = cardFeatures();
     boolean iotlb =
         ProtocolFeature.REPLY_ACK.in(protocolFeatures)
             && ProtocolFeature.BACKEND_REQ.in(protocolFeatures);
@@ -341,7 +355,7 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
   }
 
   private void setFeatures(long acked) throws ProtocolException {
-    long offered = offeredEver == 0 ? owner.device().features() : offeredEver;
+    long offered = offeredEver == 0 ? cardFeatures() : offeredEver;
     // QEMU serves the control queue itself and still passes on GUEST_ANNOUNCE and MQ, which then
     // are not for us: it enables the pairs that the guest wants.
     long ours =
@@ -364,6 +378,13 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
     ProtocolFeature.check(PROTOCOL, acked);
     protocolFeatures = acked;
     protocolSet = true;
+    // A front-end that reads our configuration space finds the number of pairs there.
+    rings
+        .vrings()
+        .frontEndChooses(
+            owner.automaticPairs()
+                && ProtocolFeature.MQ.in(acked)
+                && !ProtocolFeature.CONFIG.in(acked));
     serveDriver();
   }
 
