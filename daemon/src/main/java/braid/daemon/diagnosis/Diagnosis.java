@@ -22,6 +22,7 @@ import braid.daemon.uplink.BridgeWiring;
 import braid.daemon.uplink.NicUnit;
 import braid.daemon.wiring.Wiring;
 import braid.directory.NicMap;
+import braid.host.NetDevice;
 import braid.ssi.MemberState;
 import braid.ssi.MemberStatus;
 import braid.ssi.Standing;
@@ -34,6 +35,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -142,7 +144,10 @@ public final class Diagnosis {
                 "guest " + name + " is kept off the network: " + guest.refusal()));
       }
       int ends = repeats.often(name, guest.hungUp(), now);
-      if (ends > 0) {
+      Optional<String> flapping = guest.vhost().flatMap(vhost -> vhost.server().flapping());
+      if (flapping.isPresent()) {
+        found.add(flapping(name, flapping.get()));
+      } else if (ends > 0) {
         found.add(
             Condition.of(
                 Kind.GUEST_MISBEHAVES,
@@ -179,6 +184,17 @@ public final class Diagnosis {
               "it is not decided yet whether the address of guest " + name + " is its own",
               "It has its network; see what keeps the directory from deciding"));
     }
+  }
+
+  private static Condition flapping(String guest, String lastEnd) {
+    return Condition.of(
+        Kind.GUEST_MISBEHAVES,
+        guest,
+        Level.WARNING,
+        "the VMM of guest " + guest + " connects and leaves again and again (" + lastEnd + ")",
+        "It may want too many queue pairs: remove the guest's key 'queues', and give the machine at most "
+            + NetDevice.PAIRS_MAX
+            + ". Otherwise see the VMM's log");
   }
 
   /// On the worker: the guests with more stations than their bond keeps.

@@ -52,6 +52,7 @@ final class GuestRings {
   private long features;
   private boolean negotiated;
   private boolean closed;
+  private volatile boolean used;
   private Supplier<List<byte[]>> orders;
   private final FrontEndLog log;
 
@@ -77,6 +78,11 @@ final class GuestRings {
   /// The rings and their numbers.
   VringTable vrings() {
     return vrings;
+  }
+
+  /// Whether any ring has run in this session. Any thread.
+  boolean used() {
+    return used;
   }
 
   /// Whether SET_FEATURES has come.
@@ -348,6 +354,7 @@ final class GuestRings {
     if (started) {
       device.runs(ring.index(), true);
       ring.started();
+      used = true;
       orders = takesOrders ? List::of : orders;
     }
   }

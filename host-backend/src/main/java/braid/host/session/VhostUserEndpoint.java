@@ -12,7 +12,6 @@ import braid.kernel.UnixSocket;
 import braid.kernel.process.OtherProcess;
 import braid.port.Clock;
 import braid.port.Counter;
-import braid.port.LimitedLog;
 import braid.port.LinkState;
 import braid.port.Threads;
 import braid.port.Worker;
@@ -74,7 +73,7 @@ public final class VhostUserEndpoint implements AutoCloseable {
   private final Settings settings;
   private final SpreadDevice device;
   private final BooleanSupplier hangUpOnLinkDown;
-  private final LimitedLog log;
+  private final SessionLog log;
   private final Counter sessions = new Counter("sessions");
   private final Counter protocolErrors = new Counter("protocol_errors");
   private final Counter refusals = new Counter("requests_refused");
@@ -88,6 +87,10 @@ public final class VhostUserEndpoint implements AutoCloseable {
   private volatile LinkState link = LinkState.UP;
   private volatile boolean closed;
   private volatile boolean automaticPairs;
+
+  /// We are ending the present session, and its front-end is not to blame.
+  private volatile boolean hangingUp;
+
   private volatile @Nullable VhostUserSession session;
   private @Nullable UnixListener listener;
   private SocketAccess access = SocketAccess.OWN;
@@ -131,7 +134,7 @@ public final class VhostUserEndpoint implements AutoCloseable {
     this.hangUpOnLinkDown = hangUpOnLinkDown;
     this.faults = new FaultCount(clock);
     this.fetchers = new PageFetchers(settings.name);
-    this.log = new LimitedLog(LOG, clock, settings.name + ": ");
+    this.log = new SessionLog(LOG, clock, settings.name);
     thread = Threads.restarting("vhost " + settings.name, this::run);
   }
 
@@ -227,6 +230,9 @@ public final class VhostUserEndpoint implements AutoCloseable {
         if (socket != null) {
           frontEnd = new OtherProcess(socket.peerProcess());
           serve(FrontEndStream.of(settings.name, socket), null);
+          if (log.delaysNext()) {
+            pause();
+          }
         }
       } catch (LinuxException e) {
         log.line(Level.WARN, String.valueOf(e.getMessage()));
@@ -293,6 +299,7 @@ public final class VhostUserEndpoint implements AutoCloseable {
   /// @param from null for a session that begins here
   private void serve(FrontEndStream stream, @Nullable Inherited from) {
     sessions.add(1);
+    hangingUp = false;
     GuestRings rings =
         new GuestRings(device, settings.device.pairs(), from == null ? List::of : from.orders());
     try (VhostUserSession now = new VhostUserSession(settings.name, stream, rings, owner)) {
@@ -309,30 +316,39 @@ public final class VhostUserEndpoint implements AutoCloseable {
       if (closed || !wantsSession()) {
         return;
       }
-      LOG.info(settings.name + ": front-end connected");
+      log.connected();
       now.run();
-      LOG.info(settings.name + (leaving ? ": goes on in another process" : ": front-end gone"));
+      ended(Level.INFO, leaving ? "goes on in another process" : "front-end gone", rings);
     } catch (ProtocolException e) {
       protocolErrors.add(1);
-      log.line(Level.WARN, "session ended, the front-end broke the protocol: " + e.getMessage());
+      ended(
+          Level.WARN, "session ended, the front-end broke the protocol: " + e.getMessage(), rings);
     } catch (LinuxException e) {
       // Nearly always that the front-end did not wait for our answer.
-      log.line(Level.INFO, "session ended: " + e.getMessage());
+      ended(Level.INFO, "session ended: " + e.getMessage(), rings);
     } catch (NoMemoryException refused) {
       noMemory.add(1);
-      log.line(Level.WARN, "session ended: " + refused.getMessage());
+      ended(Level.WARN, "session ended: " + refused.getMessage(), rings);
       pause();
     } catch (InternalError gone) {
       // What a command of ours reads on the worker is this guest's.
       memoryLost.add(1);
-      log.line(Level.WARN, "session ended: the front-end made the guest's memory file shorter");
+      ended(Level.WARN, "session ended: the front-end made the guest's memory file shorter", rings);
     } catch (IllegalStateException e) {
       if (!closed) {
-        log.line(Level.ERROR, "session ended: " + e);
+        ended(Level.ERROR, "session ended: " + e, rings);
         pause();
       }
     } finally {
       session = null;
+    }
+  }
+
+  private void ended(Level level, String text, GuestRings rings) {
+    if (hangingUp || leaving || closed) {
+      log.hungUp(level, text);
+    } else {
+      log.ended(level, text, level != Level.INFO || !rings.used());
     }
   }
 
@@ -384,6 +400,7 @@ public final class VhostUserEndpoint implements AutoCloseable {
   /// The rings stop first: a front-end that sees its socket closed may use their memory at once.
   private void hangUp(@Nullable VhostUserSession now) {
     if (now != null) {
+      hangingUp = true;
       device.each(VhostNetDevice::detach);
       now.hangUp();
     }
@@ -456,6 +473,12 @@ public final class VhostUserEndpoint implements AutoCloseable {
   /// The process ID of the present front-end, or of the last one; 0 when it is not known.
   public int frontEndProcess() {
     return Math.max(0, frontEnd.id());
+  }
+
+  /// How the last session ended, while a front-end connects and leaves again and again; otherwise
+  /// empty. Any thread.
+  public Optional<String> flapping() {
+    return log.flapping();
   }
 
   /// A front-end is connected.
