@@ -258,6 +258,7 @@ public final class NodeView {
   /// @param offloaded    the kernel forwards its unicast to the LAN, from it, or both
   /// @param notOffloaded why a direction passes the node; empty when none does, or the node has no
   ///     offload
+  /// @param fixedMemory  it is declared to have neither a balloon nor virtio-mem
   public record Guest(
       String name,
       String socket,
@@ -272,7 +273,42 @@ public final class NodeView {
       boolean view,
       String nic,
       boolean offloaded,
-      String notOffloaded) {
+      String notOffloaded,
+      boolean fixedMemory) {
+    /// One that may have a balloon.
+    public Guest(
+        String name,
+        String socket,
+        boolean attached,
+        String mac,
+        int mtu,
+        String uplink,
+        String refusal,
+        int queues,
+        String mode,
+        String tap,
+        boolean view,
+        String nic,
+        boolean offloaded,
+        String notOffloaded) {
+      this(
+          name,
+          socket,
+          attached,
+          mac,
+          mtu,
+          uplink,
+          refusal,
+          queues,
+          mode,
+          tap,
+          view,
+          nic,
+          offloaded,
+          notOffloaded,
+          false);
+    }
+
     /// One that uses a whole bond or NIC, and gets no list of NICs.
     public Guest(
         String name,

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param view      it gets the list of its bond's NICs when it asks for it
 /// @param perNic    whether it has one device for each NIC of its bond
 /// @param offload   of a `tap` guest: the kernel may forward its frames
+/// @param vhostUser further settings of a guest on a socket
 public record GuestSpec(
     String name,
     Path socket,
@@ -45,7 +46,50 @@ public record GuestSpec(
     String tap,
     boolean view,
     PerNicSpec perNic,
-    boolean offload) {
+    boolean offload,
+    VhostSpec vhostUser) {
+  /// A guest with exactly `queues` pairs, and otherwise the defaults of [VhostSpec].
+  public GuestSpec(
+      String name,
+      Path socket,
+      SocketSpec access,
+      Behind behind,
+      Mode mode,
+      long mac,
+      int mtu,
+      int queues,
+      int vlan,
+      int rateMbps,
+      boolean antiSpoof,
+      List<Long> allow,
+      @Nullable Path pcap,
+      int drop,
+      String tap,
+      boolean view,
+      PerNicSpec perNic,
+      boolean offload) {
+    this(
+        name,
+        socket,
+        access,
+        behind,
+        mode,
+        mac,
+        mtu,
+        queues,
+        vlan,
+        rateMbps,
+        antiSpoof,
+        allow,
+        pcap,
+        drop,
+        tap,
+        view,
+        perNic,
+        offload,
+        VhostSpec.DEFAULT);
+  }
+
   /// A guest with one device that gets no list of NICs.
   public GuestSpec(
       String name,
@@ -106,11 +150,18 @@ public record GuestSpec(
   }
 
   private static final List<String> VHOST_KEYS =
-      List.of("socket", SocketSpec.OWNER, SocketSpec.GROUP, SocketSpec.MODE, "mode", "queues");
+      List.of(
+          "socket",
+          SocketSpec.OWNER,
+          SocketSpec.GROUP,
+          SocketSpec.MODE,
+          "mode",
+          "queues",
+          "fixed-memory");
 
   /// The keys that [#with] takes.
   public static final List<String> OVERRIDE_KEYS =
-      List.of("view", "per-nic", "devices", "offload", "transparent");
+      List.of("view", "per-nic", "devices", "offload", "transparent", "fixed-memory");
 
   static final List<String> KEYS =
       List.of(
@@ -134,6 +185,7 @@ public record GuestSpec(
           "devices",
           "offload",
           "transparent",
+          "fixed-memory",
           "pcap",
           "drop");
   private static final int QUEUES_MAX = 8;
@@ -197,7 +249,8 @@ public record GuestSpec(
         kernel ? field.interfaceName("tap", field.required("tap", "braid0")) : "",
         field.flag("view", false),
         PerNicSpec.OFF.with(field),
-        field.flag("offload", true));
+        field.flag("offload", true),
+        VhostSpec.DEFAULT.with(field));
   }
 
   private static SocketSpec access(Field field, Mode mode) {
@@ -255,7 +308,7 @@ public record GuestSpec(
   public GuestSpec access(SocketSpec other) {
     return new GuestSpec(
         name, socket, other, behind, mode, mac, mtu, queues, vlan, rateMbps, antiSpoof, allow, pcap,
-        drop, tap, view, perNic, offload);
+        drop, tap, view, perNic, offload, vhostUser);
   }
 
   /// The same with those of [#OVERRIDE_KEYS] that `field` has.
@@ -281,7 +334,8 @@ public record GuestSpec(
         tap,
         field.flag("view", view),
         perNic.with(field),
-        field.flag("offload", offload));
+        field.flag("offload", offload),
+        vhostUser.with(field));
   }
 
   /// Its devices as the node serves them: the guest itself, or those of [#perNic]. The
@@ -316,7 +370,8 @@ public record GuestSpec(
         tap,
         view,
         layout,
-        offload);
+        offload,
+        vhostUser);
   }
 
   /// Of a device of a per-NIC guest: the addresses that may move between the guest's devices.

@@ -142,7 +142,8 @@ public final class NodeViews {
                     guest.spec().view(),
                     guest.dedicatedNic(),
                     wiring.offload().state(guest).offloaded(),
-                    wiring.offload().obstacle(guest)))
+                    wiring.offload().obstacle(guest),
+                    guest.spec().vhostUser().fixedMemory()))
         .toList();
   }
 

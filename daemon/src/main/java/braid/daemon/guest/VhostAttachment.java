@@ -8,6 +8,7 @@ import braid.daemon.runtime.NodeThreads;
 import braid.host.NetDevice;
 import braid.host.SentLedger;
 import braid.host.SpreadDevice;
+import braid.host.memory.Region;
 import braid.host.session.VhostUserEndpoint;
 import braid.kernel.SocketAccess;
 import braid.kernel.SocketFolder;
@@ -159,6 +160,12 @@ public final class VhostAttachment implements Attachment {
   /// The device, which the guests' workers share; any thread.
   public SpreadDevice device() {
     return device;
+  }
+
+  /// The memory that a NIC may read in place, each region with a user for the caller. The worker of
+  /// a device in one piece.
+  public List<Region> useFixedMemory() {
+    return spec.vhostUser().fixedMemory() ? device.first().space().use() : List.of();
   }
 
   /// The endpoint for the front-end; any thread.

@@ -13,8 +13,21 @@ import java.util.Locale;
 /// @param mtu        bytes
 /// @param queues     pairs of queues
 /// @param vmmListens the VMM makes the socket and the node connects; otherwise the other way round
+/// @param fixedMemory the machine must have neither a balloon nor virtio-mem
 public record GuestDevice(
-    String name, String socket, String mac, int mtu, int queues, boolean vmmListens) {
+    String name,
+    String socket,
+    String mac,
+    int mtu,
+    int queues,
+    boolean vmmListens,
+    boolean fixedMemory) {
+  /// One whose machine may have a balloon.
+  public GuestDevice(
+      String name, String socket, String mac, int mtu, int queues, boolean vmmListens) {
+    this(name, socket, mac, mtu, queues, vmmListens, false);
+  }
+
   private static final String CLIENT = GuestSpec.Mode.CLIENT.name().toLowerCase(Locale.ROOT);
 
   /// Whether it was added for a transparent front-end.
@@ -34,7 +47,8 @@ public record GuestDevice(
         MacAddresses.text(spec.deviceMac(node)),
         spec.mtu(),
         spec.queues(),
-        spec.mode() == GuestSpec.Mode.CLIENT);
+        spec.mode() == GuestSpec.Mode.CLIENT,
+        spec.vhostUser().fixedMemory());
   }
 
   /// As a running node reports it: with the address that the guest uses now. A node from before
@@ -46,6 +60,7 @@ public record GuestDevice(
         guest.mac(),
         guest.mtu(),
         Math.max(1, guest.queues()),
-        guest.mode().equals(CLIENT));
+        guest.mode().equals(CLIENT),
+        guest.fixedMemory());
   }
 }

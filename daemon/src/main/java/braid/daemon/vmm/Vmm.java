@@ -26,6 +26,9 @@ public enum Vmm {
   /// A guest has it without being told.
   private static final int USUAL_MTU = 1500;
 
+  private static final String FIXED_MEMORY =
+      "The guest has fixed-memory, so its machine must have no balloon and no virtio-mem.";
+
   /// A text to paste as a whole.
   ///
   /// @param place where it belongs: an element of libvirt's XML, otherwise the program's name
@@ -148,6 +151,13 @@ public enum Vmm {
                 devices,
                 device ->
                     element(device, translated && FrontEndMachine.translated(device, devices)))));
+    if (devices.getFirst().fixedMemory()) {
+      pieces.add(
+          new Piece(
+              DEVICES,
+              List.of("In place of its memballoon.", FIXED_MEMORY),
+              "<memballoon model='none'/>\n"));
+    }
     note.clear();
     StringBuilder properties = new StringBuilder();
     if (qemu.noMsiX()) {
@@ -232,6 +242,9 @@ public enum Vmm {
 
   static List<String> versionNotes(GuestDevice device, Qemu qemu) {
     List<String> note = new ArrayList<>();
+    if (device.fixedMemory()) {
+      note.add(FIXED_MEMORY);
+    }
     if (!device.vmmListens() && !qemu.known()) {
       note.add("QEMU before 9.2 needs reconnect=1 in place of the option in milliseconds.");
     }

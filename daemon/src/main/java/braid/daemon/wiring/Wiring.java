@@ -486,7 +486,7 @@ public final class Wiring {
             });
   }
 
-  /// Once a second: devices that we drive ourselves read the present memory of all guests in place.
+  /// Once a second: devices that we drive ourselves read guests with `fixed-memory` in place.
   /// Guests on other workers are left out, because their frames are copied on the way here.
   public void lend() {
     List<VfioUplink> devices =
@@ -494,7 +494,7 @@ public final class Wiring {
     if (!devices.isEmpty() && threads.oneWorker()) {
       List<Region> memory = new ArrayList<>();
       for (VhostAttachment vhost : vhosts()) {
-        memory.addAll(threads.call(() -> vhost.device().first().space().use()));
+        memory.addAll(threads.call(vhost::useFixedMemory));
       }
       lending.follow(devices, memory);
     }

@@ -2,6 +2,7 @@ package braid.daemon.vmm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import braid.daemon.config.GuestSpec;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,6 +68,19 @@ class VmmTest {
     assertThat(arguments.contains("eim=on")).isEqualTo(eim);
     assertThat(Vmm.LIBVIRT.text(Vmm.LIBVIRT.frontEndPieces(devices, qemu, "1G")).contains("eim="))
         .isEqualTo(eim);
+  }
+
+  @Test
+  void onlyFixedMemoryTurnsTheBalloonOff() throws Exception {
+    String guest = "vm1=/run/x.sock,nic=a0";
+    GuestDevice fixed = GuestDevice.of(GuestSpec.option(guest + ",fixed-memory=on"), "a");
+    assertThat(attribute(parsed(fixed, BOOKWORM), "memballoon", "model")).isEqualTo("none");
+    for (Vmm vmm : List.of(Vmm.LIBVIRT, Vmm.QEMU)) {
+      assertThat(vmm.text(vmm.frontEndPieces(List.of(fixed), BOOKWORM, "1G")))
+          .contains("no balloon");
+      assertThat(vmm.text(GuestDevice.of(GuestSpec.option(guest), "a"), BOOKWORM, "1G"))
+          .doesNotContain("balloon");
+    }
   }
 
   @Test

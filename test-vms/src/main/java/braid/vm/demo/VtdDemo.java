@@ -138,7 +138,7 @@ public final class VtdDemo {
         "node",
         "node --nic a0=vfio:%s --nic a1=vfio:%s --bond b0=a0+a1,primary=a0"
                 .formatted(pci.get(0), pci.get(1))
-            + " --guest vm1=/run/vm1.sock,bond=b0",
+            + " --guest vm1=/run/vm1.sock,bond=b0,fixed-memory=on",
         "node is ready");
   }
 
