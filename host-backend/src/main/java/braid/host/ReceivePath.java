@@ -76,7 +76,7 @@ final class ReceivePath implements QueuePath {
 
   private void start(GuestReceiveQueue started) {
     started.mtu(mtu);
-    started.offloads(offloads);
+    started.offloads(offloads & device.allowedOffloads());
     queue = started;
     suspended = null;
     paused = false;
@@ -120,8 +120,13 @@ final class ReceivePath implements QueuePath {
   /// Which of the negotiated offloads the guest takes from now on.
   void offloads(long on) {
     offloads = on;
+    applyOffloads();
+  }
+
+  /// Uses the offloads that both the guest and the device allow now.
+  void applyOffloads() {
     if (queue != null) {
-      queue.offloads(on);
+      queue.offloads(offloads & device.allowedOffloads());
     }
   }
 

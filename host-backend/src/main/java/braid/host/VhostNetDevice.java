@@ -74,6 +74,7 @@ public final class VhostNetDevice {
 
   private PortListener listener = PortListener.NOBODY;
   private boolean served = true;
+  private long allowedOffloads = ControlCommands.ALL_OFFLOADS;
   private int mtu = Frame.BYTES_MAX;
   private @Nullable SentLedger ledger;
 
@@ -374,6 +375,18 @@ public final class VhostNetDevice {
     for (QueuePair pair : pairs) {
       pair.into().mtu(bytes);
     }
+  }
+
+  /// Sets whether the guest gets large frames and partial checksums where it has negotiated them;
+  /// on at first. It outlasts sessions. The offered features stay the same, because a running
+  /// machine cannot connect to a device with fewer.
+  public void receiveOffloads(boolean on) {
+    allowedOffloads = on ? ControlCommands.ALL_OFFLOADS : 0;
+    pairs.forEach(pair -> pair.into().applyOffloads());
+  }
+
+  long allowedOffloads() {
+    return allowedOffloads;
   }
 
   /// Replaces the memory table. Queues whose rings moved were stopped before.

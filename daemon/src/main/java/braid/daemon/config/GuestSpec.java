@@ -1,5 +1,6 @@
 package braid.daemon.config;
 
+import braid.host.NetDevice;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param mode      which side listens
 /// @param mac       the guest's address, 48 bits; 0 when the VMM chooses it
 /// @param mtu       MTU in the device's configuration, bytes
-/// @param queues    pairs of queues, 1 to 8
+/// @param queues    pairs of queues, 1 to 64; see [VhostSpec#automaticQueues]
 /// @param vlan      VLAN of its untagged frames, 1 to 4094; 0 for none
 /// @param rateMbps  most that it may send, Mbit/s; 0 for no limit
 /// @param antiSpoof frames from another source address than its own are dropped; without a `mac`,
@@ -157,11 +158,19 @@ public record GuestSpec(
           SocketSpec.MODE,
           "mode",
           "queues",
-          "fixed-memory");
+          "fixed-memory",
+          "receive-offloads");
 
   /// The keys that [#with] takes.
   public static final List<String> OVERRIDE_KEYS =
-      List.of("view", "per-nic", "devices", "offload", "transparent", "fixed-memory");
+      List.of(
+          "view",
+          "per-nic",
+          "devices",
+          "offload",
+          "transparent",
+          "fixed-memory",
+          "receive-offloads");
 
   static final List<String> KEYS =
       List.of(
@@ -186,9 +195,10 @@ public record GuestSpec(
           "offload",
           "transparent",
           "fixed-memory",
+          "receive-offloads",
           "pcap",
           "drop");
-  private static final int QUEUES_MAX = 8;
+
   private static final int RATE_MAX = 10_000_000;
 
   /// Which side makes the guest's socket.
@@ -239,7 +249,7 @@ public record GuestSpec(
         mode,
         field.mac("mac", 0),
         field.number("mtu", 68, 65_535, 1500),
-        field.number("queues", 1, QUEUES_MAX, 1),
+        field.number("queues", 1, NetDevice.PAIRS_MAX, 1),
         field.number("vlan", 1, 4094, 0),
         field.megabits("rate", RATE_MAX, 0),
         field.flag("anti-spoof", !kernel || field.has("mac")),
@@ -250,7 +260,7 @@ public record GuestSpec(
         field.flag("view", false),
         PerNicSpec.OFF.with(field),
         field.flag("offload", true),
-        VhostSpec.DEFAULT.with(field));
+        VhostSpec.read(field));
   }
 
   private static SocketSpec access(Field field, Mode mode) {

@@ -4,11 +4,21 @@ package braid.daemon.config;
 ///
 /// @param fixedMemory     the machine has neither a balloon nor virtio-mem, which would replace
 ///     pages that the IOMMU maps, so a `vfio` NIC may read its memory in place
-public record VhostSpec(boolean fixedMemory) {
-  static final VhostSpec DEFAULT = new VhostSpec(false);
+/// @param receiveOffloads the guest gets large frames and partial checksums if it negotiates them
+/// @param automaticQueues the guest has no key `queues`, so its VMM chooses the number of pairs
+public record VhostSpec(boolean fixedMemory, boolean receiveOffloads, boolean automaticQueues) {
+  static final VhostSpec DEFAULT = new VhostSpec(false, true, false);
+
+  /// Reads them from all keys of a guest.
+  static VhostSpec read(Field field) {
+    return new VhostSpec(false, true, !field.has("queues") && !field.has("tap")).with(field);
+  }
 
   /// The same with the keys that `field` has.
   VhostSpec with(Field field) {
-    return new VhostSpec(field.flag("fixed-memory", fixedMemory));
+    return new VhostSpec(
+        field.flag("fixed-memory", fixedMemory),
+        field.flag("receive-offloads", receiveOffloads),
+        automaticQueues);
   }
 }

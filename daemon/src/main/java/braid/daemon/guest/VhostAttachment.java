@@ -2,6 +2,7 @@ package braid.daemon.guest;
 
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.GuestSpec;
+import braid.daemon.config.VhostSpec;
 import braid.daemon.host.SocketReach;
 import braid.daemon.runtime.ClosingStack;
 import braid.daemon.runtime.NodeThreads;
@@ -72,6 +73,12 @@ public final class VhostAttachment implements Attachment {
             device,
             Clock.SYSTEM,
             hangUpOnLinkDown);
+    apply(spec.vhostUser());
+  }
+
+  private void apply(VhostSpec settings) {
+    server.automaticPairs(settings.automaticQueues());
+    device.each(part -> part.receiveOffloads(settings.receiveOffloads()));
   }
 
   @Override
@@ -111,6 +118,7 @@ public final class VhostAttachment implements Attachment {
       server.access(given);
       access = given;
     }
+    apply(next.vhostUser());
     spec = next;
   }
 
