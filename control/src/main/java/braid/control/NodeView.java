@@ -259,6 +259,7 @@ public final class NodeView {
   /// @param notOffloaded why a direction passes the node; empty when none does, or the node has no
   ///     offload
   /// @param fixedMemory  it is declared to have neither a balloon nor virtio-mem
+  /// @param connected    a VMM is connected, whether or not the driver is ready
   public record Guest(
       String name,
       String socket,
@@ -274,7 +275,8 @@ public final class NodeView {
       String nic,
       boolean offloaded,
       String notOffloaded,
-      boolean fixedMemory) {
+      boolean fixedMemory,
+      boolean connected) {
     /// One that may have a balloon.
     public Guest(
         String name,
@@ -306,7 +308,8 @@ public final class NodeView {
           nic,
           offloaded,
           notOffloaded,
-          false);
+          false,
+          attached && tap.isEmpty());
     }
 
     /// One that uses a whole bond or NIC, and gets no list of NICs.

@@ -420,6 +420,7 @@ public final class Node implements NodeControl, AutoCloseable {
     wiring.follow();
     wiring.balance();
     wiring.lend();
+    wiring.vhosts().forEach(vhost -> vhost.server().recoverLink());
     lists.publish();
     frontEnd.ifPresent(GuestFrontEnd::follow);
     threads.sweep();

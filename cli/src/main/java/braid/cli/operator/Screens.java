@@ -177,7 +177,10 @@ final class Screens {
   }
 
   static String state(NodeView.Guest guest) {
-    return !guest.refusal().isEmpty() ? "REFUSED" : guest.attached() ? "attached" : "absent";
+    if (!guest.refusal().isEmpty()) {
+      return "REFUSED";
+    }
+    return guest.attached() ? "attached" : guest.connected() ? "connected" : "absent";
   }
 
   static Mood mood(NodeView.Guest guest) {

@@ -124,8 +124,7 @@ record TopRow(
 
   private static TopRow guest(NodeView.Guest guest, Rates rates) {
     boolean refused = !guest.refusal().isEmpty();
-    String state = refused ? "REFUSED" : guest.attached() ? "attached" : "absent";
-    return rates.row("guest", guest.name(), "", state, refused, guest.name());
+    return rates.row("guest", guest.name(), "", Screens.state(guest), refused, guest.name());
   }
 
   private static TopRow member(String bond, NodeView.Member member, Rates rates) {

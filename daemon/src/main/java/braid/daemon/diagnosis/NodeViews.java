@@ -143,7 +143,8 @@ public final class NodeViews {
                     guest.dedicatedNic(),
                     wiring.offload().state(guest).offloaded(),
                     wiring.offload().obstacle(guest),
-                    guest.spec().vhostUser().fixedMemory()))
+                    guest.spec().vhostUser().fixedMemory(),
+                    guest.vhost().filter(vhost -> vhost.server().connected()).isPresent()))
         .toList();
   }
 

@@ -158,6 +158,11 @@ final class Postcopy implements AutoCloseable {
     }
   }
 
+  /// The front-end relies on this session for pages that may still come.
+  boolean advised() {
+    return faults != null;
+  }
+
   /// The guest is being moved here.
   boolean arriving() {
     return arriving;

@@ -74,6 +74,7 @@ public final class VhostUserEndpoint implements AutoCloseable {
   private final SpreadDevice device;
   private final BooleanSupplier hangUpOnLinkDown;
   private final SessionLog log;
+  private final Clock clock;
   private final Counter sessions = new Counter("sessions");
   private final Counter protocolErrors = new Counter("protocol_errors");
   private final Counter refusals = new Counter("requests_refused");
@@ -132,6 +133,7 @@ public final class VhostUserEndpoint implements AutoCloseable {
     this.settings = settings;
     this.device = device;
     this.hangUpOnLinkDown = hangUpOnLinkDown;
+    this.clock = clock;
     this.faults = new FaultCount(clock);
     this.fetchers = new PageFetchers(settings.name);
     this.log = new SessionLog(LOG, clock, settings.name);
@@ -302,7 +304,7 @@ public final class VhostUserEndpoint implements AutoCloseable {
     hangingUp = false;
     GuestRings rings =
         new GuestRings(device, settings.device.pairs(), from == null ? List::of : from.orders());
-    try (VhostUserSession now = new VhostUserSession(settings.name, stream, rings, owner)) {
+    try (VhostUserSession now = new VhostUserSession(settings.name, stream, rings, owner, clock)) {
       device.attach(now);
       device.each(
           part -> {
@@ -394,6 +396,26 @@ public final class VhostUserEndpoint implements AutoCloseable {
       changed.signalAll();
     } finally {
       lock.unlock();
+    }
+  }
+
+  /// Hangs up on a QEMU whose machine seems to have been saved or migrated without a link, if the
+  /// link is up. QEMU shows the link when it has connected again. Call it about once a second, on
+  /// any thread but a worker.
+  public void recoverLink() {
+    VhostUserSession now = session;
+    if (now == null || !link.up() || leaving || hangingUp || !device.lock().tryLock()) {
+      return;
+    }
+    try {
+      if (now.restoredWithoutLink()) {
+        log.line(
+            Level.INFO, "reconnecting, because the restored machine does not start its device");
+        hangingUp = true;
+        now.hangUp();
+      }
+    } finally {
+      device.lock().unlock();
     }
   }
 

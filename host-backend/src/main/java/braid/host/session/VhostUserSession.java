@@ -6,6 +6,7 @@ import braid.host.memory.GuestMemory;
 import braid.kernel.Fd;
 import braid.kernel.PageFaults;
 import braid.kernel.UnixSocket;
+import braid.port.Clock;
 import braid.virtio.DeviceStatus;
 import braid.virtio.Feature;
 import braid.virtio.Features;
@@ -85,6 +86,7 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
   private final Postcopy postcopy;
   private final InflightBuffer inflight;
   private final ConfigSpace config;
+  private final RestoreWatch restore;
   private long offeredEver;
   private long protocolFeatures;
   private boolean protocolSet;
@@ -99,7 +101,8 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
   private volatile boolean takesConfig;
 
   /// A session that begins now, or goes on here.
-  VhostUserSession(String name, FrontEndStream stream, GuestRings rings, Owner owner) {
+  VhostUserSession(String name, FrontEndStream stream, GuestRings rings, Owner owner, Clock clock) {
+    this.restore = new RestoreWatch(clock);
     this.name = name;
     this.stream = stream;
     this.rings = rings;
@@ -192,6 +195,7 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
       throws ProtocolException, Refused {
     rings.lock().lock();
     try {
+      restore.saw(message);
       return serve(message, fds);
     } finally {
       rings.lock().unlock();
@@ -409,6 +413,12 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
   /// The front-end accepts changes of the configuration space and shows them to its guest.
   boolean takesConfig() {
     return takesConfig;
+  }
+
+  /// The machine needs a new connection to get its link back, and can bear one; the thread that
+  /// holds the device's lock.
+  boolean restoredWithoutLink() {
+    return restore.overdue() && !postcopy.advised();
   }
 
   /// The configuration space has changed. Any thread.
