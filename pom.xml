@@ -118,6 +118,7 @@
   </dependencies>
 
   <build>
+    <!-- Every plugin must run on Debian 12's Maven 3.8. -->
     <pluginManagement>
       <plugins>
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
@@ -208,7 +209,7 @@
         <plugins>
           <plugin>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.8.0</version>
+            <version>3.7.0</version>
             <configuration>
               <rules>
                 <requireJavaVersion>
@@ -250,7 +251,7 @@
         <plugins>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.5.0</version>
+            <version>3.3.1</version>
             <configuration><outputDirectory>${project.build.directory}/library</outputDirectory></configuration>
             <executions><execution><id>sources</id><goals><goal>jar-no-fork</goal></goals></execution></executions>
           </plugin>
