@@ -223,6 +223,16 @@
         </plugins>
       </build>
     </profile>
+    <!-- For ./dev, which tests a built tree with two Mavens at once: neither may write classes. -->
+    <profile>
+      <id>built</id>
+      <build>
+        <plugins>
+          <plugin><artifactId>maven-resources-plugin</artifactId><configuration><skip>true</skip></configuration></plugin>
+          <plugin><artifactId>maven-compiler-plugin</artifactId><configuration><skipMain>true</skipMain><skip>true</skip></configuration></plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- For root: no test is excluded, and each JVM has a network namespace of its own. -->
     <profile>
       <id>real</id>

@@ -38,7 +38,7 @@ in_own_session() {
 # Tests of a tree that is built. A module that fails does not keep the later ones from running;
 # Maven's status is then 0 all the same, so its last words count.
 maven_tests() {
-  maven test --fail-never -Dmaven.main.skip -Dmaven.test.redirectTestOutputToFile "$@" |
+  maven test --fail-never -Pbuilt -Dmaven.test.redirectTestOutputToFile "$@" |
     tee /dev/stderr | grep -ac '^\[INFO\] BUILD SUCCESS' >/dev/null
 }
 
