@@ -69,8 +69,8 @@ run_package_on() {
     dpkg -i /braid.deb
     ip link add eth0 up type veth peer name switch
     ip link set switch up
-    ip address add 192.0.2.2/24 dev eth0
-    ip route add default via 192.0.2.1
+    ip address add 10.77.0.2/24 dev eth0
+    ip route add default via 10.77.0.1
     mkdir -p /run/braid/control /var/lib/braid
     braid cluster init
     braid node --config /etc/braid/braid.yaml &
