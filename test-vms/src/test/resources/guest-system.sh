@@ -1,7 +1,7 @@
 #!/bin/bash
 # Stands in for the programs that guest-network calls, by the name under which it is linked. The
 # interfaces, addresses and routes are real. As with VFIO, the NIC is gone while the service runs, and
-# returns with a new index.
+# returns with a new index, under the name $UDEV_NAME if that is set.
 set -u
 STATE=/run/guest-system
 
@@ -21,7 +21,7 @@ run_node() {
 }
 
 stop_node() {
-  ! rm /run/braid/vfio/nic 2>/dev/null || plug eth0 02:00:00:00:00:01
+  ! rm /run/braid/vfio/nic 2>/dev/null || plug "${UDEV_NAME:-eth0}" 02:00:00:00:00:01
 }
 
 # Like networkd, it removes the rules of other programs.

@@ -181,6 +181,19 @@ class GuestNetworkTest {
     assertThat(settings() + run("nft list ruleset")).isEqualTo(before);
   }
 
+  @Test
+  void aReturningNicGetsItsOldNameUnlessTheNewOneIsConfigured() throws IOException {
+    netplan();
+    String before = settings();
+    run("systemctl start braid-guest; UDEV_NAME=enp1s0 guest-network disable");
+    assertThat(settings()).isEqualTo(before);
+
+    netplan();
+    run("systemctl start braid-guest; sed -i s/eth0/lan0/ " + LAN);
+    run("UDEV_NAME=lan0 guest-network undo");
+    assertThat(run("ls /sys/class/net").lines()).contains("lan0").doesNotContain("eth0");
+  }
+
   private void assertStartFails(String cause) {
     String before = settings();
     assertThat(run("! systemctl start braid-guest")).contains(cause);
