@@ -1,5 +1,9 @@
 package braid.kernel.filter;
 
+import static braid.kernel.filter.FilterSlot.BYPASS_DIRECT;
+import static braid.kernel.filter.FilterSlot.BYPASS_OTHERS;
+import static braid.kernel.filter.FilterSlot.BYPASS_UNICAST;
+
 import braid.kernel.LinuxException;
 import braid.kernel.bpf.StationPrograms;
 import braid.kernel.bpf.StationPrograms.Station;
@@ -18,6 +22,7 @@ import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Connects a TAP of a bridge to the wire side of the bridge's uplink, by tc filters. The bridge
 /// then takes the stations behind the TAP for stations of the LAN, and forwards nothing between
@@ -43,10 +48,11 @@ public final class BridgeBypass {
   /// Most stations on each side for [#direct].
   public static final int DIRECT_MAX = 256;
 
-  // The priorities identify the filters; tc itself assigns priorities from 49152 down.
-  private static final int DIRECT = 47_010;
-  private static final int UNICAST = 47_011;
-  private static final int OTHERS = 47_012;
+  /// Those of this release, and those that a killed node of 56e4a02c has left.
+  private static final List<Integer> PRIORITIES =
+      List.of(BYPASS_DIRECT, BYPASS_UNICAST, BYPASS_OTHERS, 47_010, 47_011, 47_012);
+
+  private static final int HANDLE = 1;
 
   // linux/rtnetlink.h, linux/if_link.h and linux/if_bridge.h
   private static final int RTM_SETLINK = 19;
@@ -61,6 +67,7 @@ public final class BridgeBypass {
   private final Link uplink;
   private final TrafficControl atTap;
   private final TrafficControl atUplink;
+  private final List<FilterSlot> slots;
 
   /// Changes nothing yet.
   ///
@@ -72,6 +79,15 @@ public final class BridgeBypass {
     this.uplink = uplink;
     this.atTap = new TrafficControl(netlink, tap);
     this.atUplink = new TrafficControl(netlink, uplink);
+    this.slots =
+        List.of(
+            new FilterSlot(atUplink, Hook.INGRESS, BYPASS_DIRECT),
+            new FilterSlot(atUplink, Hook.INGRESS, BYPASS_UNICAST),
+            new FilterSlot(atUplink, Hook.INGRESS, BYPASS_OTHERS),
+            new FilterSlot(atUplink, Hook.EGRESS, BYPASS_UNICAST),
+            new FilterSlot(atUplink, Hook.EGRESS, BYPASS_OTHERS),
+            new FilterSlot(atTap, Hook.INGRESS, BYPASS_DIRECT),
+            new FilterSlot(atTap, Hook.INGRESS, BYPASS_OTHERS));
   }
 
   /// The kind of an interface's ingress qdisc: `clsact`, `ingress`, or empty for none. An `ingress`
@@ -85,26 +101,23 @@ public final class BridgeBypass {
     TrafficControl control = new TrafficControl(netlink, link);
     return List.of(Hook.values()).stream()
         .flatMap(hook -> control.priorities(hook).stream())
-        .filter(priority -> !Redirect.hasPriority(priority))
-        .anyMatch(priority -> priority < DIRECT || priority > OTHERS);
+        .anyMatch(priority -> !FilterSlot.reserved(priority));
   }
 
   /// Takes the TAP out of the bridge's forwarding and adds the filters.
   public void open(Collection<Station> stations) {
-    for (TrafficControl control : List.of(atUplink, atTap)) {
-      control.addQdisc();
-    }
     stations(stations);
     direct(List.of(), List.of());
     for (Hook hook : Hook.values()) {
-      atUplink.put(hook, OTHERS, StationPrograms.group(), TcAction.copyTo(tap.index()));
+      new FilterSlot(atUplink, hook, BYPASS_OTHERS)
+          .attach(HANDLE, StationPrograms.group(), TcAction.copyTo(tap.index()));
     }
-    atTap.put(
-        Hook.INGRESS,
-        OTHERS,
-        StationPrograms.all(),
-        TcAction.alsoCopyTo(uplink.index()),
-        TcAction.receiveAt(uplink.index()));
+    new FilterSlot(atTap, Hook.INGRESS, BYPASS_OTHERS)
+        .attach(
+            HANDLE,
+            StationPrograms.all(),
+            TcAction.alsoCopyTo(uplink.index()),
+            TcAction.receiveAt(uplink.index()));
     portState(DISABLED);
     new BridgePorts(netlink).flush(tap.index());
   }
@@ -113,23 +126,18 @@ public final class BridgeBypass {
   public void stations(Collection<Station> stations) {
     List<Long> program = StationPrograms.to(stations);
     for (Hook hook : Hook.values()) {
-      atUplink.put(hook, UNICAST, program, TcAction.copyTo(tap.index()));
+      new FilterSlot(atUplink, hook, BYPASS_UNICAST)
+          .attach(HANDLE, program, TcAction.copyTo(tap.index()));
     }
   }
 
   /// Keeps the frames between two sets of stations from the bridge altogether. All of them must be
   /// [#atUplink], and each set has at most [#DIRECT_MAX].
   public void direct(Collection<Station> behindTap, Collection<Station> onLan) {
-    atUplink.put(
-        Hook.INGRESS,
-        DIRECT,
-        StationPrograms.between(onLan, behindTap),
-        TcAction.sendOn(tap.index()));
-    atTap.put(
-        Hook.INGRESS,
-        DIRECT,
-        StationPrograms.between(behindTap, onLan),
-        TcAction.sendOn(uplink.index()));
+    new FilterSlot(atUplink, Hook.INGRESS, BYPASS_DIRECT)
+        .attach(HANDLE, StationPrograms.between(onLan, behindTap), TcAction.sendOn(tap.index()));
+    new FilterSlot(atTap, Hook.INGRESS, BYPASS_DIRECT)
+        .attach(HANDLE, StationPrograms.between(behindTap, onLan), TcAction.sendOn(uplink.index()));
   }
 
   /// Whether the bridge has learned an address at its uplink, so that it would not deliver a frame
@@ -140,11 +148,19 @@ public final class BridgeBypass {
     return new BridgeDatabase(netlink, uplink.master()).portOf(mac, vlan) == uplink.index();
   }
 
+  /// Why the qdiscs or filters of other programs rule the bypass out; empty if they do not.
+  public String obstacle() {
+    return slots.stream()
+        .filter(slot -> slot.priority() == BYPASS_OTHERS)
+        .flatMap(slot -> Stream.of(slot.qdiscObstacle(), slot.check().obstacle()))
+        .filter(why -> !why.isEmpty())
+        .findFirst()
+        .orElse("");
+  }
+
   /// Whether no other program has removed the filters or enabled the port since [#open].
   public boolean intact() {
-    return atUplink.has(Hook.INGRESS, OTHERS)
-        && atUplink.has(Hook.EGRESS, OTHERS)
-        && atTap.has(Hook.INGRESS, OTHERS)
+    return slots.stream().noneMatch(slot -> slot.check().attached().isEmpty())
         && ask(NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_ACK(), tap.index())).stream()
             .map(body -> NetlinkMessage.find(body.asSlice(ifinfomsg.sizeof()), Sys.IFLA_LINKINFO()))
             .map(info -> NetlinkMessage.find(info, IFLA_INFO_SLAVE_DATA))
@@ -187,9 +203,7 @@ public final class BridgeBypass {
   public static void removeFilters(Netlink netlink, Link link, boolean qdisc) {
     TrafficControl control = new TrafficControl(netlink, link);
     for (Hook hook : Hook.values()) {
-      for (int priority = DIRECT; priority <= OTHERS; priority++) {
-        control.remove(hook, priority);
-      }
+      PRIORITIES.forEach(priority -> new FilterSlot(control, hook, priority).clear());
     }
     if (qdisc) {
       control.removeUnusedQdisc();

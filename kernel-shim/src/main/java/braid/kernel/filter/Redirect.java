@@ -23,10 +23,6 @@ import java.util.stream.Collectors;
 /// @param at the interface whose frames it takes
 /// @param id tells it from the other redirects at that place; not 0
 public record Redirect(End at, int id) {
-  /// Below 32768, so that tc puts a filter without a priority behind it.
-  private static final int INGRESS_PRIORITY = 7_001;
-
-  private static final int EGRESS_PRIORITY = 65_535;
 
   /// One direction of an interface.
   ///
@@ -42,16 +38,11 @@ public record Redirect(End at, int id) {
       return new End(link.index(), link.name(), false);
     }
 
-    private Hook hook() {
-      return egress ? Hook.EGRESS : Hook.INGRESS;
-    }
-
-    private int priority() {
-      return egress ? EGRESS_PRIORITY : INGRESS_PRIORITY;
-    }
-
-    private TrafficControl control(Netlink netlink) {
-      return new TrafficControl(netlink, link, name);
+    private FilterSlot slot(Netlink netlink) {
+      TrafficControl control = new TrafficControl(netlink, link, name);
+      return egress
+          ? new FilterSlot(control, Hook.EGRESS, FilterSlot.LAST)
+          : new FilterSlot(control, Hook.INGRESS, FilterSlot.REDIRECT);
     }
   }
 
@@ -78,40 +69,26 @@ public record Redirect(End at, int id) {
 
   /// Reads the filters of an end.
   public static Survey survey(Netlink netlink, End end) {
-    List<Filter> filters = end.control(netlink).filters(end.hook());
+    FilterSlot.Check check = end.slot(netlink).check();
     Map<Integer, Counts> ours =
-        filters.stream()
-            .filter(filter -> filter.priority() == end.priority() && filter.handle() != 0)
+        check.attached().stream()
             .collect(
                 Collectors.toMap(
                     Filter::handle,
                     filter -> new Counts(filter.packets(), filter.bytes()),
                     (first, _) -> first,
                     HashMap::new));
-    return new Survey(filterObstacle(end, filters), ours);
-  }
-
-  private static String filterObstacle(End end, List<Filter> filters) {
-    return filters.stream()
-        .filter(filter -> !end.egress && filter.priority() < INGRESS_PRIORITY)
-        .findFirst()
-        .map(
-            filter ->
-                "%s has a tc filter with priority %d. Give it one above %d"
-                    .formatted(end.name, filter.priority(), INGRESS_PRIORITY))
-        .orElse("");
+    return new Survey(check.obstacle(), ours);
   }
 
   /// Why the qdiscs of an interface rule out a redirect at this end; empty if they do not. It reads
   /// all qdiscs of the host.
   public static String qdiscObstacle(Netlink netlink, End end) {
-    TrafficControl control = end.control(netlink);
-    if (end.egress && control.hasOwnRootQdisc()) {
+    FilterSlot slot = end.slot(netlink);
+    if (end.egress && slot.control().hasOwnRootQdisc()) {
       return "offloaded frames would not pass the root qdisc of " + end.name;
     }
-    return end.egress && control.qdisc().equals("ingress")
-        ? end.name + " has an 'ingress' qdisc. Use 'clsact' in its place"
-        : "";
+    return slot.qdiscObstacle();
   }
 
   /// Adds it or replaces it in one step, and its counts begin again. The interface gets a `clsact`
@@ -128,25 +105,18 @@ public record Redirect(End at, int id) {
       actions.add(TcAction.pushTag(tags.push));
     }
     actions.add(to.egress ? TcAction.sendOn(to.link) : TcAction.receiveAt(to.link));
-    TrafficControl control = at.control(netlink);
-    control.addQdisc();
-    control.put(at.hook(), at.priority(), id, program, actions.toArray(TcAction[]::new));
-  }
-
-  /// Whether redirects have this priority.
-  static boolean hasPriority(int priority) {
-    return priority == INGRESS_PRIORITY || priority == EGRESS_PRIORITY;
+    at.slot(netlink).attach(id, program, actions.toArray(TcAction[]::new));
   }
 
   /// Removes it if it is there.
   public void remove(Netlink netlink) {
-    at.control(netlink).remove(at.hook(), at.priority(), id);
+    at.slot(netlink).detach(id);
   }
 
   /// Removes all redirects from an interface, whichever process added them.
   public static void removeAll(Netlink netlink, Link link) {
     for (End end : List.of(End.ingress(link), End.egress(link))) {
-      end.control(netlink).remove(end.hook(), end.priority());
+      end.slot(netlink).clear();
     }
   }
 

@@ -5,6 +5,7 @@ import braid.kernel.LinuxSocket;
 import braid.kernel.bpf.HostUnicastFilter;
 import braid.kernel.jextract.Sys;
 import braid.kernel.netlink.NetlinkMessage;
+import braid.kernel.netlink.TcMessages;
 import braid.kernel.sys.Linux;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -13,8 +14,8 @@ import java.lang.foreign.ValueLayout;
 /// Keeps the socket of [NetlinkEvents] from overflowing with notifications that nobody needs.
 ///
 /// A classic BPF program drops those about routes other than default routes, of which a router has
-/// millions, about new tc filters, about IPv6 neighbours, and about permanent FDB entries, of which
-/// a bridge has one for each VLAN of each port.
+/// millions, about new tc filters that do not precede a node's, about IPv6 neighbours, and about
+/// permanent FDB entries, of which a bridge has one for each VLAN of each port.
 final class NetlinkEventFilter {
   /// The kernel doubles this, which makes room for about 5,000 FDB notifications.
   private static final int QUEUE_BYTES = 2 << 20;
@@ -23,6 +24,7 @@ final class NetlinkEventFilter {
   private static final int SO_RCVBUF = 8;
   private static final int LOAD_BYTE = 0x30;
   private static final int JUMP_IF_EQUAL = 0x15;
+  private static final int JUMP_IF_AT_LEAST = 0x35;
   private static final int JUMP_IF_SET = 0x45;
   private static final int RETURN = 0x06;
   private static final int NUD_PERMANENT = 0x80;
@@ -32,6 +34,7 @@ final class NetlinkEventFilter {
   private static final int FAMILY_AT = 16;
   private static final int ROUTE_PREFIX_AT = 17;
   private static final int NEIGHBOUR_STATE_AT = 24;
+  private static final int FILTER_PRIORITY_AT = 34;
 
   private NetlinkEventFilter() {}
 
@@ -59,7 +62,14 @@ final class NetlinkEventFilter {
   private static long[] program() {
     return new long[] {
       instruction(LOAD_BYTE, TYPE_AT, 0, 0),
-      instruction(JUMP_IF_EQUAL, NetlinkEvents.RTM_NEWTFILTER, 12, 0),
+      instruction(JUMP_IF_EQUAL, NetlinkEvents.RTM_NEWTFILTER, 0, 5),
+      // A tc filter.
+      instruction(LOAD_BYTE, FILTER_PRIORITY_AT + 1, 0, 0),
+      instruction(JUMP_IF_AT_LEAST, TcMessages.FIRST_PRIORITY >> 8, 0, 14),
+      instruction(JUMP_IF_EQUAL, TcMessages.FIRST_PRIORITY >> 8, 0, 14),
+      instruction(LOAD_BYTE, FILTER_PRIORITY_AT, 0, 0),
+      instruction(JUMP_IF_AT_LEAST, TcMessages.FIRST_PRIORITY & 0xff, 12, 11),
+      // No tc filter.
       instruction(JUMP_IF_EQUAL, Sys.RTM_NEWROUTE(), 1, 0),
       instruction(JUMP_IF_EQUAL, Sys.RTM_DELROUTE(), 0, 2),
       // A route.

@@ -31,7 +31,7 @@ public final class NetlinkEvents implements AutoCloseable {
     /// A setting of some bridge port has changed, such as its VLANs.
     void bridgePort();
 
-    /// Some qdisc was added or removed, or some tc filter was removed.
+    /// Some qdisc was added or removed, or some tc filter was removed or added before a node's.
     void trafficControl();
 
     /// An IP address was added, changed or removed.
@@ -153,7 +153,10 @@ public final class NetlinkEvents implements AutoCloseable {
       listener.defaultRoute();
     } else if (type == RTM_NEWNEIGH || type == RTM_DELNEIGH) {
       neighbour(listener, body, type == RTM_NEWNEIGH);
-    } else if (type == RTM_NEWQDISC || type == RTM_DELQDISC || type == RTM_DELTFILTER) {
+    } else if (type == RTM_NEWQDISC
+        || type == RTM_DELQDISC
+        || type == RTM_NEWTFILTER
+        || type == RTM_DELTFILTER) {
       listener.trafficControl();
     } else if (type == RTM_NEWMDB || type == RTM_DELMDB) {
       List<BridgeDatabase.MdbEntry> entries = new ArrayList<>();

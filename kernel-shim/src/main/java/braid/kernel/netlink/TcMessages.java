@@ -6,6 +6,10 @@ import java.lang.foreign.MemorySegment;
 /// The requests that create a qdisc or a tc filter for received frames. Interfaces are given by
 /// their index.
 public final class TcMessages {
+  /// The first priority of a node's filters on a shared interface. It is below 32768, so that the
+  /// kernel puts a filter without a priority behind them.
+  public static final int FIRST_PRIORITY = 7_001;
+
   /// The attribute that holds the options of a filter.
   public static final int TCA_OPTIONS = 2;
 
