@@ -18,7 +18,7 @@ import java.util.List;
 /// through a TAP whose ingress is redirected there. That interface is not changed, and the TAP goes
 /// with this process.
 ///
-/// Every frame is addressed to the TAP, multicast too. The kernel then takes it for the host's
+/// [#inject] addresses frames to the TAP, multicast too. The kernel then takes it for the host's
 /// unicast, which a packet socket on the interface leaves out, so it does not come back. Giving
 /// the TAP the interface's address instead would confuse network managers that match by address.
 ///
@@ -74,6 +74,16 @@ public final class HostInjector implements AutoCloseable {
     long destination = frame.mac(Ethernet.DESTINATION);
     frame.putMac(Ethernet.DESTINATION, mac);
     try {
+      return injectUnchanged(frame);
+    } finally {
+      frame.putMac(Ethernet.DESTINATION, destination);
+    }
+  }
+
+  /// The same with the frame's own destination, for an interface that is a bridge port. A packet
+  /// socket on that interface receives the frame too.
+  public boolean injectUnchanged(Frame frame) {
+    try {
       if (!tap.cutsUdp() && UsoWriter.wanted(frame)) {
         return uso.write(frame, tap) > 0;
       }
@@ -87,8 +97,6 @@ public final class HostInjector implements AutoCloseable {
       // A guest's page is gone while we copied from it.
       Worker.lost(fault, null);
       return false;
-    } finally {
-      frame.putMac(Ethernet.DESTINATION, destination);
     }
   }
 

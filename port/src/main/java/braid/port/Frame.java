@@ -66,6 +66,7 @@ public final class Frame {
   private int piecesBytes;
   private int token;
   private int origin;
+  private byte zone;
   private boolean held;
 
   /// Makes an empty frame over the maker's memory.
@@ -91,6 +92,7 @@ public final class Frame {
     assert !held : "frame handed out twice";
     this.token = token;
     this.origin = 0;
+    this.zone = 0;
     this.headLength = 0;
     this.pieces = 0;
     this.piecesBytes = 0;
@@ -158,6 +160,17 @@ public final class Frame {
   /// Sets that number.
   public void origin(int port) {
     origin = port;
+  }
+
+  /// At the uplink of a switch that is divided into zones: the zone that it comes from or is for.
+  /// It is 0 at first, which stands for all zones.
+  public byte zone() {
+    return zone;
+  }
+
+  /// Sets that zone.
+  public void zone(byte number) {
+    zone = number;
   }
 
   /// Native address of the virtio_net_hdr; the head follows at `+HEADER_BYTES`.

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -152,6 +153,82 @@ class LenderFirewallTest {
     assertPings(container, Topology.GATEWAY);
   }
 
+  /// The lender's rules for its uplink decide about frames for its host and these guests only.
+  private static void assertTreatedAsTheLan(String... guests) {
+    cluster.awaitPing(BORROWED);
+    List<String> targets =
+        Stream.concat(Stream.of(cluster.address(beta), ON_LENDER), Stream.of(guests)).toList();
+    targets.forEach(target -> assertPings(container, "-s 1472 " + target));
+    beta.network()
+        .run(
+            "nft",
+            "table bridge test { chain pre { type filter hook prerouting priority 0;"
+                + " iifname eth0 ip saddr "
+                + BORROWED
+                + " drop; }; }");
+    targets.forEach(target -> assertThat(ping(container, target)).contains(" 0 received"));
+    filter("ip", "drop", "counter");
+    assertPings(container, Topology.GATEWAY);
+    container.run("sysctl", "-qw", "net.ipv4.icmp_echo_ignore_broadcasts=0");
+    assertPings(lan, "-b 10.77.0.255");
+  }
+
+  @Test
+  void theRulesHoldWhileAGuestOfTheLendersNodeRuns() {
+    borrow();
+    beta.run("braid guests add own tap=own");
+    try {
+      Namespace guest = testbed.namespace("own");
+      beta.network().ip("link", "set", "own", "netns", guest.name());
+      guest.ip("link", "set", "own", "up");
+      guest.address("own", "10.77.0.23/24");
+      awaitBypass(false);
+      cluster.awaitPing("10.77.0.23");
+      assertTreatedAsTheLan("10.77.0.23");
+      assertThat(ping(guest, Topology.GATEWAY)).contains(" 0 received");
+    } finally {
+      beta.run("braid guests remove own");
+    }
+    awaitBypass(true);
+    await().untilAsserted(() -> assertThat(beta.run("ip link")).doesNotContain("brd-host"));
+  }
+
+  @Test
+  void otherProgramsFiltersAndShapersWorkBesideTheBypass() {
+    borrow();
+    String accept = " protocol ip u32 match u32 0 0 flowid 1:1";
+    beta.run("tc qdisc add dev eth0 root tbf rate 100mbit burst 100000 limit 1000000");
+    try {
+      beta.run("tc filter add dev eth0 ingress" + accept);
+      beta.run("tc filter add dev eth0 egress" + accept);
+      assertTreatedAsTheLan();
+      awaitBypass(true);
+      beta.run("nft flush ruleset");
+
+      beta.run("tc filter add dev eth0 ingress pref 1" + accept);
+      awaitBypass(false);
+      assertTreatedAsTheLan();
+      assertThat(filters()).contains("tbf", "pref 1 u32");
+    } finally {
+      beta.shell("tc qdisc del dev eth0 root; tc qdisc del dev eth0 clsact");
+    }
+    awaitBypass(true);
+  }
+
+  @Test
+  void aRuleSetThatWasSavedInAFailoverLoadsAfterwards() {
+    borrow();
+    assertThat(beta.run("nft list ruleset")).isBlank();
+    alpha.shell("nft add table ip own; nft list ruleset >/run/saved.nft; nft flush ruleset");
+    assertThat(alpha.run("cat /run/saved.nft")).contains("braid-vmbr0");
+    BridgeCluster.use(alpha, "");
+    await().atMost(PATIENCE).until(() -> alpha.run("nft list tables").isBlank());
+
+    alpha.run("nft -f /run/saved.nft");
+
+    assertThat(alpha.run("nft list tables").strip()).isEqualTo("table ip own");
+  }
+
   @Test
   void protectNamesTheRulesThatAreTiedToTheUplink() {
     beta.run("braid unprotect vmbr0");
@@ -238,7 +315,7 @@ class LenderFirewallTest {
   }
 
   @Test
-  void anIngressQdiscOfTheOperatorLeavesTheFramesToTheBridge() {
+  void anIngressQdiscOfTheOperatorStaysAndTheRulesHold() {
     borrow();
     // The node puts its own qdisc back at once, and may be faster than the second command.
     beta.shell(
@@ -246,7 +323,7 @@ class LenderFirewallTest {
             + " do sleep 0.1; done");
     try {
       awaitBypass(false);
-      cluster.awaitPing(BORROWED);
+      assertTreatedAsTheLan();
       assertThat(filters()).contains("qdisc ingress").doesNotContain("bpf");
     } finally {
       beta.run("tc qdisc del dev eth0 ingress");

@@ -3,24 +3,28 @@ package braid.daemon.bypass;
 import braid.daemon.config.BridgeSpec;
 import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
+import braid.daemon.hostpath.HostPath;
 import braid.daemon.runtime.NodeThreads;
 import braid.kernel.LinuxException;
 import braid.kernel.net.Link;
 import braid.port.Port;
+import braid.ssi.vswitch.PortHooks;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Decides whether the frames of one NIC pass around its bridge. They do if the NIC watches the
-/// uplink of a protected bridge, that bridge does not have `filter-borrowed`, and no running guest
-/// of this node can use the NIC: its frames would share the TAP, and must pass the host's filter.
+/// Decides whether the borrowed frames of one NIC pass around its bridge. They do if the NIC
+/// watches the uplink of a protected bridge that does not have `filter-borrowed`. While a guest of
+/// this node runs they cannot use the TAP for that, because the guest's frames must pass the host's
+/// filter.
 ///
-/// **Thread**: the control thread; [#active] any.
+/// **Thread**: the control thread; [#active] and [#failure] any.
 public final class Bypass {
-  private static final Logger LOG = LoggerFactory.getLogger("braid.node");
+  /// The zone of other nodes' ports in the NIC's switch.
+  public static final byte BORROWED_ZONE = PortHooks.FIRST_ZONE + 1;
+
+  static final byte LOCAL_ZONE = PortHooks.FIRST_ZONE;
 
   /// Marks the interfaces that get filters, so that these are removed if the process dies.
   public interface Marks {
@@ -35,7 +39,9 @@ public final class Bypass {
   private final Marks marks;
   private final BypassPort port;
   private volatile @Nullable BypassFilters filters;
-  private String obstacle = "";
+  private boolean enabled;
+  private boolean starting = true;
+  private String markFailure = "";
   private boolean guestsRun = true;
   private BypassFilters.@Nullable Links marked;
 
@@ -43,10 +49,12 @@ public final class Bypass {
   ///
   /// @param tap     the NIC's port
   /// @param blocked whether the bridge has blocked its uplink; asked on the worker
-  public Bypass(NodeThreads threads, Marks marks, Port tap, BooleanSupplier blocked) {
+  public Bypass(NodeThreads threads, Marks marks, HostPath tap, BooleanSupplier blocked) {
     this.threads = threads;
     this.marks = marks;
-    this.port = new BypassPort(tap, threads.clock(), blocked, this::changed);
+    this.port =
+        new BypassPort(
+            new ZonePort(tap, tap::charge), tap.hub(), threads.clock(), blocked, this::changed);
   }
 
   private void changed() {
@@ -61,15 +69,22 @@ public final class Bypass {
     return port;
   }
 
-  /// Whether frames pass around the bridge.
+  /// Whether the TAP's frames pass around the bridge.
   public boolean active() {
     BypassFilters open = filters;
-    return open != null && open.failure().isEmpty();
+    return open != null && open.filtered();
+  }
+
+  /// Why borrowed frames do not reach this host and its guests; empty when nothing is known.
+  public String failure() {
+    BypassFilters open = filters;
+    return open == null ? "" : open.failure();
   }
 
   /// Tells whether any guest of this node runs; [#update] is to follow.
   public void guestsRun(boolean any) {
     guestsRun = any;
+    starting = false;
   }
 
   /// Follows the configuration and the host; after each change, and once a second.
@@ -80,16 +95,22 @@ public final class Bypass {
     Optional<BridgeSpec> bridge =
         Optional.ofNullable(nic.bridge())
             .flatMap(config::bridge)
-            .filter(spec -> watches && !spec.filterBorrowed());
-    Optional<BypassFilters.Links> found = bridge.flatMap(_ -> find(nic, links));
-    if (found.isEmpty()) {
+            .filter(spec -> (watches || starting) && !spec.filterBorrowed());
+    if (bridge.isEmpty()) {
       close();
-      report(nic, "");
-    } else if (guestsRun && !nic.name().equals(bridge.get().nic().name())) {
-      close();
-      report(nic, "running guests of this node share the NIC");
-    } else {
-      report(nic, open(found.get()));
+      return;
+    }
+    enable(true);
+    boolean shared = guestsRun && !nic.name().equals(bridge.get().nic().name());
+    find(nic, links)
+        .filter(_ -> watches)
+        .ifPresentOrElse(found -> open(found, shared), this::restore);
+  }
+
+  private void enable(boolean on) {
+    if (on != enabled) {
+      enabled = on;
+      threads.run(() -> port.enable(on));
     }
   }
 
@@ -109,38 +130,37 @@ public final class Bypass {
     return links.stream().filter(link -> link.name().equals(name)).findFirst().orElse(null);
   }
 
-  /// @return why that failed; empty when it did not
-  private String open(BypassFilters.Links links) {
+  private void open(BypassFilters.Links links, boolean shared) {
     if (marked != null && !marked.same(links)) {
-      close();
+      restore();
     }
     BypassFilters open = filters;
+    if (open == null || !markFailure.isEmpty()) {
+      mark(links);
+    }
+    String ruledOut = shared ? "guests of this node share the NIC" : markFailure;
     if (open == null) {
-      try {
-        marked = links;
-        marks.markFilters(links.uplink());
-        marks.markFilters(links.tap());
-      } catch (LinuxException e) {
-        return String.valueOf(e.getMessage());
-      }
-      threads.run(() -> port.learn(true));
-      open = new BypassFilters(threads, port, links);
+      open = new BypassFilters(threads, port, links, ruledOut);
       filters = open;
       open.start();
+    } else {
+      open.ruleOut(ruledOut);
     }
-    return open.failure();
   }
 
-  private void report(NicSpec nic, String why) {
-    if (!why.isEmpty() && !why.equals(obstacle)) {
-      LOG.info(
-          "{}: frames of other nodes pass the packet filter of {}: {}", nic, nic.bridge(), why);
+  private void mark(BypassFilters.Links links) {
+    try {
+      marked = links;
+      marks.markFilters(links.uplink());
+      marks.markFilters(links.tap());
+      markFailure = "";
+    } catch (LinuxException e) {
+      markFailure = String.valueOf(e.getMessage());
     }
-    obstacle = why;
   }
 
   /// Returns the TAP to the bridge until the next [#update]. A process that takes this node over
-  /// finds no filters then, so it may be of any release.
+  /// finds no filters then, so it may be of any release. Borrowed frames are dropped meanwhile.
   public void suspend() {
     BypassFilters open = filters;
     if (open != null) {
@@ -149,13 +169,18 @@ public final class Bypass {
     }
   }
 
-  /// Restores the interfaces.
+  /// Restores the interfaces, and passes all frames through the bridge.
   public void close() {
+    suspend();
+    enable(false);
+    restore();
+  }
+
+  private void restore() {
     suspend();
     BypassFilters.Links links = marked;
     if (links != null) {
       marked = null;
-      threads.run(() -> port.learn(false));
       marks.unmarkFilters(links.tap());
       marks.unmarkFilters(links.uplink());
     }

@@ -9,11 +9,15 @@ import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Port;
 import braid.port.ThroughPort;
+import braid.ssi.vswitch.PortHooks;
+import braid.ssi.vswitch.Switch;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/// Wraps the TAP of a NIC. It learns the borrowed stations and the peers that they send to, and,
-/// while the bypass is open, drops what the bridge would have dropped and the echoes of multicast.
+/// Wraps the TAP of a NIC. It learns the borrowed stations and the peers that they send to, and
+/// drops what the bridge would have dropped and the echoes of multicast. While it is enabled, a
+/// borrowed frame leaves by the filters or by the socket, or is dropped. It never enters the bridge
+/// by the TAP, and never goes straight to a guest of this node.
 ///
 /// The first frames of a new station wait until the kernel's filters know it, because the replies
 /// would be lost until then.
@@ -42,6 +46,8 @@ final class BypassPort extends ThroughPort {
   record Snapshot(
       List<Station> stations, List<Station> active, List<Station> peers, long version) {}
 
+  private final ZonePort zones;
+  private final Switch hub;
   private final Clock clock;
   private final BooleanSupplier blocked;
   private final Runnable changed;
@@ -51,17 +57,27 @@ final class BypassPort extends ThroughPort {
   private int waitingCount;
   private long waitUntil;
   private Counter refused;
-  private boolean learning;
+  private boolean enabled;
+
+  /// Borrowed frames have a way to the uplink.
   private boolean open;
+
+  /// That way is the TAP, so the frames of this node's own bonds take it too.
+  private boolean filtered;
+
+  private int echoes;
   private long hostMac;
   private int mtu;
   private long version;
   private long overflowUntil;
 
+  /// @param hub     the NIC's switch
   /// @param blocked whether the bridge has blocked its uplink
   /// @param changed called when there is a new [#snapshot]; it must not wait
-  BypassPort(Port tap, Clock clock, BooleanSupplier blocked, Runnable changed) {
-    super(tap);
+  BypassPort(ZonePort zones, Switch hub, Clock clock, BooleanSupplier blocked, Runnable changed) {
+    super(zones);
+    this.zones = zones;
+    this.hub = hub;
     this.clock = clock;
     this.blocked = blocked;
     this.changed = changed;
@@ -69,38 +85,91 @@ final class BypassPort extends ThroughPort {
     this.overflowUntil = clock.nanos();
   }
 
-  /// Begins or ends learning. Without it every frame passes unread.
-  void learn(boolean on) {
-    learning = on;
+  /// While it is not enabled, every frame passes unread.
+  void enable(boolean on) {
+    enabled = on;
+    PortHooks.separateZones(hub, on);
     if (!on) {
       stations.clear();
       peers.clear();
     } else {
       refused = counters().shared(refused.name());
+      add(
+          hub.stations().entries(clock.nanos()).stream()
+              .filter(
+                  entry ->
+                      entry.segment() < Ethernet.VLAN_MASK
+                          && borrowed(entry.mac(), entry.segment()))
+              .map(entry -> new Station(entry.mac(), entry.segment()))
+              .toList());
     }
   }
 
-  /// The filters are about to be added.
-  ///
-  /// @param bridgeMac the host's address, which no borrowed station may take
-  /// @param uplinkMtu bytes of payload
-  /// @param known     the stations that the bridge has learned at the TAP
-  void open(long bridgeMac, int uplinkMtu, List<Station> known) {
+  private boolean borrowed(long mac, int vlan) {
+    return PortHooks.zoneOf(hub, mac, vlan) == Bypass.BORROWED_ZONE;
+  }
+
+  /// Adds stations that have sent before it was enabled.
+  void add(List<Station> known) {
     for (Station station : known) {
       long key = SeenStations.key(station.mac(), station.vlan());
       if (stations.find(key) < 0) {
         int _ = stations.add(key, clock.nanos());
       }
     }
-    open = true;
+  }
+
+  /// Sets what borrowed frames are checked against.
+  ///
+  /// @param bridgeMac the host's address, which no borrowed station may take
+  /// @param uplinkMtu bytes of payload
+  void limits(long bridgeMac, int uplinkMtu) {
     hostMac = bridgeMac;
     mtu = uplinkMtu;
   }
 
-  /// The filters are gone.
+  /// The filters on the TAP are in place.
+  void useFilters() {
+    close();
+    open = true;
+    filtered = true;
+    echoes = BridgeBypass.ECHOES;
+  }
+
+  /// Borrowed frames are to use another port, and leave the TAP to this node.
+  ///
+  /// @param socketEchoes how often multicast comes back from that port
+  void useSocket(Port socket, int socketEchoes) {
+    close();
+    open = true;
+    zones.borrowers(socket);
+    echoes = socketEchoes;
+  }
+
+  /// Drops borrowed frames from now on; before their way is taken down.
   void close() {
-    open = false;
     sendWaiting();
+    open = false;
+    filtered = false;
+    zones.borrowers(null);
+  }
+
+  /// Forgets the stations of this node that have used the filters, and returns them.
+  List<Station> removeLocal() {
+    List<Station> local =
+        stations.all().stream()
+            .filter(it -> PortHooks.zoneOf(hub, it.mac(), it.vlan()) == Bypass.LOCAL_ZONE)
+            .toList();
+    local.forEach(it -> forget(SeenStations.key(it.mac(), it.vlan())));
+    return local;
+  }
+
+  private void forget(long key) {
+    int at = stations.find(key);
+    if (at >= 0) {
+      stations.remove(at);
+      changed.run();
+    }
   }
 
   /// Ages the peers and the echoes, and returns the content of the tables.
@@ -134,7 +203,7 @@ final class BypassPort extends ThroughPort {
 
   @Override
   public void send(Frame[] frames, int count) {
-    if (!learning) {
+    if (!enabled) {
       super.send(frames, count);
       return;
     }
@@ -144,7 +213,7 @@ final class BypassPort extends ThroughPort {
     int kept = 0;
     for (int i = 0; i < count; i++) {
       Frame frame = frames[i];
-      if (frame.headLength() >= Ethernet.HEADER_BYTES && maySend(frame) && note(frame, now)) {
+      if (frame.headLength() >= Ethernet.HEADER_BYTES && maySend(frame, now)) {
         frames[kept++] = frame;
       } else {
         refused.add(1);
@@ -160,15 +229,19 @@ final class BypassPort extends ThroughPort {
     }
   }
 
-  private boolean maySend(Frame frame) {
-    if (!open) {
+  private boolean maySend(Frame frame, long now) {
+    long source = frame.mac(Ethernet.SOURCE);
+    if (!filtered && frame.zone() == Bypass.LOCAL_ZONE) {
+      forget(SeenStations.key(source, vlan(frame))); // it may have migrated to this node
       return true;
     }
-    long source = frame.mac(Ethernet.SOURCE);
     int longest = mtu + Ethernet.HEADER_BYTES + Ethernet.TAG_BYTES;
-    return !blocked.getAsBoolean()
+    return open
+        && !blocked.getAsBoolean()
         && source != hostMac
-        && (frame.gsoType() != 0 || frame.length() <= longest);
+        && (!frame.needsChecksum() || frame.checksumStart() >= Ethernet.HEADER_BYTES)
+        && (frame.gsoType() != 0 || frame.length() <= longest)
+        && note(frame, now);
   }
 
   /// Learns from a frame.
@@ -182,9 +255,11 @@ final class BypassPort extends ThroughPort {
     if (at < 0) {
       at = stations.add(source, now);
       if (at < 0) {
+        if (now - overflowUntil >= 0) {
+          changed.run();
+        }
         overflowUntil = now + AGE_NANOS;
-        changed.run();
-        return !open;
+        return !filtered && !linkLocal(destination);
       }
       version++;
       changed.run();
@@ -192,10 +267,10 @@ final class BypassPort extends ThroughPort {
     stations.seen(at, now);
     if (!Ethernet.group(destination)) {
       notePeer(SeenStations.key(destination, vlan), now);
-    } else if (open && linkLocal(destination)) {
+    } else if (linkLocal(destination)) {
       return false; // a bond sends these only so that its station is learned here again
-    } else if (open) {
-      stations.expectEchoes(at, BridgeBypass.ECHOES, now);
+    } else {
+      stations.expectEchoes(at, echoes, now);
     }
     return true;
   }
@@ -227,7 +302,7 @@ final class BypassPort extends ThroughPort {
       sendWaiting();
     }
     int got = super.receive(into, max);
-    if (!learning || got == 0) {
+    if (!enabled || got == 0) {
       return got;
     }
     long now = clock.nanos();
@@ -244,20 +319,24 @@ final class BypassPort extends ThroughPort {
   }
 
   private boolean wanted(Frame frame, long now) {
+    if (!filtered && frame.zone() != Bypass.BORROWED_ZONE) {
+      frame.zone(Bypass.LOCAL_ZONE);
+      return true;
+    }
+    boolean overflowed = now - overflowUntil < 0;
     int vlan = vlan(frame);
     long destination = frame.mac(Ethernet.DESTINATION);
     boolean group = Ethernet.group(destination);
     long source = SeenStations.key(frame.mac(Ethernet.SOURCE), vlan);
     int from = stations.find(source);
     if (from >= 0) {
-      if (group ? stations.takeEcho(from) : open) {
+      if (!group || stations.takeEcho(from)) {
         return false;
       }
       stations.remove(from); // it has moved to the LAN or to this host
       changed.run();
-    }
-    if (!open) {
-      return true;
+    } else if (overflowed && borrowed(frame.mac(Ethernet.SOURCE), vlan)) {
+      return false; // the echoes of a station without a place in the table are not counted
     }
     if (group) {
       if (Ethernet.innerType(frame) == Ethernet.TYPE_RARP && peers.find(source) >= 0) {
@@ -269,14 +348,17 @@ final class BypassPort extends ThroughPort {
     if (to >= 0) {
       stations.seen(to, now);
     }
-    return (to >= 0 || stations.hasAddress(destination)) && !blocked.getAsBoolean();
+    return (to >= 0
+            || stations.hasAddress(destination)
+            || (overflowed && borrowed(destination, vlan)))
+        && !blocked.getAsBoolean();
   }
 
   private static boolean linkLocal(long destination) {
     return destination != BRIDGE_GROUP && (destination & ~0xfL) == BRIDGE_GROUP;
   }
 
-  private static int vlan(Frame frame) {
+  static int vlan(Frame frame) {
     boolean tagged =
         Ethernet.tag(Ethernet.type(frame))
             && frame.headLength() >= Ethernet.HEADER_BYTES + Ethernet.TAG_BYTES;

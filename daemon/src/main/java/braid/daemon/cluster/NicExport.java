@@ -1,5 +1,6 @@
 package braid.daemon.cluster;
 
+import braid.daemon.bypass.Bypass;
 import braid.daemon.config.MacAddresses;
 import braid.daemon.datapath.FabricEndpoints;
 import braid.daemon.datapath.FabricLoopGuard;
@@ -21,6 +22,7 @@ import braid.ssi.monitor.Continuity;
 import braid.ssi.monitor.MepPort;
 import braid.ssi.plan.PlanRule;
 import braid.ssi.vswitch.FloodLimit;
+import braid.ssi.vswitch.PortHooks;
 import braid.ssi.vswitch.SwitchPortConfig;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,6 +92,7 @@ final class NicExport implements SessionHandler {
             mac -> guard.owns(mac) || lag.aggregated(),
             threads.clock().nanos());
     nic.outlet().hub().limitFlooding(end, flooding);
+    PortHooks.zone(nic.outlet().hub(), end, Bypass.BORROWED_ZONE);
     Cable cable = new Cable(point, plugged);
     threads.worker().add(cable);
     lent.add(new Lent(session, end, mep, guard, flooding, point, cable, control));

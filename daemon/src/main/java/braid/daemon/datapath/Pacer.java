@@ -53,6 +53,12 @@ public final class Pacer extends ThroughPort {
 
   @Override
   public void send(Frame[] frames, int count) {
+    charge(frames, count);
+    inner().send(frames, count);
+  }
+
+  /// Counts frames against the rate, also those that reach the same link by another port.
+  public void charge(Frame[] frames, int count) {
     if (on()) {
       long bytes = 0;
       for (int i = 0; i < count; i++) {
@@ -62,7 +68,6 @@ public final class Pacer extends ThroughPort {
       busyUntil = Math.min(validUntil, freeSince() + (long) (bytes / bytesPerNano));
       paced.add(count);
     }
-    inner().send(frames, count);
   }
 
   @Override

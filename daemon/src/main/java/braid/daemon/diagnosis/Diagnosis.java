@@ -232,13 +232,15 @@ public final class Diagnosis {
     if (!unit.stranded().isEmpty()) {
       found.add(stranded(unit));
     }
-    if (!unit.host().failure().isEmpty()) {
+    String unreached =
+        unit.host().failure().isEmpty() ? unit.bypass().failure() : unit.host().failure();
+    if (!unreached.isEmpty()) {
       found.add(
           Condition.of(
               Kind.HOST_UNREACHABLE,
               nic,
               Level.WARNING,
-              unit + ": guests do not reach this host through it: " + unit.host().failure(),
+              unit + ": guests do not reach this host through it: " + unreached,
               "The kernel needs tun, sch_ingress, cls_u32 and act_mirred; it is tried again every minute"));
     }
     String obstacle = unit.obstacle();

@@ -53,7 +53,7 @@ public final class HostAccess {
   public HostAccess(NodeThreads threads, Switch hub, Port nic) {
     this.threads = threads;
     this.hub = hub;
-    this.path = new HostPath(nic, () -> threads.later(this::filter));
+    this.path = new HostPath(hub, nic, () -> threads.later(this::filter));
   }
 
   /// The data path.

@@ -1,10 +1,12 @@
 package braid.daemon.hostpath;
 
+import braid.daemon.datapath.Pacer;
 import braid.port.Counter;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Port;
 import braid.port.ThroughPort;
+import braid.ssi.vswitch.Switch;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,7 @@ public final class HostPath extends ThroughPort {
   }
 
   private final Stations stations = new Stations();
+  private final Switch hub;
   private final Runnable newStation;
   private Sharing sharing = Sharing.NONE;
   private Counter dropUnreached;
@@ -41,8 +44,9 @@ public final class HostPath extends ThroughPort {
   private boolean reported;
 
   /// @param newStation called when [#stations] has grown; not again until that was read
-  HostPath(Port nic, Runnable newStation) {
+  HostPath(Switch hub, Port nic, Runnable newStation) {
     super(nic);
+    this.hub = hub;
     this.newStation = newStation;
     attach(nic);
   }
@@ -52,6 +56,18 @@ public final class HostPath extends ThroughPort {
     inner(nic);
     dropUnreached = nic.counters().counter("tx_drop_host_unreached");
     dropLacp = nic.counters().counter("tx_drop_host_lacp");
+  }
+
+  /// The NIC's switch.
+  public Switch hub() {
+    return hub;
+  }
+
+  /// Counts frames that reach the NIC's link by another port against its rate, if it has one.
+  public void charge(Frame[] frames, int count) {
+    if (inner() instanceof Pacer pacer) {
+      pacer.charge(frames, count);
+    }
   }
 
   void share(Sharing next) {

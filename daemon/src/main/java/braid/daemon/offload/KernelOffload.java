@@ -239,8 +239,7 @@ public final class KernelOffload {
     states = next;
   }
 
-  /// Why frames of a guest pass the node; empty while the kernel forwards both directions. Any
-  // thread.
+  /// Why frames of a guest pass the node; empty while both directions are offloaded. Any thread.
   public String obstacle(GuestUnit guest) {
     return state(guest).obstacle();
   }

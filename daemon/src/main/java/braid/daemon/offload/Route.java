@@ -29,8 +29,7 @@ record Route(
   ///
   /// A sender can ask for a checksum at any offset and choose its value. The kernel writes it after
   /// tc has classified the frame, and classic BPF cannot see the request. So no filter can vouch
-  /// for an address or a tag. A front-end's interface sends for its own machine, and needs no
-  // check.
+  /// for an address or a tag. A front-end needs no guard against its own machine.
   boolean checksSending(Uplink uplink) {
     return guarded && uplink.nic() != null;
   }

@@ -5,13 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.kernel.bpf.StationPrograms.Station;
 import braid.kernel.filter.BridgeBypass;
+import braid.port.Cable;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.FramePool;
+import braid.port.LinkState;
 import braid.port.PipePort;
 import braid.port.Port;
+import braid.ssi.vswitch.PortHooks;
+import braid.ssi.vswitch.Switch;
+import braid.ssi.vswitch.SwitchConfig;
+import braid.ssi.vswitch.SwitchPortConfig;
 import java.lang.foreign.Arena;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,6 +26,7 @@ import org.junit.jupiter.api.Test;
 class BypassPortTest {
   private static final long HOST = 0x0200_0000_0001L;
   private static final long GUEST = 0x0200_0000_0002L;
+  private static final long OWN_GUEST = 0x0200_0000_0004L;
   private static final long ROUTER = 0x0200_0000_0003L;
 
   private final FramePool pool =
@@ -27,12 +35,21 @@ class BypassPortTest {
   private final Port kernel = tap.far();
   private long now;
   private boolean blocked;
-  private final BypassPort port = new BypassPort(tap, () -> now, () -> blocked, () -> {});
+  private final PipePort socket = new PipePort("socket", "uplink", 8);
+  private final Switch hub = new Switch("switch", SwitchConfig.NIC, () -> now);
+  private final Port local = hub.attach("local", SwitchPortConfig.OPEN);
+  private final Port borrower = hub.attach("borrower", SwitchPortConfig.OPEN);
+  private final BypassPort port =
+      new BypassPort(new ZonePort(tap, (_, _) -> {}), hub, () -> now, () -> blocked, () -> {});
 
   @BeforeEach
   void open() {
-    port.learn(true);
-    port.open(HOST, 1500, List.of(new Station(GUEST, 0)));
+    hub.carrier(LinkState.UP);
+    PortHooks.zone(hub, "borrower", Bypass.BORROWED_ZONE);
+    port.enable(true);
+    port.limits(HOST, 1500);
+    port.add(List.of(new Station(GUEST, 0)));
+    port.useFilters();
   }
 
   @AfterEach
@@ -157,13 +174,66 @@ class BypassPortTest {
     assertThat(arrives(ROUTER, HOST)).isFalse();
   }
 
+  /// Sends a frame through the switch too, and returns all ports at which it arrives.
+  private List<Port> reached(Port from, long source, long destination) {
+    Frame frame = pool.take();
+    frame.plainHeader();
+    Ethernet.write(frame, 60, destination, source, Ethernet.TYPE_IPV4);
+    from.send(new Frame[] {frame}, 1);
+    Cable cable = new Cable(hub.uplink(), port);
+    cable.pump();
+    now += BypassPort.WAIT_NANOS;
+    cable.pump();
+    return Stream.of(local, borrower, kernel, socket.far()).filter(at -> received(at) > 0).toList();
+  }
+
   @Test
-  void tooManyStationsAreReportedUntilTheyHaveAged() {
+  void besideTheSocketBorrowersAndLocalGuestsMeetOnlyInTheBridge() {
+    port.useSocket(socket, 1);
+    for (long to : List.of(BROADCAST, GUEST)) {
+      assertThat(reached(local, OWN_GUEST, to)).containsExactly(kernel);
+      assertThat(reached(socket.far(), OWN_GUEST, to)).containsExactly(borrower);
+    }
+    for (long to : List.of(BROADCAST, OWN_GUEST)) {
+      assertThat(reached(borrower, GUEST, to)).containsExactly(socket.far());
+      assertThat(reached(socket.far(), GUEST, to)).as("the echo").isEmpty();
+      assertThat(reached(kernel, GUEST, to)).containsExactly(local);
+    }
+    assertThat(hub.addresses()).isEqualTo(2);
+    assertThat(reached(socket.far(), ROUTER, OWN_GUEST)).isEmpty();
+    assertThat(reached(borrower, OWN_GUEST, HOST)).containsExactly(socket.far());
+    assertThat(reached(borrower, HOST, ROUTER)).isEmpty();
+  }
+
+  @Test
+  void aGuestThatMigratesToTheLenderIsNoLongerBorrowed() {
+    port.useSocket(socket, 1);
+    assertThat(reached(borrower, GUEST, ROUTER)).containsExactly(socket.far());
+    assertThat(reached(local, GUEST, ROUTER)).containsExactly(kernel);
+    assertThat(reached(socket.far(), ROUTER, GUEST)).isEmpty();
+    assertThat(reached(kernel, ROUTER, GUEST)).containsExactly(local);
+  }
+
+  @Test
+  void withoutAWayOnlyTheOperatorLetsBorrowedFramesUseTheTap() {
     port.close();
+    assertThat(reached(borrower, GUEST, BROADCAST)).isEmpty();
+    assertThat(reached(local, OWN_GUEST, BROADCAST)).containsExactly(kernel);
+    port.enable(false);
+    assertThat(reached(borrower, GUEST, BROADCAST)).containsExactly(local, kernel);
+  }
+
+  @Test
+  void tooManyStationsAreServedAndReportedUntilTheyHaveAged() {
+    port.useSocket(socket, 1);
+    long last = 0x0400_0000_0000L;
     for (int i = 0; i < BridgeBypass.STATIONS_MAX; i++) {
       assertThat(port.overflowed()).isFalse();
-      assertThat(leaves(0x0400_0000_0000L + i, ROUTER)).isTrue();
+      assertThat(reached(borrower, ++last, ROUTER)).containsExactly(socket.far());
     }
+    assertThat(reached(socket.far(), last, BROADCAST)).as("an echo").isEmpty();
+    assertThat(reached(socket.far(), ROUTER, last)).containsExactly(borrower);
+    assertThat(reached(socket.far(), ROUTER, HOST)).isEmpty();
     assertThat(port.overflowed()).isTrue();
 
     now += BypassPort.AGE_NANOS + 1;

@@ -76,9 +76,18 @@ public final class StationPrograms {
   /// Selects unicast for these stations in any VLAN. Only the low 32 bits are compared, so it may
   /// select more.
   public static List<Long> to(Collection<Station> stations) {
+    return to(stations, MISS);
+  }
+
+  /// Selects the same, and all broadcast and multicast.
+  public static List<Long> groupOrTo(Collection<Station> stations) {
+    return to(stations, MATCH);
+  }
+
+  private static List<Long> to(Collection<Station> stations, long ifGroup) {
     List<Long> code =
         new ArrayList<>(
-            List.of(statement(LOAD_BYTE, Ethernet.DESTINATION), jump(IF_SET, 1, 0, 1), MISS));
+            List.of(statement(LOAD_BYTE, Ethernet.DESTINATION), jump(IF_SET, 1, 0, 1), ifGroup));
     code.addAll(low(Ethernet.DESTINATION, stations));
     code.add(MATCH);
     return code;

@@ -156,6 +156,36 @@ public final class PacketSocket implements FrameFile {
     }
   }
 
+  /// Opens a socket that sees what `link` receives and what others send on it, as far as [#select]
+  /// lets that pass. It receives nothing before that call.
+  ///
+  /// @throws LinuxException as [#open]
+  public static PacketSocket openBothWays(Link link) {
+    String tried = "exchange frames with interface " + link.name();
+    Fd fd = promiscuous(link, tried);
+    try (Arena arena = Arena.ofConfined()) {
+      set(fd, Sys.SOL_SOCKET(), HostUnicastFilter.ATTACH, HostUnicastFilter.nothing(arena), tried);
+      PacketSocket socket = bind(fd, link, tried);
+      set(fd, Sys.SOL_PACKET(), Sys.PACKET_IGNORE_OUTGOING(), 0, tried);
+      return socket;
+    } catch (RuntimeException e) {
+      fd.close();
+      throw e;
+    }
+  }
+
+  /// Replaces the whole filter of a socket of [#openBothWays]. Any thread.
+  ///
+  /// @param code classic BPF; each element is a `struct sock_filter`
+  /// @throws LinuxException ENOMEM when the old and the new one exceed `net.core.optmem_max`
+  public void select(List<Long> code) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment program =
+          HostUnicastFilter.program(arena, code.stream().mapToLong(Long::longValue).toArray());
+      set(fd, Sys.SOL_SOCKET(), HostUnicastFilter.ATTACH, program, "filter frames of " + name);
+    }
+  }
+
   /// Opens a socket for a node's own probes on `link`. It receives only ARP and Local Experimental
   /// EtherType 1 for the interface's own address, and leaves the interface as it is. Its frames
   /// have the priority of network control, which most queueing disciplines send first.

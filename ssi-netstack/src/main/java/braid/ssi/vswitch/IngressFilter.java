@@ -5,6 +5,7 @@ import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Memory;
 import braid.port.VlanTag;
+import braid.ssi.station.PortStations;
 import braid.ssi.station.Segments;
 import braid.ssi.station.StationTable;
 import braid.ssi.wire.Macs;
@@ -20,6 +21,8 @@ final class IngressFilter {
   private int vlan;
   private int segment;
   private boolean tagged;
+  private boolean separateZones;
+  private byte zone;
 
   IngressFilter(StationTable stations) {
     this.stations = stations;
@@ -38,6 +41,15 @@ final class IngressFilter {
   /// That frame has a tag in it.
   boolean tagged() {
     return tagged;
+  }
+
+  void separateZones(boolean on) {
+    separateZones = on;
+  }
+
+  /// Whether the zones let that frame go to this port directly.
+  boolean inZone(SwitchPort port) {
+    return zone == 0 || port.zone == zone;
   }
 
   /// Finds a *run*: frames for which the verdict and the way are those of the first. They are
@@ -77,11 +89,19 @@ final class IngressFilter {
       return wrong;
     }
     if (up) {
-      stations.seenOnLan(segment, frame.mac(Ethernet.SOURCE), now);
+      seenOnLan(frame.mac(Ethernet.SOURCE), now);
     } else {
       stations.seen(from.stations, segment, frame.mac(Ethernet.SOURCE), now);
     }
     return null;
+  }
+
+  /// The frames of another zone's station come by the uplink, although it has not moved.
+  private void seenOnLan(long source, long now) {
+    PortStations known = zone == 0 ? null : stations.peek(segment, source, now);
+    if (known == null || inZone((SwitchPort) known.port())) {
+      stations.seenOnLan(segment, source, now);
+    }
   }
 
   /// What [#judge] would return. Learns nothing.
@@ -101,6 +121,7 @@ final class IngressFilter {
 
   /// What [#ask] would return without the address table.
   @Nullable Counter enter(SwitchPort from, Frame frame) {
+    zone = !separateZones ? 0 : from.zone == 0 ? frame.zone() : from.zone;
     tagged = Ethernet.type(frame) == Ethernet.TYPE_VLAN;
     if (frame.headLength() < Ethernet.HEADER_BYTES + (tagged ? Ethernet.TAG_BYTES : 0)) {
       return from.drops.tooShort;

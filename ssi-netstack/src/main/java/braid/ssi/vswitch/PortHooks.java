@@ -9,7 +9,26 @@ import java.util.function.Consumer;
 ///
 /// **Thread**: the switch's worker. Times are nanoseconds on its clock.
 public final class PortHooks {
+  /// The zone of a new port.
+  public static final byte FIRST_ZONE = 1;
+
   private PortHooks() {}
+
+  /// While this is on, ports of different zones reach each other only through the network behind
+  /// the uplink, and a frame from the uplink goes only to the ports of its [Frame#zone].
+  public static void separateZones(Switch hub, boolean on) {
+    hub.separateZones(on);
+  }
+
+  /// Puts a port into a zone other than 0.
+  public static void zone(Switch hub, String portName, byte zone) {
+    port(hub, portName).zone = zone;
+  }
+
+  /// The zone in which the switch knows a station; 0 if it does not know it.
+  public static byte zoneOf(Switch hub, long mac, int vlan) {
+    return hub.portOf(hub.stations().peek(vlan, mac, hub.now())).zone;
+  }
 
   /// Shows `observer` each frame that enters by the uplink or an open port, before it is forwarded.
   /// The observer may configure ports, and must not keep the frame.

@@ -414,7 +414,7 @@ public final class Switch implements LocalAddresses {
     if (Ethernet.group(destination) || filter.judge(from, false, first, now) != null) {
       return null;
     }
-    SwitchPort to = portOf(stations.destination(filter.segment(), destination, now));
+    SwitchPort to = nextHop(stations.destination(filter.segment(), destination, now));
     ForwardingRule rule = from.rule(destination, to);
     if (rule != ForwardingRule.KNOWN && rule != ForwardingRule.UPLINK) {
       return null;
@@ -435,13 +435,23 @@ public final class Switch implements LocalAddresses {
     SwitchPort to =
         Ethernet.group(destination)
             ? top
-            : portOf(stations.destination(filter.segment(), destination, now));
+            : nextHop(stations.destination(filter.segment(), destination, now));
     ForwardingRule rule = from.rule(destination, to);
     return switch (rule) {
       case KNOWN, UPLINK -> deliver(to, from, frame, now);
       case GROUP, RESERVED, UNKNOWN -> flood(rule, from, frame, now);
       case REFUSED, SAME_PORT, NOWHERE, RESERVED_REFUSED -> drop(frame, from.drops.of(rule));
     };
+  }
+
+  /// The port by which the frame that the filter has accepted last reaches these stations.
+  SwitchPort nextHop(@Nullable PortStations behind) {
+    SwitchPort port = portOf(behind);
+    return filter.inZone(port) ? port : top;
+  }
+
+  void separateZones(boolean on) {
+    filter.separateZones(on);
   }
 
   /// The port of these stations; the uplink for none.
@@ -468,6 +478,7 @@ public final class Switch implements LocalAddresses {
   /// A frame for many goes to this port, too.
   boolean among(SwitchPort port, SwitchPort from, ForwardingRule rule) {
     return port != from
+        && filter.inZone(port)
         && port.carries(filter.vlan())
         && (rule != ForwardingRule.UNKNOWN || !port.config().guarded())
         && (rule != ForwardingRule.RESERVED || port.config().reserved());

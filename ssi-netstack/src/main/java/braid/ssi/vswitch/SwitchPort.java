@@ -67,6 +67,9 @@ sealed class SwitchPort implements Port, StationPort permits SwitchUplink {
 
   private boolean attached = true;
 
+  /// See [PortHooks#separateZones]; 0 at the uplink, which is in all.
+  byte zone = PortHooks.FIRST_ZONE;
+
   /// Frames refused or lost at a port, by reason.
   static final class Drops {
     final Counter tooShort;

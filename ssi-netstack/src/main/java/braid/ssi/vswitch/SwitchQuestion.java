@@ -62,7 +62,7 @@ final class SwitchQuestion {
         && stations.guardedIn(filter.segment(), destination) == null) {
       return from; // where a real frame would have been learned before it is looked up
     }
-    return hub.portOf(stations.peek(filter.segment(), destination, now));
+    return hub.nextHop(stations.peek(filter.segment(), destination, now));
   }
 
   private List<SwitchPort> takers(SwitchPort from, ForwardingRule rule) {

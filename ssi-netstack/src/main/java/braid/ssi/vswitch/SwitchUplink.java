@@ -32,6 +32,7 @@ final class SwitchUplink extends SwitchPort {
     super(hub.name(), 0, hub, 0, SwitchPortConfig.OPEN, now);
     this.hub = hub;
     this.limits = limits;
+    this.zone = 0;
   }
 
   void feed(Port next, boolean nic) {
@@ -57,6 +58,7 @@ final class SwitchUplink extends SwitchPort {
 
   @Override
   void put(Frame frame, SwitchPort sender, long now) {
+    frame.zone(sender.zone);
     queue.add(frame, sender.inUplink, now);
   }
 
