@@ -76,6 +76,10 @@ class OrdinaryGuestTest {
 
   @Test
   void tooManyPairsAreAConditionAndDoNotFillTheLog() {
+    host.run("braid guests add vm2");
+    Nic nic = new Nic.VhostUser(host.file("/run/braid/vm2.sock"), "02:00:00:00:00:51");
+    QemuVm neighbour =
+        QemuVm.builder("neighbour").nic(nic).address("10.77.0.51/24").start(hosts.testbed);
     long start = System.nanoTime();
     hosts.testbed.start(
         "greedy",
@@ -86,6 +90,9 @@ class OrdinaryGuestTest {
             () ->
                 assertThat(host.ask("status").path("conditions").toString())
                     .contains("guest-misbehaves", "at most 64"));
+    neighbour.awaitReady(Guest.BOOT);
+    neighbour.pingUntilAnswered(Topology.GATEWAY);
+    new Pings(100, 20, Topology.GATEWAY).assertAnswered(neighbour);
     node.console().await(Pattern.compile("vm1: the front-end connects and leaves"), Guest.BOOT);
     assertThat(node.console().lines())
         .filteredOn(line -> line.matches(".*vm1: (the )?(front-end|session).*"))
