@@ -15,6 +15,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -88,7 +89,7 @@ public final class SpreadDevice {
   private final List<ThreadPipe> pipes = new CopyOnWriteArrayList<>();
 
   /// Has a permit for each pair that may be added; null while the number of pairs is fixed.
-  private volatile @Nullable Semaphore budget;
+  private volatile @Nullable Supplier<Semaphore> budget;
 
   private int added;
 
@@ -180,8 +181,10 @@ public final class SpreadDevice {
   ///
   /// @param worker  whose port it is: that of the only part, or one that has no part
   /// @param pipeOf  makes the pipe from a pair to that worker, if that has no part
-  /// @param permits each added pair holds one until [#close]; devices may share them
-  public Port growingPort(Worker worker, IntFunction<ThreadPipe> pipeOf, Semaphore permits) {
+  /// @param permits each added pair holds one until [#close]; devices may share them. It is
+  ///     asked only when a pair is added or returned
+  public Port growingPort(
+      Worker worker, IntFunction<ThreadPipe> pipeOf, Supplier<Semaphore> permits) {
     budget = permits;
     if (has(worker)) {
       return first().allPairs();
@@ -208,8 +211,8 @@ public final class SpreadDevice {
   public synchronized void grow(int count) {
     Objects.checkIndex(count - 1, NetDevice.PAIRS_MAX);
     while (pairs < count) {
-      Semaphore permits = budget;
-      if (permits == null || !permits.tryAcquire()) {
+      Supplier<Semaphore> permits = budget;
+      if (permits == null || !permits.get().tryAcquire()) {
         throw new NoMemoryException(
             "the node has no room for more than "
                 + pairs
@@ -426,10 +429,10 @@ public final class SpreadDevice {
 
   /// Ends the pipes; no session is left.
   public synchronized void close() {
-    Semaphore permits = budget;
+    Supplier<Semaphore> permits = budget;
     budget = null;
-    if (permits != null) {
-      permits.release(added);
+    if (permits != null && added > 0) {
+      permits.get().release(added);
     }
     for (int i = 0; i < pipes.size(); i++) {
       Worker owner = part(i).worker;

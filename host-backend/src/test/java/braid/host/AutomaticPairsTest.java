@@ -46,7 +46,7 @@ class AutomaticPairsTest {
 
   AutomaticPairsTest(boolean piped) {
     Worker far = piped ? other : node.worker;
-    Echo echo = new Echo(whole.growingPort(far, this::pipe, budget));
+    Echo echo = new Echo(whole.growingPort(far, this::pipe, () -> budget));
     far.run(() -> far.add(echo));
     var settings =
         new VhostUserEndpoint.Settings(

@@ -151,15 +151,21 @@ public final class NodeThreads implements AutoCloseable {
     return new SpreadDevice(parts, from);
   }
 
-  /// That device as one port of the first worker; the control thread.
+  /// That device as one port of the first worker.
   public Port port(SpreadDevice device) {
+    return device.growingPort(
+        main.worker(), pair -> pipe(device.part(pair), pair), this::addedPairs);
+  }
+
+  /// Made at its first use, because asking for the limit on files would delay the node's start.
+  private synchronized Semaphore addedPairs() {
     if (addedPairs == null) {
       addedPairs =
           new Semaphore(
               PairBudget.pairs(
                   workers.size(), Runtime.getRuntime().maxMemory(), Resources.filesMax()));
     }
-    return device.growingPort(main.worker(), pair -> pipe(device.part(pair), pair), addedPairs);
+    return addedPairs;
   }
 
   private ThreadPipe pipe(SpreadDevice.Part part, int pair) {
