@@ -106,6 +106,25 @@ class GuestConfigTest {
   }
 
   @Test
+  void onlyTheAddedDevicesOfATransparentGuestAreBehindTheIommu() throws IOException {
+    String file =
+        Files.writeString(
+                directory.resolve("braid.yaml"),
+"""
+nics: {lan: {tap: brd-a0}}
+guests:
+  vm1: {socket: vm1.sock, nic: lan, transparent: on}
+  vm2: {socket: vm2.sock, nic: lan}
+""")
+            .toString();
+    assertThat(run("vm1", "--config", file, "--ssi", "--transparent")).isZero();
+    assertThat(out.toString())
+        .containsOnlyOnce("iommu='on'")
+        .containsSubsequence("/vm1.sock", "address='b2:a1:d0:", "/vm1@2.sock", "iommu='on'");
+    refused(run("vm2", "--config", file, "--transparent"), "transparent: on");
+  }
+
+  @Test
   void aPerNicGuestGetsEachDeviceOnItsOwnPort() throws IOException {
     String file =
         Files.writeString(

@@ -171,15 +171,31 @@ public final class NodeView {
   /// @param mtu           the interface's MTU, bytes
   /// @param devices       the guest's NICs that it uses
   /// @param nics          the cluster's NICs behind them; empty when no node lists them
+  /// @param path          what carries a transparent guest's traffic, `front-end` or `kernel`;
+  ///     empty in the other mode
+  /// @param pathReason    why that is `kernel`, with the remedy; otherwise empty
   public record FrontEnd(
       String interfaceName,
       String bond,
       String mac,
       int mtu,
       List<Device> devices,
-      List<ClusterNic> nics) {
+      List<ClusterNic> nics,
+      String path,
+      String pathReason) {
     /// That of a node on a host.
     public static final FrontEnd NONE = new FrontEnd("", "", "", 0, List.of(), List.of());
+
+    /// One that is not transparent.
+    public FrontEnd(
+        String interfaceName,
+        String bond,
+        String mac,
+        int mtu,
+        List<Device> devices,
+        List<ClusterNic> nics) {
+      this(interfaceName, bond, mac, mtu, devices, nics, "", "");
+    }
 
     /// Copies the lists.
     public FrontEnd {

@@ -54,23 +54,33 @@ final class Enablement {
 
   private final GuestMachine machine;
   private final Consumer<String> out;
+  private final TransparentEnablement transparent;
 
   /// @param out gets the lines for the user
   Enablement(GuestMachine machine, Consumer<String> out) {
     this.machine = machine;
     this.out = out;
+    this.transparent = new TransparentEnablement(machine, out);
   }
 
   /// Checks the machine, switches to `ssi0`, and waits until that is confirmed or undone.
   void enable(Request request) {
     exclusively(
         () -> {
+          if (transparent.isEnabled()) {
+            throw new RefusedException(
+                CONFLICT,
+                "the transparent mode is enabled",
+                "To change the mode, run 'braid guest disable' first");
+          }
           if (isEnabled()) {
             reportEnabled(request);
             return;
           }
           SwitchPlan plan = plan(request);
           describe(plan);
+          out.accept(
+              "With --transparent, the machine would keep its interface and never wait for Braid.");
           if (request.dryRun()) {
             out.accept("All checks passed. Nothing was changed.");
           } else {
@@ -80,10 +90,25 @@ final class Enablement {
         });
   }
 
+  /// Starts the front-end below the machine's own interface.
+  void enableTransparent(Request request) {
+    if (!request.nics().isEmpty() || request.driver() != Driver.AUTO) {
+      throw new RefusedException(
+          RefusedException.Kind.INVALID,
+          "--nic and --driver do not apply with --transparent",
+          "Leave them out: Braid's driver takes the added devices, and no other");
+    }
+    exclusively(() -> transparent.enable(request.mode(), request.dryRun()));
+  }
+
   /// Restores the kernel's driver and the old settings.
   void disable() {
     exclusively(
         () -> {
+          if (transparent.isEnabled()) {
+            transparent.disable();
+            return;
+          }
           if (!isEnabled() && !Files.exists(machine.file(PLAN))) {
             out.accept("ssi0 is not enabled, so there is nothing to undo.");
             return;
@@ -248,7 +273,7 @@ final class Enablement {
     }
   }
 
-  private static void write(Path file, String text) throws IOException {
+  static void write(Path file, String text) throws IOException {
     new FileReplacement(file).replace(text.getBytes(StandardCharsets.UTF_8));
   }
 

@@ -24,7 +24,7 @@ final class FrontEndScreen {
     StringBuilder out = new StringBuilder(head(node).toString()).append('\n');
     if (!frontEnd.nics().isEmpty()) {
       out.append(nics(frontEnd.nics()));
-    } else if (!frontEnd.devices().isEmpty()) {
+    } else if (!frontEnd.devices().isEmpty() || !frontEnd.path().isEmpty()) {
       out.append("The host does not list its NICs. Set 'view: on' for this guest there.\n");
     }
     if (!frontEnd.devices().isEmpty()) {
@@ -47,6 +47,7 @@ final class FrontEndScreen {
     Table head = new Table("", "");
     for (NodeView.Bond bond : node.bonds()) {
       if (bond.name().equals(frontEnd.bond())) {
+        boolean kernel = frontEnd.path().equals("kernel");
         String speed =
             bond.up() && bond.speedMbps() > 0 ? ", " + Units.speed(bond.speedMbps()) : "";
         head.row()
@@ -54,12 +55,23 @@ final class FrontEndScreen {
             .cell(
                 "%s%s, MTU %d, %s, %s"
                     .formatted(
-                        bond.up() ? "up" : "no carrier",
+                        kernel ? "transparent" : bond.up() ? "up" : "no carrier",
                         speed,
                         frontEnd.mtu(),
                         frontEnd.mac(),
                         bond.mode()),
-                bond.up() ? Mood.PLAIN : Mood.BAD);
+                kernel || bond.up() ? Mood.PLAIN : Mood.BAD);
+      }
+    }
+    if (!frontEnd.path().isEmpty()) {
+      String path =
+          frontEnd.pathReason().isEmpty()
+              ? "the front-end, because round trips through its devices succeed"
+              : "the kernel's NIC, because " + frontEnd.pathReason();
+      String label = "path";
+      for (String line : Table.wrapped(path, WIDTH)) {
+        head.row().cell(label).cell(line);
+        label = "";
       }
     }
     if (node.conditions().isEmpty()) {

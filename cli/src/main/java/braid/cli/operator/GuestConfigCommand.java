@@ -203,7 +203,7 @@ public final class GuestConfigCommand implements Runnable {
           "guest " + guest + " is not transparent in this file",
           "Give it 'transparent: on', or leave out --config.");
     }
-    if (!operator.ask("status", Json.object()).path("front_end").has("bond")) {
+    if (!operator.ask("status", Json.object()).path("front_end").has("path")) {
       throw new RefusedException(
           INVALID, "the running node is too old for --transparent", "Upgrade it first.");
     }

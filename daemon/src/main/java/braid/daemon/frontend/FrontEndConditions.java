@@ -19,7 +19,7 @@ final class FrontEndConditions {
     List<Condition> found = new ArrayList<>();
     failures.forEach(
         (key, why) -> found.add(Condition.of(Kind.NIC_MISSING, key, Level.WARNING, why)));
-    if (view.devices().isEmpty() && failures.isEmpty()) {
+    if (view.devices().isEmpty() && failures.isEmpty() && view.path().isEmpty()) {
       found.add(
           Condition.of(
               Kind.NIC_MISSING,

@@ -334,10 +334,18 @@ public final class GuestFrontEnd {
                 .orElse(sources));
     next.changeFrom(nics, interfaceName).ifPresent(threads.events()::publish);
     nics = next;
+    Optional<String> reason = transparent.map(TransparentPath::reason);
 
     view =
         new NodeView.FrontEnd(
-            interfaceName, spec.bond(), MacAddresses.text(mac), mtu, shown, next.all());
+            interfaceName,
+            spec.bond(),
+            MacAddresses.text(mac),
+            mtu,
+            shown,
+            next.all(),
+            reason.map(why -> why.isEmpty() ? "front-end" : "kernel").orElse(""),
+            reason.orElse(""));
     conditions = FrontEndConditions.of(view, bond.spec().settings().mode(), failures);
   }
 

@@ -15,6 +15,7 @@ import braid.vm.Traffic;
 import braid.vm.UdpProbe;
 import braid.vm.wiring.BridgeCluster;
 import braid.vm.wiring.Machine;
+import braid.vm.wiring.TcpTransfer;
 import braid.vm.wiring.Topology;
 import braid.vm.wiring.UplinkFault;
 import java.io.PrintStream;

@@ -11,6 +11,7 @@ import braid.vm.TestbedException;
 import braid.vm.Traffic;
 import braid.vm.UdpProbe;
 import braid.vm.UmlVm;
+import braid.vm.wiring.TcpTransfer;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -10,6 +10,7 @@ import braid.vm.UdpProbe;
 import braid.vm.UmlVm;
 import braid.vm.wiring.DefaultCluster;
 import braid.vm.wiring.Machine;
+import braid.vm.wiring.TcpTransfer;
 import braid.vm.wiring.Topology;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package braid.vm.demo;
+package braid.vm.wiring;
 
 import braid.vm.Child;
 import braid.vm.Guest;
@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 ///
 /// @param guest   sends
 /// @param receive the other end
-record TcpTransfer(Guest guest, Child receive) {
+public record TcpTransfer(Guest guest, Child receive) {
   private static final Pattern LISTENING = Pattern.compile("^listening");
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final int PORT = 6100;
@@ -24,7 +24,7 @@ record TcpTransfer(Guest guest, Child receive) {
   /// Begins.
   ///
   /// @param rate bytes a second, if the path carries that
-  static TcpTransfer start(Testbed testbed, Lan lan, Guest guest, long rate) {
+  public static TcpTransfer start(Testbed testbed, Lan lan, Guest guest, long rate) {
     String traffic = GuestFiles.here().traffic().toString();
     Child receive =
         testbed.start("tcp-receive", lan.namespace(), List.of(traffic, "tcp-receive", "" + PORT));
@@ -32,25 +32,29 @@ record TcpTransfer(Guest guest, Child receive) {
     guest.check(
         "%s tcp-send %s %d 1000000000000 %d %s >/tmp/tcp.log 2>&1 & echo $! >/tmp/tcp.pid"
             .formatted(
-                guest instanceof UmlVm ? traffic : "/bin/traffic", Scene.PEER, PORT, rate, SEED));
+                guest instanceof UmlVm ? traffic : "/bin/traffic",
+                Topology.GATEWAY,
+                PORT,
+                rate,
+                SEED));
     return new TcpTransfer(guest, receive);
   }
 
   /// A number that grows each second in which bytes arrive.
-  long progress() {
+  public long progress() {
     return receive.console().lines().size();
   }
 
   /// Both ends' reports.
-  record Reports(TcpReport sent, TcpReport received) {
+  public record Reports(TcpReport sent, TcpReport received) {
     /// Every byte arrived, in order.
-    boolean equal() {
+    public boolean equal() {
       return sent.sameBytes(received);
     }
   }
 
   /// Ends it in order.
-  Reports end() {
+  public Reports end() {
     guest.check("kill -TERM $(cat /tmp/tcp.pid)");
     receive.awaitExit(MINUTE);
     String said =

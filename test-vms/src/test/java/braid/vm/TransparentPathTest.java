@@ -1,0 +1,152 @@
+package braid.vm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import braid.control.Json;
+import braid.control.NodeView;
+import braid.vm.wiring.Machine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// The change between a transparent guest's two paths, without a virtual machine. Each of the
+/// node's sockets becomes an interface in the guest's network namespace, by [SocketInterface].
+@Tag("real")
+class TransparentPathTest {
+  private static final String GATEWAY = "10.77.0.1";
+  private static final String ADDRESS = "10.77.0.2";
+  private static final String HOST =
+      """
+      nics:
+        lan: {packet: eth0, beacons: off}
+      bonds:
+        all: {members: ["*"]}
+      guests:
+        vm1: {socket: /run/braid/vm1.sock, bond: all, view: on, transparent: on,
+              mac: "02:00:00:00:77:01", allow: ["02:00:00:00:77:02"]}
+      """;
+  private static final String GUEST =
+      """
+      front-end: {bond: ssi, transparent: on, driver: kernel, devices: [eth0, added]}
+      bonds:
+        ssi: {members: ["*"]}
+      guests:
+        ssi0: {tap: braid-tap, bond: ssi, offload: off}
+      """;
+
+  private Namespace lan;
+  private Machine host;
+  private Machine guest;
+
+  @Test
+  void trafficTakesTheFrontEndOnlyWhileThatWorks() throws IOException {
+    try (Testbed testbed = Testbed.open(Path.of("target", "logs", "transparent-path"))) {
+      start(testbed);
+      assertKernelCarries("no added device");
+      await().until(() -> frontEnd().nics().size() == 1);
+      assertThat(guest.run("ip address show ssi0")).contains("eth0", ADDRESS);
+
+      plug(testbed, "vm1@2.sock", "added");
+      assertFrontEndCarries();
+
+      guest.run("tc qdisc add dev eth0 root tbf rate 1gbit burst 64kb latency 25ms");
+      assertKernelCarries("root qdisc");
+      guest.run("tc qdisc add dev eth0 clsact");
+      guest.run("tc filter add dev eth0 egress pref 5 u32 match u32 0 0 classid 1:1");
+      guest.run("tc qdisc del dev eth0 root");
+      assertKernelCarries("another program's tc filter");
+      guest.run("tc filter del dev eth0 egress pref 5");
+      assertFrontEndCarries();
+
+      guest.node().signal("STOP");
+      assertReachable();
+      guest.node().kill();
+      assertReachable();
+      guest.startNode();
+      guest.awaitNode();
+      assertFrontEndCarries();
+
+      guest.stopNode();
+      assertReachable();
+      assertThat(guest.run("tc qdisc show dev eth0")).doesNotContain("clsact");
+      assertThat(guest.run("ip link")).doesNotContain("braid-tap");
+    }
+  }
+
+  private void start(Testbed testbed) throws IOException {
+    lan = testbed.namespace("lan");
+    host = new Machine(testbed, "alpha");
+    guest = new Machine(testbed, "guest");
+    host.network().veth("eth0", lan, "p0");
+    lan.address("p0", GATEWAY + "/24");
+    host.install(Files.writeString(testbed.directory().resolve("host.yaml"), HOST));
+    guest.install(Files.writeString(testbed.directory().resolve("guest.yaml"), GUEST));
+    host.startNode();
+    guest.startNode();
+    host.awaitNode();
+    plug(testbed, "vm1.sock", "eth0");
+    guest.network().address("eth0", ADDRESS + "/24");
+    guest.run("sysctl -w net.ipv4.icmp_echo_ignore_broadcasts=0 net.ipv4.conf.all.rp_filter=1");
+    Namespace container = testbed.namespace("container");
+    guest
+        .network()
+        .ip(
+            "link",
+            "add",
+            "mv",
+            "link",
+            "eth0",
+            "address",
+            "02:00:00:00:77:02",
+            "netns",
+            container.name(),
+            "type",
+            "macvlan");
+    container.ip("link", "set", "mv", "up");
+    container.address("mv", "10.77.0.3/24");
+    guest.awaitNode();
+  }
+
+  private void plug(Testbed testbed, String socket, String name) {
+    String path = host.file("/run/braid/" + socket).toString();
+    testbed
+        .start(
+            name, guest.network(), JavaProcess.line(SocketInterface.class, List.of(), path, name))
+        .console()
+        .await(Pattern.compile("^ready"), Duration.ofMinutes(1));
+  }
+
+  private NodeView.FrontEnd frontEnd() {
+    return Json.read(NodeView.Status.class, guest.ask("status")).frontEnd();
+  }
+
+  private void assertKernelCarries(String reason) {
+    await().untilAsserted(() -> assertThat(frontEnd().pathReason()).contains(reason));
+    assertThat(frontEnd().path()).isEqualTo("kernel");
+    long before = guest.sentBytes("braid-tap");
+    assertReachable();
+    assertThat(guest.sentBytes("braid-tap")).isEqualTo(before);
+    assertThat(guest.ask("status").required("failures")).isEmpty();
+  }
+
+  private void assertFrontEndCarries() {
+    await().untilAsserted(() -> assertThat(frontEnd().pathReason()).isEmpty());
+    long before = guest.sentBytes("added");
+    assertReachable();
+    assertThat(guest.sentBytes("added") - before).isGreaterThan(15 * 1300);
+  }
+
+  /// The LAN reaches the machine and its container, and a broadcast arrives once.
+  private void assertReachable() {
+    for (String address : List.of(ADDRESS, "10.77.0.3", "10.77.0.255")) {
+      assertThat(lan.run("ping", "-b", "-c5", "-i0.01", "-w20", "-s1300", address))
+          .doesNotContain("DUP");
+    }
+  }
+}
