@@ -82,7 +82,7 @@ public final class GuestUnit {
   private final LinkWatch watch;
   private final BiConsumer<GuestUnit, Boolean> attached;
 
-  /// Requests a call of [#settle], which a guest can cause at any rate.
+  /// Requests a call of [#followWorker], which a guest can cause at any rate.
   private final CoalescedTask settleSoon;
 
   private volatile GuestSpec spec;
@@ -123,7 +123,7 @@ public final class GuestUnit {
       BiConsumer<GuestUnit, Boolean> attached,
       Function<String, Optional<Fd>> inherited) {
     this.threads = threads;
-    this.settleSoon = new CoalescedTask(threads, this::settle);
+    this.settleSoon = new CoalescedTask(threads, this::followWorker);
     this.groups = groups;
     this.node = node;
     this.spec = spec;
@@ -465,10 +465,17 @@ public final class GuestUnit {
   /// What the worker knows of the guest.
   private record Seen(boolean ready, long learned, String conflict) {}
 
-  /// Follows what has happened on the worker: reports the guest's address, and ends the refusal of
-  /// a guest whose front-end is gone. Also called periodically, because the front-end may go long
-  /// after the driver.
+  /// Once a second. No event tells that a refused guest's front-end has gone, which may be long
+  /// after its driver. Other guests cost the worker nothing here.
   public void settle() {
+    if (refused()) {
+      followWorker();
+    }
+  }
+
+  /// Follows what has happened on the worker: reports the guest's address, and ends the refusal of
+  /// a guest whose front-end is gone.
+  private void followWorker() {
     if (closed || (refused() && refusedIn != 0 && attachment.connection() == refusedIn)) {
       return;
     }
@@ -637,6 +644,7 @@ public final class GuestUnit {
         attachment.link(LinkState.UP);
         attachment.link(behind);
       }
+      settleSoon.run();
       LOG.info("{}: is allowed on the network", spec);
     }
   }

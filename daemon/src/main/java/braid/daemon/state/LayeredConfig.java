@@ -21,9 +21,11 @@ import braid.daemon.wiring.Reconfiguration;
 import braid.kernel.LinuxException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -223,9 +225,9 @@ public final class LayeredConfig {
   /// Gives a per-NIC guest a device for each member of its bond that has none. The list is saved
   /// and never shortened: a machine's definition names each device's socket, and QEMU does not
   /// start without it.
-  void addDevices(String name) {
-    GuestSpec guest = running().guest(name).orElse(null);
-    if (guest == null || !guest.perNic().on()) {
+  void addDevices(GuestSpec guest) {
+    String name = guest.name();
+    if (!guest.perNic().on()) {
       return;
     }
     Map<String, String> nics = new LinkedHashMap<>();
@@ -245,7 +247,7 @@ public final class LayeredConfig {
     Map<String, String> unfit = new TreeMap<>();
     if (!bystander) {
       for (GuestSpec guest : running().guests()) {
-        attempt(unfit, "devices of " + guest, () -> addDevices(guest.name()));
+        attempt(unfit, "devices of " + guest, () -> addDevices(guest));
       }
       if (layers.config.autoGuests() != null) {
         followDomains(unfit);
@@ -260,13 +262,17 @@ public final class LayeredConfig {
         AUTO,
         () -> {
           List<GuestSpec> wanted = AutoGuests.PACKAGED.beside(layers.config, unfit);
+          Set<GuestSpec> automatic = new HashSet<>(wanted);
+          Set<String> configured = new HashSet<>();
+          layers.config.guests().forEach(guest -> configured.add(guest.name()));
           for (GuestSpec guest : running().guests()) {
-            if (layers.config.guest(guest.name()).isEmpty() && !wanted.contains(guest)) {
+            if (!configured.contains(guest.name()) && !automatic.contains(guest)) {
               apply(running().withGuest(guest.name(), null), AUTO);
             }
           }
+          Set<GuestSpec> present = new HashSet<>(running().guests());
           for (GuestSpec guest : wanted) {
-            if (!running().guests().contains(guest)) {
+            if (!present.contains(guest)) {
               attempt(
                   unfit,
                   guest.toString(),

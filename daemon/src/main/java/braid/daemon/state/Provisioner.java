@@ -116,7 +116,7 @@ public final class Provisioner implements Provisioning {
       refuseOtherAddress(next);
     }
     boolean changed = config.saveGuest(name, settings);
-    config.addDevices(name);
+    config.running().guest(name).ifPresent(config::addDevices);
     return changed;
   }
 

@@ -15,6 +15,7 @@ import braid.ssi.view.NicList;
 import braid.ssi.view.NicList.Cause;
 import braid.ssi.view.NicList.State;
 import braid.ssi.view.ViewPort;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -44,13 +45,20 @@ public final class NicListPublisher {
   /// request call it too.
   public void publish() {
     Map<BondUnit, List<NicList.Nic>> known = new HashMap<>();
+    List<Runnable> changes = new ArrayList<>();
     for (GuestUnit guest : wiring.guests()) {
       ViewPort port = guest.viewPort();
       port.onSubscription(soon);
       if (port.subscribed()) {
         byte[] list = guest.spec().view() ? list(guest, known).encode() : null;
-        threads.worker().submit(() -> port.publish(list));
+        if (!port.publishes(list)) {
+          changes.add(() -> port.publish(list));
+        }
       }
+    }
+    if (!changes.isEmpty()) {
+      // This waits, so that the next pass compares with these lists.
+      threads.run(() -> changes.forEach(Runnable::run));
     }
   }
 

@@ -7,6 +7,7 @@ import braid.port.FramePool;
 import braid.port.Port;
 import braid.port.ThroughPort;
 import java.lang.foreign.Arena;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// The node's end of the list of NICs: wraps a guest's port, and answers its requests.
@@ -37,7 +38,7 @@ public final class ViewPort extends ThroughPort {
   /// Made with the first list, because most guests never ask.
   private @Nullable FramePool frames;
 
-  private byte @Nullable [] list;
+  private volatile byte @Nullable [] list;
   private int version;
   private int guestVersion;
   private long askedAt;
@@ -64,6 +65,11 @@ public final class ViewPort extends ThroughPort {
   /// Whether the guest has asked lately; any thread.
   public boolean subscribed() {
     return subscribed;
+  }
+
+  /// Whether this is the list that the guest gets already; any thread.
+  public boolean publishes(byte @Nullable [] encoded) {
+    return Arrays.equals(list, encoded);
   }
 
   /// Sets the list that the guest gets. It is forgotten when the guest stops asking.
