@@ -1,9 +1,11 @@
 package braid.cli;
 
-import braid.control.NodeControl;
+import braid.control.EventHub;
 import braid.control.NodeView;
+import braid.daemon.Node;
 import braid.kernel.process.Supervisor;
 import braid.port.Threads;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -12,19 +14,25 @@ import java.util.concurrent.TimeUnit;
 final class Supervision implements AutoCloseable {
   private static final long PERIOD_SECONDS = 5;
 
+  /// The status is read after an event, and otherwise once in so many periods, because the text of
+  /// a condition can change without one.
+  static final int STATUS_PERIODS = 12;
+
   private final Supervisor supervisor;
-  private final NodeControl node;
+  private final Node node;
   private final Thread thread;
   private final CountDownLatch end = new CountDownLatch(1);
+  private String told = "";
+  private int periodsToStatus;
 
-  private Supervision(Supervisor supervisor, NodeControl node) {
+  private Supervision(Supervisor supervisor, Node node) {
     this.supervisor = supervisor;
     this.node = node;
     this.thread = Threads.restarting("braid-supervision", this::run);
   }
 
   /// Begins, if there is a service manager.
-  static Supervision of(Supervisor supervisor, NodeControl node) {
+  static Supervision of(Supervisor supervisor, Node node) {
     Supervision begun = new Supervision(supervisor, node);
     if (supervisor.listens()) {
       supervisor.ready("serving"); // at once: others wait for it
@@ -34,18 +42,9 @@ final class Supervision implements AutoCloseable {
   }
 
   private void run() {
-    String before = "";
-    try {
+    try (EventHub.Reader events = node.events().subscribe(0)) {
       do {
-        NodeView.Status status = node.status();
-        String state = state(status);
-        if (!state.equals(before)) {
-          supervisor.ready(state);
-          before = state;
-        }
-        if (status.ready()) {
-          supervisor.alive();
-        }
+        report(events);
       } while (!end.await(PERIOD_SECONDS, TimeUnit.SECONDS));
     } catch (InterruptedException _) {
       // The end.
@@ -54,6 +53,24 @@ final class Supervision implements AutoCloseable {
         throw e;
       }
       // Interrupted while it asked the node.
+    }
+  }
+
+  /// One period's messages.
+  void report(EventHub.Reader events) throws InterruptedException {
+    while (events.next(Duration.ZERO) != null) {
+      periodsToStatus = 0;
+    }
+    if (--periodsToStatus <= 0) {
+      periodsToStatus = STATUS_PERIODS;
+      String state = state(node.status());
+      if (!state.equals(told)) {
+        supervisor.ready(state);
+        told = state;
+      }
+    }
+    if (node.ready()) {
+      supervisor.alive();
     }
   }
 

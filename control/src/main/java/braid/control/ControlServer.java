@@ -61,6 +61,7 @@ public final class ControlServer implements AutoCloseable {
   private final Operations operations;
   private final ControlSession.Patience patience;
   private final Set<ControlSession> sessions = ConcurrentHashMap.newKeySet();
+  private final Thread watcher;
 
   private ControlServer(
       Path path, ServerSocketChannel server, NodeControl node, ControlSession.Patience patience)
@@ -71,6 +72,7 @@ public final class ControlServer implements AutoCloseable {
     this.node = node;
     this.operations = new Operations(node);
     this.patience = patience;
+    this.watcher = Threads.restarting("braid-control-watch", this::watch);
   }
 
   /// Listens. A directory that is not there is made for our user and group only (0750).
@@ -96,7 +98,7 @@ public final class ControlServer implements AutoCloseable {
       ControlServer opened = new ControlServer(path, listen(path), node, patience);
       FormerSocketPath.DEFAULT.link(path);
       Threads.restarting("braid-control", opened::accept).start();
-      Threads.restarting("braid-control-watch", opened::watch).start();
+      opened.watcher.start();
       return opened;
     } catch (IOException e) {
       throw new RefusedException(
@@ -189,6 +191,7 @@ public final class ControlServer implements AutoCloseable {
     String user = client.getOption(ExtendedSocketOptions.SO_PEERCRED).user().getName();
     ControlSession session = new ControlSession(client, user, node, operations, patience);
     sessions.add(session);
+    LockSupport.unpark(watcher);
     Threads.task(
         "braid-control-client",
         () -> {
@@ -203,7 +206,11 @@ public final class ControlServer implements AutoCloseable {
   private void watch() {
     long every = Math.min(LOOK_NANOS, shortest().toNanos() / 4);
     while (server.isOpen()) {
-      LockSupport.parkNanos(this, every);
+      if (sessions.isEmpty()) {
+        LockSupport.park(this);
+      } else {
+        LockSupport.parkNanos(this, every);
+      }
       long now = System.nanoTime();
       sessions.forEach(session -> session.check(now));
     }
@@ -232,6 +239,7 @@ public final class ControlServer implements AutoCloseable {
     } catch (IOException e) {
       LOG.warn("control socket {} cannot be removed: {}", path, Failures.words(e));
     }
+    LockSupport.unpark(watcher);
     sessions.forEach(ControlSession::close);
   }
 }

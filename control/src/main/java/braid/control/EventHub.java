@@ -101,7 +101,7 @@ public final class EventHub implements AutoCloseable {
   private void run() {
     try {
       while (true) {
-        Published next = published.poll(1, TimeUnit.SECONDS);
+        Published next = pace.idle() ? published.take() : published.poll(1, TimeUnit.SECONDS);
         if (next != null) {
           distribute(next);
         }

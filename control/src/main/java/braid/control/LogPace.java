@@ -98,6 +98,11 @@ public final class LogPace {
             });
   }
 
+  /// Whether [#turn] has nothing to do until the next line.
+  boolean idle() {
+    return windows.isEmpty();
+  }
+
   /// Logs the rest.
   public void finish(Instant now) {
     windows.values().forEach(window -> sum(window, Duration.between(window.began, now)));

@@ -439,6 +439,15 @@ public final class Node implements NodeControl, AutoCloseable {
     return health.update(found);
   }
 
+  /// Whether it can serve guests, as [NodeView.Status#ready] says, but without collecting the
+  /// status. Any thread; waits for the worker.
+  ///
+  /// @throws IllegalStateException when the worker has ended, or the caller is interrupted
+  public boolean ready() {
+    threads.run(() -> {});
+    return Diagnosis.ready(about());
+  }
+
   private Diagnosis.About about() {
     return new Diagnosis.About(changes.problems(), refused, door, threads.failure(), hangs.hang());
   }
