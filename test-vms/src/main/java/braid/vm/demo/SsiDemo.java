@@ -129,5 +129,9 @@ final class SsiDemo {
                   + " of "
                   + all.stream().mapToLong(fault -> fault.out().sent() + fault.in().sent()).sum());
         });
+    out.printf(
+        Locale.ROOT,
+        "Emulation adds the guest's own pauses to each outage: %.0f ms without any fault. A guest that%npauses also sends no steady traffic, so a silent port may be found only by the slower beacons.%n",
+        faults.medianOutage(FailoverDemo.FLOOR));
   }
 }
