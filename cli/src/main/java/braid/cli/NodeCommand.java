@@ -94,6 +94,15 @@ final class NodeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     Threads.catchOthers();
+    try (TakeoverPriority priority = new TakeoverPriority()) {
+      if (takeover && !Boolean.getBoolean("braid.front-end")) {
+        priority.raiseWhenLate();
+      }
+      return serve();
+    }
+  }
+
+  private int serve() throws InterruptedException {
     CountDownLatch end = new CountDownLatch(1);
     CompletableFuture<Boolean> vacant = new CompletableFuture<>();
     CompletableFuture<Node> started = new CompletableFuture<>();

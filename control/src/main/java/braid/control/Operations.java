@@ -225,6 +225,7 @@ final class Operations {
       case "nic.drain" -> Duration.ofMillis(patienceMillis(args));
       case "cluster.set-voters", "cluster.remove" -> ClusterControl.PATIENCE;
       case "bridge.protect" -> Provisioning.PATIENCE;
+      case "node.hand-over" -> Duration.ofMinutes(1);
       case "drill" -> DrillReport.PATIENCE;
       default -> Duration.ZERO;
     };

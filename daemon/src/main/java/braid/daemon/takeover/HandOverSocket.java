@@ -36,7 +36,7 @@ import java.util.List;
 /// **Layout**: a line is a 32-bit length in bytes, then the words with spaces between them.
 /// **Thread**: one.
 public final class HandOverSocket implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int BYTES_MAX = 1 << 20;
 
   private final UnixSocket socket;

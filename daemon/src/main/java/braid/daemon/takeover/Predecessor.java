@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class Predecessor implements AutoCloseable {
   private static final long PATIENCE_SECONDS = 2;
 
+  private final WatchdogKeepAlive watchdog = new WatchdogKeepAlive(Supervisor.here());
   private final HandOverSocket from;
   private final InheritedStations stations;
   private final InheritedGuards guards = new InheritedGuards();
@@ -107,7 +108,11 @@ public final class Predecessor implements AutoCloseable {
       UnixListener here,
       CompletableFuture<@Nullable RuntimeException> refused) {
     try (client) {
-      var _ = client.ask("node.hand-over", Json.object().put("socket", at.toString()));
+      var _ =
+          client.ask(
+              "node.hand-over",
+              Json.object().put("socket", at.toString()),
+              HandOverSocket.PATIENCE);
       refused.complete(null);
     } catch (RuntimeException e) {
       refused.complete(e);
@@ -235,6 +240,7 @@ public final class Predecessor implements AutoCloseable {
         });
     wires.values().forEach(Fd::close);
     from.close();
+    watchdog.close();
   }
 
   @Override

@@ -152,9 +152,11 @@ public final class GuestRehearsal implements AutoCloseable {
     return run(() -> false, true);
   }
 
-  /// The same again and again, until what moves frames has been compiled.
+  /// The same again and again, until what moves frames has been compiled. That only shortens
+  /// a pause, so a busy host gets fewer repetitions.
   public static void thorough() {
-    for (int i = 0; i < TIMES && whole() >= 0; i++) {
+    long end = System.nanoTime() + PATIENCE.toNanos();
+    for (int i = 0; i < TIMES && System.nanoTime() - end < 0 && whole() >= 0; i++) {
       LOG.debug("once more");
     }
   }
