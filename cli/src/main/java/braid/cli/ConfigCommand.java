@@ -3,11 +3,14 @@ package braid.cli;
 import braid.control.ControlClient;
 import braid.control.Json;
 import braid.control.RefusedException;
+import braid.control.health.Finding;
+import braid.control.health.Level;
 import braid.daemon.config.DidYouMean;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.config.NodeYaml;
 import braid.daemon.config.Written;
+import braid.daemon.host.HostChecks;
 import braid.daemon.host.Preflight;
 import braid.daemon.host.SocketFiles;
 import braid.daemon.host.SocketReach;
@@ -60,6 +63,7 @@ final class ConfigCommand implements Runnable {
           Path file) {
     Written written = NodeYaml.written(file);
     NodeConfig config = written.config();
+    HostChecks.requireIoUring();
     if (runs(config)) {
       Preflight.checkBeside(config, written.places());
     } else {
@@ -70,6 +74,10 @@ final class ConfigCommand implements Runnable {
         spec == null
             ? new PrintWriter(System.out, true, StandardCharsets.UTF_8)
             : spec.commandLine().getOut();
+    Finding ring = HostChecks.ioUring();
+    if (ring.level() != Level.OK) {
+      out.println("warning: io_uring: " + ring.text() + ". " + ring.remedy());
+    }
     config.guests().stream()
         .filter(GuestSpec::listens)
         .map(

@@ -27,6 +27,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -72,6 +76,8 @@ import tools.jackson.databind.JsonNode;
 final class DoctorCommand implements Callable<Integer> {
   /// Held here, because otherwise it loses its level: the result says all that matters.
   private static final Logger DRIVERS = Logger.getLogger("braid.guest");
+
+  private static final long CONNECT_SECONDS = 15;
 
   @Mixin private final Printing printing = new Printing();
 
@@ -127,7 +133,7 @@ final class DoctorCommand implements Callable<Integer> {
   private int examine() {
     List<Finding> checks = new ArrayList<>(HostChecks.all());
     checks.add(qemu(Qemu.ask(Qemu.PROGRAM, Qemu.kvmHere())));
-    checks.addAll(node(ControlClient.defaultPath(), config, wide || printing.json()));
+    checks.addAll(node(socket(config), config, wide || printing.json()));
     DoctorInterfaces interfaces =
         new DoctorInterfaces(HostNetwork.now(), UplinkWays.all(), Speeds::of);
     printing.print(
@@ -170,7 +176,19 @@ final class DoctorCommand implements Callable<Integer> {
   /// @param each   lists each condition by itself, and not each cause once
   static List<Finding> node(Path socket, Path config, boolean each) {
     List<Finding> found = new ArrayList<>();
-    try (ControlClient client = ControlClient.connect(socket)) {
+    ControlClient client;
+    try {
+      client = connect(socket);
+    } catch (TimeoutException _) {
+      return List.of(silent(socket, "it accepts no connection"));
+    } catch (RefusedException e) {
+      Finding refusal = Finding.of("node", Level.WARNING, String.valueOf(e.getMessage()));
+      boolean absent = refusal.text().startsWith("no node listens");
+      found.add(absent ? Finding.good("node", refusal.text()) : refusal);
+      found.addAll(configured(config));
+      return found;
+    }
+    try (client) {
       NodeView.Status status =
           Json.read(NodeView.Status.class, client.ask("status", Json.object()));
       String name = "node " + status.node();
@@ -190,13 +208,47 @@ final class DoctorCommand implements Callable<Integer> {
     } catch (RefusedException e) {
       String why = String.valueOf(e.getMessage());
       if (found.isEmpty()) {
-        found.add(Finding.good("node", why.replaceFirst("\\. .*", "")));
-        found.addAll(configured(config));
+        found.add(silent(socket, why.replaceFirst(".* is gone: ", "").replaceFirst("\\. .*", "")));
       } else {
         found.add(Finding.of("other nodes", Level.WARNING, why));
       }
     }
     return found;
+  }
+
+  /// The control socket that BRAID_SOCKET or else the configuration names, or the usual one.
+  static Path socket(Path config) {
+    try {
+      Path named =
+          System.getenv("BRAID_SOCKET") == null && Files.isReadable(config)
+              ? NodeYaml.read(config).control()
+              : null;
+      return named == null ? ControlClient.defaultPath() : named;
+    } catch (ConfigException _) {
+      return ControlClient.defaultPath();
+    }
+  }
+
+  /// Connecting blocks without a limit once the backlog of a hung node is full.
+  private static ControlClient connect(Path socket) throws TimeoutException {
+    try {
+      return CompletableFuture.supplyAsync(() -> ControlClient.connect(socket))
+          .orTimeout(CONNECT_SECONDS, TimeUnit.SECONDS)
+          .join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof TimeoutException late) {
+        throw late;
+      }
+      throw e.getCause() instanceof RefusedException refused ? refused : e;
+    }
+  }
+
+  private static Finding silent(Path socket, String why) {
+    return new Finding(
+        "node",
+        Level.FAULT,
+        "listens at " + socket + ", but gives no status: " + why,
+        "See its log ('journalctl -u braid'), and whether this host is overloaded");
   }
 
   private static List<Finding> configured(Path config) {

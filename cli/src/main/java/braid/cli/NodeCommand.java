@@ -7,6 +7,7 @@ import braid.daemon.config.ConfigException;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.config.NodeYaml;
 import braid.daemon.config.Written;
+import braid.daemon.host.HostChecks;
 import braid.kernel.process.Supervisor;
 import braid.kernel.process.ThreadPriority;
 import braid.port.Threads;
@@ -119,6 +120,7 @@ final class NodeCommand implements Callable<Integer> {
         };
     boolean reloads = Signals.each("HUP", reload);
     Written settings = settings();
+    HostChecks.requireIoUring();
     Path file = config;
     Node.Source source =
         file == null

@@ -19,11 +19,15 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.ProcessBuilder.Redirect;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,6 +93,24 @@ class DoctorCommandTest {
       node.between.add(away);
       assertThat(DoctorCommand.node(socket, config, false)).hasSize(2).contains(away);
     }
+  }
+
+  @Test
+  void aNodeThatListensAndGivesNoStatusIsAFault(@TempDir Path folder) throws IOException {
+    Path socket = folder.resolve("node.sock");
+    try (ServerSocketChannel node = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      node.bind(UnixDomainSocketAddress.of(socket));
+      CompletableFuture<List<Finding>> found =
+          CompletableFuture.supplyAsync(
+              () -> DoctorCommand.node(socket, folder.resolve("none"), false));
+      node.accept().close();
+
+      assertThat(found.join()).map(Finding::level).containsExactly(Level.FAULT);
+    }
+    assertThat(DoctorCommand.node(socket, folder.resolve("none"), false))
+        .as("the socket of a node that has ended")
+        .map(Finding::level)
+        .containsExactly(Level.OK);
   }
 
   /// Where no node runs: a directory of two, of which the other is not there.

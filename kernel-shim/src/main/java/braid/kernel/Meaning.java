@@ -40,8 +40,9 @@ final class Meaning {
   private static String uring(String errno) {
     return switch (errno) {
       case "EPERM", "EACCES" ->
-          "io_uring is switched off for this process; allow it (sysctl -w"
-              + " kernel.io_uring_disabled=0, and in a container by its seccomp profile)";
+          "io_uring is switched off for this process; write kernel.io_uring_disabled=0 into"
+              + " /etc/sysctl.d/90-braid.conf and run 'sysctl --system', or allow it in the"
+              + " container's seccomp profile";
       case "ENOSYS" ->
           "there is no io_uring here; use Linux 6.1 or newer, or allow it in the container's"
               + " seccomp profile";

@@ -1,6 +1,10 @@
 package braid.cli.frontend;
 
 import braid.control.RefusedException;
+import braid.control.health.Finding;
+import braid.control.health.Level;
+import braid.daemon.config.ConfigException;
+import braid.daemon.host.HostChecks;
 import braid.ssi.BondMode;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -70,7 +74,13 @@ public final class EnableCommand implements Runnable {
   @Override
   public void run() {
     Enablement.Request request = new Enablement.Request(List.copyOf(nics), mode(), driver, dryRun);
-    onThisMachine(Objects.requireNonNull(spec).commandLine()).enable(request);
+    Enablement enablement = onThisMachine(Objects.requireNonNull(spec).commandLine());
+    HostChecks.requireIoUring();
+    Finding ring = HostChecks.ioUring();
+    if (ring.level() != Level.OK) {
+      throw new ConfigException(ring.subject(), ring.text(), ring.remedy());
+    }
+    enablement.enable(request);
   }
 
   private BondMode mode() {

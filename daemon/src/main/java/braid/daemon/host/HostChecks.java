@@ -2,6 +2,7 @@ package braid.daemon.host;
 
 import braid.control.health.Finding;
 import braid.control.health.Level;
+import braid.daemon.config.ConfigException;
 import braid.kernel.LinuxException;
 import braid.kernel.uring.IoUring;
 import java.io.IOException;
@@ -32,6 +33,9 @@ public final class HostChecks {
   private static final Pattern LOCKED =
       Pattern.compile("(?m)^Max locked memory\\s+(" + UNLIMITED + "|[0-9]+)");
   private static final Pattern HUGE_PAGES = Pattern.compile("(?m)^HugePages_Free:\\s*([0-9]+)$");
+  private static final String SHMEM_ENABLED = "sys/kernel/mm/transparent_hugepage/shmem_enabled";
+  private static final Pattern SHARED_HUGE_PAGES =
+      Pattern.compile("\\[(always|within_size|advise|force)]");
 
   private final Path root;
 
@@ -41,7 +45,7 @@ public final class HostChecks {
 
   /// Of the machine, as this user finds it.
   public static List<Finding> all() {
-    List<Finding> all = new ArrayList<>(List.of(ring()));
+    List<Finding> all = new ArrayList<>(List.of(ioUring()));
     all.addAll(of(Path.of("/")));
     return all;
   }
@@ -55,16 +59,49 @@ public final class HostChecks {
         host.rights(), host.lockedMemory(), host.packetFilter(), host.iommu(), host.hugePages());
   }
 
-  private static Finding ring() {
-    try (IoUring _ = new IoUring(OPERATIONS)) {
-      return Finding.good("io_uring", "allowed");
+  /// Refuses a machine that forbids or lacks io_uring, which no further attempt would change.
+  ///
+  /// @throws ConfigException with the remedy
+  /// @throws LinuxException  for a failure that may pass, such as a lack of memory
+  public static void requireIoUring() {
+    try {
+      new IoUring(OPERATIONS).close();
     } catch (LinuxException e) {
+      if (List.of("EPERM", "EACCES", "ENOSYS", "EOPNOTSUPP").contains(e.errorName())) {
+        throw new ConfigException("this machine", String.valueOf(e.getMessage()));
+      }
+      throw e;
+    }
+  }
+
+  /// A fault if this process cannot use io_uring, and a warning if only the packaged services
+  /// cannot.
+  public static Finding ioUring() {
+    try (IoUring ring = new IoUring(OPERATIONS)) {
+      return ioUring(Path.of("/"), ring.avoidsIowait());
+    } catch (LinuxException e) {
+      // The message has the remedy.
+      return new Finding(
+          "io_uring", Level.FAULT, "no node can run", String.valueOf(e.getMessage()));
+    }
+  }
+
+  /// For a process that can use io_uring itself.
+  static Finding ioUring(Path root, boolean avoidsIowait) {
+    HostChecks host = new HostChecks(root);
+    if (host.text("proc/sys/kernel/io_uring_disabled").startsWith("1")
+        && host.text("proc/sys/kernel/io_uring_group").startsWith("-")) {
       return new Finding(
           "io_uring",
-          Level.FAULT,
-          "no node can run: " + e.getMessage(),
-          "Allow it: 'sysctl kernel.io_uring_disabled=0', and in a container its seccomp profile");
+          Level.WARNING,
+          "allowed only with CAP_SYS_ADMIN, which Braid's services do not have",
+          "Write kernel.io_uring_disabled=0 into /etc/sysctl.d/90-braid.conf, and run 'sysctl --system'");
     }
+    return Finding.good(
+        "io_uring",
+        avoidsIowait
+            ? "allowed"
+            : "allowed; this kernel may show an idle node as iowait, which is harmless");
   }
 
   private Finding rights() {
@@ -130,11 +167,17 @@ public final class HostChecks {
 
   private Finding hugePages() {
     String free = found(HUGE_PAGES, "proc/meminfo").orElse("0");
-    return new Finding(
-        "huge pages",
-        Level.OK,
-        free.equals("0") ? "none free; guests may use them, none needs to" : free + " free",
-        "");
+    if (!free.equals("0")) {
+      return Finding.good("huge pages", free + " free");
+    }
+    // This costs only speed, and only for vhost-user guests, so it is no warning.
+    return found(SHARED_HUGE_PAGES, SHMEM_ENABLED).isPresent()
+        ? Finding.good("huge pages", "transparent, also for guests' shared memory")
+        : new Finding(
+            "huge pages",
+            Level.OK,
+            "none for shared memory, which slows large vhost-user guests",
+            "Reserve some, or write 'advise' to /" + SHMEM_ENABLED);
   }
 
   private Optional<String> found(Pattern pattern, String file) {

@@ -67,6 +67,30 @@ class HostChecksTest {
   }
 
   @Test
+  void sharedMemoryWithoutHugePagesGetsAdvice() throws IOException {
+    String file = "sys/kernel/mm/transparent_hugepage/shmem_enabled";
+    write(file, "always within_size advise [never] deny force\n");
+    assertThat(check("huge pages").remedy()).contains("'advise'", file);
+    write(file, "always within_size [advise] never deny force\n");
+    assertThat(check("huge pages").remedy()).isEmpty();
+  }
+
+  @Test
+  void aKernelThatCountsWaitingAsIowaitIsNamed() {
+    assertThat(HostChecks.ioUring(root, false).text()).contains("iowait");
+    assertThat(HostChecks.ioUring(root, true).text()).isEqualTo("allowed");
+  }
+
+  @Test
+  void ioUringForRootAloneIsNotEnoughForTheServices() throws IOException {
+    write("proc/sys/kernel/io_uring_disabled", "1\n");
+    write("proc/sys/kernel/io_uring_group", "-1\n");
+    assertThat(HostChecks.ioUring(root, true).remedy()).contains("/etc/sysctl.d/");
+    write("proc/sys/kernel/io_uring_group", "107\n");
+    assertThat(HostChecks.ioUring(root, true).level()).isEqualTo(Level.OK);
+  }
+
+  @Test
   void thisMachineCanRunANode() {
     assertThat(HostChecks.all())
         .anySatisfy(

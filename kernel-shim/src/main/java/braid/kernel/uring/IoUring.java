@@ -129,6 +129,11 @@ public final class IoUring implements Waiter {
     armWake();
   }
 
+  /// Whether the kernel can be told not to count a wait on this ring as iowait. Any thread.
+  public boolean avoidsIowait() {
+    return queues.avoidsIowait();
+  }
+
   @Override
   public void start() {
     queues.enable();

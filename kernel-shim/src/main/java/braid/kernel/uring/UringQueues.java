@@ -127,6 +127,10 @@ final class UringQueues implements AutoCloseable {
     io_uring_getevents_arg.ts(wait, timeout.address());
   }
 
+  boolean avoidsIowait() {
+    return (waitFlags & ENTER_NO_IOWAIT) != 0;
+  }
+
   private static int setUp(MemorySegment params, int submissions, int completions) {
     long result = -Sys.EINVAL();
     for (int i = 0; i < FLAGS.length && result == -Sys.EINVAL(); i++) {

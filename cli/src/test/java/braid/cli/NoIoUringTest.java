@@ -1,0 +1,48 @@
+package braid.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Where io_uring is forbidden, commands end with 2, after which systemd does not start them again.
+@Tag("real")
+class NoIoUringTest {
+  /// Runs a command under a seccomp filter that fails io_uring_setup (425) with the given errno.
+  private static final String FORBID =
+      """
+      my $filter = pack "(SCCL)*",
+        0x20, 0, 0, 0,  0x15, 0, 1, 425,  6, 0, 0, 0x50000 + shift,  6, 0, 0, 0x7fff0000;
+      my $program = pack "Sx6P", 4, $filter;
+      syscall(317, 1, 0, $program) == 0 or die "seccomp: $!";
+      exec @ARGV;
+      """;
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, node --config node.yaml, /etc/sysctl.d/",
+    "38, node --config node.yaml --takeover, Linux 6.1",
+    "1, config check node.yaml, /etc/sysctl.d/",
+    "1, guest enable --dry-run, /etc/sysctl.d/"
+  })
+  void theRemedyOutlastsAReboot(String errno, String arguments, String remedy, @TempDir Path folder)
+      throws Exception {
+    Files.writeString(
+        folder.resolve("node.yaml"), "nics: {a0: {tap: brd-a0}}\ncontrol: node.sock\n");
+    List<String> command =
+        new ArrayList<>(List.of("timeout", "60", "unshare", "--net", "perl", "-e", FORBID, errno));
+    command.addAll(BraidJvm.command(List.of(), arguments.split(" ")));
+
+    Process braid =
+        new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true).start();
+
+    assertThat(braid.inputReader().readAllAsString()).contains("io_uring", remedy);
+    assertThat(braid.waitFor()).isEqualTo(2);
+  }
+}
