@@ -2,6 +2,7 @@ package braid.vm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import braid.vm.debian.DebianPackage;
 import java.io.IOException;
@@ -230,6 +231,75 @@ class PackageTest {
       new Pings(5, 200, PEER).assertAnswered(vm);
       assertThat(box.run("dpkg-query", "--show", "braid")).contains("0.0.1");
     }
+  }
+
+  @Test
+  void updatesNeedNoRestartAndAHostWithoutIoUringStopsOnce() throws IOException {
+    try (Testbed testbed = Testbed.open(Path.of("target", "logs", "package-service"))) {
+      DebianBox box = Host.install(testbed, "trixie").box();
+      assertAll(
+          () -> assertThat(box.shell("systemctl show -p OOMScoreAdjust braid")).contains("=-1000"),
+          () -> needrestartLeavesTheUnitsAlone(box),
+          () -> aReloadTakesOverOnlyAfterALibraryWasReplaced(box),
+          () -> anUpgradeWaitsForATakeoverThatOutlastsItsJob(box),
+          () -> withoutIoUringTheServiceStopsOnce(box));
+    }
+  }
+
+  /// Reads the file as needrestart does.
+  private static void needrestartLeavesTheUnitsAlone(DebianBox box) {
+    String exempt =
+        """
+        do "/etc/needrestart/conf.d/braid.conf";
+        for $unit (qw(braid braid-guest braid-guest-ifup braidwood)) {
+          print "$unit\\n" if grep { "$unit.service" =~ $_ && !$nrconf{override_rc}{$_} }
+            keys %{$nrconf{override_rc}};
+        }
+        """;
+    assertThat(box.run("perl", "-e", exempt).lines())
+        .containsExactly("braid", "braid-guest", "braid-guest-ifup");
+  }
+
+  private static void aReloadTakesOverOnlyAfterALibraryWasReplaced(DebianBox box) {
+    String before = mainProcess(box);
+    box.run("systemctl", "reload", "braid");
+    assertThat(mainProcess(box)).isEqualTo(before);
+    replace(box, "lib/libjava.so");
+    box.shell(
+        "systemctl reload braid || until systemctl is-active braid | grep -x active; do sleep 1; done");
+    assertThat(mainProcess(box)).isNotEqualTo(before);
+  }
+
+  private static void anUpgradeWaitsForATakeoverThatOutlastsItsJob(DebianBox box) {
+    String before = mainProcess(box);
+    override(box, "[Unit]\nJobRunningTimeoutSec=200ms");
+    replace(box, "bin/java");
+    assertThat(box.shell("/var/lib/dpkg/info/braid.postinst configure 0 2>&1"))
+        .doesNotContain("restart", "timed out", "goes on");
+    assertThat(mainProcess(box)).isNotEqualTo(before);
+  }
+
+  private static void withoutIoUringTheServiceStopsOnce(DebianBox box) {
+    override(box, "[Service]\nSystemCallFilter=~io_uring_setup");
+    box.shell("systemctl restart braid || true");
+    assertThat(box.shell("systemctl show -p ActiveState,NRestarts braid").lines())
+        .containsExactlyInAnyOrder("ActiveState=failed", "NRestarts=0");
+    await().until(() -> box.run("journalctl", "--unit=braid").contains("/etc/sysctl.d/"));
+  }
+
+  /// Replaces a file of the Java runtime as dpkg does.
+  private static void replace(DebianBox box, String file) {
+    box.shell("cd /usr/lib/braid/runtime; cp -p %1$s new; mv new %1$s".formatted(file));
+  }
+
+  private static void override(DebianBox box, String settings) {
+    box.shell(
+        """
+        mkdir -p /run/systemd/system/braid.service.d
+        echo '%s' >/run/systemd/system/braid.service.d/test.conf
+        systemctl daemon-reload
+        """
+            .formatted(settings));
   }
 
   /// Each of the guest's packets arrives, once.
