@@ -216,6 +216,7 @@ public final class Bench {
 
   /// See the class.
   public static void main(String[] args) {
+    System.setProperty("braid.benchmark", "true"); // Nodes see the real number of processors.
     System.exit(run(List.of(args)));
   }
 

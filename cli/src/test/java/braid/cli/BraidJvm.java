@@ -3,6 +3,7 @@ package braid.cli;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /// Starts `braid` from the classes that are under test.
@@ -29,6 +30,10 @@ public final class BraidJvm {
     // These processes end before C2 would pay for itself.
     command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx96m"));
     command.add("--enable-native-access=ALL-UNNAMED");
+    // As the start script does.
+    Stream.of(System.getenv().getOrDefault("BRAID_JAVA_OPTIONS", "").split("\\s+"))
+        .filter(word -> !word.isEmpty())
+        .forEach(command::add);
     command.addAll(options);
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), Braid.class.getName()));
     return command;

@@ -204,8 +204,12 @@ class ReleasedUpgradeTest {
   }
 
   private RunningHost.Typed start(String braid, String node, String flag) throws IOException {
+    // From four processors on, the fabric runs on I/O threads.
+    String environment =
+        node.equals("b") ? "env BRAID_JAVA_OPTIONS=-XX:ActiveProcessorCount=8 " : "";
     RunningHost.Typed typed =
-        host.type(braid + " node --config " + folder.resolve(node + ".yaml") + " " + flag);
+        host.type(
+            environment + braid + " node --config " + folder.resolve(node + ".yaml") + " " + flag);
     typed.awaitText("node " + node + ": ready");
     return typed;
   }

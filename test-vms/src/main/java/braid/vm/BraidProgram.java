@@ -16,6 +16,8 @@ public final class BraidProgram {
   private static final Pattern READY = Pattern.compile("node is ready");
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
+  private static final String EIGHT_PROCESSORS = "-XX:ActiveProcessorCount=8";
+
   private BraidProgram() {}
 
   /// The application directory, null when this JVM's own classes are used.
@@ -58,8 +60,31 @@ public final class BraidProgram {
               "-cp",
               System.getProperty("java.class.path"),
               "braid.cli.Braid"));
+      // As the start script does.
+      String options = System.getenv().getOrDefault("BRAID_JAVA_OPTIONS", "");
+      command.addAll(
+          command.indexOf("-cp"),
+          Stream.of(options.split("\\s+", -1)).filter(word -> !word.isEmpty()).toList());
     }
     command.addAll(List.of(arguments));
+    return command;
+  }
+
+  /// The command line of `braid ARGUMENTS` on a host of a test cluster. The second host, `b` or
+  /// `beta`, declares eight processors: from four on the fabric runs on I/O threads, as it does for
+  /// most users. `BRAID_JAVA_OPTIONS` has precedence, and a benchmark (system property
+  /// `braid.benchmark`) keeps the real number.
+  public static List<String> commandOn(String host, String... arguments) {
+    List<String> command = command(arguments);
+    if (!List.of("b", "beta").contains(host) || Boolean.getBoolean("braid.benchmark")) {
+      return command;
+    }
+    if (built() == null) {
+      command.add(1, EIGHT_PROCESSORS);
+    } else {
+      String script = "export BRAID_JAVA_OPTIONS=\"$0 $BRAID_JAVA_OPTIONS\"; exec \"$@\"";
+      command.addAll(0, List.of("sh", "-c", script, EIGHT_PROCESSORS));
+    }
     return command;
   }
 
@@ -82,7 +107,12 @@ public final class BraidProgram {
   /// @param name      of the process, and of its log
   /// @param arguments of `braid node`, as for [#nodeCommand]
   public static Child node(Testbed testbed, String name, Namespace host, String... arguments) {
-    Child node = testbed.start(name, host, nodeCommand(testbed, name, arguments));
+    return node(testbed, name, host, nodeCommand(testbed, name, arguments));
+  }
+
+  /// The same for a whole command line, such as one of [#commandOn].
+  public static Child node(Testbed testbed, String name, Namespace host, List<String> command) {
+    Child node = testbed.start(name, host, command);
     node.console().await(READY, PATIENCE);
     return node;
   }

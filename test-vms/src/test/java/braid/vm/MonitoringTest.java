@@ -149,7 +149,8 @@ class MonitoringTest {
         metrics: 127.0.0.1:%4$d
         """
             .formatted(name, members, metrics + 100, metrics));
-    BraidProgram.node(testbed, name, host, "--config", file.toString());
+    BraidProgram.node(
+        testbed, name, host, BraidProgram.commandOn(name, "node", "--config", file.toString()));
   }
 
   /// What a node offers, which promtool has nothing to say about.

@@ -320,7 +320,8 @@ class NodeBondTest {
   private Child node(String name, Namespace where, String config) {
     List<String> command = new ArrayList<>(List.of("env", "--default-signal=HUP"));
     // A test run under nohup hands on that SIGHUP is ignored.
-    command.addAll(BraidProgram.command("node", "--config", file(config)));
+    command.addAll(
+        BraidProgram.commandOn(config.replace(".yaml", ""), "node", "--config", file(config)));
     return ready(testbed.start(name, where, command));
   }
 

@@ -91,7 +91,7 @@ class QuietClusterTest {
     }
     nodes.add(
         testbed.start(
-            "node-" + n, space, BraidProgram.command("node", "--config", file(n + ".yaml"))));
+            "node-" + n, space, BraidProgram.commandOn(n, "node", "--config", file(n + ".yaml"))));
   }
 
   private void awaitMembers() {

@@ -214,7 +214,7 @@ public final class ClusterScene extends Scene {
 
   @Override
   Child launch(int node, String name) {
-    return startBraid(node, name, "--config", config(node).toString());
+    return startClustered(node, name, config(node));
   }
 
   /// The network between two nodes loses everything without a sign, or carries again.

@@ -5,6 +5,7 @@ import braid.vm.Child;
 import braid.vm.Lan;
 import braid.vm.Namespace;
 import braid.vm.Testbed;
+import java.nio.file.Path;
 
 /// Nodes in namespaces of their own, each with one uplink to a LAN with a peer in it, and the
 /// faults of nodes and uplinks.
@@ -56,6 +57,15 @@ public abstract sealed class Scene permits ClusterScene, FailoverScene {
   /// Starts `braid node` and waits until it serves.
   final Child startBraid(int node, String name, String... arguments) {
     return BraidProgram.node(testbed, name, spaces[node], arguments);
+  }
+
+  /// The same for a node of a cluster, from its configuration file.
+  final Child startClustered(int node, String name, Path config) {
+    return BraidProgram.node(
+        testbed,
+        name,
+        spaces[node],
+        BraidProgram.commandOn(letter(node), "node", "--config", config.toString()));
   }
 
   static String letter(int node) {

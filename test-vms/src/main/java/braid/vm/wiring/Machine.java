@@ -70,7 +70,8 @@ public final class Machine {
       Files.createDirectory(etc);
       Path braid = Files.createDirectory(bin).resolve("braid");
       Files.writeString(
-          braid, "#!/bin/sh\nexec " + String.join(" ", BraidProgram.command()) + " \"$@\"\n");
+          braid,
+          "#!/bin/sh\nexec '" + String.join("' '", BraidProgram.commandOn(name)) + "' \"$@\"\n");
       Testbed.run(List.of("chmod", "+x", braid.toString()));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot make the files of " + name, e);
