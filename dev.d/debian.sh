@@ -32,16 +32,41 @@ need_debian_vm() {
   made "$DEBIAN_VM" "$GUEST_SOURCE"/{agent,debian-agent.service} "$GUEST/traffic" \
     <(declare -f debian_vm_root && echo "$DEBIAN_VM_PACKAGES") && return 0
   say "make a Debian 13 virtual machine in $DEBIAN_VM (about 600 MB)"
-  local work=$DEBIAN_VM.new
+  debian_image "$DEBIAN_VM" debian_vm_root
+}
+
+# The same machine with libvirt, QEMU and AppArmor. It is a second image, because they slow each boot.
+KVM_PACKAGES=apparmor,libvirt-daemon-system,libvirt-clients,qemu-system-x86,qemu-utils
+
+need_kvm() {
+  need_packages "the KVM host" mmdebstrap debian-archive-keyring e2fsprogs
+  made "$DEBIANS/kvm" "$GUEST_SOURCE"/{agent,debian-agent.service} "$GUEST/traffic" \
+    <(declare -f debian_vm_root kvm_root && echo "$DEBIAN_VM_PACKAGES,$KVM_PACKAGES") && return 0
+  say "make a Debian 13 with libvirt in $DEBIANS/kvm (about 1 GB)"
+  debian_image "$DEBIANS/kvm" kvm_root
+}
+
+kvm_root() {
+  local root=$1
+  DEBIAN_VM_PACKAGES=$DEBIAN_VM_PACKAGES,$KVM_PACKAGES debian_vm_root "$root"
+  echo '127.0.0.1 localhost debian' >"$root/etc/hosts"
+  # A boot would compile a hundred profiles of absent programs, and libvirt would probe a second QEMU.
+  find "$root/etc/apparmor.d" -maxdepth 1 -type f ! -name '*virt*' -delete
+  rm "$root/usr/bin/qemu-system-i386"
+}
+
+# debian_image FOLDER FUNCTION: makes the three files of the root directory that FUNCTION fills.
+debian_image() {
+  local image=$1 fill=$2 work=$1.new
   rm -rf "$work"
   mkdir -p "$work"
-  debian_vm_root "$work/root"
+  "$fill" "$work/root"
   unpack_vmlinux "$work"/root/boot/vmlinuz-* "$work/vmlinux"
   mv "$work/root/boot/initrd" "$work/initrd"
   quiet mkfs.ext4 -q -d "$work/root" "$work/disk.img" 2G
-  rm -rf "$work/root" "$DEBIAN_VM"
-  mv "$work" "$DEBIAN_VM"
-  done_making "$DEBIAN_VM"
+  rm -rf "$work/root" "$image"
+  mv "$work" "$image"
+  done_making "$image"
 }
 
 debian_vm_root() {

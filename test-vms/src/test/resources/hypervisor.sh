@@ -14,6 +14,13 @@ name() {
   ip link set "$(basename "$(dirname "$(grep -l "$1" /sys/class/net/*/address)")")" name "$2"
 }
 
+# Under emulation one change can keep the node busy for longer than the unit's watchdog allows.
+allow_for_emulation() {
+  mkdir /etc/systemd/system/braid.service.d
+  printf '[Service]\nWatchdogSec=180\nEnvironment="BRAID_JAVA_OPTIONS=%s"\n' "$BRAID_JAVA_OPTIONS" \
+    >/etc/systemd/system/braid.service.d/emulation.conf
+}
+
 # install_host: the packages, and a service that has the place of pve-guests in the order of units.
 install_host() {
   hostname pve
@@ -21,10 +28,7 @@ install_host() {
   echo '10.77.0.20 pve' >>/etc/hosts # as the installer of Proxmox VE does
   printf '[Match]\nOriginalName=*\n[Link]\nMACAddressPolicy=none\n' >/etc/systemd/network/98-no-mac.link
   udevadm control --reload
-  # Under emulation one change can keep the node busy for longer than the unit's watchdog allows.
-  mkdir /etc/systemd/system/braid.service.d
-  printf '[Service]\nWatchdogSec=180\nEnvironment="BRAID_JAVA_OPTIONS=%s"\n' "$BRAID_JAVA_OPTIONS" \
-    >/etc/systemd/system/braid.service.d/emulation.conf
+  allow_for_emulation
   # Proxmox VE's ifupdown2 waits until the NICs have their names, and Debian's does not.
   mkdir /etc/systemd/system/networking.service.d
   printf '[Unit]\nAfter=systemd-udev-trigger.service\n[Service]\nExecStartPre=udevadm settle\n' \

@@ -33,6 +33,14 @@ public final class DebianVm {
   private static final String KERNEL_WORDS =
       "root=/dev/vda rw console=ttyS0 quiet mitigations=off no_timer_check tsc=reliable";
 
+  /// A system that dev.d/debian.sh has made, and the memory that it needs.
+  ///
+  /// @param folder its name in the cache
+  record Image(String folder, int mebibytes) {
+    static final Image PLAIN = new Image("vm", 1024);
+  }
+
+  private final Image image;
   private final Testbed testbed;
   private final String name;
   private final @Nullable Namespace namespace;
@@ -61,6 +69,18 @@ public final class DebianVm {
       int processors,
       List<String> hardware,
       List<Path> files) {
+    this(testbed, name, Image.PLAIN, namespace, processors, hardware, files);
+  }
+
+  DebianVm(
+      Testbed testbed,
+      String name,
+      Image image,
+      @Nullable Namespace namespace,
+      int processors,
+      List<String> hardware,
+      List<Path> files) {
+    this.image = image;
     this.testbed = testbed;
     this.namespace = namespace;
     this.name = name;
@@ -78,15 +98,15 @@ public final class DebianVm {
     run("tar -xf /dev/vdb");
   }
 
-  private static String image(String file) {
-    return GuestFiles.here().debian("vm").resolve(file).toString();
+  private String image(String file) {
+    return GuestFiles.here().debian(image.folder).resolve(file).toString();
   }
 
   private QemuVm start(List<String> hardware) {
     // Of two equal options QEMU uses the later, so these replace the builder's small guest.
     QemuVm.Builder builder = QemuVm.builder(name + "-" + ++starts);
     return (namespace == null ? builder : builder.namespace(namespace))
-        .memory(1024)
+        .memory(image.mebibytes)
         .processors(processors)
         .more("-kernel", image("vmlinux"), "-initrd", image("initrd"), "-append", KERNEL_WORDS)
         .more("-action", "reboot=reset")
