@@ -175,9 +175,9 @@ class DoctorCommandTest {
         List.of(
             new Finding(
                 "io_uring",
-                Level.FAULT,
-                "no node can run: the kernel refused it",
-                "Allow it: 'sysctl kernel.io_uring_disabled=0'"),
+                Level.WARNING,
+                "allowed only with CAP_SYS_ADMIN, which Braid's services do not have",
+                "Write kernel.io_uring_disabled=0 into /etc/sysctl.d/90-braid.conf, and run 'sysctl --system'"),
             DoctorCommand.qemu(new Qemu(7, 2, false)),
             new Finding(
                 "node alpha",
