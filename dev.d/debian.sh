@@ -89,6 +89,19 @@ debian_vm_root() {
   quiet chroot "$root" /usr/lib/systemd/systemd-update-done
 }
 
+# NetworkManager and what that machine lacks for it, for a test to install.
+need_network_manager() {
+  [ ! -d "$DEBIANS/network-manager" ] || return 0
+  trixie_refresh
+  local work=$DEBIANS/network-manager.new
+  rm -rf "$work"
+  mkdir -p "$work/partial"
+  quiet debugfs -R "dump /var/lib/dpkg/status $work/status" "$DEBIAN_VM/disk.img"
+  quiet trixie_apt apt-get install -qy --download-only --no-install-recommends \
+    -o Dir::State::Status="$work/status" -o Dir::Cache::Archives="$work" network-manager
+  mv "$work" "$DEBIANS/network-manager"
+}
+
 # Debian 13's ifupdown2, with which a test makes that machine a hypervisor. It conflicts with ifupdown,
 # so it is not in the image.
 need_ifupdown2() {

@@ -46,6 +46,7 @@ need_all_tests() {
   need_debians
   need_debian_vm
   need_ifupdown2
+  need_network_manager
 }
 
 part_default() {
@@ -118,7 +119,7 @@ part_package() {
 }
 
 part_front-end() { package_tests need_debian_vm; }
-part_transparent() { package_tests need_debian_vm; }
+part_transparent() { package_tests need_debian_vm need_network_manager; }
 part_hypervisor() { package_tests need_debian_vm need_ifupdown2; }
 part_kvm() { package_tests need_kvm; }
 

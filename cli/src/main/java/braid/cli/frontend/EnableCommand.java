@@ -34,12 +34,20 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
+      "  braid guest enable --transparent",
       "  braid guest enable",
       "  braid guest enable --mode balance-tlb",
       "",
       "Exit codes: 0 enabled, 1 refused or undone, 2 wrong input."
     })
 public final class EnableCommand implements Runnable {
+  @Option(
+      names = "--transparent",
+      description =
+          "Keep the machine's interface and its settings, and pass its frames through Braid's driver"
+              + " while that works. Recommended for a machine that does real work.")
+  private boolean transparent;
+
   @Option(
       names = "--nic",
       paramLabel = "NIC",
@@ -80,7 +88,11 @@ public final class EnableCommand implements Runnable {
     if (ring.level() != Level.OK) {
       throw new ConfigException(ring.subject(), ring.text(), ring.remedy());
     }
-    enablement.enable(request);
+    if (transparent) {
+      enablement.enableTransparent(request);
+    } else {
+      enablement.enable(request);
+    }
   }
 
   private BondMode mode() {
