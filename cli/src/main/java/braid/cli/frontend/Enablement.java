@@ -114,8 +114,11 @@ final class Enablement {
             return;
           }
           out.accept("Restoring the old network settings. Connections pause for a few seconds.");
-          runScript("disable");
-          out.accept("ssi0 is removed, and the NICs have the kernel's driver and their settings.");
+          String warning = runScript("disable");
+          out.accept(
+              warning.isBlank()
+                  ? "ssi0 is removed, and the NICs have the kernel's driver and their settings."
+                  : "ssi0 is removed. " + warning.strip());
         });
   }
 
@@ -306,7 +309,8 @@ final class Enablement {
         : "braid-guest.service could not be started and enabled";
   }
 
-  private void runScript(String verb) {
+  /// Returns what the script has printed.
+  private String runScript(String verb) {
     GuestMachine.Outcome outcome = machine.run(SCRIPT, verb);
     if (!outcome.succeeded()) {
       throw new RefusedException(
@@ -314,5 +318,6 @@ final class Enablement {
           "the old settings could not be restored: " + outcome.text(),
           "Run 'systemctl disable braid-guest' and reboot");
     }
+    return outcome.text();
   }
 }
