@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// a purge.
 @Tag("real")
 @Tag("long")
+@Tag("package")
 class PackageTest {
   private static final Duration WAIT = Duration.ofMinutes(1);
   private static final int UDP_PORT = 5000;
