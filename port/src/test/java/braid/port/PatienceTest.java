@@ -11,6 +11,6 @@ class PatienceTest {
   @Test
   void aWaitHasAMinute() {
     assertThatThrownBy(() -> await().pollDelay(Duration.ofHours(1)).until(() -> true))
-        .hasMessageContaining("Timeout (1 minutes)");
+        .hasMessageContaining("Timeout (1 minute)");
   }
 }
