@@ -62,6 +62,7 @@ public record FileReplacement(Path file, Path temporary) implements AutoCloseabl
   /// Deletes the temporary file if it was not committed.
   @Override
   public void close() {
-    boolean _ = temporary.toFile().delete();
+    // A folder of that name is somebody else's, and has made the write fail.
+    boolean _ = !Files.isDirectory(temporary) && temporary.toFile().delete();
   }
 }
