@@ -192,7 +192,7 @@ public final class Diagnosis {
         guest,
         Level.WARNING,
         "the VMM of guest " + guest + " connects and leaves again and again (" + lastEnd + ")",
-        "It may want too many queue pairs: remove the guest's key 'queues', and give the machine at most "
+        "It may want too many queue pairs: remove any key 'queues' of the guest, and give the machine at most "
             + NetDevice.PAIRS_MAX
             + ". Otherwise see the VMM's log");
   }
