@@ -263,6 +263,8 @@ class KernelOffloadTest {
     assertMoves(stream);
     stream.stop();
     host.run("tc qdisc del dev eth0 root");
+    // Any frame of the other guest can end the offload again while the uplink is saturated.
+    assertOffloaded();
   }
 
   /// One TCP connection from the guest. It prints a line each second, and ends when it breaks.
