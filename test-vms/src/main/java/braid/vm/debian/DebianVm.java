@@ -30,8 +30,11 @@ public final class DebianVm {
   public static final Duration PATIENCE = Duration.ofMinutes(15);
 
   private static final Pattern READY = Pattern.compile("READY [0-9a-f-]{36}");
+
+  /// With randomised addresses QEMU would translate the libraries again for each process.
   private static final String KERNEL_WORDS =
-      "root=/dev/vda rw console=ttyS0 quiet mitigations=off no_timer_check tsc=reliable";
+      "root=/dev/vda rw console=ttyS0 quiet mitigations=off no_timer_check tsc=reliable"
+          + " norandmaps init_on_alloc=0 cryptomgr.notests";
 
   /// A system that dev.d/debian.sh has made, and the memory that it needs.
   ///
@@ -110,6 +113,8 @@ public final class DebianVm {
         .processors(processors)
         .more("-kernel", image("vmlinux"), "-initrd", image("initrd"), "-append", KERNEL_WORDS)
         .more("-action", "reboot=reset")
+        // QEMU emulates the string and vector instructions of newer processors slowly.
+        .more("-cpu", "Westmere,+rdrand,+x2apic")
         .more(hardware.toArray(String[]::new))
         .more("-drive", "if=none,id=root,format=raw,cache=unsafe,file.locking=off,file=" + disk)
         .more("-device", "virtio-blk-pci,drive=root")
