@@ -15,4 +15,7 @@ module braid.port {
   exports braid.port.loopback to
       braid.daemon;
   exports braid.port.offload;
+  exports braid.port.text to
+      braid.daemon,
+      braid.pki;
 }

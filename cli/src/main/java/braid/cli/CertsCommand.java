@@ -4,10 +4,12 @@ import braid.daemon.config.ConfigException;
 import braid.pki.Certificates;
 import braid.pki.Identity;
 import braid.pki.PemFiles;
+import braid.pki.PkiException;
 import braid.pki.Validity;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -178,11 +180,20 @@ final class CertsCommand implements Runnable {
       Identity authority = PemFiles.read(ca, PemFiles.AUTHORITY);
       Identity issued = Certificates.issue(authority, node, validity, new SecureRandom());
       PemFiles.write(folder, node, issued, common.force);
-      if (!folder.toAbsolutePath().normalize().equals(ca.toAbsolutePath().normalize())) {
+      if (!holds(PemFiles.certificate(folder, PemFiles.AUTHORITY), authority.certificate())) {
         // The file is the same for all nodes, so a copy that is here already is no conflict.
         PemFiles.write(
             PemFiles.certificate(folder, PemFiles.AUTHORITY), authority.certificate(), true);
       }
+    }
+  }
+
+  /// While the CA is being changed, a node's file also holds the other CA, which must stay.
+  private static boolean holds(Path file, X509Certificate authority) {
+    try {
+      return PemFiles.readCertificates(file).contains(authority);
+    } catch (PkiException _) {
+      return false;
     }
   }
 

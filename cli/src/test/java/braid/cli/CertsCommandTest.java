@@ -1,6 +1,8 @@
 package braid.cli;
 
+import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import braid.pki.NodeIdentity;
 import braid.pki.TlsFiles;
@@ -8,6 +10,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,7 +59,7 @@ class CertsCommandTest {
   void wrongInputIsOneLineAndExitCode2() {
     String pki = folder.toString();
     assertThat(run("certs", "issue", "--ca", pki, "--node", "a")).isEqualTo(2);
-    assertThat(said.toString()).contains("ca.pem: no such file").contains("braid certs init");
+    assertThat(said.toString()).contains("ca.pem: no such file").contains("braid certs --help");
     run("certs", "init", "--out", pki, "--days", "10");
     assertThat(run("certs", "issue", "--ca", pki, "--node", "a")).isEqualTo(2);
     assertThat(said.toString()).contains("would outlive its CA");
@@ -65,6 +68,35 @@ class CertsCommandTest {
     assertThat(run("certs", "issue", "--ca", pki, "--node", "ca", "--days", "5")).isEqualTo(2);
     assertThat(run("certs", "init", "--out", pki, "--days", "0")).isEqualTo(2);
     assertThat(run("certs")).isEqualTo(2);
+  }
+
+  @Test
+  void theSuggestedRenewalWorksAndKeepsBothAuthorities() throws Exception {
+    Path etc = folder.resolve("my $etc; it's");
+    run("certs", "init", "--out", etc + "/ca", "--days", "100");
+    run("certs", "init", "--out", folder + "/next");
+    run("certs", "issue", "--ca", etc + "/ca", "--node", "a", "--out", "" + etc, "--days", "1");
+    TlsFiles files = TlsFiles.in(etc, "a");
+    Files.writeString(files.ca(), Files.readString(folder.resolve("next/ca.pem")), APPEND);
+    Instant later = Instant.now().plus(Duration.ofDays(2));
+    String advice = catchThrowable(() -> NodeIdentity.load(files, later)).getMessage();
+    String arguments = advice.substring(advice.indexOf("certs issue"), advice.lastIndexOf('\''));
+
+    Process shell = new ProcessBuilder("sh", "-c", "printf '%s\\n' " + arguments).start();
+    assertThat(run(shell.inputReader().lines().toArray(String[]::new))).as("%s", said).isZero();
+    assertThat(NodeIdentity.load(files, later).authorities()).hasSize(2);
+  }
+
+  @Test
+  void aHostWithoutTheAuthorityIsToldWhereToRenew() {
+    Path etc = folder.resolve("etc");
+    run("certs", "init", "--out", folder + "/elsewhere");
+    run("certs", "issue", "--ca", folder + "/elsewhere", "--node", "b", "--out", "" + etc);
+    Instant later = Instant.now().plus(Duration.ofDays(900));
+    assertThat(catchThrowable(() -> NodeIdentity.load(TlsFiles.in(etc, "b"), later)))
+        .hasMessageContainingAll(
+            "'braid certs issue --ca /etc/braid/ca --node b --out b --force' on the CA's host",
+            "copy b/b.* over those in " + etc);
   }
 
   private int run(String... arguments) {

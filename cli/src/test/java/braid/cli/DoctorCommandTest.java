@@ -183,7 +183,7 @@ class DoctorCommandTest {
                 "node alpha",
                 Level.WARNING,
                 "certificate alpha.pem ends in 12 days",
-                "Make a new one with 'braid certs issue'"),
+                "Run 'braid certs issue --ca /etc/braid/ca --node alpha --out /etc/braid --force'"),
             new Finding(
                 "beta clock",
                 Level.WARNING,

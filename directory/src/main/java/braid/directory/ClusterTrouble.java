@@ -196,7 +196,7 @@ final class ClusterTrouble {
           + who
           + " ("
           + words
-          + "). Check both certificates: braid config check FILE";
+          + "). Run 'braid doctor' on both hosts to check their certificates";
     }
     return other(words);
   }

@@ -71,7 +71,7 @@ final class Refusal {
           refused(
               "the peer's certificate has expired ("
                   + e.getMessage()
-                  + "): issue a new one with `braid certs issue`");
+                  + "): issue a new one as that node's log says");
       case CertificateNotYetValidException e ->
           refused(
               "the peer's certificate is not valid yet ("
@@ -106,7 +106,7 @@ final class Refusal {
         || lower.contains("certificate_required")) {
       return lower.contains("alert")
           ? "the peer wants a certificate of ours and got none: give this node one"
-          : "the peer has no certificate of our authority: give it one with `braid certs issue`";
+          : "the peer has no certificate of our authority: give it one of the cluster's CA";
     }
     if (lower.contains("protocol_version")
         || lower.contains("unsupported_protocol")

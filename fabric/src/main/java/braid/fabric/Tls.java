@@ -52,7 +52,7 @@ record Tls(SslContext client, SslContext server) {
       throw new FabricException(
           "fabric: TLS does not take this node's certificate: "
               + Refusal.root(e)
-              + ". Issue another: braid certs issue",
+              + ". Issue another; see 'braid certs --help'",
           e);
     }
   }

@@ -97,7 +97,7 @@ final class JudgingTrust extends X509ExtendedTrustManager {
             + theirs.getNotAfter().toInstant()
             + ", and here it is "
             + now()
-            + ". Issue a new one (braid certs issue); if that time is wrong, set this machine's"
+            + ". Issue a new one as that node's log says; if that time is wrong, set this machine's"
             + " clock";
       }
       if (cause instanceof CertificateNotYetValidException) {

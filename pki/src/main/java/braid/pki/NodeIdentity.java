@@ -59,7 +59,7 @@ public final class NodeIdentity {
     PrivateKey key = PemFiles.readKey(files.key());
     X509Certificate own = chain.getFirst();
     String where = files.certificate().toString();
-    checkDates(where, own, now);
+    checkDates(files, own, authorities, now);
     checkNamed(where, own);
     checkSigned(files, chain, authorities, now);
     checkKey(files, own, key);
@@ -78,7 +78,7 @@ public final class NodeIdentity {
       throw new PkiException(
           files.certificate().toString(),
           "the certificate is for " + String.join(", ", names) + ", this node is " + node,
-          "Issue one with its name: braid certs issue --node " + node);
+          own.renewal(files, node, now));
     }
     return own;
   }
@@ -139,6 +139,12 @@ public final class NodeIdentity {
     return chain.getFirst().getNotAfter().toInstant();
   }
 
+  /// Tells an operator how to get a new certificate into these files, in a sentence without a full
+  /// stop. It looks for the CA on this host, so it must not run on a worker.
+  public String renewal(TlsFiles files, String node, Instant now) {
+    return Renewal.advice(files, node, authorities, now);
+  }
+
   /// A context of the JDK's TLS with this identity. The other end's certificate must be signed by
   /// one of [#authorities]. The caller still has to require a client certificate and TLS 1.3.
   ///
@@ -195,12 +201,14 @@ public final class NodeIdentity {
     }
   }
 
-  private static void checkDates(String where, X509Certificate own, Instant now) {
+  private static void checkDates(
+      TlsFiles files, X509Certificate own, List<X509Certificate> authorities, Instant now) {
+    String where = files.certificate().toString();
     if (now.isAfter(own.getNotAfter().toInstant())) {
       throw new PkiException(
           where,
           "the certificate expired at " + own.getNotAfter().toInstant(),
-          "Issue a new one: braid certs issue --node " + SubjectNames.common(own) + " --force");
+          Renewal.advice(files, SubjectNames.common(own), authorities, now));
     }
     if (now.isBefore(own.getNotBefore().toInstant())) {
       throw new PkiException(
@@ -220,7 +228,7 @@ public final class NodeIdentity {
       throw new PkiException(
           where,
           "this is the certificate of the authority '" + name + "', not of a node",
-          "Give the node's: braid certs issue --node NAME");
+          "Give the certificate that was issued for this node");
     }
   }
 

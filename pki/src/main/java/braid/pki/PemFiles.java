@@ -2,6 +2,7 @@ package braid.pki;
 
 import braid.port.Failures;
 import braid.port.file.FileReplacement;
+import braid.port.text.ShellWord;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -162,7 +163,7 @@ public final class PemFiles {
     return new PkiException(
         file.toString(),
         "the key is encrypted, and a node cannot ask for a passphrase",
-        "Decrypt it: openssl pkey -in " + file + " -out plain.key");
+        "Decrypt it: openssl pkey -in " + ShellWord.of(file) + " -out plain.key");
   }
 
   private static String text(Path file) {
@@ -176,7 +177,7 @@ public final class PemFiles {
       throw new PkiException(
           file.toString(),
           "no such file",
-          "Make it with 'braid certs init' and 'braid certs issue', or correct the path");
+          "Correct the path, or make the file as 'braid certs --help' shows");
     } catch (java.nio.file.AccessDeniedException _) {
       throw new PkiException(
           file.toString(), "may not be read", "Let the user that runs Braid read it");
@@ -189,7 +190,9 @@ public final class PemFiles {
     if (Files.getFileStore(file).supportsFileAttributeView("posix")
         && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
       throw new PkiException(
-          file.toString(), "everybody on this machine can read this key", "chmod 600 " + file);
+          file.toString(),
+          "everybody on this machine can read this key",
+          "chmod 600 " + ShellWord.of(file));
     }
   }
 

@@ -126,7 +126,7 @@ class CertificatesTest {
     TlsFiles files = TlsFiles.in(folder, "a");
     assertThatThrownBy(() -> NodeIdentity.load(files, NOW.plus(Duration.ofDays(6))))
         .hasMessageContaining("expired at 2026-01-06T00:00:00Z")
-        .hasMessageContaining("braid certs issue --node a");
+        .hasMessageContaining("braid certs issue --ca " + folder + " --node a");
     assertThatThrownBy(() -> NodeIdentity.load(files, NOW.minus(Duration.ofDays(6))))
         .hasMessageContaining("valid only from");
   }

@@ -94,19 +94,7 @@ final class Screens {
 
   /// Lines that fit beside the marks; a longer word is not cut.
   private static List<String> wrapped(String text) {
-    List<String> lines = new ArrayList<>();
-    StringBuilder line = new StringBuilder();
-    for (String word : text.split(" +", -1)) {
-      if (!line.isEmpty() && line.length() + 1 + word.length() > WIDTH) {
-        lines.add(line.toString());
-        line.setLength(0);
-      }
-      line.append(line.isEmpty() ? "" : " ").append(word);
-    }
-    if (!line.isEmpty()) {
-      lines.add(line.toString());
-    }
-    return lines;
+    return text.isEmpty() ? List.of() : Table.wrapped(text, WIDTH);
   }
 
   private static void section(StringBuilder out, List<?> content, Table table) {

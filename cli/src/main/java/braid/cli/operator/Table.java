@@ -3,6 +3,7 @@ package braid.cli.operator;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Help.Ansi.IStyle;
 import picocli.CommandLine.Help.Ansi.Style;
@@ -13,6 +14,9 @@ import picocli.CommandLine.Help.Ansi.Style;
 /// Text may come from others (a peer's reason, a guest's name), so control characters, which could
 /// control the terminal, are replaced.
 public final class Table {
+  private static final Pattern COMMAND =
+      Pattern.compile("(^Run )?\\(?'(braid|ip|chmod|ethtool|sysctl) .*?(?<!\\\\)'\\S*");
+
   /// Longest line.
   static final int COLUMNS = 160;
 
@@ -137,7 +141,7 @@ public final class Table {
       StringBuilder line = new StringBuilder();
       for (int i = 0; i < row.size(); i++) {
         String text = part < cells.get(i).size() ? cells.get(i).get(part) : "";
-        String blank = " ".repeat(widths[i] - width(text));
+        String blank = " ".repeat(Math.max(0, widths[i] - width(text)));
         String shown = coloured(new Cell(text, row.get(i).mood));
         line.append(i == 0 ? "" : GAP).append(right.get(i) ? blank + shown : shown + blank);
       }
@@ -146,19 +150,33 @@ public final class Table {
   }
 
   /// `text` in lines of at most `columns`, cut at spaces if possible, or after a `/`, `-` or `,` of
-  /// a long name, or anywhere.
+  /// a long name, or anywhere. A quoted command stays whole, so that it can be copied, even if its
+  /// line is then longer.
   static List<String> wrapped(String text, int columns) {
     List<String> lines = new ArrayList<>();
     String rest = text;
     while (width(rest) > columns) {
       int end = rest.offsetByCodePoints(0, columns);
       int space = rest.lastIndexOf(' ', end);
-      int cut = space > 0 ? space : afterMark(rest, end);
+      int cut = outsideCommands(rest, space > 0 ? space : afterMark(rest, end));
+      if (cut == rest.length()) {
+        break;
+      }
       lines.add(rest.substring(0, cut).stripTrailing());
       rest = rest.substring(cut).stripLeading();
     }
     lines.add(rest);
     return lines;
+  }
+
+  private static int outsideCommands(String text, int cut) {
+    return COMMAND
+        .matcher(text)
+        .results()
+        .filter(command -> command.start() < cut && cut < command.end())
+        .map(command -> command.start() > 0 ? command.start() : command.end())
+        .findFirst()
+        .orElse(cut);
   }
 
   private static int afterMark(String text, int end) {

@@ -213,4 +213,15 @@ class StatusScreenTest {
       assertThat(screen.contains("WARNING")).isEqualTo(!conditions.isEmpty());
     }
   }
+
+  @Test
+  void aSuggestedCommandStaysOnOneLine() {
+    String command =
+        "'braid certs issue --ca /etc/braid/ca --node alpha.example.org --out /etc/braid --force'";
+    String remedy = "On the other host, run " + command + ", and wait";
+    assertThat(
+            StatusScreen.of(
+                node(true, warning(Kind.CERTIFICATE, "a.pem", "it expires", remedy)), NOW))
+        .contains(command, "and wait");
+  }
 }

@@ -68,7 +68,9 @@ public final class Resources {
               "heap",
               Level.WARNING,
               "the heap holds " + (used >> 20) + " of " + (most >> 20) + " MiB (" + pool + ")",
-              "Give the process more (BRAID_JAVA_OPTIONS=-Xmx...), or fewer guests"));
+              "Give the process more (BRAID_JAVA_OPTIONS=-Xmx"
+                  + 3 * (most >> 20)
+                  + "m), or fewer guests"));
     }
   }
 

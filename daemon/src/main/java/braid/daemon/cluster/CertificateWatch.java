@@ -155,13 +155,11 @@ final class CertificateWatch {
   List<Condition> judge(Instant now) {
     List<Condition> found = new ArrayList<>();
     NodeIdentity own = identity;
-    String issue = "Make a new one (braid certs issue --node " + node + " --force)";
-    judge(
-        own.chain(), files.certificate(), issue + ": the node uses it within a minute", now, found);
+    judge(own.chain(), files.certificate(), own.renewal(files, node, now), now, found);
     judge(
         own.authorities(),
         files.ca(),
-        "Make a new CA (braid certs init), issue all nodes' certificates again, and start them anew",
+        "Change the CA as /usr/share/doc/braid/cluster.md describes",
         now,
         found);
     if (!refusal.isEmpty()) {

@@ -23,6 +23,7 @@ import braid.daemon.uplink.NicUnit;
 import braid.daemon.wiring.Wiring;
 import braid.directory.NicMap;
 import braid.host.NetDevice;
+import braid.port.text.ShellWord;
 import braid.ssi.MemberState;
 import braid.ssi.MemberStatus;
 import braid.ssi.Standing;
@@ -264,7 +265,7 @@ public final class Diagnosis {
               unit + ": no carrier at " + watched,
               unit.spec().kind() == NicSpec.Kind.VFIO
                   ? "See the cable"
-                  : "See the cable and 'ip link show " + watched + "'"));
+                  : "See the cable and 'ip link show " + ShellWord.of(watched) + "'"));
     } else if (!unit.unconnected().isEmpty()) {
       found.add(
           Condition.of(
@@ -274,9 +275,7 @@ public final class Diagnosis {
               unit + ": its frames reach no other host, " + unit.unconnected(),
               "Name its uplink in the configuration, or put "
                   + unit.spec().interfaceName()
-                  + " into a bridge with a network ('ip link set "
-                  + unit.spec().interfaceName()
-                  + " master BRIDGE')"));
+                  + " into a bridge with a network"));
     }
   }
 
@@ -296,7 +295,9 @@ public final class Diagnosis {
         loop.out()
             ? "Unplug one of the two cables, or give each uplink a bridge of its own; it is tried"
                 + " again every 30 s"
-            : "Take it out ('ip link set " + uplink + " nomaster'), the node did not put it there");
+            : "Take it out ('ip link set "
+                + ShellWord.of(uplink)
+                + " nomaster'), the node did not put it there");
   }
 
   private static Condition flooded(String nic) {

@@ -202,7 +202,7 @@ public final class ForegroundStack implements AutoCloseable {
       throw new ConfigException(
           "braid guest",
           "this machine has no virtio NIC",
-          "Attach one: braid node prints the QEMU arguments");
+          "Attach one; the host's node prints the QEMU arguments");
     }
     if (options.nics.isEmpty()) {
       return all;

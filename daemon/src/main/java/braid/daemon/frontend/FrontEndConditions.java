@@ -26,7 +26,7 @@ final class FrontEndConditions {
               "front-end",
               Level.FAULT,
               view.interfaceName() + " has no device: no node answers on any virtio NIC",
-              "Start the node on the host, or attach the device that 'braid guest-config' prints"));
+              "Start the node on the host, or attach a device of it; see 'braid guest-config --help'"));
     }
     long dedicated = view.nics().stream().filter(nic -> isMember(view, nic)).count();
     if (dedicated > 1 && mode != BondMode.ACTIVE_BACKUP && mode != BondMode.BALANCE_TLB) {

@@ -130,7 +130,7 @@ final class TransparentPath {
     return failures.stream()
         .findFirst()
         .orElse(
-            "the machine has no added device. 'braid guest-config --ssi --transparent' on the host prints one");
+            "the machine has no added device. Add one on the host; see --transparent in 'braid guest-config --help'");
   }
 
   private static Optional<String> silence(List<ClaimClientPort> devices) {

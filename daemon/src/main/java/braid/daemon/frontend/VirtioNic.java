@@ -60,7 +60,7 @@ public record VirtioNic(String address, String interfaceName, long mac, String v
   private static String obstacle(Path sysfs, Path function, Path device) throws IOException {
     Path group = function.resolve("iommu_group/devices");
     if (!Files.isDirectory(group)) {
-      return "there is no IOMMU. 'braid guest-config --ssi' on the host prints one, and the kernel"
+      return "there is no IOMMU. The host adds one (see --ssi in 'braid guest-config --help'), and the kernel"
           + " needs intel_iommu=on";
     }
     if (!Files.readString(device.resolve("features")).startsWith("1", ACCESS_PLATFORM)) {

@@ -207,7 +207,7 @@ public final class KernelAttachment implements Attachment {
             .filter(link -> Uplinks.physical(link) || ours.contains(link.name()))
             .map(
                 link ->
-                    "%s is in a bridge with %s, which would make a loop. Take one of them out, or use 'braid protect'"
+                    "%s is in a bridge with %s, which would make a loop. Take one of them out, or see 'braid protect --help'"
                         .formatted(spec.tap(), link.name()))
             .findFirst()
             .orElse("");

@@ -6,6 +6,7 @@ import braid.kernel.net.BridgeLease;
 import braid.kernel.net.Link;
 import braid.kernel.net.LinkDetails;
 import braid.kernel.net.Netlink;
+import braid.port.text.ShellWord;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -97,7 +98,7 @@ public record BridgeCheck(String name, List<Link> links, String where) {
           where,
           name + " runs spanning tree, whose frames do not cross the standby path",
           "Turn it off: 'ip link set "
-              + name
+              + ShellWord.of(name)
               + " type bridge stp_state 0', and in the host's network configuration");
     }
   }

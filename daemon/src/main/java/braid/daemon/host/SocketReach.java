@@ -5,6 +5,7 @@ import braid.control.health.Kind;
 import braid.control.health.Level;
 import braid.daemon.config.SocketSpec;
 import braid.kernel.SocketAccess;
+import braid.port.text.ShellWord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +45,9 @@ public record SocketReach(@Nullable Path folder, SocketAccess access, boolean us
                   at.toString(),
                   Level.WARNING,
                   who() + " may connect to guests' sockets in " + folder + " but not enter " + at,
-                  "Put the sockets where it can, as in /run/braid, or 'chmod o+x " + at + "'"));
+                  "Put the sockets where it can, as in /run/braid, or 'chmod o+x "
+                      + ShellWord.of(at)
+                      + "'"));
         }
       } catch (IOException | UnsupportedOperationException e) {
         return Optional.empty(); // missing: the node will make it with the right access

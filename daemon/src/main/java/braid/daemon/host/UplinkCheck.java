@@ -2,6 +2,7 @@ package braid.daemon.host;
 
 import braid.daemon.config.NicSpec;
 import braid.kernel.net.Link;
+import braid.port.text.ShellWord;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -86,7 +87,9 @@ final class UplinkCheck {
                   + " "
                   + upper.get().name()
                   + " stands: Linux lets it into no bridge, and below no other macvtap",
-              "Remove that ('ip link del " + upper.get().name() + "'), or name another interface"));
+              "Remove that ('ip link del "
+                  + ShellWord.of(upper.get().name())
+                  + "'), or name another interface"));
     }
     return nic.move() ? movable() : reached();
   }
@@ -113,7 +116,7 @@ final class UplinkCheck {
                         + vlan.name()
                         + " stands: with AF_XDP it would be cut off",
                     "Remove that ('ip link del "
-                        + vlan.name()
+                        + ShellWord.of(vlan.name())
                         + "'), or share this interface with the host ('packet: "
                         + uplink.name()
                         + "')"));

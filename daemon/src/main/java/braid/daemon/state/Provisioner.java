@@ -152,7 +152,7 @@ public final class Provisioner implements Provisioning {
     if (settings.containsKey("pcap")) {
       // Operators must not write files with the node's rights.
       throw new RefusedException(
-          Kind.INVALID, "'pcap' can be set only in the file", "Use 'braid capture'.");
+          Kind.INVALID, "'pcap' can be set only in the file", "See 'braid capture --help'.");
     }
     if (!settings.containsKey("tap")
         && !settings

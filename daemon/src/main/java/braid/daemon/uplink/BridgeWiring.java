@@ -19,6 +19,7 @@ import braid.kernel.net.IpAddress;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
 import braid.kernel.process.HeldName;
+import braid.port.text.ShellWord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -256,7 +257,7 @@ public final class BridgeWiring implements AutoCloseable, Bypass.Marks {
         throw new ConfigException(
             port.name(),
             "it has become a port of something else",
-            "Take it out ('ip link set " + port.name() + " nomaster')");
+            "Take it out ('ip link set " + ShellWord.of(port.name()) + " nomaster')");
       }
       undo(List.of(undo));
     }

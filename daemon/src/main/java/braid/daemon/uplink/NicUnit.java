@@ -31,6 +31,7 @@ import braid.port.CapturePort;
 import braid.port.Clock;
 import braid.port.LinkState;
 import braid.port.Port;
+import braid.port.text.ShellWord;
 import braid.ssi.beacon.BeaconFilter;
 import braid.ssi.monitor.ArpLimiter;
 import braid.ssi.monitor.ProbeBudget;
@@ -315,7 +316,7 @@ public final class NicUnit {
             + ": the bridge of the default route, "
             + now.bridge()
             + ", has no port to the LAN. See 'ip link show master "
-            + now.bridge()
+            + ShellWord.of(String.valueOf(now.bridge()))
             + "'"
         : obstacle;
   }

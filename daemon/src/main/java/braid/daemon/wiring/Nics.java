@@ -134,7 +134,9 @@ public final class Nics {
             Kind.FAILED,
             "nic '" + name + "' still carries traffic after " + patience.toMillis() + " ms",
             "It stays unused by bonds with another member; add one, or take it back with"
-                + " 'braid nic drain --undo'.");
+                + " 'braid nic drain --undo "
+                + name
+                + "'.");
       }
       if (!pause()) {
         throw new RefusedException(

@@ -1,0 +1,2 @@
+/// Puts names and paths into the commands that messages suggest.
+package braid.port.text;
