@@ -18,6 +18,8 @@ module braid.kernel {
       braid.daemon;
   exports braid.kernel.log to
       braid.daemon;
+  exports braid.kernel.paging to
+      braid.daemon;
   exports braid.kernel.jextract to
       braid.nic;
   exports braid.kernel.sys to

@@ -52,6 +52,11 @@ class TransparentPathTest {
       await().until(() -> frontEnd().nics().size() == 1);
       assertThat(guest.run("ip address show ssi0")).contains("eth0", ADDRESS);
 
+      assertThat(Path.of("/proc/" + guest.node().pid() + "/smaps"))
+          .content()
+          .as("the JVM's code is locked in memory")
+          .containsPattern("r-xp .*/libjvm.so\\n(?:\\w+:.*\\n)*?VmFlags:.* lo ");
+
       plug(testbed, "vm1@2.sock", "added");
       assertFrontEndCarries();
 

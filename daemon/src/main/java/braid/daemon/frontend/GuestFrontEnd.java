@@ -22,6 +22,7 @@ import braid.guest.TransportException;
 import braid.kernel.LinuxException;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
+import braid.kernel.paging.ProgramPages;
 import braid.kernel.vfio.PciFunction;
 import braid.port.Clock;
 import braid.ssi.MemberStatus;
@@ -108,6 +109,9 @@ public final class GuestFrontEnd {
     scan.first(opened.links()).forEach(found -> take(opened, found));
     if (devices.isEmpty() && !failures.isEmpty() && !spec.transparent()) {
       throw new ConfigException("front-end", failures.values().iterator().next());
+    }
+    if (!ProgramPages.lock()) {
+      LOG.info("the program cannot be locked in memory; raise 'ulimit -l' to prevent its paging");
     }
     follow();
   }

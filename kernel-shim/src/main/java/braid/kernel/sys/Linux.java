@@ -31,6 +31,7 @@ public final class Linux {
   private static final CFunction MMAP = CFunction.of("mmap");
   private static final CFunction MUNMAP = CFunction.of("munmap");
   private static final CFunction MLOCK = CFunction.of("mlock");
+  private static final CFunction MLOCK2 = CFunction.of("mlock2");
   private static final CFunction MADVISE = CFunction.of("madvise");
   private static final CFunction EVENTFD = CFunction.of("eventfd");
   private static final CFunction POLL = CFunction.of("poll");
@@ -167,6 +168,11 @@ public final class Linux {
   /// Locks memory in RAM.
   public static int mlock(long address, long length) {
     return MLOCK.asInt(address, length, 0);
+  }
+
+  /// Locks memory in RAM as the flags say.
+  public static int mlock2(long address, long length, int flags) {
+    return MLOCK2.asInt(address, length, flags);
   }
 
   /// Gives advice about memory.
