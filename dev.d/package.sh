@@ -59,6 +59,7 @@ package_program() {
   local app=$1/usr/lib/braid
   mkdir -p "$app/bin" "$1/usr/bin"
   install -m 755 "$APP/bin/braid" "$PACKAGING"/debian/{reload,guest-network} "$app/bin/"
+  install -D -m 644 -t "$app/bin/guest-network.d" "$PACKAGING"/debian/guest-network.d/*
   cp -r "$APP/lib" "$app/lib"
   quiet "$JAVA_HOME/bin/jlink" --module-path "$app/lib" --ignore-signing-information \
     --add-modules "$PACKAGE_MODULES,$PACKAGE_CASTLE" --strip-debug --no-header-files \

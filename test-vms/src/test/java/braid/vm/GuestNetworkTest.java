@@ -37,6 +37,7 @@ class GuestNetworkTest {
         mkdir -p /run/guest-system /run/network /run/systemd/system /run/systemd/network \\
           /etc/systemd/system/multi-user.target.wants
         install -D -t /run/bin '%s' '%s'
+        cp -r '%1$s.d' /run/bin
         for name in plug systemctl systemd-run udevadm networkctl ifup ifdown ifquery sleep; do
           ln -s guest-system.sh /run/bin/$name
         done
