@@ -162,7 +162,7 @@ final class TransparentEnablement {
       throw new RefusedException(
           Kind.FAILED,
           SERVICE + ".service failed" + (outcome.text().isBlank() ? "" : ": " + outcome.text()),
-          "The network was not changed. 'journalctl -t braid-guest' has the details");
+          "The network was not changed. 'journalctl -u " + SERVICE + "' has the details");
     }
   }
 }

@@ -27,7 +27,7 @@ public final class ClaimClientPort extends ThroughPort {
   private boolean claimed;
   private long sendAt;
   private long receivesUntil = Long.MIN_VALUE;
-  private volatile long answersUntil = Long.MIN_VALUE;
+  private volatile long answersUntil = Long.MAX_VALUE;
   private volatile int tag;
   private volatile int served;
 
@@ -51,7 +51,7 @@ public final class ClaimClientPort extends ThroughPort {
     served = interfaceTag;
   }
 
-  /// Whether the node has answered lately; any thread.
+  /// Whether the node has answered lately, or still has time for its first answer; any thread.
   public boolean answers(long now) {
     return now < answersUntil;
   }
@@ -110,6 +110,9 @@ public final class ClaimClientPort extends ThroughPort {
   }
 
   private void request(long now) {
+    if (answersUntil == Long.MAX_VALUE) {
+      answersUntil = now + PathLease.LEASE_NANOS;
+    }
     Frame frame = room() > 0 ? frames.take() : null;
     sendAt = now + (frame == null && super.link().up() ? RETRY_NANOS : PERIOD_NANOS);
     if (frame != null) {

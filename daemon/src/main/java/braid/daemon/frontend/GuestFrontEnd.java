@@ -333,6 +333,7 @@ public final class GuestFrontEnd {
     ClusterNics next =
         ClusterNics.of(
             transparent
+                .filter(path -> sources.isEmpty() || !path.reason().isEmpty())
                 .flatMap(TransparentPath::kernelList)
                 .map(list -> List.of(new ClusterNics.Source(list, State.ACTIVE)))
                 .orElse(sources));

@@ -72,9 +72,9 @@ final class TransparentPath {
     return reason;
   }
 
-  /// The NICs behind the kernel's NIC, while that carries the traffic.
+  /// The NICs behind the kernel's NIC.
   Optional<NicList> kernelList() {
-    return choice.list().filter(_ -> !reason.isEmpty());
+    return choice.list();
   }
 
   /// Follows the interfaces and the devices.
