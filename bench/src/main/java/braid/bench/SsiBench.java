@@ -20,6 +20,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -42,6 +43,9 @@ final class SsiBench {
       ip address add 10.76.0.2/24 dev $name && ip link set $name up
       """
           .formatted(STOCK_MAC);
+
+  /// More than the queries that a transparent front-end sends on the kernel's NIC in a round.
+  private static final long QUERY_BYTES_MAX = 100_000;
 
   private static final int UPLINK_FLOWS = 12;
 
@@ -71,6 +75,9 @@ final class SsiBench {
     }
     if (options.parts().contains(Part.UPLINKS)) {
       setups.add(this::uplinks);
+    }
+    if (options.parts().contains(Part.TRANSPARENT)) {
+      setups.add(this::modes);
     }
     return comparison.run(setups);
   }
@@ -136,6 +143,35 @@ final class SsiBench {
     // The frames do not pass the JVM, so it needs no warm-up.
     return List.of(
         new Match(tasks(describe(processors) + ", no IOMMU", "at least 0.95"), sides, false));
+  }
+
+  /// The transparent mode beside the mode in which `ssi0` replaces the NIC.
+  private List<Match> modes(Testbed testbed) {
+    FrontEndModes modes = new FrontEndModes(testbed);
+    List<Entrant> sides =
+        List.of(
+            new Entrant("with --transparent", () -> onOurDriver(modes)),
+            new Entrant("without", () -> eachWay(modes.replacing(), Topology.GATEWAY)));
+    BiConsumer<String, List<Double>> add =
+        (task, seconds) -> {
+          out.println(task + ": " + seconds + " s");
+          comparison.once(new Task(task, "s", ""), sides, seconds);
+        };
+    add.accept("from the launch to the first ping", modes.start());
+    for (int round = 0; round < options.turns().rounds(); round++) {
+      add.accept("pause when stopped for " + FrontEndModes.HANG_SECONDS + " s", modes.hang());
+      add.accept("pause when killed", modes.restart("KILL"));
+      add.accept("pause when restarted, as by an upgrade", modes.restart("TERM"));
+    }
+    sides.forEach(side -> warmUp(side.measure()));
+    return List.of(new Match(tasks("steady", "at least 0.9"), sides, false));
+  }
+
+  /// Rates of 0 drop the round, because the kernel's NIC would flatter it.
+  private double[] onOurDriver(FrontEndModes modes) {
+    long before = modes.kernelBytes();
+    double[] rates = eachWay(modes.transparent(), Topology.GATEWAY);
+    return modes.kernelBytes() - before < QUERY_BYTES_MAX ? rates : new double[rates.length];
   }
 
   private void compareStart(String guest, List<Entrant> sides, List<StartRates.Rates> early) {

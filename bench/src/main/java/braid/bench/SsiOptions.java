@@ -23,10 +23,10 @@ record SsiOptions(
              bench ssi [options] [--part NAME]... [--processors N] [--warm-up S] [--uplink MBIT]
 
         TCP of a guest through Braid's front-end, beside the kernel's driver in the same guest; and
-        three limited uplinks beside one. Defaults: 3 forks, 3 rounds, 3 s; about 40 minutes.
+        three limited uplinks beside one. Defaults: 3 forks, 3 rounds, 3 s; about an hour.
 
-        --part NAME     only this: start, steady, kernel (a guest without an IOMMU) or uplinks;
-                        may be repeated
+        --part NAME     only this: start, steady, kernel (a guest without an IOMMU), uplinks or
+                        transparent (both modes, and their pauses); may be repeated
         --processors N  only a guest with N processors (default: 1 and 2; kernel and uplinks: 2)
         --warm-up S     seconds of traffic before the steady rates (default 90; --quick: 5)
         --uplink MBIT   the limit of each uplink (default 50)
@@ -41,7 +41,9 @@ record SsiOptions(
     /// TCP in a guest without an IOMMU, where the kernel drives the member of `ssi0`.
     KERNEL,
     /// Three uplinks beside one.
-    UPLINKS
+    UPLINKS,
+    /// The transparent mode beside the other.
+    TRANSPARENT
   }
 
   /// @throws IllegalArgumentException if an argument is wrong
@@ -83,9 +85,10 @@ record SsiOptions(
       case "steady" -> Part.STEADY;
       case "kernel" -> Part.KERNEL;
       case "uplinks" -> Part.UPLINKS;
+      case "transparent" -> Part.TRANSPARENT;
       default ->
           throw new IllegalArgumentException(
-              "--part is start, steady, kernel or uplinks, not " + name);
+              "--part is start, steady, kernel, uplinks or transparent, not " + name);
     };
   }
 

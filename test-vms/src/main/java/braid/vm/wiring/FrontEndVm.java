@@ -48,9 +48,14 @@ public final class FrontEndVm {
   ///
   /// @param options further options of that command, such as `--per-nic`
   public static Definition define(Machine host, String... options) {
+    return define("vm1", host, options);
+  }
+
+  /// The same for another guest, which the host must have.
+  public static Definition define(String guest, Machine host, String... options) {
     String command =
-        "braid guest-config vm1 --ssi --format qemu --memory 512M --no-kvm --qemu %s %s"
-            .formatted(GuestFiles.here().qemu10(), String.join(" ", options));
+        "braid guest-config %s --ssi --format qemu --memory 512M --no-kvm --qemu %s %s"
+            .formatted(guest, GuestFiles.here().qemu10(), String.join(" ", options));
     String arguments =
         host.run(command.strip())
             .lines()
@@ -63,7 +68,7 @@ public final class FrontEndVm {
       throw new TestbedException("'" + command + "' printed no device: " + arguments);
     }
     QemuVm.Builder machine =
-        QemuVm.builder("vm1")
+        QemuVm.builder(guest)
             .braid(AppDisk.braid())
             .definition(WORD_GAP.splitAsStream(arguments).toList());
     Definition definition = new Definition(machine, mac.group(1), true);
@@ -133,9 +138,12 @@ public final class FrontEndVm {
       guests:
         ssi0: {bond: ssi, %s}
       END
+      cat >/run/engine <<'END'
       echo the engine starts
       braid node --config /etc/braid/guest.yaml
       echo the engine ended with $?
+      END
+      sh /run/engine
       """
           .formatted(
               iommu && !transparent ? "" : "sch_ingress cls_bpf act_mirred",
@@ -177,23 +185,52 @@ public final class FrontEndVm {
     if (!vm.check("grep -h jsa /proc/$(pidof java)/maps; true").contains("braid.jsa")) {
       throw new TestbedException("the guest's JVM does not use the class archive of its disk");
     }
-    String name =
-        transparent
-            ? vm.check("basename $(dirname $(grep -l " + mac + " /sys/class/net/*/address))")
-                .strip()
-            : "ssi0";
-    String _ =
-        vm.check("ip address add %s/24 dev %s && ip link set %2$s up".formatted(address, name));
+    awaitNetwork(address);
     if (transparent) {
       log().await(CARRIES, PATIENCE);
     }
-    vm.pingUntilAnswered(Topology.GATEWAY);
     if (!iommu) {
       String status = vm.agent().check("braid status -o json", PATIENCE);
       if (!OFFLOADED.matcher(status).find()) {
         throw new TestbedException("ssi0 is not offloaded:\n" + status);
       }
     }
+  }
+
+  /// Gives the machine its address as soon as it has an interface for it, which a transparent guest
+  /// has before its engine runs. Then waits until the gateway answers.
+  ///
+  /// @param address on the LAN, without a prefix length
+  public void awaitNetwork(String address) {
+    String name =
+        transparent
+            ? "$(basename $(dirname $(grep -l " + mac + " /sys/class/net/*/address)))"
+            : "ssi0";
+    String _ =
+        vm.agent()
+            .check(
+                """
+        name=%s
+        until [ -e /sys/class/net/$name ]; do sleep 0.5; done
+        ip address show dev $name | grep -q %s/ || ip address add %2$s/24 dev $name
+        ip link set $name up
+        """
+                    .formatted(name, address),
+                PATIENCE);
+    vm.pingUntilAnswered(Topology.GATEWAY);
+  }
+
+  /// Ends the engine by a signal, such as `TERM`, and launches it again without waiting for it.
+  public void restart(String signal) {
+    String _ =
+        vm.check(
+            """
+        pid=$(pidof java)
+        kill -%s $pid
+        while [ -e /proc/$pid ]; do sleep 0.2; done
+        sh /run/engine >/dev/console 2>&1 &
+        """
+                .formatted(signal));
   }
 
   /// What `braid status` prints in the guest.
