@@ -17,15 +17,25 @@ PACKAGE_GLIBC=2.36
 
 PACKAGE_ROOT=$ROOT/target/package
 
+package_fingerprint() {
+  fingerprint "$APP" "$PACKAGING" "$ROOT"/{*.md,docs,dev.d,target/braid_*.deb}
+}
+
 build_package() {
+  local stamp=$ROOT/target/package.fingerprint
+  remove_jars_of_other_commits
+  build_app
+  if [ "$(cat "$stamp" 2>/dev/null)" = "$(package_fingerprint)" ]; then
+    say "up to date: $(echo "$ROOT"/target/braid_*.deb)"
+    return
+  fi
   package_files
   package_archive
+  package_fingerprint >"$stamp"
 }
 
 package_files() {
   need_packages "the package" binutils
-  remove_jars_of_other_commits
-  build_app
   say "make $PACKAGE_ROOT"
   rm -rf "$PACKAGE_ROOT" "$ROOT"/target/braid_*.deb
   package_program "$PACKAGE_ROOT"

@@ -47,6 +47,7 @@ need_all_tests() {
   need_debian_vm
   need_ifupdown2
   need_network_manager
+  need_kvm
 }
 
 part_default() {
