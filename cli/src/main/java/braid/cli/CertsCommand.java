@@ -7,6 +7,7 @@ import braid.pki.PemFiles;
 import braid.pki.PkiException;
 import braid.pki.Validity;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
@@ -157,8 +158,9 @@ final class CertsCommand implements Runnable {
             "this is the name of the authority's own files",
             "Choose another one");
       }
-      issue(folder, validity);
       Path certificate = PemFiles.certificate(folder, node);
+      boolean renewed = Files.exists(PemFiles.key(folder, node));
+      issue(folder, validity);
       common.say(
           "Made "
               + certificate
@@ -170,9 +172,11 @@ final class CertsCommand implements Runnable {
               + validity.until()
               + ".");
       common.say(
-          "Next, copy these two and "
-              + PemFiles.certificate(folder, PemFiles.AUTHORITY)
-              + " to the node, and name the three in its configuration.");
+          renewed
+              ? "The node uses them within a minute once they are in its folder, or at once after 'braid reload'."
+              : "Next, copy these two and "
+                  + PemFiles.certificate(folder, PemFiles.AUTHORITY)
+                  + " to the node, and name the three in its configuration.");
       return 0;
     }
 
