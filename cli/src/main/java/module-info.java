@@ -17,6 +17,9 @@ module braid.cli {
 
   exports braid.cli;
 
+  provides java.net.spi.InetAddressResolverProvider with
+      braid.cli.resolver.NodeResolver;
+
   opens braid.cli to
       info.picocli;
   opens braid.cli.cluster to

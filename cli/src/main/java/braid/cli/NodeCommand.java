@@ -1,6 +1,7 @@
 package braid.cli;
 
 import braid.cli.operator.Signals;
+import braid.cli.resolver.NodeResolver;
 import braid.daemon.Node;
 import braid.daemon.Standby;
 import braid.daemon.config.ConfigException;
@@ -95,6 +96,7 @@ final class NodeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     Threads.catchOthers();
+    NodeResolver.enable();
     try (TakeoverPriority priority = new TakeoverPriority()) {
       if (takeover && !Boolean.getBoolean("braid.front-end")) {
         priority.raiseWhenLate();
@@ -120,6 +122,9 @@ final class NodeCommand implements Callable<Integer> {
         };
     boolean reloads = Signals.each("HUP", reload);
     Written settings = settings();
+    if (settings.config().directoryBind() != null) {
+      NodeResolver.prefetchOwnName();
+    }
     HostChecks.requireIoUring();
     Path file = config;
     Node.Source source =
