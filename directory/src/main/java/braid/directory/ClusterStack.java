@@ -110,7 +110,10 @@ final class ClusterStack {
     stack.add(new REDIRECT());
     JChannel channel = new JChannel(stack).name(settings.node());
     channel.addAddressGenerator(
-        () -> ExtendedUUID.randomUUID().put(SHARES_STATE, new byte[] {LEVEL}));
+        () ->
+            ExtendedUUID.randomUUID()
+                .put(SHARES_STATE, new byte[] {LEVEL})
+                .put(Goodbyes.KEY, new byte[] {1}));
     return channel;
   }
 

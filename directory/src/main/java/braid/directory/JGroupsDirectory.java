@@ -86,6 +86,7 @@ public final class JGroupsDirectory implements Directory {
   private final Counter rejected = new Counter("directory_messages_rejected");
   private final Counter refusals = new Counter("directory_certificates_refused");
   private final Troubles troubles;
+  private final Goodbyes goodbyes = new Goodbyes();
   private final @Nullable TlsSockets sockets;
   private @Nullable HostAddresses host;
   private final long incarnation;
@@ -308,6 +309,11 @@ public final class JGroupsDirectory implements Directory {
   }
 
   @Override
+  public boolean departed(String node) {
+    return goodbyes.departed(node);
+  }
+
+  @Override
   public Optional<String> missing(String node) {
     return troubles.why(node);
   }
@@ -350,6 +356,7 @@ public final class JGroupsDirectory implements Directory {
     thread.close(() -> {});
     JChannel joined = channel;
     if (joined != null) {
+      Goodbyes.say(joined);
       joined.close();
     }
     if (folder != null) {
@@ -704,6 +711,7 @@ public final class JGroupsDirectory implements Directory {
   private final class FromGroup implements Receiver {
     @Override
     public void viewAccepted(View view) {
+      goodbyes.viewChanged(view);
       thread.execute(() -> entered(view));
     }
 
@@ -713,7 +721,9 @@ public final class JGroupsDirectory implements Directory {
           Arrays.copyOfRange(
               message.getArray(), message.getOffset(), message.getOffset() + message.getLength());
       String sender = Utils.extractRaftId(message.getSrc());
-      thread.execute(() -> heard(sender, bytes));
+      if (sender == null || !goodbyes.heard(message.getSrc(), bytes)) {
+        thread.execute(() -> heard(sender, bytes));
+      }
     }
   }
 }

@@ -1,6 +1,8 @@
 package braid.directory;
 
+import braid.port.Threads;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +28,14 @@ import org.jspecify.annotations.Nullable;
 ///   that is starting as well.
 /// - Each search waits for the first answers. Version 5.4 does so only in its first one: when all
 ///   nodes start at once, the others would never find the one that began the group.
+/// - A starting node asks all voters at once, so one that is unreachable does not delay it when
+///   another one answers.
 final class VoterSearch extends TCPPING {
+  private static final long LOOK_MILLIS = 10;
+
+  /// The threads that send the first requests of the search on this thread.
+  private static final ScopedValue<List<Thread>> SENDERS = ScopedValue.newInstance();
+
   private final Duration answer;
 
   /// @param answer time between two questions
@@ -38,10 +47,28 @@ final class VoterSearch extends TCPPING {
 
   @Override
   public void findMembers(List<Address> members, boolean initial, Responses responses) {
-    super.findMembers(members, initial, responses);
-    if (initial) {
-      judgeLater(members, responses);
-      responses.waitFor(answer.toMillis()); // ends when a leader has answered
+    if (!initial) {
+      super.findMembers(members, false, responses);
+      return;
+    }
+    List<Thread> senders = new ArrayList<>();
+    ScopedValue.where(SENDERS, senders).run(() -> super.findMembers(members, true, responses));
+    // The time for an answer begins after the handshakes, which are slow on a busy machine.
+    while (!responses.isDone() && senders.stream().anyMatch(Thread::isAlive)) {
+      responses.waitFor(LOOK_MILLIS);
+    }
+    judgeLater(members, responses);
+    responses.waitFor(answer.toMillis()); // ends when a leader has answered
+  }
+
+  @Override
+  protected void sendDiscoveryRequest(Message request) {
+    if (SENDERS.isBound()) {
+      SENDERS
+          .get()
+          .add(Threads.task("braid-directory-dial", () -> super.sendDiscoveryRequest(request)));
+    } else {
+      super.sendDiscoveryRequest(request);
     }
   }
 

@@ -38,6 +38,10 @@ class SeedsTest {
         await().until(() -> cluster.get(name).map().nics().size() == 3);
       }
       assertThat(cluster.get("f4").claim(MAC).join().token()).isGreaterThan(owned.token());
+      await().until(() -> a.departed("f2") && cluster.get("f1").departed("f2"));
+      assertThat(a.departed("f1")).isFalse();
+      join(cluster, "f2");
+      await().until(() -> !a.departed("f2"));
     }
   }
 
