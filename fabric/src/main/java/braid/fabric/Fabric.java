@@ -243,6 +243,17 @@ public final class Fabric implements AutoCloseable {
     return log.counters();
   }
 
+  /// Ends the sessions in both directions with a goodbye, and takes no new ones. On the worker.
+  ///
+  /// @param takeover another process of this node is about to listen, and users are to wait for it
+  public void endSessions(boolean takeover) {
+    String reason =
+        "node " + settings.node() + (takeover ? " hands over to a new process" : " shuts down");
+    sessions.close(new Goodbye(takeover ? Goodbye.TAKEOVER : Goodbye.CLOSED, reason));
+    dialing.forEach(port -> port.close(reason));
+    dialing.clear();
+  }
+
   /// Sends a goodbye to all peers, closes all connections and waits for them, then ends the
   /// threads. Any thread but the worker's, while the worker runs or after its end. Frames of its
   /// ports that are still out may be released afterwards.
@@ -283,11 +294,7 @@ public final class Fabric implements AutoCloseable {
 
   private void farewell() {
     worker.remove(sessions);
-    sessions.close("node " + settings.node() + " shuts down");
-    for (FabricPort port : dialing) {
-      port.close("node " + settings.node() + " shuts down");
-    }
-    dialing.clear();
+    endSessions(false);
   }
 
   /// Passes the results of the I/O threads to the worker as commands.

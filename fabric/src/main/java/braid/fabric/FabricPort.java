@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// **Continuity checks** (untagged frames of EtherType 0x8902, up to 128 bytes) overtake all
 /// queues, need no credit and are released as soon as they are sent.
 ///
-/// **Link**: that of the far NIC while the session is established, otherwise down.
+/// **Link**: that of the far NIC while [#connected], otherwise down.
 ///
 /// **Thread**: the worker's, also for the methods that [Port] does not have; [#name] and
 /// [#counters] any.
@@ -191,6 +191,24 @@ public final class FabricPort implements Port, PathDialer.Outcome {
     session.announce(state);
   }
 
+  /// Tells the user, with the next [#flush], that the session is about to end. It carries frames
+  /// until then. A [#ping] after this is answered when the user knows.
+  public void announceLeaving() {
+    session.announceLeaving();
+  }
+
+  /// Whether the far end has announced the end of the session. That lasts until the connection ends
+  /// or, in a takeover, until the far node's new process has answered or had its time.
+  public boolean peerLeaving() {
+    return session.peerLeaving();
+  }
+
+  /// Sets what runs when [#peerLeaving] has changed. It runs inside this port's methods, so it must
+  /// not use the port.
+  public void onLeaving(Runnable listener) {
+    session.onLeaving(listener);
+  }
+
   /// Frames that [#send] accepted and that neither reached the far NIC nor were taken back.
   public int inFlight() {
     return traffic.pending();
@@ -203,7 +221,8 @@ public final class FabricPort implements Port, PathDialer.Outcome {
         + (further == null ? 0 : further.all().mapToInt(FabricPort::outstanding).sum());
   }
 
-  /// The session is established; the far NIC may still be without carrier.
+  /// The session is established, or waits up to 3 s for a process that takes the far node over. The
+  /// far NIC may still be without carrier.
   public boolean connected() {
     return session.connected();
   }

@@ -27,10 +27,16 @@ import org.jspecify.annotations.Nullable;
 /// stays up meanwhile, and the old connection stays open until the peer has answered on the new
 /// one, so that the peer sees no cut at all.
 ///
+/// **A takeover** of the peer ends the session, but the link stays up and frames wait until the
+/// peer's new process answers, for [#SUCCESSOR_NANOS] at most.
+///
 /// **Thread**: the worker's. **Never**: an exception because of a peer's data.
 final class FabricSession implements Port {
   /// A connection that lasted this many initial back-offs resets the back-off.
   private static final int GOOD = 10;
+
+  static final long SUCCESSOR_NANOS = 3_000_000_000L;
+  private static final long NEVER = Long.MAX_VALUE;
 
   private final SessionNames names;
   private final PortCounters counters;
@@ -75,6 +81,16 @@ final class FabricSession implements Port {
 
   /// Set when the peer ended the session for good: why.
   private @Nullable String over;
+
+  /// The peer has closed an established session, and no other has begun since.
+  private boolean peerClosed;
+
+  private boolean announcedLeaving;
+  private boolean peerLeaving;
+  private Runnable leavingChanged = () -> {};
+
+  /// Until when the link stays up for the peer's next process.
+  private long successorBy = NEVER;
 
   FabricSession(
       SessionNames names, SessionContext context, MemorySegment memory, PortCounters counters) {
@@ -202,6 +218,7 @@ final class FabricSession implements Port {
     if (paths != null && paths.probing()) {
       at = Math.min(at, paths.deadline(state == SessionState.UP));
     }
+    at = Math.min(at, successorBy);
     boolean expires = state != SessionState.UP && transmitter.held() > 0;
     return expires ? Math.min(at, downAt + timing.retain()) : at;
   }
@@ -229,9 +246,9 @@ final class FabricSession implements Port {
     return state;
   }
 
-  /// Established, or moving to another path.
+  /// Established, or moving to another path or to another process of the peer.
   boolean connected() {
-    return state == SessionState.UP || left != null;
+    return state == SessionState.UP || left != null || successorBy != NEVER;
   }
 
   /// How many [SessionQueues] the peer takes, as of its last greeting; 0 for this session alone.
@@ -291,6 +308,26 @@ final class FabricSession implements Port {
     }
   }
 
+  void announceLeaving() {
+    announcedLeaving = true;
+    outbox.leaving();
+  }
+
+  boolean peerLeaving() {
+    return peerLeaving;
+  }
+
+  void onLeaving(Runnable listener) {
+    leavingChanged = listener;
+  }
+
+  private void setPeerLeaving(boolean leaving) {
+    if (peerLeaving != leaving) {
+      peerLeaving = leaving;
+      leavingChanged.run();
+    }
+  }
+
   // A turn
 
   void turn() {
@@ -336,6 +373,9 @@ final class FabricSession implements Port {
   }
 
   private void timers(long now) {
+    if (now >= successorBy) {
+      linkDown();
+    }
     switch (state) {
       case IDLE -> {
         if (names.dial() != null && now >= redialAt && (paths == null || !paths.probing())) {
@@ -442,11 +482,7 @@ final class FabricSession implements Port {
           paths.confirmed();
         }
       }
-      case Records.STATUS -> {
-        int speed = ring.getInt(body + 4);
-        boolean up = ring.getInt(body) != 0 && speed >= 0;
-        link = up ? new LinkState(true, speed) : LinkState.DOWN;
-      }
+      case Records.STATUS -> status(ring.getInt(body) != 0, ring.getInt(body + 4));
       case Records.PING -> outbox.pong(ring.getLong(body));
       case Records.PONG -> {
         outbox.answered(ring.getLong(body), clock.nanos());
@@ -467,6 +503,14 @@ final class FabricSession implements Port {
     return null;
   }
 
+  private void status(boolean carrier, int speed) {
+    if (!carrier && speed == Records.LEAVING) {
+      setPeerLeaving(true);
+    } else {
+      link = carrier && speed >= 0 ? new LinkState(true, speed) : LinkState.DOWN;
+    }
+  }
+
   private void goodbye(Goodbye bye) {
     boolean wasUp = state == SessionState.UP;
     boolean forGood = bye.code() != Goodbye.PROTOCOL;
@@ -474,9 +518,15 @@ final class FabricSession implements Port {
       over = bye.text();
       renew();
     }
+    if (wasUp && bye.code() == Goodbye.TAKEOVER && names.dial() != null) {
+      successorBy = clock.nanos() + SUCCESSOR_NANOS;
+      setPeerLeaving(true);
+    }
+    // A NIC that its node has withdrawn is asked for until the directory tells of that.
+    peerClosed = wasUp || (peerClosed && bye.code() == Goodbye.NO_NIC);
     // The frames that it sent before the goodbye are kept: they will not come again.
     lose(
-        wasUp ? FabricEvent.Kind.PEER_CLOSED : FabricEvent.Kind.REFUSED,
+        peerClosed ? FabricEvent.Kind.PEER_CLOSED : FabricEvent.Kind.REFUSED,
         "the peer says: " + bye.text(),
         forGood);
     if (bye.code() == Goodbye.REPLACED) {
@@ -590,6 +640,12 @@ final class FabricSession implements Port {
     over = null;
     upAt = now;
     link = hello.link();
+    peerClosed = false;
+    successorBy = NEVER;
+    setPeerLeaving(peerLeaving && known);
+    if (announcedLeaving) {
+      outbox.leaving();
+    }
     queuesOffered = at.shared() ? 0 : hello.queues();
     at.queue(SessionQueues.number(names.nic()));
     liveness.begin(now);
@@ -652,9 +708,17 @@ final class FabricSession implements Port {
       redial.reset();
     }
     downAt = state == SessionState.UP ? now : downAt;
-    link = LinkState.DOWN;
+    if (successorBy == NEVER) {
+      linkDown();
+    }
     state = SessionState.IDLE;
     redialAt = now + redial.next();
+  }
+
+  private void linkDown() {
+    link = LinkState.DOWN;
+    successorBy = NEVER;
+    setPeerLeaving(false);
   }
 
   /// Ends the session; see [FabricPort#close].
@@ -676,7 +740,7 @@ final class FabricSession implements Port {
     transmitter.detach();
     transmitter.expire();
     receiver.cut();
-    link = LinkState.DOWN;
+    linkDown();
     state = SessionState.CLOSED;
   }
 

@@ -121,12 +121,16 @@ public final class FabricSessions implements Pump {
 
   /// See [Fabric#withdraw].
   public boolean withdraw(String nic, String reason) {
+    return withdraw(nic, new Goodbye(Goodbye.CLOSED, reason));
+  }
+
+  private boolean withdraw(String nic, Goodbye bye) {
     if (served.remove(nic) == null) {
       return false;
     }
     for (int i = lodgings.size() - 1; i >= 0; i--) {
       if (lodgings.get(i).peer.nic().equals(nic)) {
-        end(lodgings.get(i), new Goodbye(Goodbye.CLOSED, reason));
+        end(lodgings.get(i), bye);
       }
     }
     return true;
@@ -146,9 +150,13 @@ public final class FabricSessions implements Pump {
 
   /// Ends everything.
   public void close(String reason) {
+    close(new Goodbye(Goodbye.CLOSED, reason));
+  }
+
+  void close(Goodbye bye) {
     closed = true;
     for (String nic : List.copyOf(served.keySet())) {
-      boolean _ = withdraw(nic, reason);
+      boolean _ = withdraw(nic, bye);
     }
     for (Stranger stranger : strangers) {
       stranger.connection.abort();

@@ -33,6 +33,9 @@ record Goodbye(int code, String text) {
   /// The session cannot go on from the numbers in the greeting: begin a new one.
   static final int RESUME = 8;
 
+  /// Another process of the same node is about to serve the NIC: begin a new session with it.
+  static final int TAKEOVER = 9;
+
   /// Writes the whole record.
   ///
   /// @param at native memory of a header and the longest body

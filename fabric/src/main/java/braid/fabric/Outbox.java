@@ -23,6 +23,7 @@ final class Outbox {
   private final long at = scratch.address();
   private LinkState status = LinkState.DOWN;
   private boolean statusDue;
+  private boolean leavingDue;
   private boolean pingDue;
   private boolean pongDue;
   private long pong;
@@ -48,6 +49,11 @@ final class Outbox {
   void status(LinkState link) {
     status = link;
     statusDue = true;
+  }
+
+  /// Announces the end of the session.
+  void leaving() {
+    leavingDue = true;
   }
 
   void ping() {
@@ -103,6 +109,9 @@ final class Outbox {
     if (statusDue) {
       long carrier = status.up() ? 1 : 0;
       statusDue = !put(to, Records.STATUS, carrier | (long) status.speedMbps() << 32);
+    }
+    if (leavingDue) {
+      leavingDue = !put(to, Records.STATUS, (long) Records.LEAVING << 32);
     }
     if (pingDue) {
       pingDue = !put(to, Records.PING, now);

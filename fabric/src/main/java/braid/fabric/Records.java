@@ -40,6 +40,10 @@ import braid.port.Frame;
 /// answered by one of the same length. Such a connection is a standby on another path, until a
 /// HELLO moves the session to it ([PathSet]).
 ///
+/// **Leaving.** A STATUS without carrier and with the speed -1 says that the NIC still works, but
+/// that the session is about to end. A node that does not know this sees a lost carrier, and so
+/// moves its traffic too.
+///
 /// **Queues.** If the answer offers more than one, the user may open further sessions for the NIC
 /// names `NIC#1`, `NIC#2` and so on. Both sides may send a flow on any of them ([SessionQueues]).
 ///
@@ -74,6 +78,9 @@ final class Records {
   static final int PONG = 7;
   static final int BYE = 8;
   static final int PROBE = 10;
+
+  /// The speed in a STATUS that announces the end of the session.
+  static final int LEAVING = -1;
 
   /// Body of a long PROBE: it fills a packet even of a network with jumbo frames.
   static final int PROBE_LONG = 9216;

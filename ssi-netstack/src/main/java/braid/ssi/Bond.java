@@ -67,6 +67,7 @@ public final class Bond implements Port, AutoCloseable {
   private final BondStations stations;
   private final Changeover changeover;
   private final TargetWatch targets;
+  private final BondListener listener;
   private BondConfig config;
 
   /// A bond without members, the only one of its worker.
@@ -100,6 +101,7 @@ public final class Bond implements Port, AutoCloseable {
       TargetWatch targets) {
     this.name = name;
     this.targets = targets;
+    this.listener = listener;
     this.hosts = hosts;
     this.config = config;
     this.control = control;
@@ -277,6 +279,38 @@ public final class Bond implements Port, AutoCloseable {
     election.unpin(member);
     changeover.choose(config, now, on ? Reason.DRAINED : Reason.FAIL_BACK);
     return true;
+  }
+
+  /// Sets whether the process behind a member is about to end, or is being replaced. Such a member
+  /// is drained at once, and only its carrier is checked. So a bond without another member keeps
+  /// its link, and its frames wait. Afterwards the hosts are announced to the new process.
+  ///
+  /// @return false when there is none of this name
+  public boolean leaving(String memberName, boolean on) {
+    Member member = find(memberName);
+    long now = clock.nanos();
+    if (member != null && member.leaving(on, now)) {
+      if (on) {
+        changeover.choose(config, now, Reason.DRAINED);
+      } else if (member.inUse()) {
+        stations.announce(now);
+      }
+      health.membersChanged();
+      listener.memberLeaving(memberName, on);
+    }
+    return member != null;
+  }
+
+  /// Lets the hold time of a member that has failed end no sooner than `nanos` from now. As in any
+  /// hold time, it is still used if no other member is up, or by [#setActive].
+  ///
+  /// @return false when there is none of this name
+  public boolean holdDown(String memberName, long nanos) {
+    Member member = find(memberName);
+    if (member != null) {
+      member.holdDown(clock.nanos() + nanos);
+    }
+    return member != null;
   }
 
   /// Sets what is known of the LAN behind a member, from the next turn on; a new member is

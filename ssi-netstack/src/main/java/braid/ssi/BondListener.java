@@ -18,4 +18,7 @@ public interface BondListener {
   ///
   /// @param known how many it has
   default void clientsRefused(int known) {}
+
+  /// A member has begun or ceased to be [leaving][Bond#leaving].
+  default void memberLeaving(String member, boolean leaving) {}
 }

@@ -29,6 +29,7 @@ final class Member {
 
   private Standing standing = Standing.NORMAL;
   private boolean draining;
+  private boolean leaving;
   private long leaveBy;
   private boolean inUse;
   private boolean failedInUse;
@@ -37,6 +38,7 @@ final class Member {
   private boolean local;
   private boolean silent;
   private long heldAt;
+  private long notBefore = Long.MIN_VALUE;
   private long upSince;
   private long failures;
   private Reason lastReason = Reason.CARRIER;
@@ -85,6 +87,29 @@ final class Member {
   void draining(boolean on, long now) {
     draining = on;
     leaveBy = now + BondLimits.LEAVE_NANOS;
+  }
+
+  /// See [Bond#leaving].
+  ///
+  /// @return whether that is a change
+  boolean leaving(boolean on, long now) {
+    if (leaving == on) {
+      return false;
+    }
+    leaving = on;
+    draining = on;
+    leaveBy = now;
+    if (on) {
+      checks.down(now);
+    } else {
+      checks.rewatch(health, state != MemberState.DOWN, healthy(), now);
+    }
+    return true;
+  }
+
+  /// See [Bond#holdDown].
+  void holdDown(long until) {
+    notBefore = until;
   }
 
   /// It holds no frame of ours and will get none.
@@ -210,7 +235,11 @@ final class Member {
 
   /// A member of another bond found the target lost, or back again.
   boolean targetChanged() {
-    return state != MemberState.DOWN && checks.targetChanged();
+    return checked() && checks.targetChanged();
+  }
+
+  private boolean checked() {
+    return state != MemberState.DOWN && !leaving;
   }
 
   /// Its checks beyond the carrier.
@@ -237,6 +266,9 @@ final class Member {
       move(MemberState.Event.CARRIER_LOST, now);
       return;
     }
+    if (leaving) {
+      return;
+    }
     if (state == MemberState.DOWN) {
       checks.up(now);
       move(MemberState.Event.CARRIER_FOUND, now);
@@ -254,7 +286,7 @@ final class Member {
   }
 
   private long eligibleAt() {
-    return heldAt + checks.delayNanos();
+    return Math.max(notBefore, heldAt + checks.delayNanos());
   }
 
   private boolean continuity(long now) {
@@ -346,12 +378,14 @@ final class Member {
         checks.give(frame);
       }
     }
-    checks.probe(now);
+    if (!leaving) {
+      checks.probe(now);
+    }
   }
 
   /// When [#judge] or [#probe] has something to do with no frame coming.
   long deadline(long now) {
-    if (state == MemberState.DOWN) {
+    if (!checked()) {
       return Long.MAX_VALUE;
     }
     long at = state == MemberState.HOLDING ? eligibleAt() : Long.MAX_VALUE;

@@ -459,4 +459,37 @@ class BondTest {
     lab.bond.send(new Frame[] {frame}, 1);
     assertThat(lab.counted("tx_drop_control")).isEqualTo(1);
   }
+
+  @Test
+  void aLeavingMemberGivesWayAtOnceWithoutAFailure() {
+    lab(CCM, 2).run(1_000 * MS);
+
+    lab.bond.leaving("m0", true);
+
+    assertThat(lab.bond.activeMember()).isEqualTo("m1");
+    assertThat(lab.changes.getLast().reason()).isEqualTo(Reason.DRAINED);
+    assertThat(lab.bond.members().getFirst().failures()).isZero();
+  }
+
+  @Test
+  void theOnlyMemberStaysInUseWhileItsProcessIsReplacedAndIsCheckedAgainAfterwards() {
+    lab(CCM_ARP, 1).run(1_000 * MS);
+    lab.bond.leaving("m0", true);
+    lab.nodes.getFirst().kill();
+    lab.run(2_000 * MS);
+    lab.nodes.getFirst().restart();
+    lab.peerGot.clear();
+    lab.bond.leaving("m0", false);
+    lab.run(500 * MS);
+
+    assertThat(lab.changes).hasSize(1);
+    assertThat(lab.bond.members().getFirst().failures()).isZero();
+    assertThat(lab.peerGot)
+        .as("a RARP announcement")
+        .anyMatch(frame -> Packets.type(frame) == 0x8035);
+
+    lab.nodes.getFirst().kill();
+    lab.run(500 * MS);
+    assertThat(lab.bond.members().getFirst().failures()).isOne();
+  }
 }
