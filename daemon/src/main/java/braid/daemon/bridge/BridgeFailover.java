@@ -81,7 +81,7 @@ final class BridgeFailover {
   private long renewAt;
   private long keepUntil = Long.MIN_VALUE;
 
-  /// @param lease     closed with this, as `watchdog` is
+  /// @param lease     closed with this, as `watchdog` and `nicReset` are
   /// @param confirmed whether the uplink is known to forward
   /// @param changed   called when [#borrowing] has changed
   BridgeFailover(
@@ -90,13 +90,14 @@ final class BridgeFailover {
       BridgeLease lease,
       StandbyTap standby,
       Watchdog watchdog,
+      HungNicReset nicReset,
       BooleanSupplier confirmed,
       Runnable changed) {
     this.lease = lease;
     this.standby = standby;
     this.watchdog = watchdog;
     this.announcements = new AnnounceLoop(host, bridge, confirmed, watchdog.stations());
-    this.nicReset = new HungNicReset(bridge);
+    this.nicReset = nicReset;
     this.changed = changed;
     this.loop = new TimedLoop("bridge-" + bridge, this::turn);
   }

@@ -228,7 +228,14 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
           new Parts(
               standby,
               new BridgeFailover(
-                  threads.host(), spec.name(), lease, standby, watchdog, this::confirmed, changed));
+                  threads.host(),
+                  spec.name(),
+                  lease,
+                  standby,
+                  watchdog,
+                  new HungNicReset(spec.name(), this::holdUplink),
+                  this::confirmed,
+                  changed));
       made.failover.resetsNic(spec.resetNic());
       parts = made;
       return made;
@@ -355,6 +362,21 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
         to == MemberState.HOLDING || (to == MemberState.UP && from != MemberState.HOLDING);
     if (back && (former.remove(member) || member.equals(bond.bond().activeMember()))) {
       failover().ifPresent(BridgeFailover::announce);
+    }
+  }
+
+  /// The lender's new process does not know the stations.
+  @Override
+  public void memberLeaving(String member, boolean leaving) {
+    if (!leaving && member.equals(bond.bond().activeMember())) {
+      failover().ifPresent(BridgeFailover::announce);
+    }
+  }
+
+  private void holdUplink(long nanos) {
+    UplinkMember uplink = own;
+    if (uplink != null) {
+      threads.worker().submit(() -> bond.bond().holdDown(uplink.name(), nanos));
     }
   }
 

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,10 +45,12 @@ final class HungNicReset implements AutoCloseable {
   /// restored them.
   private static final Semaphore ONE_AT_A_TIME = new Semaphore(1);
 
-  /// One failover; each has its own pauses, because each hang holds connections anew.
+  /// One failover. The pauses outlast it, or a NIC that hangs after each return would be reset each
+  /// time.
   private record Failover(long number, int bridge, int uplink) {}
 
   private final String bridge;
+  private final LongConsumer holdUplink;
   private @Nullable TimedLoop loop;
   private volatile @Nullable Failover wanted;
 
@@ -58,7 +61,10 @@ final class HungNicReset implements AutoCloseable {
   private @Nullable LinkReset unfinished;
   private int failures;
 
-  HungNicReset(String bridge) {
+  /// @param holdUplink gets, before each reset, the nanoseconds for which the bridge is not to
+  /// return
+  HungNicReset(String bridge, LongConsumer holdUplink) {
+    this.holdUplink = holdUplink;
     this.bridge = bridge;
   }
 
@@ -92,8 +98,9 @@ final class HungNicReset implements AutoCloseable {
       return now + IDLE_NANOS;
     }
     if (!failover.equals(watched)) {
-      nics.clear();
-      nicsOf(failover.bridge, kernel.links()).forEach(nic -> nics.put(nic, new NicHangDetector()));
+      List<String> names = nicsOf(failover.bridge, kernel.links());
+      nics.keySet().retainAll(names);
+      names.forEach(nic -> nics.putIfAbsent(nic, new NicHangDetector()));
       watched = failover;
     }
     nics.forEach(
@@ -125,7 +132,7 @@ final class HungNicReset implements AutoCloseable {
           bridge,
           nic.name());
     } else if (ONE_AT_A_TIME.tryAcquire()) {
-      detector.pause(now);
+      holdUplink.accept(detector.pause(now));
       LOG.warn("bridge {}: {} holds frames and sends none, so it is reset", bridge, nic.name());
       failures = 0;
       try {

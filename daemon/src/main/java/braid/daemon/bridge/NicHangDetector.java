@@ -5,7 +5,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Decides from the counters of one NIC when to reset it: when it has held frames and sent none for
-/// 2 s, and the pause after its last reset is over. The pause doubles with each reset.
+/// 2 s, and the pause after its last reset is over. The pause doubles with each reset, and starts
+/// anew when the NIC has needed none for ten minutes after a pause.
 ///
 /// One thread. Times are nanoseconds.
 final class NicHangDetector {
@@ -50,9 +51,16 @@ final class NicHangDetector {
   }
 
   /// The NIC is being reset.
-  void pause(long now) {
+  ///
+  /// @return how long its bridge is to stay away. A hung NIC often sends a few frames after a
+  /// reset, and a hang within the pause would hold the host's connections until the pause is over
+  long pause(long now) {
     held = null;
+    if (now - LONGEST_PAUSE_NANOS >= pausedUntil) {
+      pause = FIRST_PAUSE_NANOS;
+    }
     pausedUntil = now + pause;
     pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
+    return pausedUntil - now + HANG_NANOS;
   }
 }
