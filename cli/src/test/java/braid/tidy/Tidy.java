@@ -70,6 +70,7 @@ final class Tidy {
       Thread.sleep
         Threads: a thread that threw begins again after a pause
         BackgroundHandler DropWatch Nics HostLock: look again after a while, on their own thread
+        BorrowerDrain: waits for the traffic of other nodes to cease, not without end
       LockSupport.parkNanos
         Tap: waits for udev, not without end
         BridgeRecovery Drill Provisioner ProtectCommand: wait for the LAN or the cluster

@@ -21,6 +21,24 @@ public sealed interface ClusterEvent extends NodeEvent {
     }
   }
 
+  /// Another node has ended a session on purpose: it stops, is upgraded, or no longer has or wants
+  /// the NIC.
+  ///
+  /// @param node    its name
+  /// @param address where it is
+  /// @param reason  as that node gave it
+  record FabricClosed(String node, String address, String reason) implements ClusterEvent {
+    @Override
+    public String repeats() {
+      return "fabric " + node;
+    }
+
+    @Override
+    public String text() {
+      return "fabric: " + node + " at " + address + " is closed: " + reason;
+    }
+  }
+
   /// Another node went away: cut, killed, hung, full.
   ///
   /// @param node    its name

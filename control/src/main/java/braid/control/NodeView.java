@@ -533,7 +533,9 @@ public final class NodeView {
     /// Was connected, and tries again and again.
     LOST,
     /// One side refused the other: certificate, name, version.
-    REFUSED
+    REFUSED,
+    /// Its node has said goodbye, and has not come back yet.
+    STOPPED
   }
 
   /// Another node.
@@ -565,17 +567,31 @@ public final class NodeView {
   /// @param version of the map
   /// @param nodes   the nodes it sees alive
   /// @param voters  the nodes whose majority decides; empty unless the kind is `jgroups`
+  /// @param stopped the nodes that have said goodbye, and have not come back yet
   public record Directory(
       String kind,
       boolean stale,
       String reason,
       long version,
       List<String> nodes,
-      List<String> voters) {
+      List<String> voters,
+      List<String> stopped) {
     /// Copies the lists.
     public Directory {
       nodes = List.copyOf(nodes);
       voters = List.copyOf(voters);
+      stopped = List.copyOf(stopped);
+    }
+
+    /// One without stopped nodes.
+    public Directory(
+        String kind,
+        boolean stale,
+        String reason,
+        long version,
+        List<String> nodes,
+        List<String> voters) {
+      this(kind, stale, reason, version, nodes, voters, List.of());
     }
 
     /// One without voters.

@@ -108,9 +108,15 @@ final class Screens {
       return "none: this node knows its own NICs only";
     }
     String state = directory.stale() ? "STALE (" + directory.reason() + ")" : "fresh";
-    return "%s, map %d, %s, nodes: %s"
+    return "%s, map %d, %s, nodes: %s%s"
         .formatted(
-            directory.kind(), directory.version(), state, String.join(" ", directory.nodes()));
+            directory.kind(),
+            directory.version(),
+            state,
+            String.join(" ", directory.nodes()),
+            directory.stopped().isEmpty()
+                ? ""
+                : "; stopped: " + String.join(" ", directory.stopped()));
   }
 
   private static String ago(Instant then, Instant now) {

@@ -103,6 +103,7 @@ final class StatusScreen {
     if (!node.directory().kind().equals("none")) {
       paragraph(head, "cluster", few(node.directory().nodes()), Mood.PLAIN);
     }
+    paragraph(head, "stopped", few(node.directory().stopped()), Mood.PLAIN);
     paragraph(head, "health", health(), problems.isEmpty() ? Mood.GOOD : Mood.BAD);
     for (Problem problem : problems.subList(0, problemRows)) {
       String text = problem.text() + " (" + ago(problem.since()) + ")";

@@ -45,7 +45,7 @@ public enum Kind {
   COROSYNC_PATH,
   /// Subject: the node. Configured, and never seen.
   NODE_UNSEEN,
-  /// Subject: the node. It was there and went without a goodbye.
+  /// Subject: the node. It was there and went without a goodbye, or is a voter that stays stopped.
   NODE_LOST,
   /// Subject: the node. One of the two refuses the other: certificate, name, version.
   PEER_REFUSED,

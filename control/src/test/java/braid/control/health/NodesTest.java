@@ -38,12 +38,25 @@ class NodesTest {
   }
 
   @Test
-  void aNodeThatSaidGoodbyeIsMissedOnlyWhereTheConfigurationNamesIt() {
+  void aNodeThatSaidGoodbyeIsStoppedAndMissedOnlyAsAVoterThatStaysAway() {
     at(0, "a", "b", "c", "d");
     nodes.departed("b", START.plusSeconds(1));
     nodes.departed("d", START.plusSeconds(1));
     assertThat(at(1, "a", "b", "c", "d")).isEmpty();
-    assertThat(at(2, "a", "c")).containsExactly("node-lost b");
+    assertThat(nodes.stopped()).isEmpty();
+    assertThat(at(2, "a", "c")).isEmpty();
+    assertThat(nodes.stopped()).containsExactly("b", "d");
+    assertThat(at(1_000, "a", "c")).containsExactly("node-lost b");
+    assertThat(at(100_000, "a", "c")).containsExactly("node-lost b");
+    assertThat(nodes.stopped()).containsExactly("b");
+  }
+
+  @Test
+  void aRemovedNodeIsNeitherMissedNorStopped() {
+    at(0, "a", "b", "c", "d");
+    nodes.removed("d", START);
+    assertThat(at(2, "a", "b", "c")).isEmpty();
+    assertThat(nodes.stopped()).isEmpty();
   }
 
   @Test
@@ -51,8 +64,8 @@ class NodesTest {
     at(0, "a", "b", "c", "d");
     nodes.departed("d", START.plusSeconds(1));
     at(2, "a", "b", "c");
-    at(60, "a", "b", "c", "d");
-    assertThat(at(61, "a", "b", "c")).containsExactly("node-lost d");
+    at(3, "a", "b", "c", "d");
+    assertThat(at(4, "a", "b", "c")).containsExactly("node-lost d");
   }
 
   @Test

@@ -304,6 +304,9 @@ public final class BondUnit implements BondListener {
 
   private Port plug(MemberUnit member) {
     Port port = member.plug();
+    if (member instanceof RemoteMember remote) {
+      remote.onLeaving(() -> threads.worker().submit(() -> followLeaving(remote)));
+    }
     // A bridge's uplink joins first, so every later member is a standby.
     if (members.get(spec.settings().choice().primary()) instanceof UplinkMember) {
       CheckPort checked = new CheckPort(port);
@@ -314,6 +317,14 @@ public final class BondUnit implements BondListener {
         ? new LagNotice.Sender(
             port, member.config().mac(), this::aggregated, control.pool(), threads.clock())
         : port;
+  }
+
+  /// On the worker, between two turns of the bond.
+  private void followLeaving(RemoteMember member) {
+    if (member.equals(members.get(member.name()))
+        && bond.leaving(member.name(), member.leaving())) {
+      bond.flush();
+    }
   }
 
   private boolean aggregated() {
@@ -420,12 +431,27 @@ public final class BondUnit implements BondListener {
   }
 
   @Override
+  public void memberLeaving(String member, boolean leaving) {
+    changed.run();
+    replan.run();
+    BondListener also = follower;
+    if (also != null) {
+      also.memberLeaving(member, leaving);
+    }
+  }
+
+  @Override
   public void clientsRefused(int known) {
     LOG.warn(
         "{}: {} hosts of the LAN already have a NIC of their own for what they send; further ones"
             + " share one. If there are not so many, somebody floods the LAN with ARP",
         spec,
         known);
+  }
+
+  /// The node ends, so the loss of members is not reported from now on.
+  public void closing() {
+    closing = true;
   }
 
   /// Removes it with its members; its guests were removed before.

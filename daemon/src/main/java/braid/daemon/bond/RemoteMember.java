@@ -12,6 +12,7 @@ import braid.port.CapturePort;
 import braid.port.Port;
 import braid.ssi.MemberConfig;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -105,6 +106,16 @@ public final class RemoteMember implements MemberUnit {
   /// Its session lives; the worker.
   public boolean connected() {
     return port != null && port.connected();
+  }
+
+  /// See [FabricPort#peerLeaving]; the worker.
+  boolean leaving() {
+    return port != null && port.peerLeaving();
+  }
+
+  /// See [FabricPort#onLeaving]; the worker, after [#plug].
+  void onLeaving(Runnable listener) {
+    Objects.requireNonNull(port).onLeaving(listener);
   }
 
   /// The bond that it is in.

@@ -39,7 +39,7 @@ public final class RemoteSeats {
     if (!spec.chooses()) {
       return List.of();
     }
-    Map<String, Boolean> used = used(bond, spec.named());
+    Map<String, Boolean> used = used(bond, spec.named(), map);
     Set<String> admitted = bond.plan().admitted();
     Predicate<NicRecord> may =
         MemberSelection.open(spec, node).and(nic -> admitted.contains(nic.name()));
@@ -64,7 +64,7 @@ public final class RemoteSeats {
   }
 
   /// The chosen members, and whether each can carry traffic.
-  private Map<String, Boolean> used(BondUnit bond, Set<String> named) {
+  private Map<String, Boolean> used(BondUnit bond, Set<String> named, NicMap map) {
     Map<String, Boolean> used = new LinkedHashMap<>();
     threads.run(
         () ->
@@ -72,11 +72,14 @@ public final class RemoteSeats {
                 .members()
                 .forEach(
                     member -> {
-                      if (bond.member(member.name()) instanceof RemoteMember
+                      if (bond.member(member.name()) instanceof RemoteMember remote
                           && !named.contains(member.name())) {
                         MemberState state = member.state();
+                        // A process that takes over lends before it is in the directory.
+                        boolean early = member.active() && map.of(remote.nic().node()).isEmpty();
                         used.put(
-                            member.name(), state == MemberState.UP || state == MemberState.HOLDING);
+                            member.name(),
+                            early || state == MemberState.UP || state == MemberState.HOLDING);
                       }
                     }));
     return used;

@@ -19,7 +19,9 @@ import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.NodeWorker;
 import braid.daemon.snapshot.HostSnapshot;
 import braid.daemon.uplink.NicUnit;
+import braid.daemon.warmup.FabricRehearsal;
 import braid.directory.Directory;
+import braid.directory.DirectoryException;
 import braid.directory.Endpoint;
 import braid.directory.FileDirectory;
 import braid.directory.JGroupsDirectory;
@@ -39,7 +41,6 @@ import braid.port.CapturePort;
 import braid.port.Clock;
 import braid.ssi.MemberConfig;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -56,6 +57,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// This node's part in the cluster: the fabric, which carries frames to other nodes' NICs and lets
@@ -64,6 +66,9 @@ import org.jspecify.annotations.Nullable;
 /// **Thread**: the control thread, except methods marked for any.
 public final class Cluster implements AutoCloseable {
   private static final long ADDRESSES_MILLIS = 1_000;
+
+  /// How often the port is tried while the node that this one replaces still has it.
+  private static final long LISTEN_MILLIS = 20;
 
   /// No event tells of routes to single networks, or of Corosync's file. They are read at every so
   /// many checks of the addresses.
@@ -78,6 +83,8 @@ public final class Cluster implements AutoCloseable {
   private final NodePaths addresses;
   private final ClusterPaths paths;
   private final boolean lends;
+  private boolean listens;
+  private boolean awaitsPort;
   private long followedVersion = -1;
   private int skipped;
   private volatile @Nullable Fabric fabric;
@@ -113,15 +120,16 @@ public final class Cluster implements AutoCloseable {
 
     this.addresses = new NodePaths(config);
     this.paths = new ClusterPaths(threads, addresses);
-    this.lends = config.fabricListen() != null;
+    this.lends = config.fabricListen() != null && directory != null;
   }
 
-  /// Joins the cluster as configured.
+  /// Joins the cluster as configured; [#listen] is to follow.
   ///
   /// @throws braid.fabric.FabricException when a certificate, address or transport cannot be used
   /// @throws braid.directory.DirectoryException when the directory cannot, or the node's
   ///     name is taken
   public void join(NodeConfig config) {
+    awaitsPort = false;
     addresses.resolve(config);
     FabricSpec settings = config.fabric();
     if (settings != null) {
@@ -134,18 +142,18 @@ public final class Cluster implements AutoCloseable {
       join(spec);
     }
     if (settings != null) {
-      Fabric opened = fabric != null ? fabric : open(settings, addresses.mainIfPresent());
+      Fabric opened = fabric != null ? fabric : open(settings);
       followRoster();
-      addresses.listen(opened);
+
       threads.every(ADDRESSES_MILLIS, () -> followAddresses(opened));
       threads.every(CertificateWatch.LOOK_MILLIS, Objects.requireNonNull(certificates)::look);
     }
   }
 
-  private Fabric open(FabricSpec spec, @Nullable InetSocketAddress listen) {
+  private Fabric open(FabricSpec spec) {
     fabric =
         Fabric.open(
-            spec.settings(node, listen),
+            spec.settings(node, null),
             threads.worker(),
             threads.ring(),
             threads.workers().stream().skip(1).map(NodeWorker::worker).toList(),
@@ -161,16 +169,66 @@ public final class Cluster implements AutoCloseable {
     // Shared memory has one place for each node, which the other process still holds.
     if (spec != null && spec.settings(node, null).shm() == null) {
       try {
-        Fabric _ = open(spec, null);
-      } catch (PkiException | FabricException _) {
-        // Joining fails for the same reason, and reports it.
+        // Removed nodes must stay out while this one lends without the directory.
+        NodeIdentity identity = NodeIdentity.load(spec.files(), Instant.now());
+        Revocations stored = storedRevocations(config.directory(), identity);
+        open(spec).renew(identity.refusing(stored));
+        revocations = stored;
+        FabricRehearsal.run(threads, spec, node, new Random());
+      } catch (PkiException | FabricException | DirectoryException _) {
+        // If it matters, joining fails for the same reason, and reports it.
       }
     }
   }
 
-  /// Lets bonds connect to the [#members] of the node that this one replaces. Joining the directory
-  /// takes a second or more, and can begin only when that node has ended.
+  private Revocations storedRevocations(@Nullable DirectorySpec spec, NodeIdentity identity) {
+    return Optional.ofNullable(spec)
+        .filter(one -> one.kind() == DirectorySpec.Kind.JGROUPS)
+        .map(one -> one.settings(node, identity).log())
+        .flatMap(folder -> Roster.read(folder, node))
+        .map(Roster::revocations)
+        .orElse(Revocations.NONE);
+  }
+
+  /// Whether the fabric accepts connections; any thread.
+  public boolean listening() {
+    Fabric open = fabric;
+    return open != null && open.address() != null;
+  }
+
+  /// Accepts connections from now on. The NICs are lent first, or a node that waits for one of them
+  /// would be refused.
+  public void listen() {
+    Fabric open = fabric;
+    if (open != null) {
+      listens = true;
+      addresses.listen(open);
+      followEndpoints();
+    }
+  }
+
+  private void listenWhenFree() {
+    if (awaitsPort) {
+      listen();
+      if (addresses.pending()) {
+        threads.after(LISTEN_MILLIS, this::listenWhenFree);
+      }
+    }
+  }
+
+  private void followEndpoints() {
+    Fabric open = fabric;
+    endpoints.set(
+        Stream.concat(
+                open == null ? Stream.empty() : open.addresses().stream(),
+                ClusterPaths.endpoints(map).stream().map(Endpoint::socketAddress))
+            .toList());
+  }
+
+  /// Lends the NICs, and lets bonds connect to the [#members] of the node that this one replaces.
+  /// Joining the directory takes a second or more, and can begin only when that node has ended.
   public void resume(List<NicRecord> members) {
+    listenWhenFree();
     if (fabric != null && !members.isEmpty()) {
       List<NicRecord> sorted =
           members.stream()
@@ -185,7 +243,7 @@ public final class Cluster implements AutoCloseable {
               List.of(),
               null);
       newestMap = map;
-      endpoints.set(ClusterPaths.endpoints(map).stream().map(Endpoint::socketAddress).toList());
+      followEndpoints();
       changed.accept(map);
     }
   }
@@ -220,7 +278,9 @@ public final class Cluster implements AutoCloseable {
     followedVersion = host.version();
     skipped = 0;
     addresses.refresh(HostNetwork.of(host.links(), host.addresses(), host.routes().interfaces()));
-    addresses.listen(open);
+    if (listens) {
+      addresses.listen(open);
+    }
     paths.follow(map);
   }
 
@@ -302,7 +362,7 @@ public final class Cluster implements AutoCloseable {
     Roster roster = group.roster();
     nodes.expect(roster.voters());
     if (!roster.revocations().equals(revocations)) {
-      roster.revocations().since(revocations).forEach(one -> nodes.departed(one, Instant.now()));
+      roster.revocations().since(revocations).forEach(one -> nodes.removed(one, Instant.now()));
       revocations = roster.revocations();
       open.renew(identity().refusing(revocations));
     }
@@ -365,9 +425,11 @@ public final class Cluster implements AutoCloseable {
   private void told(NicMap now) {
     NicMap before = map;
     map = now;
-    List<Endpoint> listening = ClusterPaths.endpoints(now);
-    if (!listening.equals(ClusterPaths.endpoints(before))) {
-      endpoints.set(listening.stream().map(Endpoint::socketAddress).toList());
+    if (!ClusterPaths.endpoints(now).equals(ClusterPaths.endpoints(before))) {
+      followEndpoints();
+    }
+    if (!before.members().equals(now.members())) {
+      nodes.present(now.members(), Instant.now());
     }
     var staleness = now.staleness();
     if (staleness != null && !before.stale() && before.version() > 0) {
@@ -430,27 +492,46 @@ public final class Cluster implements AutoCloseable {
   public void lend(NicUnit nic) {
     paths.add(nic);
     Fabric open = fabric;
-    if (open != null && lends && directory != null) {
+    if (open != null && lends) {
       NicExport export = new NicExport(threads, nic, this::map, endpoints);
       threads.run(
           () -> {
             // A bond would take flooded fabric segments for traffic, and check its members faster.
             nic.outlet().hub().excludeFromFlooding(endpoints::matches);
-            lenders.put(nic.spec().name(), export);
-            open.serve(nic.spec().name(), export);
+            if (lenders.putIfAbsent(nic.spec().name(), export) == null) {
+              open.serve(nic.spec().name(), export);
+            }
           });
     }
   }
 
-  /// Tells the other nodes that a NIC is about to go.
-  ///
-  /// @return false when none uses it
-  public boolean leave(String nic) {
-    return threads.call(
-        () -> {
-          NicExport export = lenders.get(nic);
-          return export != null && export.leave();
-        });
+  /// Moves the bonds of other nodes off a NIC that is about to go, within a second.
+  public void moveBorrowers(String nic) {
+    BorrowerDrain.run(threads, threads.call(() -> Stream.ofNullable(lenders.get(nic)).toList()));
+  }
+
+  /// The same for all NICs, because this process ends. It also frees the fabric's port.
+  public void moveAllBorrowers() {
+    Fabric open = fabric;
+    if (open != null && listens) {
+      listens = false;
+      awaitsPort = false;
+      BorrowerDrain.run(threads, threads.call(() -> List.copyOf(lenders.values())));
+      var _ = open.listenAt(List.of());
+    }
+  }
+
+  /// See [Fabric#endSessions].
+  public void endSessions(boolean takeover) {
+    Fabric open = fabric;
+    if (open != null) {
+      threads.run(() -> open.endSessions(takeover));
+    }
+  }
+
+  /// The nodes that are absent after a goodbye, sorted; any thread.
+  public List<String> stopped() {
+    return nodes.stopped();
   }
 
   /// Stops lending it, and closes the sessions.
@@ -547,7 +628,7 @@ public final class Cluster implements AutoCloseable {
 
   /// The connections to other nodes; any thread.
   public List<NodeView.Peer> peers() {
-    return peers.view();
+    return peers.view(stopped());
   }
 
   /// Sessions' ports; the worker.

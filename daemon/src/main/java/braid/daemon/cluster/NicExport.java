@@ -26,6 +26,7 @@ import braid.ssi.vswitch.PortHooks;
 import braid.ssi.vswitch.SwitchPortConfig;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -95,6 +96,9 @@ final class NicExport implements SessionHandler {
     PortHooks.zone(nic.outlet().hub(), end, Bypass.BORROWED_ZONE);
     Cable cable = new Cable(point, plugged);
     threads.worker().add(cable);
+    if (leaving) {
+      session.announceLeaving();
+    }
     lent.add(new Lent(session, end, mep, guard, flooding, point, cable, control));
     LOG.info("nic {}: {} uses it from {}", nic.spec().name(), peer, peer.address());
   }
@@ -115,7 +119,7 @@ final class NicExport implements SessionHandler {
   /// A NIC that is drained, or has no network, is reported as down: the bonds of other nodes take
   /// back their unacknowledged frames and use another one.
   private void tell(FabricPort session, MepPort mep, LinkState state) {
-    LinkState shown = leaving || nic.lending() != PlanRule.LENT ? LinkState.DOWN : state;
+    LinkState shown = nic.lending() != PlanRule.LENT ? LinkState.DOWN : state;
     session.announce(shown);
     mep.uplink(shown);
   }
@@ -129,11 +133,23 @@ final class NicExport implements SessionHandler {
 
   /// The NIC is about to go: bonds of other nodes are to use another, while this one still works.
   ///
-  /// @return false when none is connected
-  boolean leave() {
+  /// @return for each connected session, what completes when its user knows
+  List<CompletableFuture<Long>> leave() {
     leaving = true;
-    refresh();
-    return lent.stream().anyMatch(one -> one.session.connected());
+    List<CompletableFuture<Long>> answers = new ArrayList<>();
+    for (Lent one : lent) {
+      one.session.announceLeaving();
+      if (one.session.connected()) {
+        answers.add(one.session.ping());
+      }
+      one.session.flush();
+    }
+    return answers;
+  }
+
+  /// Frames from and to other nodes so far.
+  long carried() {
+    return received() + lent.stream().mapToLong(one -> one.session.counters().txFrames.get()).sum();
   }
 
   /// The owners of addresses, or their presence, have changed.

@@ -14,11 +14,14 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -58,6 +61,10 @@ public final class Peers implements FabricListener {
   /// not begin at 0. Guarded by `sessions`.
   private final Map<String, Map<FabricEvent.Kind, Long>> counts = BoundedMaps.of(SESSIONS_MAX);
 
+  /// The sessions that we dial and that the peer has closed. It is no news that they stay
+  /// unreachable.
+  private final Set<String> closed = Collections.newSetFromMap(BoundedMaps.of(SESSIONS_MAX));
+
   /// @param addressOf returns a node's address, as far as known
   public Peers(EventHub events, InstantSource date, UnaryOperator<String> addressOf) {
     this.events = events;
@@ -92,9 +99,21 @@ public final class Peers implements FabricListener {
               EXPIRED ->
               changed(event);
         };
-    if (said) {
+    if (!followsGoodbye(event) && said) {
       events.publish(told(event));
     }
+  }
+
+  private boolean followsGoodbye(FabricEvent event) {
+    boolean dialled = event.address() != null;
+    if (dialled && event.kind() == FabricEvent.Kind.CONNECTED) {
+      closed.remove(session(event));
+    }
+    return switch (event.kind()) {
+      case PEER_CLOSED -> dialled && !closed.add(session(event));
+      case UNREACHABLE, LOST, HUNG -> closed.contains(session(event));
+      case CONNECTED, REFUSED, BLOCKED, UNBLOCKED, MISBEHAVED, REPLACED, EXPIRED -> false;
+    };
   }
 
   private void count(FabricEvent event) {
@@ -140,7 +159,8 @@ public final class Peers implements FabricListener {
   /// The sessions in both directions share an entry when both nodes use the same names. Only the
   /// one that we dialled knows its path.
   private static boolean hidesPath(FabricEvent event, Known before) {
-    return event.kind() == FabricEvent.Kind.CONNECTED
+    return (event.kind() == FabricEvent.Kind.CONNECTED
+            || event.kind() == FabricEvent.Kind.PEER_CLOSED)
         && event.address() == null
         && before.connected()
         && before.event.address() != null;
@@ -186,23 +206,34 @@ public final class Peers implements FabricListener {
       case BLOCKED -> new ClusterEvent.FabricBlocked(who, where, true);
       case UNBLOCKED -> new ClusterEvent.FabricBlocked(who, where, false);
       case REFUSED, MISBEHAVED -> new ClusterEvent.FabricRefused(who, where, event.detail());
-      case UNREACHABLE, PEER_CLOSED, LOST, HUNG, REPLACED, EXPIRED ->
+      case PEER_CLOSED -> new ClusterEvent.FabricClosed(who, where, event.detail());
+      case UNREACHABLE, LOST, HUNG, REPLACED, EXPIRED ->
           new ClusterEvent.FabricLost(who, where, event.detail());
     };
   }
 
   /// All known sessions, for status.
-  List<NodeView.Peer> view() {
+  ///
+  /// @param stopped the nodes that are absent after a goodbye
+  List<NodeView.Peer> view(Collection<String> stopped) {
     List<NodeView.Peer> peers = new ArrayList<>();
     synchronized (sessions) {
       for (Known known : new TreeMap<>(sessions).values()) {
         boolean connected = known.connected();
+        NodeView.PeerState state = state(known.event.kind());
+        String reason = connected ? (known.full ? "it takes no more" : "") : known.event.detail();
+        if (!connected
+            && state != NodeView.PeerState.REFUSED
+            && stopped.contains(known.event.node())) {
+          state = NodeView.PeerState.STOPPED;
+          reason = "its node is stopped";
+        }
         peers.add(
             new NodeView.Peer(
                 name(known.event),
                 where(known.event),
-                state(known.event.kind()),
-                connected ? (known.full ? "it takes no more" : "") : known.event.detail(),
+                state,
+                reason,
                 known.since,
                 counted(known.event)));
       }

@@ -94,7 +94,20 @@ public final class Diagnosis {
       found.addAll(BridgeViews.interfaceConditions(bridge));
     }
     cluster(found, now);
-    return found;
+    StoppedNodes stopped = new StoppedNodes(cluster.stopped());
+    bonds.forEach(
+        (bond, members) -> {
+          // Without another NIC that runs, no answer to beacons is to be expected.
+          if (members.size() > 1
+              && members.stream()
+                  .allMatch(member -> member.active() || stopped.have(member.name()))) {
+            found.removeIf(
+                each ->
+                    each.kind().equals(Kind.LAN_UNCONFIRMED.text())
+                        && each.subject().equals(bond.spec().name()));
+          }
+        });
+    return stopped.amend(found);
   }
 
   private static void own(About about, List<Condition> found) {

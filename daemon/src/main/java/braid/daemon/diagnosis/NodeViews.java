@@ -117,7 +117,8 @@ public final class NodeViews {
         staleness == null ? "" : staleness.reason(),
         map.version(),
         map.members(),
-        cluster.control().map(ClusterControl::voters).orElse(List.of()));
+        cluster.control().map(ClusterControl::voters).orElse(List.of()),
+        cluster.stopped());
   }
 
   private List<NodeView.Guest> guests() {

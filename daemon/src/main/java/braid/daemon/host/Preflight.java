@@ -143,6 +143,16 @@ public final class Preflight {
     checks.addresses(Preflight::unlessAbsent);
   }
 
+  /// As [#checkCluster], for a node whose fabric is open and may hold its port already.
+  ///
+  /// @throws ConfigException with place and remedy
+  public static void checkDirectory(NodeConfig config, SourceLocations places) {
+    Preflight checks = new Preflight(config, config.nothing(), places);
+    checks.certificates();
+    checks.directoryAtStart();
+    checks.address("directory", unlessAbsent(config.directoryBind()), NodeConfig::directoryBind);
+  }
+
   private static @Nullable HostPort unlessAbsent(@Nullable HostPort at) {
     InetAddress address = at == null ? null : at.resolve().getAddress();
     if (address == null) {

@@ -120,6 +120,9 @@ final class DedicatedBond implements Pump, BondListener {
     changed = false;
     List<MemberStatus> all = parent.bond().members();
     Fitness own = best(unit.bond().members());
+    if (own == Fitness.DRAINING) {
+      own = Fitness.UP; // the parent learns of it a moment later, and knows the alternatives
+    }
     Fitness ranked = best(all.stream().filter(member -> isOurs(member.name())).toList());
     Fitness enough = worse(best(all), Fitness.HOLDING);
     unit.outlet()

@@ -70,6 +70,11 @@ final class DedicatedBonds implements BondListener {
   }
 
   @Override
+  public void memberLeaving(String member, boolean leaving) {
+    ranksChanged();
+  }
+
+  @Override
   public void memberChanged(String member, MemberState from, MemberState to) {
     ranksChanged();
   }

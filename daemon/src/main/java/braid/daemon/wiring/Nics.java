@@ -28,8 +28,6 @@ public final class Nics {
   /// After so many checks without traffic, frames that were on their way have passed.
   private static final int QUIET_LOOKS = 5;
 
-  private static final int LEAVE_LOOKS = 5;
-
   private Nics() {}
 
   /// The NIC of that name.
@@ -142,22 +140,6 @@ public final class Nics {
         throw new RefusedException(
             Kind.FAILED, "interrupted while nic '" + name + "' was drained", "It stays unused.");
       }
-    }
-  }
-
-  /// Lets bonds of other nodes move off a NIC before it goes, so that what is on its way to their
-  /// guests still arrives. Waits until they send nothing any more, but a tenth of a second at most.
-  static void takeLeave(NodeThreads threads, Cluster cluster, String name) {
-    if (!cluster.leave(name)) {
-      return;
-    }
-    long before = -1;
-    for (int i = 0; i < LEAVE_LOOKS; i++) {
-      long received = threads.call(() -> cluster.received(name));
-      if (received == before || !pause()) {
-        return;
-      }
-      before = received;
     }
   }
 

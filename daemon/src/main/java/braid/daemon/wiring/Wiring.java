@@ -269,6 +269,7 @@ public final class Wiring {
   /// The cluster was joined only now: it gets what is here.
   public void joined() {
     nics.values().forEach(cluster::lend);
+    cluster.listen();
     guests.values().stream()
         .filter(guest -> guest.address() != 0 && threads.call(guest::ready))
         .forEach(guest -> cluster.attached(guest, true));
@@ -304,6 +305,9 @@ public final class Wiring {
     List<String> unprotected = protection.apply(next);
     // At the start a bridge waits for the host instead.
     problems.addAll(started ? unprotected : List.of());
+    if (!started && before == null) {
+      cluster.listen();
+    }
     started = true;
     reconciler.invalidate();
     reseat(problems, bonds(), diff.nics().removed());
@@ -710,7 +714,7 @@ public final class Wiring {
     NicUnit unit = nics.remove(name);
     if (unit != null) {
       followOffload();
-      Nics.takeLeave(threads, cluster, name);
+      cluster.moveBorrowers(name);
       planning.beacons().remove(unit);
       cluster.withdraw(unit, "the NIC was removed");
       discard(unit);
@@ -760,13 +764,23 @@ public final class Wiring {
     followOffload();
   }
 
-  /// Stops following the host, because another process does that from now on.
+  /// Leaves the host and the other nodes to the process that has taken over.
   public void handedOver() {
     reconciler.stop();
+    endSessions(true);
   }
 
-  /// Removes everything, guests first.
+  private void endSessions(boolean takeover) {
+    allBonds().forEach(BondUnit::closing);
+    cluster.endSessions(takeover);
+  }
+
+  /// Moves the borrowers to other NICs, says goodbye, and removes everything, guests first.
   public void close() {
+    if (threads.failure().isEmpty()) {
+      cluster.moveAllBorrowers();
+      endSessions(false);
+    }
     reconciler.stop();
     planning.close();
     protection.close();

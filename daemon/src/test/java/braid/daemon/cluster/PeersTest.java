@@ -7,8 +7,10 @@ import braid.control.EventHub;
 import braid.control.NodeView;
 import braid.fabric.FabricEvent;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,7 +34,7 @@ class PeersTest {
   @Test
   void aCallerThatHangsUpDuringTheHandshakeIsNoLostNode() {
     peers.event(new FabricEvent(FabricEvent.Kind.LOST, "10.0.0.2", "", "", "closed"));
-    assertThat(peers.view()).isEmpty();
+    assertThat(peers.view(List.of())).isEmpty();
   }
 
   @Test
@@ -41,7 +43,7 @@ class PeersTest {
       now = START.plusSeconds(second);
       event(FabricEvent.Kind.REFUSED, "its certificate is of another CA");
     }
-    assertThat(peers.view())
+    assertThat(peers.view(List.of()))
         .singleElement()
         .satisfies(
             peer -> {
@@ -50,20 +52,23 @@ class PeersTest {
               assertThat(peer.reason()).isEqualTo("its certificate is of another CA");
             });
     now = now.plusSeconds(61);
-    assertThat(peers.view()).isEmpty();
+    assertThat(peers.view(List.of())).isEmpty();
   }
 
   @Test
   void aConnectionThatStandsMakesNoNewsAndStays() {
     event(FabricEvent.Kind.CONNECTED, "");
     now = now.plusSeconds(100_000);
-    assertThat(peers.view()).singleElement().extracting(NodeView.Peer::reason).isEqualTo("");
+    assertThat(peers.view(List.of()))
+        .singleElement()
+        .extracting(NodeView.Peer::reason)
+        .isEqualTo("");
   }
 
   @Test
   void aSessionThroughSharedMemoryIsShownAsSuch() {
     peers.event(new FabricEvent(FabricEvent.Kind.CONNECTED, "b", "all", "b0", "", true));
-    assertThat(peers.view())
+    assertThat(peers.view(List.of()))
         .singleElement()
         .extracting(NodeView.Peer::address)
         .isEqualTo("10.0.0.2:7440 (shm)");
@@ -74,7 +79,9 @@ class PeersTest {
     InetSocketAddress path = new InetSocketAddress("10.1.0.2", 7440);
     peers.event(new FabricEvent(FabricEvent.Kind.CONNECTED, "b", "all", "b0", "", false, path));
     event(FabricEvent.Kind.CONNECTED, "the session in the other direction");
-    assertThat(peers.view()).extracting(NodeView.Peer::address).containsExactly("10.1.0.2:7440");
+    assertThat(peers.view(List.of()))
+        .extracting(NodeView.Peer::address)
+        .containsExactly("10.1.0.2:7440");
   }
 
   @Test
@@ -82,13 +89,43 @@ class PeersTest {
     event(FabricEvent.Kind.CONNECTED, "");
     event(FabricEvent.Kind.LOST, "cut");
     event(FabricEvent.Kind.EXPIRED, "its user did not come back");
-    assertThat(peers.view()).isEmpty();
+    assertThat(peers.view(List.of())).isEmpty();
     event(FabricEvent.Kind.CONNECTED, "");
-    assertThat(peers.view())
+    assertThat(peers.view(List.of()))
         .singleElement()
         .satisfies(
             peer ->
                 assertThat(peer.counters())
                     .containsOnly(entry("connected", 2L), entry("lost", 1L), entry("expired", 1L)));
+  }
+
+  @Test
+  void aGoodbyeAndTheAttemptsAfterItAreNoLossButALaterCutIs() throws InterruptedException {
+    try (EventHub.Reader reader = events.subscribe(0)) {
+      dialled(
+          FabricEvent.Kind.CONNECTED,
+          FabricEvent.Kind.PEER_CLOSED,
+          FabricEvent.Kind.LOST,
+          FabricEvent.Kind.UNREACHABLE);
+      assertThat(peers.view(List.of("b")))
+          .extracting(NodeView.Peer::state)
+          .containsExactly(NodeView.PeerState.STOPPED);
+      dialled(FabricEvent.Kind.CONNECTED);
+      event(FabricEvent.Kind.PEER_CLOSED, "the session in the other direction");
+      dialled(FabricEvent.Kind.LOST);
+
+      for (String type : List.of("Connected", "Closed", "Connected", "Closed", "Lost")) {
+        assertThat(reader.next(Duration.ofSeconds(30)).event().getClass().getSimpleName())
+            .isEqualTo("Fabric" + type);
+      }
+    }
+  }
+
+  private void dialled(FabricEvent.Kind... kinds) {
+    for (FabricEvent.Kind kind : kinds) {
+      peers.event(
+          new FabricEvent(
+              kind, "b", "all", "b0", "", false, new InetSocketAddress("10.0.0.2", 7440)));
+    }
   }
 }
