@@ -100,6 +100,8 @@ public final class Bench {
           + "\n"
           + BridgeBench.USAGE
           + "\n"
+          + MaintenanceBench.USAGE
+          + "\n"
           + RestartBench.Options.USAGE;
 
   /// A bench whose arguments are checked.
@@ -128,6 +130,8 @@ public final class Bench {
       case "guest" -> args -> new GuestBench(TurnOptions.parse(args), System.out)::run;
       case "ssi" -> args -> new SsiBench(SsiOptions.parse(args), System.out)::run;
       case "bridge" -> args -> new BridgeBench(TurnOptions.parse(args, 5, 2), System.out)::run;
+      case "maintenance" ->
+          args -> new MaintenanceBench(TurnOptions.parse(args, 3, 2), System.out)::run;
       case "path" -> args -> new PathBench(TurnOptions.parse(args, 3, 2), System.out)::run;
       case "workers" -> args -> new WorkersBench(TurnOptions.parse(args, 3, 2), System.out)::run;
       case "fairness" -> args -> new FairnessBench(TurnOptions.parse(args, 3, 2), System.out)::run;
