@@ -133,6 +133,7 @@ class EventHubTest {
             new NodeEvent.LinkChanged("a0", "eth0", false, true),
             new NodeEvent.LinkChanged("a0", "eth0", false, false),
             new ClusterEvent.FabricConnected("b", "10.0.0.2:7470"),
+            new ClusterEvent.FabricClosed("b", "10.0.0.2:7470", "node b shuts down"),
             new ClusterEvent.FabricLost("b", "10.0.0.2:7470", "no sign of life"),
             new ClusterEvent.FabricBlocked("b", "10.0.0.2:7470", true),
             new ClusterEvent.FabricRefused("", "10.0.0.9:7470", "no certificate"),
