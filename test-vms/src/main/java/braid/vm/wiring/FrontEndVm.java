@@ -35,6 +35,7 @@ public final class FrontEndVm {
   private final String mac;
   private final boolean transparent;
   private final boolean iommu;
+  private int launchMark;
 
   private FrontEndVm(QemuVm vm, String mac, boolean iommu, boolean transparent) {
     this.mac = mac;
@@ -202,6 +203,9 @@ public final class FrontEndVm {
   ///
   /// @param address on the LAN, without a prefix length
   public void awaitNetwork(String address) {
+    if (!transparent) {
+      log().awaitAfter(launchMark, READY, PATIENCE);
+    }
     String name =
         transparent
             ? "$(basename $(dirname $(grep -l " + mac + " /sys/class/net/*/address)))"
@@ -211,7 +215,6 @@ public final class FrontEndVm {
             .check(
                 """
         name=%s
-        until [ -e /sys/class/net/$name ]; do sleep 0.5; done
         ip address show dev $name | grep -q %s/ || ip address add %2$s/24 dev $name
         ip link set $name up
         """
@@ -222,6 +225,7 @@ public final class FrontEndVm {
 
   /// Ends the engine by a signal, such as `TERM`, and launches it again without waiting for it.
   public void restart(String signal) {
+    int mark = log().mark();
     String _ =
         vm.check(
             """
@@ -231,6 +235,8 @@ public final class FrontEndVm {
         sh /run/engine >/dev/console 2>&1 &
         """
                 .formatted(signal));
+    log().awaitAfter(mark, STARTS, PATIENCE);
+    launchMark = log().mark();
   }
 
   /// What `braid status` prints in the guest.
