@@ -35,8 +35,9 @@ import org.jspecify.annotations.Nullable;
 /// **Giving it back.** Another process may go on with the connection: after [#part] the stream ends
 /// between two messages, and [#takeBack] gives the descriptor to whoever has answered the last one.
 ///
-/// The thread keeps the descriptors of regular files that were open when it began, because the JVM
-/// reads classes from them; it closes all others in its table, so that it does not keep them open.
+/// The thread keeps the descriptors of read-only files that were open when it began, because the
+/// JVM reads classes from them; it closes all others in its table, so that it does not keep them
+/// open.
 public final class FastCloseRelay implements AutoCloseable {
   private static final ValueLayout.OfInt SIZE =
       ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);

@@ -1,5 +1,6 @@
 package braid.kernel.process;
 
+import braid.kernel.Fd;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.stat;
 import braid.kernel.sys.CFunction;
@@ -36,6 +37,12 @@ final class LinuxThread {
 
   /// After standard input, output and error.
   private static final int FIRST = 3;
+
+  /// The JVM opens its class files first, so they have lower numbers than this.
+  private static final int LOW_NUMBERS = 1024;
+
+  /// The call's number: the C library has no function for it before 2.34.
+  private static final int CLOSE_RANGE = 436;
 
   private static final int NUMBERS_MAX = 4096;
 
@@ -76,20 +83,39 @@ final class LinuxThread {
     return UNSHARE.asInt(CLONE_FILES, 0, 0);
   }
 
-  /// Closes all descriptors in the calling thread's own table except regular files (the JVM reads
-  /// classes from them) and `kept`, so that the thread does not keep them open.
+  /// Closes all descriptors in the calling thread's own table except `kept` and the regular files
+  /// that the JVM may read classes from or log to, so that the thread does not keep them open.
   static void closeOthers(int... kept) {
+    closeHigh(kept);
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment status = stat.allocate(arena);
       for (int number : descriptors()) {
         if (number >= FIRST
             && Arrays.stream(kept).noneMatch(one -> one == number)
             && Linux.fstat(number, status.address()) == 0
-            && (stat.st_mode(status) & Sys.S_IFMT()) != Sys.S_IFREG()) {
+            && ((stat.st_mode(status) & Sys.S_IFMT()) != Sys.S_IFREG() || readWrite(number))) {
           Linux.close(number);
         }
       }
     }
+  }
+
+  /// A guest's memory is such a file, and would stay allocated after that guest's end.
+  private static boolean readWrite(int number) {
+    return (Linux.fcntl(new Fd(number), Sys.F_GETFL(), 0) & Sys.O_RDWR()) != 0;
+  }
+
+  /// Each guest adds descriptors, and examining all of them would delay each new connection. Where
+  /// the kernel refuses, they are examined like the others.
+  private static void closeHigh(int[] kept) {
+    int from = LOW_NUMBERS;
+    for (int number : Arrays.stream(kept).sorted().toArray()) {
+      if (number > from) {
+        int _ = SYSCALL.asInt(CLOSE_RANGE, from, number - 1L, 0, 0, 0, 0);
+      }
+      from = Math.max(from, number + 1);
+    }
+    int _ = SYSCALL.asInt(CLOSE_RANGE, from, Integer.MAX_VALUE, 0, 0, 0, 0);
   }
 
   /// The numbers that may be open in the calling thread's table. Trying every number takes

@@ -8,7 +8,7 @@ import java.util.concurrent.CountDownLatch;
 final class PrivateFdTable {
   private PrivateFdTable() {}
 
-  /// Starts a daemon thread that has copies of the descriptors `kept` and of regular files, and no
+  /// Starts a daemon thread that has copies of the descriptors `kept` and of class files, and no
   /// others. Returns when the copies are made: the process may close its own.
   ///
   /// @param name of the thread
