@@ -36,11 +36,12 @@ public final class DropWatch implements AutoCloseable {
   private final Supplier<List<NodeView.Port>> ports;
   private final EventHub events;
   private final Map<String, Seen> seen = new HashMap<>();
+  private Set<String> knownPorts = Set.of();
   private final Thread thread;
 
   /// Watches until closed.
   ///
-  /// @param ports  the ports and their counters now
+  /// @param ports  the ports and their counters now; counters at 0 may be left out
   /// @param events gets the events
   public static DropWatch start(Supplier<List<NodeView.Port>> ports, EventHub events) {
     DropWatch watch = new DropWatch(ports, events);
@@ -70,21 +71,32 @@ public final class DropWatch implements AutoCloseable {
     }
   }
 
-  /// Compares once; the first values are not reported.
+  /// Compares once; a port's first values are not reported.
   void look() {
     Set<String> present = new HashSet<>();
+    Set<String> names = new HashSet<>();
     for (NodeView.Port port : ports.get()) {
+      names.add(port.name());
       port.counters()
           .forEach(
               (name, value) -> {
                 if (NodeView.Port.loss(name)) {
                   String key = port.name() + ' ' + name;
                   present.add(key);
-                  compare(seen.computeIfAbsent(key, k -> new Seen(value)), port, name, value);
+                  compare(seen.computeIfAbsent(key, _ -> first(port, value)), port, name, value);
                 }
               });
     }
     seen.keySet().retainAll(present);
+    knownPorts = names;
+  }
+
+  /// A new counter of a known port was 0 at the last look.
+  private Seen first(NodeView.Port port, long value) {
+    boolean known = knownPorts.contains(port.name());
+    Seen first = new Seen(known ? 0 : value);
+    first.silent = known ? 1 : 0;
+    return first;
   }
 
   private void compare(Seen before, NodeView.Port port, String counter, long value) {

@@ -19,6 +19,21 @@ class DropWatchTest {
   }
 
   @Test
+  void aCounterThatWasLeftOutCountsFromZero() throws Exception {
+    NodeView.Port clean = new NodeView.Port("a0", NodeView.PortKind.NIC, true, 0, Map.of());
+    var looks = List.of(List.of(clean), List.of(port(3))).iterator();
+    DropWatch watch = new DropWatch(looks::next, hub);
+    try (EventHub.Reader reader = hub.subscribe(0)) {
+      watch.look();
+      watch.look();
+      assertThat(reader.next(Duration.ofSeconds(60)))
+          .extracting(EventHub.Entry::event)
+          .isEqualTo(new NodeEvent.FramesDropped("a0", "tx_drop_full", 3));
+    }
+    hub.close();
+  }
+
+  @Test
   void aLookThatRunsOutOfMemoryIsNotTheLast() throws Exception {
     AtomicInteger looks = new AtomicInteger();
     try (EventHub.Reader reader = hub.subscribe(0);

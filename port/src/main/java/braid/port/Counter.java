@@ -7,6 +7,7 @@ import java.util.Arrays;
 /// A number with one writer thread and any readers; never resets. It may include counters of other
 /// threads.
 public final class Counter {
+  private static final Counter[] NONE = {};
   private static final VarHandle VALUE;
 
   static {
@@ -22,7 +23,7 @@ public final class Counter {
   @SuppressWarnings("unused") // by VALUE
   private long value;
 
-  private volatile Counter[] included = {};
+  private volatile Counter[] included = NONE;
 
   /// A counter at 0.
   ///

@@ -1,12 +1,11 @@
 package braid.port;
 
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 /// What went through a port. `rx` is what [Port#receive] gave, `tx` what [Port#send] took and did
 /// not drop; bytes are frame bytes without the virtio_net_hdr.
 public final class PortCounters {
-  private final List<Counter> all = new CopyOnWriteArrayList<>();
+  private volatile List<Counter> all = List.of();
 
   /// Frames that the port gave.
   public final Counter rxFrames = counter("rx_frames");
@@ -26,9 +25,11 @@ public final class PortCounters {
   /// Adds a counter of the port's own, once, when the port is made.
   ///
   /// @param name snake case; drops start with `rx_drop_` or `tx_drop_` and name the reason
-  public Counter counter(String name) {
+  public synchronized Counter counter(String name) {
     Counter counter = new Counter(name);
-    all.add(counter);
+    Counter[] more = all.toArray(new Counter[all.size() + 1]);
+    more[all.size()] = counter;
+    all = List.of(more);
     return counter;
   }
 
@@ -50,7 +51,7 @@ public final class PortCounters {
 
   /// All counters in the order they were made; any thread.
   public List<Counter> all() {
-    return List.copyOf(all);
+    return all;
   }
 
   @Override

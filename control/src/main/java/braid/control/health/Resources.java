@@ -2,6 +2,7 @@ package braid.control.health;
 
 import braid.port.Threads;
 import com.sun.management.UnixOperatingSystemMXBean;
+import java.io.File;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryUsage;
@@ -32,7 +33,7 @@ public final class Resources {
   public static List<Condition> judge() {
     List<Condition> found = new ArrayList<>();
     if (SYSTEM instanceof UnixOperatingSystemMXBean system) {
-      files(system.getOpenFileDescriptorCount(), system.getMaxFileDescriptorCount(), found);
+      files(openFiles(system), system.getMaxFileDescriptorCount(), found);
     }
     for (MemoryPoolMXBean pool : POOLS) {
       // The use after the last collection.
@@ -43,6 +44,13 @@ public final class Resources {
     }
     threads(Threads.failures(), found);
     return found;
+  }
+
+  /// Since Linux 6.2 the folder's size is the count. The JDK lists it, which each guest makes
+  /// slower.
+  private static long openFiles(UnixOperatingSystemMXBean system) {
+    long size = new File("/proc/self/fd").length();
+    return size > 0 ? size : system.getOpenFileDescriptorCount();
   }
 
   static void files(long open, long most, List<Condition> found) {

@@ -39,7 +39,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -207,8 +206,8 @@ public final class NodeViews {
         plan.lossPercent());
   }
 
-  /// All ports, with only their counters of losses. Not among them: copies that a LAN floods to
-  /// every member of a bond, and frames for a guest that is not there.
+  /// All ports, with only their counters of losses that are not 0. Not among them: copies that a
+  /// LAN floods to every member of a bond, and frames for a guest that is not there.
   public List<NodeView.Port> troubles() {
     // Asked every second, so the worker only lists the ports.
     return threads.call(this::listPorts).stream().map(port -> port.view(port::trouble)).toList();
@@ -216,7 +215,7 @@ public final class NodeViews {
 
   private List<NodeView.Port> portsOnWorker() {
     return listPorts().stream()
-        .map(port -> port.view(_ -> true))
+        .map(port -> port.view((_, _) -> true))
         .sorted(Comparator.comparing(NodeView.Port::kind).thenComparing(NodeView.Port::name))
         .toList();
   }
@@ -248,6 +247,10 @@ public final class NodeViews {
     return wiring.protection().all().stream().flatMap(bridge -> bridge.point().stream());
   }
 
+  private interface CounterFilter {
+    boolean test(String name, long value);
+  }
+
   /// A port as the worker saw it; any thread may read its counters.
   private record Listed(
       String name, PortKind kind, LinkState link, PortCounters counters, @Nullable NicUnit nic) {
@@ -259,20 +262,22 @@ public final class NodeViews {
       this(port.name(), kind, port.link(), port.counters(), nic);
     }
 
-    boolean trouble(String counter) {
-      return NodeView.Port.loss(counter)
+    boolean trouble(String counter, long value) {
+      return value != 0
+          && NodeView.Port.loss(counter)
           && !ORDINARY.contains(counter)
           && !(kind == PortKind.GUEST && counter.equals(GUEST_ABSENT));
     }
 
-    NodeView.Port view(Predicate<String> wanted) {
+    NodeView.Port view(CounterFilter wanted) {
       Map<String, Long> values = new LinkedHashMap<>();
       for (Counter counter : counters.all()) {
-        if (wanted.test(counter.name())) {
-          values.put(counter.name(), counter.get());
+        long value = counter.get();
+        if (wanted.test(counter.name(), value)) {
+          values.put(counter.name(), value);
         }
       }
-      if (nic != null && wanted.test(LOOPS)) {
+      if (nic != null && wanted.test(LOOPS, nic.loops())) {
         values.put(LOOPS, nic.loops());
       }
       return new NodeView.Port(name, kind, link.up(), link.speedMbps(), values);

@@ -159,10 +159,11 @@ public final class VhostAttachment implements Attachment {
 
   /// How often a session ended because of the front-end's faults; any thread.
   long hungUp() {
-    return server.counters().stream()
-        .filter(counter -> HANG_UPS.contains(counter.name()))
-        .mapToLong(Counter::get)
-        .sum();
+    long sum = 0;
+    for (Counter counter : server.counters()) {
+      sum += HANG_UPS.contains(counter.name()) ? counter.get() : 0;
+    }
+    return sum;
   }
 
   /// The device, which the guests' workers share; any thread.

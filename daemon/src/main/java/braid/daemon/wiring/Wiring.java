@@ -463,7 +463,11 @@ public final class Wiring {
     return fewest;
   }
 
+  /// The pairs that can move, so none unless guests have several workers.
   private List<PairBalance.Pair> pairs() {
+    if (threads.guestWorkers().size() == 1) {
+      return List.of();
+    }
     List<PairBalance.Pair> all = new ArrayList<>();
     for (GuestUnit guest : guests.values()) {
       guest.vhost().ifPresent(vhost -> addPairs(all, guest.spec().name(), vhost.device()));
