@@ -15,6 +15,12 @@ module braid.port {
   exports braid.port.loopback to
       braid.daemon;
   exports braid.port.offload;
+  exports braid.port.wake to
+      braid.control,
+      braid.daemon,
+      braid.host,
+      braid.nic,
+      braid.ssi;
   exports braid.port.text to
       braid.daemon,
       braid.pki;

@@ -2,6 +2,7 @@ package braid.control;
 
 import braid.control.health.Health;
 import braid.port.Threads;
+import braid.port.wake.LostWakeUps;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -145,6 +146,11 @@ final class NodeMetrics {
         "What a thread threw.",
         labels("thread"),
         call -> Threads.failures().forEach(f -> call.call((double) f.count(), f.thread())));
+    counter(
+        "braid_lost_wakeups",
+        "How often an idle guest had work that no notification announced.",
+        labels(),
+        call -> call.call((double) LostWakeUps.PROCESS.count()));
   }
 
   private void ports(NodeView.Status status) {

@@ -106,7 +106,7 @@ public final class Node implements NodeControl, AutoCloseable {
   private final Instant startedAt = Instant.now();
   private final EventHub events = new EventHub(InstantSource.system());
   private final ClosingStack undo = new ClosingStack(LOG);
-  private final NodeThreads threads;
+  final NodeThreads threads;
   private final BridgeWiring bridges;
   private final Cluster cluster;
   final Wiring wiring;

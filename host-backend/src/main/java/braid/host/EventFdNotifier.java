@@ -54,6 +54,11 @@ public final class EventFdNotifier implements IoUring.Completion {
     again = flying == IoUring.NONE;
   }
 
+  /// Whether a notification is still to be written.
+  boolean pending() {
+    return again;
+  }
+
   /// Repeats a notification that found no slot; called once a batch.
   void retry() {
     if (again && flying == IoUring.NONE) {

@@ -6,6 +6,7 @@ import braid.port.LinkState;
 import braid.port.Memory;
 import braid.port.Port;
 import braid.port.PortCounters;
+import braid.port.wake.WakeSource;
 import braid.virtio.ring.DeviceQueue;
 
 /// Two queues of a guest as a [Port]: what the guest transmits comes out of [#receive], what is
@@ -37,6 +38,7 @@ public final class QueuePair implements Port {
 
   private LinkState link = LinkState.DOWN;
   private boolean armed;
+  private Runnable onWork = () -> {};
 
   /// The driver wants frames here.
   private boolean wanted = true;
@@ -167,9 +169,36 @@ public final class QueuePair implements Port {
   /// [#receive] as soon as the guest may send.
   public void announce(long mac) {
     out.announce(mac);
+    wake();
   }
 
   // From here on: for the device, on the worker.
+
+  /// Its pump has something to do.
+  void wake() {
+    onWork.run();
+  }
+
+  /// Lets its pump sleep, but not while frames are out, because only a flush returns their buffers.
+  /// Nor while a frame waits for buffers, a queue is paused, or a translation is missing.
+  WakeSource wakeSource() {
+    return new WakeSource() {
+      @Override
+      public void onWork(Runnable wake) {
+        onWork = wake;
+      }
+
+      @Override
+      public boolean idle() {
+        return out.outstanding() == 0
+            && out.trouble() != DeviceQueue.MISS
+            && !into.stuck()
+            && !receive.owesCall()
+            && !transmit.owesCall()
+            && device.deadline() == Long.MAX_VALUE;
+      }
+    };
+  }
 
   /// What these two queues alone have counted.
   PortCounters own() {

@@ -8,7 +8,10 @@ import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.PortCounters;
 import braid.port.flow.FlowKey;
+import braid.port.wake.WakeSource;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -31,11 +34,16 @@ import org.jspecify.annotations.Nullable;
 /// counted, and the other pairs get theirs.
 ///
 /// **Never**: allocation per frame. **Thread**: the worker's, except [#name] and [#counters].
-final class QueuePairs implements Port {
+final class QueuePairs implements Port, WakeSource {
   private static final int FLOWS = 1024;
 
   private final Port first;
   private Port[] pairs = {};
+  private final List<WakeSource> sources = new ArrayList<>();
+
+  /// Null unless its pump can sleep.
+  private @Nullable Runnable onWork;
+
   private final FlowKey key = new FlowKey();
 
   /// By flow: the pair on which the guest sent it last, plus one.
@@ -93,6 +101,31 @@ final class QueuePairs implements Port {
     stalledAt = Arrays.copyOf(stalledAt, polled);
     inUse = Arrays.copyOf(inUse, polled);
     counts = Arrays.copyOf(counts, polled);
+    if (pair instanceof QueuePair queues) {
+      sources.add(queues.wakeSource());
+    } else if (pair instanceof WakeSource pipe) {
+      sources.add(pipe);
+    }
+    Runnable wake = onWork;
+    if (wake != null) {
+      onWork(wake);
+      wake.run();
+    }
+  }
+
+  @Override
+  public void onWork(Runnable wake) {
+    onWork = wake;
+    sources.forEach(source -> source.onWork(wake));
+  }
+
+  @Override
+  public boolean idle() {
+    boolean all = sources.size() == pairs.length;
+    for (int i = 0; all && i < polled; i++) {
+      all = sources.get(i).idle();
+    }
+    return all;
   }
 
   /// Polls this pair and all before it, until they are found idle again.

@@ -159,6 +159,11 @@ final class QueueState {
     notifier.retry();
   }
 
+  /// Whether a call may wait for the next [#publish].
+  boolean owesCall() {
+    return notifier.pending();
+  }
+
   /// Frames were taken and go on now.
   void passOn() {
     if (sent != null && device != null) {

@@ -4,6 +4,8 @@ import braid.port.Port;
 import braid.port.PortCounters;
 import braid.port.ThreadPipe;
 import braid.port.Worker;
+import braid.port.wake.Sleeper;
+import braid.port.wake.WakeSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -52,19 +54,25 @@ public final class SpreadDevice {
   public record Part(VhostNetDevice device, Worker worker) {
     /// Does something with it on its worker and waits until it is done.
     public void run(Consumer<VhostNetDevice> action) {
-      worker.run(() -> action.accept(device));
+      worker.run(() -> action.accept(woken()));
     }
 
     /// The same with an answer.
     ///
     /// @throws X what the question threw
     public <T, X extends Exception> T call(Question<T, X> question) throws X {
-      return worker.call(() -> question.ask(device));
+      return worker.call(() -> question.ask(woken()));
     }
 
     /// Does something with it soon.
     void post(Consumer<VhostNetDevice> action) {
-      worker.submit(() -> action.accept(device));
+      worker.submit(() -> action.accept(woken()));
+    }
+
+    /// Every command passes here, so none has to know whether it gives a pump work.
+    private VhostNetDevice woken() {
+      device.wake();
+      return device;
     }
   }
 
@@ -163,17 +171,30 @@ public final class SpreadDevice {
     first.run(
         device -> {
           device.lead(new Rest(worker), by -> worker.submit(() -> all.scaled(by)));
-          first.worker.add(control);
+          Sleeper sleeper = new Sleeper(all.name(), () -> device.deadline() == Long.MAX_VALUE);
+          device.onControlWork(sleeper::wake);
+          first.worker.add(control, sleeper);
         });
     return all;
   }
 
   /// Starts the pipe of the next pair, and returns its other end.
   private Port pump(ThreadPipe pipe) {
-    Worker owner = part(pipes.size()).worker;
+    int pair = pipes.size();
     pipes.add(pipe);
-    owner.run(() -> owner.add(pipe));
+    part(pair).run(_ -> startPump(pair));
     return pipe.port();
+  }
+
+  /// On the pair's worker.
+  private void startPump(int pair) {
+    ThreadPipe pipe = pipes.get(pair);
+    WakeSource queues = part(pair).device.pair(pair).wakeSource();
+    WakeSource end = pipe.wakeSource();
+    Sleeper sleeper = new Sleeper(pipe.port().name(), () -> queues.idle() && end.idle());
+    queues.onWork(sleeper::wake);
+    end.onWork(sleeper::wake);
+    part(pair).worker.add(pipe, sleeper);
   }
 
   /// Makes one port of all pairs, including those that [#grow] adds. Call it once, in place of
@@ -297,7 +318,7 @@ public final class SpreadDevice {
     for (Part part : parts) {
       Consumer<VhostNetDevice> all = device -> orders.forEach(device.commands()::follow);
       if (part.worker.owns()) {
-        all.accept(part.device);
+        all.accept(part.woken());
       } else {
         part.post(all);
       }
@@ -410,7 +431,7 @@ public final class SpreadDevice {
     next.run(
         device -> {
           waiting.ifPresent(frames -> device.take(pair, frames));
-          next.worker.add(pipe);
+          startPump(pair);
         });
   }
 

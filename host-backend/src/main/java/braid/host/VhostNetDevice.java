@@ -74,6 +74,7 @@ public final class VhostNetDevice {
 
   private PortListener listener = PortListener.NOBODY;
   private boolean served = true;
+  private Runnable wakeControl = () -> {};
   private long allowedOffloads = ControlCommands.ALL_OFFLOADS;
   private int mtu = Frame.BYTES_MAX;
   private @Nullable SentLedger ledger;
@@ -144,6 +145,19 @@ public final class VhostNetDevice {
   void lead(Followers others, Consumer<@Nullable ReceiveScaling> spreading) {
     control.lead(others);
     steering.spreading(spreading);
+  }
+
+  /// Sets what wakes the [ControlPump].
+  void onControlWork(Runnable wake) {
+    wakeControl = wake;
+  }
+
+  /// Wakes all its pumps, because a command of the session or the driver may give any of them work.
+  void wake() {
+    wakeControl.run();
+    for (int i = 0; i < pairs.size(); i++) {
+      pairs.get(i).wake();
+    }
   }
 
   /// What carries out the driver's orders; they may come from the part that leads.
@@ -302,6 +316,7 @@ public final class VhostNetDevice {
   }
 
   private void serveControl() {
+    wake();
     if (served) {
       control.serve();
       if (control.trouble() < 0) {
@@ -535,10 +550,15 @@ public final class VhostNetDevice {
   /// Exchanges the eventfd of the guest's notifications, if the queue is started.
   public void kick(int index, @Nullable Fd fd) {
     QueueState queue = queues.get(index);
-    queue.watch(fd, queue == orders() ? this::serveControl : () -> together.poll(index / 2));
+    queue.watch(fd, queue == orders() ? this::serveControl : () -> kicked(index / 2));
     if (queue != orders()) {
-      together.poll(index / 2);
+      kicked(index / 2);
     }
+  }
+
+  private void kicked(int pair) {
+    together.poll(pair);
+    pairs.get(pair).wake();
   }
 
   /// No frame is taken from this queue until it is started again.
@@ -550,6 +570,7 @@ public final class VhostNetDevice {
   }
 
   private void update() {
+    wake();
     for (QueuePair pair : pairs) {
       pair.update(served);
     }

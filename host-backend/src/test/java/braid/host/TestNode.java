@@ -1,5 +1,7 @@
 package braid.host;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import braid.host.session.MemoryFaults;
 import braid.host.session.VhostUserEndpoint;
 import braid.kernel.uring.IoUring;
@@ -7,6 +9,7 @@ import braid.port.Clock;
 import braid.port.Echo;
 import braid.port.ThreadPipe;
 import braid.port.Worker;
+import braid.port.wake.LostWakeUps;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
@@ -139,5 +142,6 @@ final class TestNode implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    assertThat(LostWakeUps.PROCESS.count()).as("lost wake-ups").isZero();
   }
 }

@@ -11,6 +11,7 @@ import braid.port.FramePool;
 import braid.port.PortCounters;
 import braid.port.VlanTag;
 import braid.port.offload.LargeReceive;
+import braid.port.wake.WakeSource;
 import java.lang.foreign.MemorySegment;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /// frames for them.
 ///
 /// **Thread**: the worker's of the ring.
-final class FrameReads {
+final class FrameReads implements WakeSource {
   /// Memory of one received frame: header and the longest frame.
   static final int FRAME_BYTES = Frame.HEADER_BYTES + Frame.BYTES_MAX;
 
@@ -47,6 +48,7 @@ final class FrameReads {
   private final Counter segmented;
   private final Read[] reads = new Read[FrameFile.READS_MAX];
   private FrameFile file;
+  private Runnable onWork = () -> {};
   private volatile int mtu = Integer.MAX_VALUE;
 
   /// Reads of this batch, those of them that are done, and those whose frames were received.
@@ -96,6 +98,21 @@ final class FrameReads {
   /// See [KernelPort#receiveMtu]; any thread.
   void mtu(int bytes) {
     mtu = bytes;
+  }
+
+  @Override
+  public void onWork(Runnable wake) {
+    onWork = wake;
+  }
+
+  @Override
+  public boolean idle() {
+    return !starved();
+  }
+
+  /// The port needs a visit.
+  void wake() {
+    onWork.run();
   }
 
   /// Gives frames that have arrived; they are the caller's.
@@ -198,6 +215,7 @@ final class FrameReads {
 
   /// Ends what is under way; no more is read until [#attach].
   void stop() {
+    wake();
     gone = true;
     ring.cancel(waiting);
   }
@@ -205,6 +223,7 @@ final class FrameReads {
   /// Lets frames wait in the kernel from now on, or reads them again.
   void hold(boolean on) {
     held = on;
+    wake();
     if (on) {
       ring.cancel(waiting);
     }
@@ -225,6 +244,7 @@ final class FrameReads {
     file = other;
     overruns = 0;
     gone = false;
+    wake();
   }
 
   /// Drops what nobody received, when none is [#inFlight] after [#stop].
@@ -281,6 +301,7 @@ final class FrameReads {
     public void complete(int result, int flags) {
       done = true;
       FrameReads.this.done++;
+      wake();
       long bytes = file.bytesRead(index, result);
       Frame read = Objects.requireNonNull(frame);
       if (bytes > Frame.HEADER_BYTES && filled(read, bytes)) {

@@ -15,6 +15,7 @@ import braid.port.LinkState;
 import braid.port.Memory;
 import braid.port.PortCounters;
 import braid.port.Worker;
+import braid.port.wake.WakeSource;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Objects;
@@ -169,6 +170,12 @@ public final class KernelPort implements UplinkPort {
     return reads.more();
   }
 
+  /// Lets the node's own modules put its pump to sleep, if it has no [#sendLimit].
+  @SuppressWarnings("exports")
+  public WakeSource wakeSource() {
+    return reads;
+  }
+
   /// Frames return to the pool without notice, so look again soon when the file may have some.
   @Override
   public long deadline() {
@@ -302,6 +309,7 @@ public final class KernelPort implements UplinkPort {
   @Override
   public void setLink(LinkState state) {
     link = state;
+    reads.wake();
   }
 
   /// Only [#attach] brings the port back.

@@ -1,5 +1,6 @@
 package braid.port;
 
+import braid.port.wake.WakeSource;
 import java.lang.foreign.MemorySegment;
 
 /// Gives a port of one worker to another worker by copies; a [FrameChannel] makes none.
@@ -115,6 +116,12 @@ public final class ThreadPipe implements Pump {
     return far;
   }
 
+  /// Lets the node's own modules put this pump to sleep; the inner port has a source of its own.
+  @SuppressWarnings("exports")
+  public WakeSource wakeSource() {
+    return near;
+  }
+
   /// Throws away what waits for the inner port; its worker, when this is not pumped any more.
   public void drainNear() {
     near.drain();
@@ -130,6 +137,7 @@ public final class ThreadPipe implements Pump {
     LinkState now = inner.link();
     if (!now.equals(link)) {
       link = now;
+      far.onWork.run();
       wakeOther.run();
     }
     int moved = cable.pump();
@@ -157,7 +165,7 @@ public final class ThreadPipe implements Pump {
 
   /// What one of the two workers has of the pipe. Frames that it receives come back to it when they
   /// are released, and it sends them home.
-  private final class End implements Port, FrameSource {
+  private final class End implements Port, FrameSource, WakeSource {
     private static final int NOTHING = 0;
     private static final int FRAMES = 1;
     private static final int FRAMES_AND_ROOM = 2;
@@ -171,6 +179,10 @@ public final class ThreadPipe implements Pump {
     private final Frame[] free;
     private int freeCount;
     private boolean armed;
+    private volatile Runnable onWork = () -> {};
+
+    /// Frames that it gave and that are not released. Only a flush returns them.
+    private int outstanding;
 
     /// That went through it since [ThreadPipe#work] was counted.
     private long bytes;
@@ -218,12 +230,24 @@ public final class ThreadPipe implements Pump {
         into[i] = in.take();
         bytes += into[i].length();
       }
+      outstanding += count;
       return count;
     }
 
     @Override
     public void reclaim(Frame frame) {
+      outstanding--;
       inBack.put(frame);
+    }
+
+    @Override
+    public void onWork(Runnable wake) {
+      onWork = wake;
+    }
+
+    @Override
+    public boolean idle() {
+      return outstanding == 0 && in.waiting() == 0 && room() > 0;
     }
 
     @Override
@@ -269,6 +293,7 @@ public final class ThreadPipe implements Pump {
       if (frames || returns) {
         int wanted = other.waitsFor;
         if ((frames && wanted != NOTHING) || (returns && wanted == FRAMES_AND_ROOM)) {
+          other.onWork.run();
           wakeOther.run();
         }
       }
@@ -285,6 +310,7 @@ public final class ThreadPipe implements Pump {
 
     void drain() {
       while (in.waiting() > 0) {
+        outstanding++;
         in.take().release();
       }
       flush();

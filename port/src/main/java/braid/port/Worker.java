@@ -1,5 +1,7 @@
 package braid.port;
 
+import braid.port.wake.LostWakeUps;
+import braid.port.wake.Sleeper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -25,8 +27,8 @@ import org.slf4j.LoggerFactory;
 /// little, and the receiver of those frames needs a processor.
 ///
 /// **Quiet cables.** While some cables are busy, those that moved nothing for a millisecond get a
-/// twentieth of the time between them. So hundreds of idle guests cost a busy one little, and each
-/// waits a millisecond at most until it is looked at again.
+/// twentieth of the time between them. Each waits a millisecond at most until it is looked at
+/// again. The cables of a node's idle guests are left out until an event wakes them.
 ///
 /// Control threads never touch ports. They post commands ([#submit], [#call]), which run here
 /// between two batches, so no port has a lock.
@@ -74,15 +76,6 @@ public final class Worker implements AutoCloseable {
     }
   }
 
-  /// A pump that moved nothing for so long is quiet.
-  private static final long QUIET_NANOS = 1_000_000;
-
-  /// After a turn of the quiet pumps the busy ones have so many times as long for themselves, but
-  /// [#LAP_NANOS] at most.
-  private static final int BUSY_SHARE = 19;
-
-  private static final long LAP_NANOS = 1_000_000;
-
   /// So much work between two sleeps is more than that of a single frame.
   private static final int COALESCED = 8;
 
@@ -99,16 +92,7 @@ public final class Worker implements AutoCloseable {
   private final long spinNanos;
   private final Thread thread;
   private final Queue<Runnable> commands = new ConcurrentLinkedQueue<>();
-  private final List<Slot> slots = new ArrayList<>();
-
-  /// Those that are not quiet.
-  private final List<Slot> busy = new ArrayList<>();
-
-  /// When the quiet ones have their next turn, if the busy ones are busy all the time.
-  private long lap;
-
-  /// When it was last decided who is quiet.
-  private long sorted;
+  private final PumpSchedule schedule;
 
   private FaultHandler faults = fault -> false;
   private long coalesceNanos;
@@ -123,25 +107,6 @@ public final class Worker implements AutoCloseable {
   private volatile boolean running = true;
   private volatile @Nullable Throwable failure;
 
-  private static final class Slot {
-    final Pump pump;
-    private long movedAt;
-    private boolean quiet = true;
-
-    Slot(Pump pump, long now) {
-      this.pump = pump;
-      this.movedAt = now;
-    }
-
-    int pump(long now) {
-      int moved = pump.pump();
-      if (moved > 0) {
-        movedAt = now;
-      }
-      return moved;
-    }
-  }
-
   /// A worker that has not started.
   ///
   /// @param name      the thread's name
@@ -154,6 +119,7 @@ public final class Worker implements AutoCloseable {
     this.waiter = waiter;
     this.spinNanos = spinNanos;
     this.now = source.nanos();
+    this.schedule = new PumpSchedule(source, now, spinNanos, LostWakeUps.PROCESS);
     this.thread = Threads.daemon(name, this::work);
   }
 
@@ -287,13 +253,23 @@ public final class Worker implements AutoCloseable {
 
   /// Adds a cable; from a command, or before [#start].
   public void add(Pump pump) {
-    slots.add(new Slot(pump, now));
+    schedule.add(pump, null, now);
+  }
+
+  /// The same for a pump of the node's own modules that is left out while it is idle.
+  @SuppressWarnings("exports")
+  public void add(Pump pump, Sleeper sleeper) {
+    schedule.add(pump, sleeper, now);
   }
 
   /// Takes a cable out; from a command.
   public void remove(Pump pump) {
-    slots.removeIf(slot -> slot.pump.equals(pump));
-    busy.removeIf(slot -> slot.pump.equals(pump));
+    schedule.remove(pump);
+  }
+
+  /// How often it has looked at a pump that had moved nothing lately, or armed one; from a command.
+  public long visits() {
+    return schedule.visits();
   }
 
   /// Why the worker stopped by itself, null while all is well.
@@ -350,61 +326,9 @@ public final class Worker implements AutoCloseable {
   }
 
   private int turn() {
-    int moved = drainCommands() + pump() + waiter.poll();
+    int moved = drainCommands() + schedule.pump(now) + waiter.poll();
     throwReported();
     return moved;
-  }
-
-  private int pump() {
-    int moved = 0;
-    int last = 0;
-    for (int i = 0; i < busy.size(); i++) {
-      int some = busy.get(i).pump(now);
-      moved += some;
-      last = some > 0 ? i : last;
-    }
-    if (moved == 0) {
-      return pumpQuiet();
-    }
-    // And back, so that frames of either direction pass all cables before the system call.
-    // A pump may remove others.
-    for (int i = last - 1; i >= 0 && i < busy.size(); i--) {
-      moved += busy.get(i).pump(now);
-    }
-    if (now - lap >= 0) {
-      long began = source.nanos();
-      moved += pumpQuiet();
-      long ended = source.nanos();
-      lap = ended + Math.min(LAP_NANOS, BUSY_SHARE * (ended - began));
-    }
-    return moved;
-  }
-
-  /// Gives the quiet ones their turn; now and then decides anew who is quiet.
-  private int pumpQuiet() {
-    int moved = 0;
-    for (int i = 0; i < slots.size(); i++) {
-      Slot slot = slots.get(i);
-      if (slot.quiet) {
-        moved += slot.pump(now);
-      }
-    }
-    if (moved > 0 || now - sorted >= QUIET_NANOS) {
-      sort();
-    }
-    return moved;
-  }
-
-  private void sort() {
-    sorted = now;
-    busy.clear();
-    for (int i = 0; i < slots.size(); i++) {
-      Slot slot = slots.get(i);
-      slot.quiet = now - slot.movedAt >= QUIET_NANOS;
-      if (!slot.quiet) {
-        busy.add(slot);
-      }
-    }
   }
 
   private void rest() {
@@ -415,8 +339,8 @@ public final class Worker implements AutoCloseable {
     if (now < coalescesUntil) {
       waiter.awaitBatch(coalescesUntil - now);
       throwReported();
-    } else if (!armed()) {
-      long deadline = deadline();
+    } else if (!schedule.arm() && commands.isEmpty()) {
+      long deadline = schedule.deadline();
       waiter.await(deadline == Long.MAX_VALUE ? deadline : Math.max(0, deadline - now));
       throwReported();
     }
@@ -465,22 +389,6 @@ public final class Worker implements AutoCloseable {
       count++;
     }
     return count;
-  }
-
-  private boolean armed() {
-    boolean more = false;
-    for (int i = 0; i < slots.size(); i++) {
-      more |= slots.get(i).pump.arm();
-    }
-    return more || !commands.isEmpty();
-  }
-
-  private long deadline() {
-    long soonest = Long.MAX_VALUE;
-    for (int i = 0; i < slots.size(); i++) {
-      soonest = Math.min(soonest, slots.get(i).pump.deadline());
-    }
-    return soonest;
   }
 
   /// Ends the thread after the commands posted so far and waits for it; a worker that never started

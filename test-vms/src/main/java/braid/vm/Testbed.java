@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,6 +35,7 @@ public final class Testbed implements AutoCloseable {
   private static volatile boolean interrupted;
 
   private final Deque<AutoCloseable> owned = new ArrayDeque<>();
+  private final Queue<String> lostWakeUps = new ConcurrentLinkedQueue<>();
   private final String prefix;
   private final Path directory;
   private final Path logs;
@@ -142,7 +145,14 @@ public final class Testbed implements AutoCloseable {
     List<String> whole = namespace == null ? command : namespace.within(command);
     ProcessBuilder builder = new ProcessBuilder(whole);
     builder.environment().put("TMPDIR", directory.toString());
-    return make(() -> Child.start(name, builder, logs.resolve(name + ".log"), divert, shell));
+    Predicate<String> watched =
+        line -> {
+          if (line.contains(": lost wake-up:")) {
+            lostWakeUps.add(name + ": " + line);
+          }
+          return divert.test(line);
+        };
+    return make(() -> Child.start(name, builder, logs.resolve(name + ".log"), watched, shell));
   }
 
   /// A shell for short commands.
@@ -176,6 +186,7 @@ public final class Testbed implements AutoCloseable {
     return thing;
   }
 
+  /// @throws TestbedException after the clean-up, if a node has logged a lost wake-up
   @Override
   public void close() {
     undo();
@@ -183,6 +194,9 @@ public final class Testbed implements AutoCloseable {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
       // The JVM is going down: the hook finds nothing left to do.
+    }
+    if (!lostWakeUps.isEmpty()) {
+      throw new TestbedException(String.join("\n", lostWakeUps));
     }
   }
 

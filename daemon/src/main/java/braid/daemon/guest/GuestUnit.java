@@ -18,7 +18,6 @@ import braid.daemon.runtime.SwitchUsers;
 import braid.kernel.Fd;
 import braid.kernel.net.LoopProbe;
 import braid.nic.KernelPort;
-import braid.port.Cable;
 import braid.port.CapturePort;
 import braid.port.Clock;
 import braid.port.Counter;
@@ -79,7 +78,7 @@ public final class GuestUnit {
   private final MepPort mep;
   private final SourceAddresses addresses;
   private final CapturePort point;
-  private final LinkWatch watch;
+  private final GuestPump pump;
   private final BiConsumer<GuestUnit, Boolean> attached;
 
   /// Requests a call of [#followWorker], which a guest can cause at any rate.
@@ -105,7 +104,7 @@ public final class GuestUnit {
 
   private boolean closed;
   private SwitchUsers users;
-  private @Nullable Cable cable;
+
   private @Nullable GuardPort guard;
   private @Nullable DevicePort devicePort;
   private @Nullable ClaimPort claim;
@@ -144,7 +143,8 @@ public final class GuestUnit {
     this.addresses =
         new SourceAddresses(threads.addresses(), new AddressUser(), spec.deviceMac(node), own);
     this.point = new CapturePort(wrapped(mep));
-    this.watch = new LinkWatch(port, this::deviceChanged);
+    this.pump = new GuestPump(port, new LinkWatch(port, this::deviceChanged));
+    view.onList(pump::wake);
   }
 
   private long controlMac() {
@@ -205,7 +205,7 @@ public final class GuestUnit {
       threads.run(
           () -> {
             threads.addresses().add(unit.addresses);
-            threads.worker().add(unit.watch);
+            threads.worker().add(unit.pump, unit.pump.sleeper());
           });
     } catch (RuntimeException e) {
       unit.attachment.close();
@@ -346,8 +346,7 @@ public final class GuestUnit {
               : guest.connectKernelNic(
                   Objects.requireNonNull(end), !dedicated(spec), () -> ready() || departing);
     }
-    cable = new Cable(point, Objects.requireNonNull(end));
-    threads.worker().add(cable);
+    pump.connect(point, Objects.requireNonNull(end), spec.perNic().transparent());
   }
 
   private void releaseAddresses() {
@@ -366,21 +365,13 @@ public final class GuestUnit {
 
   /// On the worker: its frames wait in its queues, or go on. A refused guest has no cable.
   public void hold(boolean on) {
-    if (cable != null) {
-      threads.worker().remove(cable);
-      if (!on) {
-        int _ = watch.pump(); // or the switch may take it for absent when the first frames come
-        threads.worker().add(cable);
-      }
-    }
+    pump.hold(on);
   }
 
   private void unplug() {
     threads.run(
         () -> {
-          if (cable != null) {
-            threads.worker().remove(cable);
-          }
+          pump.disconnect();
           if (claim != null) {
             claim.close();
             view.inner(attachment.port());
@@ -395,7 +386,6 @@ public final class GuestUnit {
             paidUntil = PortHooks.paidUntil(users.hub(), endName());
             users.unplug(endName());
           }
-          cable = null;
           guard = null;
           devicePort = null;
           claim = null;
@@ -427,6 +417,7 @@ public final class GuestUnit {
   private void linkChanged(LinkState state) {
     // The guest's own continuity check first, because it is the fastest way.
     mep.uplink(state);
+    pump.wake();
     if (!state.up() && addedDevice()) {
       releaseAddresses();
     }
@@ -526,7 +517,7 @@ public final class GuestUnit {
     configure(next);
     spec = next;
     users = other;
-    if (cable == null && !refused()) {
+    if (!pump.connected() && !refused()) {
       plugIn();
       stations.ifPresent(this::restoreStations);
     }
@@ -573,7 +564,7 @@ public final class GuestUnit {
   /// On the worker: no frame is under way between its queues and the switch's uplink.
   public boolean quiet() {
     boolean switchQuiet = guard == null || (guard.pending() == 0 && !guard.arm());
-    return cable == null || (switchQuiet && point.pending() == 0 && !point.arm());
+    return !pump.connected() || (switchQuiet && point.pending() == 0 && !point.arm());
   }
 
   /// The state of its guard, for [#restoreGuard] in another process.
@@ -726,7 +717,7 @@ public final class GuestUnit {
     attachment.close();
     threads.run(
         () -> {
-          threads.worker().remove(watch);
+          threads.worker().remove(pump);
           threads.addresses().remove(addresses);
         });
     undo.close();

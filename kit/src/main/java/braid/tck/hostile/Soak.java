@@ -329,6 +329,10 @@ public final class Soak {
     if (memory.grows()) {
       fault(memory.text());
     }
+    // A hostile guest may offer frames without a kick.
+    node.log().stream()
+        .filter(line -> line.matches(".*\\bi[01]: lost wake-up:.*"))
+        .forEach(this::fault);
     List<String> traces =
         node.log().stream().filter(line -> line.matches("\\s+at [\\w.$/]+\\(.*")).toList();
     if (!traces.isEmpty()) {

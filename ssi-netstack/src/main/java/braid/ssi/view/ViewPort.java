@@ -34,6 +34,7 @@ public final class ViewPort extends ThroughPort {
   private final Frame[] one = new Frame[1];
   private volatile Runnable onSubscription = () -> {};
   private volatile boolean subscribed;
+  private Runnable onList = () -> {};
 
   /// Made with the first list, because most guests never ask.
   private @Nullable FramePool frames;
@@ -62,6 +63,11 @@ public final class ViewPort extends ThroughPort {
     onSubscription = action;
   }
 
+  /// Sets what runs when there is a new list, which the next [#receive] begins to send.
+  public void onList(Runnable action) {
+    onList = action;
+  }
+
   /// Whether the guest has asked lately; any thread.
   public boolean subscribed() {
     return subscribed;
@@ -88,6 +94,7 @@ public final class ViewPort extends ThroughPort {
     version = next;
     offset = 0;
     owed = true;
+    onList.run();
   }
 
   @Override

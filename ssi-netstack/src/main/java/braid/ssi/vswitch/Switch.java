@@ -17,7 +17,9 @@ import braid.ssi.wire.LocalAddresses;
 import braid.ssi.wire.Macs;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -85,6 +87,7 @@ public final class Switch implements LocalAddresses {
   private final IngressFilter filter;
   private final SwitchUplink top;
   private final List<SwitchPort> ports = new ArrayList<>();
+  private final Map<String, SwitchPort> byName = new HashMap<>();
   private final Counter flooded = new Counter("unknown_flooded");
   private final Counter copied = new Counter("copies");
   private final List<Counter> counters;
@@ -151,6 +154,7 @@ public final class Switch implements LocalAddresses {
         new SwitchPort(
             portName, numbers.nextClearBit(1), this, config.queueFrames(), settings, clock.nanos());
     ports.add(made);
+    byName.put(portName, made);
     stations.configure(made.stations, made.macs(), settings.vlan(), clock.nanos());
     return made;
   }
@@ -176,6 +180,7 @@ public final class Switch implements LocalAddresses {
       return false;
     }
     ports.remove(port);
+    byName.remove(portName);
     stations.remove(port.stations);
     port.detach();
     return true;
@@ -267,12 +272,7 @@ public final class Switch implements LocalAddresses {
   }
 
   @Nullable SwitchPort find(String portName) {
-    for (SwitchPort port : ports) {
-      if (port.name().equals(portName)) {
-        return port;
-      }
-    }
-    return null;
+    return byName.get(portName);
   }
 
   /// Sets the carrier of the uplink, which every port shows as its link.
@@ -358,7 +358,7 @@ public final class Switch implements LocalAddresses {
       return top.share(sender);
     }
     int most = ports.isEmpty() ? Cable.BATCH : 0;
-    for (int i = 0; i < ports.size(); i++) {
+    for (int i = 0; i < ports.size() && most < config.queueFrames(); i++) {
       most = Math.max(most, ports.get(i).free());
     }
     return most;

@@ -7,6 +7,7 @@ import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.PortCounters;
 import braid.port.offload.WireLength;
+import braid.port.wake.WakeSource;
 import braid.ssi.station.PortStations;
 import braid.ssi.station.StationPort;
 import java.util.Objects;
@@ -16,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// One port of a [Switch]: a queue of frames for the other end of its cable, and its limits. The
 /// switch forwards frames that are sent into it.
 ///
-/// It needs no wake-ups: the same worker pumps both sides.
-sealed class SwitchPort implements Port, StationPort permits SwitchUplink {
+/// The same worker pumps both sides, so it wakes only the pump of its cable.
+sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchUplink {
   /// How long borrowed buffers lie here before they are copied and released.
   private static final long LENT_NANOS = 1_000_000;
 
@@ -66,6 +67,7 @@ sealed class SwitchPort implements Port, StationPort permits SwitchUplink {
   final FairQueue.Sender inUplink;
 
   private boolean attached = true;
+  private Runnable onWork = () -> {};
 
   /// See [PortHooks#separateZones]; 0 at the uplink, which is in all.
   byte zone = PortHooks.FIRST_ZONE;
@@ -330,7 +332,9 @@ sealed class SwitchPort implements Port, StationPort permits SwitchUplink {
     queue[at] = frame;
     fromUplink[at] = sender == hub.top();
     since[at] = now;
-    waiting++;
+    if (waiting++ == 0) {
+      onWork.run();
+    }
     copies += hub.isCopy(frame) ? 1 : 0;
   }
 
@@ -439,6 +443,17 @@ sealed class SwitchPort implements Port, StationPort permits SwitchUplink {
     while (waiting > 0) {
       pull().release();
     }
+  }
+
+  @Override
+  public void onWork(Runnable wake) {
+    onWork = wake;
+  }
+
+  /// The uplink has a queue of its own, which wakes nobody.
+  @Override
+  public boolean idle() {
+    return waiting == 0 && this != hub.top();
   }
 
   @Override
