@@ -84,7 +84,9 @@ public final class AddressRegistry {
 
   /// As [Directory#attached].
   public void attached(Set<Long> macs) {
-    holders.attached(macs);
+    if (holders.attached(macs)) {
+      environment.ownersChanged();
+    }
     outranked = holders.outranked();
     List<Ownership> unused =
         owners.owners().stream()
@@ -135,7 +137,7 @@ public final class AddressRegistry {
     return owners.owner(mac);
   }
 
-  /// All owners, except other nodes that have reported that the guest is gone.
+  /// All owners, except nodes that have reported that the guest is gone.
   public List<Ownership> owners() {
     return owners.owners().stream().filter(owner -> !holders.disowned(owner)).toList();
   }

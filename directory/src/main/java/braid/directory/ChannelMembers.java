@@ -1,5 +1,6 @@
 package braid.directory;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -34,6 +35,13 @@ record ChannelMembers(@Nullable JChannel channel) {
     Map<String, Boolean> present = new TreeMap<>();
     all().forEach((node, member) -> present.put(node, ClusterStack.sharesState(member)));
     return present;
+  }
+
+  /// Those of a version whose log has no generations, sorted.
+  List<String> withoutGenerations() {
+    Map<String, Address> members = all();
+    members.values().removeIf(ClusterStack::knowsGenerations);
+    return List.copyOf(members.keySet());
   }
 
   /// Where the directory of a present node listens.

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param voters   the nodes whose majority decides who owns what, and where a starting node looks
 ///     for the group; the same on all nodes. A node that is not among them takes part in all but
 ///     the vote. Three or five are enough for any number of nodes. [Membership] changes them
-///     later, until other names are given here
+///     later; from then on these are only the addresses of the search
 /// @param log      folder for the log of ownership; null: in memory, for tests and demonstrations,
 ///     because a voter that loses it may give a token twice
 /// @param identity certificate, key and authority; null: no TLS, for one machine only

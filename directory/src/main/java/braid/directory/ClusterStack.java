@@ -55,6 +55,9 @@ final class ClusterStack {
   /// A key in a member's address.
   private static final String SHARES_STATE = "braid-state";
 
+  /// A key in the address of a member that has generations of its log, and reads [Notices].
+  private static final String GENERATIONS = "braid-generations";
+
   private ClusterStack() {}
 
   /// A channel that is not connected yet.
@@ -113,7 +116,8 @@ final class ClusterStack {
         () ->
             ExtendedUUID.randomUUID()
                 .put(SHARES_STATE, new byte[] {LEVEL})
-                .put(Goodbyes.KEY, new byte[] {1}));
+                .put(Goodbyes.KEY, new byte[] {1})
+                .put(GENERATIONS, new byte[] {1}));
     return channel;
   }
 
@@ -126,6 +130,11 @@ final class ClusterStack {
   static boolean readsAbstentions(Address member) {
     byte[] level = member instanceof ExtendedUUID extended ? extended.get(SHARES_STATE) : null;
     return level != null && level.length > 0 && level[0] >= LEVEL;
+  }
+
+  /// See [#GENERATIONS].
+  static boolean knowsGenerations(Address member) {
+    return member instanceof ExtendedUUID extended && extended.keyExists(GENERATIONS);
   }
 
   private static TCP transport(

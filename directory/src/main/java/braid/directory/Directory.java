@@ -2,6 +2,7 @@ package braid.directory;
 
 import braid.pki.NodeIdentity;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -103,6 +104,15 @@ public interface Directory extends AutoCloseable {
   /// its log cannot be read or written. All else goes on, and the log is tried every few seconds.
   default Optional<String> abstention() {
     return Optional.empty();
+  }
+
+  /// Adds a notice to the [#notices] of another node for 15 s, if that node is present and reads
+  /// notices. Subject and text have at most 4,096 characters each.
+  default void send(String node, Notice notice) {}
+
+  /// The faults that this directory or other nodes have reported lately, at most 256.
+  default List<Notice> notices() {
+    return List.of();
   }
 
   /// Shows another certificate of this node in connections made from now on; the others go on.

@@ -49,10 +49,17 @@ final class DurableLog implements Log {
 
   /// Reads the files again, as a new process would.
   ///
+  /// @param least replaces them if they are of an earlier generation
   /// @return whether the log is usable now
-  synchronized boolean reopen() {
+  synchronized boolean reopen(EmptyLog least) {
     if (closed) {
       return false;
+    }
+    if (term < least.term()) {
+      term = least.term();
+      vote = null;
+      Util.close(file);
+      file = null;
     }
     try {
       folder.requireWritable();
@@ -66,6 +73,17 @@ final class DurableLog implements Log {
     } catch (IOException | InternalError e) {
       fail("read", e, "Check its owner, or move that folder away to begin an empty log");
       return false;
+    }
+    if (opened.currentTerm() < least.term()) {
+      try {
+        boolean used = opened.currentTerm() > 0;
+        opened.close();
+        folder.replaceLog(least, used);
+        opened = files.open();
+      } catch (IOException | RuntimeException | InternalError e) {
+        unwritable(e);
+        return false;
+      }
     }
     Util.close(file);
     file = opened;
@@ -118,11 +136,11 @@ final class DurableLog implements Log {
 
   @Override
   public synchronized Log currentTerm(long next) {
-    term = next;
+    term = Math.max(term, next); // an election of the previous generation may still run
     if (usable) {
       write(
           open -> {
-            open.currentTerm(next);
+            open.currentTerm(term);
             files.sync(LogFiles.METADATA);
           });
     }

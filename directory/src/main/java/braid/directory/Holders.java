@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// guests and hosts, and does not change without a majority.
 ///
 /// Each node reports the addresses of its attached guests to the others, each with a priority: the
-/// token if the log names this node, otherwise a number below those of all holders that it knew
+/// last token that the log gave it, otherwise a number below those of all holders that it knew
 /// when the guest came. Of several holders, the highest priority stays, then the first name.
 ///
 /// A report counts against a guest only if it arrived after the guest did, so a host that has just
@@ -49,7 +49,7 @@ final class Holders {
   /// The other nodes that are present, with the time of their arrival.
   private final Map<String, Long> present = new TreeMap<>();
 
-  /// The attached addresses, with their priorities while the log does not name this node.
+  /// The attached addresses, with their priorities.
   private final Map<Long, Long> ranks = new HashMap<>();
 
   /// As the others know it; null until [#attached] is called.
@@ -70,12 +70,15 @@ final class Holders {
   }
 
   /// Sets the addresses of this node's guests, and asks again for the reports that are missing.
-  void attached(Set<Long> macs) {
+  ///
+  /// @return whether this node's report has changed
+  boolean attached(Set<Long> macs) {
     reports.values().removeIf(this::expired);
     ranks.keySet().retainAll(macs);
     macs.stream().filter(mac -> !ranks.containsKey(mac)).forEach(this::arrive);
-    Map<Long, Long> now = new TreeMap<>();
-    ranks.forEach((mac, rank) -> now.put(mac, token(mac).orElse(rank)));
+    // An owner keeps its last token as its priority while the log is rebuilt.
+    ranks.replaceAll((mac, rank) -> token(mac).orElse(rank));
+    Map<Long, Long> now = new TreeMap<>(ranks);
     boolean changed = !now.equals(reported);
     reported = now;
     for (String other : present.keySet()) {
@@ -83,6 +86,7 @@ final class Holders {
         report(other);
       }
     }
+    return changed;
   }
 
   private Optional<Long> token(long mac) {
@@ -189,6 +193,9 @@ final class Holders {
 
   /// The owner has reported that it has no guest with this address.
   boolean disowned(Ownership ownership) {
+    if (ownership.node().equals(node)) {
+      return reported != null && !reported.containsKey(ownership.mac());
+    }
     Report report = reports.get(ownership.node());
     return report != null
         && report.doubtedAt == null

@@ -1,6 +1,9 @@
 package braid.directory;
 
 import braid.directory.DirectoryException.Reason;
+import braid.directory.generation.LogReport;
+import braid.directory.transport.Duplicate;
+import braid.directory.transport.MultipathTransport;
 import braid.pki.NodeIdentity;
 import braid.pki.RefusedPeer;
 import braid.pki.Revocations;
@@ -82,7 +85,9 @@ public final class JGroupsDirectory implements Directory {
   private final NicExchange exchange;
   private final AddressRegistry addresses;
   private final RosterKeeper keeper;
+  private final LogKeeper logs;
   private final Membership membership;
+  private final Notices notices = new Notices(Clock.SYSTEM);
   private final Counter rejected = new Counter("directory_messages_rejected");
   private final Counter refusals = new Counter("directory_certificates_refused");
   private final Troubles troubles;
@@ -97,6 +102,9 @@ public final class JGroupsDirectory implements Directory {
   private boolean owned = true;
   private volatile @Nullable JChannel channel;
   private volatile @Nullable RaftHandle raft;
+
+  /// Why this machine stays out of the cluster; null while it is the only one of its node.
+  private volatile @Nullable Notice keptOut;
 
   private JGroupsDirectory(
       ClusterSettings settings, Clock clock, @Nullable LogFolder folder, Consumer<String> told) {
@@ -115,7 +123,9 @@ public final class JGroupsDirectory implements Directory {
     this.troubles = new Troubles(settings, Clock.SYSTEM, told);
     NodeIdentity identity = settings.identity();
     this.sockets = identity == null ? null : new TlsSockets(identity, this::refused);
-    this.membership = new Membership(settings, clock, thread, keeper, new Changes());
+    Changes changes = new Changes(told);
+    this.logs = new LogKeeper(settings.node(), clock, thread, keeper, changes);
+    this.membership = new Membership(settings, clock, thread, keeper, changes);
   }
 
   /// Joins the cluster, or begins it: returns when this node knows the others. Takes up to three
@@ -226,17 +236,15 @@ public final class JGroupsDirectory implements Directory {
 
   private void connect(int attempt) throws Exception {
     String logName = settings.cluster() + "-" + settings.node() + "-" + incarnation + "-" + attempt;
-    VoterRaft voter =
-        new VoterRaft(
-            keeper,
-            folder,
-            addresses.stateMachine(),
-            abstentions,
-            voters -> thread.execute(() -> voters(voters)));
+    VoterRaft voter = new VoterRaft(keeper, folder, addresses.stateMachine(), abstentions, logs);
+    logs.follow(voter);
     RAFT log = ClusterStack.raft(settings, voter, logName);
     JChannel joining =
         ClusterStack.channel(
             settings, log, abstentions, keeper.seeds(), sockets, host, this::nonsense);
+    if (joining.getProtocolStack().getTransport() instanceof MultipathTransport paths) {
+      paths.onDuplicate(duplicate -> thread.execute(() -> duplicate(duplicate)));
+    }
     try {
       raft = new RaftHandle(joining, addresses.stateMachine());
       joining.setDiscardOwnMessages(true).setReceiver(new FromGroup());
@@ -329,6 +337,42 @@ public final class JGroupsDirectory implements Directory {
   }
 
   @Override
+  public void send(String node, Notice notice) {
+    thread.execute(() -> sendIfCurrent(node, Notices.message(notice)));
+  }
+
+  @Override
+  public List<Notice> notices() {
+    Notice own = keptOut;
+    return own == null ? notices.all() : List.of(own);
+  }
+
+  /// Sends a message that versions without generations would log as an error.
+  private void sendIfCurrent(String node, byte[] message) {
+    Address to = lives.get(node);
+    if (to != null
+        && members.contains(node)
+        && !node.equals(settings.node())
+        && ClusterStack.knowsGenerations(to)) {
+      new Others().tell(node, message);
+    }
+  }
+
+  private void noticeForAll(Notice notice) {
+    notices.add(notice);
+    members.forEach(node -> sendIfCurrent(node, Notices.message(notice)));
+  }
+
+  private void duplicate(Duplicate duplicate) {
+    if (duplicate.here()) {
+      keptOut = new Notice(Notice.Topic.KEPT_OUT, duplicate.node(), duplicate.text());
+      goOnAlone("another machine runs as this node");
+    } else {
+      noticeForAll(new Notice(Notice.Topic.DUPLICATE_NODE, duplicate.node(), duplicate.text()));
+    }
+  }
+
+  @Override
   public void renew(NodeIdentity identity) {
     if (sockets != null) {
       sockets.renew(identity);
@@ -376,7 +420,7 @@ public final class JGroupsDirectory implements Directory {
 
   /// The group has changed; on the directory's thread.
   private void entered(View view) {
-    if (channel == null) {
+    if (channel == null || keptOut != null) {
       return; // it comes late
     }
     Map<String, Address> now = new HashMap<>();
@@ -406,6 +450,7 @@ public final class JGroupsDirectory implements Directory {
     tellAbstention(strangers);
     count(strangers);
     keeper.members(members, strangers);
+    logs.comparison().members(members, strangers);
     thread.once(Troubles.SETTLING, troubles::ask);
     // After a merge, JGroups no longer repeats a lost message to all, not even within one part.
     exchange.members(members, view instanceof MergeView ? members : strangers);
@@ -416,6 +461,9 @@ public final class JGroupsDirectory implements Directory {
 
   /// The members or the voters have changed: finds out whether there is a majority.
   private void count(Set<String> strangers) {
+    if (keptOut != null) {
+      return;
+    }
     Set<String> voters = keeper.roster().voters();
     long present = members.stream().filter(voters::contains).count();
     String reason =
@@ -466,20 +514,18 @@ public final class JGroupsDirectory implements Directory {
     return Instant.EPOCH.plusNanos(clock.nanos());
   }
 
-  /// The log has these voters now.
-  private void voters(Set<String> voters) {
-    boolean changed = !voters.equals(keeper.roster().voters());
-    keeper.voters(voters, new ChannelMembers(channel)::address);
+  private void locateVoters() {
+    keeper.locateVoters(new ChannelMembers(channel)::address);
     troubles.voters(keeper.roster().addresses());
-    if (changed && channel != null && !members.isEmpty()) {
-      count(Set.of());
-      show();
-    }
   }
 
   private void repairMembership() {
-    if (channel != null) {
-      voters(keeper.roster().voters()); // one may have been absent, or has another address
+    if (channel != null && keptOut == null) {
+      locateVoters(); // one may have been absent, or has another address
+      logs.comparison().repair();
+      logs.comparison()
+          .obstacle()
+          .ifPresent(why -> noticeForAll(new Notice(Notice.Topic.LOG_CONFLICT, "directory", why)));
       keeper.repair();
       abstentions.own().ifPresent(_ -> tellAbstention(members)); // it may have come before a view
       new ChannelMembers(channel).recoverElection();
@@ -541,7 +587,10 @@ public final class JGroupsDirectory implements Directory {
     if (joined != null) {
       joined.close();
     }
-    String reason = "this node was removed from the cluster; 'braid cluster leave' tidies up";
+    goOnAlone("this node was removed from the cluster; 'braid cluster leave' tidies up");
+  }
+
+  private void goOnAlone(String reason) {
     members = Set.of(settings.node());
     table.members(members, null, now()); // a current map forgets the others
     table.members(members, reason, now());
@@ -592,6 +641,9 @@ public final class JGroupsDirectory implements Directory {
   }
 
   private void heard(@Nullable String sender, byte[] bytes) {
+    if (keptOut != null) {
+      return; // it comes late
+    }
     try {
       if (sender != null && bytes.length > 0 && bytes[0] == Holders.KIND) {
         addresses.heard(sender, bytes);
@@ -603,6 +655,10 @@ public final class JGroupsDirectory implements Directory {
         if (channel != null && !members.isEmpty()) {
           count(Set.of());
         }
+      } else if (sender != null && bytes.length > 0 && bytes[0] == LogReport.KIND) {
+        logs.comparison().heard(sender, bytes);
+      } else if (bytes.length > 0 && bytes[0] == Notices.KIND) {
+        notices.heard(bytes);
       } else {
         exchange.heard(sender, NicNews.parse(bytes));
       }
@@ -680,8 +736,48 @@ public final class JGroupsDirectory implements Directory {
     }
   }
 
-  /// What [Membership] needs; on the directory's thread.
-  private final class Changes implements Membership.Group {
+  /// What [Membership] and [LogKeeper] need; on the directory's thread.
+  private final class Changes implements Membership.Group, LogKeeper.Group {
+    private final Consumer<String> told;
+
+    Changes(Consumer<String> told) {
+      this.told = told;
+    }
+
+    @Override
+    public void send(String node, byte[] message) {
+      sendIfCurrent(node, message);
+    }
+
+    @Override
+    public void votersChanged() {
+      locateVoters();
+      if (channel != null && !members.isEmpty()) {
+        count(Set.of());
+        show();
+      }
+    }
+
+    @Override
+    public void warn(String text) {
+      told.accept(text);
+    }
+
+    @Override
+    public Optional<String> unfitToVote() {
+      return Optional.ofNullable(keptOut).map(Notice::text).or(abstentions::own);
+    }
+
+    @Override
+    public MemberProbe probe() {
+      return troubles.probe();
+    }
+
+    @Override
+    public void recover() throws IOException {
+      logs.recover();
+    }
+
     @Override
     public ChannelMembers members() {
       return new ChannelMembers(channel);

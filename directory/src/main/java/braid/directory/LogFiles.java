@@ -4,10 +4,13 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import org.jgroups.protocols.raft.FileBasedLog;
 import org.jgroups.protocols.raft.PersistentState;
@@ -120,6 +123,46 @@ record LogFiles(Path folder) {
   void sync(String name) throws IOException {
     try (FileInputStream file = new FileInputStream(folder.resolve(name).toFile())) {
       file.getFD().sync();
+    }
+  }
+
+  /// Writes a log where there is none, and returns when it is on the disk.
+  void create(EmptyLog content) throws IOException {
+    try (FileBasedLog log = open()) {
+      content.writeTo(log);
+    }
+    // FileBasedLog hides most errors of its writes.
+    try (FileBasedLog log = open()) {
+      if (log.currentTerm() != content.term()
+          || log.commitIndex() != 1
+          || log.getSnapshot() == null) {
+        throw new IOException("a new log was not stored");
+      }
+    }
+    for (String name : List.of(METADATA, ENTRIES, SNAPSHOT)) {
+      sync(name);
+    }
+    syncFolder(folder);
+  }
+
+  /// Returns when the names in a folder are on the disk.
+  static void syncFolder(Path folder) {
+    try (FileChannel names = FileChannel.open(folder)) {
+      names.force(true);
+    } catch (IOException _) {
+      // Some file systems cannot sync a folder.
+    }
+  }
+
+  /// Deletes the files and their folder, if that exists.
+  void delete() throws IOException {
+    if (Files.exists(folder)) {
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
+        for (Path file : files) {
+          Files.delete(file);
+        }
+      }
+      Files.delete(folder);
     }
   }
 }

@@ -4,6 +4,10 @@ import braid.directory.DirectoryException.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The folder with a node's log of owners, and the lock that keeps other processes out of it.
@@ -12,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class LogFolder implements AutoCloseable {
   /// Bytes that must be free before the log is written.
   private static final int ROOM = 256 << 10;
+
+  /// How many replaced logs are kept.
+  static final int KEPT_MAX = 16;
 
   private final Path folder;
   private final String node;
@@ -52,6 +59,43 @@ final class LogFolder implements AutoCloseable {
   /// The folder in which jgroups-raft keeps its files.
   Path log() {
     return file(".log");
+  }
+
+  /// Replaces the log, which must be closed. A power cut leaves the old log, none, or the whole new
+  /// one in its place, and the next start goes on from there.
+  ///
+  /// @param keep the old one has content, and stays as `NODE.log.old-N`
+  void replaceLog(EmptyLog next, boolean keep) throws IOException {
+    LogFiles draft = new LogFiles(file(".log.new"));
+    draft.delete();
+    draft.create(next);
+    List<Integer> kept = keptLogs();
+    if (keep) {
+      Files.move(log(), keptLog(kept.isEmpty() ? 1 : kept.getLast() + 1));
+    } else {
+      new LogFiles(log()).delete();
+    }
+    Files.move(draft.folder(), log());
+    LogFiles.syncFolder(folder);
+    if (keep && kept.size() >= KEPT_MAX) {
+      new LogFiles(keptLog(kept.getFirst())).delete();
+    }
+  }
+
+  private Path keptLog(int number) {
+    return file(".log.old-" + number);
+  }
+
+  /// Their numbers, oldest first.
+  private List<Integer> keptLogs() throws IOException {
+    Pattern name = Pattern.compile(Pattern.quote(node) + "\\.log\\.old-([0-9]{1,9})");
+    try (Stream<Path> all = Files.list(folder)) {
+      return all.map(path -> name.matcher(String.valueOf(path.getFileName())))
+          .filter(Matcher::matches)
+          .map(match -> Integer.valueOf(match.group(1)))
+          .sorted()
+          .toList();
+    }
   }
 
   private Path file(String suffix) {

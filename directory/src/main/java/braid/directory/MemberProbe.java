@@ -29,6 +29,7 @@ public final class MemberProbe {
   private static final int ANSWER_MILLIS = 700;
 
   private static final String[] TLS = {"TLSv1.3"};
+  private static final String REFUSES = "it refuses this node's certificate";
   private static final String MEMBERS = "in 'members' of the directory";
 
   private final Endpoint from;
@@ -69,6 +70,12 @@ public final class MemberProbe {
     }
   }
 
+  /// The node runs at that address, whether or not it accepts this node's certificate.
+  boolean answers(String node, Endpoint at) {
+    String fault = ask(node, at);
+    return fault == null || fault.startsWith(REFUSES);
+  }
+
   private static String failed(Endpoint at, IOException e) {
     return "it cannot be reached at %s: %s. See the network to it"
         .formatted(at, Failures.words(e).replace(". ", ", "));
@@ -98,8 +105,9 @@ public final class MemberProbe {
       String judged = refused.get();
       return judged != null
           ? judged
-          : "it refuses this node's certificate, or is overloaded or going down: it cuts the connection at %s. Its log says why"
-              .formatted(at);
+          : REFUSES
+              + ", or is overloaded or going down: it cuts the connection at %s. Its log says why"
+                  .formatted(at);
     } catch (SocketTimeoutException _) {
       return "the program that listens at %s sends nothing. See whether braid hangs there, or the port %s is another program's"
           .formatted(at, MEMBERS);
@@ -133,7 +141,8 @@ public final class MemberProbe {
 
   private static String refusal(SSLException e) {
     String alert = String.valueOf(e.getMessage()).replaceFirst(".*: ", "").replace('_', ' ');
-    return "it refuses this node's certificate ("
+    return REFUSES
+        + " ("
         + alert
         + "). Its log says why: another CA than here, or a clock that is wrong";
   }

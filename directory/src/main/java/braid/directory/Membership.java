@@ -2,19 +2,27 @@ package braid.directory;
 
 import braid.directory.DirectoryException.Reason;
 import braid.port.Clock;
+import braid.port.Failures;
+import braid.port.Threads;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 
-/// An operator's changes to a running cluster: other voters, and the removal of a node.
+/// An operator's changes to a running cluster: other voters, the removal of a node, and the
+/// recovery from a lost majority.
 ///
 /// Voters change one at a time through the log, new ones first, so that each step keeps a majority.
 /// A change that fails halfway leaves a working cluster, and the same call completes it.
@@ -27,7 +35,8 @@ public final class Membership {
   private static final Duration POLL = Duration.ofMillis(50);
   private static final Duration RESEND = Duration.ofSeconds(1);
 
-  /// What it needs of the directory; called on the directory's thread, except [#members].
+  /// What it needs of the directory; called on the directory's thread, except [#members] and
+  /// [#probe].
   interface Group {
     ChannelMembers members();
 
@@ -39,6 +48,14 @@ public final class Membership {
 
     /// This node was removed.
     boolean removed();
+
+    /// Why this node cannot be the only voter and, as a second sentence, the remedy.
+    Optional<String> unfitToVote();
+
+    MemberProbe probe();
+
+    /// See [LogKeeper#recover].
+    void recover() throws IOException;
   }
 
   /// The result of a removal.
@@ -130,8 +147,7 @@ public final class Membership {
     requireMajority(
         before,
         present,
-        "Start the others. If they are lost for good, write new 'members' on every host and restart"
-            + " all nodes");
+        "Start the others. If they are lost for good, run 'braid cluster recover'");
     requireMajority(voters, present, "Start the others, or leave them out");
   }
 
@@ -155,6 +171,10 @@ public final class Membership {
       group.members().request(voter, add);
     } while (!await(() -> roster().voters().contains(voter) == add, after(RESEND)));
     // A leader that removed itself is the only one to know, until the next has committed that.
+    awaitCommit(deadline);
+  }
+
+  private void awaitCommit(long deadline) throws InterruptedException {
     while (!result(ask(() -> group.barrier().handle((_, failure) -> failure == null)))) {
       requireTime(deadline);
       pause();
@@ -168,6 +188,92 @@ public final class Membership {
           "the voters did not agree in %d s, and are %s now. See 'braid status', and try again"
               .formatted(PATIENCE.toSeconds(), words(roster().voters())));
     }
+  }
+
+  /// Makes this node the only voter of a new log, after a majority of the voters was lost for good.
+  /// The other nodes follow when they meet this one, and all claim their guests' addresses again.
+  /// Each keeps its old log, its certificate and the removals.
+  ///
+  /// @param dryRun only checks that it can be done
+  /// @return the voters that do not answer, sorted
+  /// @throws DirectoryException `UNUSABLE`, with nothing changed, while a majority answers or a
+  /// node
+  ///     of an older version is present, and when this node cannot vote; `NO_MAJORITY` when the new
+  ///     log does not work in time
+  public List<String> recover(boolean dryRun) throws InterruptedException {
+    long deadline = deadline();
+    List<String> _ = ask(() -> checkRecovery(Set.of()));
+    Set<String> answering = probeVoters();
+    List<String> lost =
+        ask(
+            () -> {
+              List<String> silent = checkRecovery(answering);
+              try {
+                if (!dryRun) {
+                  group.recover();
+                }
+              } catch (IOException e) {
+                throw unusable(
+                    "the roster cannot be written: %s. Make room in %s, or make it writable"
+                        .formatted(Failures.words(e), settings.log()));
+              }
+              return silent;
+            });
+    if (!dryRun) {
+      awaitCommit(deadline);
+    }
+    return lost;
+  }
+
+  /// A voter can run and not be in the group, as just after a start of either node.
+  private Set<String> probeVoters() throws InterruptedException {
+    Set<String> answering = ConcurrentHashMap.newKeySet();
+    Map<String, Endpoint> absent = new HashMap<>(roster().addresses());
+    absent.keySet().removeAll(group.members().present().keySet());
+    List<Thread> probes = new ArrayList<>();
+    absent.forEach(
+        (voter, at) ->
+            probes.add(
+                Threads.task(
+                    "braid-directory-why",
+                    () -> {
+                      if (group.probe().answers(voter, at)) {
+                        answering.add(voter);
+                      }
+                    })));
+    for (Thread probe : probes) {
+      probe.join();
+    }
+    return answering;
+  }
+
+  /// On the directory's thread.
+  ///
+  /// @return the voters that are neither present nor among `probed`
+  private List<String> checkRecovery(Set<String> probed) {
+    if (group.removed()) {
+      throw unusable("this node was removed from the cluster. Run this on another host");
+    }
+    Optional<String> unfit = group.unfitToVote();
+    if (unfit.isPresent()) {
+      throw unusable("this node cannot vote, because " + unfit.get());
+    }
+    Set<String> voters = roster().voters();
+    Set<String> answering = new TreeSet<>(group.members().present().keySet());
+    answering.addAll(probed);
+    answering.retainAll(voters);
+    if (answering.size() > voters.size() / 2) {
+      throw unusable(
+          "a majority of the voters answers (%s), so there is nothing to recover. See 'braid status'; 'braid cluster voters' changes the voters"
+              .formatted(words(answering)));
+    }
+    List<String> older = group.members().withoutGenerations();
+    if (!older.isEmpty()) {
+      throw unusable(
+          "an older version of braid, which cannot begin a new log, runs on %s. Upgrade it first, or stop its node"
+              .formatted(words(older)));
+    }
+    return voters.stream().filter(voter -> !answering.contains(voter)).toList();
   }
 
   /// Takes a node's vote, revokes its certificates, and disconnects it. Nodes that are absent learn

@@ -5,6 +5,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -79,6 +80,20 @@ public final class OwnershipTable {
 
   /// A table without owners, whose first token is 1.
   public OwnershipTable() {}
+
+  /// A table without owners, whose tokens begin above this one.
+  OwnershipTable(long lastToken) {
+    this.lastToken = lastToken;
+  }
+
+  /// A hash of the content, which is the same in every process and version.
+  int digest() {
+    int hash = Long.hashCode(lastToken);
+    for (Ownership owner : owners()) {
+      hash = Objects.hash(hash, owner.mac(), owner.node(), owner.token());
+    }
+    return hash;
+  }
 
   /// Carries out one command.
   public Outcome apply(Command command) {

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /// The message is u8 [#KIND], u8 1 if one is wanted in return, and JSON with the roster's
 /// `removed`.
 ///
-/// **Thread**: the directory's, except [#roster].
+/// **Thread**: the directory's, except [#roster] and [#current].
 final class RosterKeeper {
   /// The first byte of its messages.
   static final byte KIND = 2;
@@ -43,8 +43,8 @@ final class RosterKeeper {
   /// Nodes that are known to have all revocations.
   private final Set<String> informed = new HashSet<>();
 
-  private volatile Roster roster;
-  private @Nullable Roster stored;
+  private volatile RosterFile current;
+  private @Nullable RosterFile stored;
   private @Nullable String unwritten;
 
   /// Reads the stored roster.
@@ -55,48 +55,90 @@ final class RosterKeeper {
     this.settings = settings;
     this.others = others;
     Path folder = settings.log();
-    Roster before = folder == null ? null : Roster.read(folder, settings.node()).orElse(null);
+    this.stored = folder == null ? null : RosterFile.read(folder, settings.node()).orElse(null);
     Set<String> configured = settings.voters().keySet();
-    Revocations revocations = before == null ? Revocations.NONE : before.revocations();
-    this.stored = before;
-    this.edited = before == null || !before.configured().equals(configured);
-    this.roster =
-        before == null || edited
-            ? new Roster(configured, configured, settings.voters(), revocations)
-            : before;
+    this.current =
+        stored != null
+            ? stored
+            : new RosterFile(
+                new Roster(configured, configured, settings.voters(), Revocations.NONE),
+                settings.node(),
+                0,
+                0);
+    Roster before = current.roster();
+    this.edited =
+        !before.configured().equals(configured)
+            && before.configured().equals(before.voters())
+            && current.generation() == 0
+            && current.writer().equals(settings.node());
+    set(new Roster(configured, before.voters(), before.addresses(), before.revocations()));
   }
 
-  /// The configuration names other voters than at the last start, or this is the first one.
+  /// The voters came from the configuration so far, and that names others now.
   boolean edited() {
     return edited;
   }
 
   /// Any thread.
   Roster roster() {
-    return roster;
+    return current.roster();
+  }
+
+  /// The roster with its generation; any thread.
+  RosterFile current() {
+    return current;
+  }
+
+  private void set(Roster next) {
+    current = new RosterFile(next, settings.node(), current.generation(), current.votersSince());
   }
 
   /// Where a starting node looks for the others.
   List<Endpoint> seeds() {
-    return Stream.concat(settings.voters().values().stream(), roster.addresses().values().stream())
+    return Stream.concat(
+            settings.voters().values().stream(), roster().addresses().values().stream())
         .distinct()
         .toList();
   }
 
-  /// Sets the voters.
+  /// Sets the voters and their generation; [#locateVoters] stores them.
+  ///
+  /// @param since when they were chosen, ms since 1970
+  void voters(long generation, Set<String> voters, long since) {
+    current = withVoters(generation, voters, since);
+  }
+
+  /// The same, but only if it can be stored.
+  void storeVoters(long generation, Set<String> voters, long since) throws IOException {
+    RosterFile next = withVoters(generation, voters, since);
+    Path folder = settings.log();
+    if (folder != null) {
+      next.write(folder);
+    }
+    current = next;
+  }
+
+  private RosterFile withVoters(long generation, Set<String> voters, long since) {
+    Roster next =
+        new Roster(roster().configured(), voters, roster().addresses(), roster().revocations());
+    return new RosterFile(next, settings.node(), generation, since);
+  }
+
+  /// Updates the addresses of the voters.
   ///
   /// @param seen gives the address of a node that is present
-  void voters(Set<String> voters, Function<String, Optional<Endpoint>> seen) {
+  void locateVoters(Function<String, Optional<Endpoint>> seen) {
+    Set<String> voters = roster().voters();
     Map<String, Endpoint> addresses = new HashMap<>();
     for (String voter : voters) {
       // The host of that name may be another one after a removal.
       Optional.ofNullable(settings.voters().get(voter))
-          .filter(_ -> !roster.revocations().cutoffs().containsKey(voter))
+          .filter(_ -> !roster().revocations().cutoffs().containsKey(voter))
           .or(() -> seen.apply(voter))
-          .or(() -> Optional.ofNullable(roster.addresses().get(voter)))
+          .or(() -> Optional.ofNullable(roster().addresses().get(voter)))
           .ifPresent(at -> addresses.put(voter, at));
     }
-    roster = new Roster(roster.configured(), voters, addresses, roster.revocations());
+    set(new Roster(roster().configured(), voters, addresses, roster().revocations()));
     store();
   }
 
@@ -113,7 +155,7 @@ final class RosterKeeper {
   /// Repeats what may have failed. To be called every few seconds.
   void repair() {
     store();
-    if (!roster.revocations().equals(Revocations.NONE)) {
+    if (!roster().revocations().equals(Revocations.NONE)) {
       byte[] message = message(true);
       present.stream().filter(n -> !informed.contains(n)).forEach(n -> others.accept(n, message));
     }
@@ -123,12 +165,12 @@ final class RosterKeeper {
   ///
   /// @throws IllegalArgumentException when there would be too many
   void revoke(Revocations more) {
-    Revocations all = roster.revocations().and(more);
+    Revocations all = roster().revocations().and(more);
     if (all.cutoffs().size() > Roster.REMOVED_MAX) {
       throw new IllegalArgumentException("at most " + Roster.REMOVED_MAX + " nodes can be removed");
     }
-    if (!all.equals(roster.revocations())) {
-      roster = new Roster(roster.configured(), roster.voters(), roster.addresses(), all);
+    if (!all.equals(roster().revocations())) {
+      set(new Roster(roster().configured(), roster().voters(), roster().addresses(), all));
       informed.clear();
       repair();
     }
@@ -139,9 +181,9 @@ final class RosterKeeper {
   /// @throws IllegalArgumentException when the message is malformed
   void heard(String sender, byte[] message) {
     byte[] json = Arrays.copyOfRange(message, Math.min(HEAD_BYTES, message.length), message.length);
-    Revocations theirs = Roster.readRevocations(JsonFields.parse(json));
+    Revocations theirs = RosterFile.readRevocations(JsonFields.parse(json));
     revoke(theirs);
-    if (theirs.equals(roster.revocations())) {
+    if (theirs.equals(roster().revocations())) {
       informed.add(sender);
     }
     if (message[1] != 0) {
@@ -150,7 +192,7 @@ final class RosterKeeper {
   }
 
   private byte[] message(boolean asks) {
-    byte[] json = JsonFields.bytes(out -> Roster.writeRevocations(out, roster.revocations()));
+    byte[] json = JsonFields.bytes(out -> RosterFile.writeRevocations(out, roster().revocations()));
     ByteBuffer message = ByteBuffer.allocate(HEAD_BYTES + json.length);
     return message.put(KIND).put((byte) (asks ? 1 : 0)).put(json).array();
   }
@@ -167,12 +209,12 @@ final class RosterKeeper {
 
   private void store() {
     Path folder = settings.log();
-    if (folder == null || roster.equals(stored)) {
+    if (folder == null || current.equals(stored)) {
       return;
     }
     try {
-      roster.write(folder, settings.node());
-      stored = roster;
+      current.write(folder);
+      stored = current;
       unwritten = null;
     } catch (IOException e) {
       boolean first = unwritten == null;

@@ -63,6 +63,12 @@ final class SharedOwners implements StateMachine {
   /// Forgets what the log has said, before the log is read from its beginning.
   synchronized void clear() {
     table = new OwnershipTable();
+    ahead.clear();
+  }
+
+  /// See [OwnershipTable#digest].
+  synchronized int digest() {
+    return table.digest();
   }
 
   synchronized Collection<Ownership> owners() {

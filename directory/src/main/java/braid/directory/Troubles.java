@@ -85,6 +85,11 @@ final class Troubles {
     probe = new MemberProbe(settings.bind(), identity);
   }
 
+  /// With the present certificates.
+  MemberProbe probe() {
+    return probe;
+  }
+
   /// Sets the present members.
   void members(Set<String> now) {
     present = Set.copyOf(now);

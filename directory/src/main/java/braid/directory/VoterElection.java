@@ -1,5 +1,6 @@
 package braid.directory;
 
+import braid.directory.generation.Generations;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -43,7 +44,8 @@ final class VoterElection extends ELECTION {
 
   @Override
   protected void handleMessage(Message message, RaftHeader header) {
-    if (header.getMagicId() == VOTE_REQ && abstains.test(raft.raftId())) {
+    if (Generations.ofTerm(header.currTerm()) != Generations.ofTerm(raft.currentTerm())
+        || (header.getMagicId() == VOTE_REQ && abstains.test(raft.raftId()))) {
       return;
     }
     if (header.getMagicId() != LEADER_ELECTED) {
@@ -105,6 +107,14 @@ final class VoterElection extends ELECTION {
       leaderless = 0;
     } else if (++leaderless > rank(now)) {
       leaderless = 0;
+      VoterElection _ = startVotingThread();
+    }
+  }
+
+  /// Holds the first election of a generation, for which no view changes.
+  void startIfFirst() {
+    View now = view;
+    if (now != null && rank(now) == 1) {
       VoterElection _ = startVotingThread();
     }
   }

@@ -1,23 +1,37 @@
 package braid.directory;
 
+import braid.directory.generation.Generations;
+import braid.directory.generation.LogPosition;
 import braid.port.Clock;
 import braid.port.Failures;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jgroups.Address;
 import org.jgroups.Message;
+import org.jgroups.protocols.raft.AppendEntriesResponse;
 import org.jgroups.protocols.raft.InstallSnapshotRequest;
+import org.jgroups.protocols.raft.Log;
+import org.jgroups.protocols.raft.LogEntry;
 import org.jgroups.protocols.raft.RAFT;
 import org.jgroups.protocols.raft.RaftHeader;
+import org.jgroups.raft.util.CommitTable;
 import org.jgroups.raft.util.LogCache;
+import org.jgroups.raft.util.Utils;
+import org.jgroups.util.ByteArrayDataInputStream;
+import org.jgroups.util.ByteArrayDataOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /// jgroups-raft's log, for voters that change.
 ///
-/// Version 1.1.4 takes the voters from a snapshot without counting the majority again. And it lets
-/// the log overrule the configuration, which leaves no way out when a majority is lost for good.
+/// Version 1.1.4 takes the voters from a snapshot without counting the majority again.
+///
+/// When the roster names a later generation, it replaces its log by an [EmptyLog]. It ignores the
+/// messages of other generations. A node of an older version takes any higher term without
+/// replacing its log, so the leader sends it a snapshot before anything else.
 ///
 /// While its [DurableLog] is unusable the node abstains: it stores and acknowledges no entry, and
 /// does not lead. It still knows the leader, and sends its own commands there. When the log can be
@@ -25,47 +39,69 @@ import org.jspecify.annotations.Nullable;
 final class VoterRaft extends RAFT {
   private static final long REOPEN_NANOS = Duration.ofSeconds(2).toNanos();
 
-  private final Set<String> configured;
-  private final Set<String> known;
+  /// Gets the changes, on any thread.
+  interface Listener {
+    /// The voters may have changed.
+    void voters(long generation, Set<String> voters);
+
+    /// The term, the leader or the commit index has changed.
+    void moved(LogPosition position);
+
+    /// A node of an older version has committed entries that this leader lacks.
+    void ahead(String node, LogPosition position);
+  }
+
+  private final RosterKeeper keeper;
   private final SharedOwners owners;
   private final Abstentions abstentions;
-  private final Consumer<Set<String>> changed;
+  private final Listener listener;
   private final @Nullable DurableLog stored;
+
+  /// The members of an older version, with the term in which this node sent them a snapshot.
+  private final Map<Address, Long> snapshotTerms = new HashMap<>();
 
   /// The configured voters are still to replace those of the stored log.
   private boolean edited;
 
+  private @Nullable LogPosition position;
   private long reopenedAt = Clock.SYSTEM.nanos();
 
-  /// @param keeper  has the voters before the first command of the log, and the last known ones
-  /// @param folder  of the log; null when the caller sets up another kind of log
-  /// @param changed gets the voters whenever they may have changed; any thread
+  /// @param keeper has the last known voters and their generation
+  /// @param folder of the log; null when the caller sets up a log in memory
   VoterRaft(
       RosterKeeper keeper,
       @Nullable LogFolder folder,
       SharedOwners owners,
       Abstentions abstentions,
-      Consumer<Set<String>> changed) {
-    this.configured = keeper.roster().configured();
-    this.known = keeper.roster().voters();
+      Listener listener) {
+    this.keeper = keeper;
     this.edited = keeper.edited();
     this.owners = owners;
     this.abstentions = abstentions;
-    this.changed = changed;
+    this.listener = listener;
     this.stored = folder == null ? null : new DurableLog(folder, abstentions::own);
     setId(RAFT_ID); // the number of the protocol that it replaces
-    internal_state.setMembers(configured);
+    internal_state.setMembers(keeper.roster().voters());
   }
 
   @Override
   public void start() throws Exception {
     if (stored != null) {
       log(stored);
-      if (stored.reopen()) {
+      if (stored.reopen(emptyLog())) {
         abstentions.own(null);
       }
     }
     super.start();
+  }
+
+  private EmptyLog emptyLog() {
+    RosterFile roster = keeper.current();
+    return new EmptyLog(roster.generation(), roster.roster().voters());
+  }
+
+  private long generation() {
+    return Generations.ofTerm(currentTerm());
   }
 
   private boolean abstains() {
@@ -78,11 +114,13 @@ final class VoterRaft extends RAFT {
       return;
     }
     boolean usable = stored == null || stored.usable();
+    Roster roster = keeper.roster();
     owners.clear();
-    internal_state.setMembers(usable ? configured : known);
+    // The last command for each name decides, so it does no harm to apply the commands again.
+    internal_state.setMembers(roster.voters());
     super.initStateMachineFromLog();
-    if (usable && edited && !configured.equals(Set.copyOf(members()))) {
-      internal_state.setMembers(configured);
+    if (usable && edited && Generations.ofTerm(log().currentTerm()) == 0) {
+      internal_state.setMembers(roster.configured());
       takeSnapshot(); // or the next start would find the old ones
     }
     edited &= !usable;
@@ -92,48 +130,129 @@ final class VoterRaft extends RAFT {
   /// Raft's own thread calls this again and again, and it returns within the resend interval.
   @Override
   protected void processQueue() {
-    if (stored != null && abstains()) {
+    if (keeper.current().generation() > generation()) {
+      beginGeneration();
+    } else if (stored != null && abstains()) {
       if (isLeader()) {
         setLeaderAndTerm(null);
-        findProtocol(VoterElection.class, this, true).startVotingThread();
+        election().startVotingThread();
       }
       if (Clock.SYSTEM.nanos() - reopenedAt > REOPEN_NANOS) {
         reopenedAt = Clock.SYSTEM.nanos();
-        resume(stored);
+        if (stored.reopen(emptyLog())) {
+          load(stored);
+        }
       }
     }
+    reportPosition();
     super.processQueue();
   }
 
-  private void resume(DurableLog files) {
-    if (!files.reopen()) {
-      return;
+  private VoterElection election() {
+    return findProtocol(VoterElection.class, this, true);
+  }
+
+  private void beginGeneration() {
+    EmptyLog next = emptyLog();
+    setLeaderAndTerm(null);
+    if (stored != null) {
+      boolean _ = stored.reopen(next); // a node that abstains still needs the term and the voters
     }
-    log(new LogCache(files, maxLogCacheSize()));
-    last_appended = files.lastAppended();
-    commit_index = files.commitIndex();
-    curr_log_size = files.sizeInBytes();
+    load(stored != null ? stored : next.inMemory(logName()));
+    election().startIfFirst();
+  }
+
+  /// Reads a log as at a start. The term comes last, because it admits the messages of its
+  /// generation.
+  private void load(Log next) {
+    log(new LogCache(next, maxLogCacheSize()));
+    last_appended = next.lastAppended();
+    commit_index = next.commitIndex();
+    curr_log_size = next.sizeInBytes();
     state_machine_loaded = false;
+    position = null;
+    Address vote = next.votedFor();
     try {
-      Address vote = files.votedFor();
-      if (currentTerm(files.currentTerm()) >= 0 && vote != null && votedFor() == null) {
-        votedFor(vote);
+      try {
+        initStateMachineFromLog();
+      } finally {
+        if (currentTerm(next.currentTerm()) >= 0 && vote != null && votedFor() == null) {
+          votedFor(vote);
+        }
       }
-      initStateMachineFromLog();
     } catch (Exception e) {
       abstentions.own("the log cannot be read: " + Failures.words(e) + ". Restart the node");
       return;
     }
     setLeaderAndTerm(null); // the stored term may be later than that of the known leader
-    if (files.usable()) {
+    if (stored == null || stored.usable()) {
       abstentions.own(null);
+    }
+  }
+
+  private void reportPosition() {
+    long term;
+    Address leader;
+    synchronized (raft_state) {
+      term = currentTerm();
+      leader = leader();
+    }
+    String name = leader == null ? "" : Utils.extractRaftId(leader);
+    // A log can open without its entries, see LogFiles.
+    long commit = abstains() || commit_index > last_appended ? 0 : commit_index;
+    LogPosition last = position;
+    if (last == null
+        || last.term() != term
+        || last.commit() != commit
+        || !last.leader().equals(name)) {
+      // In generation 0 each node has the first voters from its own configuration.
+      int voters = Generations.ofTerm(term) == 0 ? 0 : Set.copyOf(members()).hashCode();
+      position = new LogPosition(term, name, commit, termAt(commit), owners.digest() ^ voters);
+      listener.moved(position);
+    }
+  }
+
+  /// The log without its cache, which only Raft's thread may use.
+  private Log uncached() {
+    Log now = log();
+    return now instanceof LogCache cache ? cache.log() : now;
+  }
+
+  /// The index of the last entry; any thread.
+  long lastIndex() {
+    return uncached().lastAppended();
+  }
+
+  /// The term of a committed entry, 0 when it is not stored; any thread.
+  long termAt(long index) {
+    Log entries = uncached();
+    LogEntry entry = index < Math.max(1, entries.firstAppended()) ? null : entries.get(index);
+    return entry == null ? 0 : entry.term();
+  }
+
+  /// Holds an election above a term that this node has not reached; any thread.
+  void electAfter(long term) {
+    if (currentTerm(term) > 0) {
+      election().startVotingThread();
     }
   }
 
   @Override
   public void handleUpRequest(Message message, RaftHeader header) {
-    if (abstains()) {
+    Address sender = message.getSrc();
+    if (abstains()
+        || Generations.ofTerm(header.currTerm()) != generation()
+        || (header instanceof AppendEntriesResponse ? needsSnapshot(sender) : !mayLead(sender))) {
       return;
+    }
+    if (header instanceof AppendEntriesResponse response
+        && !ClusterStack.knowsGenerations(sender)) {
+      long commit = Response.commitIndex(response);
+      if (commit > last_appended) {
+        listener.ahead(
+            Utils.extractRaftId(sender),
+            new LogPosition(header.currTerm(), raftId(), commit, 0, 0));
+      }
     }
     super.handleUpRequest(message, header);
     if (header instanceof InstallSnapshotRequest) {
@@ -141,9 +260,65 @@ final class VoterRaft extends RAFT {
     }
   }
 
+  /// jgroups-raft shows the content of a response only to subclasses.
+  private static final class Response extends AppendEntriesResponse {
+    static long commitIndex(AppendEntriesResponse response) {
+      ByteArrayDataOutputStream bytes = new ByteArrayDataOutputStream(response.serializedSize());
+      Response copy = new Response();
+      try {
+        response.writeTo(bytes);
+        copy.readFrom(new ByteArrayDataInputStream(bytes.buffer()));
+      } catch (IOException | ClassNotFoundException e) {
+        throw new AssertionError("memory does not fail", e);
+      }
+      return copy.result.commitIndex();
+    }
+  }
+
+  private boolean mayHaveEarlierLog(Address member) {
+    return generation() > 0 && !ClusterStack.knowsGenerations(member);
+  }
+
+  /// Lost voters of an older version can still elect one of themselves when they return.
+  private boolean mayLead(Address member) {
+    return !mayHaveEarlierLog(member) || members().contains(Utils.extractRaftId(member));
+  }
+
+  @Override
+  public int trySetLeaderAndTerm(@Nullable Address leader, long term) {
+    return super.trySetLeaderAndTerm(leader != null && mayLead(leader) ? leader : null, term);
+  }
+
+  private boolean needsSnapshot(Address member) {
+    return mayHaveEarlierLog(member) && snapshotTerms.getOrDefault(member, 0L) != currentTerm();
+  }
+
+  @Override
+  protected void sendAppendEntriesMessage(Address member, CommitTable.Entry progress) {
+    if (!needsSnapshot(member)) {
+      super.sendAppendEntriesMessage(member, progress);
+      return;
+    }
+    try {
+      sendSnapshotTo(member);
+      snapshotTerms.keySet().retainAll(view.getMembers());
+      snapshotTerms.put(member, currentTerm());
+    } catch (Exception e) {
+      log.debug("%s: no snapshot for %s yet: %s", local_addr, member, e);
+    }
+  }
+
+  /// Once a command has changed the voters, the configuration no longer does.
+  @Override
+  protected void _addServer(String name) {
+    edited = false;
+    super._addServer(name);
+  }
+
   /// Two operators may remove different voters at the same time.
   @Override
   protected void _removeServer(String name) {
+    edited = false;
     if (!members().equals(List.of(name))) {
       super._removeServer(name);
     }
@@ -153,7 +328,7 @@ final class VoterRaft extends RAFT {
   protected void computeMajority() {
     super.computeMajority();
     if (state_machine_loaded) { // not those on the way through the stored log
-      changed.accept(Set.copyOf(members()));
+      listener.voters(Generations.ofTerm(log().currentTerm()), Set.copyOf(members()));
     }
   }
 }

@@ -1,5 +1,6 @@
 package braid.directory;
 
+import braid.directory.transport.MultipathTransport;
 import braid.port.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,6 +9,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jgroups.Address;
 import org.jgroups.Message;
+import org.jgroups.PhysicalAddress;
 import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.protocols.PingHeader;
 import org.jgroups.protocols.TCP;
@@ -48,6 +50,11 @@ final class VoterSearch extends TCPPING {
   @Override
   public void findMembers(List<Address> members, boolean initial, Responses responses) {
     if (!initial) {
+      if (getTransport() instanceof MultipathTransport paths) {
+        // The transport calls other known nodes when no voter answers. They must form a group too,
+        // or they would not learn of a recovery.
+        paths.neighbours().forEach(node -> dynamic_hosts.addIfAbsent((PhysicalAddress) node));
+      }
       super.findMembers(members, false, responses);
       return;
     }

@@ -94,6 +94,7 @@ public final class MultipathTransport extends TCP {
   private final AddressBook book;
   private final PathHandshake handshake;
   private final PathListener listener;
+  private final DuplicateCheck duplicates;
   private final MessageRelay relay = new MessageRelay(new Neighbours());
 
   /// The connections that JGroups has, to nodes that told their addresses.
@@ -120,7 +121,9 @@ public final class MultipathTransport extends TCP {
     this.settings = settings;
     this.book = new AddressBook(settings.book());
     this.listener = new PathListener(settings.identity(), settings.listening(), this::greet);
-    this.handshake = new PathHandshake(settings.tls(), this::own, book, this::dialledBy);
+    this.duplicates = new DuplicateCheck(Clock.SYSTEM, this::own, watched);
+    this.handshake =
+        new PathHandshake(settings.tls(), this::own, book, duplicates, this::dialledBy);
     // The number of the protocol that it replaces, so that the messages are the same.
     setId(ClassConfigurator.getProtocolId(TCP.class));
     setExternalAddr(settings.identity().getAddress());
@@ -131,6 +134,17 @@ public final class MultipathTransport extends TCP {
   public MultipathTransport onHandshake(Consumer<SSLSocket> listener) {
     handshake.secured = listener;
     return this;
+  }
+
+  /// Sets what is told of two machines with one identity, on any thread: again and again while the
+  /// second one runs, but once only if this is the second.
+  public void onDuplicate(Consumer<Duplicate> listener) {
+    duplicates.listener = listener;
+  }
+
+  /// The identities of the nodes to which a connection works.
+  public List<Address> neighbours() {
+    return new Neighbours().all();
   }
 
   private Entry own() {
@@ -356,6 +370,9 @@ public final class MultipathTransport extends TCP {
     if (socket.peer != null) {
       socket.readAt = Clock.SYSTEM.nanos();
       watched.add(socket);
+      if (duplicates.yielded()) {
+        socket.close(); // its handshake was under way
+      }
     }
   }
 
@@ -411,10 +428,14 @@ public final class MultipathTransport extends TCP {
     Entry own = own();
     watched.removeIf(PathSocket::isClosed);
     replacing.values().removeIf(since -> now - since > REPLACING_NANOS);
-    if (now - announceAt >= 0 && !own.addresses().contains(own.identity().getAddress())) {
+    boolean moved = !own.addresses().contains(own.identity().getAddress());
+    if (now - announceAt >= 0 && (moved || duplicates.yielded())) {
       // The others may know no address that this host still has.
       announceAt = now + ANNOUNCE_NANOS;
       findNeighbours(new IpAddress(own.identity()));
+      if (moved) {
+        Thread _ = Threads.task("braid-directory-dial", this::callOwnIdentity);
+      }
     }
     Set<Address> relayed = relay.relayed();
     if (now - redialAt >= 0) {
@@ -432,6 +453,15 @@ public final class MultipathTransport extends TCP {
         socket.retryAt = now + SILENCE_NANOS;
         Thread _ = Threads.task("braid-directory-dial", () -> connect(identity(socket), socket));
       }
+    }
+  }
+
+  /// If this host's disk is a copy, the original answers there, and the handshake finds that out.
+  private void callOwnIdentity() {
+    try {
+      dial(settings.identity()).close();
+    } catch (IOException e) {
+      log.debug("%s: no node at its configured address: %s", local_addr, e);
     }
   }
 

@@ -1,17 +1,19 @@
 package braid.directory.transport;
 
 import braid.directory.transport.AddressBook.Entry;
+import braid.directory.transport.DuplicateCheck.Verdict;
 import braid.pki.SubjectNames;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.ProtocolException;
 import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -27,6 +29,9 @@ import javax.net.ssl.SSLSocket;
 /// | the other end | the same |
 /// | the dialling end | u8 1: it uses this connection; 2: in place of one that is silent |
 ///
+/// With `braid-paths/2` each list is followed by the sender's [ProcessInfo] and the addresses to
+/// which the receiver must yield, in modified UTF-8; normally none. See [DuplicateCheck].
+///
 /// The padding fills a jumbo frame, so a path that drops full-sized packets fails here.
 ///
 /// **Thread**: any; each call blocks its own.
@@ -35,6 +40,7 @@ final class PathHandshake {
   static final int STEP_MILLIS = 1000;
 
   private static final String PROTOCOL = "braid-paths/1";
+  private static final String WITH_PROCESS = "braid-paths/2";
   private static final int PADDED = 9216;
   /// Written first and alone: virtual links pass longer writes whole, whatever their MTU is.
   private static final int ONE_PACKET = 1398;
@@ -47,6 +53,7 @@ final class PathHandshake {
   private final Supplier<SSLContext> context;
   private final Supplier<Entry> own;
   private final AddressBook book;
+  private final DuplicateCheck duplicates;
   private final Consumer<Entry> dialledBy;
 
   /// Gets each socket after its TLS handshake.
@@ -57,10 +64,12 @@ final class PathHandshake {
       Supplier<SSLContext> context,
       Supplier<Entry> own,
       AddressBook book,
+      DuplicateCheck duplicates,
       Consumer<Entry> dialledBy) {
     this.context = context;
     this.own = own;
     this.book = book;
+    this.duplicates = duplicates;
     this.dialledBy = dialledBy;
   }
 
@@ -75,7 +84,7 @@ final class PathHandshake {
     SSLParameters parameters = new SSLParameters();
     parameters.setProtocols(new String[] {"TLSv1.3"});
     parameters.setNeedClientAuth(true);
-    parameters.setApplicationProtocols(new String[] {PROTOCOL});
+    parameters.setApplicationProtocols(new String[] {WITH_PROCESS, PROTOCOL});
     secure.setUseClientMode(dialled);
     secure.setSSLParameters(parameters);
     secure.setSoTimeout(STEP_MILLIS);
@@ -85,36 +94,67 @@ final class PathHandshake {
   }
 
   /// Exchanges addresses if the other end can.
+  ///
+  /// @throws IOException also when one of the two ends is a second machine of its node
   PathSocket exchange(Socket plain, SSLSocket secure) throws IOException {
     PathSocket made = PathSocket.of(plain, secure);
-    if (PROTOCOL.equals(secure.getApplicationProtocol())) {
-      if (secure.getUseClientMode()) {
-        tell(made);
-        hear(made, secure);
-      } else {
-        // In this order, of two nodes that connect at once at least one learns of the other.
-        hear(made, secure);
-        dialledBy.accept(Objects.requireNonNull(made.peer));
-        tell(made);
+    if (!withProcess(secure) && !PROTOCOL.equals(secure.getApplicationProtocol())) {
+      requireAdmitted(!duplicates.yielded());
+    } else if (secure.getUseClientMode()) {
+      // An older version would take the addresses of a machine that has yielded for its node's.
+      requireAdmitted(withProcess(secure) || !duplicates.yielded());
+      tell(made, secure, "");
+      List<Entry> entries = hear(made, secure);
+      requireAdmitted(duplicates.judge(entries.getFirst(), made.process).admitted());
+      learn(entries);
+    } else {
+      // In this order, of two nodes that connect at once at least one learns of the other.
+      List<Entry> entries = hear(made, secure);
+      Verdict verdict = duplicates.judgeCaller(entries.getFirst(), made.process);
+      if (withProcess(secure) && !verdict.yieldTo().isEmpty()) {
+        tell(made, secure, verdict.yieldTo());
+        int _ = made.getInputStream().read(); // closing first would discard the answer
       }
+      requireAdmitted(verdict.admitted());
+      learn(entries);
+      dialledBy.accept(entries.getFirst());
+      tell(made, secure, "");
     }
     return made;
   }
 
-  private void tell(PathSocket to) throws IOException {
+  private static boolean withProcess(SSLSocket secure) {
+    return WITH_PROCESS.equals(secure.getApplicationProtocol());
+  }
+
+  private static void requireAdmitted(boolean admitted) throws ConnectException {
+    if (!admitted) {
+      throw new ConnectException("another process of the same node is connected");
+    }
+  }
+
+  private void tell(PathSocket to, SSLSocket secure, String yieldTo) throws IOException {
     List<Entry> entries = new ArrayList<>(book.newest(OTHERS_MAX));
     entries.addFirst(own.get());
     to.told = entries.getFirst();
     String text = AddressBook.text(entries);
     byte[] bytes =
         (text + " ".repeat(Math.max(0, PADDED - text.length()))).getBytes(StandardCharsets.UTF_8);
-    byte[] message =
-        ByteBuffer.allocate(Integer.BYTES + bytes.length).putInt(bytes.length).put(bytes).array();
+    ByteArrayOutputStream whole = new ByteArrayOutputStream();
+    DataOutputStream out = new DataOutputStream(whole);
+    out.writeInt(bytes.length);
+    out.write(bytes);
+    if (withProcess(secure)) {
+      duplicates.process().write(out);
+      out.writeUTF(yieldTo);
+    }
+    byte[] message = whole.toByteArray();
     to.getOutputStream().write(message, 0, ONE_PACKET);
     to.getOutputStream().write(message, ONE_PACKET, message.length - ONE_PACKET);
   }
 
-  private void hear(PathSocket from, SSLSocket secure) throws IOException {
+  /// @return the other end's entries, itself first
+  private List<Entry> hear(PathSocket from, SSLSocket secure) throws IOException {
     DataInputStream in = new DataInputStream(from.getInputStream());
     int length = in.readInt();
     if (length < 0 || length > TEXT_MAX) {
@@ -133,6 +173,17 @@ final class PathHandshake {
       throw new ProtocolException("its addresses are not those of its certificate's node");
     }
     from.peer = entries.getFirst();
+    if (withProcess(secure)) {
+      from.process = ProcessInfo.read(in);
+      String yieldTo = ProcessInfo.readAddresses(in);
+      if (!yieldTo.isEmpty()) {
+        duplicates.yieldTo(yieldTo);
+      }
+    }
+    return entries;
+  }
+
+  private void learn(List<Entry> entries) {
     String self = own.get().node();
     book.learn(
         entries.getFirst(),

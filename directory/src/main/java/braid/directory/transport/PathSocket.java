@@ -31,6 +31,9 @@ final class PathSocket extends Socket {
   /// The other node as it last described itself; null for one that knows only one path.
   volatile @Nullable Entry peer;
 
+  /// The other node's process; null for a version that does not describe it.
+  volatile @Nullable ProcessInfo process;
+
   /// This node as the other one knows it.
   volatile @Nullable Entry told;
 

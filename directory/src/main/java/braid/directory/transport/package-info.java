@@ -5,7 +5,7 @@
 ///
 /// **Reading order**: [MultipathTransport] (when a connection is made or replaced), [PathRace]
 /// (which address), [PathHandshake] and [AddressBook] (how addresses become known), [PathListener]
-/// and [PathSocket] (what JGroups is given).
+/// and [PathSocket] (what JGroups is given), [DuplicateCheck] (two machines with one identity).
 ///
 /// **Threads**: JGroups' own, and a virtual thread for each handshake.
 @org.jspecify.annotations.NullMarked

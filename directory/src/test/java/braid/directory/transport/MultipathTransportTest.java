@@ -12,6 +12,7 @@ import braid.pki.NodeIdentity;
 import braid.pki.PemFiles;
 import braid.pki.TlsFiles;
 import braid.pki.Validity;
+import braid.port.Clock;
 import braid.port.loopback.LoopbackPorts;
 import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
@@ -288,7 +289,13 @@ class MultipathTransportTest {
     InetSocketAddress at = new InetSocketAddress("127.0.1.1", port);
     var own = new AddressBook.Entry("b", new InetSocketAddress("127.0.1.2", port), List.of());
     AddressBook book = new AddressBook(null);
-    PathHandshake handshake = new PathHandshake(() -> tls, () -> own, book, _ -> {});
+    PathHandshake handshake =
+        new PathHandshake(
+            () -> tls,
+            () -> own,
+            book,
+            new DuplicateCheck(Clock.SYSTEM, () -> own, List.of()),
+            _ -> {});
 
     // A busy machine may miss the handshake's time limit.
     await()
