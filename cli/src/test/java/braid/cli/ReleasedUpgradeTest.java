@@ -152,12 +152,7 @@ class ReleasedUpgradeTest {
     for (String node : NODES) {
       old.add(start(released, node, ""));
     }
-    for (String node : NODES) {
-      // Release 995bdbcc listens for a guest only once its link is up.
-      Path socket = folder.resolve(node + ".sock");
-      await().atMost(PATIENCE).until(() -> Files.exists(socket));
-      guests.add(new TestGuest(socket));
-    }
+    attachGuests();
     theClusterIsWhole();
 
     for (String node : NODES) {
@@ -170,6 +165,71 @@ class ReleasedUpgradeTest {
       boolean refused = !changesVoters && !node.equals(NODES.getLast());
       assertThat(voters.end()).isEqualTo(refused ? 1 : 0);
       assertThat(voters.text()).contains(refused ? "an older version" : "voters: a b");
+    }
+  }
+
+  @Test
+  void releasedVotersThatReturnTogetherDoNotUndoARecovery() throws Exception {
+    configureCluster();
+    RunningHost.Typed first = start("braid", "a", "");
+    List<RunningHost.Typed> lost = List.of(start(released, "b", ""), start(released, "c", ""));
+    attachGuests();
+    theClusterIsWhole();
+    guests.forEach(TestGuest::close);
+    guests.clear();
+    for (RunningHost.Typed node : lost) {
+      node.interrupt();
+      node.end();
+    }
+    String socket = " --socket " + folder.resolve("a.control");
+    await().atMost(PATIENCE).until(() -> host.type("braid cluster recover" + socket).end() == 0);
+    first.interrupt();
+    first.end();
+
+    start(released, "b", "");
+    start(released, "c", "");
+    start("braid", "a", "");
+    attachGuests();
+
+    theClusterIsWhole();
+    assertThat(host.run("braid cluster voters" + socket).strip()).isEqualTo("voters: a");
+    if (host.run(released + " cluster --help").contains("voters")) {
+      String atB = "braid cluster voters --socket " + folder.resolve("b.control");
+      await().atMost(PATIENCE).until(() -> host.run(atB).strip().equals("voters: a"));
+    }
+  }
+
+  @Test
+  void theOwnersAreRebuiltWhenOnlyReleasedNodesHaveTheLostEntries() throws Exception {
+    configureCluster();
+    for (String node : NODES) {
+      Path file = folder.resolve(node + ".yaml");
+      Files.writeString(file, Files.readString(file).replaceFirst(", b: .*}", "}"));
+    }
+    RunningHost.Typed voter = start("braid", "a", "");
+    start(released, "b", "");
+    start(released, "c", "");
+    attachGuests();
+    theClusterIsWhole();
+    guests.removeFirst().close();
+    voter.interrupt();
+    voter.end();
+    Files.move(folder.resolve("raft-a/a.log"), folder.resolve("lost"));
+
+    voter = start("braid", "a", "");
+    await().atMost(PATIENCE).until(() -> Files.exists(folder.resolve("a.sock")));
+    guests.addFirst(new TestGuest(folder.resolve("a.sock")));
+
+    voter.awaitText("The owners are rebuilt");
+    theClusterIsWhole();
+  }
+
+  private void attachGuests() throws Exception {
+    for (String node : NODES) {
+      // Release 995bdbcc listens for a guest only once its link is up.
+      Path socket = folder.resolve(node + ".sock");
+      await().atMost(PATIENCE).until(() -> Files.exists(socket));
+      guests.add(new TestGuest(socket));
     }
   }
 

@@ -52,12 +52,21 @@ record RunElsewhere(String begin, String page, String test, String why) {
               "records for ten seconds"),
           by("braid cluster init", "DocsClusterTest", "needs other hosts"),
           by("braid cluster token", "DocsClusterTest", "needs other hosts"),
+          procedure("braid cluster recover"),
           new RunElsewhere(
               "braid cluster ",
               "",
               "cli/src/test/java/braid/cli/ClusterChangesTest.java",
               "needs a directory with voters"),
           by("braid join ", "DocsClusterTest", "needs other hosts"),
+          procedure("tar "),
+          procedure("systemctl "),
+          procedure("sed "),
+          procedure("mv "),
+          procedure("cat "),
+          procedure("braid certs init "),
+          procedure("braid certs issue "),
+          procedure("braid reload"),
           here("qm ", "there is no Proxmox VE to install here"),
           here("ssh ", "there is no other host"),
           here("scp ", "there is no other host"),
@@ -65,6 +74,11 @@ record RunElsewhere(String begin, String page, String test, String why) {
 
   private static RunElsewhere by(String begin, String test, String why) {
     return new RunElsewhere(begin, "", VMS + test + ".java", why);
+  }
+
+  private static RunElsewhere procedure(String begin) {
+    return new RunElsewhere(
+        begin, "docs/cluster.md", VMS + "ClusterProceduresTest.java", "needs other hosts");
   }
 
   private static RunElsewhere here(String begin, String why) {

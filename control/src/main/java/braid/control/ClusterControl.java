@@ -45,4 +45,12 @@ public interface ClusterControl {
 
   /// Removes a node, which may be this one: it loses its vote, and its certificates are refused.
   Removal remove(String node);
+
+  /// Makes this node the only voter after a majority was lost for good; refused while one answers.
+  ///
+  /// @param dryRun only checks that it can be done
+  /// @return the voters that do not answer, sorted
+  default List<String> recover(boolean dryRun) {
+    throw none();
+  }
 }

@@ -180,6 +180,13 @@ final class Operations {
     all.put("cluster.set-voters", new Operation(List.of("nodes"), true, set, null));
     Answer remove = args -> Json.of(node.cluster().remove(args.text("node")));
     all.put("cluster.remove", new Operation(List.of("node"), true, remove, null));
+    Answer recover = args -> recover(node.cluster(), args.truth("dry_run"));
+    all.put("cluster.recover", new Operation(List.of("dry_run"), true, recover, null));
+  }
+
+  private static JsonNode recover(ClusterControl cluster, boolean dryRun) {
+    List<String> lost = cluster.recover(dryRun);
+    return Json.object().set("lost", Json.of(lost)).set("voters", Json.of(cluster.voters()));
   }
 
   private static JsonNode voters(List<String> names) {
@@ -223,7 +230,7 @@ final class Operations {
   static Duration longer(String name, Arguments args) {
     return switch (name) {
       case "nic.drain" -> Duration.ofMillis(patienceMillis(args));
-      case "cluster.set-voters", "cluster.remove" -> ClusterControl.PATIENCE;
+      case "cluster.set-voters", "cluster.remove", "cluster.recover" -> ClusterControl.PATIENCE;
       case "bridge.protect" -> Provisioning.PATIENCE;
       case "node.hand-over" -> Duration.ofMinutes(1);
       case "drill" -> DrillReport.PATIENCE;

@@ -24,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -82,6 +83,22 @@ class PortsInsideTest {
     guard.follow(new NicMap(3, both, 1, List.of(), owners, null));
     arrives(OURS);
     assertThat(guard.receive(frames, 32)).isZero();
+  }
+
+  @Test
+  void onlyDropsThatGoOnAreReported() {
+    AtomicLong seconds = new AtomicLong();
+    OwnerGuard guard = new OwnerGuard(pipe, "b", () -> seconds.get() * 1_000_000_000);
+    guard.owners(List.of(new Ownership(OURS, "a", 7)));
+    for (long second : new long[] {0, 0, 0, 0, 0, 60, 61, 62, 63}) {
+      assertThat(guard.keepsDropping()).isEmpty();
+      seconds.set(second);
+      arrives(OURS);
+      assertThat(guard.receive(new Frame[1], 1)).isZero();
+    }
+    assertThat(guard.keepsDropping()).hasValue(OURS);
+    seconds.set(80);
+    assertThat(guard.keepsDropping()).isEmpty();
   }
 
   @Test

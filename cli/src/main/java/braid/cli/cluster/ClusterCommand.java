@@ -2,6 +2,7 @@ package braid.cli.cluster;
 
 import braid.cli.cluster.JoinListener.Host;
 import braid.cli.cluster.JoinListener.Joined;
+import braid.cli.operator.RecoverCommand;
 import braid.cli.operator.RemoveNodeCommand;
 import braid.cli.operator.VotersCommand;
 import braid.daemon.config.ConfigException;
@@ -53,7 +54,8 @@ import picocli.CommandLine.Spec;
       ClusterCommand.Token.class,
       VotersCommand.class,
       RemoveNodeCommand.class,
-      LeaveCommand.class
+      LeaveCommand.class,
+      RecoverCommand.class
     },
     footer = {
       "",
@@ -72,7 +74,7 @@ public final class ClusterCommand implements Runnable {
   public void run() {
     if (spec != null) {
       throw new ParameterException(
-          spec.commandLine(), "Missing command: init, token, voters, remove or leave");
+          spec.commandLine(), "Missing command: init, token, voters, remove, leave or recover");
     }
   }
 

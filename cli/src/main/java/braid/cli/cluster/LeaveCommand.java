@@ -102,7 +102,7 @@ final class LeaveCommand implements Callable<Integer> {
         throw new RefusedException(
             e.kind(), e.getMessage() + " ('--force' changes this host's files all the same)");
       }
-      return "The cluster was not told. Unless that is done, run there: braid cluster remove "
+      return "The cluster was not told. Unless that is done, or this host is a copy of that node, run there: braid cluster remove "
           + node.node();
     }
   }

@@ -88,7 +88,14 @@ public enum Kind {
   /// Subject: the bond's member. It loses frames.
   MEMBER_LOSSY,
   /// Subject: a name in the fabric's `exclude`. The host has no such interface.
-  EXCLUDED_MISSING;
+  EXCLUDED_MISSING,
+  /// Subject: the node. Two machines have its identity, and the second is kept out.
+  DUPLICATE_NODE,
+  /// Subject: the lent NIC and the borrower, `alpha/lan beta`. The lender keeps dropping its
+  /// frames.
+  LENDER_DROPS,
+  /// Subject: `directory`. The nodes' logs of owners contradict each other, and are not rebuilt.
+  DIRECTORY_CONFLICT;
 
   /// Its name in JSON and metrics.
   public String text() {

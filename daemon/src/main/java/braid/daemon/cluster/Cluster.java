@@ -381,7 +381,7 @@ public final class Cluster implements AutoCloseable {
     peers.event(event);
   }
 
-  /// Conditions of the other nodes and of our certificates; any thread.
+  /// Conditions of the other nodes and of our certificates; any thread but the worker.
   public List<Condition> judge(Instant now) {
     List<Condition> found = new ArrayList<>(addresses.conditions());
     Directory asked = directory;
@@ -394,6 +394,12 @@ public final class Cluster implements AutoCloseable {
           .stranger()
           .ifPresent(
               who -> found.add(Condition.of(Kind.PEER_REFUSED, "others", Level.WARNING, who)));
+    }
+    if (asked != null) {
+      List<NoticeConditions.Drops> drops =
+          threads.call(
+              () -> lenders.values().stream().flatMap(one -> one.drops().stream()).toList());
+      found.addAll(NoticeConditions.exchange(node, asked, drops));
     }
     Optional.ofNullable(asked)
         .flatMap(Directory::abstention)

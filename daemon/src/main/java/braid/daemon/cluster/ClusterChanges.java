@@ -32,6 +32,11 @@ record ClusterChanges(Membership membership) implements ClusterControl {
   }
 
   @Override
+  public List<String> recover(boolean dryRun) {
+    return attempt(() -> membership.recover(dryRun));
+  }
+
+  @Override
   public List<String> voters() {
     return List.copyOf(membership.roster().voters());
   }

@@ -77,7 +77,8 @@ final class NicExport implements SessionHandler {
         new MepPort(lag, Continuity.NODE, MacAddresses.of(end), control.pool(), threads.clock())
             .reflecting();
     OwnerGuard guard =
-        new OwnerGuard(new LendingGate(mep, nic::borrowing, threads.clock()), peer.node());
+        new OwnerGuard(
+            new LendingGate(mep, nic::borrowing, threads.clock()), peer.node(), threads.clock());
     guard.follow(map.get());
     CapturePort point = new CapturePort(guard);
     Port plugged =
@@ -166,6 +167,19 @@ final class NicExport implements SessionHandler {
   boolean flooded() {
     long now = threads.clock().nanos();
     return lent.stream().anyMatch(one -> one.flooding.exceeded(now));
+  }
+
+  /// The borrowers whose frames keep being dropped.
+  List<NoticeConditions.Drops> drops() {
+    List<NoticeConditions.Drops> all = new ArrayList<>();
+    for (Lent one : lent) {
+      one.guard
+          .keepsDropping()
+          .ifPresent(
+              source ->
+                  all.add(new NoticeConditions.Drops(nic.spec().name(), one.guard.node(), source)));
+    }
+    return all;
   }
 
   /// Frames from other nodes so far.

@@ -2,6 +2,7 @@ package braid.daemon.datapath;
 
 import braid.directory.NicMap;
 import braid.directory.Ownership;
+import braid.port.Clock;
 import braid.port.Counter;
 import braid.port.Ethernet;
 import braid.port.Frame;
@@ -9,6 +10,7 @@ import braid.port.Port;
 import braid.port.ThroughPort;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.LongStream;
 
@@ -23,15 +25,34 @@ import java.util.stream.LongStream;
 public final class OwnerGuard extends ThroughPort {
   private static final int MACS_BYTES = 12;
 
+  /// Drops count as lasting after this time. The last frames of a guest that has moved take less.
+  private static final long LASTING_NANOS = 3_000_000_000L;
+
+  /// A longer pause ends a series of drops.
+  private static final long PAUSE_NANOS = 10_000_000_000L;
+
+  private static final int LASTING_FRAMES = 4;
+
+  private final Clock clock;
   private final String node;
   private final Counter dropForeign;
   private long[] foreign = new long[0];
   private long[] own = new long[0];
+  private long seriesFrames;
+  private long firstDropAt;
+  private long lastDropAt;
+  private long lastSource;
 
   /// @param inner the session
   /// @param node  the node at its other end
   public OwnerGuard(Port inner, String node) {
+    this(inner, node, Clock.SYSTEM);
+  }
+
+  /// The same with the clock for [#keepsDropping].
+  public OwnerGuard(Port inner, String node, Clock clock) {
     super(inner);
+    this.clock = clock;
     this.node = node;
     this.dropForeign = inner.counters().counter("rx_drop_not_owner");
   }
@@ -53,6 +74,9 @@ public final class OwnerGuard extends ThroughPort {
   /// Sets the present owners.
   public void owners(List<Ownership> owners) {
     foreign = foreign(owners, node).sorted().toArray();
+    if (Arrays.binarySearch(foreign, lastSource) < 0) {
+      seriesFrames = 0;
+    }
     own =
         owners.stream()
             .filter(owner -> owner.node().equals(node))
@@ -86,12 +110,38 @@ public final class OwnerGuard extends ThroughPort {
       Frame frame = into[i];
       if (frame.headLength() >= MACS_BYTES
           && Arrays.binarySearch(foreign, frame.mac(Ethernet.SOURCE)) >= 0) {
-        dropForeign.add(1);
+        dropped(frame.mac(Ethernet.SOURCE));
         frame.release();
       } else {
         into[kept++] = frame;
       }
     }
     return kept;
+  }
+
+  private void dropped(long source) {
+    long now = clock.nanos();
+    if (seriesFrames == 0 || now - lastDropAt > PAUSE_NANOS) {
+      seriesFrames = 0;
+      firstDropAt = now;
+    }
+    seriesFrames++;
+    lastDropAt = now;
+    lastSource = source;
+    dropForeign.add(1);
+  }
+
+  /// The source address of the last dropped frame, if drops have gone on for seconds until now.
+  public OptionalLong keepsDropping() {
+    return seriesFrames >= LASTING_FRAMES
+            && lastDropAt - firstDropAt >= LASTING_NANOS
+            && clock.nanos() - lastDropAt <= PAUSE_NANOS
+        ? OptionalLong.of(lastSource)
+        : OptionalLong.empty();
+  }
+
+  /// The node at the other end.
+  public String node() {
+    return node;
   }
 }

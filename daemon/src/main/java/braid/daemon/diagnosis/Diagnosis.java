@@ -458,7 +458,10 @@ public final class Diagnosis {
               "directory",
               Level.WARNING,
               "the map of NICs is stale: " + staleness.reason(),
-              "This alone stops no traffic; see the other nodes and the network to them"));
+              "This alone stops no traffic; see the other nodes and the network to them"
+                  + (staleness.reason().startsWith("no majority")
+                      ? ". If the voters are lost for good, run 'braid cluster recover'"
+                      : "")));
     }
     List<Condition> nodes = cluster.judge(now);
     found.addAll(nodes);
