@@ -317,7 +317,11 @@ public final class Node implements NodeControl, AutoCloseable {
 
   /// Joins the cluster after the wiring was opened; the control thread.
   private void join(Written wanted) {
-    Preflight.checkCluster(wanted.config(), wanted.places());
+    if (cluster.listening()) {
+      Preflight.checkDirectory(wanted.config(), wanted.places());
+    } else {
+      Preflight.checkCluster(wanted.config(), wanted.places());
+    }
     lendable = false;
     try {
       cluster.join(wanted.config());
@@ -360,6 +364,7 @@ public final class Node implements NodeControl, AutoCloseable {
                     wiring.guests(),
                     wiring.protection().all(),
                     cluster.members(),
+                    cluster::moveAllBorrowers,
                     socket);
           } catch (RuntimeException e) {
             wiring.suspendOffload(false);

@@ -129,6 +129,7 @@ public final class Cluster implements AutoCloseable {
   /// @throws braid.directory.DirectoryException when the directory cannot, or the node's
   ///     name is taken
   public void join(NodeConfig config) {
+    listenWhenFree();
     awaitsPort = false;
     addresses.resolve(config);
     FabricSpec settings = config.fabric();
@@ -228,6 +229,7 @@ public final class Cluster implements AutoCloseable {
   /// Lends the NICs, and lets bonds connect to the [#members] of the node that this one replaces.
   /// Joining the directory takes a second or more, and can begin only when that node has ended.
   public void resume(List<NicRecord> members) {
+    awaitsPort = true;
     listenWhenFree();
     if (fabric != null && !members.isEmpty()) {
       List<NicRecord> sorted =

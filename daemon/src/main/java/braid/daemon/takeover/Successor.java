@@ -93,6 +93,7 @@ public final class Successor implements AutoCloseable {
   /// process has nothing more to do with the host.
   ///
   /// @param members the NICs of other nodes that bonds use
+  /// @param committed runs when the other process is ready, while everything still works here
   /// @throws RefusedException when something cannot be given; nothing has changed then
   /// @throws LinuxException  when the other process is not up to it; nothing has changed then
   public static Successor give(
@@ -101,6 +102,7 @@ public final class Successor implements AutoCloseable {
       Collection<GuestUnit> guests,
       Collection<BridgeUnit> bridges,
       Collection<NicRecord> members,
+      Runnable committed,
       Path socket) {
     for (NicUnit nic : nics) {
       if (nic.wire().isEmpty()) {
@@ -118,6 +120,7 @@ public final class Successor implements AutoCloseable {
       next.close();
       throw e;
     }
+    committed.run();
     members.forEach(
         nic ->
             next.to.say(List.of(), List.of("member", "*", HexFormat.of().formatHex(nic.bytes()))));
