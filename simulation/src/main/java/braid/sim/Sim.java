@@ -25,7 +25,7 @@ public final class Sim {
         --nodes N   one large cluster instead, 10 to 4096 nodes with 4 NICs each: a rack
                     loses power, a switch cuts a part off, a tenth of the NICs flap
         --sites N   checks the failover plan on so many generated sites instead, and
-                    shrinks the first ones that fail
+                    fails too if the oracle excuses too many of them
       Ends with 0, with 1 when a seed failed, with 2 when the arguments are wrong.\
       """;
 

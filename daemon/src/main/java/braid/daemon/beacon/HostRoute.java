@@ -27,9 +27,9 @@ final class HostRoute {
     return addresses.stream()
         .filter(own -> asHolder && own.link() == holder.index())
         .filter(own -> own.address() instanceof Inet4Address)
-        .map(own -> new Host(mac, number(own), own.prefix(), gateway, 0))
+        .map(own -> new Host(mac, number(own), own.prefix(), gateway, 0, List.of()))
         .max(Comparator.comparingInt(own -> Integer.numberOfLeadingZeros(own.address() ^ gateway)))
-        .orElse(new Host(mac, 0, 0, gateway, 0));
+        .orElse(new Host(mac, 0, 0, gateway, 0, List.of()));
   }
 
   private static int number(IpAddress own) {
@@ -40,6 +40,7 @@ final class HostRoute {
   /// host never answers the NIC's own probes, because those leave past the bridge.
   static Host withGatewayMac(Host host, Link holder, DefaultRoutes routes) {
     long mac = routes.gatewayMacs().getOrDefault(holder.name(), 0L);
-    return new Host(host.mac(), host.address(), host.prefix(), host.gateway(), mac);
+    return new Host(
+        host.mac(), host.address(), host.prefix(), host.gateway(), mac, host.contacts());
   }
 }

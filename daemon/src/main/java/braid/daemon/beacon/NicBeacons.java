@@ -11,6 +11,7 @@ import braid.ssi.beacon.BeaconSettings.Host;
 import braid.ssi.plan.NicFacts;
 import braid.ssi.plan.NicFacts.BeaconAddress;
 import braid.ssi.plan.PortEvidence;
+import braid.ssi.plan.Reach;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.LongPredicate;
@@ -160,6 +161,11 @@ final class NicBeacons {
     Link link = wire;
     BeaconLink open = running;
     return open != null ? open.report() : PortEvidence.none(link == null ? 0 : link.mtu());
+  }
+
+  /// Whether the monitor runs and has a carrier, but gets no answers.
+  boolean lacksWitness() {
+    return running != null && nic.link().up() && report().reach() != Reach.CONFIRMED;
   }
 
   /// What is known now.

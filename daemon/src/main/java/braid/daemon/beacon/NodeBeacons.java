@@ -148,6 +148,11 @@ public final class NodeBeacons {
         boolean asHolder = holder.mac() == wire.mac() || beacons.standbyMac() != 0;
         BeaconSettings.Host host =
             HostRoute.of(holder, asHolder, now.addresses(), now.routes().gateways());
+        if (host.address() != 0 && beacons.lacksWitness()) {
+          host =
+              HostContacts.add(
+                  host, holder, macs -> LocalStations.find(now, wire, beacons.standbyMac(), macs));
+        }
         boolean unknown = host.gateway() != 0 && !beacons.report().gatewayAnswers();
         beacons.host(unknown ? HostRoute.withGatewayMac(host, holder, now.routes()) : host);
       }

@@ -40,6 +40,9 @@ final class BeaconNic {
   int gateway;
   String network = "";
 
+  /// The addresses in its host's ARP cache.
+  List<Integer> contacts = List.of();
+
   /// False for a node of a version without beacons.
   boolean beacons = true;
 
@@ -142,7 +145,8 @@ final class BeaconNic {
 
   private BeaconSettings settings(BeaconSettings.Cluster cluster) {
     var host =
-        new BeaconSettings.Host(hostMac, address, ArpResponder.PREFIX, gateway, node.gatewayMac);
+        new BeaconSettings.Host(
+            hostMac, address, ArpResponder.PREFIX, gateway, node.gatewayMac, contacts);
     return new BeaconSettings(jack.mac, mtu, host, cluster, world.vlans, load);
   }
 

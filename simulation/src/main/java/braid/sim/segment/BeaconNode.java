@@ -158,13 +158,6 @@ final class BeaconNode implements BondListener {
     return bridge && via != null && !via.equals(nics.getFirst());
   }
 
-  /// Whether its bond still waits for the end of a member's hold time.
-  boolean holdsDown(BeaconNic nic) {
-    return bond().members().stream()
-        .anyMatch(
-            member -> member.name().equals(nic.name) && member.state() == MemberState.HOLDING);
-  }
-
   /// Whether its host or a guest on its bridge has this address.
   boolean has(long mac) {
     for (int i = 0; i < stations.size(); i++) {

@@ -135,6 +135,7 @@ record Site(
         + (busy ? "; traffic" : "")
         + (reselect == Reselect.ALWAYS ? "" : "; reselect " + reselect)
         + (directoryMillis == 2 ? "" : "; the directory takes " + directoryMillis + " ms")
+        + (seed == 0 ? "" : "; seed " + seed)
         + faults.stream().map(fault -> "\n  " + fault).collect(Collectors.joining());
   }
 }

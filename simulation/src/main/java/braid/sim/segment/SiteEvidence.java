@@ -4,11 +4,11 @@ import braid.sim.segment.Site.Address;
 import braid.sim.segment.Site.Place;
 import braid.sim.segment.SwitchedLans.Jack;
 import braid.ssi.Reselect;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /// Knows the true state of a site, and from it what the nodes can be expected to find out. It never
 /// asks a monitor or a plan.
@@ -33,9 +33,7 @@ final class SiteEvidence {
   }
 
   /// Notes the present state; to be called after each change and each move.
-  ///
-  /// @param disturbed whether a port loses frames or flaps
-  void update(Predicate<BeaconNic> disturbed) {
+  void update() {
     for (BeaconNic nic : world.nics) {
       if (!nic.node.running()) {
         restarted.add(nic.node);
@@ -46,7 +44,7 @@ final class SiteEvidence {
       for (int i = 0; i < network.pcs.size(); i++) {
         Jack pc = network.pcs.get(i);
         boolean answers = answers(nic, pc, network.site.pcs().get(i).strict());
-        if (!nic.node.running() || (nic.jack.works() && !answers) || disturbed.test(nic)) {
+        if (!nic.node.running() || (nic.jack.steady() && !answers) || nic.jack.disturbed()) {
           forgotten.add(new Acquaintance(nic, pc));
         }
       }
@@ -60,14 +58,7 @@ final class SiteEvidence {
 
   /// Whether a NIC's port forwards, and is on the gateway's side if the LAN is split.
   boolean works(BeaconNic nic) {
-    Jack gateway = network.gatewayPort();
-    boolean cutOff =
-        world.lans.split
-            && gateway != null
-            && gateway.works()
-            && gateway.secondSwitch != nic.jack.secondSwitch
-            && gatewaySideKnown();
-    return nic.jack.works() && !cutOff;
+    return nic.jack.steady() && !(beyondSplit(nic) && gatewaySideKnown());
   }
 
   /// If no node can see the gateway, or a guest imitates it, neither side is the better one.
@@ -96,17 +87,54 @@ final class SiteEvidence {
   }
 
   private boolean answers(BeaconNic nic, Jack host, boolean strict) {
-    return nic.jack.works()
+    return nic.jack.steady()
         && host.works()
         && world.lans.connects(nic.jack, host)
         && (!strict || (nic.address != 0 && !nic.borrowing()));
   }
 
   private List<BeaconNic> peers(BeaconNic nic) {
-    return world.nics.stream()
-        .filter(other -> !other.equals(nic) && other.node.running() && other.jack.works())
-        .filter(other -> nic.jack.works() && world.lans.connects(nic.jack, other.jack))
-        .toList();
+    return world.nics.stream().filter(other -> arePeers(nic, other)).toList();
+  }
+
+  private boolean arePeers(BeaconNic nic, BeaconNic other) {
+    return !other.equals(nic)
+        && other.node.running()
+        && other.jack.steady()
+        && nic.jack.steady()
+        && world.lans.connects(nic.jack, other.jack);
+  }
+
+  /// The ports of the witnesses that answer a NIC promptly and without loss. It has none while its
+  /// own queue is full, or while it may be on the wrong side of a split.
+  List<Jack> reliableWitnesses(BeaconNic nic) {
+    if (nic.jack.queueNanos > 0
+        || (world.lans.split && !(network.gatewayWorks() && gatewaySideKnown()))) {
+      return List.of();
+    }
+    List<Jack> witnesses = knownPcs(nic);
+    if (network.gatewayJack != null && gatewayAnswers(nic)) {
+      witnesses.add(network.gatewayJack);
+    }
+    for (BeaconNic other : world.nics) {
+      boolean stalls = network.has(SiteFault.Kind.LATE_PROCESS, other.node);
+      if (arePeers(nic, other)
+          && !other.jack.disturbed()
+          && other.jack.queueNanos == 0
+          && !stalls) {
+        witnesses.add(other.jack);
+      }
+    }
+    return witnesses;
+  }
+
+  /// Whether a split keeps a NIC from a gateway that works.
+  boolean beyondSplit(BeaconNic nic) {
+    Jack gateway = network.gatewayPort();
+    return world.lans.split
+        && gateway != null
+        && gateway.steady()
+        && gateway.secondSwitch != nic.jack.secondSwitch;
   }
 
   boolean hasPeer(BeaconNic nic) {
@@ -127,21 +155,28 @@ final class SiteEvidence {
 
   /// The PCs that a NIC has known since before the faults, and that answer it.
   List<Jack> knownPcs(BeaconNic nic) {
-    return network.pcs.stream()
-        .filter(pc -> !forgotten.contains(new Acquaintance(nic, pc)))
-        .filter(pc -> answers(nic, pc, network.site.pcs().get(network.pcs.indexOf(pc)).strict()))
-        .toList();
+    List<Jack> known = new ArrayList<>();
+    for (int i = 0; i < network.pcs.size(); i++) {
+      Jack pc = network.pcs.get(i);
+      if (answers(nic, pc, network.site.pcs().get(i).strict())
+          && !forgotten.contains(new Acquaintance(nic, pc))) {
+        known.add(pc);
+      }
+    }
+    return known;
   }
 
   private boolean hasLanHost(BeaconNic nic) {
-    return gatewayAnswers(nic) || !knownPcs(nic).isEmpty();
+    return gatewayAnswers(nic)
+        || !knownPcs(nic).isEmpty()
+        || (nic.jack.steady() && network.talksToServer(nic));
   }
 
   /// Whether a host without a route has booted on one part of a split LAN, so that it knows of no
   /// other part.
   boolean looksWhole(BeaconNode node, BeaconNic via) {
     return via.node.equals(node)
-        && via.jack.works()
+        && via.jack.steady()
         && !works(via)
         && via.gateway == 0
         && apart.contains(via)
@@ -154,7 +189,7 @@ final class SiteEvidence {
   }
 
   /// Why a host cannot be expected to find a working path, if it cannot.
-  Optional<Undecidable> undecidable(BeaconNode node) {
+  Optional<Excuse> undecidable(BeaconNode node) {
     BeaconNic uplink = node.nics.getFirst();
     List<BeaconNic> good =
         world.nics.stream().filter(nic -> couldCarry(node, nic) && witnessed(nic)).toList();
@@ -162,31 +197,36 @@ final class SiteEvidence {
       boolean decidable =
           good.stream().anyMatch(this::gatewayAnswers)
               && uplink.gateway != 0
-              && (!uplink.jack.works() || gatewayAnswers(uplink) || !restarted.contains(node));
-      return decidable ? Optional.empty() : Optional.of(Undecidable.ISOLATED_WITHOUT_GATEWAY);
+              && (!uplink.jack.steady() || gatewayAnswers(uplink) || !restarted.contains(node));
+      return decidable ? Optional.empty() : Optional.of(Excuse.ISOLATED_WITHOUT_GATEWAY);
     }
     boolean onlyCarriers = world.nics.stream().allMatch(nic -> !nic.jack.carrier || works(nic));
     if (good.isEmpty() && !(onlyCarriers && !world.lans.split)) {
-      return Optional.of(Undecidable.NO_WITNESS);
+      return Optional.of(Excuse.NO_WITNESS);
     }
     if (!works(uplink) && !good.isEmpty() && good.stream().noneMatch(nic -> sameLan(uplink, nic))) {
-      return Optional.of(Undecidable.UNKNOWN_LAN);
+      return Optional.of(Excuse.UNKNOWN_LAN);
     }
-    return unchecked(node) ? Optional.of(Undecidable.UNCHECKED_LENDER) : Optional.empty();
+    BeaconNic via = node.via();
+    return via != null && unchecked(node, via)
+        ? Optional.of(Excuse.UNCHECKED_LENDER)
+        : Optional.empty();
   }
 
-  /// Whether a host has not been able to check a lender that has a firewall.
-  boolean unchecked(BeaconNode node) {
-    return world.nics.stream()
-        .filter(nic -> !nic.node.equals(node) && network.host(nic.node).firewall())
-        .anyMatch(nic -> !node.checks.containsKey(nic.name));
+  /// Whether only a firewall that a host has not been able to check keeps a NIC from carrying its
+  /// traffic.
+  boolean unchecked(BeaconNode user, BeaconNic nic) {
+    return !nic.node.equals(user)
+        && network.host(nic.node).firewall()
+        && works(nic)
+        && !user.checks.containsKey(nic.name);
   }
 
   /// Whether anything shows that a broken uplink belongs to the LAN of a NIC that works.
   private boolean sameLan(BeaconNic uplink, BeaconNic nic) {
     boolean commonGateway = uplink.gateway != 0 && nic.gateway != 0 && gatewayAnswers(nic);
     boolean sameName = uplink.node.bridge && !uplink.jack.carrier && nic.hostMac != 0;
-    if (uplink.jack.works()) {
+    if (uplink.jack.steady()) {
       // It is cut off. Only a gateway that has answered it before identifies the other side.
       return !apart.contains(uplink)
           && (!apart.contains(nic) || (commonGateway && !restarted.contains(uplink.node)));

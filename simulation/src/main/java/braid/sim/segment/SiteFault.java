@@ -39,6 +39,10 @@ record SiteFault(Kind kind, int target, int amount, int atMillis) {
     HUNG_SWITCH(Target.SWITCH, "switch %s hangs"),
     /// Its ports have no carrier for `amount` seconds, and are blocked until the end.
     REBOOTING_SWITCH(Target.SWITCH, "switch %s reboots in %d s, then blocks its ports"),
+    /// The same for a host's switch, except that it forwards at once for this host and a server.
+    /// The server sends no broadcasts, so only the host's ARP cache knows it.
+    EARLY_PORT(
+        Target.HOST, "the switch of %s reboots in %d s, then forwards only for it and a server"),
     SPLIT(Target.LAN, "the link between the switches is cut"),
     GATEWAY_DOWN(Target.LAN, "the gateway is down"),
     PC_DOWN(Target.PC, "PC %s is off");

@@ -8,7 +8,6 @@ import braid.sim.segment.Site.Address;
 import braid.sim.segment.SiteFault.Kind;
 import braid.sim.segment.SwitchedLans.Jack;
 import braid.ssi.beacon.BeaconSettings.Load;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -27,18 +26,19 @@ final class SiteFaults {
   private final SiteNetwork network;
   private final SegmentWorld world;
   private final Runnable changed;
-  private final List<SiteFault> active = new ArrayList<>();
+  private final List<SiteFault> active;
 
   /// The active faults that are in their second phase, such as a blocked port after its cable.
   private final Set<SiteFault> secondPhase = new HashSet<>();
 
   private int traffic;
 
-  /// @param changed called when the state of the network has changed
+  /// @param changed called when the state of the network has changed, except by a port that flaps
   SiteFaults(SiteNetwork network, Runnable changed) {
     this.network = network;
     this.world = network.world;
     this.changed = changed;
+    this.active = network.faults;
   }
 
   /// Schedules a fault, counted from `delay` after now.
@@ -47,7 +47,7 @@ final class SiteFaults {
     change(start, () -> active.add(fault));
     change(start + SiteFault.LASTS_NANOS, () -> active.remove(fault));
     switch (fault.kind()) {
-      case CABLE_THEN_BLOCKED, REBOOTING_SWITCH, REBOOT ->
+      case CABLE_THEN_BLOCKED, REBOOTING_SWITCH, EARLY_PORT, REBOOT ->
           change(start + fault.amount() * SECOND, () -> secondPhase.add(fault));
       case FLAPPING -> repeat(fault, start, fault.amount() * MS, () -> flap(fault));
       case SATURATED -> repeat(fault, start, 20 * MS, () -> saturate(fault));
@@ -62,17 +62,6 @@ final class SiteFaults {
     }
   }
 
-  /// Whether a fault of this kind is active.
-  boolean has(Kind kind) {
-    return active.stream().anyMatch(fault -> fault.kind() == kind);
-  }
-
-  /// Whether a fault of this kind is active at a NIC.
-  boolean has(Kind kind, BeaconNic nic) {
-    return active.stream()
-        .anyMatch(fault -> fault.kind() == kind && node(fault).nics.getFirst().equals(nic));
-  }
-
   private BeaconNode node(SiteFault fault) {
     return world.nodes.get(fault.target());
   }
@@ -83,6 +72,7 @@ final class SiteFaults {
         () -> {
           change.run();
           derive();
+          changed.run();
         });
     if (network.site.busy()) {
       world.after(after - TRAFFIC_NANOS, () -> traffic(1));
@@ -155,6 +145,7 @@ final class SiteFaults {
       jack.carrier = true;
       jack.silent(false);
       jack.lossPercent = 0;
+      jack.flaps = false;
     }
     world.lans.split = false;
     network.gatewayUp = true;
@@ -162,20 +153,20 @@ final class SiteFaults {
     for (SiteFault fault : active) {
       apply(fault, secondPhase.contains(fault), off);
     }
+    applyFlapping();
     network.placeGateway();
     for (BeaconNode node : world.nodes) {
       BeaconNic uplink = node.nics.getFirst();
-      if (!has(Kind.SATURATED, uplink)) {
+      if (!network.has(Kind.SATURATED, node)) {
         uplink.jack.queueNanos = 0;
         uplink.jack.overflowPercent = 0;
       }
-      if (!has(Kind.HOSTILE_GUEST, uplink)) {
+      if (!network.has(Kind.HOSTILE_GUEST, node)) {
         node.stations.removeIf(station -> station.mac() == HOSTILE);
       }
       power(node, !off.contains(node));
       deriveLoad(node);
     }
-    changed.run();
     world.changed();
   }
 
@@ -187,11 +178,7 @@ final class SiteFaults {
       case SENDS_NOTHING -> port(fault).dropsOut = true;
       case RECEIVES_NOTHING -> port(fault).dropsIn = true;
       case LOSS -> port(fault).lossPercent = fault.amount();
-      case FLAPPING -> {
-        if (second) {
-          port(fault).silent(true);
-        }
-      }
+
       case REBOOT -> {
         if (!second) {
           off.add(node(fault));
@@ -202,6 +189,7 @@ final class SiteFaults {
           world.lans.jacks().stream()
               .filter(jack -> jack.secondSwitch == (fault.target() == 1))
               .forEach(jack -> block(jack, second || fault.kind() == Kind.HUNG_SWITCH));
+      case EARLY_PORT -> rebootSwitch(port(fault), second);
       case SPLIT -> world.lans.split = true;
       case GATEWAY_DOWN -> {
         network.gatewayUp = false;
@@ -210,7 +198,29 @@ final class SiteFaults {
         }
       }
       case PC_DOWN -> network.pcs.get(fault.target()).carrier = false;
-      case SATURATED, LATE_PROCESS, HOSTILE_GUEST -> {}
+      case FLAPPING, SATURATED, LATE_PROCESS, HOSTILE_GUEST -> {}
+    }
+  }
+
+  /// A port that another fault has broken does not flap, so this comes after the others.
+  private void applyFlapping() {
+    for (SiteFault fault : active) {
+      if (fault.kind() == Kind.FLAPPING) {
+        Jack jack = port(fault);
+        jack.flaps |= jack.works();
+        if (secondPhase.contains(fault)) {
+          jack.silent(true);
+        }
+      }
+    }
+  }
+
+  private void rebootSwitch(Jack early, boolean booted) {
+    for (Jack jack : world.lans.jacks()) {
+      boolean forwards = booted && (jack.equals(early) || network.servers.containsValue(jack));
+      if (jack.secondSwitch == early.secondSwitch && !forwards) {
+        block(jack, booted);
+      }
     }
   }
 

@@ -33,6 +33,7 @@ final class SiteGenerator {
             case SILENT, REBOOT -> 8;
             case CABLE, GATEWAY_DOWN -> 5;
             case SATURATED, HOSTILE_GUEST, LATE_PROCESS, FLAPPING -> 1;
+            case EARLY_PORT -> 0; // it is a variant of REBOOTING_SWITCH
             default -> 3;
           };
       kinds.addAll(Collections.nCopies(weight, kind));
@@ -69,7 +70,15 @@ final class SiteGenerator {
     faults.sort(Comparator.comparingInt(SiteFault::atMillis));
     Reselect reselect = oneIn(12) ? Reselect.FAILURE : Reselect.ALWAYS;
     int directory = oneIn(4) ? random.nextInt(3, 60) : 2;
-    return new Site(hosts, gateway, pcs, isolated, oneIn(4), reselect, directory, faults, seed);
+    boolean busy = oneIn(4);
+    faults.replaceAll(fault -> vary(fault, hosts.size()));
+    return new Site(hosts, gateway, pcs, isolated, busy, reselect, directory, faults, seed);
+  }
+
+  private SiteFault vary(SiteFault fault, int hosts) {
+    return fault.kind() == Kind.REBOOTING_SWITCH && oneIn(4)
+        ? new SiteFault(Kind.EARLY_PORT, random.nextInt(hosts), fault.amount(), fault.atMillis())
+        : fault;
   }
 
   private Host host(boolean bridge, Place gateway, boolean isolated, boolean twoSwitches) {

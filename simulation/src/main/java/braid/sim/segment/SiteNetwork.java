@@ -6,10 +6,13 @@ import static braid.sim.segment.SegmentWorld.SECOND;
 import braid.port.Ethernet;
 import braid.sim.segment.Site.Address;
 import braid.sim.segment.Site.Place;
+import braid.sim.segment.SiteFault.Kind;
 import braid.sim.segment.SwitchedLans.Jack;
 import braid.ssi.plan.StandbyCheck;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A [Site] as nodes and switch ports in a [SegmentWorld], with what its hosts do by themselves:
@@ -28,6 +31,12 @@ final class SiteNetwork {
   final Site site;
   final SegmentWorld world;
   final List<Jack> pcs = new ArrayList<>();
+
+  /// The faults that are active.
+  final List<SiteFault> faults = new ArrayList<>();
+
+  /// The servers of [Kind#EARLY_PORT], by the host that talks to each.
+  final Map<BeaconNode, Jack> servers = new HashMap<>();
 
   /// The port of a gateway that is outside.
   final @Nullable Jack gatewayJack;
@@ -58,8 +67,53 @@ final class SiteNetwork {
       pcs.add(jack);
       chatter(() -> world.lans.arp(jack, address, Ethernet.BROADCAST));
     }
+    for (SiteFault fault : site.faults()) {
+      if (fault.kind() == Kind.EARLY_PORT) {
+        servers.computeIfAbsent(world.nodes.get(fault.target()), this::addServer);
+      }
+    }
     placeGateway();
     everySecond();
+  }
+
+  private Jack addServer(BeaconNode client) {
+    Jack jack = world.lans.host(0, serverAddress(client));
+    jack.secondSwitch = host(client).secondSwitch();
+    return jack;
+  }
+
+  int serverAddress(BeaconNode client) {
+    return GATEWAY + 220 + world.nodes.indexOf(client);
+  }
+
+  /// Whether a NIC's host exchanges packets with its server through that NIC.
+  boolean talksToServer(BeaconNic nic) {
+    Jack server = servers.get(nic.node);
+    return server != null
+        && nic.node.running()
+        && nic.address != 0
+        && !nic.borrowing()
+        && reaches(nic.node, nic, server);
+  }
+
+  /// Whether a fault of this kind is active.
+  boolean has(Kind kind) {
+    for (SiteFault fault : faults) {
+      if (fault.kind() == kind) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Whether a fault of this kind is active at a host.
+  boolean has(Kind kind, BeaconNode node) {
+    for (SiteFault fault : faults) {
+      if (fault.kind() == kind && world.nodes.get(fault.target()).equals(node)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void addHost(Site.Host host) {
@@ -143,7 +197,7 @@ final class SiteNetwork {
 
   boolean gatewayWorks() {
     Jack port = gatewayPort();
-    return port != null && port.works();
+    return port != null && port.steady();
   }
 
   /// Whether a NIC's host drops the traffic of `user`.
@@ -178,6 +232,11 @@ final class SiteNetwork {
           node.gatewayMac = gatewayJack == null ? GATEWAY_GUEST : gatewayJack.mac;
           node.follow();
         }
+      }
+      List<Integer> contacts = talksToServer(uplink) ? List.of(serverAddress(node)) : List.of();
+      if (!contacts.equals(uplink.contacts)) {
+        uplink.contacts = contacts;
+        node.follow();
       }
       checkStandbys(node, i);
     }

@@ -4,7 +4,6 @@ import static braid.sim.segment.SegmentWorld.SECOND;
 import static braid.sim.segment.SegmentWorld.require;
 
 import braid.sim.segment.SiteFault.Kind;
-import braid.sim.segment.SwitchedLans.Jack;
 import braid.ssi.MemberState;
 import braid.ssi.Reselect;
 import braid.ssi.plan.BondPlan;
@@ -18,9 +17,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the four properties of a site against its true state: no harm, recovery, honesty and
-/// return. Each time counts from the last change of the network, and that of honesty also from the
-/// host's last move. A broken property is an [AssertionError] that begins with its name.
+/// return. Each time counts from the last change of the network. A broken property is an
+/// [AssertionError] that begins with its name, and each exemption is counted as an [Excuse].
 final class SiteOracle {
+  /// A time before all others, which durations can be added to.
+  static final long NEVER = Long.MIN_VALUE / 2;
+
   static final long RECOVERY_NANOS = 3 * SECOND;
 
   /// Recovery with isolated ports, after a host's boot, or after the gateway's on a split LAN.
@@ -32,26 +34,32 @@ final class SiteOracle {
   /// A NIC without peers sends one probe a second, so it may miss less loss than this for long.
   private static final int RARE_LOSS_PERCENT = 15;
 
-  private static final long RARE_LOSS_NANOS = 120 * SECOND;
+  private static final long HONESTY_NANOS = 10 * SECOND;
 
-  static final long HONESTY_NANOS = 15 * SECOND;
+  /// Honesty if only the gateway is lost: it is asked every 5 s, and reported after 7 s.
+  private static final long GATEWAY_HONESTY_NANOS = 13 * SECOND;
 
-  /// The hold time grows only for failures within 5 s of a return. So in the 60 s of a fault it
-  /// allows twelve failovers, each with its return.
-  private static final int FLAPPING_MOVES = 24;
+  /// The longest hold time, and the time for which loss is remembered, and some to spare.
+  private static final long RETURN_NANOS = 70 * SECOND;
+
+  /// How long a cable that has been lossy twice is not used.
+  private static final long RELAPSE_NANOS = 600 * SECOND;
 
   /// What is known of one host.
   private static final class Watched {
     final BeaconNode node;
+    final HarmOracle harm;
+    final String atStart;
     @Nullable BeaconNic via;
-    long healthySince = Long.MAX_VALUE;
-    long movedAt;
-    int lateMoves;
-    int movesAtStart;
-    String atStart = "";
 
-    Watched(BeaconNode node) {
+    /// When its traffic last used a port that flaps.
+    long flappedAt = NEVER;
+
+    Watched(BeaconNode node, HarmOracle harm) {
       this.node = node;
+      this.harm = harm;
+      this.atStart = state(node);
+      this.via = node.via();
     }
   }
 
@@ -59,74 +67,58 @@ final class SiteOracle {
   private final SegmentWorld world;
   private final SiteEvidence evidence;
   private final List<Watched> hosts = new ArrayList<>();
-  private final Set<Undecidable> met = EnumSet.noneOf(Undecidable.class);
-  private @Nullable SiteFaults faults;
+  private final Set<Excuse> excuses = EnumSet.noneOf(Excuse.class);
   private long changedAt;
 
   /// The LAN is split, and the nodes can know on which side the gateway is.
   private boolean sideKnown;
 
-  private long bootedAt = Long.MIN_VALUE / 2;
-  private long lossAt = Long.MIN_VALUE / 2;
+  private long bootedAt = NEVER;
+  private long lossAt = NEVER;
 
   SiteOracle(SiteNetwork network) {
     this.network = network;
     this.world = network.world;
     this.evidence = new SiteEvidence(network);
-    world.nodes.forEach(node -> hosts.add(new Watched(node)));
   }
 
-  /// The site has settled, and these faults are about to begin.
-  void begin(SiteFaults injected) {
-    faults = injected;
-    world.observer = this::moved;
-    changed();
-    for (Watched host : hosts) {
-      BeaconNode node = host.node;
-      host.via = node.via();
-      host.healthySince = Math.min(host.healthySince, healthy(node) ? 0 : Long.MAX_VALUE);
-      host.movesAtStart = node.changes;
-      host.atStart = state(node);
+  /// The site has settled, and its faults are about to begin.
+  void begin() {
+    for (BeaconNode node : world.nodes) {
+      hosts.add(new Watched(node, new HarmOracle(network, evidence, node, excuses)));
       require(
           node.nics.contains(node.active()), () -> "return: " + node.name + " starts failed over");
     }
+    world.observer = this::moved;
+    changed();
   }
 
-  /// The undecidable classes that the site has been in.
-  Set<Undecidable> met() {
-    return met;
-  }
-
-  private boolean active(Kind kind) {
-    return faults != null && faults.has(kind);
-  }
-
-  private boolean disturbed(BeaconNic nic) {
-    return nic.jack.lossPercent > 0 || (faults != null && faults.has(Kind.FLAPPING, nic));
-  }
-
-  /// Whether a host's own uplink works, and the host can know it.
-  private boolean healthy(BeaconNode node) {
-    BeaconNic uplink = node.nics.getFirst();
-    return node.running() && evidence.works(uplink) && !disturbed(uplink);
+  /// The excuses that the site has needed.
+  Set<Excuse> excuses() {
+    return excuses;
   }
 
   /// The state of the network has changed.
   void changed() {
     changedAt = world.clock.nanos();
-    hosts.forEach(host -> host.lateMoves = 0);
+    hosts.forEach(host -> host.harm.changed());
     follow();
   }
 
   private void follow() {
     long now = world.clock.nanos();
-    evidence.update(this::disturbed);
+    evidence.update();
     for (Watched host : hosts) {
-      host.healthySince = healthy(host.node) ? Math.min(host.healthySince, now) : Long.MAX_VALUE;
+      host.harm.follow();
+      host.via = host.node.via();
       if (!host.node.running()) {
-        host.via = null;
         bootedAt = now;
       }
+      if (host.via != null && host.via.jack.flaps) {
+        host.flappedAt = now;
+        excuses.add(Excuse.FLAPPING_PORT);
+      }
+      lossAt = host.node.nics.getFirst().jack.disturbed() ? now : lossAt;
     }
     if (world.lans.split && !(network.gatewayWorks() && evidence.gatewaySideKnown())) {
       bootedAt = now;
@@ -134,9 +126,11 @@ final class SiteOracle {
     boolean side = world.lans.split && evidence.gatewaySideKnown();
     changedAt = side && !sideKnown ? now : changedAt;
     sideKnown = side;
-    if (active(Kind.LOSS) || active(Kind.FLAPPING)) {
-      lossAt = now;
-    }
+  }
+
+  /// The time since the last change that concerns a host.
+  private long quiet(Watched host) {
+    return world.clock.nanos() - Math.max(changedAt, host.flappedAt);
   }
 
   private void moved() {
@@ -145,82 +139,53 @@ final class SiteOracle {
       BeaconNic to = host.node.via();
       host.via = to;
       if (from != null && to != null && !from.equals(to)) {
-        host.movedAt = world.clock.nanos();
-        checkNoHarm(host, from, to);
-        checkNoFlapping(host);
+        boolean late = quiet(host) > (lossy() ? LOSS_NANOS : SLOW_RECOVERY_NANOS);
+        host.harm.moved(from, to, late && !to.jack.flaps);
       }
     }
     follow();
-  }
-
-  private void checkNoHarm(Watched host, BeaconNic from, BeaconNic to) {
-    BeaconNode node = host.node;
-    // A port that has only just been mended is not yet known to work.
-    if (!from.equals(node.nics.getFirst())
-        || world.clock.nanos() - RECOVERY_NANOS < host.healthySince) {
-      return;
-    }
-    if (node.holdsDown(from)) {
-      return; // it has failed repeatedly, and was used only because nothing else worked
-    }
-    if (!network.reachesGateway(node, from) && network.reachesGateway(node, to)) {
-      return; // the uplink is cut off from the gateway, so it does not work
-    }
-    if (world.lans.split && !network.gatewayWorks() && active(Kind.HOSTILE_GUEST)) {
-      met.add(Undecidable.IMITATED_GATEWAY);
-      require(!healthOk(node), () -> "honesty: " + node.name + " moves without a warning");
-      return;
-    }
-    String move = "no harm: " + node.name + " left its working uplink for " + to.name;
-    require(
-        !network.reachesGateway(node, from)
-            || network.reachesGateway(node, to)
-            || !evidence.witnessed(from),
-        () -> move + " and lost the gateway");
-    for (Jack pc : evidence.knownPcs(from)) {
-      require(network.reaches(node, to, pc), () -> move + " and lost a PC");
-    }
-  }
-
-  /// When nothing changes, a host moves at most once more: back, after its hold time.
-  private void checkNoFlapping(Watched host) {
-    BeaconNode node = host.node;
-    boolean late = world.clock.nanos() - changedAt > (lossy() ? LOSS_NANOS : SLOW_RECOVERY_NANOS);
-    host.lateMoves += late ? 1 : 0;
-    int allowed = active(Kind.SATURATED) ? 2 : 1;
-    require(host.lateMoves <= allowed, () -> "no harm: " + node.name + " flaps");
-    int most = FLAPPING_MOVES * network.site.faults().size();
-    require(node.changes - host.movesAtStart <= most, () -> "no harm: " + node.name + " flaps");
   }
 
   private boolean lossy() {
     return world.clock.nanos() - lossAt < LOSS_NANOS;
   }
 
-  /// Probes that have waited in a full queue say nothing about a cable.
+  /// Whether a NIC loses frames, and its node must know it by now. Probes that have waited in a
+  /// full queue say nothing about a cable.
   private boolean lossMeasured(BeaconNic nic, long quiet) {
+    if (nic.jack.lossPercent == 0 || quiet < LOSS_NANOS) {
+      return false;
+    }
     boolean rare = !evidence.hasPeer(nic) && nic.jack.lossPercent < RARE_LOSS_PERCENT;
-    return quiet >= (rare ? RARE_LOSS_NANOS : LOSS_NANOS) && !active(Kind.SATURATED);
+    return !excused(Excuse.UNMEASURED_LOSS, rare || network.has(Kind.SATURATED));
+  }
+
+  /// Notes an excuse if it applies, and returns `applies`.
+  private boolean excused(Excuse excuse, boolean applies) {
+    if (applies) {
+      excuses.add(excuse);
+    }
+    return applies;
   }
 
   /// Checks recovery and honesty as far as their times are over.
   void check() {
     follow();
-    long now = world.clock.nanos();
-    long quiet = now - changedAt;
+
     boolean slow =
         network.site.isolated()
             || evidence.anyApart()
+            || network.has(Kind.EARLY_PORT)
             || changedAt - bootedAt < SLOW_RECOVERY_NANOS;
     long recovery =
-        slow || lossy() || active(Kind.SATURATED) ? SLOW_RECOVERY_NANOS : RECOVERY_NANOS;
-    if (quiet < recovery || active(Kind.FLAPPING)) {
-      return;
-    }
+        slow || lossy() || network.has(Kind.SATURATED) ? SLOW_RECOVERY_NANOS : RECOVERY_NANOS;
     for (Watched host : hosts) {
-      if (host.node.running()) {
+      long quiet = quiet(host);
+      if (host.node.running() && quiet >= recovery) {
         checkRecovery(host.node, quiet);
-        if (Math.min(quiet, now - host.movedAt) >= HONESTY_NANOS) {
+        boolean cutOff =
+            host.via != null && host.via.jack.works() && evidence.beyondSplit(host.via);
+        if (quiet >= (cutOff ? GATEWAY_HONESTY_NANOS : HONESTY_NANOS)) {
           checkHonesty(host.node, quiet);
         }
       }
@@ -230,17 +195,19 @@ final class SiteOracle {
   private void checkRecovery(BeaconNode node, long quiet) {
     BeaconNic via = node.via();
     boolean carries = via != null && evidence.carries(node, via);
-    if (carries && (via == null || via.jack.lossPercent == 0 || !lossMeasured(via, quiet))) {
+    if (via != null && carries && !lossMeasured(via, quiet)) {
+      boolean _ = excused(Excuse.UNSEEN_SPLIT, evidence.beyondSplit(via));
       return;
     }
     boolean clean =
-        world.nics.stream().anyMatch(nic -> evidence.couldCarry(node, nic) && !disturbed(nic));
-    Optional<Undecidable> why = evidence.undecidable(node);
+        world.nics.stream()
+            .anyMatch(nic -> evidence.couldCarry(node, nic) && !nic.jack.disturbed());
+    Optional<Excuse> why = evidence.undecidable(node);
     if (clean && why.isEmpty() && carries && via != null && !evidence.lossDecidable(node, via)) {
-      why = Optional.of(Undecidable.LOSS_AT_EITHER_END);
+      why = Optional.of(Excuse.LOSS_AT_EITHER_END);
     }
     if (clean) {
-      why.ifPresent(met::add);
+      why.ifPresent(excuses::add);
       require(
           why.isPresent(),
           () -> "recovery: " + node.name + " stays on " + (via == null ? "nothing" : via.name));
@@ -249,17 +216,22 @@ final class SiteOracle {
 
   private void checkHonesty(BeaconNode node, long quiet) {
     BeaconNic via = node.via();
-    boolean lossy = via != null && via.jack.lossPercent > 0 && lossMeasured(via, quiet);
+    boolean lossy = via != null && lossMeasured(via, quiet);
     if (via == null || !evidence.carries(node, via) || (lossy && evidence.witnessed(via))) {
       require(
-          !healthOk(node) || (via != null && evidence.looksWhole(node, via)),
+          !healthOk(node)
+              || excused(Excuse.UNSEEN_SPLIT, via != null && evidence.looksWhole(node, via)),
           () -> "honesty: " + node.name + " is healthy without the LAN");
     }
     if (node.plan().bridge() == PlanRule.STANDBY_READY) {
       boolean standby =
           world.nics.stream().anyMatch(nic -> !nic.equals(via) && evidence.carries(node, nic));
       require(
-          standby || evidence.unchecked(node),
+          standby
+              || excused(Excuse.FLAPPING_PORT, world.nics.stream().anyMatch(nic -> nic.jack.flaps))
+              || excused(
+                  Excuse.UNCHECKED_LENDER,
+                  world.nics.stream().anyMatch(nic -> evidence.unchecked(node, nic))),
           () -> "honesty: " + node.name + " is protected without a standby");
     }
   }
@@ -284,35 +256,51 @@ final class SiteOracle {
         + (healthOk(node) ? ", healthy" : ", with a warning");
   }
 
-  /// What differs from the start, if anything. With `reselect`, a host may stay on a NIC that
-  /// works.
-  Optional<String> unreturned() {
+  /// Whether all is as at the start; to be asked after the last fault.
+  ///
+  /// @throws AssertionError if it is not, and the time for that is over
+  boolean returned() {
+    boolean mayRelapse = hosts.stream().anyMatch(host -> host.harm.wasDisturbed());
     for (Watched host : hosts) {
-      BeaconNode node = host.node;
-      BeaconNic via = node.via();
-      if (network.site.reselect() != Reselect.ALWAYS || isolatedForGood()) {
-        if (via == null
-            || !evidence.carries(node, via)
-            || node.failedOver() == node.lends(node.nics.getFirst())) {
-          return Optional.of(node.name + " is " + state(node));
-        }
-      } else if (!state(node).equals(host.atStart)) {
-        return Optional.of(node.name + " is " + state(node) + ", and was " + host.atStart);
+      if (!returned(host)) {
+        require(
+            quiet(host) < RETURN_NANOS
+                || excused(
+                    Excuse.RELAPSE, mayRelapse && quiet(host) < RETURN_NANOS + RELAPSE_NANOS),
+            () ->
+                "return: "
+                    + host.node.name
+                    + " is "
+                    + state(host.node)
+                    + ", and was "
+                    + host.atStart);
+        return false;
       }
     }
-    return Optional.empty();
+    return true;
+  }
+
+  private boolean returned(Watched host) {
+    BeaconNode node = host.node;
+    BeaconNic via = node.via();
+    if (via == null
+        || !evidence.carries(node, via)
+        || node.failedOver() == node.lends(node.nics.getFirst())) {
+      return false;
+    }
+    if (network.site.reselect() != Reselect.ALWAYS || state(node).equals(host.atStart)) {
+      return true;
+    }
+    // A bridge that cannot return is missing as a standby of the others.
+    return excused(
+        Excuse.ISOLATED_WITHOUT_GATEWAY,
+        node.failedOver() ? cannotReturn(node) : world.nodes.stream().anyMatch(this::cannotReturn));
   }
 
   /// An isolated uplink cannot be confirmed during a failover if the gateway ignores its requests.
-  private boolean isolatedForGood() {
-    boolean stuck =
-        network.site.isolated()
-            && world.nodes.stream()
-                .anyMatch(
-                    node -> node.failedOver() && !evidence.gatewayAnswers(node.nics.getFirst()));
-    if (stuck) {
-      met.add(Undecidable.ISOLATED_WITHOUT_GATEWAY);
-    }
-    return stuck;
+  private boolean cannotReturn(BeaconNode node) {
+    return network.site.isolated()
+        && node.failedOver()
+        && !evidence.gatewayAnswers(node.nics.getFirst());
   }
 }

@@ -8,7 +8,6 @@ import braid.ssi.plan.PortEvidence;
 import java.lang.foreign.Arena;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -24,12 +23,6 @@ final class SiteRun implements AutoCloseable {
 
   private static final long CHECK_NANOS = 250 * MS;
   private static final long TRACE_NANOS = 10 * MS;
-
-  /// The longest hold time, and the time for which loss is remembered, and some to spare.
-  private static final long RETURN_NANOS = 70 * SECOND;
-
-  /// How long a member that has lost frames twice is not used.
-  private static final long RELAPSE_NANOS = 600 * SECOND;
 
   final SegmentWorld world;
   final SiteNetwork network;
@@ -52,14 +45,14 @@ final class SiteRun implements AutoCloseable {
     SiteFaults faults = new SiteFaults(network, oracle::changed);
     site.faults().forEach(fault -> faults.schedule(fault, LEAD_NANOS));
     this.startAt = world.clock.nanos() + LEAD_NANOS;
-    oracle.begin(faults);
+    oracle.begin();
   }
 
   /// Runs a site to its end.
   ///
-  /// @return the undecidable classes that it has been in
+  /// @return the excuses that it has needed
   /// @throws AssertionError that names the broken property
-  static Set<Undecidable> check(Site site) {
+  static Set<Excuse> check(Site site) {
     try (SiteRun run = new SiteRun(site)) {
       return run.finish();
     }
@@ -92,28 +85,13 @@ final class SiteRun implements AutoCloseable {
   }
 
   /// Runs through the faults, and until everything is as at the start.
-  Set<Undecidable> finish() {
+  Set<Excuse> finish() {
     int last = site.faults().stream().mapToInt(SiteFault::atMillis).max().orElse(0);
     until(last + SiteFault.LASTS_NANOS / MS + SiteOracle.RECOVERY_NANOS / MS + 250);
-    long deadline = world.clock.nanos() + RETURN_NANOS;
-    boolean relapsed = false;
-    for (Optional<String> left = oracle.unreturned();
-        left.isPresent();
-        left = oracle.unreturned()) {
-      String difference = left.get();
-      relapsed |= relapsed();
-      SegmentWorld.require(
-          world.clock.nanos() < deadline + (relapsed ? RELAPSE_NANOS : 0),
-          () -> "return: " + difference);
+    while (!oracle.returned()) {
       step(SECOND);
     }
-    return oracle.met();
-  }
-
-  private boolean relapsed() {
-    return world.nodes.stream()
-        .flatMap(node -> node.plan().members().values().stream())
-        .anyMatch(member -> member.rule() == PlanRule.LOSSY_AGAIN);
+    return oracle.excuses();
   }
 
   /// Tells the present view of each node, if it has changed.

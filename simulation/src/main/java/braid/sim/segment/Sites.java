@@ -2,44 +2,40 @@ package braid.sim.segment;
 
 import java.io.PrintStream;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /// Checks the failover plan on generated sites.
 public final class Sites {
-  private static final int REPORTED_MAX = 12;
+
   private static final int TRACE_LINES = 14;
 
   private Sites() {}
 
-  /// Runs so many seeds, and prints the failures and a summary.
+  /// Runs so many seeds. It explains the first failure of each kind, and prints a summary.
   ///
-  /// @return how many of them broke a property
+  /// @return the number of sites that broke a property, and of excuses above their ceilings
   public static int run(long first, long count, PrintStream out) {
-    Map<Undecidable, Integer> undecidable = new EnumMap<>(Undecidable.class);
-    int failed = 0;
+    SiteTally tally = new SiteTally();
     for (long seed = first; seed < first + count; seed++) {
       Site site = SiteGenerator.site(seed);
       try {
-        SiteRun.check(site).forEach(why -> undecidable.merge(why, 1, Integer::sum));
+        tally.passed(SiteRun.check(site));
       } catch (AssertionError e) {
-        failed++;
-        out.println(
-            "seed " + seed + ": " + (failed <= REPORTED_MAX ? explain(site, e) : e.getMessage()));
+        if (tally.failed(seed, e)) {
+          out.println("seed " + seed + ": " + explain(site, e));
+        }
       }
     }
-    out.println(count + " sites, " + failed + " failed; undecidable for a time: " + undecidable);
-    return failed;
+    return tally.report(out);
   }
 
-  /// The smallest site that breaks the same property, and what its nodes thought until then.
+  /// The smallest site that fails in the same way, and what its nodes thought until then.
   static String explain(Site site, AssertionError failure) {
-    String property = property(failure);
+    String kind = SiteTally.kind(failure);
     Site small =
         SiteShrinker.shrink(
-            site, next -> failure(next).map(Sites::property).equals(Optional.of(property)));
+            site, next -> failure(next).map(SiteTally::kind).equals(Optional.of(kind)));
     List<String> lines = new ArrayList<>();
     String message = String.valueOf(failure.getMessage());
     try (SiteRun run = new SiteRun(small)) {
@@ -64,9 +60,5 @@ public final class Sites {
     } catch (AssertionError e) {
       return Optional.of(e);
     }
-  }
-
-  private static String property(AssertionError failure) {
-    return String.valueOf(failure.getMessage()).split(":", 2)[0];
   }
 }

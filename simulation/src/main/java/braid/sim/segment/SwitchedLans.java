@@ -41,6 +41,9 @@ final class SwitchedLans {
     /// The share of frames that it loses in each direction, 0 to 100.
     int lossPercent;
 
+    /// It alternates between working and silence.
+    boolean flaps;
+
     /// How long the frames that it sends wait in a queue.
     long queueNanos;
 
@@ -62,6 +65,15 @@ final class SwitchedLans {
 
     boolean works() {
       return carrier && !dropsOut && !dropsIn;
+    }
+
+    /// Whether it works, and not just for a moment.
+    boolean steady() {
+      return works() && !flaps;
+    }
+
+    boolean disturbed() {
+      return lossPercent > 0 || flaps;
     }
 
     private boolean carries(byte[] frame) {
@@ -155,8 +167,9 @@ final class SwitchedLans {
     // A queue keeps the order of its frames.
     from.lastSentAt = Math.max(from.lastSentAt, clock.nanos() + from.queueNanos);
     boolean group = Ethernet.group(destination);
+    boolean arp = isArp(frame); // beacons go only to the ports' own addresses
     for (Jack to : jacks) {
-      if ((group || to.mac == destination || to.behind.test(destination))
+      if ((group || to.mac == destination || (arp && to.behind.test(destination)))
           && !to.equals(from)
           && connects(from, to)
           && !to.dropsIn

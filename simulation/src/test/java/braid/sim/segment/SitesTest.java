@@ -1,6 +1,7 @@
 package braid.sim.segment;
 
 import static braid.sim.segment.SiteFault.Kind.CABLE;
+import static braid.sim.segment.SiteFault.Kind.EARLY_PORT;
 import static braid.sim.segment.SiteFault.Kind.FLAPPING;
 import static braid.sim.segment.SiteFault.Kind.GATEWAY_DOWN;
 import static braid.sim.segment.SiteFault.Kind.HOSTILE_GUEST;
@@ -28,11 +29,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Protected bridges in virtual time. Each scenario also runs to its end under the oracle.
@@ -90,7 +95,7 @@ class SitesTest {
   }
 
   @Test
-  void generatedSitesKeepTheFourProperties() {
+  void generatedSitesKeepTheFourPropertiesWithFewExcuses() {
     ByteArrayOutputStream report = new ByteArrayOutputStream();
     int failed = Sites.run(1, 300, new PrintStream(report, true, StandardCharsets.UTF_8));
 
@@ -349,15 +354,79 @@ class SitesTest {
     assertThat(node(1).changes).isZero();
   }
 
+  static Stream<Arguments> rareSites() throws IOException {
+    return StoredSites.read("rare-sites.txt");
+  }
+
   /// These need rules that only about one site in ten thousand depends on.
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("rareSites")
+  void rareSitesKeepTheFourProperties(String title, String site) {
+    assertThatCode(() -> StoredSites.check(site)).as(title).doesNotThrowAnyException();
+  }
+
+  @Test
+  void aPrintedSiteCanBeStored() {
+    for (int seed = 1; seed <= 100; seed++) {
+      Site site = SiteGenerator.site(seed);
+      assertThat(StoredSites.parse(site.toString())).isEqualTo(site);
+    }
+  }
+
+  @Test
+  void anExcuseAboveItsCeilingFailsTheRun() {
+    SiteTally tally = new SiteTally();
+    for (int i = 0; i < 300; i++) {
+      tally.passed(i < 60 ? Set.of(Excuse.NO_WITNESS) : Set.of());
+    }
+    ByteArrayOutputStream report = new ByteArrayOutputStream();
+
+    assertThat(tally.report(new PrintStream(report, true, StandardCharsets.UTF_8))).isOne();
+    assertThat(report.toString(StandardCharsets.UTF_8)).containsPattern("no witness +60 .*FAILED");
+  }
+
+  @Test
+  void theManualGivesTheCeilingOfEveryExcuse() throws IOException {
+    List<String> page = Files.readAllLines(Path.of("..", "docs", "testing.md"));
+    for (Excuse excuse : Excuse.values()) {
+      assertThat(page)
+          .filteredOn(line -> line.startsWith("| " + excuse.text() + " |"))
+          .singleElement()
+          .asString()
+          .endsWith("| " + excuse.ceilingPercent + " % |");
+    }
+  }
+
   @ParameterizedTest
-  @ValueSource(
-      longs = {
-        2_339, 4_323, 4_934, 12_838, 16_523, 19_070, 19_084, 19_650, 26_274, 31_019, 36_942, 45_962,
-        47_713, 49_149, 54_322, 54_626, 61_472, 65_086, 69_432, 72_635, 78_168, 90_520, 97_624
-      })
-  void rareSitesKeepTheFourProperties(long seed) {
-    assertThatCode(() -> SiteRun.check(SiteGenerator.site(seed))).doesNotThrowAnyException();
+  @ValueSource(ints = {0, 2})
+  void theFirstPortThatARebootedSwitchForwardsIsBorrowedAlthoughAllWitnessesAreAway(int pcs) {
+    start(
+        hosts(3), STRICT, Collections.nCopies(pcs, Pc.PLAIN), new SiteFault(EARLY_PORT, 0, 20, 0));
+    run.until(24_000);
+    assertThat(nicsInUse()).containsOnly("a0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aHostThatWasJustResolvedConfirmsAPortUnlessAnotherReachesTheGateway(boolean gatewayUp) {
+    SegmentWorld world = new SegmentWorld(new SplittableRandom(1));
+    BeaconNic nic = world.node().nic(0);
+    world.node().nic(0);
+    world.nics.forEach(each -> each.gateway = SiteNetwork.GATEWAY);
+    SwitchedLans.Jack gateway = world.lans.host(0, SiteNetwork.GATEWAY);
+    SwitchedLans.Jack server = world.lans.host(1, SiteNetwork.GATEWAY + 9);
+    world.run(5 * SegmentWorld.SECOND);
+    nic.jack.lan = server.lan;
+    gateway.carrier = gatewayUp;
+    world.run(5 * SegmentWorld.SECOND);
+
+    world.lans.arp(server, SiteNetwork.GATEWAY + 9, nic.jack.mac);
+    world.run(2 * SegmentWorld.SECOND);
+    assertThat(nic.report().rule()).isEqualTo(gatewayUp ? PlanRule.HOSTS_LOST : PlanRule.ANSWERED);
+
+    gateway.carrier = true;
+    world.run(5 * SegmentWorld.SECOND);
+    assertThat(nic.node.active().name).as("once the gateway answers elsewhere").isEqualTo("b0");
   }
 
   @Test

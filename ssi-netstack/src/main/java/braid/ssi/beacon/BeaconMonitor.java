@@ -107,6 +107,7 @@ public final class BeaconMonitor implements Pump {
   private ReceiveState reading = ReceiveState.EMPTY;
   private long[] stations = {};
   private boolean carrier = true;
+  private boolean askedAsHost = true;
   private long measuringUntil = NEVER;
   private long resumedAt = NEVER;
   private long probedAt = NEVER;
@@ -155,7 +156,7 @@ public final class BeaconMonitor implements Pump {
     peers.set(next.cluster().peers().stream().filter(peer -> peer.mac() != next.mac()).toList());
     stations = next.cluster().stations().stream().mapToLong(Long::longValue).sorted().toArray();
     long now = clock.nanos();
-    hosts.configure(next.host().gateway(), next.host().gatewayMac(), now);
+    hosts.configure(next.host(), now);
     judge.holdsGateway(next.cluster().holdsGateway());
     if (peers.takeChange()) {
       judge.recheck(now);
@@ -200,6 +201,10 @@ public final class BeaconMonitor implements Pump {
   private void askHost(int address, long mac) {
     BeaconSettings.Host host = settings.host();
     boolean asHost = asHost();
+    if (asHost && !askedAsHost) {
+      hosts.senderChanged(clock.nanos());
+    }
+    askedAsHost = asHost;
     int from = asHost && host.inSubnet(address) ? host.address() : 0;
     sender.arp(address, mac, asHost ? host.mac() : settings.mac(), from);
   }
@@ -306,18 +311,23 @@ public final class BeaconMonitor implements Pump {
     }
     hosts.probe(turn, pace, interval, judge.hostSuspectedAt(), judge.confirmedAt());
     // A port that has lost its gateway may have been moved to another LAN, whose hosts must not
-    // make it look healthy.
+    // make it look healthy. Its host's contacts count only while no other NIC reaches that gateway.
     if (confirmed || !hosts.gatewayKnown()) {
       hosts.search(turn);
     }
     if (confirmed) {
       checks.probe(turn, witnesses, settings.mtu());
+    } else if (!peers.anyReachesGateway(segment.id(), hosts.gatewayAddress(), hosts.gatewayMac())) {
+      hosts.askContact(turn);
     }
   }
 
   private void tell(long now) {
     LossMeter least = peers.leastLoss();
     Loss byPeers = least == null ? Loss.UNKNOWN : least.level();
+    if (byPeers == Loss.LASTING && peers.anyUnmeasured()) {
+      byPeers = Loss.SOME; // the new peer may show that the loss is at the other end
+    }
     Loss byHost = hosts.firstWitness() == null ? Loss.UNKNOWN : hosts.loss().level();
     int percent = least != null ? least.percent() : byHost.seen() ? hosts.loss().percent() : 0;
     boolean lossChanged =

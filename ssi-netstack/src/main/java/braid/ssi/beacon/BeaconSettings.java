@@ -25,12 +25,14 @@ public record BeaconSettings(
   /// @param prefix     the length of the subnet's prefix, in bits
   /// @param gateway    of the default route through the interface
   /// @param gatewayMac as the kernel knows it
-  public record Host(long mac, int address, int prefix, int gateway, long gatewayMac) {
+  /// @param contacts   a few hosts of the subnet that it has lately talked to, the latest first
+  public record Host(
+      long mac, int address, int prefix, int gateway, long gatewayMac, List<Integer> contacts) {
     /// Of an interface without addresses.
-    public static final Host NONE = new Host(0, 0, 0, 0, 0);
+    public static final Host NONE = new Host(0, 0, 0, 0, 0, List.of());
 
     /// Whether `other` is in the host's subnet.
-    boolean inSubnet(int other) {
+    public boolean inSubnet(int other) {
       return address != 0 && Integer.numberOfLeadingZeros(other ^ address) >= prefix;
     }
   }

@@ -11,6 +11,7 @@ import braid.ssi.monitor.ProbeBudget;
 import braid.ssi.wire.Macs;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,9 @@ final class HostWitnesses {
     /// When another witness showed that the fault is at this host's end; NEVER while it counts.
     long dismissedAt = NEVER;
 
+    /// How often it has been lost together with the port since its last reply.
+    int outages;
+
     void set(int nextAddress, long nextMac) {
       address = nextAddress;
       mac = nextMac;
@@ -80,9 +84,14 @@ final class HostWitnesses {
   private final Host gateway = new Host();
   private final Host[] hosts = {gateway, new Host(), new Host()};
   private final Candidates candidates = new Candidates();
+  private final Contacts contacts = new Contacts();
   private final LossMeter loss = new LossMeter(30, 2);
   private int route;
   private long cachedMac;
+
+  /// Requests before this time do not count as lost.
+  private long lossCountsFrom = NEVER;
+
   private int changes;
   private boolean stranger;
 
@@ -95,12 +104,11 @@ final class HostWitnesses {
   }
 
   /// Follows new settings, and gives up the hosts that have been found in the cluster.
-  ///
-  /// @param address of the host's default gateway through this NIC, 0 for none. The route may go
-  ///     with the carrier, so the gateway is kept then
-  /// @param mac of that gateway in the host's ARP cache, 0 for none
-  void configure(int address, long mac, long now) {
-    cachedMac = mac;
+  /// The default route may go with the carrier, so the gateway is kept if the settings have none.
+  void configure(BeaconSettings.Host own, long now) {
+    int address = own.gateway();
+    contacts.cached(own.contacts());
+    cachedMac = own.gatewayMac();
     route = address;
     if (address != 0 && address != gateway.address) {
       for (Host host : hosts) {
@@ -189,8 +197,10 @@ final class HostWitnesses {
     }
   }
 
+  /// When the port returns, the gateway is expected to return too, but only once. A port that flaps
+  /// would otherwise claim a gateway for ever that it no longer reaches.
   boolean gatewayAnswers() {
-    return gateway.answers();
+    return gateway.answers() && gateway.outages < 2;
   }
 
   /// Whether the host's own default gateway does not answer, and might be expected to.
@@ -281,13 +291,11 @@ final class HostWitnesses {
       return null;
     }
     Host host = find(address);
+    boolean reply = operation == ArpProbe.REPLY && frame.mac(Ethernet.DESTINATION) == own;
     if (host == null) {
-      if (!inCluster.test(mac)) {
-        candidates.offer(address, mac, now);
-      }
-      return null;
+      return inCluster.test(mac) ? null : heardUnknown(address, mac, reply, now);
     }
-    if (operation != ArpProbe.REPLY || frame.mac(Ethernet.DESTINATION) != own) {
+    if (!reply) {
       return null;
     }
     if (!host.witness.open()) {
@@ -297,6 +305,25 @@ final class HostWitnesses {
       return null;
     }
     return replied(host, mac, now);
+  }
+
+  /// A contact that answers takes the place of a neighbour that does not.
+  ///
+  /// @param reply the frame is a reply to the source of our requests
+  private @Nullable Witness heardUnknown(int address, long mac, boolean reply, long now) {
+    if (reply && contacts.awaits(address, now)) {
+      Host slot = Objects.requireNonNullElse(freeSlot(), hosts[2].answers() ? hosts[1] : hosts[2]);
+      slot.set(address, mac);
+      slot.witness.asked(contacts.askedAt());
+      Witness witness = replied(slot, mac, now);
+      stranger = false;
+      return witness;
+    }
+    if (reply) {
+      contacts.resolved(address);
+    }
+    candidates.offer(address, mac, now);
+    return null;
   }
 
   private @Nullable Witness replied(Host host, long mac, long now) {
@@ -324,13 +351,23 @@ final class HostWitnesses {
     if (first() == null) {
       loss.restart(now);
     }
-    int missed = witness.missedBefore(witness.askedAt(), now);
+    int missed =
+        witness.overdueSince() >= lossCountsFrom ? witness.missedBefore(witness.askedAt(), now) : 0;
     host.dismissedAt = NEVER;
+    host.outages = 0;
     witness.answered(witness.askedAt(), now);
     if (host.equals(first()) && congestion.measures(missed, witness.delay(), now)) {
       loss.answered(missed, now);
+      // One short outage must not count again for the next host that becomes the first.
+      lossCountsFrom = missed > 0 ? now : lossCountsFrom;
     }
     return witness;
+  }
+
+  /// The requests come from the host's address again. A LAN host may have ignored those from a
+  /// link-local address, which is no loss.
+  void senderChanged(long now) {
+    lossCountsFrom = now;
   }
 
   /// Whether a candidate has been added since the last call, and there is room for it.
@@ -338,7 +375,7 @@ final class HostWitnesses {
     return candidates.takeOffer() && freeSlot() != null;
   }
 
-  /// Whether the last reply came from a host that had not answered before.
+  /// Whether the last reply came from a host that had not answered before, and is no contact.
   boolean stranger() {
     return stranger;
   }
@@ -356,6 +393,7 @@ final class HostWitnesses {
   void reset() {
     for (Host host : hosts) {
       if (host.counts() || (host.equals(gateway) && !host.witness.known())) {
+        host.outages += host.witness.lost() ? 1 : 0;
         host.witness.reset();
       }
     }
@@ -393,6 +431,15 @@ final class HostWitnesses {
         slot.set(candidates.address(), candidates.mac());
         ask(slot, slot.mac, turn.now());
       }
+    }
+  }
+
+  /// Asks the next of the [Contacts], if that is due.
+  void askContact(Schedule turn) {
+    int address = contacts.take(turn, budget.freeAt(FIRST_BUDGET));
+    if (address != 0 && find(address) == null) {
+      prober.probe(address, 0);
+      budget.sent(turn.now());
     }
   }
 

@@ -7,7 +7,6 @@ import static braid.ssi.beacon.Schedule.SECOND;
 import braid.ssi.beacon.PeerTable.Peer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// Finds the MTU and the VLANs that a NIC's switch port carries, by padded and tagged probes to its
 /// witnesses. A check passes when any of them replies. It fails when none does four times, though
@@ -136,12 +135,18 @@ final class PathChecks {
   ///
   /// @param mtu of our interface, which is believed unless a check fails
   int mtu(int mtu) {
-    Stream<Check> passed = sizes.stream().filter(check -> !check.failed());
-    int size = passed.findFirst().orElse(sizes.getLast()).size;
+    int first = 0;
+    while (first < sizes.size() - 1 && sizes.get(first).failed()) {
+      first++;
+    }
+    int size = sizes.get(first).size;
     return size == SIZE_MAX ? mtu : Math.min(mtu, size);
   }
 
   List<Integer> missingVlans() {
+    if (checks.size() == sizes.size()) {
+      return List.of();
+    }
     return checks.stream().filter(c -> c.vlan != 0 && c.failed()).map(c -> c.vlan).toList();
   }
 }

@@ -201,6 +201,16 @@ final class PeerTable {
     return least;
   }
 
+  /// Whether some witness has lost nothing, but is too new to be called clean.
+  boolean anyUnmeasured() {
+    for (int i = 0; i < witnesses.size(); i++) {
+      if (witnesses.get(i).loss.level() == Loss.UNKNOWN) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   boolean has(long mac) {
     return Arrays.binarySearch(macs, mac) >= 0;
   }

@@ -29,9 +29,11 @@ final class LossRules {
     boolean alternative =
         members.stream()
             .anyMatch(other -> !other.name().equals(name) && other.proven() && !losesMore(other));
-    boolean continues = was && member.nic().port().loss() != Loss.NONE && alternative;
+    boolean clean = member.nic().port().loss() == Loss.NONE;
+    boolean continues = was && !clean && alternative;
     boolean lossy = history.note(Topic.LOSSY, name, found || continues);
-    boolean returned = history.within(Topic.RETURNED, name, was && !lossy, RELAPSE_NANOS);
+    // A member that is used only for want of another has not recovered, so it cannot relapse.
+    boolean returned = history.within(Topic.RETURNED, name, was && !lossy && clean, RELAPSE_NANOS);
     boolean relapsed =
         history.within(Topic.RELAPSED, name, returned && lossy && !was, RELAPSE_NANOS);
     if (lossy) {

@@ -1,5 +1,6 @@
 package braid.ssi.plan;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,10 +81,13 @@ public final class PlanHistory {
 
     /// The subjects for which the previous plan noted a topic.
     <T> List<T> subjects(Topic topic, Class<T> type) {
-      return before.keySet().stream()
-          .filter(key -> key.topic == topic)
-          .map(key -> type.cast(key.subject))
-          .toList();
+      List<T> subjects = new ArrayList<>();
+      for (Key key : before.keySet()) {
+        if (key.topic == topic) {
+          subjects.add(type.cast(key.subject));
+        }
+      }
+      return subjects;
     }
 
     /// Notes the condition if it holds, and returns `holds`.

@@ -114,13 +114,16 @@ final class RankRules {
   /// A NIC that has lost its only witness, or has none, cannot tell at which end the fault is.
   /// Another NIC of its LAN can, by getting answers.
   private boolean unanswered(NicFacts nic, int gateway) {
-    if (!nic.beacons() || !nic.carrier() || !nic.current() || nic.confirmed()) {
+    // On a switch that is cut off, a peer that flaps must not restart the wait again and again.
+    boolean doubted =
+        nic.port().rule() == PlanRule.CHECKING && history.was(Topic.UNANSWERED, nic.name());
+    if (!nic.beacons() || !nic.carrier() || !nic.current() || (nic.confirmed() && !doubted)) {
       return false;
     }
     boolean byPeer = false;
     boolean byHost = false;
     for (NicFacts other : bond.candidates()) {
-      if (other.current() && other.confirmed()) {
+      if (other.current() && other.confirmed() && !other.name().equals(nic.name())) {
         boolean sameGateway = gateway != 0 && other.gateway() == gateway;
         byPeer |= nic.segment() != 0 && other.segment() == nic.segment();
         byHost |= sameGateway && other.port().gatewayAnswers();
@@ -128,7 +131,7 @@ final class RankRules {
       }
     }
     long wait = (byPeer ? PEERS_NANOS : HOSTS_NANOS) * Planner.scale(bond.candidates().size());
-    return history.lasted(Topic.UNANSWERED, nic.name(), byPeer || byHost, wait);
+    return history.lasted(Topic.UNANSWERED, nic.name(), byPeer || byHost, wait) && !doubted;
   }
 
   /// Whether a NIC of this segment, working or not, remembers `nic` on its LAN.
@@ -168,7 +171,10 @@ final class RankRules {
           ? PlanRule.SILENT_PORT
           : PlanRule.UNANSWERED;
     }
-    if ((lasting || member.nic().port().rule() == PlanRule.CHECKING) && stillLeft(member)) {
+    boolean doubted =
+        member.nic().port().rule() == PlanRule.CHECKING
+            || (!member.nic().confirmed() && activeProven());
+    if ((lasting || doubted) && stillLeft(member)) {
       return PlanRule.STILL_SILENT;
     }
     if (nothingConfirmed && yieldsToGatewayHolder(member)) {
@@ -180,11 +186,14 @@ final class RankRules {
     return isolatedFromGateway ? PlanRule.ISOLATED_CUT_OFF : PlanRule.NO_OBJECTION;
   }
 
+  private boolean activeProven() {
+    return any(other -> other.proven() && other.name().equals(bond.active()));
+  }
+
   /// A bond that has left a member for this reason stays away while its lender misses a few replies
   /// of the gateway.
   private boolean hasWayToGateway(RankedMember cutOff) {
-    if (history.was(Topic.DEMOTED, cutOff.name())
-        && any(other -> other.proven() && other.name().equals(bond.active()))) {
+    if (history.was(Topic.DEMOTED, cutOff.name()) && activeProven()) {
       return true;
     }
     return any(other -> other.nic().confirmed() && gateways.reachedBy(other.nic()))
