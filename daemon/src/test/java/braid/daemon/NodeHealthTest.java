@@ -159,7 +159,7 @@ class NodeHealthTest {
     assertThat(node.status().ready()).isTrue();
     Condition nic = node.status().conditions().getFirst();
     assertThat(nic.level()).isEqualTo(Level.FAULT);
-    assertThat(nic.line()).contains("in no bridge").contains("ip link set " + ID + "0 master");
+    assertThat(nic.line()).contains("in no bridge").contains("put " + ID + "0 into a bridge");
   }
 
   private static final String QUIET =
