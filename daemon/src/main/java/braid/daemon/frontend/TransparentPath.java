@@ -137,7 +137,7 @@ final class TransparentPath {
     return devices.stream().anyMatch(device -> device.answers(Clock.SYSTEM.nanos()))
         ? Optional.empty()
         : Optional.of(
-            "no node answers on the added device. The host's node must run, be up to date, and have 'transparent' on for this guest");
+            "no node answers in time on the added device. Unless this machine is overloaded, see the host: its node must run, be up to date, and have 'transparent' on for this guest");
   }
 
   /// Makes sure that the redirect is in place.
