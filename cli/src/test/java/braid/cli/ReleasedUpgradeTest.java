@@ -201,11 +201,7 @@ class ReleasedUpgradeTest {
 
   @Test
   void theOwnersAreRebuiltWhenOnlyReleasedNodesHaveTheLostEntries() throws Exception {
-    configureCluster();
-    for (String node : NODES) {
-      Path file = folder.resolve(node + ".yaml");
-      Files.writeString(file, Files.readString(file).replaceFirst(", b: .*}", "}"));
-    }
+    configureClusterWithOneVoter();
     RunningHost.Typed voter = start("braid", "a", "");
     start(released, "b", "");
     start(released, "c", "");
@@ -222,6 +218,32 @@ class ReleasedUpgradeTest {
 
     voter.awaitText("The owners are rebuilt");
     theClusterIsWhole();
+  }
+
+  @Test
+  void aReleasedNodeThatPreventsARecoveryIsNamed() throws Exception {
+    configureClusterWithOneVoter();
+    RunningHost.Typed voter = start("braid", "a", "");
+    start("braid", "b", "");
+    start(released, "c", "");
+    attachGuests();
+    theClusterIsWhole();
+    voter.interrupt();
+    voter.end();
+
+    String recover =
+        "braid cluster recover --socket " + folder.resolve("b.control") + " 2>&1 | cat";
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(() -> assertThat(host.run(recover)).contains("runs on c. Upgrade it"));
+  }
+
+  private void configureClusterWithOneVoter() throws Exception {
+    configureCluster();
+    for (String node : NODES) {
+      Path file = folder.resolve(node + ".yaml");
+      Files.writeString(file, Files.readString(file).replaceFirst(", b: .*}", "}"));
+    }
   }
 
   private void attachGuests() throws Exception {

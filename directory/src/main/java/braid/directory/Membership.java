@@ -197,9 +197,8 @@ public final class Membership {
   /// @param dryRun only checks that it can be done
   /// @return the voters that do not answer, sorted
   /// @throws DirectoryException `UNUSABLE`, with nothing changed, while a majority answers or a
-  /// node
-  ///     of an older version is present, and when this node cannot vote; `NO_MAJORITY` when the new
-  ///     log does not work in time
+  ///     node of an older version is present, and when this node cannot vote; `NO_MAJORITY` when
+  ///     the new log does not work in time
   public List<String> recover(boolean dryRun) throws InterruptedException {
     long deadline = deadline();
     List<String> _ = ask(() -> checkRecovery(Set.of()));

@@ -35,7 +35,7 @@ class ClusterTroubleTest {
                 "(certificate_unknown) Received fatal alert: bad_certificate"),
             "refuses this node's certificate (bad certificate)"),
         accept(new SSLException("Unsupported or unrecognized SSL message"), "does not speak TLS"),
-        accept(new SSLHandshakeException("no common protocol"), "braid config check"),
+        accept(new SSLHandshakeException("no common protocol"), "braid doctor"),
         Arguments.of(
             "VersionMismatch", new Object[] {WHO, "9.9.9", "5.4.11"}, "same version of braid"),
         Arguments.of(

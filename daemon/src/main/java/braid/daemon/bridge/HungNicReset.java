@@ -62,7 +62,7 @@ final class HungNicReset implements AutoCloseable {
   private int failures;
 
   /// @param holdUplink gets, before each reset, the nanoseconds for which the bridge is not to
-  /// return
+  ///     return
   HungNicReset(String bridge, LongConsumer holdUplink) {
     this.holdUplink = holdUplink;
     this.bridge = bridge;
