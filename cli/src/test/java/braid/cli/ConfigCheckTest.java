@@ -105,8 +105,7 @@ class ConfigCheckTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "ca: ca.pem, cert: none.pem, key: alpha.key | none.pem: no such file. Make it with 'braid"
-            + " certs",
+        "ca: ca.pem, cert: none.pem, key: alpha.key | none.pem: no such file. Correct the path",
         "ca: none.pem, cert: alpha.pem, key: alpha.key | none.pem: no such file",
         "ca: ca.pem, cert: alpha.pem, key: none.key | none.key: no such file",
         "ca: ca.pem, cert: alpha.pem, key: beta.key | the key does not belong to",
