@@ -52,8 +52,14 @@ final class HarmOracle {
     this.excuses = excuses;
     evidence.reliableWitnesses(uplink).forEach(witness -> witnesses.put(witness, NEVER));
     for (SiteFault fault : network.site.faults()) {
-      boolean intermittent = fault.kind() == Kind.FLAPPING || fault.kind() == Kind.LOSS;
-      movesLeft += intermittent ? INTERMITTENT_MOVES : STEADY_MOVES;
+      movesLeft +=
+          switch (fault.kind()) {
+            case FLAPPING, LOSS -> INTERMITTENT_MOVES;
+            // The NICs notice their silence one after the other, so a host may try each. Then it
+            // moves to the gateway's host and back.
+            case HUNG_SWITCH -> Math.max(STEADY_MOVES, world.nics.size() + 2);
+            default -> STEADY_MOVES;
+          };
     }
   }
 
