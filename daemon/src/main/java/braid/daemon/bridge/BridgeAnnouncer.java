@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,7 @@ final class BridgeAnnouncer implements AutoCloseable {
   private final FrameSocket socket = new FrameSocket(0);
   private final ControlFrames memory = ControlFrames.of(1);
   private final Deque<BridgeStations.Notice> queue = new ArrayDeque<>();
+  private List<Integer> queuedPorts = List.of();
   private int rounds = GAPS.length + 1;
   private long gap;
   private long dueAt;
@@ -146,7 +148,12 @@ final class BridgeAnnouncer implements AutoCloseable {
       dueAt = now;
     }
     if (now >= hostAt) {
-      stations(at).host().forEach(this::send);
+      BridgeStations stations = stations(at);
+      stations.host().forEach(this::send);
+      // A round can take minutes, and a guest that has left may by then run on another host.
+      if (!queue.isEmpty() && !queuedPorts.stream().allMatch(stations::hasPort)) {
+        queue.retainAll(new HashSet<>(round(at, stations, now)));
+      }
       hostAt = now + SECOND;
     }
     if (!quick() && !repeat) {
@@ -154,9 +161,7 @@ final class BridgeAnnouncer implements AutoCloseable {
     }
     if (now >= dueAt) {
       if (queue.isEmpty()) {
-        BridgeStations stations = stations(at);
-        boolean repair = rounds <= GAPS.length || now < repairUntil;
-        queue.addAll(stations.all(entries(at, stations, repair, now)));
+        queue.addAll(round(at, stations(at), now));
         gap =
             rounds < GAPS.length
                 ? GAPS[rounds]
@@ -170,6 +175,13 @@ final class BridgeAnnouncer implements AutoCloseable {
       dueAt = now + Math.max(count * SECOND / rate, queue.isEmpty() ? gap : 0);
     }
     return Math.min(dueAt, awaitingFdb ? now + POLL_NANOS : hostAt);
+  }
+
+  private List<BridgeStations.Notice> round(BridgeLinks at, BridgeStations stations, long now) {
+    boolean repair = rounds <= GAPS.length || now < repairUntil;
+    List<BridgeDatabase.FdbEntry> entries = entries(at, stations, repair, now);
+    queuedPorts = entries.stream().map(BridgeDatabase.FdbEntry::port).distinct().toList();
+    return stations.all(entries);
   }
 
   private void send(BridgeStations.Notice notice) {

@@ -163,4 +163,21 @@ class BridgeAnnouncerTest {
       awaitBothGuestsAtTheSwitch();
     }
   }
+
+  @Test
+  void aLongRoundLeavesOutTheStationsOfAPortThatHasGone() {
+    try (BridgeAnnouncer announcer = announcer(monitor)) {
+      runUntilDone(announcer);
+      awaitBothGuestsAtTheSwitch();
+      announcer.restart(now);
+      now = announcer.turn(links, links.uplink(), false, 1, now);
+
+      host.exec("ip link delete veth1");
+      await().until(() -> monitor.latest().link("veth1").isEmpty());
+      runUntilDone(announcer);
+
+      await().until(() -> host.exec("bridge fdb show dev to-host").contains(VNET_GUEST));
+      assertThat(host.exec("bridge fdb show dev to-host")).doesNotContain(GUEST);
+    }
+  }
 }
