@@ -328,8 +328,12 @@ public final class Membership {
     }
     if (roster().voters().equals(Set.of(node))) {
       throw unusable(
-          "node %s is the only voter. Choose others first: braid cluster voters NODE..."
-              .formatted(node));
+          "node "
+              + node
+              + " is the only voter. "
+              + (present.containsKey(node)
+                  ? "Choose others first: braid cluster voters NODE..."
+                  : "If it is lost for good, run 'braid cluster recover' first"));
     }
     if (node.equals(settings.node()) && present.values().stream().filter(b -> b).count() < 2) {
       throw unusable(

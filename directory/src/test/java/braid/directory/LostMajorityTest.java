@@ -76,6 +76,7 @@ class LostMajorityTest {
   void aNodeWithoutAVoteRecoversAndIsFoundByOneThatWasDown() throws Exception {
     hosts.stop("a", "b", "c");
     hosts.start("b");
+    assertThatThrownBy(() -> hosts.at("b").remove("a")).hasMessageContaining("cluster recover");
     assertThat(hosts.at("b").recover(false)).containsExactly("a");
     hosts.start("c");
     hosts.awaitVoters("b");

@@ -250,7 +250,7 @@ public final class ClusterCommand implements Runnable {
         throw new ConfigException(
             folder().toString(),
             "the cluster's CA is not here",
-            "Run this on the host where 'braid cluster init' was run, or give its folder with --ca");
+            "Run this on the host where 'braid cluster init' was run, or give its folder with --ca. If that host is lost, restore the folder from its backup");
       }
       return PemFiles.read(folder(), PemFiles.AUTHORITY);
     }

@@ -34,7 +34,7 @@ public final class RemoveNodeCommand implements Runnable {
     String how =
         result.path("connected").booleanValue(false)
             ? "is removed"
-            : "is not connected (check the name); it is removed all the same";
+            : "is not connected (if it should be, check the name); it is removed all the same";
     operator.done(
         result,
         "node %s %s, and its certificate is refused\n%s".formatted(node, how, rest(result)));

@@ -61,7 +61,10 @@ public final class VotersCommand implements Runnable {
             .distinct()
             .limit(ADVISED)
             .collect(Collectors.joining(" "));
-    return voters + "; three would survive the loss of any one: braid cluster voters " + three;
+    return voters
+        + "; three would survive the loss of any one: 'braid cluster voters "
+        + three
+        + "'";
   }
 
   /// The cluster has enough nodes to survive the loss of a voter, but not enough voters.
