@@ -3,7 +3,6 @@ package braid.ssi.vswitch;
 import braid.port.Counter;
 import braid.port.Ethernet;
 import braid.port.Frame;
-import braid.port.Memory;
 import braid.port.VlanTag;
 import braid.ssi.station.PortStations;
 import braid.ssi.station.Segments;
@@ -50,33 +49,6 @@ final class IngressFilter {
   /// Whether the zones let that frame go to this port directly.
   boolean inZone(SwitchPort port) {
     return zone == 0 || port.zone == zone;
-  }
-
-  /// Finds a *run*: frames for which the verdict and the way are those of the first. They are
-  /// untagged IPv4 with the same two addresses, and no offload writes into their Ethernet header.
-  /// Of such a frame neither this filter nor [SourceGuard] reads anything else.
-  ///
-  /// @return the index behind the run that begins at `from`; at least `from + 1`
-  static int endOfRun(Frame[] frames, int from, int to) {
-    Frame first = frames[from];
-    if (!ordinary(first)) {
-      return from + 1;
-    }
-    long addresses = Memory.getLong(first.head());
-    int rest = Memory.getInt(first.head() + Long.BYTES);
-    int end = from + 1;
-    while (end < to
-        && ordinary(frames[end])
-        && Memory.getLong(frames[end].head()) == addresses
-        && Memory.getInt(frames[end].head() + Long.BYTES) == rest) {
-      end++;
-    }
-    return end;
-  }
-
-  private static boolean ordinary(Frame frame) {
-    return Ethernet.type(frame) == Ethernet.TYPE_IPV4
-        && (Memory.getShort(frame.base()) == 0 || frame.checksumStart() >= Ethernet.HEADER_BYTES);
   }
 
   /// Judges a frame, and learns from it.

@@ -91,6 +91,10 @@ public final class Switch implements LocalAddresses {
   private final Counter flooded = new Counter("unknown_flooded");
   private final Counter copied = new Counter("copies");
   private final List<Counter> counters;
+
+  /// The only port that the last frame was for; null if it was for several, or for a group.
+  private @Nullable SwitchPort lastHop;
+
   private LinkState link = LinkState.DOWN;
   private Predicate<Frame> notFlooded = _ -> false;
   private ObjLongConsumer<PortStations> unannounced = (_, _) -> {};
@@ -406,21 +410,15 @@ public final class Switch implements LocalAddresses {
     return refused == null ? route(from, frame, now) : drop(frame, refused);
   }
 
-  /// Decides once for a run of frames from a guarded port ([IngressFilter#endOfRun]).
+  /// Returns the port to [#deliver] the rest of a run to ([FrameRuns]), after [#forward] has
+  /// accepted its first frame. It is null if that frame was flooded.
   ///
-  /// @return the port to [#deliver] them to; null when each has to take [#forward]
-  @Nullable SwitchPort routeRun(SwitchPort from, Frame first, int frames, long now) {
-    long destination = first.mac(Ethernet.DESTINATION);
-    if (Ethernet.group(destination) || filter.judge(from, false, first, now) != null) {
-      return null;
+  /// @param frames how many are left, which count as activity of the two stations
+  @Nullable SwitchPort routeRest(SwitchPort from, int frames, long now) {
+    if (lastHop != null) {
+      stations.repeated(from.stations, frames, now);
     }
-    SwitchPort to = nextHop(stations.destination(filter.segment(), destination, now));
-    ForwardingRule rule = from.rule(destination, to);
-    if (rule != ForwardingRule.KNOWN && rule != ForwardingRule.UPLINK) {
-      return null;
-    }
-    stations.repeated(from.stations, frames - 1, now);
-    return to;
+    return lastHop;
   }
 
   /// Takes a frame of the node's own. Its source is not learned, and may be a guest's address.
@@ -437,6 +435,7 @@ public final class Switch implements LocalAddresses {
             ? top
             : nextHop(stations.destination(filter.segment(), destination, now));
     ForwardingRule rule = from.rule(destination, to);
+    lastHop = Ethernet.group(destination) || rule == ForwardingRule.UNKNOWN ? null : to;
     return switch (rule) {
       case KNOWN, UPLINK -> deliver(to, from, frame, now);
       case GROUP, RESERVED, UNKNOWN -> flood(rule, from, frame, now);

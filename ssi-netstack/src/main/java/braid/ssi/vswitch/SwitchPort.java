@@ -228,20 +228,41 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
     long bytes = 0;
     int i = 0;
     while (i < count) {
-      boolean runs = attached && macs.length > 0 && !sending.limits();
-      int end = runs ? IngressFilter.endOfRun(frames, i, count) : i + 1;
-      SwitchPort to = end - i > 1 ? hub.routeRun(this, frames[i], end - i, now) : null;
-      for (; i < end; i++) {
-        Frame frame = frames[i];
+      int end = i + 1 == count || sending.limits() ? i + 1 : FrameRuns.end(frames, i, count);
+      while (i < end) {
+        Frame frame = frames[i++];
         int length = frame.length();
-        if (to != null ? hub.deliver(to, this, frame, now) : send(frame, now)) {
+        if (send(frame, now)) {
           kept++;
           bytes += length;
+          i = i < end && sendRest(frames, i, end, now) ? end : i;
         }
       }
     }
     counters.txFrames.add(kept);
     counters.txBytes.add(bytes);
+  }
+
+  /// Sends the rest of a run the way of the frame before it.
+  ///
+  /// @return false, and nothing is sent, if that frame was flooded
+  private boolean sendRest(Frame[] frames, int from, int end, long now) {
+    SwitchPort to = hub.routeRest(this, end - from, now);
+    if (to == null) {
+      return false;
+    }
+    int kept = 0;
+    long bytes = 0;
+    for (int i = from; i < end; i++) {
+      int length = frames[i].length();
+      if (hub.deliver(to, this, frames[i], now)) {
+        kept++;
+        bytes += length;
+      }
+    }
+    counters.txFrames.add(kept);
+    counters.txBytes.add(bytes);
+    return true;
   }
 
   /// @return false when the frame was dropped
