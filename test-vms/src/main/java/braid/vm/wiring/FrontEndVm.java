@@ -189,6 +189,7 @@ public final class FrontEndVm {
     awaitNetwork(address);
     if (transparent) {
       log().await(CARRIES, PATIENCE);
+      vm.pingUntilAnswered(Topology.GATEWAY);
     }
     if (!iommu) {
       String status = vm.agent().check("braid status -o json", PATIENCE);
