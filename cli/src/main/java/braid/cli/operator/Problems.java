@@ -170,7 +170,13 @@ public final class Problems {
       effects.add(inBonds(cause, bonds.stream().distinct().toList()));
     }
     String text = OF_MEMBER.contains(cause.kind()) ? withoutBond(cause) : cause.text();
-    return new Problem(Health.worst(all), cause.since(), text, effects, cause.remedy());
+    // A lost majority may need a step of its own, if the missing node does not return.
+    String remedy =
+        Stream.concat(Stream.of(cause), all.stream().filter(each -> is(each, Kind.DIRECTORY_STALE)))
+            .map(Condition::remedy)
+            .filter(each -> !each.isEmpty())
+            .collect(Collectors.joining(". "));
+    return new Problem(Health.worst(all), cause.since(), text, effects, remedy);
   }
 
   private static String inBonds(Condition cause, List<String> bonds) {

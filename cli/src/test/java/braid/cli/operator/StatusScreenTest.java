@@ -170,6 +170,14 @@ class StatusScreenTest {
   }
 
   @Test
+  void aLostMajorityKeepsItsRemedyBesideThatOfTheLostNode() {
+    Condition stale = warning(Kind.DIRECTORY_STALE, "directory", "the map is stale", "Recover");
+    assertThat(Problems.of(node(true, stale, GAMMA_LOST)))
+        .extracting(Problem::remedy)
+        .containsExactly(GAMMA_LOST.remedy() + ". Recover");
+  }
+
+  @Test
   void aFailoverByHandIsNotBlamedOnAnotherHostsNic() {
     assertThat(Problems.of(node(true, FAILED_OVER, down("vmbr0", "gamma/lan")))).hasSize(2);
   }
