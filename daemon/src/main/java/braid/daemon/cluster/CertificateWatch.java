@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// This node's certificate files: notices new ones and gives them to all that connects to other
@@ -155,11 +156,11 @@ final class CertificateWatch {
   List<Condition> judge(Instant now) {
     List<Condition> found = new ArrayList<>();
     NodeIdentity own = identity;
-    judge(own.chain(), files.certificate(), own.renewal(files, node, now), now, found);
+    judge(own.chain(), files.certificate(), () -> own.renewal(files, node, now), now, found);
     judge(
         own.authorities(),
         files.ca(),
-        "Change the CA as /usr/share/doc/braid/cluster.md describes",
+        () -> "Change the CA as /usr/share/doc/braid/cluster.md describes",
         now,
         found);
     if (!refusal.isEmpty()) {
@@ -171,11 +172,20 @@ final class CertificateWatch {
   }
 
   private static void judge(
-      List<X509Certificate> all, Path file, String remedy, Instant now, List<Condition> found) {
+      List<X509Certificate> all,
+      Path file,
+      Supplier<String> remedy,
+      Instant now,
+      List<Condition> found) {
     for (X509Certificate one : all) {
       Instant from = one.getNotBefore().toInstant();
       Instant until = one.getNotAfter().toInstant();
-      new Certificate(file.toString(), from, until, remedy).judge(now).ifPresent(found::add);
+      // Making the remedy looks for files, which a healthy node should not do at each check.
+      if (new Certificate(file.toString(), from, until, "").judge(now).isPresent()) {
+        new Certificate(file.toString(), from, until, remedy.get())
+            .judge(now)
+            .ifPresent(found::add);
+      }
     }
   }
 }
