@@ -1,10 +1,10 @@
 package braid.directory;
 
+import braid.port.file.FileReplacement;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -142,16 +142,7 @@ record LogFiles(Path folder) {
     for (String name : List.of(METADATA, ENTRIES, SNAPSHOT)) {
       sync(name);
     }
-    syncFolder(folder);
-  }
-
-  /// Returns when the names in a folder are on the disk.
-  static void syncFolder(Path folder) {
-    try (FileChannel names = FileChannel.open(folder)) {
-      names.force(true);
-    } catch (IOException _) {
-      // Some file systems cannot sync a folder.
-    }
+    FileReplacement.syncFolder(folder);
   }
 
   /// Deletes the files and their folder, if that exists.

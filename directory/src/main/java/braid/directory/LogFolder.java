@@ -1,6 +1,7 @@
 package braid.directory;
 
 import braid.directory.DirectoryException.Reason;
+import braid.port.file.FileReplacement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,7 +77,7 @@ final class LogFolder implements AutoCloseable {
       new LogFiles(log()).delete();
     }
     Files.move(draft.folder(), log());
-    LogFiles.syncFolder(folder);
+    FileReplacement.syncFolder(folder);
     if (keep && kept.size() >= KEPT_MAX) {
       new LogFiles(keptLog(kept.getFirst())).delete();
     }

@@ -52,10 +52,15 @@ public record FileReplacement(Path file, Path temporary) implements AutoCloseabl
   /// @throws IOException if the file is unchanged
   public void commit() throws IOException {
     Files.move(temporary, file, ATOMIC_MOVE);
-    try (FileChannel folder = FileChannel.open(file.resolveSibling("."))) {
-      folder.force(true);
+    syncFolder(file.resolveSibling("."));
+  }
+
+  /// Returns when the names in a folder are on the disk.
+  public static void syncFolder(Path folder) {
+    try (FileChannel names = FileChannel.open(folder)) {
+      names.force(true);
     } catch (IOException _) {
-      // Some file systems cannot sync a folder; the file has its new content.
+      // Some file systems cannot sync a folder.
     }
   }
 
