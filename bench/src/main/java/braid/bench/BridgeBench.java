@@ -32,17 +32,15 @@ final class BridgeBench {
       """
       usage: bench bridge [--json FILE] [--rounds N] [--seconds S]
       A protected bridge: TCP beside a plain bridge, the node's cost, and outages beside Open
-      vSwitch's RSTP. 5 N pairs of S seconds, and N faults of each kind (default 5 and 2).
+      vSwitch's RSTP. N pairs of S seconds, and N faults of each kind (default 5 and 2).
       """;
 
   private static final String CONTAINER = "10.77.0.21";
-  private static final Duration IDLE = Duration.ofSeconds(10);
+  private static final Duration IDLE = Duration.ofSeconds(5);
+  private static final int IDLE_SAMPLES = 5;
 
   /// Packets a second each way, too few for an uplink to count as busy.
   private static final int IDLE_RATE = 20;
-
-  /// One pair of TCP streams varies by more than the difference that is looked for.
-  private static final int PAIRS_PER_ROUND = 5;
 
   /// Longer than a bond takes a failure for flapping.
   private static final Duration CALM = Duration.ofSeconds(6);
@@ -71,18 +69,17 @@ final class BridgeBench {
       BridgeCluster cluster = BridgeCluster.start(testbed);
       Machine alpha = cluster.nodes().alpha();
       Namespace container = cluster.container(alpha, CONTAINER);
-      Deadline.pause(IDLE);
-      cost("unprotected idle", alpha, () -> Deadline.pause(IDLE));
+      Namespace gateway = cluster.nodes().lan().namespace();
+      BiConsumer<UplinkFault, Boolean> faults = (fault, on) -> cluster.set(alpha, fault, on);
       cluster.protect();
-      Deadline.pause(IDLE);
-      cost("protected idle", alpha, () -> Deadline.pause(IDLE));
       throughput(cluster, container);
-      outages(
-          "Braid",
-          testbed,
-          container,
-          cluster.nodes().lan().namespace(),
-          (fault, on) -> cluster.set(alpha, fault, on));
+      outages("Braid", testbed, container, gateway, faults);
+      // RSTP's timers do not depend on the traffic, so it has no such row.
+      var idle =
+          UdpProbe.start(
+              testbed, "idle", container, gateway, CONTAINER, Topology.GATEWAY, 5401, IDLE_RATE);
+      outages("Braid nearly idle", idle, List.of(UplinkFault.SILENT), faults);
+      idleCost(alpha);
       lossyCable(cluster);
     }
     try (Testbed testbed = Testbed.open(logs)) {
@@ -103,18 +100,23 @@ final class BridgeBench {
     values.forEach(result.putArray(name.toLowerCase(Locale.ROOT).replaceAll("\\W+", "_"))::add);
   }
 
-  private void cost(String state, Machine host, Runnable meanwhile) throws IOException {
+  /// After the faults, when the JIT has compiled what an idle node runs.
+  private void idleCost(Machine host) throws IOException {
     ProcessUse node = new ProcessUse(host.node().pid());
-    long before = node.processorMillis();
-    long start = System.nanoTime();
-    meanwhile.run();
-    report(
-        "node " + state + ", percent of a core",
-        List.of((node.processorMillis() - before) * 1e8 / (System.nanoTime() - start)));
-    report("node " + state + ", MiB", List.of(node.residentMebibytes()));
+    List<Double> percent = new ArrayList<>();
+    List<Double> mebibytes = new ArrayList<>();
+    for (int i = 0; i < IDLE_SAMPLES; i++) {
+      long before = node.processorMillis();
+      long start = System.nanoTime();
+      Deadline.pause(IDLE);
+      percent.add((node.processorMillis() - before) * 1e8 / (System.nanoTime() - start));
+      mebibytes.add(node.residentMebibytes());
+    }
+    report("node protected idle, percent of a core", percent);
+    report("node protected idle, MiB", mebibytes);
   }
 
-  private void throughput(BridgeCluster cluster, Namespace container) throws IOException {
+  private void throughput(BridgeCluster cluster, Namespace container) {
     Machine plain = new Machine(cluster.testbed(), "plain");
     cluster.nodes().lan().attach("to-plain", plain.network(), "eth0");
     plain.network().ip("link", "add", BridgeCluster.BRIDGE, "up", "type", "bridge");
@@ -126,17 +128,13 @@ final class BridgeBench {
         BridgeCluster.bridge(cluster.nodes().alpha()).required("failovers").longValue();
     report(
         "TCP, ratio to a plain bridge",
-        IntStream.range(0, PAIRS_PER_ROUND * options.rounds())
+        IntStream.range(0, options.rounds())
             .mapToObj(
                 pair ->
                     pair % 2 == 0
                         ? ratio(container, peer, seconds)
                         : 1 / ratio(peer, container, seconds))
             .toList());
-    cost(
-        "protected under TCP",
-        cluster.nodes().alpha(),
-        () -> report("TCP, Mbit/s", List.of(rate(container, (int) IDLE.toSeconds()))));
     report(
         "failovers without a fault",
         List.of(
@@ -180,17 +178,6 @@ final class BridgeBench {
         UdpProbe.start(
             testbed, "udp-" + who, container, gateway, CONTAINER, Topology.GATEWAY, 5400);
     outages(who, busy, List.of(UplinkFault.CABLE, UplinkFault.SILENT), faults);
-    var idle =
-        UdpProbe.start(
-            testbed,
-            "idle-" + who,
-            container,
-            gateway,
-            CONTAINER,
-            Topology.GATEWAY,
-            5401,
-            IDLE_RATE);
-    outages(who + " nearly idle", idle, List.of(UplinkFault.SILENT), faults);
   }
 
   private void outages(

@@ -25,8 +25,8 @@ import java.util.function.Supplier;
 /// order of the round before. The machine's state is probed before each measurement and after the
 /// last; a round in which it changed does not count, nor does one in which a side moved nothing.
 final class Comparison {
-  /// Rounds that are tried for each one wanted.
-  private static final int PATIENCE = 2;
+  /// Rounds that are tried for each one wanted, since those must all have the same state.
+  private static final int PATIENCE = 4;
 
   /// Rounds that are tried however few are wanted, or a short run would often end without a result.
   private static final int ATTEMPTS_MIN = 8;
@@ -146,6 +146,7 @@ final class Comparison {
     List<Entrant> sides = match.sides;
     match.tasks.forEach(task -> results.computeIfAbsent(task, _ -> new EnumMap<>(STATES)));
     sides.forEach(Comparison::warmUp);
+    Map<MachineState, Integer> counts = new EnumMap<>(STATES);
     int valid = 0;
     int attempts = Math.max(ATTEMPTS_MIN, PATIENCE * options.rounds());
     for (int i = 0; valid < options.rounds() && i < attempts; i++) {
@@ -170,7 +171,7 @@ final class Comparison {
           add(match.tasks.get(t), state, sides, new Round(row));
         }
       }
-      valid += good ? 1 : 0;
+      valid = Math.max(valid, counts.merge(state, good ? 1 : 0, Integer::sum));
       rejected += good ? 0 : 1;
     }
   }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -55,10 +56,14 @@ public final class ResultTable {
   public MarkdownTable medians() {
     List<String> columns =
         rows.values().stream().flatMap(row -> row.keySet().stream()).distinct().toList();
-    MarkdownTable table = new MarkdownTable("", columns);
+    MarkdownTable table =
+        new MarkdownTable("", Stream.concat(columns.stream(), Stream.of("rounds")).toList());
     rows.forEach(
-        (name, row) ->
-            table.row(name, columns.stream().map(column -> median(row.get(column))).toList()));
+        (name, row) -> {
+          int rounds = row.values().stream().mapToInt(List::size).min().orElse(0);
+          Stream<String> cells = columns.stream().map(column -> median(row.get(column)));
+          table.row(name, Stream.concat(cells, Stream.of(Integer.toString(rounds))).toList());
+        });
     return table;
   }
 

@@ -71,7 +71,7 @@ final class ScaleBench {
             Entrant.of("without", () -> crowd.whileStopped(() -> alone.rate(options.seconds()))));
 
     Task start = new Task(name + ": start of the node", "s", "");
-    comparison.once(start, sides, List.of(crowd.startSeconds, alone.startSeconds));
+    comparison.once(start, sides.subList(0, 1), List.of(crowd.startSeconds));
     Task attach = new Task(name + ": attaching, " + ATTACHING + " at a time", "s", "");
     comparison.once(attach, sides.subList(0, 1), List.of(attachSeconds));
     double _ = crowd.rate(WARM_SECONDS);
@@ -104,15 +104,17 @@ final class ScaleBench {
   private void costs(
       String name, int count, List<Entrant> sides, ProcessUse crowd, ProcessUse alone)
       throws IOException {
-    long crowdBefore = crowd.processorMillis();
-    long aloneBefore = alone.processorMillis();
-    Side.sleep(IDLE_MILLIS);
-    comparison.once(
-        new Task(name + ": the idle node", "% of a core", ""),
-        sides,
-        List.of(
-            100.0 * (crowd.processorMillis() - crowdBefore) / IDLE_MILLIS,
-            100.0 * (alone.processorMillis() - aloneBefore) / IDLE_MILLIS));
+    for (int round = 0; round < options.rounds(); round++) {
+      long crowdBefore = crowd.processorMillis();
+      long aloneBefore = alone.processorMillis();
+      Side.sleep(IDLE_MILLIS);
+      comparison.once(
+          new Task(name + ": the idle node", "% of a core", ""),
+          sides,
+          List.of(
+              100.0 * (crowd.processorMillis() - crowdBefore) / IDLE_MILLIS,
+              100.0 * (alone.processorMillis() - aloneBefore) / IDLE_MILLIS));
+    }
     comparison.once(
         new Task(name + ": memory outside the heap for each", "KiB", ""),
         sides.subList(0, 1),

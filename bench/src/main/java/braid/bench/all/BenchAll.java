@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The command line of `bench all`.
 ///
@@ -46,7 +47,9 @@ final class BenchAll {
     }
 
     private static List<SuiteEntry> select(String list) {
-      List<String> known = Suite.ENTRIES.stream().map(SuiteEntry::name).toList();
+      List<SuiteEntry> all =
+          Stream.concat(Suite.ENTRIES.stream(), Suite.UNPUBLISHED.stream()).toList();
+      List<String> known = all.stream().map(SuiteEntry::name).toList();
       List<String> names = List.of(list.split(",", -1));
       for (String name : names) {
         if (!known.contains(name)) {
@@ -54,7 +57,7 @@ final class BenchAll {
               "--only wants some of %s, not '%s'".formatted(String.join(",", known), name));
         }
       }
-      return Suite.ENTRIES.stream().filter(entry -> names.contains(entry.name())).toList();
+      return all.stream().filter(entry -> names.contains(entry.name())).toList();
     }
   }
 

@@ -80,13 +80,34 @@ final class Figures {
         row -> text(row, "path").equals(path) && row.required("size").intValue() == bytes);
   }
 
+  /// Whether a row has enough samples for a comparison.
+  ///
+  /// @param samples the key of their number
+  static boolean enough(JsonNode row, String samples) {
+    return number(row, samples) >= Samples.COMPARISON.least;
+  }
+
+  /// The number of rounds in a row of `path`, `workers` or `fairness`, which must be enough.
+  static String rounds(JsonNode result, String row) {
+    return Samples.COMPARISON.require(
+        result
+            .required("values")
+            .required(row)
+            .valueStream()
+            .mapToInt(JsonNode::size)
+            .min()
+            .orElse(0),
+        row);
+  }
+
   /// A figure has a row for each state of the machine. The state with the most samples counts,
   /// whatever its value is.
   private static JsonNode commonest(
       List<JsonNode> results, String samples, String what, Predicate<JsonNode> wanted) {
     return rows(results)
         .filter(wanted)
+        .filter(row -> enough(row, samples))
         .max(Comparator.comparingDouble(row -> number(row, samples)))
-        .orElseThrow(() -> new IllegalStateException("the result lacks " + what));
+        .orElseThrow(() -> new IllegalStateException("the result lacks enough samples of " + what));
   }
 }

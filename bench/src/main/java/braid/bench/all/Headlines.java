@@ -42,16 +42,19 @@ final class Headlines {
     paths(table, Figures.of(results, "path").getFirst());
     Spread ring =
         Spread.of(
-            Figures.rows(Figures.of(results, "ring")).toList(), row -> number(row, "ratio_median"));
+            Figures.rows(Figures.of(results, "ring"))
+                .filter(row -> Figures.enough(row, "pairs"))
+                .toList(),
+            row -> number(row, "ratio_median"));
     table.row(
         "packet rate of the device against DPDK's",
         List.of(
             "%s to %s times, by ring layout and frame size"
                 .formatted(MarkdownTable.figure(ring.least()), MarkdownTable.figure(ring.most()))));
     table.row(
-        "an idle node, one of three with protected bridges",
+        "a warm idle node, one of three with protected bridges",
         List.of(
-            "%s MiB; %s %% of a core in its first two minutes, while the JIT compiles"
+            "%s MiB; %s %% of a core"
                 .formatted(
                     NodeTables.bridgeNode(bridge, "protected_idle_mib"),
                     NodeTables.bridgeNode(bridge, "protected_idle_percent_of_a_core"))));

@@ -14,45 +14,37 @@ final class NodeTables {
 
   /// Of `node`.
   static MarkdownTable footprint(JsonNode result) {
-    MarkdownTable table = new MarkdownTable("", List.of("median"));
+    MarkdownTable table = new MarkdownTable("", List.of("median", "samples"));
+    String runs = text(result, "runs");
     table.row(
-        "start until the guest's socket accepts, ms", List.of(figure(result, "listening_ms")));
-    table.row("resident memory without guests, MiB", List.of(figure(result, "rss_mib")));
-    table.row(
-        "idle processor time without guests, % of a core",
-        List.of(figure(result, "idle_cpu_percent")));
-    table.row(
-        "memory for each of " + text(result, "guests") + " idle guests, MiB",
-        List.of(figure(result, "guest_own_mib_each")));
+        "start of a lone node until the guest's socket accepts, ms",
+        List.of(figure(result, "listening_ms"), runs));
+    table.row("its resident memory without guests, MiB", List.of(figure(result, "rss_mib"), runs));
     table.row(
         "three clustered nodes started at once, until all are ready, ms",
-        List.of(figure(result, "cluster_ready_ms")));
+        List.of(figure(result, "cluster_ready_ms"), runs));
     return table;
   }
 
   /// Of `bridge`, while the uplink works.
   static MarkdownTable bridgeCost(JsonNode result) {
-    MarkdownTable table =
-        new MarkdownTable(
-            "one node, in its first minutes",
-            List.of("% of a core", "MiB", "TCP, ratio to a plain bridge"));
-    table.row("idle, bridge not protected", cost(result, "unprotected_idle", ""));
-    table.row("idle, protected", cost(result, "protected_idle", ""));
-    String ratio = Figures.spread(result.required("tcp_ratio_to_a_plain_bridge")).toString();
-    table.row("protected, beside one TCP stream", cost(result, "protected_under_tcp", ratio));
+    MarkdownTable table = new MarkdownTable("", List.of("median (min..max)", "samples"));
+    table.row("idle, % of a core", cost(result, "node_protected_idle_percent_of_a_core"));
+    table.row("resident memory, MiB", cost(result, "node_protected_idle_mib"));
+    table.row(
+        "one TCP stream, ratio to a plain bridge", cost(result, "tcp_ratio_to_a_plain_bridge"));
     return table;
   }
 
-  private static List<String> cost(JsonNode result, String state, String ratio) {
+  private static List<String> cost(JsonNode result, String key) {
+    JsonNode values = result.required(key);
     return List.of(
-        bridgeNode(result, state + "_percent_of_a_core"),
-        bridgeNode(result, state + "_mib"),
-        ratio);
+        Figures.spread(values).toString(), Samples.COMPARISON.require(values.size(), key));
   }
 
   /// A figure of the node in `bench bridge`.
   static String bridgeNode(JsonNode result, String key) {
-    return element(result.required("node_" + key), 0);
+    return MarkdownTable.figure(Figures.spread(result.required("node_" + key)).median());
   }
 
   private static String element(JsonNode array, int index) {

@@ -11,16 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /// The tables of `failover`, `bridge` and `restart`. Outages are in milliseconds.
 final class OutageTables {
   static final String DEFAULTS = "Braid, packaged configuration";
-  static final String IN_NODE = "Braid, bond below the guest";
 
   /// The name of the floor among the faults.
   static final String NO_FAULT = "none";
+
+  private static final String HEADING = "median / longest outage, ms";
 
   /// Frames that arrive late from its ring hide losses.
   private static final String LOSSES_UNKNOWN = "DPDK net_bonding, Open vSwitch";
@@ -43,29 +44,20 @@ final class OutageTables {
             () -> new IllegalStateException("the result lacks " + contender + ": " + fault));
   }
 
-  private static boolean singleFault(JsonNode row) {
-    return row.required("faults").intValue() == 1;
-  }
-
-  /// One sample has neither a median nor a maximum.
-  private static String heading(JsonNode result) {
-    return Figures.rows(List.of(result))
-            .filter(row -> !text(row, "fault").startsWith(NO_FAULT))
-            .allMatch(OutageTables::singleFault)
-        ? "outage of one fault, ms"
-        : "median / longest outage, ms";
+  private static String faults(JsonNode row) {
+    return Samples.OUTAGE.require(
+        row.required("faults").intValue(), text(row, "contender") + ": " + text(row, "fault"));
   }
 
   private static String outage(JsonNode row) {
-    String median = millis(number(row, "p50_ms"));
-    return singleFault(row) ? median : median + " / " + millis(number(row, "max_ms"));
+    return millis(number(row, "p50_ms")) + " / " + millis(number(row, "max_ms"));
   }
 
   /// One contender, with a row for each fault and each recovery.
   static MarkdownTable byFault(JsonNode result, String contender) {
     MarkdownTable table =
         new MarkdownTable(
-            "event", List.of(heading(result), "packets lost from / to the guest", "duplicated"));
+            "event", List.of(HEADING, "packets lost from / to the guest", "duplicated", "samples"));
     table.row("floor", cells(row(result, contender, NO_FAULT)));
     for (FaultKind kind : FaultKind.values()) {
       for (String event : List.of(kind.text(), kind.back())) {
@@ -79,15 +71,16 @@ final class OutageTables {
     return List.of(
         outage(row),
         text(row, "lost_from_guest") + " / " + text(row, "lost_to_guest"),
-        text(row, "duplicated"));
+        text(row, "duplicated"),
+        faults(row));
   }
 
   /// All contenders, with the faults that need no cluster and the packets that these cost.
   static MarkdownTable byContender(JsonNode result) {
     List<String> columns = new ArrayList<>(List.of("floor"));
     COMMON_FAULTS.forEach(kind -> columns.add(kind.text()));
-    columns.addAll(List.of("lost from the guest", "duplicated"));
-    MarkdownTable table = new MarkdownTable(heading(result), columns);
+    columns.addAll(List.of("lost from the guest", "duplicated", "samples of each"));
+    MarkdownTable table = new MarkdownTable(HEADING, columns);
     for (String contender :
         Figures.rows(List.of(result)).map(row -> text(row, "contender")).distinct().toList()) {
       List<Optional<JsonNode>> faults =
@@ -102,6 +95,12 @@ final class OutageTables {
                 .sum();
         cells.add(contender.equals(LOSSES_UNKNOWN) ? "not counted" : Long.toString(sum));
       }
+      cells.add(
+          faults.stream()
+              .flatMap(Optional::stream)
+              .map(OutageTables::faults)
+              .distinct()
+              .collect(Collectors.joining(", ")));
       table.row(contender, cells);
     }
     return table;
@@ -110,29 +109,24 @@ final class OutageTables {
   /// A protected bridge beside RSTP.
   static MarkdownTable bridge(JsonNode result) {
     MarkdownTable table =
-        new MarkdownTable(
-            "median (min..max) outage, ms",
-            List.of("floor", "carrier loss", "silent port", "return", "silent port, nearly idle"));
-    for (String who : List.of("Braid", "RSTP")) {
-      table.row(
-          who,
-          Stream.of("floor", "cable", "silent", "return", "nearly_idle_silent")
-              .map(event -> bridgeOutage(result, who, event))
-              .map(
-                  ms ->
-                      "%s (%s..%s)"
-                          .formatted(millis(ms.median()), millis(ms.least()), millis(ms.most())))
-              .toList());
-    }
+        new MarkdownTable("median (min..max) outage, ms", List.of("Braid", "RSTP", "samples"));
+    table.row("floor", bridgeCells(result, "floor"));
+    table.row("carrier loss", bridgeCells(result, "cable"));
+    table.row("silent port", bridgeCells(result, "silent"));
+    table.row("return", bridgeCells(result, "return"));
+    table.row("silent port, nearly idle", bridgeCells(result, "nearly_idle_silent"));
     return table;
   }
 
-  /// How long a protected bridge stays on a cable that loses frames.
-  static MarkdownTable lossyCable(JsonNode result) {
-    MarkdownTable table = new MarkdownTable("one fault, nearly idle", List.of("left after, s"));
-    Spread seconds = Figures.spread(result.required("braid_lossy_cable_seconds"));
-    table.row("5 % loss each way", List.of(MarkdownTable.figure(seconds.median())));
-    return table;
+  private static List<String> bridgeCells(JsonNode result, String event) {
+    return List.of(
+        range(bridgeOutage(result, "Braid", event)),
+        event.startsWith("nearly_idle") ? "" : range(bridgeOutage(result, "RSTP", event)),
+        Samples.OUTAGE.require(result.required("braid_" + event + "_outage_ms").size(), event));
+  }
+
+  private static String range(Spread ms) {
+    return "%s (%s..%s)".formatted(millis(ms.median()), millis(ms.least()), millis(ms.most()));
   }
 
   static Spread bridgeOutage(JsonNode result, String who, String event) {
@@ -140,33 +134,20 @@ final class OutageTables {
         result.required(who.toLowerCase(Locale.ROOT) + "_" + event + "_outage_ms"));
   }
 
-  /// Each guest, with each way in which its node is replaced.
+  /// A QEMU guest, with each way in which its node is replaced.
   static MarkdownTable restart(JsonNode result) {
-    MarkdownTable table =
-        new MarkdownTable(
-            "median / longest outage, ms",
-            List.of(
-                "`kill -9`, then a start",
-                "`kill -9` with a standby",
-                "takeover",
-                "packets lost in takeovers"));
-    table.row("DPDK virtio-user", restartCells(result, "dpdk"));
-    table.row("QEMU, split rings", restartCells(result, "qemu"));
-    table.row("QEMU, packed rings", restartCells(result, "qemu_packed"));
+    MarkdownTable table = new MarkdownTable("", List.of(HEADING, "packets lost", "samples"));
+    table.row("`kill -9`, then a start", restartCells(result, "kill"));
+    table.row("`kill -9` with a standby", restartCells(result, "standby"));
+    table.row("takeover", restartCells(result, "takeover"));
     return table;
   }
 
-  private static List<String> restartCells(JsonNode result, String guest) {
-    List<String> cells = new ArrayList<>();
-    for (String way : List.of("kill", "standby", "takeover")) {
-      JsonNode row = result.required(guest + " " + way);
-      cells.add(
-          millis(number(row, "outage_median_ms"))
-              + " / "
-              + millis(number(row, "outage_longest_ms")));
-    }
-    JsonNode takeover = result.required(guest + " takeover");
-    cells.add(text(takeover, "lost") + " of " + text(takeover, "packets"));
-    return cells;
+  private static List<String> restartCells(JsonNode result, String way) {
+    JsonNode row = result.required("qemu " + way);
+    return List.of(
+        millis(number(row, "outage_median_ms")) + " / " + millis(number(row, "outage_longest_ms")),
+        text(row, "lost") + " of " + text(row, "packets"),
+        Samples.OUTAGE.require(row.required("times").intValue(), way));
   }
 }

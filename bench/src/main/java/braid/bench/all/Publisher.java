@@ -27,7 +27,7 @@ final class Publisher {
   private final PrintStream out;
 
   /// @param root  of the source tree
-  /// @param suite all benchmarks, also those that do not run now
+  /// @param suite all benchmarks that have tables in the pages, also those that do not run now
   Publisher(Path root, List<SuiteEntry> suite, ResultStore store, PrintStream out) {
     this.numbers = new MarkedPage(root.resolve("docs/numbers.md"));
     this.appendix = new MarkedPage(root.resolve("docs/appendix/results.md"));
@@ -41,7 +41,7 @@ final class Publisher {
   ///
   /// @throws IllegalStateException if a marker is missing
   void check(List<SuiteEntry> entries) throws IOException {
-    for (SuiteEntry entry : entries) {
+    for (SuiteEntry entry : entries.stream().filter(suite::contains).toList()) {
       for (Table table : entry.tables()) {
         pageOf(table.marker()).check(table.marker());
       }
@@ -60,17 +60,19 @@ final class Publisher {
     return numbers.has(marker) ? numbers : appendix;
   }
 
-  /// Replaces all tables of a benchmark, or none if its result is incomplete.
+  /// Replaces all tables of a benchmark, or none if its result is incomplete. Those of a benchmark
+  /// outside the suite are printed.
   void tables(SuiteEntry entry) throws IOException {
     Origin origin = store.origin(entry);
     String caption =
-        "%s at commit %s, on %s; load average %s."
+        "%s at commit %s, on %s; %s, load average %s."
             .formatted(
                 entry.commands().stream()
                     .map(command -> "`./dev bench " + command + "`")
                     .collect(Collectors.joining(",\n")),
                 origin.commit(),
                 origin.date(),
+                origin.processor(),
                 origin.load());
     List<JsonNode> results = store.results(entry);
     Map<String, String> parts = new LinkedHashMap<>();
@@ -79,7 +81,11 @@ final class Publisher {
         .forEach(
             table -> parts.put(table.marker(), table.render().apply(results) + "\n" + caption));
     for (Map.Entry<String, String> part : parts.entrySet()) {
-      pageOf(part.getKey()).replace(part.getKey(), part.getValue());
+      if (suite.contains(entry)) {
+        pageOf(part.getKey()).replace(part.getKey(), part.getValue());
+      } else {
+        out.println(part.getValue());
+      }
     }
   }
 
@@ -131,7 +137,7 @@ final class Publisher {
   private String caption(List<String> names) {
     return stored(names).stream()
         .map(store::origin)
-        .map(origin -> "commit " + origin.commit())
+        .map(origin -> "commit " + origin.commit() + " (" + origin.processor() + ")")
         .distinct()
         .collect(Collectors.joining(" and ", "`./dev bench all` at ", "."));
   }

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/// The tables of the benchmarks that measure rates in turn with their peers.
+/// The tables of the benchmarks that measure rates in turn with their peers. They leave out a
+/// state of the machine in which a comparison has too few [Samples].
 final class RateTables {
   private record Pair(String ours, String peer) {}
 
@@ -25,13 +26,15 @@ final class RateTables {
   static MarkdownTable pathRatios(JsonNode result) {
     MarkdownTable table =
         new MarkdownTable(
-            "ratio of", PATHS.stream().map(pair -> pair.ours + " / " + pair.peer).toList());
+            "ratio of",
+            Stream.concat(
+                    PATHS.stream().map(pair -> pair.ours + " / " + pair.peer), Stream.of("rounds"))
+                .toList());
     for (String row : result.required("values").propertyNames()) {
-      table.row(
-          row,
+      Stream<String> ratios =
           PATHS.stream()
-              .map(pair -> Figures.pathRatio(result, row, pair.ours, pair.peer).toString())
-              .toList());
+              .map(pair -> Figures.pathRatio(result, row, pair.ours, pair.peer).toString());
+      table.row(row, Stream.concat(ratios, Stream.of(Figures.rounds(result, row))).toList());
     }
     return table;
   }
@@ -54,8 +57,8 @@ final class RateTables {
       if (peers.isEmpty()) {
         table.row(task, List.of(own.cell(ours), "", "", rounds(ours)));
       }
-      for (JsonNode peer : peers) {
-        String ratio = Figures.number(ours, "value_median") > 0 ? ratio(peer, "rounds") : "";
+      for (JsonNode peer : Figures.enough(ours, "rounds") ? peers : List.<JsonNode>of()) {
+        String ratio = Figures.number(ours, "value_median") > 0 ? ratio(peer) : "";
         table.row(task, List.of(own.cell(ours), others.cell(peer), ratio, rounds(ours)));
       }
     }
@@ -93,14 +96,9 @@ final class RateTables {
     }
   }
 
-  /// A single sample has no range, and there is no ratio to a peer whose value is 0.
-  private static String ratio(JsonNode row, String samples) {
-    if (!Double.isFinite(Figures.number(row, "ratio_max"))) {
-      return "";
-    }
-    return row.required(samples).intValue() == 1
-        ? figure(row, "ratio_median")
-        : Figures.ratio(row).toString();
+  /// There is no ratio to a peer whose value is 0.
+  private static String ratio(JsonNode row) {
+    return Double.isFinite(Figures.number(row, "ratio_max")) ? Figures.ratio(row).toString() : "";
   }
 
   /// Of `ring`, `frontend` and `switch`.
@@ -109,17 +107,18 @@ final class RateTables {
         new MarkdownTable(
             "rings", List.of("bytes", "state", "pairs", "Braid, Mpps", "DPDK, Mpps", "ratio"));
     Figures.rows(results)
+        .filter(row -> Figures.enough(row, "pairs"))
         .forEach(
             row ->
                 table.row(
-                    text(row, "path").replaceFirst("(-mrg)?-(loop|driver|switch)$", ""),
+                    text(row, "path").replaceFirst("(-mrg)?-(loop|driver|switch)", ""),
                     List.of(
                         text(row, "size"),
                         text(row, "state"),
                         text(row, "pairs"),
                         figure(row, "ours_mpps"),
                         figure(row, "peer_mpps"),
-                        ratio(row, "pairs"))));
+                        ratio(row))));
     return table;
   }
 }

@@ -9,8 +9,7 @@ import tools.jackson.databind.JsonNode;
 /// as well as gains.
 final class RatioChart {
   /// The benchmarks that it needs.
-  static final List<String> SOURCES =
-      List.of("path", "ssi", "ring", "frontend", "switch", "uplink");
+  static final List<String> SOURCES = List.of("path", "ssi", "ring", "frontend", "switch");
 
   static final String STREAM_OUT = "1 stream out, Gbit/s";
   static final String STREAM_IN = "1 stream in, Gbit/s";
@@ -39,10 +38,6 @@ final class RatioChart {
     bars.frames("The device with packed rings in order", ring, "packed-in-order-loop");
     bars.frames("The driver", Figures.of(results, "frontend"), "packed-mrg-driver");
     bars.frames("Guest to guest", Figures.of(results, "switch"), "split-mrg-switch");
-    for (String task : List.of("guest to TAP, 64 B", "guest to veth, 64 B")) {
-      JsonNode row = Figures.taskRow(Figures.of(results, "uplink"), task);
-      bars.inState("Guest to a kernel interface, against DPDK", task, row);
-    }
     bars.chart.reference(1);
     return bars.chart;
   }
@@ -60,6 +55,7 @@ final class RatioChart {
   }
 
   private void inState(String group, String name, JsonNode row) {
-    chart.bar(group, name + " (" + Figures.text(row, "state") + ")", Figures.ratio(row));
+    String state = Figures.text(row, "state");
+    chart.bar(group, state.equals("MIXED") ? name : name + " (" + state + ")", Figures.ratio(row));
   }
 }

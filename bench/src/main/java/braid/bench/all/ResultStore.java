@@ -21,7 +21,7 @@ record ResultStore(Path directory) {
   /// Where and when a result was measured.
   ///
   /// @param load the load average at its end
-  record Origin(String commit, String date, String load) {}
+  record Origin(String commit, String date, String processor, String load) {}
 
   /// The JSON of the command with that index.
   Path json(SuiteEntry entry, int command) {
@@ -51,10 +51,16 @@ record ResultStore(Path directory) {
     ResultFile.write(
         done(entry),
         Map.of(
-            "commands", entry.commands(),
-            "commit", origin.commit,
-            "date", origin.date,
-            "load", origin.load));
+            "commands",
+            entry.commands(),
+            "commit",
+            origin.commit,
+            "date",
+            origin.date,
+            "processor",
+            origin.processor,
+            "load",
+            origin.load));
   }
 
   /// Whether there is a complete result of exactly these commands.
@@ -73,6 +79,7 @@ record ResultStore(Path directory) {
     return new Origin(
         done.required("commit").stringValue(),
         done.required("date").stringValue(),
+        done.path("processor").stringValue("unknown"),
         done.required("load").stringValue());
   }
 

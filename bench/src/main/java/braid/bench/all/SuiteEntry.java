@@ -22,6 +22,11 @@ record SuiteEntry(String name, int seconds, List<String> commands, List<Table> t
     static Table of(String marker, Function<JsonNode, MarkdownTable> render) {
       return new Table(marker, results -> render.apply(results.getFirst()));
     }
+
+    /// @throws RuntimeException if the results lack a figure, or have too few samples of it
+    void check(List<JsonNode> results) {
+      MarkdownTable _ = render.apply(results);
+    }
   }
 
   /// A command that takes longer than this hangs.

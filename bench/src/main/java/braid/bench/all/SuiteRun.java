@@ -107,8 +107,11 @@ final class SuiteRun {
       args.addAll(List.of("--json", store.json(entry, i).toString()));
       launcher.run(args, store.log(entry, i), entry.timeout());
     }
+    // A result that cannot be published must not reach the README or the chart either.
+    entry.tables().forEach(table -> table.check(store.results(entry)));
     String today = LocalDate.now(ZoneOffset.UTC).toString();
-    store.complete(entry, new Origin(commit, today, Environment.load()));
+    String processor = Figures.text(Environment.describe(), "cpu");
+    store.complete(entry, new Origin(commit, today, processor, Environment.load()));
     out.printf(
         "%s: done in %d s (expected: %d)%n",
         entry.name(), Duration.ofNanos(System.nanoTime() - began).toSeconds(), entry.seconds());

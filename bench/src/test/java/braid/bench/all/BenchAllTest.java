@@ -13,6 +13,9 @@ class BenchAllTest {
   @Test
   void everyBenchmarkAcceptsItsOptions() throws Exception {
     assertThat(BenchAll.run(List.of("--list"))).isZero();
+    for (SuiteEntry entry : Suite.UNPUBLISHED) {
+      assertThat(BenchAll.run(List.of("--list", "--only", entry.name()))).isZero();
+    }
     assertThatThrownBy(() -> Bench.check(List.of("path", "--round", "3")))
         .hasMessageContaining("--round");
   }

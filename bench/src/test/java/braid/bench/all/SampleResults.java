@@ -24,7 +24,7 @@ final class SampleResults {
           case "fabric" -> fabric();
           case "node" ->
               """
-              {'listening_ms': 507, 'rss_mib': 120, 'idle_cpu_percent': 1.2, 'guests': 8,
+              {'runs': 3, 'listening_ms': 507, 'rss_mib': 120, 'idle_cpu_percent': 1.2, 'guests': 8,
                'guest_own_mib_each': 0.4, 'cluster_ready_ms': 6200}""";
           default -> comparison();
         };
@@ -37,21 +37,21 @@ final class SampleResults {
         .replace(
             "ROW",
             """
-            {'Linux bridge': [10, 20, 40], 'tap, offloaded': [9, 10, 40], 'tap, own NIC': [5, 10, 20],
-             'vhost-user, own NIC': [4, 8, 16], 'VXLAN': [8, 8, 8], 'tap, remote NIC': [2, 2, 2],
-             'vhost-user, remote NIC': [4, 2, 6]}""");
+            {'Linux bridge': [10, 20, 40, 20, 20], 'tap, offloaded': [9, 10, 40, 10, 20], 'tap, own NIC': [5, 10, 20, 10, 10],
+             'vhost-user, own NIC': [4, 8, 16, 8, 8], 'VXLAN': [8, 8, 8, 8, 8], 'tap, remote NIC': [2, 2, 2, 2, 2],
+             'vhost-user, remote NIC': [4, 2, 6, 4, 4]}""");
   }
 
   private static String bridge() {
-    List<String> fields = new ArrayList<>(List.of("'tcp_ratio_to_a_plain_bridge': [0.9, 1]"));
-    fields.add("'braid_lossy_cable_seconds': [12]");
+    List<String> fields =
+        new ArrayList<>(List.of("'tcp_ratio_to_a_plain_bridge': [0.9, 1, 1, 1, 1]"));
+
     for (String event : List.of("floor", "cable", "silent", "return", "nearly_idle_silent")) {
-      fields.add("'braid_%s_outage_ms': [9, 35, 8]".formatted(event));
+      fields.add("'braid_%s_outage_ms': [9, 35, 8, 9, 9, 9, 9, 9, 9, 9]".formatted(event));
       fields.add("'rstp_%s_outage_ms': [4029, 3360, 5316]".formatted(event));
     }
-    for (String state : List.of("unprotected_idle", "protected_idle", "protected_under_tcp")) {
-      fields.add("'node_%1$s_percent_of_a_core': [7.7], 'node_%1$s_mib': [139]".formatted(state));
-    }
+    fields.add("'node_protected_idle_percent_of_a_core': [9, 7.7, 7, 8, 7]");
+    fields.add("'node_protected_idle_mib': [139, 139, 139, 139, 139]");
     return "{" + String.join(",", fields) + "}";
   }
 
@@ -64,7 +64,7 @@ final class SampleResults {
     List<String> rows = new ArrayList<>();
     for (String fault : List.of("none", "carrier off", "silent blackhole", "carrier back")) {
       rows.add(row.formatted(OutageTables.DEFAULTS, fault));
-      rows.add(row.formatted(OutageTables.IN_NODE, fault));
+      rows.add(row.formatted("Braid, bond below the guest", fault));
     }
     rows.add(row.formatted("DPDK net_bonding, Open vSwitch", "none"));
     rows.add(row.formatted("DPDK net_bonding, Open vSwitch", "kill -9"));
@@ -75,7 +75,7 @@ final class SampleResults {
     return Stream.of("dpdk", "qemu", "qemu_packed")
         .flatMap(guest -> Stream.of("kill", "standby", "takeover").map(way -> guest + " " + way))
         .map(
-            "'%s': {'outage_median_ms': 24, 'outage_longest_ms': 1184, 'packets': 900, 'lost': 0}"
+            "'%s': {'outage_median_ms': 24, 'outage_longest_ms': 1184, 'times': 10, 'packets': 900, 'lost': 0}"
                 ::formatted)
         .collect(Collectors.joining(",", "{", "}"));
   }
@@ -88,7 +88,7 @@ final class SampleResults {
          'ratio_max': 2.5, 'ours_mpps': 12, 'peer_mpps': 16}""";
     return results(
         List.of(
-            row.formatted(path, 64, "NEAR", 4, "0.75"),
+            row.formatted(path, 64, "NEAR", 5, "0.75"),
             row.formatted(path, 64, "FAR", 2, "2.25"),
             row.formatted(path, 1500, "FAR", 6, "1.5")));
   }
@@ -138,7 +138,7 @@ final class SampleResults {
 
   private static String side(String task, String side, int value, String ratio) {
     return """
-        {'task': '%s', 'unit': 'Mbit/s', 'state': 'FAR', 'rounds': 3, 'side': '%s',
+        {'task': '%s', 'unit': 'Mbit/s', 'state': 'FAR', 'rounds': 5, 'side': '%s',
          'value_median': %d %s}"""
         .formatted(task, side, value, ratio);
   }

@@ -3,6 +3,7 @@ package braid.bench.all;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import braid.vm.Environment;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -34,18 +36,19 @@ class SuiteRunTest {
   private String failing = "";
   private String incomplete = "";
   private String interrupting = "";
+  private UnaryOperator<String> change = json -> json;
 
   @BeforeEach
   void writePages() throws IOException {
     Files.createDirectories(root.resolve("docs/pictures"));
     Files.writeString(root.resolve("README.md"), marked("headlines"));
     Files.createDirectories(root.resolve("docs/appendix"));
-    Files.writeString(root.resolve(APPENDIX), marked("tail"));
+    Files.writeString(root.resolve(APPENDIX), marked("frontend"));
     Files.writeString(
         root.resolve("docs/numbers.md"),
         Suite.ENTRIES.stream()
             .flatMap(entry -> entry.tables().stream())
-            .filter(table -> !table.marker().equals("tail"))
+            .filter(table -> !table.marker().equals("frontend"))
             .map(table -> marked(table.marker()))
             .collect(Collectors.joining("", marked("ratios"), "")));
   }
@@ -63,7 +66,8 @@ class SuiteRunTest {
     }
     // A benchmark that fails may have written its JSON too.
     Files.writeString(
-        Path.of(args.getLast()), name.equals(incomplete) ? "{}" : SampleResults.of(args));
+        Path.of(args.getLast()),
+        name.equals(incomplete) ? "{}" : change.apply(SampleResults.of(args)));
     if (name.equals(failing)) {
       throw new IllegalStateException("exit code 1; see " + log);
     }
@@ -97,40 +101,38 @@ class SuiteRunTest {
     assertThat(run()).as(this::printed).isZero();
 
     assertThat(numbers())
-        .doesNotContain("\nold ")
+        .doesNotContain("\nold ", "| 64 | FAR |")
         .contains(
-            "`./dev bench path --rounds 3 --seconds 1` at commit first, on ",
-            "| 1 stream in, Gbit/s | 20 | 10.00 | 10.00 | 8.00 | 8.00 | 2.00 | 4.00 |\n",
-            "| 0.90 (0.50..1.00) | 0.50 (0.50..0.50) | 0.25 (0.25..0.25) | 0.50 (0.25..0.75) |\n",
-            "knows, ms | 1.80 | 2.50 | |\n",
-            "| RSTP | 4,029 (3,360..5,316) |",
-            "| idle, protected | 7.70 | 139 | |\n",
-            "| carrier back | 3.4 / 5.9 | 2 / 7 | 1 |\n",
+            Environment.texts().get("cpu"),
+            "`./dev bench path --rounds 5 --seconds 1` at commit first, on ",
+            "| 1 stream in, Gbit/s | 20 | 10.00 | 10.00 | 8.00 | 8.00 | 2.00 | 4.00 | 5 |\n",
+            "| 0.90 (0.50..1.00) | 0.50 (0.50..0.50) | 0.25 (0.25..0.25) | 0.50 (0.25..0.75) | 5 |\n",
+            "| silent port | 9.0 (8.0..35.0) | 4,029 (3,360..5,316) | 10 |",
+            "| idle, % of a core | 7.70 (7.00..9.00) | 5 |\n",
+            "| carrier back | 3.4 / 5.9 | 2 / 7 | 1 | 10 |\n",
             "| event | median / longest outage, ms |",
-            "| outage of one fault, ms | floor |",
-            "| Braid, bond below the guest | 3.4 | 3.4 | not detected | 3.4 | 4 | 2 |\n",
-            "| not detected | 3.4 | not detected | not counted | not counted |\n",
-            "| QEMU, packed rings | 24.0 / 1,184 | 24.0 / 1,184 | 24.0 / 1,184 | 0 of 900 |\n",
-            "| packed-in-order | 64 | NEAR | 4 | 12.00 | 16.00 | 0.75 (0.50..2.50) |\n",
+            "| median / longest outage, ms | floor |",
+            "below the guest | 3.4 / 5.9 | 3.4 / 5.9 | not detected | 3.4 / 5.9 | 4 | 2 | 10 |\n",
+            "| not detected | 3.4 / 5.9 | not detected | not counted | not counted | 10 |\n",
+            "| takeover | 24.0 / 1,184 | 0 of 900 | 10 |\n",
+            "| packed-in-order | 64 | NEAR | 5 | 12.00 | 16.00 | 0.75 (0.50..2.50) |\n",
             "| | ours | compared with | ratio | rounds |\n",
-            "| guest to TAP, 64 B, Mbit/s | 600 | peer: 800 | 0.75 (0.50..1.00) | 3 FAR |\n",
-            "| noise, Mbit/s | not measurable | | | 3 |\n",
-            "| too early, Mbit/s | none | one: 1.00 | | 3 FAR |\n",
-            "| alone, Mbit/s | 1.00 | | | 3 FAR |\n",
-            "| two peers, Mbit/s | 2.00 | one: 1.00 | 2.00 (2.00..2.00) | 3 FAR |\n",
-            "| two peers, Mbit/s | 2.00 | zero: none | | 3 FAR |\n",
-            "| 64 bytes, TLS | 5.00 Mpps | a plain UDP tunnel: 0.20 | 25 |\n",
-            "| both sleep | 32 / 79 | 2.00 / 3.00 | 18.00 / 50 |\n",
-            "| resident memory without guests, MiB | 120 |\n",
+            "| guest to TAP, 64 B, Mbit/s | 600 | peer: 800 | 0.75 (0.50..1.00) | 5 FAR |\n",
+            "| noise, Mbit/s | not measurable | | | 5 |\n",
+            "| too early, Mbit/s | none | one: 1.00 | | 5 FAR |\n",
+            "| alone, Mbit/s | 1.00 | | | 5 FAR |\n",
+            "| two peers, Mbit/s | 2.00 | one: 1.00 | 2.00 (2.00..2.00) | 5 FAR |\n",
+            "| two peers, Mbit/s | 2.00 | zero: none | | 5 FAR |\n",
+            "| its resident memory without guests, MiB | 120 | 3 |\n",
             "](pictures/ratios.svg)");
-    assertThat(root.resolve(APPENDIX)).content().contains("`./dev bench tail ");
+    assertThat(root.resolve(APPENDIX)).content().contains("`./dev bench frontend ");
     assertThat(readme())
         .contains(
             "silent port | 9.0 / 9.0 ms |",
             "two processors | 0.75 times as fast when sending, 0.75 when receiving |",
             "against a Linux bridge | 0.90 times as fast when sending, 0.90 when receiving |",
-            "| 0.75 to 2.25 times",
-            "`./dev bench all` at commit first.");
+            "| 0.75 to 1.50 times",
+            "`./dev bench all` at commit first (");
   }
 
   @Test
@@ -164,7 +166,7 @@ class SuiteRunTest {
     assertThat(run()).isOne();
 
     assertThat(numbers().lines().filter(line -> line.startsWith("old ")))
-        .containsExactly("old bridge.", "old bridge-loss.", "old bridge-cost.");
+        .containsExactly("old bridge.", "old bridge-cost.");
     assertThat(readme()).isEqualTo(marked("headlines"));
     assertThat(printed()).containsSubsequence("scale: done", "have failed", "bridge: exit code 1");
 
@@ -174,17 +176,17 @@ class SuiteRunTest {
 
     assertThat(launched).containsExactly("bridge");
     assertThat(numbers()).doesNotContain("\nold ");
-    assertThat(readme()).contains("at commit first and commit second.");
+    assertThat(readme()).containsSubsequence("at commit first (", ") and commit second (");
   }
 
   @Test
   void aResultThatLacksAFigureIsAFailure() throws Exception {
-    incomplete = "fabric";
+    incomplete = "bridge";
     assertThat(run()).isOne();
 
     assertThat(numbers().lines().filter(line -> line.startsWith("old ")))
-        .containsExactly("old fabric.", "old fabric-latency.");
-    assertThat(printed()).containsSubsequence("have failed", "fabric: ");
+        .containsExactly("old bridge.", "old bridge-cost.");
+    assertThat(printed()).containsSubsequence("have failed", "bridge: ");
   }
 
   @Test
@@ -203,18 +205,18 @@ class SuiteRunTest {
 
   @Test
   void onlyTheSelectedOnesRun() throws Exception {
-    assertThat(run("--only", "node,gso")).isZero();
+    assertThat(run("--only", "node,restart")).isZero();
 
-    assertThat(launched).containsExactly("gso", "node");
+    assertThat(launched).containsExactly("restart", "node");
     assertThat(numbers())
         .contains("old path.", "old ratios.")
-        .doesNotContain("old gso", "old node");
+        .doesNotContain("old restart", "old node");
     assertThat(printed()).contains("the chart: unchanged, because there is no result of path,");
   }
 
   @Test
   void aTableOnBothPagesIsRefused() throws IOException {
-    Files.writeString(root.resolve(APPENDIX), marked("tail") + marked("scale"));
+    Files.writeString(root.resolve(APPENDIX), marked("frontend") + marked("scale"));
 
     assertThatThrownBy(this::run).hasMessageContaining("scale is in both");
     assertThat(launched).isEmpty();
@@ -226,5 +228,26 @@ class SuiteRunTest {
 
     assertThatThrownBy(this::run).hasMessageContaining("<!-- bench scale -->");
     assertThat(launched).isEmpty();
+  }
+
+  @Test
+  void anOutageWithNineSamplesIsNotPublished() throws Exception {
+    change = json -> json.replace("\"times\": 10", "\"times\": 9");
+    assertThat(run()).isOne();
+    assertThat(numbers()).contains("old restart.");
+    assertThat(readme()).isEqualTo(marked("headlines"));
+    assertThat(printed()).contains("has 9 samples, and needs 10");
+  }
+
+  @Test
+  void theTablesOfAnUnpublishedBenchmarkArePrinted() throws Exception {
+    String before = numbers();
+    assertThat(run("--only", "fabric")).isZero();
+    assertThat(numbers()).isEqualTo(before);
+    assertThat(printed())
+        .contains(
+            "knows, ms | 1.80 | 2.50 | |\n",
+            "| 64 bytes, TLS | 5.00 Mpps | a plain UDP tunnel: 0.20 | 25 |\n",
+            "| both sleep | 32 / 79 | 2.00 / 3.00 | 18.00 / 50 |\n");
   }
 }
