@@ -8,6 +8,7 @@ module braid.bench {
   requires braid.kernel;
   requires braid.nic;
   requires braid.port;
+  requires braid.ssi;
   requires braid.vm;
   requires io.netty.buffer;
   requires io.netty.codec;

@@ -31,10 +31,11 @@ public final class Bench {
         DPDK's virtio-user front-end, in a loop, against our device and, in turn within the same
         run, against DPDK's net_vhost.
 
-             bench switch [the same options, without --jvm-arg]
+             bench switch [the same options, without --jvm-arg] [--traffic KIND]
 
         Two virtio-user that send to each other: through the switch of a `braid node`, and through
-        two net_vhost that only forward.
+        two net_vhost that only forward. KIND is ipv4 (default), ipv6, vlan, or uplink (one of the two
+        is the switch's uplink). With ipv6 and vlan our driver is the guest, with packed rings.
 
              bench frontend [the same, without --ring, --self-check, --jvm-arg]
 
@@ -120,7 +121,7 @@ public final class Bench {
   private static @Nullable Program program(String name) {
     return switch (name) {
       case "ring" -> args -> rates(args, Bench::loop);
-      case "switch" -> args -> rates(args, Bench::switching);
+      case "switch" -> Bench::switching;
       case "frontend" -> args -> rates(args, Bench::driving);
       case "latency" -> args -> new LatencyBench(TurnOptions.parse(args), System.out)::run;
       case "tail" -> args -> new LatencyBench(TurnOptions.parse(args, 1, 60), System.out)::tail;
@@ -265,12 +266,26 @@ public final class Bench {
     return new Contest.Loop(options.ring(), options.selfCheck(), options.jvmArgs());
   }
 
-  private static Contest switching(Options options) {
+  private static Run switching(List<String> args) {
+    int at = args.indexOf("--traffic");
+    if (at < 0) {
+      return rates(args, options -> switching(options, SwitchTraffic.IPV4));
+    }
+    if (at + 1 == args.size()) {
+      throw new IllegalArgumentException("--traffic needs a value");
+    }
+    SwitchTraffic traffic = SwitchTraffic.of(args.get(at + 1));
+    List<String> rest = new ArrayList<>(args);
+    rest.subList(at, at + 2).clear();
+    return rates(rest, options -> switching(options, traffic));
+  }
+
+  private static Contest switching(Options options, SwitchTraffic traffic) {
     if (!options.jvmArgs().isEmpty()) {
       throw new IllegalArgumentException(
           "--jvm-arg is for 'ring'; a node takes them from BRAID_JAVA_OPTIONS");
     }
-    return new Contest.Switch(options.ring(), options.selfCheck());
+    return new Contest.Switch(options.ring(), traffic, options.selfCheck());
   }
 
   private static Contest driving(Options options) {

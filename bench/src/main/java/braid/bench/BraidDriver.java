@@ -21,11 +21,22 @@ final class BraidDriver implements Side.Driver {
   ///
   /// @param spinNanos how long it looks for frames before it sleeps; [Long#MAX_VALUE]: never sleeps
   BraidDriver(Path socket, int cpu, long spinNanos) {
+    this(cpu, socket.toString(), Long.toString(spinNanos));
+  }
+
+  /// Connects it to two devices, which send each other that traffic. It never sleeps.
+  BraidDriver(List<Path> sockets, int cpu, SwitchTraffic traffic) {
+    this(
+        cpu,
+        sockets.getFirst().toString(),
+        Long.toString(Long.MAX_VALUE),
+        sockets.getLast().toString(),
+        traffic.word());
+  }
+
+  private BraidDriver(int cpu, String... args) {
     child =
-        PeerProcess.start(
-            "braid's driver",
-            JavaProcess.line(
-                LoopDriver.class, List.of(), socket.toString(), Long.toString(spinNanos)));
+        PeerProcess.start("braid's driver", JavaProcess.line(LoopDriver.class, List.of(), args));
     child.await(Pattern.compile("ready\n"), SECONDS);
     poller = child.pin(LoopDriver.WORKER, cpu);
   }

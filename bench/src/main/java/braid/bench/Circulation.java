@@ -2,11 +2,12 @@ package braid.bench;
 
 import braid.port.Cable;
 import braid.port.Counter;
-import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Port;
 import braid.port.Pump;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Objects;
 import org.HdrHistogram.Histogram;
 
@@ -16,12 +17,14 @@ import org.HdrHistogram.Histogram;
 ///
 /// **Thread**: the worker's, except [#frames].
 final class Circulation implements Pump {
-  private static final long OUR_MAC = 0x0200_0000_0001L;
-  private static final long OTHER_MAC = 0x0200_0000_0002L;
-  private static final int TEST_PROTOCOL = 0x88b5; // IEEE 802: for local experiments
+  /// Two local addresses, and IEEE 802's type for local experiments.
+  private static final String TEST_HEADER = "02000000000202000000000188b5";
+
   private static final int DIGITS = 3;
 
   private final Port port;
+  private final Port back;
+  private final byte[] header;
   private final FramePool pool;
   private final Frame[] batch = new Frame[Cable.BATCH];
   private final Counter frames = new Counter("frames");
@@ -33,7 +36,15 @@ final class Circulation implements Pump {
   /// @param port that is up
   /// @param pool for the first frames
   Circulation(Port port, FramePool pool) {
+    this(port, port, pool, HexFormat.of().parseHex(TEST_HEADER));
+  }
+
+  /// @param back returns the frames; another pump must flush it, unless it is `port`
+  /// @param header the first bytes of each frame
+  Circulation(Port port, Port back, FramePool pool, byte[] header) {
     this.port = port;
+    this.back = back;
+    this.header = header;
     this.pool = pool;
     nanos.setAutoResize(true);
   }
@@ -48,11 +59,7 @@ final class Circulation implements Pump {
     nanos.reset();
     for (int i = 0; i < count; i++) {
       Frame frame = Objects.requireNonNull(pool.take(), "all earlier frames came back");
-      frame.plainHeader();
-      frame.write(new byte[bytes]);
-      frame.putMac(0, OTHER_MAC);
-      frame.putMac(Ethernet.SOURCE, OUR_MAC);
-      frame.put16(2 * 6, TEST_PROTOCOL);
+      frame.write(Arrays.copyOf(header, bytes));
       batch[0] = frame;
       port.send(batch, 1);
     }
@@ -77,7 +84,7 @@ final class Circulation implements Pump {
 
   @Override
   public int pump() {
-    int count = port.receive(batch, Math.min(Cable.BATCH, port.room()));
+    int count = back.receive(batch, Math.min(Cable.BATCH, port.room()));
     if (count > 0) {
       if (timed) {
         long now = System.nanoTime();

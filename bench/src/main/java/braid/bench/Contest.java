@@ -1,5 +1,6 @@
 package braid.bench;
 
+import braid.vm.JavaProcess;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -22,6 +23,11 @@ interface Contest {
   /// How long our side runs before the first sample, so that its code is compiled.
   int warmMillis();
 
+  /// The same for the other side.
+  default int peerWarmMillis() {
+    return 100;
+  }
+
   /// Starts our side.
   ///
   /// @param directory for its sockets
@@ -32,8 +38,8 @@ interface Contest {
   /// @param directory for its sockets
   Side peer(Path directory);
 
-  private static Side netVhost(Path directory, RingKind ring, String... names) {
-    List<Path> sockets = List.of(names).stream().map(directory::resolve).toList();
+  private static Side netVhost(Path directory, RingKind ring, String name) {
+    List<Path> sockets = List.of(directory.resolve(name));
     return new Side(new Side.NetVhost(sockets, DEVICE_CPU), sockets, FRONT_CPU, ring);
   }
 
@@ -109,10 +115,18 @@ interface Contest {
   ///
   /// @param ring      what the front-ends ask for
   /// @param selfCheck net_vhost on both sides
-  record Switch(RingKind ring, boolean selfCheck) implements Contest {
+  record Switch(RingKind ring, SwitchTraffic traffic, boolean selfCheck) implements Contest {
     @Override
     public String path() {
-      return ring.path + "-switch";
+      String rings = (traffic.needsOurDriver() ? RingKind.PACKED : ring).path;
+      return rings + "-switch" + (traffic == SwitchTraffic.IPV4 ? "" : ", " + traffic.word());
+    }
+
+    @Override
+    public String subject() {
+      return traffic.needsOurDriver()
+          ? "our driver against braid, beside net_vhost"
+          : Contest.super.subject();
     }
 
     /// A node compiles later: it must not take processors from its guests at its start.
@@ -123,16 +137,34 @@ interface Contest {
 
     @Override
     public Side ours(Path directory) {
-      if (selfCheck) {
-        return netVhost(directory, ring, "ours0", "ours1");
-      }
       List<Path> sockets = List.of(directory.resolve("ours0"), directory.resolve("ours1"));
-      return new Side(new NodeDevice(directory, sockets, DEVICE_CPU, ""), sockets, FRONT_CPU, ring);
+      if (selfCheck) {
+        return side(new Side.NetVhost(sockets, DEVICE_CPU), sockets);
+      }
+      if (traffic == SwitchTraffic.UPLINK) {
+        String[] args = sockets.stream().map(Path::toString).toArray(String[]::new);
+        return side(
+            new Side.Braid(JavaProcess.line(UplinkBackend.class, List.of(), args), DEVICE_CPU),
+            sockets);
+      }
+      return side(new NodeDevice(directory, sockets, DEVICE_CPU, ""), sockets);
     }
 
     @Override
     public Side peer(Path directory) {
-      return netVhost(directory, ring, "peer0", "peer1");
+      List<Path> sockets = List.of(directory.resolve("peer0"), directory.resolve("peer1"));
+      return side(new Side.NetVhost(sockets, DEVICE_CPU), sockets);
+    }
+
+    @Override
+    public int peerWarmMillis() {
+      return traffic.needsOurDriver() ? 3_000 : Contest.super.peerWarmMillis();
+    }
+
+    private Side side(Side.Device device, List<Path> sockets) {
+      return traffic.needsOurDriver()
+          ? new Side(device, () -> new BraidDriver(sockets, FRONT_CPU, traffic))
+          : new Side(device, sockets, FRONT_CPU, ring);
     }
   }
 }

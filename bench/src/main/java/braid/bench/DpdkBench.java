@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -20,7 +21,7 @@ import java.util.TreeMap;
 ///
 /// One fork = all processes restarted (a JVM's compiler decides differently each time, and so does
 /// the placement of memory). Within a fork, per size: warm up, then pairs in the order AB, BA,
-/// AB... until enough are valid or the size's slice of time is over.
+/// AB... until one state of the machine has enough valid ones, or the size's slice of time is over.
 final class DpdkBench {
   private static final int WARM_MILLIS = 2_000;
   private static final int SETTLE_MILLIS = 100;
@@ -103,8 +104,9 @@ final class DpdkBench {
   }
 
   private void runSize(int fork, int size, Side ours, Side peer, StateProbe probe, long end) {
-    peer.measure(size, SETTLE_MILLIS, 100);
+    peer.measure(size, contest.peerWarmMillis(), 100);
     double before = probe.rttNanos();
+    Map<MachineState, Integer> counts = new EnumMap<>(MachineState.class);
     int valid = 0;
     for (int i = 0; valid < options.pairs() && (i == 0 || System.nanoTime() < end); i++) {
       boolean oursFirst = i % 2 == 0;
@@ -122,7 +124,7 @@ final class DpdkBench {
         if (statistic != null) {
           statistic.add(state, pair);
         }
-        valid++;
+        valid = Math.max(valid, counts.merge(state, 1, Integer::sum));
       } else {
         rejected++;
       }

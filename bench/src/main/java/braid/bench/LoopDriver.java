@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Our driver as a process: the front-end of a device that returns all frames ([Circulation]).
 ///
@@ -30,18 +32,19 @@ final class LoopDriver {
   private static final long PATIENCE_NANOS = 10_000_000_000L;
 
   private final Worker worker;
-  private final Circulation circulation;
+  private final List<Circulation> circulations;
   private final Brake brake;
 
-  private LoopDriver(Worker worker, Circulation circulation) {
+  private LoopDriver(Worker worker, List<Circulation> circulations) {
     this.worker = worker;
-    this.circulation = circulation;
+    this.circulations = circulations;
     this.brake = new Brake(worker);
   }
 
   /// See the class.
   ///
-  /// @param args the socket's path; how many ns the worker looks for frames before it sleeps
+  /// @param args the socket's path; how many ns the worker looks for frames before it sleeps;
+  ///     optionally a second socket, and the [SwitchTraffic] between the two
   public static void main(String[] args) throws IOException {
     IoUring ring = new IoUring(URING_OPERATIONS);
     try (DmaMemory memory = DmaMemory.shared(DmaMemory.BYTES_DEFAULT);
@@ -49,12 +52,22 @@ final class LoopDriver {
       VirtioNetPort port = BenchDriver.open(Path.of(args[0]), memory, worker, RING);
       FramePool pool =
           new FramePool(memory.take(FramePool.bytesFor(RING, FRAME_BYTES), 64), FRAME_BYTES, 0);
-      Circulation circulation = new Circulation(port, pool);
-      worker.add(circulation);
+      List<VirtioNetPort> ports = new ArrayList<>(List.of(port));
+      List<Circulation> circulations = List.of(new Circulation(port, pool));
+      if (args.length > 2) {
+        VirtioNetPort other = BenchDriver.open(Path.of(args[2]), memory, worker, RING);
+        SwitchTraffic traffic = SwitchTraffic.of(args[3]);
+        ports.add(other);
+        circulations =
+            List.of(
+                new Circulation(port, other, pool, traffic.header(0)),
+                new Circulation(other, port, pool, traffic.header(1)));
+      }
+      circulations.forEach(worker::add);
       worker.start();
-      worker.submit(() -> port.watch(ring));
-      new LoopDriver(worker, circulation).serve();
-      worker.run(port::close);
+      worker.submit(() -> ports.forEach(each -> each.watch(ring)));
+      new LoopDriver(worker, circulations).serve();
+      worker.run(() -> ports.forEach(VirtioNetPort::close));
     }
   }
 
@@ -72,14 +85,18 @@ final class LoopDriver {
     return switch (command[0]) {
       case "start" -> start(Integer.parseInt(command[1]), Integer.parseInt(command[2]));
       case "stop" -> stop();
-      case "frames" -> "frames " + circulation.frames() + " at " + System.nanoTime();
-      case "times" -> RoundTrips.line(worker.call(() -> circulation.nanos().copy()));
+      case "frames" -> "frames " + frames() + " at " + System.nanoTime();
+      case "times" -> RoundTrips.line(worker.call(() -> circulations.getFirst().nanos().copy()));
       default -> "unknown command " + command[0];
     };
   }
 
+  private long frames() {
+    return circulations.stream().mapToLong(Circulation::frames).sum();
+  }
+
   private String stop() {
-    worker.run(circulation::end);
+    worker.run(() -> circulations.forEach(Circulation::end));
     Side.sleep(SETTLE_MILLIS); // all frames come back
     brake.pull();
     return "done";
@@ -88,13 +105,13 @@ final class LoopDriver {
   /// A device may lose frames while it starts.
   private String start(int bytes, int count) {
     brake.release();
-    long before = circulation.frames();
+    long before = frames();
     long began = System.nanoTime();
-    while (circulation.frames() == before) {
+    while (frames() == before) {
       if (System.nanoTime() - began > PATIENCE_NANOS) {
         throw new IllegalStateException("no frame comes back from the device");
       }
-      worker.run(() -> circulation.begin(bytes, count));
+      worker.run(() -> circulations.forEach(each -> each.begin(bytes, count)));
       Side.sleep(SETTLE_MILLIS);
     }
     return "done";

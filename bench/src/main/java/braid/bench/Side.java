@@ -93,11 +93,14 @@ final class Side implements AutoCloseable {
     /// @param spinNanos how long it looks for frames before it sleeps; [Long#MAX_VALUE]: never
     ///     sleeps
     Braid(Path socket, int cpu, long spinNanos, List<String> jvmArgs) {
-      child =
-          PeerProcess.start(
-              "braid",
-              JavaProcess.line(
-                  LoopBackend.class, jvmArgs, socket.toString(), Long.toString(spinNanos)));
+      this(
+          JavaProcess.line(LoopBackend.class, jvmArgs, socket.toString(), Long.toString(spinNanos)),
+          cpu);
+    }
+
+    /// @param line starts a [LoopBackend] or an [UplinkBackend]
+    Braid(List<String> line, int cpu) {
+      child = PeerProcess.start("braid", line);
       child.await(Pattern.compile("ready\n"), SECONDS);
       poller = child.pin(LoopBackend.WORKER, cpu);
     }
