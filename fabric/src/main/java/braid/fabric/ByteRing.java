@@ -100,6 +100,11 @@ public final class ByteRing {
     return counters[WRITTEN];
   }
 
+  /// Whether bytes were put since the last [#publish].
+  boolean unpublished() {
+    return counters[WRITTEN] != counters[PUBLISHED];
+  }
+
   /// Discards the bytes put since [#mark], none of which was published.
   void reset(long mark) {
     assert mark >= counters[PUBLISHED] : "published already";

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// The small records of one end: written when the byte ring has room, merged while it has none.
 ///
 /// While the worker is busy anyway, an ACK waits a little to acknowledge more frames at once: each
-/// ACK costs the I/O threads of both nodes a TLS record and a system call. The worker's.
+/// ACK costs the I/O threads of both nodes a TLS record and a system call. Beside a frame it costs
+/// neither, so it then leaves at once. The worker's.
 final class Outbox {
   /// How long an ACK may wait while there is other work.
   private static final long ANSWER_NANOS = 50_000;
@@ -100,7 +101,7 @@ final class Outbox {
   /// Writes the records that are due.
   void flush(ByteRing to, Receiver receiver, long now) {
     if (receiver.answerDue()) {
-      if (receiver.answerUrgent() || now >= answerAt) {
+      if (to.unpublished() || receiver.answerUrgent() || now >= answerAt) {
         answer(to, receiver);
       } else if (answerAt == Long.MAX_VALUE) {
         answerAt = now + ANSWER_NANOS;

@@ -72,6 +72,24 @@ class FabricSessionTest {
   }
 
   @Test
+  void aReplyCarriesTheAcknowledgement() {
+    try (Lab lab = lab().up()) {
+      lab.send(lab.a, lab.frame(1, 60));
+      lab.wire.move(1 << 20, 0);
+      lab.take(lab.b(), lab.got);
+      assertThat(lab.a.pending()).isOne();
+
+      lab.send(lab.b(), lab.frame(2, 60));
+      lab.wire.move(0, 1 << 20);
+      lab.take(lab.a, lab.got);
+
+      assertThat(lab.got).containsExactly(1, 2);
+      assertThat(lab.a.pending()).isZero();
+      lab.settle();
+    }
+  }
+
+  @Test
   void theVirtioHeaderTravels() {
     try (Lab lab = lab().up()) {
       Frame gso = lab.frame(7, 3000);
