@@ -203,14 +203,14 @@ public final class BondUnit implements BondListener {
     return plan;
   }
 
-  /// Reads which VLANs its guests have recently sent in.
+  /// Reads which VLANs its guests have recently sent in; on the worker.
   public void readVlans() {
     boolean aged = Clock.SYSTEM.nanos() - vlansAgedAt > VLAN_AGE.toNanos();
     if (aged) {
       vlansAgedAt = Clock.SYSTEM.nanos();
-      threads.run(vlanUse::age);
+      vlanUse.age();
     }
-    vlansSent = threads.call(vlanUse::ids);
+    vlansSent = vlanUse.ids();
   }
 
   /// The VLANs of its guests, the configured ones first.

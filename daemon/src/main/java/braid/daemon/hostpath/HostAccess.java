@@ -33,6 +33,7 @@ public final class HostAccess {
   private final HostPath path;
   private @Nullable PacketSocket socket;
   private @Nullable HostInjector injector;
+  private Sharing inForce = Sharing.NONE;
 
   /// Index of the interface that [#injector] leads to.
   private int target;
@@ -134,7 +135,10 @@ public final class HostAccess {
   }
 
   private void share(Sharing sharing, @Nullable HostInjector next) {
-    threads.run(() -> path.share(sharing));
+    if (!sharing.equals(inForce)) {
+      threads.run(() -> path.share(sharing));
+      inForce = sharing;
+    }
     if (injector != null && injector != next) {
       injector.close();
     }
@@ -146,8 +150,11 @@ public final class HostAccess {
 
   /// Without a link all users leave, and are not heard doing so.
   private void sweep(boolean up) {
-    int[] known = injector == null ? new int[0] : inherited;
+    int[] known = inherited;
     inherited = new int[0];
+    if (injector == null) {
+      return; // The table is empty without one.
+    }
     threads.run(
         () -> {
           Stations stations = path.stations();
@@ -161,7 +168,7 @@ public final class HostAccess {
   }
 
   private void filter() {
-    int[] stations = threads.call(() -> path.stations().toArray());
+    int[] stations = injector == null ? new int[0] : threads.call(() -> path.stations().toArray());
     if (socket == null || Arrays.equals(stations, filtered)) {
       return;
     }

@@ -73,7 +73,7 @@ public final class HostPath extends ThroughPort {
   void share(Sharing next) {
     sharing = next;
     if (next.injector == null) {
-      stations.clear();
+      stations().clear();
     }
   }
 

@@ -122,7 +122,10 @@ public final class Planning {
   /// The configuration, the host or the directory may have changed: reads what the plan needs of
   /// the host, and makes the plan.
   void follow() {
-    wiring.allBonds().forEach(BondUnit::readVlans);
+    List<BondUnit> bonds = List.copyOf(wiring.allBonds());
+    if (!bonds.isEmpty()) {
+      threads.run(() -> bonds.forEach(BondUnit::readVlans));
+    }
     beacons.follow(wiring.nics(), cluster.map(), facts.vlans(), facts::guestOn, plan.lookups());
     replan();
     if (beacons.open()) {
