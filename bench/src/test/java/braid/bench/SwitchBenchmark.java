@@ -40,11 +40,12 @@ public class SwitchBenchmark {
       batch[i].write(Arrays.copyOf(SwitchTraffic.of(traffic).header(0), 64));
     }
     Switch hub = new Switch("switch", SwitchConfig.DEFAULT, new SimClock(1_000_000_000));
-    receiver = hub.attach("to", SwitchPortConfig.guest(batch[0].mac(Ethernet.DESTINATION)));
+    receiver =
+        hub.attach("to", SwitchPortConfig.guest(batch[0].mac(Ethernet.DESTINATION)).trunk(true));
     sender =
         traffic.equals("uplink")
             ? hub.uplink()
-            : hub.attach("from", SwitchPortConfig.guest(batch[0].mac(Ethernet.SOURCE)));
+            : hub.attach("from", SwitchPortConfig.guest(batch[0].mac(Ethernet.SOURCE)).trunk(true));
   }
 
   /// Into one port and out of the other.
