@@ -87,7 +87,7 @@ public final class UplinkWays {
     return all;
   }
 
-  /// In the order of what they moved between a guest and a wire (docs/numbers.md); AF_XDP is last,
+  /// In the order of what they moved between a guest and a wire (`bench uplink`); AF_XDP is last,
   /// because it cuts TCP's large frames itself.
   private List<Way> of(Link link, String nic) {
     String eth = link.name();
