@@ -50,6 +50,7 @@ final class BridgeSoak {
     }
   }
 
+  private final Timeline timeline = new Timeline(System.out);
   private final BridgeCluster cluster;
   private final List<Machine> hosts;
   private final RandomGenerator random;
@@ -95,7 +96,7 @@ final class BridgeSoak {
   }
 
   private Result run(int faults) {
-    Timeline timeline = new Timeline(System.out);
+
     List<Child> traffic = startTraffic();
     Duration slowest = Duration.ZERO;
     int injected = 0;
@@ -160,7 +161,17 @@ final class BridgeSoak {
     hosts.stream()
         .filter(host -> !broken.containsKey(host))
         .flatMap(host -> Stream.of(container(host), cluster.address(host)))
-        .forEach(cluster::awaitPing);
+        .forEach(this::awaitPing);
+  }
+
+  /// Names a slow address, so that the log shows the cause of a missed bound.
+  private void awaitPing(String address) {
+    long began = System.nanoTime();
+    cluster.awaitPing(address);
+    Duration took = Duration.ofNanos(System.nanoTime() - began);
+    if (took.toSeconds() >= 1) {
+      timeline.say("gateway", address + " has answered after " + took.toMillis() + " ms");
+    }
   }
 
   private boolean runs(Machine host) {
