@@ -121,7 +121,7 @@ public final class Bench {
   private static @Nullable Program program(String name) {
     return switch (name) {
       case "ring" -> args -> rates(args, Bench::loop);
-      case "switch" -> Bench::switching;
+      case "switch" -> args -> rates(args, Bench::switching);
       case "frontend" -> args -> rates(args, Bench::driving);
       case "latency" -> args -> new LatencyBench(TurnOptions.parse(args), System.out)::run;
       case "tail" -> args -> new LatencyBench(TurnOptions.parse(args, 1, 60), System.out)::tail;
@@ -146,7 +146,11 @@ public final class Bench {
 
   private static Run rates(List<String> args, Function<Options, Contest> contest) {
     Options options = Options.parse(args);
-    return new DpdkBench(contest.apply(options), options, System.out)::run;
+    Contest chosen = contest.apply(options);
+    if (options.traffic() != SwitchTraffic.IPV4 && !(chosen instanceof Contest.Switch)) {
+      throw new IllegalArgumentException("--traffic is for 'switch'");
+    }
+    return new DpdkBench(chosen, options, System.out)::run;
   }
 
   private Bench() {}
@@ -159,6 +163,7 @@ public final class Bench {
   /// @param pairs     valid pairs wanted per size and fork
   /// @param sizes     frame sizes in bytes, without FCS
   /// @param ring      what the front-end asks for
+  /// @param traffic   the frames of `bench switch`
   /// @param selfCheck net_vhost on both sides
   /// @param jvmArgs   further arguments of our device's JVM
   record Options(
@@ -168,6 +173,7 @@ public final class Bench {
       int pairs,
       List<Integer> sizes,
       RingKind ring,
+      SwitchTraffic traffic,
       boolean selfCheck,
       List<String> jvmArgs) {
 
@@ -178,6 +184,7 @@ public final class Bench {
       int pairs = 8;
       List<Integer> sizes = List.of(64, 256, 1500);
       RingKind ring = RingKind.SPLIT;
+      SwitchTraffic traffic = SwitchTraffic.IPV4;
       boolean selfCheck = false;
       List<String> jvmArgs = new ArrayList<>();
       for (int i = 0; i < args.size(); i++) {
@@ -189,7 +196,14 @@ public final class Bench {
             pairs = 3;
           }
           case "--self-check" -> selfCheck = true;
-          case "--json", "--minutes", "--forks", "--pairs", "--sizes", "--ring", "--jvm-arg" -> {
+          case "--json",
+              "--minutes",
+              "--forks",
+              "--pairs",
+              "--sizes",
+              "--ring",
+              "--traffic",
+              "--jvm-arg" -> {
             if (++i == args.size()) {
               throw new IllegalArgumentException(name + " needs a value");
             }
@@ -201,13 +215,15 @@ public final class Bench {
               case "--pairs" -> pairs = (int) number(name, value, 1, 1000);
               case "--sizes" -> sizes = sizes(value);
               case "--ring" -> ring = RingKind.of(value);
+              case "--traffic" -> traffic = SwitchTraffic.of(value);
               default -> jvmArgs.add(value);
             }
           }
           default -> throw new IllegalArgumentException("unknown option " + name);
         }
       }
-      return new Options(json, minutes, forks, pairs, sizes, ring, selfCheck, List.copyOf(jvmArgs));
+      return new Options(
+          json, minutes, forks, pairs, sizes, ring, traffic, selfCheck, List.copyOf(jvmArgs));
     }
 
     private static List<Integer> sizes(String list) {
@@ -266,26 +282,16 @@ public final class Bench {
     return new Contest.Loop(options.ring(), options.selfCheck(), options.jvmArgs());
   }
 
-  private static Run switching(List<String> args) {
-    int at = args.indexOf("--traffic");
-    if (at < 0) {
-      return rates(args, options -> switching(options, SwitchTraffic.IPV4));
+  private static Contest switching(Options options) {
+    if (options.traffic().needsOurDriver() && options.ring() != RingKind.SPLIT) {
+      throw new IllegalArgumentException(
+          "--ring is not for ipv6 and vlan, where our driver is the guest and uses packed rings");
     }
-    if (at + 1 == args.size()) {
-      throw new IllegalArgumentException("--traffic needs a value");
-    }
-    SwitchTraffic traffic = SwitchTraffic.of(args.get(at + 1));
-    List<String> rest = new ArrayList<>(args);
-    rest.subList(at, at + 2).clear();
-    return rates(rest, options -> switching(options, traffic));
-  }
-
-  private static Contest switching(Options options, SwitchTraffic traffic) {
     if (!options.jvmArgs().isEmpty()) {
       throw new IllegalArgumentException(
           "--jvm-arg is for 'ring'; a node takes them from BRAID_JAVA_OPTIONS");
     }
-    return new Contest.Switch(options.ring(), traffic, options.selfCheck());
+    return new Contest.Switch(options.ring(), options.traffic(), options.selfCheck());
   }
 
   private static Contest driving(Options options) {

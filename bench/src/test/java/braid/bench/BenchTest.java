@@ -57,4 +57,13 @@ class BenchTest {
     assertThat(ResultFile.text(Map.of("a\"b", List.of(1, 0.5, true, "x\ny"))))
         .isEqualTo("{\n  \"a\\\"b\": [\n    1,\n    0.500,\n    true,\n    \"x\\ny\"\n  ]\n}\n");
   }
+
+  @Test
+  void anOptionThatWouldHaveNoEffectIsRefused() {
+    assertThatThrownBy(
+            () -> Bench.check(List.of("switch", "--traffic", "vlan", "--ring", "packed-in-order")))
+        .hasMessageStartingWith("--ring");
+    assertThatThrownBy(() -> Bench.check(List.of("ring", "--traffic", "vlan")))
+        .hasMessageStartingWith("--traffic");
+  }
 }

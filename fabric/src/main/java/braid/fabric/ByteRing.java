@@ -136,11 +136,10 @@ public final class ByteRing {
   ///
   /// @return false when there was nothing new
   public boolean publish() {
-    long written = counters[WRITTEN];
-    if (written == counters[PUBLISHED]) { // nobody else writes it
+    if (!unpublished()) {
       return false;
     }
-    LONG.setRelease(counters, PUBLISHED, written);
+    LONG.setRelease(counters, PUBLISHED, counters[WRITTEN]);
     return true;
   }
 

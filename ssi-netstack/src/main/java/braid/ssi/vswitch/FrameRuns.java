@@ -1,5 +1,8 @@
 package braid.ssi.vswitch;
 
+import static braid.ssi.vswitch.SourceGuard.IPV6_BYTES;
+import static braid.ssi.vswitch.SourceGuard.IPV6_NEXT;
+
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Memory;
@@ -11,8 +14,7 @@ import braid.port.VlanTag;
 /// their zone, their Ethernet header, the tag and IPv6's next header, and no offload writes into
 /// those headers. Of such a frame neither [IngressFilter] nor [SourceGuard] uses anything else.
 final class FrameRuns {
-  private static final int IPV6_BYTES = 40;
-  private static final int IPV6_NEXT = 6;
+
   private static final int TCP = 6;
   private static final int UDP = 17;
 
@@ -36,34 +38,19 @@ final class FrameRuns {
     if (type != Ethernet.TYPE_IPV4 && next != TCP && next != UDP) {
       return from + 1;
     }
-    int end = endOfSameHeader(frames, from, to, headers);
-    if (vlan != VlanTag.NONE) {
-      end = endOfSameField(frames, from, end, Ethernet.HEADER_BYTES, -1);
-    }
-    return ipv6 ? endOfSameField(frames, from, end, ip + IPV6_NEXT, 0xff) : end;
-  }
-
-  private static int endOfSameHeader(Frame[] frames, int from, int to, int headers) {
-    Frame first = frames[from];
     long destination = Memory.getLong(first.head());
     long sourceAndType = Memory.getLong(first.head() + Ethernet.SOURCE);
+    boolean tagged = vlan != VlanTag.NONE;
+    int tagAndType = tagged ? Memory.getInt(first.head() + Ethernet.HEADER_BYTES) : 0;
     for (int i = from + 1; i < to; i++) {
       Frame frame = frames[i];
+      long head = frame.head();
       if (!fixed(frame, headers)
           || frame.zone() != first.zone()
-          || Memory.getLong(frame.head()) != destination
-          || Memory.getLong(frame.head() + Ethernet.SOURCE) != sourceAndType) {
-        return i;
-      }
-    }
-    return to;
-  }
-
-  /// @param mask selects bits of the four bytes at `offset`, little-endian
-  private static int endOfSameField(Frame[] frames, int from, int to, int offset, int mask) {
-    int field = Memory.getInt(frames[from].head() + offset);
-    for (int i = from + 1; i < to; i++) {
-      if (((Memory.getInt(frames[i].head() + offset) ^ field) & mask) != 0) {
+          || Memory.getLong(head) != destination
+          || Memory.getLong(head + Ethernet.SOURCE) != sourceAndType
+          || (tagged && Memory.getInt(head + Ethernet.HEADER_BYTES) != tagAndType)
+          || (ipv6 && Memory.getByte(head + ip + IPV6_NEXT) != (byte) next)) {
         return i;
       }
     }

@@ -100,6 +100,19 @@ class SwitchRunTest {
     rig.close();
   }
 
+  /// Otherwise a guest that alternates two VLANs would cause quadratic work.
+  @ParameterizedTest
+  @CsvSource({"9, 6", "7, 17"})
+  void theSearchReadsNothingBehindTheFirstFrameThatDiffers(int tag, int protocol) {
+    Frame first = pools.frame(bytes(new Flow(A, FAR, 7, Ethernet.TYPE_IPV6, 6), new Random(1)));
+    Frame other =
+        pools.frame(bytes(new Flow(A, FAR, tag, Ethernet.TYPE_IPV6, protocol), new Random(1)));
+
+    assertThat(FrameRuns.end(new Frame[] {first, other, null}, 0, 3)).isEqualTo(1);
+    first.release();
+    other.release();
+  }
+
   private SwitchRig rig(int vlan, boolean trunk) {
     SwitchRig rig = new SwitchRig(pools, SwitchConfig.DEFAULT);
     rig.hub.attach("a", SwitchPortConfig.guest(A).vlan(vlan).trunk(trunk));

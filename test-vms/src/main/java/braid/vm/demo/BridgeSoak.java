@@ -96,7 +96,6 @@ final class BridgeSoak {
   }
 
   private Result run(int faults) {
-
     List<Child> traffic = startTraffic();
     Duration slowest = Duration.ZERO;
     int injected = 0;
