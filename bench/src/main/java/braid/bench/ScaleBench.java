@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.DoubleSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// `bench scale`: what idle guests of a `braid node` cost, and what a busy one loses by them; then
@@ -91,8 +92,14 @@ final class ScaleBench {
             .toList();
     processes.forEach(process -> process.await(Pattern.compile("ready\n"), SECONDS));
     long began = System.nanoTime();
-    for (int i = 0; i < sockets.size(); i++) {
-      processes.get(i % ATTACHING).say(sockets.get(i).toString());
+    // One call for each process, because a second one would discard the first answers.
+    for (int i = 0; i < ATTACHING; i++) {
+      processes
+          .get(i)
+          .say(
+              IntStream.iterate(i, n -> n < sockets.size(), n -> n + ATTACHING)
+                  .mapToObj(n -> sockets.get(n).toString())
+                  .collect(Collectors.joining("\n")));
     }
     for (int i = 0; i < sockets.size(); i++) {
       processes.get(i % ATTACHING).await(ATTACHED, SECONDS);
