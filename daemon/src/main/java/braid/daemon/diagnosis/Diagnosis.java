@@ -17,18 +17,21 @@ import braid.daemon.config.Field;
 import braid.daemon.config.MemberPattern;
 import braid.daemon.config.NicSpec;
 import braid.daemon.guest.GuestUnit;
+import braid.daemon.host.SocketReach;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.uplink.BridgeWiring;
 import braid.daemon.uplink.NicUnit;
 import braid.daemon.wiring.Wiring;
 import braid.directory.NicMap;
 import braid.host.NetDevice;
+import braid.port.Port;
 import braid.port.text.ShellWord;
 import braid.ssi.MemberState;
 import braid.ssi.MemberStatus;
 import braid.ssi.Standing;
 import braid.ssi.plan.MemberPlan;
 import braid.ssi.plan.PlanRule;
+import braid.ssi.vswitch.Switch;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -148,7 +151,6 @@ public final class Diagnosis {
     Set<String> names = new HashSet<>();
     for (GuestUnit guest : wiring.guests()) {
       String name = guest.spec().name();
-      names.add(name);
       if (!guest.refusal().isEmpty()) {
         found.add(
             Condition.of(
@@ -157,7 +159,12 @@ public final class Diagnosis {
                 Level.FAULT,
                 "guest " + name + " is kept off the network: " + guest.refusal()));
       }
-      int ends = repeats.often(name, guest.hungUp(), now);
+      long hungUp = guest.hungUp();
+      int ends = 0;
+      if (hungUp > 0) {
+        names.add(name);
+        ends = repeats.often(name, hungUp, now);
+      }
       Optional<String> flapping = guest.vhost().flatMap(vhost -> vhost.server().flapping());
       if (flapping.isPresent()) {
         found.add(flapping(name, flapping.get()));
@@ -184,7 +191,7 @@ public final class Diagnosis {
     // Guests with sockets in one directory are one condition, checked once.
     found.addAll(
         wiring.guests().stream()
-            .flatMap(guest -> guest.reach().stream())
+            .<SocketReach>mapMulti((guest, next) -> guest.reach().ifPresent(next))
             .distinct()
             .flatMap(reach -> reach.closed().stream())
             .collect(Collectors.toMap(Condition::subject, each -> each, (one, _) -> one))
@@ -213,11 +220,16 @@ public final class Diagnosis {
 
   /// On the worker: the guests with more stations than their bond keeps.
   private List<String> overflowing() {
+    Set<String> ports = new HashSet<>();
+    for (BondUnit bond : wiring.bonds()) {
+      Switch hub = bond.outlet().hub();
+      hub.ports().stream().map(Port::name).filter(hub::overflows).forEach(ports::add);
+    }
+    if (ports.isEmpty()) {
+      return List.of();
+    }
     return wiring.guests().stream()
-        .filter(
-            guest ->
-                wiring.bonds().stream()
-                    .anyMatch(bond -> bond.outlet().hub().overflows(guest.endName())))
+        .filter(guest -> ports.contains(guest.endName()))
         .map(guest -> guest.spec().name())
         .toList();
   }

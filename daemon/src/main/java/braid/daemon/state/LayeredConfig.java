@@ -247,7 +247,9 @@ public final class LayeredConfig {
     Map<String, String> unfit = new TreeMap<>();
     if (!bystander) {
       for (GuestSpec guest : running().guests()) {
-        attempt(unfit, "devices of " + guest, () -> addDevices(guest));
+        if (guest.perNic().on()) {
+          attempt(unfit, "devices of " + guest, () -> addDevices(guest));
+        }
       }
       if (layers.config.autoGuests() != null) {
         followDomains(unfit);

@@ -207,11 +207,15 @@ public final class Wiring {
 
   /// The guests on vhost-user sockets; any thread.
   public List<VhostAttachment> vhosts() {
-    return guests.values().stream().flatMap(guest -> guest.vhost().stream()).toList();
+    return guests.values().stream()
+        .<VhostAttachment>mapMulti((guest, next) -> guest.vhost().ifPresent(next))
+        .toList();
   }
 
   private List<KernelAttachment> taps() {
-    return guests.values().stream().flatMap(guest -> guest.tap().stream()).toList();
+    return guests.values().stream()
+        .<KernelAttachment>mapMulti((guest, next) -> guest.tap().ifPresent(next))
+        .toList();
   }
 
   private void followTaps(HostView host) {
