@@ -183,7 +183,7 @@ final class GuestWiring implements BondListener {
     }
     process.nicSwitch().carrier(LinkState.UP);
     NodeProcess.empty(process.nicSwitch().uplink());
-    if (hub.copiesAvailable() != SwitchConfig.DEFAULT.copyFrames()) {
+    if (hub.copiesInUse() != 0) {
       throw new Violation("copies of the guest's switch are missing");
     }
     for (FabricPort remote : remotes) {

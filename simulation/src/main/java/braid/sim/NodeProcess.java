@@ -193,7 +193,7 @@ final class NodeProcess implements SessionHandler, FabricEnd {
     if (!nicPort.balanced()) {
       throw new Violation("node " + host.name() + ": frames of its NIC are missing");
     }
-    if (nicSwitch.copiesAvailable() != SwitchConfig.NIC.copyFrames()) {
+    if (nicSwitch.copiesInUse() != 0) {
       throw new Violation("node " + host.name() + ": copies of its NIC's switch are missing");
     }
     arena.close();

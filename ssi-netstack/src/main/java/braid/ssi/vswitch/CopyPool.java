@@ -8,17 +8,21 @@ import braid.port.Memory;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The memory for a switch's copies of frames.
 ///
 /// A copy has its first 2 KiB in its head and the rest in blocks of 8 KiB, so a jumbo frame takes
-/// one block and the longest frame eight. There are as many blocks as copies. Each is allocated at
-/// its first use: a switch without large frames has none.
+/// one block and the longest frame eight. Each block is allocated at its first use: a switch
+// without
+/// large frames has none. The pool grows with the number of ports, and never shrinks.
 ///
 /// **Thread**: the worker's.
 final class CopyPool implements FrameSource {
+  private static final int PORTS_PER_STEP = 32;
+  private static final int FRAMES_MAX = 65_536;
   private static final int HEAD_BYTES = 2048;
   private static final int BLOCK_BYTES = 8192;
   private static final int BLOCKS_MAX = Math.ceilDiv(Frame.BYTES_MAX - HEAD_BYTES, BLOCK_BYTES);
@@ -28,24 +32,37 @@ final class CopyPool implements FrameSource {
 
   private final int headBytes;
   private final int longest;
-  private final Frame[] frames;
-  private final long[] blocks;
+  private final int step;
+  private Frame[] frames = {};
+  private long[] blocks = {};
   private int freeFrames;
   private int freeBlocks;
   private int blocksInUse;
 
   CopyPool(SwitchConfig config) {
-    int count = config.copyFrames();
+    step = config.copyFrames();
     longest = config.copyBytes() + Ethernet.TAG_BYTES;
     headBytes = Math.min(config.copyBytes(), HEAD_BYTES);
-    int capacity = Frame.HEADER_BYTES + headBytes + Ethernet.TAG_BYTES;
-    long base = allocate(FramePool.bytesFor(count, capacity));
-    frames = new Frame[count];
-    blocks = new long[count];
-    for (int i = 0; i < count; i++) {
-      frames[i] = new Frame(this, base + FramePool.bytesFor(i, capacity), capacity, BLOCKS_MAX);
+    growFor(1);
+  }
+
+  /// Makes room for broadcasts to so many ports. There is only one block for each port, because a
+  /// guest can make the switch allocate all blocks.
+  void growFor(int ports) {
+    int more = Math.min(step * Math.ceilDiv(ports, PORTS_PER_STEP), FRAMES_MAX) - frames.length;
+    if (more > 0) {
+      int capacity = Frame.HEADER_BYTES + headBytes + Ethernet.TAG_BYTES;
+      long base = allocate(FramePool.bytesFor(more, capacity));
+      frames = Arrays.copyOf(frames, frames.length + more);
+      for (int i = 0; i < more; i++) {
+        frames[freeFrames] =
+            new Frame(this, base + FramePool.bytesFor(i, capacity), capacity, BLOCKS_MAX);
+        freeFrames++;
+      }
     }
-    freeFrames = count;
+    if (ports > blocks.length) {
+      blocks = Arrays.copyOf(blocks, Math.max(step, ports));
+    }
   }
 
   private long allocate(long bytes) {
@@ -56,6 +73,10 @@ final class CopyPool implements FrameSource {
   /// Copies that can be made now.
   int available() {
     return freeFrames;
+  }
+
+  int inUse() {
+    return frames.length - freeFrames;
   }
 
   /// A copy of `frame` takes no block.

@@ -152,6 +152,7 @@ public final class Switch implements LocalAddresses {
       throw new IllegalArgumentException("switch " + name + " has " + PORTS_MAX + " ports already");
     }
     checkFree(portName, settings);
+    copies.growFor(ports.size() + 1);
     BitSet numbers = new BitSet();
     ports.forEach(port -> numbers.set(port.inUplink.number));
     SwitchPort made =
@@ -321,6 +322,11 @@ public final class Switch implements LocalAddresses {
   /// Counters of the switch as a whole; any thread.
   public List<Counter> counters() {
     return counters;
+  }
+
+  /// Copies that wait at a port, or that their receiver has not released yet.
+  public int copiesInUse() {
+    return copies.inUse();
   }
 
   /// Copies that are not in use.

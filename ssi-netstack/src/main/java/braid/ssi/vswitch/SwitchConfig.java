@@ -10,7 +10,8 @@ import braid.port.Frame;
 /// @param ageNanos    after how long without a frame from it a learned address is forgotten, 10 s
 ///                    to 1,000,000 s
 /// @param unknown     treatment of unicast from the uplink for an unknown address
-/// @param copyFrames  how many copies of flooded frames may exist at a time, 1 to 65536
+/// @param copyFrames  how many copies of flooded frames may exist at a time, 1 to 65536; each
+///                    further 32 ports add as many, up to 65536 in all
 /// @param copyBytes   longest frame that can be copied, 64 to 65597
 /// @param staleNanos  how long a frame waits at most for a port that does not take it, as long as
 ///                    there is more than one port; 1 ms to 60 s

@@ -14,13 +14,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import braid.port.Cable;
 import braid.port.Frame;
+import braid.port.FramePool;
 import braid.port.PipePort;
 import braid.port.Port;
 import braid.ssi.Pools;
+import java.lang.foreign.Arena;
+import java.util.Arrays;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Queues, room and rates: who is held back, who loses what.
@@ -343,5 +347,27 @@ class SwitchLimitTest {
     assertThat(outer.arm()).isFalse();
     nic.drain();
     guest.drain();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"100, 60, 7", "300, 60, 7", "1024, 60, 7", "1024, 9000, 1"})
+  void broadcastsReachEachOfManyPorts(int ports, int bytes, int burst) {
+    int room = Frame.HEADER_BYTES + bytes;
+    FramePool pool =
+        new FramePool(Arena.ofAuto().allocate(FramePool.bytesFor(burst, room), 64), room, 0);
+    SwitchRig large = new SwitchRig(pools, SwitchConfig.DEFAULT);
+    for (int i = 0; i < ports; i++) {
+      large.hub.attach("p" + i, SwitchPortConfig.OPEN);
+    }
+
+    for (int i = 0; i < burst; i++) {
+      Frame sent = pool.take();
+      sent.write(Arrays.copyOf(frame(ALL, FAR, i), bytes));
+      large.net.send(new Frame[] {sent}, 1);
+    }
+
+    assertThat(large.hub.ports().stream().filter(port -> large.count(port) == burst).count())
+        .isEqualTo(ports);
+    large.close();
   }
 }

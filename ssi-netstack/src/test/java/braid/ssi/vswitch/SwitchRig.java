@@ -88,7 +88,7 @@ final class SwitchRig {
       assertThat(hub.detach(end.name())).isTrue();
     }
     take(net);
-    assertThat(hub.copiesAvailable()).isEqualTo(SwitchConfig.DEFAULT.copyFrames());
+    assertThat(hub.copiesInUse()).isZero();
   }
 
   static long counted(Port end, String name) {
