@@ -36,6 +36,11 @@ final class FabricSession implements Port {
   private static final int GOOD = 10;
 
   static final long SUCCESSOR_NANOS = 3_000_000_000L;
+
+  /// For so long the peer's new process may be late without the evidence of a [Lifeline]. It gets
+  /// the traffic at once, while it still loads code and before it has accepted one.
+  static final long STARTING_NANOS = 1_000_000_000L;
+
   private static final long NEVER = Long.MAX_VALUE;
 
   private final SessionNames names;
@@ -91,6 +96,8 @@ final class FabricSession implements Port {
 
   /// Until when the link stays up for the peer's next process.
   private long successorBy = NEVER;
+
+  private long startingUntil = Long.MIN_VALUE;
 
   FabricSession(
       SessionNames names, SessionContext context, MemorySegment memory, PortCounters counters) {
@@ -164,7 +171,7 @@ final class FabricSession implements Port {
     }
     boolean moving =
         left != null || now < movedAt + 2 * patience || (paths != null && paths.leaving());
-    return moving ? now + patience : at.excuse(patience, now);
+    return moving || now < startingUntil ? now + patience : at.excuse(patience, now);
   }
 
   /// Writes the records that are due into the ring and calls the I/O thread, once.
@@ -641,6 +648,9 @@ final class FabricSession implements Port {
     upAt = now;
     link = hello.link();
     peerClosed = false;
+    if (successorBy != NEVER) {
+      startingUntil = now + STARTING_NANOS;
+    }
     successorBy = NEVER;
     setPeerLeaving(peerLeaving && known);
     if (announcedLeaving) {

@@ -2,6 +2,7 @@ package braid.fabric;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import braid.port.Port;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -61,6 +62,29 @@ class LeavingTest {
     assertThat(lab.a.link().up()).isTrue();
     assertThat(lab.a.peerLeaving()).isFalse();
     assertThat(lab.got).containsExactly(0, 1, 2);
+  }
+
+  @Test
+  void theNewProcessMayBeLateBeforeItHasALifeline() {
+    takeover();
+    lab.unreachable = false;
+    while (lab.a.peerLeaving()) {
+      lab.pass(Lab.MS);
+    }
+
+    assertThat(excusesASilence()).isTrue();
+    lab.pass(FabricSession.STARTING_NANOS);
+    assertThat(excusesASilence()).isFalse();
+  }
+
+  private boolean excusesASilence() {
+    for (int millis = 0; millis < 100; millis++) {
+      if (lab.a.excuse(5 * Lab.MS) == Port.NO_EXCUSE) {
+        return false;
+      }
+      lab.pass(Lab.MS);
+    }
+    return true;
   }
 
   @Test
