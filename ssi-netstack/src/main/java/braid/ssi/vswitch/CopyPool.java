@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A copy has its first 2 KiB in its head and the rest in blocks of 8 KiB, so a jumbo frame takes
 /// one block and the longest frame eight. Each block is allocated at its first use: a switch
-// without
-/// large frames has none. The pool grows with the number of ports, and never shrinks.
+/// without large frames has none. The pool grows with the number of ports, and never shrinks.
 ///
 /// **Thread**: the worker's.
 final class CopyPool implements FrameSource {
