@@ -13,7 +13,8 @@ COMMIT=$(git -C "$ROOT" log -1 --format='%h of %cs' 2>/dev/null || true)
 [ -z "$(git -C "$ROOT" status --porcelain 2>/dev/null)" ] || COMMIT+=', modified'
 
 # When it was made, seconds since 1970: jars and packages made of it are the same everywhere.
-SOURCE_DATE_EPOCH=$(git -C "$ROOT" log -1 --format=%ct 2>/dev/null || echo 1)
+# Without git a file's time serves, which in a source archive is that of the commit too.
+SOURCE_DATE_EPOCH=$(git -C "$ROOT" log -1 --format=%ct 2>/dev/null || stat -c %Y "$ROOT/pom.xml")
 export SOURCE_DATE_EPOCH
 
 # A build replaces the jars that a running verb uses, so verbs of one checkout take turns. The lock
