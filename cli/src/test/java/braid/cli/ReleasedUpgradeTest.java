@@ -216,7 +216,7 @@ class ReleasedUpgradeTest {
     await().atMost(PATIENCE).until(() -> Files.exists(folder.resolve("a.sock")));
     guests.addFirst(new TestGuest(folder.resolve("a.sock")));
 
-    // Release 995bdbcc shows its position only in answer to a new entry, which this causes.
+    // A released node shows its position only in answer to a new entry, which this causes.
     eachGuestReachesTheNext();
     voter.awaitText("The owners are rebuilt");
     theClusterIsWhole();
