@@ -37,9 +37,10 @@ final class FabricSession implements Port {
 
   static final long SUCCESSOR_NANOS = 3_000_000_000L;
 
-  /// For so long the peer's new process may be late without the evidence of a [Lifeline]. It gets
-  /// the traffic at once, while it still loads code and before it has accepted one.
-  static final long STARTING_NANOS = 1_000_000_000L;
+  /// After a move or a takeover the peer may be late for so long without evidence. The new
+  /// connection gets the traffic at once, before it has a [Lifeline], and the last continuity
+  /// checks were lost with the old one.
+  static final long GRACE_NANOS = 1_000_000_000L;
 
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -62,9 +63,6 @@ final class FabricSession implements Port {
 
   /// The connection that a move is leaving.
   private @Nullable Connection left;
-
-  /// When the last move ended; its continuity checks were lost with the old connection.
-  private long movedAt = Long.MIN_VALUE;
 
   /// How far the outgoing ring was written at the last [#flush].
   private long flushed;
@@ -97,7 +95,7 @@ final class FabricSession implements Port {
   /// Until when the link stays up for the peer's next process.
   private long successorBy = NEVER;
 
-  private long startingUntil = Long.MIN_VALUE;
+  private long graceUntil = Long.MIN_VALUE;
 
   FabricSession(
       SessionNames names, SessionContext context, MemorySegment memory, PortCounters counters) {
@@ -169,9 +167,8 @@ final class FabricSession implements Port {
     if (at == null) {
       return Port.NO_EXCUSE;
     }
-    boolean moving =
-        left != null || now < movedAt + 2 * patience || (paths != null && paths.leaving());
-    return moving || now < startingUntil ? now + patience : at.excuse(patience, now);
+    boolean moving = left != null || (paths != null && paths.leaving());
+    return moving || now < graceUntil ? now + patience : at.excuse(patience, now);
   }
 
   /// Writes the records that are due into the ring and calls the I/O thread, once.
@@ -648,8 +645,8 @@ final class FabricSession implements Port {
     upAt = now;
     link = hello.link();
     peerClosed = false;
-    if (successorBy != NEVER) {
-      startingUntil = now + STARTING_NANOS;
+    if (left != null || successorBy != NEVER) {
+      graceUntil = now + GRACE_NANOS;
     }
     successorBy = NEVER;
     setPeerLeaving(peerLeaving && known);
@@ -665,7 +662,6 @@ final class FabricSession implements Port {
       paths.established(at.shared());
       if (left != null) {
         what = "the session moved to " + paths.address();
-        movedAt = now;
         dropLeft();
       }
     }

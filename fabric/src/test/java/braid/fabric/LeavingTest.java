@@ -68,12 +68,13 @@ class LeavingTest {
   void theNewProcessMayBeLateBeforeItHasALifeline() {
     takeover();
     lab.unreachable = false;
-    while (lab.a.peerLeaving()) {
+    for (int millis = 0; millis < 2_000 && lab.a.peerLeaving(); millis++) {
       lab.pass(Lab.MS);
     }
+    assertThat(lab.a.connected()).isTrue();
 
     assertThat(excusesASilence()).isTrue();
-    lab.pass(FabricSession.STARTING_NANOS);
+    lab.pass(FabricSession.GRACE_NANOS);
     assertThat(excusesASilence()).isFalse();
   }
 

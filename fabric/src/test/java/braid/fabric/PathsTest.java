@@ -152,6 +152,20 @@ class PathsTest {
   }
 
   @Test
+  void afterAMoveThePeerMayBeLateBeforeItHasALifeline() {
+    start(BACK, LAN);
+    silent.add(BACK);
+    pass(50, true);
+    assertThat(uses()).containsExactly(FAILED, ACTIVE);
+
+    peerStalls = true;
+    for (int millis = 0; millis < 100; millis++) {
+      assertThat(port.excuse(5 * MS)).isGreaterThan(lab.clock.nanos());
+      pass(1, false);
+    }
+  }
+
+  @Test
   void aPathThatIsCutOutwardsIsLeftThoughThePeerIsStillHeard() {
     start(BACK, LAN);
     pass(20, true);
