@@ -227,9 +227,6 @@ public final class LayeredConfig {
   /// start without it.
   void addDevices(GuestSpec guest) {
     String name = guest.name();
-    if (!guest.perNic().on()) {
-      return;
-    }
     Map<String, String> nics = new LinkedHashMap<>();
     Stream.concat(guest.perNic().nics().stream(), changes.members(guest.behind().name()).stream())
         .forEach(nic -> nics.putIfAbsent(PerNicSpec.clusterName(running().node(), nic), nic));

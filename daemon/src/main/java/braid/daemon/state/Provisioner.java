@@ -116,7 +116,7 @@ public final class Provisioner implements Provisioning {
       refuseOtherAddress(next);
     }
     boolean changed = config.saveGuest(name, settings);
-    config.running().guest(name).ifPresent(config::addDevices);
+    config.running().guest(name).filter(saved -> saved.perNic().on()).ifPresent(config::addDevices);
     return changed;
   }
 

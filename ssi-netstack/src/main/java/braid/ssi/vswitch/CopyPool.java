@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 /// **Thread**: the worker's.
 final class CopyPool implements FrameSource {
   private static final int PORTS_PER_STEP = 32;
-  private static final int FRAMES_MAX = 65_536;
   private static final int HEAD_BYTES = 2048;
   private static final int BLOCK_BYTES = 8192;
   private static final int BLOCKS_MAX = Math.ceilDiv(Frame.BYTES_MAX - HEAD_BYTES, BLOCK_BYTES);
@@ -48,7 +47,8 @@ final class CopyPool implements FrameSource {
   /// Makes room for broadcasts to so many ports. There is only one block for each port, because a
   /// guest can make the switch allocate all blocks.
   void growFor(int ports) {
-    int more = Math.min(step * Math.ceilDiv(ports, PORTS_PER_STEP), FRAMES_MAX) - frames.length;
+    int wanted = step * Math.ceilDiv(ports, PORTS_PER_STEP);
+    int more = Math.min(wanted, SwitchConfig.COPY_FRAMES_MAX) - frames.length;
     if (more > 0) {
       int capacity = Frame.HEADER_BYTES + headBytes + Ethernet.TAG_BYTES;
       long base = allocate(FramePool.bytesFor(more, capacity));

@@ -14,7 +14,6 @@ import braid.port.VlanTag;
 /// their zone, their Ethernet header, the tag and IPv6's next header, and no offload writes into
 /// those headers. Of such a frame neither [IngressFilter] nor [SourceGuard] uses anything else.
 final class FrameRuns {
-
   private static final int TCP = 6;
   private static final int UDP = 17;
 

@@ -35,6 +35,8 @@ public record SwitchConfig(
     DROP
   }
 
+  static final int COPY_FRAMES_MAX = 65_536;
+
   private static final long MS = 1_000_000;
   private static final long SECOND = 1_000 * MS;
 
@@ -55,7 +57,7 @@ public record SwitchConfig(
     range("queue-frames", queueFrames, 8, 65_536);
     range("addresses", addresses, 16, 1 << 20);
     range("age", ageNanos, 10 * SECOND, 1_000_000 * SECOND);
-    range("copy-frames", copyFrames, 1, 65_536);
+    range("copy-frames", copyFrames, 1, COPY_FRAMES_MAX);
     range("copy-bytes", copyBytes, 64, Frame.BYTES_MAX);
     range("stale", staleNanos, MS, 60 * SECOND);
     range("gap", gapNanos, MS, 60 * SECOND);
