@@ -222,6 +222,10 @@ public final class Bench {
           default -> throw new IllegalArgumentException("unknown option " + name);
         }
       }
+      if (traffic.needsOurDriver() && args.contains("--ring")) {
+        throw new IllegalArgumentException(
+            "--ring is not for ipv6 and vlan, where our driver is the guest and uses packed rings");
+      }
       return new Options(
           json, minutes, forks, pairs, sizes, ring, traffic, selfCheck, List.copyOf(jvmArgs));
     }
@@ -283,10 +287,6 @@ public final class Bench {
   }
 
   private static Contest switching(Options options) {
-    if (options.traffic().needsOurDriver() && options.ring() != RingKind.SPLIT) {
-      throw new IllegalArgumentException(
-          "--ring is not for ipv6 and vlan, where our driver is the guest and uses packed rings");
-    }
     if (!options.jvmArgs().isEmpty()) {
       throw new IllegalArgumentException(
           "--jvm-arg is for 'ring'; a node takes them from BRAID_JAVA_OPTIONS");

@@ -60,8 +60,7 @@ class BenchTest {
 
   @Test
   void anOptionThatWouldHaveNoEffectIsRefused() {
-    assertThatThrownBy(
-            () -> Bench.check(List.of("switch", "--traffic", "vlan", "--ring", "packed-in-order")))
+    assertThatThrownBy(() -> Bench.check(List.of("switch", "--traffic", "vlan", "--ring", "split")))
         .hasMessageStartingWith("--ring");
     assertThatThrownBy(() -> Bench.check(List.of("ring", "--traffic", "vlan")))
         .hasMessageStartingWith("--traffic");
