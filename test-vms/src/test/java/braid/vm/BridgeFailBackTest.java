@@ -47,9 +47,15 @@ class BridgeFailBackTest {
   @AfterEach
   void repairAll() {
     answerArp(true);
-    broken.forEach((host, fault) -> cluster.set(host, fault, false));
     gamma.run("nft flush ruleset");
     BridgeCluster.use(beta, "");
+    try {
+      // A host that has not yet acted on its fault looks healthy, and would fail over in the next
+      // test. It would then stop lending, which ends a manual choice.
+      broken.keySet().forEach(cluster::awaitLender);
+    } finally {
+      broken.forEach((host, fault) -> cluster.set(host, fault, false));
+    }
     cluster.awaitHealthy();
   }
 
