@@ -37,21 +37,9 @@ class WorkersPathTest {
     testbed.close();
   }
 
-  private static long counter(Machine host, String port, String name) {
-    return host.ask("status")
-        .required("ports")
-        .valueStream()
-        .filter(each -> each.required("name").stringValue().equals(port))
-        .findFirst()
-        .orElseThrow()
-        .required("counters")
-        .path(name)
-        .longValue(0);
-  }
-
   private static List<Long> queues(Machine host, String port) {
     return IntStream.range(0, 4)
-        .mapToObj(queue -> counter(host, port, "tx_queue_" + queue + "_frames"))
+        .mapToObj(queue -> host.counter(port, "tx_queue_" + queue + "_frames"))
         .toList();
   }
 
@@ -80,9 +68,9 @@ class WorkersPathTest {
   @Test
   void connectionsOutlastAFailoverAndATakeoverKeepsTheQueues() {
     rig.use(true);
-    long before = counter(alpha, "guest1", "rx_frames");
+    long before = alpha.counter("guest1", "rx_frames");
     CompletableFuture<PathClient.Transfer> streams = guest.start(3, "-P 16 -b 5M -l 4K --bidir");
-    rig.cluster().await("traffic", () -> counter(alpha, "guest1", "rx_frames") > before + 500);
+    rig.cluster().await("traffic", () -> alpha.counter("guest1", "rx_frames") > before + 500);
     rig.cluster().lan().unplug("to-beta");
     assertThat(streams.join().bytes()).isPositive();
     rig.cluster().lan().plug("to-beta");
@@ -96,14 +84,14 @@ class WorkersPathTest {
   @Test
   void theQueueOfASlowUplinkFormsInTheNode() {
     rig.use(false);
-    long before = counter(alpha, "lan", "tx_blocked");
+    long before = alpha.counter("lan", "tx_blocked");
     FairnessBench.shape(alpha.network(), "eth0", "100mbit");
     try {
       assertThat(guest.transfer(3, "-P 8").bytes()).isPositive();
     } finally {
       alpha.run("tc qdisc delete dev eth0 root");
     }
-    assertThat(counter(alpha, "lan", "tx_blocked")).isGreaterThan(before);
+    assertThat(alpha.counter("lan", "tx_blocked")).isGreaterThan(before);
     assertThat(alpha.ask("status").findValues("tx_drop_queue_delay")).isNotEmpty();
   }
 

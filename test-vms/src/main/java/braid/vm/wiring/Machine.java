@@ -204,6 +204,19 @@ public final class Machine {
     }
   }
 
+  /// A counter of one of its node's ports; 0 if the port has not counted that yet.
+  public long counter(String port, String counter) {
+    return ask("status")
+        .required("ports")
+        .valueStream()
+        .filter(each -> each.required("name").stringValue().equals(port))
+        .findFirst()
+        .orElseThrow()
+        .required("counters")
+        .path(counter)
+        .longValue(0);
+  }
+
   /// Bytes that an interface has sent since it was made.
   public long sentBytes(String interfaceName) {
     String table = run("cat /proc/net/dev");

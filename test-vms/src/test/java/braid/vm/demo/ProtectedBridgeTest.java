@@ -16,7 +16,10 @@ import braid.vm.wiring.Topology;
 import braid.vm.wiring.UplinkFault;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -92,12 +95,26 @@ class ProtectedBridgeTest {
     cluster.set(alpha, fault, false);
   }
 
-  /// At the beacons' higher rate the hosts send 50 kB a second, at the lower one 21.
+  /// A busy NIC sends 100 probes a second. An idle one sends about 15 probes and replies.
   @Test
   void theClustersOwnHeartbeatsLeaveBeaconsAtTheirIdleRate() {
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(() -> cluster.nodes().measureLanLoad(Duration.ofSeconds(5)), load -> load < 30_000);
+        .until(ProtectedBridgeTest::beaconRates, rates -> Collections.max(rates.values()) < 35);
+  }
+
+  /// The beacons that each host sends in a second, by its name.
+  private static Map<String, Long> beaconRates() {
+    Map<String, Long> rates = new TreeMap<>();
+    long start = System.nanoTime();
+    List<Machine> hosts = cluster.nodes().hosts();
+    hosts.forEach(host -> rates.put(host.name(), -host.counter("lan", "beacon_tx")));
+    Deadline.pause(Duration.ofSeconds(5));
+    hosts.forEach(host -> rates.merge(host.name(), host.counter("lan", "beacon_tx"), Long::sum));
+    long nanos = System.nanoTime() - start;
+    rates.replaceAll((_, sent) -> sent * 1_000_000_000 / nanos);
+    assertThat(rates).doesNotContainValue(0L);
+    return rates;
   }
 
   @Test
