@@ -246,7 +246,10 @@ final class PathState implements PathDialer.Outcome {
       holdNanos = 0;
       redial.reset();
     }
-    holdNanos = Math.clamp(2 * holdNanos, HOLD_NANOS, HOLD_MAX_NANOS);
+    // A goodbye has arrived, so the path works.
+    if (why.kind() != FabricEvent.Kind.PEER_CLOSED) {
+      holdNanos = Math.clamp(2 * holdNanos, HOLD_NANOS, HOLD_MAX_NANOS);
+    }
     fail(why, now);
     unreported = null; // the session reports its own faults
   }

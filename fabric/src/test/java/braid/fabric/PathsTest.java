@@ -204,6 +204,15 @@ class PathsTest {
   }
 
   @Test
+  void aGoodbyeDoesNotCountAgainstItsPath() {
+    start(BACK, LAN);
+    lab.b().close(new Goodbye(Goodbye.TAKEOVER, "upgraded"));
+    pass(1500, false);
+    assertThat(lab.kinds()).contains(FabricEvent.Kind.PEER_CLOSED);
+    assertThat(uses()).containsExactly(ACTIVE, STANDBY);
+  }
+
+  @Test
   void aPeerThatWaitsForAProcessorCausesNoMove() {
     start(BACK, LAN);
     peerStalls = true;
