@@ -86,7 +86,7 @@ class BridgeFailBackTest {
 
   @Test
   void aManualChoiceLastsUntilTheLenderIsSilent() {
-    BridgeCluster.use(beta, "gamma/lan");
+    cluster.borrow(beta, gamma);
     awaitGammaLendsTo(beta);
     // Longer than a lender may stay unconfirmed.
     await().during(Duration.ofSeconds(3)).until(() -> via(beta).equals("gamma/lan"));
@@ -116,7 +116,7 @@ class BridgeFailBackTest {
 
   @Test
   void aManualChoiceEndsWhenTheDirectoryCannotReportOnTheLender() {
-    BridgeCluster.use(beta, "gamma/lan");
+    cluster.borrow(beta, gamma);
     awaitGammaLendsTo(beta);
 
     gamma.shell(

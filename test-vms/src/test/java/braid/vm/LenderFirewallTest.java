@@ -72,7 +72,7 @@ class LenderFirewallTest {
   }
 
   private static void borrow() {
-    BridgeCluster.use(alpha, "beta/lan");
+    cluster.borrow(alpha, beta);
     assertThat(cluster.awaitLender(alpha)).isEqualTo(beta);
   }
 

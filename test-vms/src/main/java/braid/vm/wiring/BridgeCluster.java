@@ -48,8 +48,7 @@ public record BridgeCluster(Testbed testbed, DefaultCluster nodes) {
 
   private boolean standsBy(Machine host) {
     List<String> lans = host.ask("nics").findValuesAsString("lan").stream().distinct().toList();
-    return host.ask("bonds", Json.object().put("bond", BRIDGE))
-                .required(0)
+    return bond(host)
                 .required("members")
                 .valueStream()
                 .filter(member -> member.required("state").stringValue().equals("up"))
@@ -87,6 +86,26 @@ public record BridgeCluster(Testbed testbed, DefaultCluster nodes) {
   public static void use(Machine host, String member) {
     JsonNode _ =
         host.ask("bond.set-active", Json.object().put("bond", BRIDGE).put("member", member));
+  }
+
+  /// Makes a host's bridge use a lender's NIC while that works. It first waits for the session to
+  /// use the cluster switch, because the failover cuts the path over the host's uplink.
+  public void borrow(Machine host, Machine lender) {
+    String member = lender.name() + "/lan";
+    nodes.await(
+        "a session with " + member + " over eth1",
+        () ->
+            bond(host)
+                .required("paths")
+                .valueStream()
+                .filter(path -> path.required("member").stringValue().equals(member))
+                .filter(path -> path.required("use").stringValue().equals("active"))
+                .anyMatch(path -> path.required("link").stringValue().equals("eth1")));
+    use(host, member);
+  }
+
+  private static JsonNode bond(Machine host) {
+    return host.ask("bonds", Json.object().put("bond", BRIDGE)).required(0);
   }
 
   /// Begins or ends a fault of a host's uplink.

@@ -124,7 +124,7 @@ class BridgeOnHostTest {
 
   @Test
   void aFailoverThatLastsMakesNoNftablesTransactions() {
-    BridgeCluster.use(alpha, "beta/lan");
+    cluster.borrow(alpha, cluster.nodes().beta());
     cluster.awaitLender(alpha);
 
     String changes = alpha.shell("timeout 3 stdbuf -oL nft monitor || true");

@@ -163,7 +163,7 @@ class ProtectedBridgeTest {
             List.of("tcpdump", "-lnQ", "in", "-i", "to-beta", "igmp"));
     reports.console().await(Pattern.compile("listening"), Guest.BOOT);
 
-    BridgeCluster.use(alpha, "beta/lan");
+    cluster.borrow(alpha, cluster.nodes().beta());
 
     reports.console().await(Pattern.compile("igmp v2 report 239.1.2.3"), Guest.BOOT);
     await()
@@ -253,7 +253,7 @@ class ProtectedBridgeTest {
     assertThat(alpha.run("braid protect vmbr0 members=btea/lan")).contains("but unprotected");
     alpha.run("braid protect vmbr0 members=");
     cluster.awaitHealthy();
-    BridgeCluster.use(alpha, "beta/lan");
+    cluster.borrow(alpha, cluster.nodes().beta());
     cluster.awaitLender(alpha);
 
     assertThat(alpha.run("braid unprotect vmbr0")).contains("no longer protected");
