@@ -11,8 +11,7 @@ die() {
 }
 
 usage() {
-  printf '[dev] %s\n\n' "$1" >&2
-  help >&2
+  printf '[dev] %s\n' "$1" "'./dev help' lists the verbs and their options." >&2
   exit 2
 }
 
