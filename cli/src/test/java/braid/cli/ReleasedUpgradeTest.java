@@ -233,11 +233,14 @@ class ReleasedUpgradeTest {
     voter.interrupt();
     voter.end();
 
-    String recover =
-        "braid cluster recover --socket " + folder.resolve("b.control") + " 2>&1 | cat";
+    // Node b can lose sight of c for a moment when a leaves, and a recovery would then succeed.
+    String recover = "braid cluster recover --socket " + folder.resolve("b.control");
+    String refusal = "runs on c. Upgrade it";
     await()
         .atMost(PATIENCE)
-        .untilAsserted(() -> assertThat(host.run(recover)).contains("runs on c. Upgrade it"));
+        .untilAsserted(
+            () -> assertThat(host.run(recover + " --dry-run 2>&1 | cat")).contains(refusal));
+    assertThat(host.run(recover + " 2>&1 | cat")).contains(refusal);
   }
 
   private void configureClusterWithOneVoter() throws Exception {
