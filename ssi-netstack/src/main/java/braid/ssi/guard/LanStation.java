@@ -15,9 +15,6 @@ final class LanStation {
   /// An answer is a repeated one within this time after the last.
   private static final long REPEAT_NANOS = 3_000 * MS;
 
-  /// A later frame is no answer, but the station's own check of its neighbours.
-  private static final long LATEST_ANSWER_NANOS = 2_000 * MS;
-
   /// A station that cannot be probed and takes its address back so often is active.
   private static final int RETURNS_MAX = 3;
 
@@ -48,8 +45,6 @@ final class LanStation {
   /// The source address of the last probe to it, 0 for none.
   long probedFrom;
 
-  long probedAt;
-
   private int answers;
   private long answeredAt;
   private int returns;
@@ -72,11 +67,8 @@ final class LanStation {
     seenAt = now;
   }
 
-  /// It has sent to the last probe's source.
+  /// It has answered the last probe.
   void answered(long now) {
-    if (now - probedAt > LATEST_ANSWER_NANOS) {
-      return;
-    }
     answers = answeredLately(now) ? 2 : 1;
     answeredAt = now;
     probedFrom = 0;

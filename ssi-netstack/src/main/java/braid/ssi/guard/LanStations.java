@@ -82,7 +82,7 @@ public final class LanStations {
     LanStation host = place(source);
     host.seen(now);
     readIp(host, frame);
-    if (destination == host.probedFrom && destination != 0) {
+    if (destination == host.probedFrom && destination != 0 && answers(frame)) {
       host.answered(now);
     }
     if (holder != null) {
@@ -92,6 +92,12 @@ public final class LanStations {
     if (Ethernet.innerType(frame) == Ethernet.TYPE_RARP) {
       host.moved();
     }
+  }
+
+  /// Other frames go to a probe's source too: seconds after a solicitation, the station checks
+  /// whether its sender is reachable. That station may be a guest that has failed back meanwhile.
+  private boolean answers(Frame frame) {
+    return said.read(frame, false) && said.answer();
   }
 
   private @Nullable SourceAddresses holder(long mac) {
@@ -182,7 +188,6 @@ public final class LanStations {
     if (frame != null) {
       LivenessProbe.write(frame, host, source, host.returnedLately(now));
       host.probedFrom = source;
-      host.probedAt = now;
       injector.accept(frame);
     }
   }

@@ -12,6 +12,7 @@ import braid.ssi.Pools;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchConfig;
 import braid.ssi.vswitch.SwitchPortConfig;
+import braid.ssi.wire.NeighbourDiscovery;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -449,6 +450,47 @@ class GuardPortTest {
       guest.port.flush();
       assertThat(sources(take(net))).as("round %d", round).contains(STATION);
     }
+  }
+
+  /// A neighbour discovery message of the station to the probes' source.
+  private static byte[] discovery(int type, int option) {
+    ByteBuffer packet =
+        Packets.ethernet(PROBE, STATION, 0x86dd).putInt(0x6000_0000).putInt(0x0020_3aff);
+    packet.putLong(0xfe80L << 48).putLong(STATION).putLong(0xfe80L << 48).putLong(PROBE);
+    packet.putLong((long) type << 56).putLong(0xfe80L << 48);
+    packet.putLong(type == NeighbourDiscovery.SOLICITATION ? PROBE : STATION);
+    Packets.mac(packet.put((byte) option).put((byte) 1), STATION);
+    return Packets.done(packet);
+  }
+
+  @Test
+  void aNeighbourAdvertisementIsAnAnswer() {
+    byte[] answer = discovery(NeighbourDiscovery.ADVERTISEMENT, NeighbourDiscovery.OPTION_TARGET);
+    send(net, answer);
+    guest.send(Packets.numbered(GATEWAY, STATION, 1));
+    assertThat(sources(take(net))).containsExactly(PROBE);
+
+    send(net, answer);
+    guest.port.flush();
+
+    assertThat(take(net)).isEmpty();
+    assertThat(guest.addresses.conflict()).isEqualTo(AddressConflict.LAN);
+  }
+
+  /// An earlier probe causes that solicitation, and the guest sends it through its other node.
+  @Test
+  void aSolicitationRightAfterAProbeDoesNotDelayTheNextFailover() {
+    guest.bonds = true;
+    stationSpeaks();
+    guest.send(Packets.numbered(GATEWAY, STATION, 1));
+    long usual = guest.waits();
+    clock.advance(800 * MS);
+    send(net, discovery(NeighbourDiscovery.SOLICITATION, NeighbourDiscovery.OPTION_SOURCE));
+    clock.advance(500 * MS);
+
+    guest.send(Packets.numbered(GATEWAY, STATION, 2));
+
+    assertThat(guest.waits()).isEqualTo(usual);
   }
 
   /// Five seconds after a solicitation, Linux checks whether its sender is reachable.
