@@ -23,7 +23,7 @@ final class Suite {
               List.of(
                   Table.of("path", Suite::medians),
                   Table.of("path-ratios", RateTables::pathRatios))),
-          turns("ssi", 220, "ssi --part steady --warm-up 30", "2"),
+          turns("ssi", 340, "ssi --part steady", "2"),
           new SuiteEntry(
               "bridge",
               700,
