@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jgroups.Address;
 import org.jgroups.Message;
 import org.jgroups.protocols.raft.AppendEntriesResponse;
@@ -145,7 +146,18 @@ final class VoterRaft extends RAFT {
       }
     }
     reportPosition();
+    endLostChange();
     super.processQueue();
+  }
+
+  /// jgroups-raft begins a change of the voters only when it has answered the previous one. It
+  /// loses that answer when an election falls between the commit of an entry and its application.
+  /// While nothing is queued or uncommitted, no answer can still come.
+  private void endLostChange() {
+    CompletableFuture<byte[]> change = add_server_future;
+    if (!change.isDone() && processing_queue.isEmpty() && commit_index >= last_appended) {
+      change.completeExceptionally(new IllegalStateException("the result of the change was lost"));
+    }
   }
 
   private VoterElection election() {

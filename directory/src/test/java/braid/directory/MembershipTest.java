@@ -17,7 +17,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jgroups.Message;
+import org.jgroups.ObjectMessage;
+import org.jgroups.protocols.raft.LogEntries;
 import org.jgroups.protocols.raft.RAFT;
+import org.jgroups.stack.Protocol;
+import org.jgroups.stack.ProtocolStack;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -110,6 +116,43 @@ class MembershipTest {
     open("c");
     decides("c");
     assertThat(cluster.get("b").owner(early)).map(Ownership::node).contains("c");
+  }
+
+  @Test
+  void anElectionDuringOneChangeDoesNotBlockTheNext() throws Exception {
+    awaitMembers("a", "a", "b", "c");
+    decides("a");
+    ProtocolStack protocols = cluster.get("a").channel().getProtocolStack();
+    RAFT raft = protocols.findProtocol(RAFT.class);
+    AtomicBoolean elected = new AtomicBoolean();
+    // The leader sends an entry after it has counted its own vote, and before it applies the entry.
+    protocols.insertProtocol(
+        new Protocol() {
+          @Override
+          public Object down(Message message) {
+            if (changesVoters(message) && !elected.get()) {
+              long term = raft.currentTerm();
+              protocols.<VoterElection>findProtocol(VoterElection.class).startVotingThread();
+              await().until(() -> raft.currentTerm() > term && raft.isLeader());
+              elected.set(true);
+            }
+            return down_prot.down(message);
+          }
+        },
+        ProtocolStack.Position.BELOW,
+        RAFT.class);
+
+    at("a").setVoters(Set.copyOf(ALL));
+
+    assertThat(elected).isTrue();
+    awaitVoters(ALL, "a", "b", "c");
+  }
+
+  private static boolean changesVoters(Message message) {
+    return message instanceof ObjectMessage
+        && message.getObject() instanceof LogEntries entries
+        && entries.size() > 0
+        && entries.iterator().next().internal();
   }
 
   @Test
