@@ -50,9 +50,10 @@ final class NodeOptions {
           "A guest's device; may be given several times. Keys: nic=NIC or bond=BOND,"
               + " socket-owner=USER, socket-group=GROUP, socket-mode=MODE (who may connect;"
               + " default: the group of libvirt's QEMU, 0660), mode=server|client (who listens is"
-              + " 'server', the default), mac=MAC, mtu=BYTES (68-65535, default 1500), queues=1-8"
-              + " (pairs, default 1), vlan=1-4094, rate=MBITS (Mbit/s), anti-spoof=on|off (default"
-              + " on), pcap=FILE (writes all its frames), drop=PERCENT (loses frames on purpose).")
+              + " 'server', the default), mac=MAC, mtu=BYTES (68-65535, default 1500), queues=1-64"
+              + " (pairs; default: as the VMM sets up), vlan=1-4094, rate=MBITS (Mbit/s),"
+              + " anti-spoof=on|off (default on), pcap=FILE (writes all its frames), drop=PERCENT"
+              + " (loses frames on purpose).")
   private List<String> guests = new ArrayList<>();
 
   @Option(
