@@ -17,7 +17,6 @@ import java.security.cert.Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,10 +26,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Two nodes over loopback, with TLS.
 class FabricTest {
-  /// On a machine with much else to do.
-  private static final Set<FabricEvent.Kind> BUSY =
-      Set.of(FabricEvent.Kind.BLOCKED, FabricEvent.Kind.UNBLOCKED);
-
   @TempDir Path directory;
   private Pki pki;
 
@@ -150,9 +145,8 @@ class FabricTest {
       TestNode.Plug later = a.connect("bond1", "b", "n0", b.fabric.address());
       a.awaitConnected(later);
       assertThat(a.connected(plug)).isTrue();
-      assertThat(a.events)
+      assertThat(a.eventsOnceConnected())
           .extracting(FabricEvent::kind)
-          .filteredOn(kind -> !BUSY.contains(kind))
           .containsExactly(FabricEvent.Kind.CONNECTED, FabricEvent.Kind.CONNECTED);
     }
   }

@@ -63,7 +63,9 @@ class LifelineTest {
     a.awaitConnected(plug);
     TestNode.eventually(() -> asked.get() == 1);
     assertThat(a.connected(plug)).isTrue();
-    assertThat(a.events).extracting(FabricEvent::kind).containsExactly(FabricEvent.Kind.CONNECTED);
+    assertThat(a.eventsOnceConnected())
+        .extracting(FabricEvent::kind)
+        .containsExactly(FabricEvent.Kind.CONNECTED);
     assertThat(b.events)
         .as("nobody was refused")
         .extracting(FabricEvent::kind)

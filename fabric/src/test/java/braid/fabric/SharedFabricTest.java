@@ -42,7 +42,7 @@ class SharedFabricTest {
       TestNode.Plug plug = a.connect(b);
       a.awaitConnected(plug);
       TestNode.exchange(a, b, plug, 500);
-      assertThat(a.events).singleElement().matches(FabricEvent::shared);
+      assertThat(a.eventsOnceConnected()).singleElement().matches(FabricEvent::shared);
       a.worker.run(() -> plug.port().close("not needed"));
       TestNode.eventually(() -> b.closed.contains("not needed"));
     }

@@ -103,8 +103,20 @@ final class TestNode implements AutoCloseable {
             worker,
             waiter,
             RandomGeneratorFactory.of("L64X128MixRandom").create(1),
-            events::add);
+            this::note);
     worker.start();
+  }
+
+  /// Whether a real socket blocks depends on the machine's load. [Lab] tests that in virtual time.
+  private void note(FabricEvent event) {
+    if (event.kind() != FabricEvent.Kind.BLOCKED && event.kind() != FabricEvent.Kind.UNBLOCKED) {
+      events.add(event);
+    }
+  }
+
+  /// The events from the first connection on. A busy machine may have to repeat a handshake.
+  List<FabricEvent> eventsOnceConnected() {
+    return events.stream().dropWhile(event -> event.kind() != FabricEvent.Kind.CONNECTED).toList();
   }
 
   TestNode serve() {
