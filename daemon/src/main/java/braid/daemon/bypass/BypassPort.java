@@ -30,6 +30,9 @@ final class BypassPort extends ThroughPort {
   /// A bridge's default ageing time.
   static final long AGE_NANOS = 300_000_000_000L;
 
+  /// No longer than a bridge's quick announcements after its return to its own uplink.
+  private static final long UNCOUNTED_ECHO_NANOS = 1_000_000_000L;
+
   private static final long ECHO_NANOS = 2_000_000_000L;
   private static final long PEER_NANOS = 60_000_000_000L;
   private static final int PEERS_MAX = 1024;
@@ -335,8 +338,8 @@ final class BypassPort extends ThroughPort {
       }
       stations.remove(from); // it has moved to the LAN or to this host
       changed.run();
-    } else if (overflowed && borrowed(frame.mac(Ethernet.SOURCE), vlan)) {
-      return false; // the echoes of a station without a place in the table are not counted
+    } else if (overflowed && uncountedEcho(frame.mac(Ethernet.SOURCE), vlan, now)) {
+      return false;
     }
     if (group) {
       if (Ethernet.innerType(frame) == Ethernet.TYPE_RARP && peers.find(source) >= 0) {
@@ -352,6 +355,12 @@ final class BypassPort extends ThroughPort {
             || stations.hasAddress(destination)
             || (overflowed && borrowed(destination, vlan)))
         && !blocked.getAsBoolean();
+  }
+
+  /// The echoes of a station without a place in the table are not counted. A frame that is too late
+  /// for an echo must reach the switch, which learns from it that the station has left.
+  private boolean uncountedEcho(long source, int vlan, long now) {
+    return borrowed(source, vlan) && hub.stations().echo(vlan, source, UNCOUNTED_ECHO_NANOS, now);
   }
 
   private static boolean linkLocal(long destination) {

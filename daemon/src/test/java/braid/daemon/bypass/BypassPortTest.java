@@ -241,4 +241,24 @@ class BypassPortTest {
     assertThat(port.overflowed()).isFalse();
     assertThat(port.snapshot().stations()).isEmpty();
   }
+
+  @Test
+  void aStationBeyondTheLimitIsReachedOnTheLanAfterItHasReturned() {
+    port.useSocket(socket, 1);
+    long last = 0x0400_0000_0000L;
+    for (int i = 0; i < BridgeBypass.STATIONS_MAX; i++) {
+      reached(borrower, ++last, ROUTER);
+    }
+    Port other = hub.attach("other", SwitchPortConfig.OPEN);
+    PortHooks.zone(hub, "other", Bypass.BORROWED_ZONE);
+    assertThat(reached(other, GUEST, last)).containsExactly(borrower);
+
+    now += 1_000_000_000L; // until the last of the quick announcements on its own uplink
+    reached(socket.far(), last, BROADCAST);
+
+    assertThat(received(other)).as("its announcement").isOne();
+    assertThat(reached(other, GUEST, last)).contains(socket.far());
+    assertThat(reached(socket.far(), HOST, last)).isEmpty();
+    assertThat(port.overflowed()).isTrue();
+  }
 }

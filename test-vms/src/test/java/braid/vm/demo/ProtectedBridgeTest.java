@@ -24,11 +24,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,7 +33,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// `braid protect` on a cluster with the packaged configuration. Each test leaves it healthy.
 @Tag("real")
 @Tag("extended")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ProtectedBridgeTest {
   private static final String CONTAINER = "10.77.0.21";
 
@@ -100,9 +96,7 @@ class ProtectedBridgeTest {
   }
 
   /// A busy NIC sends 100 probes a second. An idle one sends about 15 probes and replies.
-  /// This runs first, because the nodes measure loss at a higher rate after other tests' faults.
   @Test
-  @Order(1)
   void theClustersOwnHeartbeatsLeaveBeaconsAtTheirIdleRate() {
     await()
         .atMost(Duration.ofMinutes(1))
