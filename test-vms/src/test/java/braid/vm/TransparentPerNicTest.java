@@ -8,8 +8,6 @@ import braid.vm.wiring.Machine;
 import braid.vm.wiring.Topology;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -21,8 +19,18 @@ import org.junit.jupiter.api.Test;
 class TransparentPerNicTest {
   private static final String ADDRESS = "10.77.0.2";
 
-  /// Far more than beacons, probes and the directory send during a run of iperf3.
-  private static final long USED_BYTES = 200_000;
+  /// The flows are small and paced. A flood would starve an emulated front-end that still compiles,
+  /// and the guest would rightly settle on the kernel's NIC.
+  private static final String FLOWS = "iperf3 -P 12 -n 240K -l 4K -b 32K -c " + Topology.GATEWAY;
+
+  /// Makes the LAN's switch note the ports at which the flows' data arrives.
+  private static final String NOTE_PORTS =
+      """
+      add table bridge flows
+      add set bridge flows ports { type ifname; flags dynamic; }
+      add chain bridge flows note { type filter hook prerouting priority 0; }
+      add rule bridge flows note tcp dport 5201 meta length > 1000 add @ports { iifname }
+      """;
 
   private DefaultCluster cluster;
   private FrontEndVm guest;
@@ -33,6 +41,7 @@ class TransparentPerNicTest {
       cluster = DefaultCluster.start(testbed, Topology.CLUSTER_SWITCH);
       Lan lan = cluster.lan();
       Iperf.serve(testbed, lan.namespace());
+      nft(NOTE_PORTS);
       guest =
           FrontEndVm.define(cluster.alpha(), "--transparent", "--per-nic")
               .mode("balance-tlb")
@@ -67,14 +76,16 @@ class TransparentPerNicTest {
   }
 
   private List<String> uplinksInUse() {
-    String uplink = cluster.topology().lanNic();
-    Map<Machine, Long> before =
-        cluster.hosts().stream()
-            .collect(Collectors.toMap(host -> host, host -> host.sentBytes(uplink)));
-    assertThat(Iperf.run(guest.vm(), Topology.GATEWAY, 12, 3, false).total()).isPositive();
+    nft("flush set bridge flows ports");
+    guest.vm().agent().check(FLOWS, Guest.BOOT);
+    String ports = nft("list set bridge flows ports");
     return cluster.hosts().stream()
-        .filter(host -> host.sentBytes(uplink) - before.getOrDefault(host, 0L) > USED_BYTES)
+        .filter(host -> ports.contains(Topology.port(host)))
         .map(Machine::name)
         .toList();
+  }
+
+  private String nft(String commands) {
+    return cluster.lan().namespace().run("nft", commands);
   }
 }
