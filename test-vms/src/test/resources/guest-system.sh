@@ -69,6 +69,7 @@ echo "${0##*/} $*" >>$STATE/calls
 case ${0##*/} in
   plug) plug "$@" ;;
   systemctl) run_systemctl "$@" ;;
+  udevadm) [[ $1 != settle || ! -e $STATE/settle ]] || sh $STATE/settle ;;
   networkctl) run_networkd ;;
   ifup) run_ifup "$@" ;;
   ifdown) ip address flush dev "${!#}" && : >/run/network/ifstate ;;

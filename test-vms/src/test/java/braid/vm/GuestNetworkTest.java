@@ -20,6 +20,8 @@ class GuestNetworkTest {
   private static final String NETWORKD = "/run/systemd/network/";
   private static final String LAN = NETWORKD + "10-netplan-lan.network";
   private static final String LINKED = "readlink " + NETWORKD + "0-braid-ssi0.network";
+  private static final String SETTLE = "/run/guest-system/settle";
+  private static final String COUNT_WAITS = "grep -c 'udevadm settle' /run/guest-system/calls";
   private static final String ENABLE =
       "timeout 30 guest-network trial || true; guest-network after-trial";
 
@@ -106,6 +108,27 @@ class GuestNetworkTest {
   void aCloneKeepsItsOwnNic() throws IOException {
     netplan();
     run("ip link set eth0 address 02:00:00:00:00:02");
+    assertStartFails("no NIC has the MAC address " + MAC);
+    assertThat(run(COUNT_WAITS)).isEqualTo("1");
+  }
+
+  @Test
+  void aNicThatUdevFindsLateIsAwaited() throws IOException {
+    netplan();
+    String before = settings();
+    run("ip link delete eth0");
+    // The NIC appears during the third wait, and an event of another device never ends.
+    write(SETTLE, "[ $(%s) != 3 ] || plug eth0 %s; exit 1".formatted(COUNT_WAITS, MAC));
+    run("systemctl start braid-guest");
+    assertThat(settings()).isEqualTo(before.replace("eth0", "ssi0"));
+    assertThat(run(COUNT_WAITS)).isEqualTo("3");
+  }
+
+  @Test
+  void aCloneBootsAlthoughUdevNeverSettles() throws IOException {
+    netplan();
+    run("ip link set eth0 address 02:00:00:00:00:02");
+    write(SETTLE, "exit 1");
     assertStartFails("no NIC has the MAC address " + MAC);
   }
 
