@@ -18,7 +18,7 @@ class ReleasedGuestTest {
   @Test
   void theGuestNegotiatesTheSameAndKeepsItsLink() {
     String launchers = System.getenv("BRAID_RELEASED");
-    assertThat(launchers).as("BRAID_RELEASED, which ./dev test sets").isNotNull();
+    assertThat(launchers).as("BRAID_RELEASED, which ./dev test --all sets").isNotNull();
     String released = launchers.substring(launchers.lastIndexOf(':') + 1);
     try (PackagedHosts hosts = new PackagedHosts("released-guest")) {
       Machine alpha = hosts.add("alpha");
