@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The class archives of the application that `./dev build` has made.
 @Tag("real")
+@Tag("extended")
 class ClassArchiveTest {
   private static final Path APP = Path.of(System.getProperty("braid.app", "../target/app"));
   private static final String BRAID = APP.resolve("bin/braid").toString();

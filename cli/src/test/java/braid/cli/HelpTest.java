@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -19,6 +20,7 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /// The help of every command: what a person reads is whole sentences, wrapped once, with the units
 /// that the numbers have.
+@Tag("extended")
 class HelpTest {
   private static final int COLUMNS = 100;
   private static final Set<String> UNITS = Set.of("MICROSECONDS", "MS", "SECONDS", "BYTES", "N");

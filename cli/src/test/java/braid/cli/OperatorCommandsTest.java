@@ -32,6 +32,7 @@ import tools.jackson.databind.JsonNode;
 
 /// Each command as a user types it, through the socket, to a node and back.
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("extended")
 class OperatorCommandsTest {
   private static final int COLUMNS = 100;
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What a start costs, asked of the JVM: which classes it has loaded when it fails, or is ready.
+@Tag("extended")
 class StartTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// trace` says.
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 @Tag("real")
+@Tag("extended")
 class FrameTraceTest {
   private static final String ID = "bt" + ProcessHandle.current().pid() + "-";
   private static final long FAR = 0x0200_0000_0fffL;

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Counts how often the threads of an idle node wait, and so how often they wake.
 @Tag("real")
+@Tag("extended")
 class IdleThreadsTest {
   private static final int GUESTS = 100;
 

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A running node with TAPs of the kernel reports its conditions.
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 @Tag("real")
+@Tag("extended")
 class NodeHealthTest {
   private static final String ID = "bh" + ProcessHandle.current().pid() + "-";
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// one worker.
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 @Tag("real")
+@Tag("extended")
 class SeveralWorkersTest {
   private static final String ID = "bw" + ProcessHandle.current().pid() + "-";
   private static final int FRAMES = 100;

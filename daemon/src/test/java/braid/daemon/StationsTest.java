@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// what it sends on each.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("real")
+@Tag("extended")
 class StationsTest {
   private static final Duration WAIT = Duration.ofMinutes(1);
   private static final long FIXED = 0x0200_0000_0011L;

@@ -10,12 +10,14 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Two nodes with two paths over loopback, with TLS.
+@Tag("extended")
 class PathsOverTlsTest {
   private static final int FRAMES = 3000;
 

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import braid.port.Frame;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A cut connection, and the session that goes on.
+@Tag("extended")
 class ResumeTest {
   /// Twelve frames of about a hundred bytes, both ways; the wire is cut after each possible number
   /// of bytes towards the NIC, then after each possible number back.

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// somebody still holds may go away, and no frame is lost for it. An innocent guest on the same
 /// worker is the witness.
 @Timeout(120)
+@Tag("extended")
 class MemoryChangeTest implements OnWorkers {
   private static final long ANY = -1L;
   private static final long PLATFORM = 1L << 33;

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// other ends are hosts.
 @Tag("real")
 @Timeout(120)
+@Tag("extended")
 class WirePortTest extends KernelPortRig {
   private static final int UNCUT = 30_000;
 

@@ -2,9 +2,11 @@ package braid.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Fifty nodes with four NICs each; `./dev sim --nodes 1000` takes minutes.
+@Tag("extended")
 class LargeClusterTest {
   private static final double SECOND = 1e9;
 

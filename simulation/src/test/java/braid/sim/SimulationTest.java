@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Seeds 1 to 500 of the simulation, and that a seed is a run. `./dev sim` runs others.
+@Tag("extended")
 class SimulationTest {
   private static final int SEEDS = 500;
   private static final int CHUNK = 50;

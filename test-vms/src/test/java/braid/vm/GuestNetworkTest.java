@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /// The packaged script `guest-network` in network and mount namespaces. `guest-system.sh` stands in
 /// for systemd, the network managers and the node; `GuestEnableTest` has the real ones.
 @Tag("real")
+@Tag("extended")
 class GuestNetworkTest {
   private static final String MAC = "02:00:00:00:00:01";
   private static final String NETWORKD = "/run/systemd/network/";

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The kit on our device and our driver, in this process: it finds nothing, and it finds each fault
 /// that is planted in them.
+@Tag("extended")
 class OurFaultsTest {
   private static final int PATIENCE_MILLIS = 5_000;
   private static final int SHORT_MILLIS = 500;

@@ -47,11 +47,13 @@ import org.jgroups.stack.Protocol;
 import org.jgroups.util.Util;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Channels with two networks on loopback, `127.0.1.x` and `127.0.2.x`, of which the first can
 /// fail.
+@Tag("extended")
 class MultipathTransportTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final int SMALL_MTU = 4000;
