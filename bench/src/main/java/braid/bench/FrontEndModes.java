@@ -63,22 +63,12 @@ final class FrontEndModes {
     return start;
   }
 
-  Guest transparent() {
-    return transparent.vm();
+  FrontEndVm transparent() {
+    return transparent;
   }
 
   Guest replacing() {
     return replacing.vm();
-  }
-
-  /// The bytes that the transparent guest's kernel NIC has carried.
-  long kernelBytes() {
-    return transparent
-        .vm()
-        .check("cat /sys/class/net/eth*/statistics/?x_bytes")
-        .lines()
-        .mapToLong(Long::parseLong)
-        .sum();
   }
 
   /// The pauses when each process is ended by a signal and launched again.

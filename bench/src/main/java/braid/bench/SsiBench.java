@@ -76,6 +76,9 @@ final class SsiBench {
     if (options.parts().contains(Part.UPLINKS)) {
       setups.add(this::uplinks);
     }
+    if (options.parts().contains(Part.WAYS)) {
+      setups.addAll(List.of(this::noAddedDevice, this::oneAddedDevice, this::deviceForEachNic));
+    }
     if (options.parts().contains(Part.TRANSPARENT)) {
       setups.add(this::modes);
     }
@@ -86,6 +89,14 @@ final class SsiBench {
   private static FrontEndVm twoDevices(
       Testbed testbed, int processors, Function<Machine, FrontEndVm.Definition> define) {
     DefaultCluster cluster = DefaultCluster.startFirstHost(testbed, Topology.ONE_NIC);
+    return withStockDevice(testbed, cluster, processors, define);
+  }
+
+  private static FrontEndVm withStockDevice(
+      Testbed testbed,
+      DefaultCluster cluster,
+      int processors,
+      Function<Machine, FrontEndVm.Definition> define) {
     Machine host = cluster.alpha();
     cluster.lan().address(STOCK_PEER + "/24");
     Iperf.serve(testbed, cluster.lan().namespace());
@@ -145,12 +156,60 @@ final class SsiBench {
         new Match(tasks(describe(processors) + ", no IOMMU", "at least 0.95"), sides, false));
   }
 
+  /// The only possible cost is the running process, so that is stopped during the peer's turn.
+  private List<Match> noAddedDevice(Testbed testbed) {
+    FrontEndVm frontEnd =
+        twoDevices(testbed, options.processors().getLast(), FrontEndVm::defineWithoutAddedDevice);
+    Guest vm = frontEnd.vm();
+    frontEnd.connect(Scene.GUEST);
+    String _ = vm.check(STOCK_SET_UP);
+    return way(
+        "no added device",
+        () -> eachWay(vm, Topology.GATEWAY),
+        () -> {
+          String _ = vm.check("kill -STOP $(pidof java)");
+          double[] rates = eachWay(vm, STOCK_PEER);
+          String _ = vm.check("kill -CONT $(pidof java)");
+          return rates;
+        });
+  }
+
+  private List<Match> oneAddedDevice(Testbed testbed) {
+    DefaultCluster cluster = DefaultCluster.startFirstHost(testbed, Topology.ONE_NIC);
+    return addedDevices("one added device", testbed, cluster, "--transparent");
+  }
+
+  private List<Match> deviceForEachNic(Testbed testbed) {
+    DefaultCluster cluster = DefaultCluster.start(testbed, Topology.CLUSTER_SWITCH);
+    return addedDevices("three added devices", testbed, cluster, "--transparent", "--per-nic");
+  }
+
+  private List<Match> addedDevices(
+      String name, Testbed testbed, DefaultCluster cluster, String... layout) {
+    FrontEndVm frontEnd =
+        withStockDevice(
+            testbed,
+            cluster,
+            options.processors().getLast(),
+            host -> FrontEndVm.define(host, layout));
+    frontEnd.connect(Scene.GUEST);
+    String _ = frontEnd.vm().check(STOCK_SET_UP);
+    warmUp(() -> onOurDriver(frontEnd));
+    return way(name, () -> onOurDriver(frontEnd), () -> eachWay(frontEnd.vm(), STOCK_PEER));
+  }
+
+  private static List<Match> way(String name, Supplier<double[]> ours, Supplier<double[]> stock) {
+    List<Entrant> sides =
+        List.of(new Entrant("transparent", ours), new Entrant("virtio_net", stock));
+    return List.of(new Match(tasks(name, ""), sides, false));
+  }
+
   /// The transparent mode beside the mode in which `ssi0` replaces the NIC.
   private List<Match> modes(Testbed testbed) {
     FrontEndModes modes = new FrontEndModes(testbed);
     List<Entrant> sides =
         List.of(
-            new Entrant("with --transparent", () -> onOurDriver(modes)),
+            new Entrant("with --transparent", () -> onOurDriver(modes.transparent())),
             new Entrant("without", () -> eachWay(modes.replacing(), Topology.GATEWAY)));
     BiConsumer<String, List<Double>> add =
         (task, seconds) -> {
@@ -168,10 +227,11 @@ final class SsiBench {
   }
 
   /// Rates of 0 drop the round, because the kernel's NIC would flatter it.
-  private double[] onOurDriver(FrontEndModes modes) {
-    long before = modes.kernelBytes();
-    double[] rates = eachWay(modes.transparent(), Topology.GATEWAY);
-    return modes.kernelBytes() - before < QUERY_BYTES_MAX ? rates : new double[rates.length];
+  private double[] onOurDriver(FrontEndVm guest) {
+    guest.awaitCarrying();
+    long before = guest.kernelBytes();
+    double[] rates = eachWay(guest.vm(), Topology.GATEWAY);
+    return guest.kernelBytes() - before < QUERY_BYTES_MAX ? rates : new double[rates.length];
   }
 
   private void compareStart(String guest, List<Entrant> sides, List<StartRates.Rates> early) {

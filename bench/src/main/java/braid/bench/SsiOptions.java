@@ -25,9 +25,10 @@ record SsiOptions(
         TCP of a guest through Braid's front-end, beside the kernel's driver in the same guest; and
         three limited uplinks beside one. Defaults: 3 forks, 3 rounds, 3 s; about an hour.
 
-        --part NAME     only this: start, steady, kernel (a guest without an IOMMU), uplinks or
+        --part NAME     only this: start, steady, kernel (a guest without an IOMMU), uplinks,
+                        ways (the transparent mode with no, one and three added devices) or
                         transparent (both modes, and their pauses); may be repeated
-        --processors N  only a guest with N processors (default: 1 and 2; kernel and uplinks: 2)
+        --processors N  only a guest with N processors (default: 1 and 2; kernel, uplinks, ways: 2)
         --warm-up S     seconds of traffic before the steady rates (default 90; --quick: 5)
         --uplink MBIT   the limit of each uplink (default 50)
       """;
@@ -42,6 +43,8 @@ record SsiOptions(
     KERNEL,
     /// Three uplinks beside one.
     UPLINKS,
+    /// The transparent mode with no, one and three added devices, beside the kernel's driver.
+    WAYS,
     /// The transparent mode beside the other.
     TRANSPARENT
   }
@@ -85,10 +88,11 @@ record SsiOptions(
       case "steady" -> Part.STEADY;
       case "kernel" -> Part.KERNEL;
       case "uplinks" -> Part.UPLINKS;
+      case "ways" -> Part.WAYS;
       case "transparent" -> Part.TRANSPARENT;
       default ->
           throw new IllegalArgumentException(
-              "--part is start, steady, kernel, uplinks or transparent, not " + name);
+              "--part is start, steady, kernel, uplinks, ways or transparent, not " + name);
     };
   }
 

@@ -27,7 +27,7 @@ class SsiBenchTest {
   void aWrongPartIsRefusedWithTheChoices() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> SsiOptions.parse(List.of("--part", "udp")))
-        .withMessageContaining("start, steady, kernel, uplinks or transparent");
+        .withMessageContaining("start, steady, kernel, uplinks, ways or transparent");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> SsiOptions.parse(List.of("--part")))
         .withMessageContaining("needs a value");

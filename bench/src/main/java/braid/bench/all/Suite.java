@@ -57,6 +57,7 @@ final class Suite {
               380,
               "failover --contenders braid-guest,kernel-mii10,kernel-arp10 --faults 10",
               OutageTables::byContender),
+          turns("ssi-ways", 350, "ssi --part ways --warm-up 45", "1"),
           entry("node", 60, "node", NodeTables::footprint),
           turns("scale", 260, "scale", "1"));
 

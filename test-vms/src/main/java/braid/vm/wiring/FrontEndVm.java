@@ -27,6 +27,7 @@ public final class FrontEndVm {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final Pattern STARTS = Pattern.compile("^the engine starts");
   private static final Pattern READY = Pattern.compile("node is ready|^the engine ended");
+  private static final Pattern LISTS = Pattern.compile("first list");
   private static final Pattern MAC = Pattern.compile("mac=([0-9a-f:]{17})");
   private static final Pattern WORD_GAP = Pattern.compile("[\\s\\\\]+");
   private static final Pattern OFFLOADED = Pattern.compile("\"offloaded\" ?: ?true");
@@ -86,6 +87,13 @@ public final class FrontEndVm {
             .withoutIommu()
             .nic(new Nic.VhostUser(host.file("/run/braid/vm1.sock"), mac));
     return new Definition(machine, mac, false);
+  }
+
+  /// The same with a transparent front-end, which has no added device.
+  public static Definition defineWithoutAddedDevice(Machine host) {
+    Definition definition = defineWithoutIommu(host);
+    definition.transparent = true;
+    return definition;
   }
 
   /// A machine that has not been started.
@@ -195,7 +203,7 @@ public final class FrontEndVm {
   ///
   /// @param address on the LAN, without a prefix length
   /// @throws TestbedException also if the JVM has no class archive; with an IOMMU, if Braid's
-  ///     driver has no device; without one, if `ssi0` is not offloaded
+  ///     driver has no device; without one, if an `ssi0` that replaces the NIC is not offloaded
   public void connect(String address) {
     log().await(READY, PATIENCE);
     if (iommu
@@ -209,10 +217,9 @@ public final class FrontEndVm {
     }
     awaitNetwork(address);
     if (transparent) {
-      log().await(CARRIES, PATIENCE);
+      log().await(iommu ? CARRIES : LISTS, PATIENCE);
       vm.pingUntilAnswered(Topology.GATEWAY);
-    }
-    if (!iommu) {
+    } else if (!iommu) {
       String status = vm.agent().check("braid status -o json", PATIENCE);
       if (!OFFLOADED.matcher(status).find()) {
         throw new TestbedException("ssi0 is not offloaded:\n" + status);
@@ -259,6 +266,25 @@ public final class FrontEndVm {
                 .formatted(signal));
     log().awaitAfter(mark, STARTS, PATIENCE);
     launchMark = log().mark();
+  }
+
+  /// Waits until a transparent front-end carries the traffic, which it may do already.
+  public void awaitCarrying() {
+    int mark = log().mark();
+    List<String> changes =
+        log().lines().stream().filter(line -> line.contains("carries the traffic")).toList();
+    if (changes.isEmpty() || !CARRIES.matcher(changes.getLast()).find()) {
+      log().awaitAfter(mark, CARRIES, PATIENCE);
+    }
+  }
+
+  /// The bytes that the kernel's NIC of a transparent guest has sent and received.
+  public long kernelBytes() {
+    return vm.check(
+            "cat $(dirname $(grep -l " + mac + " /sys/class/net/*/address))/statistics/?x_bytes")
+        .lines()
+        .mapToLong(Long::parseLong)
+        .sum();
   }
 
   /// What `braid status` prints in the guest.
