@@ -134,6 +134,8 @@ public final class Bench {
       case "maintenance" ->
           args -> new MaintenanceBench(TurnOptions.parse(args, 3, 2), System.out)::run;
       case "path" -> args -> new PathBench(TurnOptions.parse(args, 3, 2), System.out)::run;
+      case "gigabit" -> args -> new GigabitBench(TurnOptions.parse(args, 3, 2), System.out)::run;
+      case "pooling" -> args -> new PoolingBench(TurnOptions.parse(args, 3, 2), System.out)::run;
       case "workers" -> args -> new WorkersBench(TurnOptions.parse(args, 3, 2), System.out)::run;
       case "fairness" -> args -> new FairnessBench(TurnOptions.parse(args, 3, 2), System.out)::run;
       case "node" -> Bench::node;

@@ -9,6 +9,7 @@ import braid.vm.Testbed;
 import braid.vm.TestbedException;
 import braid.vm.Traffic;
 import braid.vm.UdpProbe;
+import braid.vm.demo.FaultKind;
 import braid.vm.wiring.BridgeCluster;
 import braid.vm.wiring.Machine;
 import braid.vm.wiring.Topology;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -51,6 +53,9 @@ final class BridgeBench {
   /// Of the frames in each direction.
   private static final int LOSS_PERCENT = 5;
 
+  /// @param set begins the fault if it gets true, and otherwise ends it
+  private record Fault(String name, Consumer<Boolean> set) {}
+
   private record Window(String name, UdpProbe.Mark from, UdpProbe.Mark to) {}
 
   private final TurnOptions options;
@@ -78,8 +83,9 @@ final class BridgeBench {
       var idle =
           UdpProbe.start(
               testbed, "idle", container, gateway, CONTAINER, Topology.GATEWAY, 5401, IDLE_RATE);
-      outages("Braid nearly idle", idle, List.of(UplinkFault.SILENT), faults);
+      outages("Braid nearly idle", idle, List.of(silent(faults)));
       idleCost(alpha);
+      firstFailovers(cluster, container);
       lossyCable(cluster);
     }
     try (Testbed testbed = Testbed.open(logs)) {
@@ -177,35 +183,75 @@ final class BridgeBench {
     var busy =
         UdpProbe.start(
             testbed, "udp-" + who, container, gateway, CONTAINER, Topology.GATEWAY, 5400);
-    outages(who, busy, List.of(UplinkFault.CABLE, UplinkFault.SILENT), faults);
+    Fault cable = new Fault("cable", on -> faults.accept(UplinkFault.CABLE, on));
+    outages(who, busy, List.of(cable, silent(faults), lateCarrier(faults)));
   }
 
-  private void outages(
-      String who,
-      UdpProbe probe,
-      List<UplinkFault> kinds,
-      BiConsumer<UplinkFault, Boolean> faults) {
+  private void outages(String who, UdpProbe probe, List<Fault> faults) {
     List<Window> windows = new ArrayList<>();
     Deadline.pause(CALM);
     for (int i = 0; i < options.rounds(); i++) {
-      for (UplinkFault fault : kinds) {
+      for (Fault fault : faults) {
         windows.add(window("floor", probe, () -> {}));
         // An outage that begins at the last packet of a window would count in it.
         Deadline.pause(Duration.ofMillis(200));
-        windows.add(
-            window(fault.name().toLowerCase(Locale.ROOT), probe, () -> faults.accept(fault, true)));
+        windows.add(window(fault.name, probe, () -> fault.set.accept(true)));
         Deadline.pause(LASTING);
         windows.add(
             window(
                 "return",
                 probe,
                 () -> {
-                  faults.accept(fault, false);
+                  fault.set.accept(false);
                   Deadline.pause(CALM);
                 }));
       }
     }
-    Traffic.Reports reports = probe.finish();
+    reportOutages(who, windows, probe.finish());
+  }
+
+  private static Fault silent(BiConsumer<UplinkFault, Boolean> faults) {
+    return new Fault("silent", on -> faults.accept(UplinkFault.SILENT, on));
+  }
+
+  private static Fault lateCarrier(BiConsumer<UplinkFault, Boolean> faults) {
+    return new Fault(
+        "late carrier",
+        on -> {
+          if (on) {
+            faults.accept(UplinkFault.SILENT, true);
+            Deadline.pause(FaultKind.CARRIER_DELAY);
+            faults.accept(UplinkFault.CABLE, true);
+          } else {
+            faults.accept(UplinkFault.CABLE, false);
+            faults.accept(UplinkFault.SILENT, false);
+          }
+        });
+  }
+
+  /// All nodes are started anew for each sample, because the lender's code is cold too.
+  private void firstFailovers(BridgeCluster cluster, Namespace container) {
+    List<Machine> hosts = cluster.nodes().hosts();
+    Machine alpha = cluster.nodes().alpha();
+    Namespace gateway = cluster.nodes().lan().namespace();
+    var probe =
+        UdpProbe.start(
+            cluster.testbed(), "first", container, gateway, CONTAINER, Topology.GATEWAY, 5402);
+    List<Window> windows = new ArrayList<>();
+    for (int i = 0; i < options.rounds(); i++) {
+      hosts.forEach(Machine::stopNode);
+      hosts.forEach(Machine::startNode);
+      hosts.forEach(Machine::awaitNode);
+      cluster.awaitHealthy();
+      Deadline.pause(CALM);
+      windows.add(window("first cable", probe, () -> cluster.set(alpha, UplinkFault.CABLE, true)));
+      cluster.set(alpha, UplinkFault.CABLE, false);
+      cluster.awaitHealthy();
+    }
+    reportOutages("Braid", windows, probe.finish());
+  }
+
+  private void reportOutages(String who, List<Window> windows, Traffic.Reports reports) {
     for (String name : windows.stream().map(Window::name).distinct().toList()) {
       report(
           who + " " + name + ", outage ms",

@@ -21,7 +21,7 @@ final class Contenders {
   private static final int NODE_B = 1;
   private static final Set<FaultKind> ALL = EnumSet.allOf(FaultKind.class);
   private static final Set<FaultKind> WITHOUT_CLUSTER =
-      EnumSet.range(FaultKind.CARRIER, FaultKind.SILENT);
+      EnumSet.of(FaultKind.CARRIER, FaultKind.KILL, FaultKind.SILENT, FaultKind.LATE_CARRIER);
 
   private Contenders() {}
 
@@ -69,7 +69,7 @@ final class Contenders {
 
   /// The kernel's bonding driver with a look at the carrier every so many milliseconds.
   static Contender miimon(Testbed testbed, String name, int millis) {
-    Set<FaultKind> catches = EnumSet.of(FaultKind.CARRIER, FaultKind.KILL);
+    Set<FaultKind> catches = EnumSet.of(FaultKind.CARRIER, FaultKind.KILL, FaultKind.LATE_CARRIER);
     return kernel(testbed, name, "kbm" + millis + "-", catches, "echo " + millis + " > miimon");
   }
 

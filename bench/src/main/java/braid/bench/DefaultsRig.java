@@ -17,7 +17,7 @@ import java.util.Set;
 /// the LAN.
 final class DefaultsRig implements FaultRig {
   static final Set<FaultKind> FAULTS =
-      EnumSet.of(FaultKind.CARRIER, FaultKind.SILENT, FaultKind.CUT);
+      EnumSet.of(FaultKind.CARRIER, FaultKind.SILENT, FaultKind.CUT, FaultKind.LATE_CARRIER);
 
   /// [#path] asks the node, which must not compete with the failover.
   private static final Duration UNDISTURBED = Duration.ofMillis(200);
@@ -45,9 +45,14 @@ final class DefaultsRig implements FaultRig {
   public void set(FaultKind kind, boolean broken) {
     Lan network = borrowing ? cluster.clusterSwitch() : cluster.lan();
     String port = Topology.port(lender());
-    if (kind == FaultKind.CARRIER && broken) {
+    boolean carrier = kind == FaultKind.CARRIER || kind == FaultKind.LATE_CARRIER;
+    if (kind == FaultKind.LATE_CARRIER && broken) {
+      network.silence(port);
+      Deadline.pause(FaultKind.CARRIER_DELAY);
+    }
+    if (carrier && broken) {
       network.unplug(port);
-    } else if (kind == FaultKind.CARRIER) {
+    } else if (carrier) {
       network.plug(port);
     } else if (broken) {
       network.silence(port);

@@ -54,17 +54,10 @@ final class FairnessBench {
     return 0;
   }
 
-  /// Gives an interface a rate and a FIFO of 50 ms.
-  static void shape(Namespace host, String link, String rate) {
-    host.run(
-        "tc", "qdisc", "add", "dev", link, "root", "tbf", "rate", rate, "burst", "256kb", "latency",
-        "50ms");
-  }
-
   private void measure(String row, Namespace host, String link, PathClient busy, PathClient quiet) {
     int seconds = (int) Math.ceil(options.seconds());
     PathClient.Transfer _ = busy.transfer(seconds, "-P 8"); // warms up
-    shape(host, link, "1gbit");
+    ShapedLink.sender(host, link, 1000, 50);
     for (int round = 0; round < options.rounds(); round++) {
       table.add(row, "idle ping p99, ms", quiet.ping(seconds, 0.99) / 1000);
       CompletableFuture<PathClient.Transfer> load = busy.start(2 * seconds + 1, "-P 8");

@@ -14,9 +14,12 @@ import java.util.stream.IntStream;
 final class PathBench {
   static final String USAGE =
       """
-      usage: bench path|workers|fairness [--json FILE] [--rounds N] [--seconds S]
+      usage: bench path|gigabit|pooling|workers|fairness [--json FILE] [--rounds N] [--seconds S]
         path      TCP, small UDP and pings of a tap and a vhost-user guest, through the own and
                   another node's NIC; beside a Linux bridge, Open vSwitch, VXLAN and wireguard-go.
+        gigabit   A CUBIC stream and pings through another node's NIC, beside VXLAN, where the link
+                  between the hosts has 1 Gbit/s.
+        pooling   TCP through three hosts' ports of 1 and 2.5 Gbit/s, beside a bridge with one port.
         workers   The workers' processor time for a gigabyte of 256 flows, with 1, 2 and 4 of them.
         fairness  Delay and shares on a link of 1 Gbit/s that a guest saturates, beside a bridge.
         N rounds of S seconds for each figure (default 3 and 2).
@@ -67,7 +70,7 @@ final class PathBench {
               new Way("Open vSwitch", PathPeers.openVswitch(testbed)));
       List<Way> remote =
           List.of(
-              new Way("VXLAN", PathPeers.vxlan(testbed)),
+              new Way("VXLAN", PathPeers.vxlan(testbed, 0)),
               new Way("tap, remote NIC", tap),
               new Way("vhost-user, remote NIC", vhost),
               new Way("wireguard-go", PathPeers.wireGuard(testbed)));

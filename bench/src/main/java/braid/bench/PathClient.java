@@ -13,12 +13,13 @@ import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// A guest's traffic with the gateway of its LAN, by iperf3 and ping. One transfer at a time;
+/// A guest's traffic with a host of its LAN, by iperf3 and ping. One transfer at a time;
 /// failures are [TestbedException].
 ///
-/// @param server its own iperf3 at the gateway
-/// @param port   of that
-record PathClient(Namespace guest, Child server, int port) {
+/// @param server  its own iperf3 at that host
+/// @param address of that host
+/// @param port    of the server
+record PathClient(Namespace guest, Child server, String address, int port) {
   private static final Pattern LISTENING = Pattern.compile("Server listening");
   private static final Pattern ROUND_TRIP = Pattern.compile("time=([0-9.]+) ms");
   private static final Pattern REORDERED =
@@ -41,20 +42,21 @@ record PathClient(Namespace guest, Child server, int port) {
 
   /// Starts the server, and waits until the gateway answers.
   static PathClient connect(Testbed testbed, Namespace guest, Lan lan, int port) {
+    return connect(testbed, guest, lan.namespace(), Topology.GATEWAY, port);
+  }
+
+  /// The same with another host than the gateway.
+  static PathClient connect(
+      Testbed testbed, Namespace guest, Namespace host, String address, int port) {
     Child server =
         testbed.start(
-            "iperf3-" + guest.name(),
-            lan.namespace(),
+            "iperf3-" + guest.name() + "-" + port,
+            host,
             List.of("iperf3", "-s", "-i", "0", "--forceflush", "-p", Integer.toString(port)));
     guest.run(
-        "timeout",
-        "60",
-        "sh",
-        "-c",
-        "until ping -nqc 1 -W 1 \"$0\"; do sleep 0.1; done",
-        Topology.GATEWAY);
+        "timeout", "60", "sh", "-c", "until ping -nqc 1 -W 1 \"$0\"; do sleep 0.1; done", address);
     server.console().await(LISTENING, PATIENCE);
-    return new PathClient(guest, server, port);
+    return new PathClient(guest, server, address, port);
   }
 
   /// Runs iperf3.
@@ -64,7 +66,7 @@ record PathClient(Namespace guest, Child server, int port) {
     int mark = server.console().mark();
     String command =
         "iperf3 -J --get-server-output -i 0 -c %s -p %d -t %d %s"
-            .formatted(Topology.GATEWAY, port, seconds, options);
+            .formatted(address, port, seconds, options);
     JsonNode report = JsonMapper.shared().readTree(guest.run(command.split(" ", -1)));
     if (report.has("error")) {
       throw new TestbedException(command + ": " + report.required("error"));
@@ -96,8 +98,7 @@ record PathClient(Namespace guest, Child server, int port) {
   /// @param quantile 0.5 for the median
   /// @return that of the round trips, in microseconds
   double ping(int seconds, double quantile) {
-    String lines =
-        guest.run("ping", "-ni", "0.011", "-w", Integer.toString(seconds), Topology.GATEWAY);
+    String lines = guest.run("ping", "-ni", "0.011", "-w", Integer.toString(seconds), address);
     double[] times =
         ROUND_TRIP
             .matcher(lines)

@@ -42,6 +42,15 @@ final class PathPeers {
     return host;
   }
 
+  Lan lan() {
+    return lan;
+  }
+
+  /// Sets the rate of the host's cable to the LAN.
+  void portRate(int mbps) {
+    ShapedLink.cable(host, "eth0", lan.namespace(), "to-host", mbps);
+  }
+
   PathClient bridgedGuest() {
     Namespace guest = guest(host, "10.77.0." + (101 + guests) + "/24");
     host.ip("link", "set", "guest" + guests, "master", "br0");
@@ -58,9 +67,13 @@ final class PathPeers {
     return made.connect(guest);
   }
 
-  static PathClient vxlan(Testbed testbed) {
+  /// @param mbps the rate of the link between the hosts; 0 for no limit
+  static PathClient vxlan(Testbed testbed, int mbps) {
     PathPeers made = new PathPeers(testbed, "vxlan");
     Namespace near = made.neighbour();
+    if (mbps > 0) {
+      ShapedLink.cable(near, "eth1", made.host, "eth1", mbps);
+    }
     Namespace guest = made.guest(near, GUEST);
     guest.ip("link", "set", "eth0", "mtu", "1450");
     String tunnel = "ip link add tunnel up type vxlan id 1 dstport 4789 dev eth1 remote 10.79.1.";

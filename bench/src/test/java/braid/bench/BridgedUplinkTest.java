@@ -20,7 +20,7 @@ class BridgedUplinkTest {
       Machine alpha = rig.cluster().alpha();
       PathClient guest = rig.tapGuest(alpha);
       rig.use(false);
-      FairnessBench.shape(alpha.network(), "eth0", "100mbit");
+      ShapedLink.sender(alpha.network(), "eth0", 100, 50);
       rig.cluster()
           .await(
               "drops by CoDel",

@@ -39,6 +39,7 @@ class FailoverBenchRunTest {
         .contains(
             "Braid, packaged configuration: none",
             "Braid, packaged configuration: silent blackhole",
+            "Braid, packaged configuration: carrier off after 750 ms",
             "Braid, packaged configuration: fabric cut");
   }
 

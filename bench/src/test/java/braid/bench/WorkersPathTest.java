@@ -85,7 +85,7 @@ class WorkersPathTest {
   void theQueueOfASlowUplinkFormsInTheNode() {
     rig.use(false);
     long before = alpha.counter("lan", "tx_blocked");
-    FairnessBench.shape(alpha.network(), "eth0", "100mbit");
+    ShapedLink.sender(alpha.network(), "eth0", 100, 50);
     try {
       assertThat(guest.transfer(3, "-P 8").bytes()).isPositive();
     } finally {

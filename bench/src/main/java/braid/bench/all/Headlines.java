@@ -16,21 +16,20 @@ import tools.jackson.databind.JsonNode;
 final class Headlines {
   /// The benchmarks that it needs.
   static final List<String> SOURCES =
-      List.of("path", "bridge", "failover-defaults", "ssi", "restart", "ring");
-
-  private static final String LOADED_PING = "ping beside a stream, µs";
-  private static final String REMOTE = "tap, remote NIC";
+      List.of(
+          "path", "pooling", "gigabit", "bridge", "failover-defaults", "ssi", "restart", "ring");
 
   private Headlines() {}
 
   static MarkdownTable table(Map<String, List<JsonNode>> results) {
     MarkdownTable table = new MarkdownTable("", List.of("typical", "bad case"));
+    pooling(table, Figures.of(results, "pooling").getFirst());
     JsonNode bridge = Figures.of(results, "bridge").getFirst();
     bridgeOutages(table, bridge);
     guestOutages(table, Figures.of(results, "failover-defaults").getFirst());
     upgrade(table, Figures.of(results, "restart").getFirst());
     frontEnd(table, Figures.of(results, "ssi"));
-    paths(table, Figures.of(results, "path").getFirst());
+    paths(table, Figures.of(results, "path").getFirst(), Figures.of(results, "gigabit").getFirst());
     device(table, Figures.of(results, "ring"));
     table.row(
         "a warm idle node with a protected bridge",
@@ -43,7 +42,25 @@ final class Headlines {
     return table;
   }
 
+  private static void pooling(MarkdownTable table, JsonNode result) {
+    Spread first =
+        RateTables.POOLED.ratio(result, "1 Gbit/s ports, a new cluster's first 12 s, out");
+    table.row(
+        "TCP through three pooled gigabit ports, out / in",
+        List.of(
+            pooled(result, "1 Gbit/s ports") + " times one port",
+            "first 12 s: %s; 2.5 Gbit/s ports: %s"
+                .formatted(figure(first.median()), pooled(result, "2.5 Gbit/s ports"))));
+  }
+
+  private static String pooled(JsonNode result, String ports) {
+    return outAndIn(
+        RateTables.POOLED.ratio(result, ports + ", out"),
+        RateTables.POOLED.ratio(result, ports + ", in"));
+  }
+
   private static void bridgeOutages(MarkdownTable table, JsonNode bridge) {
+    Spread first = OutageTables.bridgeOutage(bridge, "Braid", "first_cable");
     Spread idle = OutageTables.bridgeOutage(bridge, "Braid", "nearly_idle_silent");
     table.row(
         "outage of a protected bridge: silent port",
@@ -51,7 +68,10 @@ final class Headlines {
             besideRstp(bridge, "silent"),
             longest(bridge, "silent") + "; nearly idle " + millis(idle.median())));
     table.row(
-        "the same: carrier loss", List.of(besideRstp(bridge, "cable"), longest(bridge, "cable")));
+        "the same: carrier loss",
+        List.of(
+            besideRstp(bridge, "cable"),
+            longest(bridge, "cable") + "; a node's first " + millis(first.median())));
   }
 
   private static String besideRstp(JsonNode bridge, String event) {
@@ -106,18 +126,18 @@ final class Headlines {
         Figures.ratio(Figures.taskRow(ssi, processors + ", steady, TCP to the guest")));
   }
 
-  private static void paths(MarkdownTable table, JsonNode path) {
+  private static void paths(MarkdownTable table, JsonNode path, JsonNode gigabit) {
     table.row(
         "TCP stream of an [offloaded](docs/offload.md) `tap` guest, out / in",
         List.of(
             stream(path, "tap, offloaded", "Linux bridge") + " of a Linux bridge",
             "through the node: " + stream(path, "tap, own NIC", "Linux bridge")));
-    Spread ping = Figures.pathRatio(path, LOADED_PING, REMOTE, "VXLAN");
+    RateTables.Pair remote = RateTables.REMOTE;
     table.row(
-        "TCP stream through a remote NIC, out / in",
+        "TCP stream through a remote NIC, gigabit link, out / in",
         List.of(
-            stream(path, REMOTE, "VXLAN") + " of VXLAN",
-            "a ping beside it: " + figure(ping.median()) + " times VXLAN's"));
+            stream(gigabit, remote.ours(), remote.peer()) + " of VXLAN",
+            "an unlimited link: " + stream(path, remote.ours(), remote.peer())));
   }
 
   private static String stream(JsonNode path, String ours, String peer) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
@@ -27,7 +28,10 @@ final class OutageTables {
   private static final String LOSSES_UNKNOWN = "DPDK net_bonding, Open vSwitch";
 
   private static final List<FaultKind> COMMON_FAULTS =
-      List.of(FaultKind.CARRIER, FaultKind.KILL, FaultKind.SILENT);
+      List.of(FaultKind.CARRIER, FaultKind.KILL, FaultKind.SILENT, FaultKind.LATE_CARRIER);
+
+  /// RSTP's outage depends neither on the traffic nor on earlier failovers.
+  private static final Set<String> WITHOUT_RSTP = Set.of("nearly_idle_silent", "first_cable");
 
   private OutageTables() {}
 
@@ -112,6 +116,8 @@ final class OutageTables {
         new MarkdownTable("median (min..max) outage, ms", List.of("Braid", "RSTP", "samples"));
     table.row("floor", bridgeCells(result, "floor"));
     table.row("carrier loss", bridgeCells(result, "cable"));
+    table.row("carrier loss, the nodes' first failover", bridgeCells(result, "first_cable"));
+    table.row("silent, and carrier loss 750 ms later", bridgeCells(result, "late_carrier"));
     table.row("silent port", bridgeCells(result, "silent"));
     table.row("return", bridgeCells(result, "return"));
     table.row("silent port, nearly idle", bridgeCells(result, "nearly_idle_silent"));
@@ -121,7 +127,7 @@ final class OutageTables {
   private static List<String> bridgeCells(JsonNode result, String event) {
     return List.of(
         range(bridgeOutage(result, "Braid", event)),
-        event.startsWith("nearly_idle") ? "" : range(bridgeOutage(result, "RSTP", event)),
+        WITHOUT_RSTP.contains(event) ? "" : range(bridgeOutage(result, "RSTP", event)),
         Samples.OUTAGE.require(result.required("braid_" + event + "_outage_ms").size(), event));
   }
 

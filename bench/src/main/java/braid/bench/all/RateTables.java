@@ -4,6 +4,7 @@ import static braid.bench.all.Figures.figure;
 import static braid.bench.all.Figures.text;
 
 import braid.bench.MarkdownTable;
+import braid.bench.Spread;
 import java.util.List;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -11,13 +12,21 @@ import tools.jackson.databind.JsonNode;
 /// The tables of the benchmarks that measure rates in turn with their peers. They leave out a
 /// state of the machine in which a comparison has too few [Samples].
 final class RateTables {
-  private record Pair(String ours, String peer) {}
+  /// Two columns of a result.
+  record Pair(String ours, String peer) {
+    Spread ratio(JsonNode result, String row) {
+      return Figures.pathRatio(result, row, ours, peer);
+    }
+  }
+
+  static final Pair POOLED = new Pair("three pooled ports", "one port");
+  static final Pair REMOTE = new Pair("tap, remote NIC", "VXLAN");
 
   private static final List<Pair> PATHS =
       List.of(
           new Pair("tap, offloaded", "Linux bridge"),
           new Pair("tap, own NIC", "Linux bridge"),
-          new Pair("tap, remote NIC", "VXLAN"),
+          REMOTE,
           new Pair("vhost-user, remote NIC", "VXLAN"));
 
   private RateTables() {}
@@ -31,10 +40,32 @@ final class RateTables {
                     PATHS.stream().map(pair -> pair.ours + " / " + pair.peer), Stream.of("rounds"))
                 .toList());
     for (String row : result.required("values").propertyNames()) {
-      Stream<String> ratios =
-          PATHS.stream()
-              .map(pair -> Figures.pathRatio(result, row, pair.ours, pair.peer).toString());
+      Stream<String> ratios = PATHS.stream().map(pair -> pair.ratio(result, row).toString());
       table.row(row, Stream.concat(ratios, Stream.of(Figures.rounds(result, row))).toList());
+    }
+    return table;
+  }
+
+  static MarkdownTable pooling(JsonNode result) {
+    return sideBySide("TCP, Gbit/s", result, POOLED);
+  }
+
+  static MarkdownTable gigabit(JsonNode result) {
+    return sideBySide("", result, REMOTE);
+  }
+
+  private static MarkdownTable sideBySide(String heading, JsonNode result, Pair pair) {
+    MarkdownTable table =
+        new MarkdownTable(heading, List.of(pair.ours, pair.peer, "ratio", "rounds"));
+    for (String row : result.required("values").propertyNames()) {
+      JsonNode cells = result.required("values").required(row);
+      table.row(
+          row,
+          List.of(
+              MarkdownTable.figure(Figures.spread(cells.required(pair.ours)).median()),
+              MarkdownTable.figure(Figures.spread(cells.required(pair.peer)).median()),
+              pair.ratio(result, row).toString(),
+              Figures.rounds(result, row)));
     }
     return table;
   }

@@ -23,17 +23,19 @@ final class Suite {
               List.of(
                   Table.of("path", Suite::medians),
                   Table.of("path-ratios", RateTables::pathRatios))),
+          entry("pooling", 380, "pooling --rounds 5 --seconds 3", RateTables::pooling),
+          entry("gigabit", 100, "gigabit --rounds 5 --seconds 2", RateTables::gigabit),
           turns("ssi", 340, "ssi --part steady", "2"),
           new SuiteEntry(
               "bridge",
-              700,
+              1100,
               List.of("bridge --rounds 10 --seconds 1"),
               List.of(
                   Table.of("bridge", OutageTables::bridge),
                   Table.of("bridge-cost", NodeTables::bridgeCost))),
           entry(
               "failover-defaults",
-              250,
+              290,
               "failover --contenders braid-defaults --faults 10",
               result -> OutageTables.byFault(result, OutageTables.DEFAULTS)),
           entry("restart", 100, "restart --fronts qemu --times 10", OutageTables::restart),
@@ -54,7 +56,7 @@ final class Suite {
               "switch --traffic uplink --sizes 64"),
           entry(
               "failover",
-              380,
+              480,
               "failover --contenders braid-guest,kernel-mii10,kernel-arp10 --faults 10",
               OutageTables::byContender),
           turns("ssi-ways", 350, "ssi --part ways --warm-up 45", "1"),

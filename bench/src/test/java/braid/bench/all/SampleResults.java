@@ -13,7 +13,8 @@ final class SampleResults {
   static String of(List<String> args) {
     String json =
         switch (args.getFirst()) {
-          case "path", "workers", "fairness" -> path();
+          case "path", "gigabit", "workers", "fairness" -> path();
+          case "pooling" -> pooling();
           case "bridge" -> bridge();
           case "failover" -> failover(args.get(args.indexOf("--faults") + 1));
           case "restart" -> restart();
@@ -43,11 +44,28 @@ final class SampleResults {
              'vhost-user, remote NIC': [4, 2, 6, 4, 4]}""");
   }
 
+  private static String pooling() {
+    String row = "{'three pooled ports': [%1$s, %1$s, 9, 0, %1$s], 'one port': [2, 2, 2, 2, 2]}";
+    return """
+        {'values': {'1 Gbit/s ports, a new cluster\\u0027s first 12 s, out': %s,
+         '1 Gbit/s ports, out': %s, '1 Gbit/s ports, in': %s,
+         '2.5 Gbit/s ports, out': %s, '2.5 Gbit/s ports, in': %s}}"""
+        .formatted(Stream.of(4, 6, 5, 3, 2).map(row::formatted).toArray());
+  }
+
   private static String bridge() {
     List<String> fields =
         new ArrayList<>(List.of("'tcp_ratio_to_a_plain_bridge': [0.9, 1, 1, 1, 1]"));
 
-    for (String event : List.of("floor", "cable", "silent", "return", "nearly_idle_silent")) {
+    for (String event :
+        List.of(
+            "floor",
+            "cable",
+            "first_cable",
+            "late_carrier",
+            "silent",
+            "return",
+            "nearly_idle_silent")) {
       fields.add("'braid_%s_outage_ms': [9, 35, 8, 9, 9, 9, 9, 9, 9, 9]".formatted(event));
       fields.add("'rstp_%s_outage_ms': [4029, 3360, 5316]".formatted(event));
     }
@@ -63,7 +81,13 @@ final class SampleResults {
          'lost_to_guest': 7, 'duplicated': 1, 'faults': COUNT}"""
             .replace("COUNT", faults);
     List<String> rows = new ArrayList<>();
-    for (String fault : List.of("none", "carrier off", "silent blackhole", "carrier back")) {
+    for (String fault :
+        List.of(
+            "none",
+            "carrier off",
+            "silent blackhole",
+            "carrier back",
+            "carrier off after 750 ms")) {
       rows.add(row.formatted(OutageTables.DEFAULTS, fault));
       rows.add(row.formatted("Braid, bond below the guest", fault));
     }

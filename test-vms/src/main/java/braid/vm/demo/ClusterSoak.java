@@ -16,6 +16,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
@@ -62,6 +63,9 @@ public final class ClusterSoak {
 
   /// What happens to the guest's own node: guests of user-mode Linux do not connect again.
   private static final List<FaultKind> AT_HOME = List.of(FaultKind.CARRIER, FaultKind.SILENT);
+
+  private static final List<FaultKind> ELSEWHERE =
+      List.copyOf(EnumSet.range(FaultKind.CARRIER, FaultKind.REMOVAL));
 
   /// What is tried.
   ///
@@ -227,7 +231,7 @@ public final class ClusterSoak {
   }
 
   private FaultKind any(int node) {
-    List<FaultKind> kinds = node == 0 ? AT_HOME : List.of(FaultKind.values());
+    List<FaultKind> kinds = node == 0 ? AT_HOME : ELSEWHERE;
     return kinds.get(random.nextInt(kinds.size()));
   }
 

@@ -1,5 +1,8 @@
 package braid.vm.demo;
 
+import braid.vm.Deadline;
+import java.time.Duration;
+
 /// A way to take the path in use away.
 public enum FaultKind {
   /// The NIC in use loses its carrier.
@@ -13,7 +16,13 @@ public enum FaultKind {
   /// An operator drains the NIC in use.
   DRAIN("drain", "drain undone"),
   /// An operator removes the NIC in use.
-  REMOVAL("removal", "NIC added again");
+  REMOVAL("removal", "NIC added again"),
+  /// The NIC in use falls silent, and loses its carrier [#CARRIER_DELAY] later. [#set] waits for
+  /// that.
+  LATE_CARRIER("carrier off after 750 ms", "late carrier back");
+
+  /// The time for which a gigabit copper port may keep its carrier after the cable is pulled.
+  public static final Duration CARRIER_DELAY = Duration.ofMillis(750);
 
   private final String text;
   private final String back;
@@ -50,6 +59,14 @@ public enum FaultKind {
         }
       }
       case SILENT -> scene.silence(node, on);
+      case LATE_CARRIER -> {
+        if (on) {
+          scene.silence(node, true);
+          Deadline.pause(CARRIER_DELAY);
+        }
+        // A port whose carrier returns forwards again.
+        scene.carrier(node, !on);
+      }
       case CUT -> ((ClusterScene) scene).isolate(node, on);
       case DRAIN -> ((ClusterScene) scene).drain(node, on);
       case REMOVAL -> ((ClusterScene) scene).remove(node, on);

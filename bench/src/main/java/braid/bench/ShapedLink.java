@@ -1,0 +1,25 @@
+package braid.bench;
+
+import braid.vm.Namespace;
+
+/// Gives a veth the rate of a physical link, by a token bucket with a FIFO.
+final class ShapedLink {
+  /// About the buffer of a switch port.
+  private static final int QUEUE_MILLIS = 5;
+
+  private ShapedLink() {}
+
+  /// Sets the rate of a cable in both directions, in place of any earlier one.
+  static void cable(Namespace one, String oneEnd, Namespace other, String otherEnd, int mbps) {
+    sender(one, oneEnd, mbps, QUEUE_MILLIS);
+    sender(other, otherEnd, mbps, QUEUE_MILLIS);
+  }
+
+  /// Sets the rate at which an interface sends, and the length of its queue.
+  static void sender(Namespace space, String link, int mbps, int queueMillis) {
+    space.run(
+        "tc qdisc replace dev %s root tbf rate %dmbit burst 256kb latency %dms"
+            .formatted(link, mbps, queueMillis)
+            .split(" ", -1));
+  }
+}
