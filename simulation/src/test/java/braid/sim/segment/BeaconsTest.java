@@ -15,10 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Beacons, rankings and bonds in virtual time, one wiring and fault each.
 class BeaconsTest {
@@ -162,6 +164,64 @@ class BeaconsTest {
     a0.jack.silent(true);
     movesTo(b0, 30 * MS);
     staysOn(b0, 100 * SECOND);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 7, 11, 15, 40})
+  void lateArpRepliesDoNotDelayALaterFailover(int millis) {
+    BeaconNic b0 = remote(LAN);
+    Jack gateway = gateway();
+    world.busy = true;
+    world.run(3 * SECOND);
+    gateway.queueNanos = millis * MS;
+    world.run(5 * SECOND);
+    gateway.queueNanos = 0;
+    world.run(6 * SECOND);
+    a0.jack.silent(true);
+    // Each of three requests still gets twice the recent response time.
+    movesTo(b0, (30 + 6 * millis) * MS);
+  }
+
+  @Test
+  void anArpRequestThatAFullQueueDropsGivesThePortMoreTime() {
+    remote(LAN);
+    Jack gateway = gateway();
+    world.busy = true;
+    world.run(3 * SECOND);
+    gateway.queueNanos = 3 * MS;
+    Consumer<byte[]> answers = gateway.station;
+    gateway.station =
+        frame -> {
+          if (SwitchedLans.mac(frame, Ethernet.SOURCE) == a0.jack.mac) {
+            gateway.station = answers;
+          } else {
+            answers.accept(frame);
+          }
+        };
+    world.run(6 * SECOND);
+    a0.jack.silent(true);
+    staysOn(a0, 400 * MS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 3})
+  void probesLostWhileAPortStartsToForwardDoNotDelayALaterFailover(int queueMillis) {
+    BeaconNic b0 = remote(LAN);
+    gateway();
+    world.busy = true;
+    world.run(3 * SECOND);
+    a0.jack.carrier = false;
+    movesTo(b0, 2 * SECOND);
+    a0.jack.silent(true);
+    a0.jack.carrier = true;
+    world.run(20 * MS);
+    a0.jack.silent(false);
+    a0.jack.queueNanos = queueMillis * MS;
+    world.run(300 * MS);
+    a0.jack.queueNanos = 0;
+    movesTo(a0, 6 * SECOND);
+    a0.jack.silent(true);
+    movesTo(b0, 50 * MS);
   }
 
   @Test

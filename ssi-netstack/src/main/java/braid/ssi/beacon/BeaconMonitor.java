@@ -202,7 +202,8 @@ public final class BeaconMonitor implements Pump {
     BeaconSettings.Host host = settings.host();
     boolean asHost = asHost();
     if (asHost && !askedAsHost) {
-      hosts.senderChanged(clock.nanos());
+      // A LAN host may have ignored those from a link-local address.
+      hosts.excuseOpenRequests(clock.nanos());
     }
     askedAsHost = asHost;
     int from = asHost && host.inSubnet(address) ? host.address() : 0;
@@ -386,6 +387,9 @@ public final class BeaconMonitor implements Pump {
   }
 
   private void arp(Frame frame, long now) {
+    if (startsToForward()) {
+      hosts.excuseOpenRequests(now);
+    }
     Witness host = hosts.heard(frame, asHost() ? settings.host().mac() : settings.mac(), now);
     if (host != null) {
       if (judge.reach() == Reach.SILENT && hosts.stranger()) {
@@ -396,6 +400,12 @@ public final class BeaconMonitor implements Pump {
     if (host != null || hosts.takeOffer()) {
       turn.wake();
     }
+  }
+
+  /// A switch port forwards some time after its carrier is back. The probes that it drops until
+  /// then show neither a bad cable nor a full queue.
+  private boolean startsToForward() {
+    return judge.rule() == PlanRule.AWAITING_REPLY;
   }
 
   private void confirmed(long sentAt, long now) {
@@ -421,7 +431,7 @@ public final class BeaconMonitor implements Pump {
       checks.answered(in);
       return true;
     }
-    int missed = peer.witness.missedBefore(in.time, now);
+    int missed = startsToForward() ? 0 : peer.witness.missedBefore(in.time, now);
     peer.witness.answered(in.time, now);
     if (congestion.measures(missed, peer.witness.delay(), now)) {
       peer.loss.answered(missed, now);

@@ -27,6 +27,11 @@ final class Congestion {
   private long overloadedUntil = NEVER;
   private long patientUntil = NEVER;
 
+  /// When ARP requests last seemed dropped, and how many of their replies are still missing.
+  private long arpDroppedAt = NEVER;
+
+  private int arpDropped;
+
   /// The port carries half of its line rate, or the monitor's own socket has a backlog.
   void overloaded(long now) {
     overloadedUntil = now + SECOND;
@@ -37,11 +42,37 @@ final class Congestion {
   /// @param missed probes before it without a reply
   /// @param delay  by how much it was slower than the fastest of its witness
   boolean measures(int missed, long delay, long now) {
-    boolean congested = delay > QUEUED_NANOS || now < overloadedUntil;
+    boolean congested = congested(delay, now);
     if (congested && missed > 0) {
       patientUntil = Math.max(patientUntil, now + AFTER_DROP_NANOS);
     }
     return !congested;
+  }
+
+  /// The same for an ARP reply. It does not name its request, so the others may only be late.
+  boolean measuresArp(int missed, long delay, long now) {
+    boolean congested = congested(delay, now);
+    if (congested && missed > 0) {
+      patientUntil = patientUntil();
+      arpDroppedAt = now;
+      arpDropped = missed;
+    }
+    return !congested;
+  }
+
+  /// Counts a further reply of the host that has answered in [#measuresArp].
+  void lateArp(long now) {
+    if (arpDropped > 0 && now - arpDroppedAt < PATIENCE_NANOS) {
+      arpDropped--;
+    }
+  }
+
+  private boolean congested(long delay, long now) {
+    return delay > QUEUED_NANOS || now < overloadedUntil;
+  }
+
+  private long patientUntil() {
+    return arpDropped > 0 ? Math.max(patientUntil, arpDroppedAt + AFTER_DROP_NANOS) : patientUntil;
   }
 
   /// The port answers again, `silence` after it was found silent.
@@ -56,7 +87,7 @@ final class Congestion {
   /// @param delay of the last replies, at the least delayed witness
   /// @param lossy the port has lately lost probes
   long patience(long delay, boolean busy, boolean lossy, long now) {
-    if (lossy || now < patientUntil) {
+    if (lossy || now < patientUntil()) {
       return PATIENCE_NANOS;
     }
     return Math.clamp(8 * delay, busy ? 0 : IDLE_NANOS, PATIENCE_NANOS);

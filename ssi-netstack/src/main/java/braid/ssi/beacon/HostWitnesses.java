@@ -301,6 +301,9 @@ final class HostWitnesses {
     if (!host.witness.open()) {
       if (mac == host.mac) {
         loss.late();
+        if (host.equals(first())) {
+          congestion.lateArp(now);
+        }
       }
       return null;
     }
@@ -356,7 +359,7 @@ final class HostWitnesses {
     host.dismissedAt = NEVER;
     host.outages = 0;
     witness.answered(witness.askedAt(), now);
-    if (host.equals(first()) && congestion.measures(missed, witness.delay(), now)) {
+    if (host.equals(first()) && congestion.measuresArp(missed, witness.delay(), now)) {
       loss.answered(missed, now);
       // One short outage must not count again for the next host that becomes the first.
       lossCountsFrom = missed > 0 ? now : lossCountsFrom;
@@ -364,9 +367,8 @@ final class HostWitnesses {
     return witness;
   }
 
-  /// The requests come from the host's address again. A LAN host may have ignored those from a
-  /// link-local address, which is no loss.
-  void senderChanged(long now) {
+  /// Requests that have had no reply so far do not count as lost.
+  void excuseOpenRequests(long now) {
     lossCountsFrom = now;
   }
 
