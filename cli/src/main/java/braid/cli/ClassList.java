@@ -24,21 +24,24 @@ final class ClassList {
   /// Writes the list of those classes in the class path's jars whose file names match.
   static void write(Path file, Pattern names) throws IOException {
     StringBuilder list = new StringBuilder();
+    StringBuilder links = new StringBuilder();
     for (String path : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
       try (ZipFile jar = new ZipFile(path)) {
         for (ZipEntry entry : Collections.list(jar.entries())) {
           if (names.matcher(entry.getName()).matches()) {
-            add(list, ClassFile.of().parse(jar.getInputStream(entry).readAllBytes()));
+            ClassModel type = ClassFile.of().parse(jar.getInputStream(entry).readAllBytes());
+            list.append(type.thisClass().asInternalName()).append('\n');
+            addCallSites(links, type);
           }
         }
       }
     }
-    Files.writeString(file, list);
+    // The JVM skips a call site whose types come later in the list.
+    Files.writeString(file, list.append(links));
   }
 
-  private static void add(StringBuilder list, ClassModel type) {
+  private static void addCallSites(StringBuilder list, ClassModel type) {
     String name = type.thisClass().asInternalName();
-    list.append(name).append('\n');
     StringBuilder callSites = new StringBuilder();
     for (PoolEntry constant : type.constantPool()) {
       if (constant instanceof InvokeDynamicEntry) {
