@@ -53,6 +53,7 @@ public final class EventHub implements AutoCloseable {
   private final Journal journal = Journal.here();
   private final LogPace pace = new LogPace(this::write);
   private final Thread thread;
+  private volatile Runnable beforeEach = () -> {};
   private long sequence;
 
   /// The event that a line is about; null for a sum. Only the hub's own thread uses it.
@@ -65,6 +66,12 @@ public final class EventHub implements AutoCloseable {
     this.time = time;
     this.thread = Threads.restarting("braid-events", this::run);
     thread.start();
+  }
+
+  /// Sets what the hub's thread runs before it passes an event on. That may wait for more urgent
+  /// work; the event keeps the time at which it was published. Any thread.
+  public void beforeEach(Runnable pause) {
+    beforeEach = pause;
   }
 
   /// Publishes an event. Any thread; never waits.
@@ -103,6 +110,7 @@ public final class EventHub implements AutoCloseable {
       while (true) {
         Published next = pace.idle() ? published.take() : published.poll(1, TimeUnit.SECONDS);
         if (next != null) {
+          beforeEach.run();
           distribute(next);
         }
         pace.turn(time.instant());

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// The beacons of all NICs of this node.
@@ -33,7 +34,7 @@ public final class NodeBeacons {
   private final NodeThreads threads;
   private final String node;
   private final Neighbours links;
-  private final Runnable changed;
+  private final Consumer<NicUnit> changed;
   private final Map<NicUnit, NicBeacons> all = new ConcurrentHashMap<>();
   private Set<Long> lookedUp = Set.of();
   private long routesAt = Clock.SYSTEM.nanos();
@@ -48,7 +49,8 @@ public final class NodeBeacons {
   /// @param node    this node's name
   /// @param links   the host's interfaces
   /// @param changed called on the worker when a NIC's [#facts] have changed by themselves
-  public NodeBeacons(NodeThreads threads, String node, Neighbours links, Runnable changed) {
+  public NodeBeacons(
+      NodeThreads threads, String node, Neighbours links, Consumer<NicUnit> changed) {
     this.threads = threads;
     this.node = node;
     this.links = links;
@@ -68,7 +70,7 @@ public final class NodeBeacons {
   }
 
   private NicBeacons beaconsOf(NicUnit nic) {
-    return new NicBeacons(threads, nic, this::guest, changed);
+    return new NicBeacons(threads, nic, this::guest, () -> changed.accept(nic));
   }
 
   /// The VLANs that this node's guests use.

@@ -376,6 +376,9 @@ public final class BondUnit implements BondListener {
     if (closing) {
       return;
     }
+    if (change.to().equals(ActiveChange.NONE)) {
+      threads.background().resume(); // Only a new plan can admit another member.
+    }
     changed.run();
     replan.run();
     BondListener also = follower;
@@ -418,6 +421,10 @@ public final class BondUnit implements BondListener {
 
   @Override
   public void memberChanged(String member, MemberState from, MemberState to) {
+    if (from == MemberState.UP && to == MemberState.DOWN) {
+      // Even if this bond did not use it, that NIC's node is about to borrow one.
+      threads.background().defer();
+    }
     changed.run();
     replan.run();
     BondListener also = follower;

@@ -20,6 +20,7 @@ import braid.kernel.net.LinkDetails;
 import braid.kernel.net.Netlink;
 import braid.kernel.net.Tap;
 import braid.port.CapturePort;
+import braid.port.Clock;
 import braid.port.Counter;
 import braid.ssi.ActiveChange;
 import braid.ssi.BondListener;
@@ -45,13 +46,6 @@ import org.slf4j.LoggerFactory;
 ///
 /// **Thread**: the control thread; methods that only read any; the listener's the worker.
 public final class BridgeUnit implements ProtectedBridge, BondListener {
-  /// Packets a second, besides the cluster's own, from which on silence is looked for quickly.
-  private static final int BUSY_PACKETS = 100;
-
-  /// Packets a second of the fabric's and the directory's heartbeats with one other node. They are
-  /// TCP of the host, so no counter of the uplink tells them from other traffic.
-  private static final int HEARTBEAT_PACKETS = 60;
-
   private record Parts(StandbyTap standby, BridgeFailover failover) {}
 
   private final NodeThreads threads;
@@ -60,6 +54,7 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
   private final Runnable changed;
   private final LastUplink lastUplink;
   private final VlanPorts vlanPorts = new VlanPorts();
+  private final UplinkTraffic traffic = new UplinkTraffic();
   private volatile BridgeSpec spec;
   private volatile @Nullable Parts parts;
   private volatile @Nullable UplinkMember own;
@@ -70,7 +65,6 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
   private boolean started;
   private boolean copiesVlans;
   private boolean bypassed;
-  private long packets;
 
   /// NICs that have carried the bridge's frames; the worker's.
   private final Set<String> former = new HashSet<>();
@@ -234,7 +228,7 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
                   lease,
                   standby,
                   watchdog,
-                  new HungNicReset(spec.name(), this::holdUplink),
+                  new HungNicReset(spec.name(), threads.background(), this::holdUplink),
                   this::confirmed,
                   changed));
       made.failover.resetsNic(spec.resetNic());
@@ -309,9 +303,8 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
               .filter(counter -> counter.name().startsWith("beacon_"))
               .mapToLong(Counter::get)
               .sum();
-      long before = packets;
-      packets = LinkDetails.of(netlink, at.uplink()).packets() - beacons;
-      busy = packets - before >= BUSY_PACKETS + HEARTBEAT_PACKETS * otherNodes();
+      long packets = LinkDetails.of(netlink, at.uplink()).packets() - beacons;
+      busy = traffic.busy(packets, otherNodes(), Clock.SYSTEM.nanos());
     } catch (LinuxException _) {
       busy = false; // the uplink is gone
     }

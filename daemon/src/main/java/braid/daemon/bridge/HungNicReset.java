@@ -1,6 +1,7 @@
 package braid.daemon.bridge;
 
 import braid.daemon.host.Uplinks;
+import braid.daemon.runtime.BackgroundWork;
 import braid.daemon.runtime.TimedLoop;
 import braid.kernel.LinuxException;
 import braid.kernel.link.NicBacklog;
@@ -13,7 +14,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.LongConsumer;
@@ -50,6 +50,7 @@ final class HungNicReset implements AutoCloseable {
   private record Failover(long number, int bridge, int uplink) {}
 
   private final String bridge;
+  private final BackgroundWork background;
   private final LongConsumer holdUplink;
   private @Nullable TimedLoop loop;
   private volatile @Nullable Failover wanted;
@@ -63,7 +64,8 @@ final class HungNicReset implements AutoCloseable {
 
   /// @param holdUplink gets, before each reset, the nanoseconds for which the bridge is not to
   ///     return
-  HungNicReset(String bridge, LongConsumer holdUplink) {
+  HungNicReset(String bridge, BackgroundWork background, LongConsumer holdUplink) {
+    this.background = background;
     this.holdUplink = holdUplink;
     this.bridge = bridge;
   }
@@ -74,7 +76,8 @@ final class HungNicReset implements AutoCloseable {
   void watch(@Nullable BridgeLinks at, long failover) {
     Failover next =
         at == null ? null : new Failover(failover, at.bridge().index(), at.uplink().index());
-    if (Objects.equals(next, wanted)) {
+    // The first call of a record's equals takes milliseconds, which a failover does not have.
+    if (wanted == null ? next == null : wanted.equals(next)) {
       return;
     }
     wanted = next;
@@ -86,6 +89,10 @@ final class HungNicReset implements AutoCloseable {
   }
 
   private long turn(long now) {
+    long delay = background.delay();
+    if (delay > 0) {
+      return now + delay;
+    }
     if (netlink == null) {
       netlink = new Netlink();
     }

@@ -137,7 +137,9 @@ final class BypassFilters implements AutoCloseable {
   /// @return the time until the next turn
   private Duration follow() {
     boolean overflowed = threads.call(port::overflowed);
-    boolean mayLookUp = Clock.SYSTEM.nanos() - lookedUpAt >= LOOKUP_GAP.toNanos();
+    boolean mayLookUp =
+        threads.background().delay() == 0
+            && Clock.SYSTEM.nanos() - lookedUpAt >= LOOKUP_GAP.toNanos();
     if (mayLookUp || (!filtered && socket == null)) {
       choose(overflowed ? "more than " + BridgeBypass.STATIONS_MAX + " stations use it" : ruledOut);
     }

@@ -75,6 +75,7 @@ public final class NodeThreads implements AutoCloseable {
   private final List<Retired> retired = new ArrayList<>();
   private final TargetWatch targets = new TargetWatch();
   private final NodeAddresses addresses = new NodeAddresses();
+  private final BackgroundWork background = new BackgroundWork(Clock.SYSTEM);
   private @Nullable HostMonitor host;
   private @Nullable Semaphore addedPairs;
   private volatile Runnable failed = () -> {};
@@ -86,6 +87,7 @@ public final class NodeThreads implements AutoCloseable {
   /// @param spinMicros how long a worker looks again before it sleeps
   public NodeThreads(int count, int spinMicros, EventHub events) {
     this.events = events;
+    events.beforeEach(background::await);
     // Without a processor each, one that spins delays the one that it waits for.
     int spin = count >= Runtime.getRuntime().availableProcessors() ? 0 : spinMicros;
     List<GuestPool> pools =
@@ -184,12 +186,16 @@ public final class NodeThreads implements AutoCloseable {
     return events;
   }
 
+  public BackgroundWork background() {
+    return background;
+  }
+
   /// The model of this host's network, which starts at the first call; any thread.
   ///
   /// @throws LinuxException when the kernel refuses
   public synchronized HostMonitor host() {
     if (host == null) {
-      host = HostMonitor.start();
+      host = HostMonitor.start(background::await);
     }
     return host;
   }

@@ -38,6 +38,7 @@ public final class HostMonitor implements AutoCloseable {
 
   private final NetlinkEvents events;
   private final Netlink netlink;
+  private final Runnable pause;
   private final EventFd wake = EventFd.create();
   private final Map<Object, PortSelector> selectors = new ConcurrentHashMap<>();
   private final AtomicBoolean selectorsChanged = new AtomicBoolean();
@@ -54,7 +55,8 @@ public final class HostMonitor implements AutoCloseable {
   private long fullReads;
   private long portReads;
 
-  private HostMonitor() {
+  private HostMonitor(Runnable pause) {
+    this.pause = pause;
     events = new NetlinkEvents();
     netlink = new Netlink();
     tables = new HostTables(netlink, selectors.values(), stations);
@@ -64,7 +66,13 @@ public final class HostMonitor implements AutoCloseable {
   ///
   /// @throws LinuxException when the kernel refuses
   public static HostMonitor start() {
-    HostMonitor monitor = new HostMonitor();
+    return start(() -> {});
+  }
+
+  /// The same, with a `pause` that its thread runs before each update. That may wait for more
+  /// urgent work, and does not delay [#current].
+  public static HostMonitor start(Runnable pause) {
+    HostMonitor monitor = new HostMonitor(pause);
     try {
       monitor.update();
     } catch (RuntimeException e) {
@@ -155,6 +163,7 @@ public final class HostMonitor implements AutoCloseable {
 
   private void run() {
     while (running) {
+      pause.run();
       wake.drain();
       Optional<StationCache.BridgePort> unread = updateAndBeginRead();
       if (unread.isPresent()) {

@@ -42,6 +42,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -415,7 +416,7 @@ public final class NicUnit {
       lostInterface();
     }
     if (ours && (incomplete() || ((news || detached(now, link)) && now.auto()))) {
-      threads.later(this::restore);
+      threads.after(TimeUnit.NANOSECONDS.toMillis(threads.background().delay()), this::restore);
     }
   }
 
@@ -434,6 +435,9 @@ public final class NicUnit {
   private synchronized boolean carrier(Link link, boolean present) {
     LinkState next = waiting() ? LinkState.DOWN : stateOf(link, present);
     boolean news = next.up() != state.up();
+    if (news && !next.up()) {
+      threads.background().defer();
+    }
     state = next;
     // Also when nothing changed, so that this code is warm when it matters.
     threads.worker().submit(() -> tell(next));

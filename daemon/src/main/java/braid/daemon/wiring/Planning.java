@@ -44,13 +44,14 @@ public final class Planning {
   private volatile Runnable publisher = () -> {};
   private volatile long plannedAt;
   private volatile boolean stale;
+  private volatile boolean urgent;
   private boolean started;
 
   Planning(NodeThreads threads, Wiring wiring, Cluster cluster, Neighbours links) {
     this.threads = threads;
     this.wiring = wiring;
     this.cluster = cluster;
-    this.beacons = new NodeBeacons(threads, cluster.node(), links, this::wake);
+    this.beacons = new NodeBeacons(threads, cluster.node(), links, this::evidenceChanged);
     this.facts = new PlanFacts(threads, wiring, cluster, beacons);
     this.follow = new CoalescedTask(threads, wiring::follow);
   }
@@ -75,7 +76,27 @@ public final class Planning {
     loop.wake();
   }
 
+  /// The fact may be a silent port, here or on another node, so the plan waits for no other
+  /// failover.
+  private void wakeUrgently() {
+    urgent = true;
+    wake();
+  }
+
+  /// A bond leaves a NIC without carrier by itself.
+  private void evidenceChanged(NicUnit nic) {
+    if (nic.link().up()) {
+      wakeUrgently();
+    } else {
+      wake();
+    }
+  }
+
   private long turn(long now) {
+    long delay = threads.background().delay();
+    if (delay > 0 && !urgent && now < dueAt()) {
+      return Math.min(dueAt(), now + delay);
+    }
     if (!threads.worker().ended() && (stale || now >= dueAt())) {
       replan();
     }
@@ -88,6 +109,7 @@ public final class Planning {
 
   /// Makes the plan now, and returns when it is in force.
   public synchronized void replan() {
+    urgent = false;
     stale = false;
     NodePlan before = plan;
     List<NicUnit> nics = List.copyOf(wiring.nics());
@@ -133,7 +155,7 @@ public final class Planning {
     }
     if (!started) {
       started = true;
-      cluster.onNewestMap(this::wake);
+      cluster.onNewestMap(this::wakeUrgently);
       loop.start();
     }
   }
