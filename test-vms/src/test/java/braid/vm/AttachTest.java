@@ -11,6 +11,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// `braid attach` and `braid detach` with a real libvirt and node. No operating system is booted.
 @Tag("real")
@@ -112,6 +114,31 @@ class AttachTest {
     host.shell("virsh destroy renamed");
     assertThat(host.braid("detach", "renamed")).contains("Guest running is removed");
     assertThat(savedGuests()).doesNotContain("running");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "s/00:00:0c/00:00:0d/, were changed after, is detached, 0",
+    "/<driver/s/2/4/, were changed after, is detached, 0",
+    "s/edited.sock/other.sock/, was replaced, is not restored, 1"
+  })
+  void anEditOfTheAttachedInterfaceIsNamed(String edit, String refusal, String note, String copies)
+      throws IOException {
+    define(
+        "edited",
+        "pc",
+        "",
+        BRIDGED.replace(VIRTIO, VIRTIO + "<mac address='52:54:00:00:00:0c'/><driver queues='2'/>"));
+    host.braid("attach", "edited");
+    host.shell(
+        "virsh dumpxml edited | sed '/<devices>/,${" + edit + "}' | virsh define /dev/stdin");
+    refuses(refusal, "attach", "edited");
+    assertThat(host.braid("detach", "edited")).contains(note);
+    assertThat(
+            host.shell("find /var/lib/braid-attach -name $(virsh domuuid edited).xml | wc -l")
+                .strip())
+        .isEqualTo(copies);
+    host.shell("virsh undefine edited");
   }
 
   @Test

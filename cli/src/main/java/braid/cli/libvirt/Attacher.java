@@ -73,6 +73,7 @@ public final class Attacher {
     XmlElement nic = chooseInterface();
     for (UndoLog.Guest guest : earlier) {
       if (guest.socket().equals(nic.text("source/@path"))) {
+        requireUnchanged(nic, guest);
         return repeat(guest);
       }
     }
@@ -141,6 +142,18 @@ public final class Attacher {
         all.isEmpty()
             ? "Add one with 'virsh attach-interface'."
             : "Choose one with --mac: " + choices + ".");
+  }
+
+  /// The recorded guest would drop the frames of another address, and refuse further queues.
+  private void requireUnchanged(XmlElement nic, UndoLog.Guest guest) {
+    String queues = nic.text("driver/@queues");
+    if (!nic.text("mac/@address").equals(guest.settings().get("mac"))
+        || !queues.equals(guest.settings().getOrDefault("queues", queues))) {
+      throw new RefusedException(
+          CONFLICT,
+          "the MAC address or the queues of " + domain + " were changed after it was attached",
+          "Run 'braid detach' for it first, which keeps that change.");
+    }
   }
 
   /// A second `attach` only adds a missing guest, as on a host that was given the definition.

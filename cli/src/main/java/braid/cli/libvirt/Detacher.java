@@ -34,10 +34,13 @@ public final class Detacher {
             .map(UndoLog.Guest::socket)
             .toList();
     DefinitionBackup backup = DefinitionBackup.of(domain);
+    List<String> replaced =
+        sockets.stream().filter(socket -> !definition.has(DomainEdit.interfaceAt(socket))).toList();
     if (guests.isEmpty()) {
       notes.add("The " + domain + " is not attached.");
     } else {
       notes.add("The " + domain + (dryRun ? " would be" : " is") + " detached.");
+      replaced.forEach(socket -> notes.add(notRestored(socket, backup)));
       log.undo().forEach(kept -> notes.add("It keeps " + kept + ", which a later change needs."));
       if (!sockets.isEmpty()) {
         notes.add(
@@ -62,7 +65,7 @@ public final class Detacher {
           removeGuests(
               guest ->
                   guests.isEmpty() ? macs.contains(guest.mac()) : sockets.contains(guest.socket()));
-      if (done && !dryRun) {
+      if (done && !dryRun && replaced.isEmpty()) {
         backup.delete();
       }
     }
@@ -72,6 +75,11 @@ public final class Detacher {
     }
     return new DomainReport(
         domain.name(), removed, !guests.isEmpty() || !removed.isEmpty(), "", notes);
+  }
+
+  private static String notRestored(String socket, DefinitionBackup backup) {
+    return "Its interface at %s was replaced or removed since, and is not restored. Check it with 'virsh edit'. %s keeps the former one until you repeat this command."
+        .formatted(socket, backup.file());
   }
 
   /// Returns whether none of them is left.
