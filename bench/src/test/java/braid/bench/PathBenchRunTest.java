@@ -7,10 +7,12 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// `bench path` in short: every path carries every load.
+/// `bench path`, `gigabit` and `pooling` in short: every path carries every load.
 @Tag("real")
 @Tag("long")
 class PathBenchRunTest {
@@ -27,5 +29,18 @@ class PathBenchRunTest {
     assertThat(rows).hasSize(12).allMatch(row -> row.size() == 9);
     assertThat(rows.required("1 stream out, Gbit/s"))
         .allMatch(cell -> cell.required(0).doubleValue() > 0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"gigabit, 4", "pooling, 5"})
+  void bothSidesOfALimitedLinkHaveEachFigure(String name, int figures, @TempDir Path directory) {
+    Path json = directory.resolve("result.json");
+    assertThat(
+            Bench.run(List.of(name, "--rounds", "1", "--seconds", "1", "--json", json.toString())))
+        .isZero();
+    assertThat(JsonMapper.shared().readTree(json).required("values"))
+        .hasSize(figures)
+        .allSatisfy(
+            row -> assertThat(row).hasSize(2).allMatch(cell -> cell.required(0).doubleValue() > 0));
   }
 }

@@ -74,6 +74,7 @@ final class Tidy {
         BorrowerDrain: waits for the traffic of other nodes to cease, not without end
       LockSupport.parkNanos
         BackEndConnector: waits for another process, not without end
+        BackgroundWork: leaves the processors to a failover for a fixed time
         Tap: waits for udev, not without end
         BridgeRecovery Drill LenderPath Provisioner ProtectCommand: wait for the LAN or the cluster
         ParkWaiter: is how a worker without io_uring waits

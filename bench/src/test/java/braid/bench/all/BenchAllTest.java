@@ -31,7 +31,7 @@ class BenchAllTest {
   @Test
   void aWrongArgumentIsNamed() {
     assertThatThrownBy(() -> BenchAll.Options.parse(List.of("--only", "ring,rnig")))
-        .hasMessageContainingAll("'rnig'", "path,ssi");
+        .hasMessageContainingAll("'rnig'", "path,pooling");
     assertThatThrownBy(() -> BenchAll.Options.parse(List.of("--only")))
         .hasMessageContaining("--only wants");
     assertThatThrownBy(() -> BenchAll.Options.parse(List.of("--json")))
