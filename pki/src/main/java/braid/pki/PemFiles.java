@@ -199,8 +199,10 @@ public final class PemFiles {
   }
 
   private static void refuseReadableByAll(Path file) throws IOException {
-    if (Files.getFileStore(file).supportsFileAttributeView("posix")
-        && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
+    // The file store is asked last, because the JDK does not find it in a chroot.
+    if (Files.getFileAttributeView(file, PosixFileAttributeView.class) != null
+        && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)
+        && Files.getFileStore(file).supportsFileAttributeView("posix")) {
       throw new PkiException(
           file.toString(),
           "everybody on this machine can read this key",
