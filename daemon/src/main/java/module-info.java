@@ -15,6 +15,7 @@ module braid.daemon {
   requires transitive braid.directory;
   requires org.snakeyaml.engine;
   requires java.logging;
+  requires java.management;
   requires jdk.net;
 
   exports braid.daemon;

@@ -115,6 +115,12 @@ final class BridgeAnnouncer implements AutoCloseable {
     awaitingFdb = true;
   }
 
+  /// Nobody has announced for this long, so the recent stations have had no chance of a repair.
+  /// That time does not count for their age.
+  void startedLate(long nanos) {
+    recent.keepLonger(nanos);
+  }
+
   /// Notes where the stations are, unless that is recent, so that the rounds after a change can
   /// repair the FDB.
   void remember(BridgeLinks at, long now) {

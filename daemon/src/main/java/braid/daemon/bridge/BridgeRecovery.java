@@ -13,7 +13,9 @@ import braid.kernel.process.Supervisor;
 import braid.port.Clock;
 import braid.ssi.announce.AnnounceConfig;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /// The program that a [Watchdog] runs. The kernel has unblocked the uplink by itself; this clears
@@ -26,6 +28,11 @@ public final class BridgeRecovery {
   private static final long POLL_NANOS = 100_000_000;
 
   private BridgeRecovery() {}
+
+  /// The overload that has stalled a node can make the start of this JVM take many seconds.
+  private static long uptimeNanos() {
+    return TimeUnit.MILLISECONDS.toNanos(ManagementFactory.getRuntimeMXBean().getUptime());
+  }
 
   /// Runs it. Bytes on standard input are the node's sign of life, and are left there.
   /// Descriptor 3 is the file of the [RecentStations].
@@ -65,6 +72,7 @@ public final class BridgeRecovery {
                     + " has lost its node; its stations are announced on "
                     + at.uplink().name());
             at.returnToUplink(new BridgePorts(netlink));
+            announcer.startedLate(uptimeNanos());
             announcer.restart(now);
           }
           next = announcer.turn(at, at.uplink(), true, AnnounceConfig.DEFAULT.rate(), now);

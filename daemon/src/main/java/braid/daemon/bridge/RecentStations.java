@@ -47,6 +47,11 @@ final class RecentStations {
     }
   }
 
+  /// Takes a time off the age of all stations.
+  void keepLonger(long nanos) {
+    seen = seen.stream().map(old -> new Seen(old.entry, old.at + nanos)).toList();
+  }
+
   /// Notes a reading of the FDB.
   ///
   /// @param unread the ports that the reading does not cover; their stations do not age
