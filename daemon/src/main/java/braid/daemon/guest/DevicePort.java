@@ -11,6 +11,7 @@ import braid.port.ThroughPort;
 import braid.ssi.guard.SourceAddresses;
 import braid.ssi.vswitch.PortHooks;
 import braid.ssi.vswitch.Switch;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -89,7 +90,12 @@ final class DevicePort extends ThroughPort {
 
   /// Gives the switch port the addresses that this device holds.
   void applyAddresses() {
-    List<Long> macs = Stream.concat(Stream.of(ownMac(spec)), held().stream()).toList();
+    // Only a port's first address is announced before it has sent there.
+    long guestMac = spec.perNic().guestMac();
+    List<Long> macs =
+        Stream.concat(Stream.of(ownMac(spec)), held().stream())
+            .sorted(Comparator.comparing(mac -> mac != guestMac))
+            .toList();
     addresses.configure(GuestUnit.endOf(spec, macs), false);
   }
 

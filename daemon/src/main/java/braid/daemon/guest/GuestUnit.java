@@ -354,13 +354,17 @@ public final class GuestUnit {
   /// On the worker: its driver came or went.
   private void deviceChanged(LinkState state) {
     boolean up = state.up();
-    // In a takeover it still receives the frames that are under way.
-    connection.occupied(up || departing);
     // A refused driver may only have reacted to its link going down: only another front-end can
     // bring another guest.
-    if (!up && !refused() && !departing) {
-      addresses.forget();
+    boolean left = !up && !refused() && !departing;
+    if (left) {
+      // This may hand stations to another device, and a port without a guest has none.
       role.driverLeft();
+    }
+    // In a takeover it still receives the frames that are under way.
+    connection.occupied(up || departing);
+    if (left) {
+      addresses.forget();
     }
     threads
         .events()
