@@ -104,6 +104,8 @@ final class ClusterStack {
         new GMS()
             .setJoinTimeout(timings.join().toMillis())
             .setMaxJoinAttempts(JOIN_ATTEMPTS)
+            // While the coordinator waits for these, it does not answer a repeated request to join.
+            .setViewAckCollectionTimeout(timings.join().toMillis())
             .setLeaveTimeout(timings.join().toMillis())
             .printLocalAddress(false)
             .printPhysicalAddress(false));
