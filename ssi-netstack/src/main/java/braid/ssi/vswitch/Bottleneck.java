@@ -2,6 +2,7 @@ package braid.ssi.vswitch;
 
 import braid.port.Counter;
 import braid.port.Port;
+import org.jspecify.annotations.Nullable;
 
 /// A NIC, bond or session that takes frames from a queue of the switch, and may be the slowest link
 /// on their way. It is *congested* for 100 ms after it last had no [Port#byteRoom]. Only then does
@@ -30,7 +31,8 @@ final class Bottleneck {
     return room;
   }
 
-  boolean congested(long now) {
-    return now < congestedUntil;
+  /// Returns [#dropped] while it is congested, and otherwise null.
+  @Nullable Counter delayDrops(long now) {
+    return now < congestedUntil ? dropped : null;
   }
 }

@@ -11,8 +11,8 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The frames that wait for a switch's uplink. Each port gets an equal share of the bytes, and
-/// divides it equally among its guests: those of a bond by [Frame#origin], others by source
+/// The frames that wait for a switch's uplink or for a borrower. Each port gets an equal share of
+/// the bytes, and divides it equally among its guests: those of a bond by [Frame#origin], others by
 /// address. Guests are hashed into 128 queues a port. Under congestion a guest's share is divided
 /// in turn among its flows, as by FQ-CoDel (RFC 8290). The frames of a flow keep their order.
 ///
@@ -27,6 +27,8 @@ final class FairQueue {
 
   /// What one port has here.
   static final class Sender extends DeficitRoundRobin.Queue {
+    private static final int INBOUND = -1;
+
     final int number;
     private final @Nullable Guest[] guests = new Guest[2 * GUESTS];
     private final DeficitRoundRobin<Guest> turns = new DeficitRoundRobin<>();
@@ -36,12 +38,21 @@ final class FairQueue {
       this.number = number;
     }
 
+    /// For frames on their way to guests, which are told apart by the destination address.
+    static Sender inbound() {
+      return new Sender(INBOUND);
+    }
+
+    private static int hash(long mac) {
+      return (int) ((mac * 0x9e37_79b9_7f4a_7c15L) >>> (Long.SIZE - HASH_BITS));
+    }
+
     private Guest guestOf(Frame frame) {
       int index = GUESTS + (frame.origin() & (GUESTS - 1));
-      if (frame.origin() == 0) {
-        index =
-            (int)
-                ((frame.mac(Ethernet.SOURCE) * 0x9e37_79b9_7f4a_7c15L) >>> (Long.SIZE - HASH_BITS));
+      if (number == INBOUND) {
+        index = hash(frame.mac(Ethernet.DESTINATION));
+      } else if (frame.origin() == 0) {
+        index = hash(frame.mac(Ethernet.SOURCE));
         frame.origin(number);
       }
       Guest guest = guests[index];
@@ -108,15 +119,12 @@ final class FairQueue {
   private Entry[] entries = {anchor};
   private int free;
   private int size;
+
+  /// The sum of its frames' [Frame#footprint]s.
   private long footprint;
 
   int size() {
     return size;
-  }
-
-  /// The sum of its frames' [Frame#footprint]s.
-  long footprint() {
-    return footprint;
   }
 
   void add(Frame frame, Sender sender, long now) {
@@ -162,10 +170,23 @@ final class FairQueue {
     }
   }
 
-  /// Takes the frame whose turn it is, while there is one.
+  /// Takes frames in turn, or in their order if all of them fit.
   ///
+  /// @param room see [braid.port.Port#byteRoom]
   /// @param late counts the frames that [CoDel] drops; null to drop none
-  Frame next(@Nullable Counter late, long now) {
+  int take(Frame[] into, int max, int room, @Nullable Counter late, long now) {
+    boolean allFit = size <= max && footprint <= room;
+    int count = 0;
+    int left = room;
+    while (count < max && left > 0 && size > 0) {
+      Frame frame = allFit ? oldest() : next(late, now);
+      left -= frame.footprint();
+      into[count++] = frame;
+    }
+    return count;
+  }
+
+  private Frame next(@Nullable Counter late, long now) {
     Guest guest = turns.next().turns.next();
     if (late != null && guest.table == null && guest.size > 1) {
       guest.table = takeTable();

@@ -28,10 +28,10 @@ public final class PortHooks {
     port(hub, portName).zone = zone;
   }
 
-  /// Bounds the delay of a port's frames while `next`, which takes them, has no [Port#byteRoom].
-  /// The frames that this drops are counted there.
+  /// Queues a port's frames by guest and flow, and bounds their delay, while `next`, which takes
+  /// them, has no [Port#byteRoom]. The frames that this drops are counted there. Call it once.
   public static void feed(Switch hub, String portName, Port next) {
-    port(hub, portName).bottleneck = new Bottleneck(next);
+    port(hub, portName).borrower = new BorrowerQueue(next, hub.reserve());
   }
 
   /// The zone in which the switch knows a station; 0 if it does not know it.

@@ -82,10 +82,9 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
   /// Frames of this port that wait for the uplink.
   final FairQueue.Sender inUplink;
 
-  /// Null unless the other end of its cable can be congested.
-  @Nullable Bottleneck bottleneck;
+  /// Null unless its cable leads to another node, see [PortHooks#feed].
+  @Nullable BorrowerQueue borrower;
 
-  private final CoDel delay = new CoDel();
   private boolean attached = true;
   private Runnable onWork = () -> {};
 
@@ -420,14 +419,21 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
   @Override
   public int receive(Frame[] into, int max) {
     long now = hub.now();
-    int room = waiting > 0 ? bottleneckRoom(now) : 0;
-    Counter late = delayDrops(now);
+    if (borrower == null) {
+      return take(into, max, now);
+    }
+    int taken;
+    do {
+      taken = take(into, Math.min(max, borrower.free()), now);
+      borrower.add(into, taken, now);
+    } while (taken > 0 && waiting > 0);
+    return borrower.take(into, max, now);
+  }
+
+  private int take(Frame[] into, int max, long now) {
     int count = 0;
     long bytes = 0;
-    while (count < max && mayLeave(room - bytes, now)) {
-      if (bottleneck != null) {
-        dropLate(late, now);
-      }
+    while (count < max && waiting > 0 && receiving.open(now)) {
       Frame frame = pull();
       if (receiving.limits()) {
         receiving.take(wire.of(frame), now);
@@ -441,29 +447,6 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
     counters.rxFrames.add(count);
     counters.rxBytes.add(bytes);
     return count;
-  }
-
-  /// Frames wait here for a bottleneck, where [CoDel] sees their delay. A burst that fills half of
-  /// this queue goes on into the session's window instead, which is larger.
-  private boolean mayLeave(long room, long now) {
-    return waiting > (room > 0 ? 0 : queue.length / 2) && receiving.open(now);
-  }
-
-  private void dropLate(@Nullable Counter late, long now) {
-    while (delay.drops(late == null || waiting == 1 ? 0 : now - since[head], now)) {
-      Objects.requireNonNull(late).add(1);
-      pull().release();
-    }
-  }
-
-  /// See [Bottleneck#room].
-  final int bottleneckRoom(long now) {
-    return bottleneck == null ? Integer.MAX_VALUE : bottleneck.room(now);
-  }
-
-  /// Counts the frames that [CoDel] drops; null while it may drop none.
-  final @Nullable Counter delayDrops(long now) {
-    return bottleneck != null && bottleneck.congested(now) ? bottleneck.dropped : null;
   }
 
   private void enforceLimits(boolean progressed, long now) {
@@ -557,6 +540,9 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
     while (waiting > 0) {
       pull().release();
     }
+    if (borrower != null) {
+      borrower.discard();
+    }
   }
 
   @Override
@@ -564,15 +550,16 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
     onWork = wake;
   }
 
-  /// The uplink has a queue of its own, which wakes nobody.
+  /// The uplink and a borrower have queues of their own, which wake nobody.
   @Override
   public boolean idle() {
-    return waiting == 0 && this != hub.top();
+    return waiting == 0 && this != hub.top() && borrower == null;
   }
 
   @Override
   public boolean arm() {
-    return waiting > 0 && mayLeave(bottleneckRoom(hub.now()), hub.now());
+    boolean ready = waiting > 0 && receiving.open(hub.now());
+    return borrower == null ? ready : (ready && borrower.free() > 0) || borrower.ready(hub.now());
   }
 
   @Override
@@ -586,7 +573,7 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
       boolean lent = hub.hasSeveralPorts() && settled < waiting;
       at = lent ? Math.min(at, since[place(settled)] + LENT_NANOS) : at;
     }
-    return at;
+    return borrower == null ? at : Math.min(at, borrower.deadline());
   }
 
   @Override

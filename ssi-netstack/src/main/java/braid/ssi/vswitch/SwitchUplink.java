@@ -6,6 +6,7 @@ import braid.port.Frame;
 import braid.port.Port;
 import braid.port.hold.HoldLimit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The port of a [Switch] towards the network, with a [FairQueue].
 ///
@@ -25,6 +26,9 @@ final class SwitchUplink extends SwitchPort {
   private final FairQueue queue = new FairQueue();
   private final HoldLimit stall;
   private long movedAt;
+
+  /// Null before [#feed].
+  private @Nullable Bottleneck bottleneck;
 
   /// The bottleneck is a NIC, and not a bond.
   private boolean nic;
@@ -118,20 +122,22 @@ final class SwitchUplink extends SwitchPort {
   }
 
   private int dequeue(Frame[] into, int max, long now) {
-    int room = bottleneckRoom(now);
-    boolean allFit = queue.size() <= max && queue.footprint() <= room;
-    Counter late = delayDrops(now);
-    int count = 0;
+    int count = queue.take(into, max, bottleneckRoom(now), delayDrops(now), now);
     long bytes = 0;
-    while (count < max && room > 0 && queue.size() > 0) {
-      Frame frame = allFit ? queue.oldest() : queue.next(late, now);
-      room -= frame.footprint();
-      bytes += frame.length();
-      into[count++] = frame;
+    for (int i = 0; i < count; i++) {
+      bytes += into[i].length();
     }
     counters().rxFrames.add(count);
     counters().rxBytes.add(bytes);
     return count;
+  }
+
+  private int bottleneckRoom(long now) {
+    return bottleneck == null ? Integer.MAX_VALUE : bottleneck.room(now);
+  }
+
+  private @Nullable Counter delayDrops(long now) {
+    return bottleneck == null ? null : bottleneck.delayDrops(now);
   }
 
   /// Takes frames of `sender` out of the queue, oldest first.

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The queues before the fabric: a bond's uplink, and a borrower's port at its lender.
 class BottleneckTest {
@@ -57,11 +58,11 @@ class BottleneckTest {
   @AfterEach
   void everyFrameLeavesOrIsCounted() {
     byteRoom = Integer.MAX_VALUE;
-    for (int i = 0; i < 4; i++) {
+    for (int i = 0; i < 16; i++) {
       take(port, batch.length);
       take(hub.uplink(), batch.length);
     }
-    assertThat(flowsTaken.size() + dropped()).isEqualTo(sent);
+    assertThat(flowsTaken.size() + dropped() + expired()).isEqualTo(sent);
     assertThat(pool.balanced()).isTrue();
   }
 
@@ -108,6 +109,10 @@ class BottleneckTest {
     return fabric.counters().shared("tx_drop_queue_delay").get();
   }
 
+  private long expired() {
+    return fabric.counters().shared("tx_drop_expired").get();
+  }
+
   @ParameterizedTest
   @CsvSource({"false, true, 11", "true, true, 11", "false, false, 0", "true, false, 0"})
   void aStandingQueueOf15MsIsCutBelow5OnlyOnAFullLink(boolean inward, boolean full, int drops) {
@@ -128,20 +133,15 @@ class BottleneckTest {
     assertThat(dropped()).isEqualTo(drops);
   }
 
-  @Test
-  void aBurstGoesOnIntoTheSessionsWindow() {
-    send(hub.uplink(), 1, 150);
-
-    assertThat(port.arm()).isTrue();
-    assertThat(take(port, batch.length)).isEqualTo(150 - 128);
-  }
-
-  @Test
-  void aSparseFlowGoesAheadOfItsOwnGuestsBacklog() {
-    send(port, 1, 100);
-    takeCongested(hub.uplink(), 10);
-    send(port, 2, 1);
-    takeCongested(hub.uplink(), 1);
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSparseFlowGoesAheadOfItsOwnGuestsBacklog(boolean inward) {
+    Port into = inward ? hub.uplink() : port;
+    Port from = inward ? port : hub.uplink();
+    send(into, 1, 100);
+    takeCongested(from, 10);
+    send(into, 2, 1);
+    takeCongested(from, 1);
 
     assertThat(flowsTaken).endsWith(2);
   }
@@ -155,6 +155,58 @@ class BottleneckTest {
     takeCongested(hub.uplink(), 100);
 
     assertThat(flowsTaken).filteredOn(flow -> flow == 100).hasSizeBetween(45, 55);
+  }
+
+  @Test
+  void manyFlowsToOneGuestOfABorrowerGainNoShare() {
+    for (int flow = 0; flow < 100; flow++) {
+      send(hub.uplink(), flow, 1);
+    }
+    send(hub.uplink(), 100, 100);
+    takeCongested(port, 100);
+
+    assertThat(flowsTaken).filteredOn(flow -> flow == 100).hasSizeBetween(45, 55);
+  }
+
+  /// At 1 Gbit/s, 5 ms of full-sized packets are more than a switch port holds.
+  @Test
+  void aBurstBeyondThePortsQueueWaitsForTheSessionWithoutLoss() {
+    for (int i = 0; i < 15; i++) {
+      send(hub.uplink(), 1, batch.length);
+      assertThat(take(port, batch.length)).isZero();
+    }
+    takeCongested(port, sent);
+
+    assertThat(flowsTaken).hasSize(15 * batch.length);
+  }
+
+  @Test
+  void aStalledSessionReleasesTheNicsBuffersAfter20MsAndLosesItsFramesAfterASecond() {
+    send(hub.uplink(), 1, 10);
+    take(port, batch.length);
+    assertThat(pool.balanced()).isFalse();
+
+    assertThat(port.deadline()).isEqualTo(clock.nanos() + 20 * MS);
+    clock.advance(20 * MS);
+    take(port, batch.length);
+    send(hub.uplink(), 1, 5);
+    take(port, batch.length);
+    assertThat(pool.balanced()).isTrue();
+    assertThat(hub.copiesInUse()).isEqualTo(15);
+
+    assertThat(port.deadline()).isEqualTo(clock.nanos() + 980 * MS);
+    clock.advance(980 * MS);
+    take(port, batch.length);
+    assertThat(expired()).isEqualTo(10);
+  }
+
+  @Test
+  void theEndOfASessionReleasesItsFrames() {
+    send(hub.uplink(), 1, 10);
+    take(port, batch.length);
+    hub.detach("port");
+
+    assertThat(expired()).isEqualTo(10);
   }
 
   /// There are more guests than tables of flows.
