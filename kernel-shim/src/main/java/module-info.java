@@ -20,6 +20,8 @@ module braid.kernel {
       braid.daemon;
   exports braid.kernel.paging to
       braid.daemon;
+  exports braid.kernel.sched to
+      braid.daemon;
   exports braid.kernel.jextract to
       braid.nic;
   exports braid.kernel.sys to

@@ -72,6 +72,9 @@ public final class GuestFrontEnd {
   /// Null before the start and after the end.
   private @Nullable Netlink netlink;
 
+  /// The interface that [#adapt] saw last. A reload can replace it.
+  private @Nullable GuestUnit adapted;
+
   private Optional<TransparentPath> transparent = Optional.empty();
   private long startedAt;
   private ClusterNics nics = ClusterNics.NONE;
@@ -258,6 +261,10 @@ public final class GuestFrontEnd {
   /// Makes the devices, the bond and the interface agree.
   private void adapt(GuestUnit guest, List<Link> links) {
     KernelAttachment tap = guest.tap().orElseThrow();
+    if (!guest.equals(adapted)) {
+      adapted = guest;
+      BurstPort.insert(threads, guest.viewPort());
+    }
     transparent.ifPresent(
         path ->
             path.follow(

@@ -12,8 +12,8 @@ import java.nio.file.Path;
 /// milliseconds each. The nice value gives it a larger share, and a short time slice lets it
 /// interrupt the thread that runs (Linux 6.12 and later).
 ///
-/// Real-time classes are not used: the kernel stops their threads for tens of milliseconds when
-/// they have used up their share of a second, as a worker under load would.
+/// No thread stays in a real-time class: the kernel stops such threads for tens of milliseconds
+/// when they have used up their share of a second, as a worker under load would.
 public final class ThreadPriority {
   private static final int MOST_URGENT = -20;
   private static final long SLICE_NANOS = 200_000;
