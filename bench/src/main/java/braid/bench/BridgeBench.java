@@ -19,6 +19,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
@@ -35,6 +36,7 @@ final class BridgeBench {
       usage: bench bridge [--json FILE] [--rounds N] [--seconds S]
       A protected bridge: TCP beside a plain bridge, the node's cost, and outages beside Open
       vSwitch's RSTP. N pairs of S seconds, and N faults of each kind (default 5 and 2).
+      Braid gets three times as many silent ports.
       """;
 
   private static final String CONTAINER = "10.77.0.21";
@@ -49,6 +51,9 @@ final class BridgeBench {
 
   /// A port that answers again within a second counts as overloaded, and then gets more time.
   private static final Duration LASTING = Duration.ofSeconds(2);
+
+  /// Braid's silent ports in each round. A rare long outage shows only among many.
+  private static final int SILENT_PORTS = 3;
 
   /// Of the frames in each direction.
   private static final int LOSS_PERCENT = 5;
@@ -78,7 +83,7 @@ final class BridgeBench {
       BiConsumer<UplinkFault, Boolean> faults = (fault, on) -> cluster.set(alpha, fault, on);
       cluster.protect();
       throughput(cluster, container);
-      outages("Braid", testbed, container, gateway, faults);
+      outages("Braid", testbed, container, gateway, faults, SILENT_PORTS);
       // RSTP's timers do not depend on the traffic, so it has no such row.
       var idle =
           UdpProbe.start(
@@ -91,7 +96,7 @@ final class BridgeBench {
     try (Testbed testbed = Testbed.open(logs)) {
       testbed.endsFirst();
       RstpRing ring = RstpRing.start(testbed, CONTAINER);
-      outages("RSTP", testbed, ring.container(), ring.gateway(), ring::set);
+      outages("RSTP", testbed, ring.container(), ring.gateway(), ring::set, 1);
     }
     out.println("median (min..max); load average " + Environment.load());
     Path json = options.json();
@@ -179,12 +184,16 @@ final class BridgeBench {
       Testbed testbed,
       Namespace container,
       Namespace gateway,
-      BiConsumer<UplinkFault, Boolean> faults) {
+      BiConsumer<UplinkFault, Boolean> faults,
+      int silentPorts) {
     var busy =
         UdpProbe.start(
             testbed, "udp-" + who, container, gateway, CONTAINER, Topology.GATEWAY, 5400);
-    Fault cable = new Fault("cable", on -> faults.accept(UplinkFault.CABLE, on));
-    outages(who, busy, List.of(cable, silent(faults), lateCarrier(faults)));
+    List<Fault> round = new ArrayList<>();
+    round.add(new Fault("cable", on -> faults.accept(UplinkFault.CABLE, on)));
+    round.addAll(Collections.nCopies(silentPorts, silent(faults)));
+    round.add(lateCarrier(faults));
+    outages(who, busy, round);
   }
 
   private void outages(String who, UdpProbe probe, List<Fault> faults) {

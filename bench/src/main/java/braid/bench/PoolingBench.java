@@ -55,7 +55,7 @@ final class PoolingBench {
         rig.portRate(1000);
         String row = "1 Gbit/s ports, a new cluster's first " + FIRST_SECONDS + " s, out";
         table.add(row, POOLED, gigabitsPerSecond(rig.pooled, FIRST_SECONDS, OUT));
-        table.add(row, SINGLE, gigabitsPerSecond(rig.single, seconds, OUT));
+        table.add(row, SINGLE, gigabitsPerSecond(rig.single, FIRST_SECONDS, OUT));
         if (round == options.rounds()) {
           steady(rig, "1 Gbit/s ports");
           rig.portRate(2500);

@@ -52,6 +52,9 @@ final class SsiBench {
   /// Longer than a member's hold time, and long enough that its next loss is not flapping.
   private static final Duration MEMBERS_SETTLE = Duration.ofSeconds(3);
 
+  /// A process that was stopped first runs its overdue timers, and logs that it was late.
+  private static final Duration CATCH_UP = Duration.ofSeconds(2);
+
   private final SsiOptions options;
   private final PrintStream out;
   private final Comparison comparison;
@@ -163,6 +166,7 @@ final class SsiBench {
     Guest vm = frontEnd.vm();
     frontEnd.connect(Scene.GUEST);
     String _ = vm.check(STOCK_SET_UP);
+    warmUp(() -> eachWay(vm, Topology.GATEWAY));
     return way(
         "no added device",
         () -> eachWay(vm, Topology.GATEWAY),
@@ -170,6 +174,7 @@ final class SsiBench {
           String _ = vm.check("kill -STOP $(pidof java)");
           double[] rates = eachWay(vm, STOCK_PEER);
           String _ = vm.check("kill -CONT $(pidof java)");
+          Deadline.pause(CATCH_UP);
           return rates;
         });
   }

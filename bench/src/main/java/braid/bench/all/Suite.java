@@ -23,12 +23,12 @@ final class Suite {
               List.of(
                   Table.of("path", Suite::medians),
                   Table.of("path-ratios", RateTables::pathRatios))),
-          entry("pooling", 380, "pooling --rounds 5 --seconds 3", RateTables::pooling),
+          entry("pooling", 420, "pooling --rounds 5 --seconds 3", RateTables::pooling),
           entry("gigabit", 100, "gigabit --rounds 5 --seconds 2", RateTables::gigabit),
           turns("ssi", 340, "ssi --part steady", "2"),
           new SuiteEntry(
               "bridge",
-              1100,
+              1300,
               List.of("bridge --rounds 10 --seconds 1"),
               List.of(
                   Table.of("bridge", OutageTables::bridge),
@@ -59,7 +59,7 @@ final class Suite {
               480,
               "failover --contenders braid-guest,kernel-mii10,kernel-arp10 --faults 10",
               OutageTables::byContender),
-          turns("ssi-ways", 350, "ssi --part ways --warm-up 45", "1"),
+          turns("ssi-ways", 400, "ssi --part ways --warm-up 45", "1"),
           entry("node", 60, "node", NodeTables::footprint),
           turns("scale", 260, "scale", "1"));
 
