@@ -10,7 +10,7 @@ import braid.port.hold.HoldLimit;
 ///
 /// They wait in a [FairQueue] and not in the session's window, which is a FIFO. So the borrower's
 /// guests share a full link equally, and a ping does not wait behind a download. The limits are
-/// those of that window.
+/// those of the default window.
 ///
 /// **Thread**: the worker's. Times are nanoseconds on its clock.
 final class BorrowerQueue {
