@@ -28,7 +28,7 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
   private static final int MAC_BYTES = 6;
   private static final long PAUSE_NANOS = 20_000;
   private static final long MILLION = 1_000_000;
-  private static final long SETTLE_NANOS = 10 * MILLION;
+  private static final int SETTLE_MILLIS = 10;
   private static final long LINK_CHECK_NANOS = 100 * MILLION;
 
   final Setup setup;
@@ -152,14 +152,17 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
     }
   }
 
-  /// Gives the device the chance to do what it should not: a pause between two round trips, which
-  /// take longer when the device is slow.
+  /// Gives the device the chance to do what it should not: pauses between round trips, which take
+  /// longer when the device is slow. A single pause could pass while the whole machine stands
+  /// still, and the device would then be judged before it has run.
   ///
   /// @throws Broken when the device does not answer
   public void settle() {
     answers();
-    LockSupport.parkNanos(SETTLE_NANOS);
-    answers();
+    for (int i = 0; i < SETTLE_MILLIS; i++) {
+      LockSupport.parkNanos(MILLION);
+      answers();
+    }
   }
 
   /// Sends a request that it may refuse.
