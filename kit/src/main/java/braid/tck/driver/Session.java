@@ -28,7 +28,7 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
   private static final int MAC_BYTES = 6;
   private static final long PAUSE_NANOS = 20_000;
   private static final long MILLION = 1_000_000;
-  private static final int SETTLE_MILLIS = 10;
+  private static final int SETTLE_ROUNDS = 10;
   private static final long LINK_CHECK_NANOS = 100 * MILLION;
 
   final Setup setup;
@@ -159,7 +159,7 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
   /// @throws Broken when the device does not answer
   public void settle() {
     answers();
-    for (int i = 0; i < SETTLE_MILLIS; i++) {
+    for (int i = 0; i < SETTLE_ROUNDS; i++) {
       LockSupport.parkNanos(MILLION);
       answers();
     }
