@@ -49,7 +49,7 @@ final class Headlines {
         "TCP through three pooled gigabit ports, out / in",
         List.of(
             pooled(result, "1 Gbit/s ports") + " times one port",
-            "first 12 s: %s; 2.5 Gbit/s ports: %s"
+            "out of a new cluster, for 12 s: %s; 2.5 Gbit/s ports: %s"
                 .formatted(figure(first.median()), pooled(result, "2.5 Gbit/s ports"))));
   }
 
@@ -71,7 +71,7 @@ final class Headlines {
         "the same: carrier loss",
         List.of(
             besideRstp(bridge, "cable"),
-            longest(bridge, "cable") + "; a node's first " + millis(first.median())));
+            longest(bridge, "cable") + "; a node's first failover " + millis(first.median())));
   }
 
   private static String besideRstp(JsonNode bridge, String event) {
