@@ -49,7 +49,7 @@ final class Headlines {
         "TCP through three pooled gigabit ports, out / in",
         List.of(
             pooled(result, "1 Gbit/s ports") + " times one port",
-            "out of a new cluster, for 12 s: %s; 2.5 Gbit/s ports: %s"
+            "a new cluster's first 12 s, out: %s; 2.5 Gbit/s ports: %s"
                 .formatted(figure(first.median()), pooled(result, "2.5 Gbit/s ports"))));
   }
 

@@ -136,7 +136,7 @@ class SuiteRunTest {
             "| 0.75 / 0.75 of virtio_net | one processor: 0.50 / 0.10 |",
             "| 0.90 / 0.90 of a Linux bridge | through the node: 0.50 / 0.50 |",
             "| 0.25 / 0.25 of VXLAN | an unlimited link: 0.25 / 0.25 |",
-            "| 3.00 / 2.50 times one port | out of a new cluster, for 12 s: 2.00;"
+            "| 3.00 / 2.50 times one port | a new cluster's first 12 s, out: 2.00;"
                 + " 2.5 Gbit/s ports: 1.50 / 1.00 |",
             "| longest 35.0; a node's first failover 9.0 |",
             "| 1.13 of DPDK's | slower in 4 of 8 cases, down to 0.75 |",
