@@ -16,27 +16,27 @@
     </license>
   </licenses>
 
-  <!-- Reading order: the narrow waist first, then what stands on it. -->
+  <!-- In reading order. Scripts and tests take the modules' folders from this list. -->
   <modules>
     <module>port</module>
     <module>virtio-spec</module>
     <module>kernel-shim</module>
-    <module>nic</module>
-    <module>relay</module>
-    <module>kit</module>
     <module>host-backend</module>
     <module>guest-frontend</module>
     <module>ssi-netstack</module>
-    <module>pki</module>
-    <module>fabric</module>
-    <module>directory</module>
-    <module>control</module>
-    <module>daemon</module>
-    <module>cli</module>
-    <module>simulation</module>
+    <module>cluster/pki</module>
+    <module>cluster/fabric</module>
+    <module>cluster/directory</module>
+    <module>conformance/kit</module>
+    <module>conformance/relay</module>
+    <module>conformance/tests</module>
+    <module>node/nic</module>
+    <module>node/control</module>
+    <module>node/daemon</module>
+    <module>node/cli</module>
     <module>test-vms</module>
-    <module>bench</module>
-    <module>conformance</module>
+    <module>evaluation/simulation</module>
+    <module>evaluation/bench</module>
   </modules>
 
   <properties>

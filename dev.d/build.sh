@@ -78,8 +78,22 @@ compiling_maven() {
   maven "$@"
 }
 
+# The folders of the modules, relative to the checkout.
 modules() {
   sed -n 's:.*<module>\(.*\)</module>.*:\1:p' "$ROOT/pom.xml"
+}
+
+# module_files PATTERN...: sets FILES to the paths that match below the folder of any module.
+module_files() {
+  local module pattern file
+  FILES=()
+  for module in $(modules); do
+    for pattern; do
+      for file in "$ROOT/$module"/$pattern; do
+        [ ! -e "$file" ] || FILES+=("$file")
+      done
+    done
+  done
 }
 
 # fingerprint PRODUCT...: of all that a build reads, and of these files and directories that it wrote.
@@ -87,14 +101,16 @@ fingerprint() {
   (
     cd "$ROOT"
     echo "$ROOT $COMMIT $JAVA_HOME"
-    find pom.xml ./*/pom.xml ./*/src .mvn dev.d/{braid,build.sh,ArchivableJar.java} "$JAVA_HOME/release" -type f -print0 |
+    module_files pom.xml src
+    find pom.xml "${FILES[@]}" .mvn dev.d/{braid,build.sh,ArchivableJar.java} "$JAVA_HOME/release" -type f -print0 |
       LC_ALL=C sort -z | xargs -0 sha256sum
     find "$@" -type f -printf '%p %s %T@\n' 2>&1 | LC_ALL=C sort || true
   ) | sha256sum
 }
 
 jars_fingerprint() {
-  fingerprint "$ROOT"/*/target/{*.jar,dependency,classes,test-classes}
+  module_files target/{'*.jar',dependency,classes,test-classes}
+  fingerprint /dev/null "${FILES[@]}"
 }
 
 # Jars and test classes of every module, and beside each (target/dependency) the jars it needs at
@@ -105,8 +121,10 @@ build_jars() {
   [ "$(cat "$stamp" 2>/dev/null)" != "$(jars_fingerprint)" ] || return 0
   say "build"
   mkdir -p "$ROOT/target"
-  rm -rf "$stamp" "$ROOT"/*/target/dependency
-  compgen -G "$ROOT/*/target/*.jar" >/dev/null || echo "$SOURCE_DATE_EPOCH" >"$ROOT/target/jars.date"
+  module_files target/dependency
+  rm -rf "$stamp" "${FILES[@]}"
+  module_files 'target/*.jar'
+  [ ${#FILES[@]} -gt 0 ] || echo "$SOURCE_DATE_EPOCH" >"$ROOT/target/jars.date"
   sources=$(fingerprint /dev/null)
   quiet compiling_maven -T 1C package dependency:copy-dependencies -DskipTests -DincludeScope=runtime
   # A file that was saved meanwhile may not be in the jars.
@@ -117,11 +135,12 @@ build_jars() {
 # that the next build gives the same bytes as one in a fresh clone.
 remove_jars_of_other_commits() {
   lock_checkout
-  [ "$(cat "$ROOT/target/jars.date" 2>/dev/null)" = "$SOURCE_DATE_EPOCH" ] || rm -f "$ROOT"/*/target/*.jar
+  module_files 'target/*.jar'
+  [ "$(cat "$ROOT/target/jars.date" 2>/dev/null)" = "$SOURCE_DATE_EPOCH" ] || rm -f "${FILES[@]}"
 }
 
 app_fingerprint() {
-  fingerprint "$ROOT"/cli/target/{*.jar,dependency} "$APP"
+  fingerprint "$ROOT"/node/cli/target/{*.jar,dependency} "$APP"
 }
 
 # make_archivable JAR...: replaces each by a copy whose classes the JVM can archive. Copies are cached.
@@ -145,11 +164,11 @@ build_app() {
     say "up to date: $APP/bin/braid"
     return
   fi
-  modules | grep -qx cli || die "the module cli is not part of this checkout" "take a later version"
+  modules | grep -qx node/cli || die "the module cli is not part of this checkout" "take a later version"
   say "make $APP"
   rm -rf "$APP"
   mkdir -p "$APP/bin" "$APP/lib"
-  cp "$ROOT"/cli/target/dependency/*.jar "$ROOT"/cli/target/cli-*.jar "$APP/lib/"
+  cp "$ROOT"/node/cli/target/dependency/*.jar "$ROOT"/node/cli/target/cli-*.jar "$APP/lib/"
   install -m 755 "$ROOT/dev.d/braid" "$APP/bin/braid"
   make_archivable "$APP"/lib/{picocli-,bc}*.jar
   "$APP/bin/braid" --train "$APP/braid.jsa" >/dev/null
@@ -170,7 +189,7 @@ install_test_vms() {
   say "done; try it with: JAVA_HOME=$JAVA_HOME mvn -f examples/cable-test test"
 }
 
-# run_main MODULE CLASS ARGUMENT...: with the class path of that module, in place of this shell.
+# run_main FOLDER CLASS ARGUMENT...: with the class path of that module, in place of this shell.
 # With SCOPE=test it is the class path of the module's tests, which its pom has to write down.
 SCOPE=runtime
 HEAP=-Xmx256m
@@ -180,7 +199,7 @@ run_main() {
   shift 2
   modules | grep -qx "$module" || die "the module $module is not part of this checkout" "take a later version"
   local target=$ROOT/$module/target
-  jars=$(printf '%s:' "$target/$module"-*.jar "$target"/dependency/*.jar)
+  jars=$(printf '%s:' "$target"/*.jar "$target"/dependency/*.jar)
   [ "$SCOPE" != test ] || jars=$target/test-classes:$target/classes:$(cat "$target/test.classpath")
   exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC "$HEAP" "$JIT" \
     -Dbraid.app="$APP" -cp "${jars%:}" "$main" "$@"

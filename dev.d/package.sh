@@ -147,8 +147,8 @@ END
 
 # The libraries and the runtime in the package, with versions and licences (CycloneDX).
 package_materials() {
-  quiet maven package -pl cli -am -DskipTests -Dspotless.check.skip org.cyclonedx:cyclonedx-maven-plugin:makeBom
-  sbom_with_runtime <"$ROOT/cli/target/bom.json" >"$1/usr/share/doc/braid/sbom.cdx.json"
+  quiet maven package -pl node/cli -am -DskipTests -Dspotless.check.skip org.cyclonedx:cyclonedx-maven-plugin:makeBom
+  sbom_with_runtime <"$ROOT/node/cli/target/bom.json" >"$1/usr/share/doc/braid/sbom.cdx.json"
   chmod 644 "$1/usr/share/doc/braid/sbom.cdx.json"
 }
 

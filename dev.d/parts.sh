@@ -3,9 +3,9 @@
 # shellcheck shell=bash
 
 # The modules by what their tests run: nodes, code in virtual time, and guests. All others are libraries.
-NODE_MODULES=control,daemon,cli,conformance
-SIMULATED_MODULES=ssi-netstack,simulation
-GUEST_TEST_MODULES=test-vms,bench
+NODE_MODULES=node/control,node/daemon,node/cli,conformance/tests
+SIMULATED_MODULES=ssi-netstack,evaluation/simulation
+GUEST_TEST_MODULES=test-vms,evaluation/bench
 
 part_names() {
   awk '/^[a-z]/ { print $1 }' "$ROOT/dev.d/parts.txt"
@@ -130,7 +130,7 @@ part_kvm() { package_tests need_kvm; }
 # part_fuzz [CLASS OPTION...]
 part_fuzz() {
   build_jars
-  stage fuzz maven_tests -Pfuzz -pl conformance -am -Dtest="${1:-*FuzzTest}" \
+  stage fuzz maven_tests -Pfuzz -pl conformance/tests -am -Dtest="${1:-*FuzzTest}" \
     -Dsurefire.failIfNoSpecifiedTests=false "${@:2}"
 }
 

@@ -86,7 +86,8 @@ check_ownership() {
       "set BRAID_CACHE to a directory of your own$([ ! -e "$CACHE" ] || echo ", or take this one with: $take ${CACHE@Q}")"
   fi
   path=$ROOT
-  [ ! -w "$path" ] || path=$(first_unwritable "$ROOT"/target "$ROOT"/*/target)
+  module_files target
+  [ ! -w "$path" ] || path=$(first_unwritable "$ROOT"/target "${FILES[@]}")
   if [ -n "$path" ]; then
     "$1" "the checkout cannot be built: $path belongs to $(stat -c %U "$path")" \
       "make a clone of your own, or take this one with: $take ${ROOT@Q}"

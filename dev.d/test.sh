@@ -17,7 +17,8 @@ modules_except() {
 # test them too. So their classes are excluded, and nested ones, which JUnit finds by itself.
 # Nodes start as users start them: from target/app.
 tests_of() {
-  local module excludes=$TEST_LOGS/${1%%,*}.excludes
+  local module excludes
+  excludes=$TEST_LOGS/$(basename "${1%%,*}").excludes
   echo '**/*$*' >"$excludes"
   for module in $(modules_except "$1" | tr , ' '); do
     [ -d "$ROOT/$module/src/test/java" ] || continue
@@ -94,7 +95,8 @@ run_part() {
   lock_checkout
   TEST_LOGS=$ROOT/target/test-logs/$PART
   version=$(tree_version)
-  rm -rf "$TEST_LOGS" "${PASSED_PARTS:?}/$PART" "$ROOT"/*/target/surefire-reports
+  module_files target/surefire-reports
+  rm -rf "$TEST_LOGS" "${PASSED_PARTS:?}/$PART" "${FILES[@]}"
   mkdir -p "$TEST_LOGS" "$PASSED_PARTS"
   trap end_test_session EXIT
   "part_$PART" "${@:2}"
@@ -140,7 +142,8 @@ slowest_classes() {
 # Once more at the end, with the last of what each printed.
 failed_tests() {
   local report
-  for report in "$ROOT"/*/target/surefire-reports/*.txt; do
+  module_files 'target/surefire-reports/*.txt'
+  for report in "${FILES[@]}"; do
     grep -qsE '<<< (FAILURE|ERROR)!' "$report" || continue
     say "failed: ${report#"$ROOT"/}"
     awk 'NR > 4 && NF && (!/^\t+at / || /at braid\./) && shown++ < 30 { print substr($0, 1, 300) }' "$report" >&2

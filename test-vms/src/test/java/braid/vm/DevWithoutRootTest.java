@@ -57,7 +57,7 @@ class DevWithoutRootTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"cache", "cache/guest", "target", "cli/target/classes"})
+  @ValueSource(strings = {"cache", "cache/guest", "target", "node/cli/target/classes"})
   void aDirectoryOfAnotherUserIsNamedWithTheRemedy(String name) throws IOException {
     Path directory = Files.createDirectories(checkout.resolve(name));
     Files.setAttribute(directory, "unix:uid", 65534);

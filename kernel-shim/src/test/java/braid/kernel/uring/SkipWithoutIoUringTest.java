@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.kernel.LinuxException;
 import braid.kernel.jextract.Sys;
+import braid.port.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,10 +59,8 @@ class SkipWithoutIoUringTest {
   void everyModuleThatDependsOnThisOneHasItsTestJar() throws IOException {
     String dependency = "<dependency><groupId>braid</groupId><artifactId>kernel-shim</artifactId>";
     List<String> poms = new ArrayList<>();
-    try (Stream<Path> modules = Files.list(Path.of(".."))) {
-      for (Path pom : modules.map(each -> each.resolve("pom.xml")).filter(Files::exists).toList()) {
-        poms.add(Files.readString(pom));
-      }
+    for (Path module : Checkout.modules()) {
+      poms.add(Files.readString(module.resolve("pom.xml")));
     }
     assertThat(poms)
         .filteredOn(pom -> pom.contains(dependency))

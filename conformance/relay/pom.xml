@@ -1,0 +1,16 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>braid</groupId><artifactId>braid</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
+  <artifactId>relay</artifactId>
+  <name>Braid: relay</name>
+  <description>between any vhost-user front-end and any back-end: shows, breaks and repeats what they say</description>
+  <dependencies>
+    <dependency><groupId>braid</groupId><artifactId>port</artifactId></dependency>
+    <dependency><groupId>braid</groupId><artifactId>virtio-spec</artifactId></dependency>
+    <dependency><groupId>braid</groupId><artifactId>kernel-shim</artifactId></dependency>
+    <dependency><groupId>braid</groupId><artifactId>kernel-shim</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+  </dependencies>
+</project>

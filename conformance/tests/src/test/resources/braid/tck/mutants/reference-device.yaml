@@ -1,0 +1,172 @@
+# Faults planted in the kit's reference device, each with the rules or the tests that have to find it.
+# A change is a piece of the source that stands there once, and what it becomes.
+package: braid.tck.device
+module: conformance/kit
+mutants:
+  - {in: BackEnd, change: [["Bits.VERSION_1", "0L"]], breaks: [6.2-1]}
+  - {in: BackEnd, change: [["| Bits.GUEST_CSUM", ""]], breaks: [2.2.2-1, 5.1.3.1-1]}
+  - {in: BackEnd, change: [["| Bits.SPEED_DUPLEX;", "| Bits.SPEED_DUPLEX | 1L << 45;"]], breaks: [2.2.2-3]}
+  - {in: BackEnd, change: [["| Bits.SPEED_DUPLEX;", "| Bits.SPEED_DUPLEX | 1L << 37;"]], breaks: [6.2-3]}
+  - {in: BackEnd, change: [["(message.u64() & ~offered()) == 0", "(message.u64() & ~offered()) == 0 && (message.u64() & Bits.MTU) == 0"]], breaks: [2.2.2-2]}
+  - {in: BackEnd, change: [["features = message.u64();", "Breach.unless(features == 0, \"twice\"); features = message.u64();"]], breaks: [2.2.2-4, SET_FEATURES-1]}
+  - {in: BackEnd, change: [["number(message, offered())", "number(message, offered() ^ (System.nanoTime() & 0xf00))"]], breaks: [GET_FEATURES-2]}
+  - {in: BackEnd, change: [["number(message, PROTOCOL)", "number(features == 0 ? null : message, PROTOCOL)"]], breaks: [GET_PROTOCOL_FEATURES-1, SET_PROTOCOL_FEATURES-1, GET_FEATURES-1]}
+  - {in: BackEnd, change: [["Breach.unless(message.size() >= 12,", "Breach.unless(features != 0,"]], breaks: [2.5.2-1, GET_CONFIG-1]}
+  - {in: NetCard, change: [["config.putShort((short) PAIRS)", "config.putShort((short) 0)"]], breaks: [5.1.4.1-1]}
+  - {in: NetCard, change: [[".putShort((short) mtu)", ".putShort((short) 60)"]], breaks: [5.1.4.1-2, 5.1.4.1-3, 5.1.4.1-4]}
+  - {in: NetCard, change: [[".putInt(10_000)", ".putInt(-5)"]], breaks: [5.1.4.1-9, 5.1.4.1-10, 5.1.4.1-11]}
+  - {in: NetCard, change: [["int KEY_BYTES = 40", "int KEY_BYTES = 20"]], breaks: [5.1.4.1-7, 5.1.4.1-8]}
+  - {in: BackEnd, change: [["| Bits.CTRL_VQ", ""]], breaks: [5.1.4.1-12, 5.1.4.1-13]}
+  - {in: BackEnd, change: [["default -> throw new Breach(message.toString());", "default -> status |= 1 << 8;"], ["byte[] all = card.config();", "byte[] all = card.config(); all[0] ^= (byte) (status >> 8);"]], breaks: [SET_CONFIG-1]}
+  - {in: NetCard, change: [["frame.length > mtu +", "frame.length > 100 + mtu +"]], breaks: [5.1.4.1-5, 5.1.4.1-6]}
+  - {in: BackEnd, change: [["int flags = Request.VERSION | Request.REPLY;", "int flags = Request.VERSION;"]], breaks: [Header-1, Header-2, Header-3]}
+  - {in: BackEnd, change: [["reply == null && asked(message)", "reply == null && asked(message) && message.request() != Request.SET_VRING_ERR"]], breaks: [REPLY_ACK-1, REPLY_ACK-2, SET_OWNER-1, SET_VRING_ERR-1]}
+  - {in: BackEnd, change: [["new Reply(new PayloadBytes().u64(1).done()", "new Reply(new PayloadBytes().u64(0).done()"]], breaks: [REPLY_ACK-3]}
+  - {in: ReferenceDevice, change: [["session = null;", "session = null; if (socketsServed++ > 0) { return; }"], ["private volatile @Nullable BackEnd session;", "private volatile @Nullable BackEnd session; private int socketsServed;"]], breaks: [Communication-1, Communication-2]}
+  - {in: BackEnd, change: [["Bits.P_MQ", "0L"]], breaks: [Multiple queue support-1]}
+  - {in: BackEnd, change: [["number(message, 2 * NetCard.PAIRS)", "number(message, NetCard.PAIRS)"]], breaks: [GET_QUEUE_NUM-1]}
+  - {in: BackEnd, change: [["number(message, 2 * NetCard.PAIRS)", "number(message, 0)"]], breaks: [GET_QUEUE_NUM-1]}
+  - {in: QueueSide, change: [["now && addressed", "now && addressed && index > 1"]], breaks: [Multiple queue support-2, Ring states-4, Ring states-5, Memory access-1]}
+  - {in: BackEnd, change: [["long base = queue.stop();", "long base = queue.ring == null ? queue.base : queue.ring.base(); queue.polled = true;"]], breaks: [Ring states-1, Ring states-6, GET_VRING_BASE-3]}
+  - {in: BackEnd, change: [["value == 0 && queue.stoppedAtZero", "false"]], breaks: [SET_VRING_BASE-1]}
+  - {in: BackEnd, change: [["u32(queue.index).u32(base)", "u32(queue.index).u32(base + 1)"]], breaks: [GET_VRING_BASE-1, GET_VRING_BASE-2, SET_VRING_BASE-1]}
+  - {in: RingPump, change: [["queue.enabled && bytes.length", "bytes.length"]], breaks: [Ring states-2, SET_VRING_ENABLE-1]}
+  - {in: RingPump, change: [["!queue.started || !queue.enabled", "!queue.started"]], breaks: [Ring states-3]}
+  - {in: BackEnd, change: [["if ((features & Bits.PROTOCOL) == 0) {", "if (features == 0) {"]], breaks: [Ring states-7]}
+  - {in: BackEnd, change: [["queue.enabled = value == 1;", "queue.enabled = value == 1 || !queue.started;"]], breaks: [Ring states-8]}
+  - {in: BackEnd, change: [["queue.call(fd);", "if (!queue.started) { queue.call(fd); }"]], breaks: [Ring states-9, SET_VRING_KICK-1, SET_VRING_CALL-1]}
+  - {in: QueueSide, change: [["polled = next == null;", "polled = false;"]], breaks: [SET_VRING_KICK-2]}
+  - {in: BackEnd, change: [["queue.call(fd);", "if (fd != null) { queue.call(fd); }"]], breaks: [SET_VRING_CALL-2]}
+  - {in: RingPump, change: [["          pump();", "          pump(); session.queues.getFirst().notifyDriver();"]], breaks: [Suspended device state-1, Suspended device state-2, Suspended device state-3, Suspended device state-4]}
+  - {in: BackEnd, change: [["case Request.SET_OWNER, Request.RESET_OWNER -> shape(message, 0, 0);", "case Request.SET_OWNER, Request.RESET_OWNER -> memory.close();"]], breaks: [RESET_OWNER-1]}
+  - {in: BackEnd, change: [["case Request.RESET_DEVICE -> reset();", "case Request.RESET_DEVICE -> status = 0;"]], breaks: [RESET_DEVICE-1, RESET_DEVICE-2, 2.4.1-2]}
+  - {in: BackEnd, change: [["status = message.u64();", "status = 1;"]], breaks: [SET_STATUS-1, GET_STATUS-1, 2.4.1-1]}
+  - {in: BackEnd, change: [["queue.size = (int) value;", "queue.size = 64;"]], breaks: [2.6.1.2.1-1, SET_VRING_ADDR-1, SET_VRING_NUM-1]}
+  - {in: GuestMap, change: [["regions.addAll(next.regions);", "if (translations.isEmpty()) { regions.addAll(next.regions); translations.put(-1L, 0L); }"]], breaks: [SET_MEM_TABLE-1, SET_MEM_TABLE-2, Memory region description-1]}
+  - {in: GuestMap, change: [["throw new Breach(\"no such region to remove\");", "return;"]], breaks: [GET_MAX_MEM_SLOTS-1, ADD_MEM_REG-1, REM_MEM_REG-1]}
+  - {in: GuestMap, change: [["1 << page % 8", "1 << page % 7"]], breaks: [Migration-1, Migration-2, Migration-3, SET_LOG_BASE-1]}
+  - {in: RingPlaces, change: [["return (session.features & Bits.ACCESS_PLATFORM) != 0;", "return false;"]], breaks: [IOMMU support-1, IOTLB_MSG-1, Back-end communication-1, SET_BACKEND_REQ_FD-1]}
+  - {in: BackEnd, change: [["noneMatch(other -> other.started)", "noneMatch(other -> true)"]], breaks: [IOMMU support-2]}
+  - {in: GuestMap, change: [["translations.clear();", ""]], breaks: [IOMMU support-3]}
+  - {in: QueueSide, change: [["    base = at;", "    base = 0;"]], breaks: [GET_VRING_BASE-4]}
+  - {in: BackEnd, change: [["new Reply(message.payload(), List.of(file.fd()))", "new Reply(message.payload(), List.of())"]], breaks: [GET_INFLIGHT_FD-1, SET_INFLIGHT_FD-1, Inflight I/O tracking-1]}
+  - {in: Announcement, change: [["0x8035", "0x0806"]], breaks: [SEND_RARP-1]}
+  - {in: BackEnd, change: [["message.u64() >= 68 &&", "message.u64() >= 0 &&"]], breaks: [NET_SET_MTU-1, NET_SET_MTU-2]}
+  - {in: RingPump, change: [["chain.readable() <= FRAME_MAX", "chain.parts().size() <= 2"]], breaks: [2.7.4.1-1, 2.8.5-1]}
+  - {in: RingPump, change: [["int into = at;", "int into = at; places.buffer(part.address(), 1).set(ValueLayout.JAVA_BYTE, 0, (byte) 7);"]], breaks: [2.7.5.1-1, 2.8.15-1]}
+  - {in: SplitDeviceRing, change: [["held.set(head);", "held.set(head); table.set(ValueLayout.JAVA_BYTE, 16L * head + 15, (byte) 7);"]], breaks: [2.7.5.1-3]}
+  - {in: PackedDeviceRing, change: [["int flags = u16(driver, 2);", "int flags = u16(driver, 2); driver.set(ValueLayout.JAVA_SHORT, 0, (short) 5);"]], breaks: [2.8.10-1]}
+  - {in: SplitDeviceRing, change: [["at, each.chain().id()", "at, each.chain().id() ^ 1"]], breaks: [2.7.8-1, 2.7.8-2]}
+  - {in: PackedDeviceRing, change: [["(wrap ? AVAIL | USED : 0)", "(AVAIL | USED)"]], breaks: [2.8.1-1, 2.8.22-1]}
+  - {in: SplitDeviceRing, change: [["if (part.has(INDIRECT)) {", "if (part.has(INDIRECT) && !part.has(WRITE)) {"]], breaks: [2.7.5.3.2-1]}
+  - {in: PackedDeviceRing, change: [["if (part.has(INDIRECT)) {", "if (part.has(INDIRECT) && !part.has(WRITE)) {"]], breaks: [2.8.7-1]}
+  - {in: SplitDeviceRing, change: [["!part.has(NEXT), part::toString", "parts.isEmpty(), part::toString"]], breaks: [2.7.5.3.2-2]}
+  - {in: SplitDeviceRing, change: [["reference.length() / 16;", "reference.length() / 16 - 1;"]], breaks: [2.7.5.3-1]}
+  - {in: PackedDeviceRing, change: [["reference.length() / 16;", "reference.length() / 16 - 1;"]], breaks: [2.8.7-2]}
+  - {in: SplitDeviceRing, change: [["(int) each.written()", "(int) each.written() - 4"]], breaks: [2.7.8.2-2]}
+  - {in: PackedDeviceRing, change: [["(int) done.get(i).written()", "(int) done.get(i).written() - 4"]], breaks: [2.8.4-1]}
+  - {in: RingPump, change: [["give(queue, List.of(new Done(chain, written)));", "Chain second = control(queue.index) ? null : ring.next(); if (second == null) { give(queue, List.of(new Done(chain, written))); } else { send(queue, second); give(queue, List.of(new Done(second, 0))); LockSupport.parkNanos(5_000_000); give(queue, List.of(new Done(chain, 0))); }"]], breaks: [6.2-4, 2.7.9-1]}
+  - {in: PackedDeviceRing, change: [["(short) done.get(i).chain().id()", "(short) (done.get(i).chain().id() ^ 2)"]], breaks: [2.8.8-1]}
+  - {in: RingPump, change: [["long written = control(queue.index) ? order(chain) : send(queue, chain);", "Chain second = control(queue.index) ? null : ring.next(); if (second != null) { send(queue, second); send(queue, chain); give(queue, List.of(new Done(chain, 0), new Done(second, 0))); chain = ring.next(); continue; } long written = control(queue.index) ? order(chain) : send(queue, chain);"]], breaks: [2.7.6-1, 2.8.12-1, 2.8.18-1]}
+  - {in: PackedDeviceRing, change: [["if (!isAvailable(taken)) {", "if (ring.get(ValueLayout.JAVA_LONG, 16L * (taken & ~WRAP)) == 0) {"]], breaks: [2.8.15-3, 2.8.15-4]}
+  - {in: QueueSide, change: [["Libc.add(to, 1);", ""]], breaks: [2.7.7.2-3, 2.8.10-2]}
+  - {in: RingPump, change: [["if (places.open(queue).give(done)) {", "if (places.open(queue).give(done) || true) {"]], breaks: [2.7.7.2-2, 2.7.7.2-6, 2.8.10-3, 2.8.10-5, 5.1.6.5.9.6-6]}
+  - {in: SplitDeviceRing, change: [["return (u16(available, 0) & 1) == 0;", "return (u16(available, 0) & 1) == 0 && u16(available, 4 + 2L * size) != 30_000;"]], breaks: [2.7.7.2-1]}
+  - {in: SplitDeviceRing, change: [["int event = u16(available, 4 + 2L * size);", "int event = u16(available, 4 + 2L * size); if (u16(available, 0) == 1) { return false; }"]], breaks: [2.7.7.2-4]}
+  - {in: SplitDeviceRing, change: [["(given - event - 1)", "(given - event - 2)"]], breaks: [2.7.7.2-5]}
+  - {in: PackedDeviceRing, change: [["return distance(first, event) < span;", "return distance(first, event) + 1 < span;"]], breaks: [2.8.10-4]}
+  - {in: SplitDeviceRing, change: [["wanted ? 0 : 1", "wanted ? 2 : 1"]], breaks: [2.7.10.2-1]}
+  - {in: SplitDeviceRing, change: [["wanted ? taken : taken - 1);", "wanted ? taken : taken - 1); put(used, 0, 1);"]], breaks: [2.7.10.2-2]}
+  - {in: PackedDeviceRing, change: [["wanted ? 0 : 1", "wanted ? 3 : 1"]], breaks: [2.8.14-1]}
+  - {in: RingPump, change: [["Chain chain = ring.next();", "Chain chain = Breach.missing(ring.next(), \"nothing\");"]], breaks: [2.7.10.2-3, 2.8.21-1]}
+  - {in: SplitDeviceRing, change: [["wanted ? 0 : 1", "1"]], breaks: [2.7.10-1]}
+  - {in: SplitDeviceRing, change: [["wanted ? taken : taken - 1", "taken + 1"]], breaks: [2.7.10-2]}
+  - {in: PackedDeviceRing, change: [["wanted ? 0 : 1", "1"]], breaks: [2.8.10-6, 2.8.10-7]}
+  - {in: RingPump, change: [["Packet.read(bytes)", "Packet.read(Arrays.copyOf(bytes, Math.min(bytes.length, 1000)))"]], breaks: [5.1.6.2-1]}
+  - {in: Cutting, change: [["int sum = ~TestFrames.sum(", "int sum = TestFrames.sum("]], breaks: [5.1.6.2-2, 5.1.6.4.1-5, 5.1.6.4.1-6]}
+  - {in: Cutting, change: [["TestFrames.complete(segment);", ""]], breaks: [5.1.6.2-3, 5.1.6.4.1-7, 5.1.6.4.1-9, 5.1.6.4.1-10, 5.1.6.4.1-14]}
+  - {in: Cutting, change: [["packet.gsoSize() & ~7", "65_000"]], breaks: [5.1.6.4.1-8]}
+  - {in: Cutting, change: [["boolean needy = (packet.flags() & Packet.NEEDS_CSUM) != 0;", "boolean needy = packet.flags() != 0;"]], breaks: [5.1.6.2.2-1]}
+  - {in: Cutting, change: [["boolean needy = (packet.flags() & Packet.NEEDS_CSUM) != 0;", "boolean needy = packet.checksumStart() != 0;"]], breaks: [5.1.6.2.2-2]}
+  - {in: Cutting, change: [["int type = packet.gsoType() & ~Packet.ECN;", "int type = packet.headerLength() > packet.frame().length ? 99 : packet.gsoType() & ~Packet.ECN;"]], breaks: [5.1.6.2.2-3]}
+  - {in: Cutting, change: [["return List.of(Packet.of(packet.frame()));", "if (packet.frame()[12] == 8) { TestFrames.complete(packet.frame()); } return List.of(Packet.of(packet.frame()));"]], breaks: [5.1.6.2.2-4]}
+  - {in: Cutting, change: [["return List.of(Packet.of(packet.frame()));", "return List.of(Packet.of(packet.frame()).sum(2, 0, 0));"]], breaks: [5.1.6.4.1-19]}
+  - {in: RingPump, change: [["bytes[10] = (byte) done.size();", ""]], breaks: [5.1.6.3.2-1, 5.1.6.3.2-2, 5.1.6.4.1-1, 5.1.6.4.1-17]}
+  - {in: RingPump, change: [["(int) Math.min(room, bytes.length - at)", "(int) Math.min(merge && at == 0 ? room - 10 : room, bytes.length - at)"]], breaks: [5.1.6.4.1-2, 5.1.6.4.1-3, 5.1.6.4.1-4]}
+  - {in: Cutting, change: [["packet.checksumStart(), packet.checksumOffset())", "packet.checksumStart(), packet.checksumOffset() + 2)"]], breaks: [5.1.6.4.1-12, 5.1.6.4.1-13]}
+  - {in: Cutting, change: [["packet.gsoSize(),", "0,"]], breaks: [5.1.6.4.1-15, 5.1.6.4.1-18]}
+  - {in: Cutting, change: [["congested ? Bits.GUEST_ECN : 0", "congested ? 0 : 0"]], breaks: [5.1.6.4.1-11]}
+  - {in: NetCard, change: [["      default -> false;", "      default -> true;"]], breaks: [5.1.6.5-2]}
+  - {in: NetCard, change: [["modes[PROMISC] || wants(", "modes[PROMISC] || modes.length > 0 || wants("]], breaks: [5.1.6.5-1, 5.1.6.5.1.1-1, 5.1.6.5.1.1-2, 5.1.6.5.2.1-4]}
+  - {in: NetCard, change: [["table.addAll(next);", ""]], breaks: [5.1.6.5.1.1-3, 5.1.6.5.2.1-1, 5.1.6.5.2.1-2]}
+  - {in: NetCard, change: [["return !modes[NOBCAST];", "return true;"]], breaks: [5.1.6.5.1.1-4, 5.1.6.5.1.1-5, 5.1.6.5.1.1-6, 5.1.6.5.1.1-8]}
+  - {in: NetCard, change: [["return !modes[NOUNI] && (", "return ("]], breaks: [5.1.6.5.1.1-7]}
+  - {in: NetCard, change: [["mac = mac(data);", "mac(data);"]], breaks: [5.1.6.5.2.1-3]}
+  - {in: NetCard, change: [["if (tagged && has(Bits.CTRL_VLAN)) {", "if (tagged) {"]], breaks: [5.1.6.5.3.1-1]}
+  - {in: NetCard, change: [["if (!vlans.contains(vlan)) {", "if (vlans.contains(vlan)) {"]], breaks: [5.1.6.5.3.1-2, 5.1.6.5.3.1-3]}
+  - {in: NetCard, change: [["pairs = count;", "pairs = PAIRS;"]], breaks: [5.1.6.5.6.2-1, 5.1.6.5.6.2-2]}
+  - {in: NetCard, change: [["return flow ? order.table[index] : order.other;", "return order.table[index];"]], breaks: [5.1.6.5.7.3-1, 5.1.6.5.7.3-2]}
+  - {in: NetCard, change: [["return valid;", "return true;"]], breaks: [5.1.6.5.9.6-1, 5.1.6.5.9.6-4]}
+  - {in: QueueSide, change: [["now && addressed", "now && addressed && index > 4"]], tests: [a buffer is used, frames flow both ways]}
+  - {in: DeviceRing, change: [["boolean writes = false;", "Breach.unless(chain.parts.getFirst().length() > 1, \"a header in pieces\"); boolean writes = false;"]], tests: [a sent frame may lie in any pieces, a receive buffer may lie in any pieces]}
+  - {in: DeviceRing, change: [["chain.parts.size() <= size", "chain.parts.size() < size"]], tests: [one chain may fill the ring, one table may be as long as the ring]}
+  - {in: SplitDeviceRing, change: [["Descriptor part = read(table, 16L * index);", "Descriptor part = read(table, 16L * ((head + entries.size()) % size));"]], tests: [descriptors may be taken in any order]}
+  - {in: PackedDeviceRing, change: [["new Chain(part.extra(), parts,", "new Chain(parts.size() > 1 ? part.extra() % (size / 2) : part.extra(), parts,"]], tests: [descriptors may be taken in any order]}
+  - {in: RingPump, change: [["if (places.open(queue).give(done)) {", "if (places.open(queue).give(done.stream().map(each -> new Done(each.chain(), each.written() + each.chain().readable())).toList())) {"]], tests: [what the used length covers is written]}
+  - {in: RingPump, change: [["if (places.open(queue).give(done)) {", "if (places.open(queue).give((session.features & Bits.IN_ORDER) == 0 ? done : List.of(done.getLast(), done.getFirst()))) {"]], tests: [with in order buffers come back in order]}
+  - {in: SplitDeviceRing, change: [["int head = u16(available, 4 + 2L * (taken % size));", "if (u16(available, 2) < taken) { return null; } int head = u16(available, 4 + 2L * (taken % size));"]], tests: [traffic goes on beyond 65536 buffers]}
+  - {in: PackedDeviceRing, change: [["private int given;", "private int given; private int count;"], ["taken = position;", "Breach.unless(++count <= 0xffff, \"an overflow\"); taken = position;"]], tests: [traffic goes on beyond 65536 buffers]}
+  - {in: SplitDeviceRing, change: [["return ((given - event - 1) & 0xffff) < ((given - before) & 0xffff);", "return before <= event && event < given;"]], tests: [with event idx notifications go on when the index wraps]}
+  - {in: SplitDeviceRing, change: [["this.given = u16(used, 2);", "this.given = 0;"]], tests: [a ring may begin at any index]}
+  - {in: SplitDeviceRing, change: [["waiting <= size,", "waiting < size,"]], tests: [a full ring is used up]}
+  - {in: PackedDeviceRing, change: [["int position = taken;", "Breach.unless(!isAvailable(advance(taken, size - 1)), \"a full ring\"); int position = taken;"]], tests: [a full ring is used up]}
+  - {in: SplitDeviceRing, change: [["waiting <= size,", "waiting < size / 2,"]], tests: [a full ring is used up]}
+  - {in: BackEnd, change: [["queue.size = (int) value;", "queue.size = (int) Math.min(value, 256);"]], tests: [a full ring of 1024 is used up, the largest ring works]}
+  - {in: BackEnd, change: [["queue.size = (int) value;", "queue.size = (int) Math.max(value, 8);"]], tests: [the smallest rings work]}
+  - {in: BackEnd, change: [["queue.size = (int) value;", "queue.size = Integer.highestOneBit((int) value);"]], tests: [the size need not be a power of 2]}
+  - {in: RingPump, change: [["long room = chain == null", "queue.enabled &= chain != null; long room = chain == null"]], tests: [receiving goes on after the buffers ran out]}
+  - {in: RingPump, change: [["ring.rewind(first);", ""]], tests: [a merged frame waits for all its buffers or is dropped]}
+  - {in: RingPump, change: [["chain == null ? 0 : chain.writable();", "chain == null ? 0 : chain.writable() + (done.isEmpty() ? 0 : chain.parts().size() - 1);"]], tests: [with merging frames may span chains and the end of the ring]}
+  - {in: RingPump, change: [["!merge && room < bytes.length", "!merge && room <= bytes.length"]], tests: [frames of all lengths arrive unchanged]}
+  - {in: RingPump, change: [["bytes[10] = (byte) done.size();", "bytes[10] = 0;"]], tests: [without merging a frame lies in one buffer, with merging a frame fills all buffers but the last]}
+  - {in: RingPump, change: [["session.memory.wrote(part.address(), length);", "if (part == chain.parts().getFirst()) { session.memory.wrote(part.address(), length); }"]], tests: [written pages of every descriptor are logged]}
+  - {in: RingPlaces, change: [["session.memory.byGuest(address, length);", "session.memory.byGuest(address & 0xffff_ffffL, length);"]], tests: [buffers may lie in a second region at high addresses]}
+  - {in: RingPlaces, change: [["piece.take(buffer(at, part, writes), done);", "piece.take(buffer(platform() ? at & -PAGE : at, part, writes), done);"]], tests: [translated buffers may span pages]}
+  - {in: BackEnd, change: [["socket.send(message.request(), flags, reply.payload, reply.fds);", "socket.send(message.request(), flags, reply.payload, reply.fds); if (asked(message) && message.request() == Request.GET_FEATURES) { socket.send(message.request(), flags, new byte[8], List.of()); }"]], tests: [a request with a reply gets no second one]}
+  - {in: BackEnd, change: [["features = message.u64();", "features |= message.u64();"]], tests: [the next driver may accept other features]}
+  - {in: BackEnd, change: [["u32(queue.index).u32(base)", "u32(queue.index).u32(0x8000_8000L)"]], tests: [a ring goes on where it stopped, a ring goes on after whole laps]}
+  - {in: BackEnd, change: [["memory.add(message.data(), 8,", "Breach.unless(log == null, \"beyond the log\"); memory.add(message.data(), 8,"]], tests: [a log that was switched off does not limit memory]}
+  - {in: BackEnd, change: [["memory.replace(message);", "Breach.unless(!queues.getFirst().started, \"running\"); memory.replace(message);"]], tests: [the same memory may be given again while rings run]}
+  - {in: GuestMap, change: [["translations.clear();", ""]], tests: [translations are asked for again after reset device, translations are asked for again after the status was set to zero]}
+  - {in: BackEnd, change: [["number(message, 2 * NetCard.PAIRS)", "number(message, 0)"]], tests: [the number of queues can be asked, the number of queues counts both of each pair]}
+  - {in: Cutting, change: [["System.arraycopy(frame, at, segment,", "System.arraycopy(frame, headers, segment,"]], tests: [a large frame leaves in segments, large tcp over ipv 6 leaves in segments, large udp leaves in datagrams]}
+  - {in: Cutting, change: [["at > headers ? ~FIRST_ONLY : -1", "-1"]], tests: [large tcp that met congestion leaves in segments]}
+  - {in: Cutting, change: [["(at - TestFrames.TRANSPORT) / 8", "at / 8"]], tests: [a large datagram leaves in fragments]}
+  - {in: Cutting, change: [["sum == 0 ? 0xffff : sum", "sum"]], tests: [an unfinished checksum is finished or marked]}
+  - {in: Cutting, change: [["packet.gsoSize(),", "packet.gsoSize() + 1,"]], tests: [with guest tso 4 large tcp comes in one buffer, with guest tso 6 large tcp comes in one buffer, with guest ecn large tcp comes in one buffer, with guest uso large udp comes in one buffer, with guest ufo a large datagram comes in one buffer]}
+  - {in: NetCard, change: [["(tagged ? 4 : 0)", "0"]], tests: [a tagged frame of full length leaves unchanged]}
+  - {in: RingPump, change: [["Packet.read(bytes)", "Packet.read(Arrays.copyOf(bytes, bytes.length & ~1))"]], tests: [frames of all lengths leave unchanged]}
+  - {in: NetCard, change: [["offloads = possible ? wanted : offloads;", ""]], tests: [offloads can be switched off and on]}
+  - {in: NetCard, change: [["modes[ALLUNI] || table.contains(to)", "modes[ALLUNI]"]], tests: [unicast comes when it is in the table]}
+  - {in: NetCard, change: [["|| modes[PROMISC] ||", "||"]], tests: [frames to others come only in promiscuous mode]}
+  - {in: NetCard, change: [["vlans.remove(vlan);", ""]], tests: [with a filter only its vlans pass]}
+  - {in: NetCard, change: [["command == 0 && acknowledged()", "command == 1 && acknowledged()"]], tests: [an announcement can be acknowledged]}
+  - {in: NetCard, change: [["fill(limits, 0)", "fill(limits, 8)"]], tests: [coalescing is off at first]}
+  - {in: RingPump, change: [["if (places.open(queue).give(done)) {", "if (places.open(queue).give(done) && (session.features & Bits.NOTF_COAL) == 0) {"]], tests: [coalescing notifies when its time is over]}
+  - {in: Toeplitz, change: [["hash ^= window(key, bit);", "hash ^= window(key, bit + 1);"]], tests: [the hash of a flow chooses its queue]}
+  - {in: RingPump, change: [["private volatile boolean stop;", "private volatile boolean stop; private QueueSide starved;"], ["return chain != null;", "starved = queue; ring.wantKicks(false); return false;"], ["boolean transmits =", "starved = starved == queue && queue.notified ? null : starved; boolean transmits ="], ["!queue.started || !queue.enabled", "starved == queue || !queue.started || !queue.enabled"]], tests: [a driver that notifies only when asked is served, with event idx a driver that notifies only when asked is served, without a kick the ring is looked at]}
+  - {in: PackedDeviceRing, change: [["int event = u16(driver, 0);", "int event = u16(driver, 0) | WRAP;"]], tests: [with event idx a notification comes at the index]}
+  # Models of bugs that other devices had.
+  # syswonder/hvisor-tool, pull request 102: the ring is not read again after kicks are enabled.
+  # The pause stands for a preemption. Without it the kit meets this race only by chance.
+  - {in: RingPump, change: [["int work = 0;", "ring.wantKicks(!ring.waiting()); int work = 0;"], ["ring.wantKicks(true);\n        chain = ring.next();", "LockSupport.parkNanos(5_000_000); ring.wantKicks(true);"]], tests: [a driver that notifies only when asked is served]}
+  # The same pull request: used transmit buffers are not notified.
+  - {in: QueueSide, change: [["Libc.add(to, 1);", "if (index % 2 == 0) { Libc.add(to, 1); }"]], tests: [a driver that wants to be notified is]}
+  # firecracker-microvm/firecracker, pull request 4680: receive offloads are on whatever was negotiated.
+  - {in: NetCard, change: [["return features & (offloads | ~OFFLOADS);", "return features | OFFLOADS;"]], tests: [without guest csum checksums are complete, without guest tso 4 large tcp comes in segments]}
+  # cloud-hypervisor/cloud-hypervisor, issue 8306: VQ_PAIRS_SET is acknowledged and ignored.
+  - {in: NetCard, change: [["Math.floorMod(frame[35], pairs)", "Math.floorMod(frame[35], has(Bits.MQ) ? PAIRS : 1)"]], tests: [frames come by the queues that were ordered]}
+  # oxidecomputer/propolis, issue 1127: the control queue is taken to follow the pairs in use.
+  - {in: RingPump, change: [["private boolean control(int index) {", "private boolean control(int index) { if ((session.features & Bits.MQ) != 0) { return index == 2 * session.card.receivingPairs().length; }"]], tests: [frames come by the queues that were ordered]}
+  # au-ts/libvmm, pull request 206: a frame that comes before the ring is set up stops reception.
+  - {in: RingPump, change: [["private volatile boolean stop;", "private volatile boolean stop; private boolean deaf;"], ["if (!queue.started || !queue.enabled) {", "deaf |= !queue.addressed; if (deaf || !queue.started || !queue.enabled) {"]], tests: [frames before the start do no harm]}
