@@ -429,8 +429,7 @@ public final class Node implements NodeControl, AutoCloseable {
     cluster.again();
     wiring.tick();
     wiring.follow();
-    wiring.balance();
-    wiring.lend();
+    wiring.followGuests();
     wiring.vhosts().forEach(vhost -> vhost.server().recoverLink());
     lists.publish();
     frontEnd.ifPresent(GuestFrontEnd::follow);

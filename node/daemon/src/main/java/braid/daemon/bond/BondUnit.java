@@ -274,6 +274,20 @@ public final class BondUnit implements BondListener {
     return List.copyOf(members.values());
   }
 
+  /// Returns the state of its local and remote members, for [MemberChanges].
+  public List<MemberChanges.Present> present() {
+    return threads.call(() -> members.values().stream().flatMap(BondUnit::present).toList());
+  }
+
+  private static Stream<MemberChanges.Present> present(MemberUnit member) {
+    return switch (member) {
+      case UplinkMember _, DeviceMember _ -> Stream.empty();
+      case LocalMember _ -> Stream.of(new MemberChanges.Present(member.config(), null, false));
+      case RemoteMember remote ->
+          Stream.of(new MemberChanges.Present(member.config(), remote.nic(), remote.connected()));
+    };
+  }
+
   /// A member, or null; any thread.
   public @Nullable MemberUnit member(String name) {
     return members.get(name);

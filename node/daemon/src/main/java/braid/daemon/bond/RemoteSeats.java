@@ -22,7 +22,6 @@ public final class RemoteSeats {
   private final NodeThreads threads;
   private final String node;
   private final NicChoice choice;
-  private Set<String> dropped = Set.of();
 
   /// @param node this node's name
   /// @param bond the bond's name
@@ -32,12 +31,13 @@ public final class RemoteSeats {
     this.choice = new NicChoice(node + "/" + bond, Clock.SYSTEM);
   }
 
-  /// Chooses again: those that the bond should use now.
-  public List<NicRecord> choose(BondUnit bond, NicMap map) {
+  /// Chooses again, and returns the NICs that the bond may use now.
+  ///
+  /// @param own the names of this node's NICs that it may use
+  public MemberChanges.Candidates choose(BondUnit bond, List<String> own, NicMap map) {
     BondSpec spec = bond.spec();
-    dropped = Set.of();
     if (!spec.chooses()) {
-      return List.of();
+      return new MemberChanges.Candidates(own, List.of(), Set.of());
     }
     Map<String, Boolean> used = used(bond, spec.named(), map);
     Set<String> admitted = bond.plan().admitted();
@@ -45,7 +45,7 @@ public final class RemoteSeats {
         MemberSelection.open(spec, node).and(nic -> admitted.contains(nic.name()));
     used.replaceAll((name, fit) -> fit && !bond.plan().refuses(name));
     NicChoice.Change change = choice.next(map, may, used, spec.remoteMax());
-    dropped = change.dropped();
+    Set<String> dropped = change.dropped();
     List<NicRecord> chosen = new ArrayList<>(change.taken());
     for (MemberUnit member : bond.members()) {
       if (member instanceof RemoteMember remote
@@ -55,12 +55,7 @@ public final class RemoteSeats {
         listed.filter(nic -> nic.fabricAddress() != null).ifPresent(chosen::add);
       }
     }
-    return chosen;
-  }
-
-  /// The last choice was to use this member no longer.
-  public boolean dropped(String member) {
-    return dropped.contains(member);
+    return new MemberChanges.Candidates(own, chosen, dropped);
   }
 
   /// The chosen members, and whether each can carry traffic.

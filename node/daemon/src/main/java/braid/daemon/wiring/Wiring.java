@@ -1,26 +1,21 @@
 package braid.daemon.wiring;
 
 import braid.daemon.bond.BondUnit;
-import braid.daemon.bond.DeviceMember;
 import braid.daemon.bond.LocalMember;
-import braid.daemon.bond.MemberSelection;
+import braid.daemon.bond.MemberChanges;
 import braid.daemon.bond.MemberUnit;
-import braid.daemon.bond.RemoteMember;
-import braid.daemon.bond.UplinkMember;
 import braid.daemon.bridge.BridgeUnit;
 import braid.daemon.cluster.Cluster;
 import braid.daemon.config.BondSpec;
 import braid.daemon.config.ConfigDiff;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.GuestSpec;
-import braid.daemon.config.MacAddresses;
 import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.guest.DeviceGroups;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.guest.HostMacs;
 import braid.daemon.guest.KernelAttachment;
-import braid.daemon.guest.PairBalance;
 import braid.daemon.guest.VhostAttachment;
 import braid.daemon.host.HostView;
 import braid.daemon.host.Neighbours;
@@ -32,17 +27,12 @@ import braid.daemon.snapshot.HostSnapshot;
 import braid.daemon.takeover.Predecessor;
 import braid.daemon.uplink.BridgeWiring;
 import braid.daemon.uplink.NicUnit;
-import braid.daemon.vtd.Lending;
-import braid.daemon.vtd.VfioUplink;
 import braid.directory.NicMap;
 import braid.directory.NicRecord;
-import braid.host.SpreadDevice;
-import braid.host.memory.Region;
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
 import braid.kernel.net.FrameFile;
 import braid.kernel.net.Link;
-import braid.ssi.MemberConfig;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -82,8 +72,8 @@ public final class Wiring {
   private final Map<String, GuestUnit> guests = new ConcurrentHashMap<>();
   private final DedicatedBonds dedicated;
   private final DeviceGroups groups = new DeviceGroups();
-  private final PairBalance balance = new PairBalance();
-  private final Lending lending = new Lending();
+  private final PairPlacement placement;
+  private final DmaMapper dma;
 
   /// The node that this one replaces, while it starts.
   private @Nullable Predecessor before;
@@ -111,6 +101,8 @@ public final class Wiring {
     this.dedicated = new DedicatedBonds(threads, cluster);
     this.protection = new Protection(threads, this, cluster);
     this.offload = new KernelOffload(threads, bridges);
+    this.placement = new PairPlacement(threads, guests);
+    this.dma = new DmaMapper(threads);
   }
 
   /// What lets the kernel forward the frames of its `tap` guests; any thread.
@@ -451,7 +443,7 @@ public final class Wiring {
     GuestUnit unit =
         GuestUnit.open(
             threads,
-            home(),
+            placement.workerForNewGuest(),
             cluster.node(),
             guest,
             outlet(guest),
@@ -463,62 +455,6 @@ public final class Wiring {
                     : inherited(key));
     guests.put(guest.name(), unit);
     return unit;
-  }
-
-  /// The worker with the fewest pairs of queues, by its index.
-  private int home() {
-    int[] count = new int[threads.guestWorkers().size()];
-    pairs().forEach(pair -> count[pair.worker()]++);
-    int fewest = 0;
-    for (int i = 1; i < count.length; i++) {
-      fewest = count[i] < count[fewest] ? i : fewest;
-    }
-    return fewest;
-  }
-
-  /// The pairs that can move, so none unless guests have several workers.
-  private List<PairBalance.Pair> pairs() {
-    if (threads.guestWorkers().size() == 1) {
-      return List.of();
-    }
-    List<PairBalance.Pair> all = new ArrayList<>();
-    for (GuestUnit guest : guests.values()) {
-      guest.vhost().ifPresent(vhost -> addPairs(all, guest.spec().name(), vhost.device()));
-    }
-    return all;
-  }
-
-  private static void addPairs(List<PairBalance.Pair> all, String guest, SpreadDevice device) {
-    long[] work = device.work();
-    for (int i = 0; i < work.length; i++) {
-      all.add(new PairBalance.Pair(guest, i, device.owner(i), work[i]));
-    }
-  }
-
-  /// Once a second: evens out what the guests' workers have to do.
-  public void balance() {
-    balance
-        .next(pairs(), threads.guestWorkers().size())
-        .ifPresent(
-            move -> {
-              VhostAttachment vhost = unit(guests, move.guest()).vhost().orElseThrow();
-              boolean moved = vhost.server().move(move.index(), move.to());
-              LOG.debug("{}: {}", move, moved ? "done" : "its session is busy");
-            });
-  }
-
-  /// Once a second: devices that we drive ourselves read guests with `fixed-memory` in place.
-  /// Guests on other workers are left out, because their frames are copied on the way here.
-  public void lend() {
-    List<VfioUplink> devices =
-        nics.values().stream().flatMap(nic -> nic.device().stream()).toList();
-    if (!devices.isEmpty() && threads.oneWorker()) {
-      List<Region> memory = new ArrayList<>();
-      for (VhostAttachment vhost : vhosts()) {
-        memory.addAll(threads.call(vhost::useFixedMemory));
-      }
-      lending.follow(devices, memory);
-    }
   }
 
   /// New bonds that guests move to get their members first: otherwise these guests would see their
@@ -633,33 +569,12 @@ public final class Wiring {
             .filter(name -> leaving.stream().noneMatch(nic -> nic.name().equals(name)))
             .sorted()
             .toList();
-    Map<String, MemberSelection.Seat> wanted =
-        MemberSelection.wanted(
-            bond.spec(), cluster.node(), own, map, bond.seats().choose(bond, map));
-    // New ones first, so that they can take over the frames of the leaving ones.
-    for (MemberSelection.Seat seat : wanted.values()) {
-      MemberUnit sitting = bond.member(seat.name());
-      if (sitting != null && stale(sitting, seat, bond)) {
-        bond.remove(seat.name());
-        sitting = null;
-      }
-      if (sitting == null) {
-        attempt(problems, bond, () -> seat(bond, seat));
-      }
-    }
-    for (MemberUnit member : bond.members()) {
-      boolean goes =
-          switch (member) {
-            case UplinkMember _, DeviceMember _ -> false;
-            case LocalMember local -> !wanted.containsKey(local.name());
-            case RemoteMember remote ->
-                !wanted.containsKey(remote.name())
-                    && (bond.seats().dropped(remote.name())
-                        || MemberSelection.mayGo(
-                            map, fits(bond.spec(), remote), threads.call(remote::connected)));
-          };
-      if (goes) {
-        bond.remove(member.name());
+    MemberChanges.Candidates candidates = bond.seats().choose(bond, own, map);
+    for (MemberChanges.Change change :
+        MemberChanges.compute(bond.spec(), cluster.node(), map, candidates, bond.present())) {
+      switch (change) {
+        case MemberChanges.Add add -> attempt(problems, bond, () -> bond.add(member(bond, add)));
+        case MemberChanges.Remove(String name) -> bond.remove(name);
       }
     }
   }
@@ -674,38 +589,11 @@ public final class Wiring {
         .anyMatch(pattern -> !pattern.open() && pattern.fitsOwn(cluster.node(), nic));
   }
 
-  private static boolean fits(BondSpec spec, RemoteMember member) {
-    return spec.members().stream()
-        .anyMatch(pattern -> pattern.fits(member.nic().node(), member.nic().nic()));
-  }
-
-  /// A member must be replaced, because its rank or its node's address has changed.
-  private boolean stale(MemberUnit sitting, MemberSelection.Seat seat, BondUnit bond) {
-    if (!sitting.config().equals(configOf(bond.spec(), seat))) {
-      return true;
-    }
-    NicRecord record = seat.remote();
-    return sitting instanceof RemoteMember remote
-        && record != null
-        && record.fabricAddress() != null
-        && !record.fabricAddress().socketAddress().equals(remote.nic().address())
-        && !threads.call(remote::connected);
-  }
-
-  private MemberConfig configOf(BondSpec bond, MemberSelection.Seat seat) {
-    boolean remote = seat.remote() != null;
-    long mac = MacAddresses.of(cluster.node() + " " + bond.name() + " " + seat.name());
-    return new MemberConfig(seat.name(), mac, bond.priority(seat.name()), remote ? 1 : 0, remote);
-  }
-
-  private void seat(BondUnit bond, MemberSelection.Seat seat) {
-    MemberConfig config = configOf(bond.spec(), seat);
-    NicRecord record = seat.remote();
-    if (record != null) {
-      bond.add(cluster.reach(bond.spec().name(), record, config));
-      return;
-    }
-    bond.add(new LocalMember(bond.spec().name(), unit(nics, seat.name()), config));
+  private MemberUnit member(BondUnit bond, MemberChanges.Add add) {
+    NicRecord remote = add.remote();
+    return remote != null
+        ? cluster.reach(bond.spec().name(), remote, add.config())
+        : new LocalMember(bond.spec().name(), unit(nics, add.config().name()), add.config());
   }
 
   // NICs
@@ -779,6 +667,12 @@ public final class Wiring {
     nics.values().forEach(nic -> nic.look(host));
     protection.measure();
     followOffload();
+  }
+
+  /// Once a second: evens out the work of the guests' workers, and maps guests' memory for DMA.
+  public void followGuests() {
+    placement.balance();
+    dma.follow(nics.values(), vhosts());
   }
 
   /// Leaves the host and the other nodes to the process that has taken over.

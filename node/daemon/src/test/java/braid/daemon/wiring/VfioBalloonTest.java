@@ -73,7 +73,7 @@ class VfioBalloonTest {
       GuestUnit unit = wiring.guests().iterator().next();
       try (var _ = new TestGuest(guest.socket())) {
         await().until(() -> threads.call(unit::ready));
-        wiring.lend();
+        wiring.followGuests();
         assertThat(mapped).hasSize(regions);
       } finally {
         mapped.forEach(Region::unuse);

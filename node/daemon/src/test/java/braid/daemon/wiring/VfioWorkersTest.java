@@ -44,7 +44,7 @@ class VfioWorkersTest {
       Wiring wiring = new Wiring(threads, mock(), mock(Cluster.class, RETURNS_MOCKS));
       wiring.openNew(ConfigDiff.between(config.empty(), config), config);
 
-      wiring.lend();
+      wiring.followGuests();
 
       verify(lending.constructed().getFirst(), times(mappings)).follow(List.of(device), List.of());
     }
