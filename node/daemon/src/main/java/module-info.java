@@ -25,5 +25,7 @@ module braid.daemon {
   exports braid.daemon.host;
   exports braid.daemon.path to
       braid.cli;
+  exports braid.daemon.uring to
+      braid.cli;
   exports braid.daemon.vmm;
 }

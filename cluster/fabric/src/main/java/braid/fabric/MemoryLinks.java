@@ -37,7 +37,8 @@ final class MemoryLinks {
     this.memory = memory;
     this.settings = settings;
     this.side = side;
-    this.ring = Futex.available() ? side.ring() : null;
+    IoUring waiter = side.ring();
+    this.ring = waiter != null && !waiter.isFallback() && Futex.available() ? waiter : null;
     this.patienceNanos = patienceNanos;
   }
 

@@ -9,6 +9,7 @@ import braid.daemon.config.NodeConfig;
 import braid.daemon.config.NodeYaml;
 import braid.daemon.config.Written;
 import braid.daemon.host.HostChecks;
+import braid.daemon.uring.Rings;
 import braid.kernel.process.Supervisor;
 import braid.kernel.process.ThreadPriority;
 import braid.port.Threads;
@@ -91,6 +92,13 @@ final class NodeCommand implements Callable<Integer> {
           "Waits, ready, while another node runs, and starts at once when that one ends or dies.")
   private boolean standby;
 
+  @Option(
+      names = "--allow-poll-fallback",
+      description =
+          "Where io_uring is forbidden, runs on ppoll instead, with NICs of the type vhost-user only."
+              + " A hostile VMM can stall such a node, so use this only for tests.")
+  private boolean allowPollFallback;
+
   @Spec private @Nullable CommandSpec spec;
 
   @Override
@@ -125,7 +133,7 @@ final class NodeCommand implements Callable<Integer> {
     if (settings.config().directoryBind() != null) {
       NodeResolver.prefetchOwnName();
     }
-    HostChecks.requireIoUring();
+    chooseRings();
     Path file = config;
     Node.Source source =
         file == null
@@ -162,6 +170,15 @@ final class NodeCommand implements Callable<Integer> {
       }
       end.await();
       return node.failed() ? 1 : 0;
+    }
+  }
+
+  private void chooseRings() {
+    if (allowPollFallback) {
+      Rings.allowFallback();
+    }
+    if (!Rings.usesFallback()) {
+      HostChecks.requireIoUring();
     }
   }
 

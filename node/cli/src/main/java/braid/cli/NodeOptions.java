@@ -31,7 +31,8 @@ final class NodeOptions {
               + " the node makes. Keys of a TAP: bridge=NAME (joins this bridge, made when absent),"
               + " uplink=IFNAME (joins the bridge too, and its carrier counts), addresses=move (this"
               + " host's addresses go from the uplink to the bridge, and back at the end). Of all:"
-              + " speed=MBITS (Mbit/s, instead of what the kernel says), mac=MAC, mtu=BYTES.")
+              + " speed=MBITS (Mbit/s, instead of what the kernel says), mac=MAC, mtu=BYTES."
+              + " With vhost-user:SOCKET the NIC is a port of a software switch.")
   private List<String> nics = new ArrayList<>();
 
   @Option(

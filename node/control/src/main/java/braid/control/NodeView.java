@@ -47,6 +47,7 @@ public final class NodeView {
   /// @param bridges       those that it protects
   /// @param unsaved       changes by commands that the next reload undoes, a line each
   /// @param frontEnd      its devices if it runs in a guest, otherwise [FrontEnd#NONE]
+  /// @param notes         facts and advice that do not change the node's health, a line each
   public record Status(
       String node,
       String version,
@@ -66,7 +67,8 @@ public final class NodeView {
       List<CertificateFile> certificates,
       List<Bridge> bridges,
       List<String> unsaved,
-      FrontEnd frontEnd) {
+      FrontEnd frontEnd,
+      List<String> notes) {
     /// Copies the lists.
     public Status {
       conditions = List.copyOf(conditions);
@@ -79,6 +81,51 @@ public final class NodeView {
       certificates = List.copyOf(certificates);
       bridges = List.copyOf(bridges);
       unsaved = List.copyOf(unsaved);
+      notes = List.copyOf(notes);
+    }
+
+    /// A status without notes.
+    public Status(
+        String node,
+        String version,
+        long pid,
+        Instant startedAt,
+        String config,
+        Instant configApplied,
+        boolean ready,
+        List<Condition> conditions,
+        List<String> failures,
+        List<String> warnings,
+        Directory directory,
+        List<Guest> guests,
+        List<Bond> bonds,
+        List<Peer> peers,
+        List<Port> ports,
+        List<CertificateFile> certificates,
+        List<Bridge> bridges,
+        List<String> unsaved,
+        FrontEnd frontEnd) {
+      this(
+          node,
+          version,
+          pid,
+          startedAt,
+          config,
+          configApplied,
+          ready,
+          conditions,
+          failures,
+          warnings,
+          directory,
+          guests,
+          bonds,
+          peers,
+          ports,
+          certificates,
+          bridges,
+          unsaved,
+          frontEnd,
+          List.of());
     }
 
     /// One without a front-end.

@@ -39,6 +39,7 @@ final class Screens {
     head.row()
         .cell("config")
         .cell("%s, applied %s ago".formatted(node.config(), ago(node.configApplied(), now)));
+    node.notes().forEach(note -> head.row().cell("note").cell(note));
     node.unsaved()
         .forEach(change -> head.row().cell("unsaved").cell(change + ", until the next reload"));
     NodeView.Directory directory = node.directory();

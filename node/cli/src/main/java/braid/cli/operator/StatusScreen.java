@@ -114,6 +114,7 @@ final class StatusScreen {
     if (problemRows < problems.size()) {
       paragraph(head, "", "... and " + (problems.size() - problemRows) + " more", Mood.BAD);
     }
+    node.notes().forEach(note -> paragraph(head, "note", note, Mood.PLAIN));
     if (!node.unsaved().isEmpty()) {
       paragraph(head, "unsaved", few(node.unsaved()) + ", until the next reload", Mood.PLAIN);
     }

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// @param name          the node's name for it
 /// @param kind          how frames get to the wire
 /// @param interfaceName the TAP that the node makes and removes, or the physical interface that it
-///                      uses directly; of a PCI function its address
+///                      uses directly; of a PCI function its address, and of a vhost-user back-end
+///                      its socket
 /// @param bridge        bridge that the TAP joins, made when absent; null for none
 /// @param uplink        physical port of the bridge, which joins it too, and whose carrier is this
 ///                      NIC's; null for none
@@ -75,7 +76,14 @@ public record NicSpec(
     /// By an AF_XDP socket, which takes over a physical interface.
     XDP,
     /// By a driver of ours for a PCI function, through VFIO.
-    VFIO
+    VFIO,
+    /// By our virtio-net driver, as the front-end of a vhost-user socket.
+    VHOST_USER;
+
+    /// Whether Braid's own driver runs such a NIC, so that the kernel has no interface of it.
+    public boolean ownDriver() {
+      return this == VFIO || this == VHOST_USER;
+    }
   }
 
   /// Treatment of the host's addresses on the uplink.
@@ -98,6 +106,7 @@ public record NicSpec(
           "macvtap",
           "xdp",
           "vfio",
+          "vhost-user",
           "bridge",
           "uplink",
           "speed",
@@ -154,6 +163,9 @@ public record NicSpec(
     if (kind == Kind.VFIO) {
       return field.pciAddress(key);
     }
+    if (kind == Kind.VHOST_USER) {
+      return field.socket(key, "/run/switch/" + name + ".sock", 0).toAbsolutePath().toString();
+    }
     return field.interfaceName(key, field.required(key, "brd-" + name));
   }
 
@@ -204,7 +216,7 @@ public record NicSpec(
   public @Nullable String made() {
     return switch (kind) {
       case TAP -> interfaceName;
-      case PACKET, XDP, VFIO -> null;
+      case PACKET, XDP, VFIO, VHOST_USER -> null;
       case MACVTAP -> madeFor(interfaceName);
     };
   }

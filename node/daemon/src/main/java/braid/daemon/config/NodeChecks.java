@@ -111,6 +111,7 @@ public final class NodeChecks {
       case TAP -> "TAP";
       case PACKET, MACVTAP, XDP -> "interface";
       case VFIO -> "PCI function";
+      case VHOST_USER -> "socket";
     };
   }
 

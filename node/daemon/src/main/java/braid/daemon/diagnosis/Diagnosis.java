@@ -288,9 +288,12 @@ public final class Diagnosis {
               nic,
               level,
               unit + ": no carrier at " + watched,
-              unit.spec().kind() == NicSpec.Kind.VFIO
-                  ? "See the cable"
-                  : "See the cable and 'ip link show " + ShellWord.of(watched) + "'"));
+              switch (unit.spec().kind()) {
+                case VFIO -> "See the cable";
+                case VHOST_USER -> "See whether the back-end at that socket runs, and has a link";
+                case TAP, PACKET, MACVTAP, XDP ->
+                    "See the cable and 'ip link show " + ShellWord.of(watched) + "'";
+              }));
     } else if (!unit.unconnected().isEmpty()) {
       found.add(
           Condition.of(

@@ -20,6 +20,7 @@ import braid.daemon.guest.GuestUnit;
 import braid.daemon.path.SingleFailures;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.uplink.NicUnit;
+import braid.daemon.uring.Rings;
 import braid.daemon.wiring.NicRecords;
 import braid.daemon.wiring.Wiring;
 import braid.directory.Endpoint;
@@ -104,7 +105,14 @@ public final class NodeViews {
         cluster.certificates(),
         wiring.protection().all().stream().map(BridgeViews::of).toList(),
         about.unsaved,
-        about.frontEnd);
+        about.frontEnd,
+        notes());
+  }
+
+  private static List<String> notes() {
+    return Rings.usesFallback()
+        ? List.of("runs on ppoll in place of io_uring, so a hostile VMM can stall it")
+        : List.of();
   }
 
   private NodeView.Directory directory(@Nullable DirectorySpec spec) {

@@ -11,6 +11,7 @@ import braid.daemon.config.MacAddresses;
 import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.config.SourceLocations;
+import braid.daemon.uring.Rings;
 import braid.directory.DirectoryException;
 import braid.directory.FileDirectory;
 import braid.directory.Roster;
@@ -428,7 +429,22 @@ public final class Preflight {
         .findFirst();
   }
 
+  private void backEnd(NicSpec nic) {
+    if (!Files.exists(Path.of(nic.interfaceName()))) {
+      throw wrong(
+          nic,
+          "the socket of " + nic + ", " + nic.interfaceName() + ", does not exist",
+          "Start the vhost-user back-end that listens there");
+    }
+  }
+
   private void nic(NicSpec nic) {
+    if (Rings.usesFallback() && nic.kind() != NicSpec.Kind.VHOST_USER) {
+      throw wrong(
+          nic,
+          nic + " needs io_uring, and this node runs without it",
+          "Allow io_uring, or use a NIC of the type 'vhost-user'");
+    }
     aggregation(nic);
     NicSpec had = had(nic);
     if (had == null
@@ -438,6 +454,7 @@ public final class Preflight {
         case TAP -> tap(nic);
         case PACKET, MACVTAP, XDP -> uplink(nic, nic.interfaceName());
         case VFIO -> function(nic);
+        case VHOST_USER -> backEnd(nic);
       }
     }
     String bridge = nic.bridge();

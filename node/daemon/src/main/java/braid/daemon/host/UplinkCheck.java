@@ -148,7 +148,7 @@ final class UplinkCheck {
       case TAP -> ": in a bridge";
       case PACKET, MACVTAP -> ": below a macvtap";
       case XDP -> ": with AF_XDP";
-      case VFIO -> ": without its driver";
+      case VFIO, VHOST_USER -> ": without its driver";
     };
   }
 

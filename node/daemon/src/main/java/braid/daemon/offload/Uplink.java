@@ -39,7 +39,7 @@ public record Uplink(
   /// The interface of a NIC; empty if it has none, or none that tc sees.
   static Optional<Uplink> of(NicUnit nic, List<Link> links) {
     NicSpec spec = nic.spec();
-    if (nic.incomplete() || spec.kind() == NicSpec.Kind.XDP || spec.kind() == NicSpec.Kind.VFIO) {
+    if (nic.incomplete() || spec.kind() == NicSpec.Kind.XDP || spec.kind().ownDriver()) {
       return Optional.empty();
     }
     return links.stream()

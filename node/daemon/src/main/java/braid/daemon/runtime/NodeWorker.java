@@ -1,5 +1,6 @@
 package braid.daemon.runtime;
 
+import braid.daemon.uring.Rings;
 import braid.host.GuestPool;
 import braid.kernel.uring.IoUring;
 import braid.port.Clock;
@@ -12,7 +13,7 @@ import braid.port.Worker;
 public final class NodeWorker implements AutoCloseable {
   private static final int RING_OPERATIONS = 4096;
 
-  private final IoUring ring = new IoUring(RING_OPERATIONS);
+  private final IoUring ring = Rings.open(RING_OPERATIONS);
   private final GuestPool guests;
   private final Worker worker;
 

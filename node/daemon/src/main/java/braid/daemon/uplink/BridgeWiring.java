@@ -159,7 +159,7 @@ public final class BridgeWiring implements AutoCloseable, Bypass.Marks {
       switch (nic.kind()) {
         case TAP -> tap(nic, mtu);
         case PACKET, MACVTAP, XDP -> direct(nic);
-        case VFIO -> {} // the kernel has no interface of it
+        case VFIO, VHOST_USER -> {} // the kernel has no interface of it
       }
     } catch (LinuxException | ConfigException e) {
       putBack(nic, before);

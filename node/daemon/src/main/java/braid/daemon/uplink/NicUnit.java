@@ -5,6 +5,8 @@ import braid.daemon.bypass.Bypass;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
+import braid.daemon.driver.DriverUplink;
+import braid.daemon.driver.VhostUserUplink;
 import braid.daemon.host.AutoUplink;
 import braid.daemon.host.HostView;
 import braid.daemon.host.Preflight;
@@ -39,6 +41,7 @@ import braid.ssi.plan.PlanRule;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchConfig;
 import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -50,14 +53,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A NIC of this node in the running wiring: a switch that all its users share, and the way to the
-/// wire, one of five.
+/// wire, one of six.
 ///
 /// ```
 ///   bond0, vm1, beta/bond0 ── ends ── Switch ── Cable ─┬─ KernelPort ─┬─ TAP brd-a0 ── br0 ── eth0
 ///                                                      │              ├─ packet socket ── eth0
 ///                                                      │              └─ macvtap ── eth0
 ///                                                      ├─ XdpPort ── AF_XDP socket ── eth0
-///                                                      └─ VfioUplink ── PCI function
+///                                                      ├─ VfioUplink ── PCI function
+///                                                      └─ VhostUserUplink ── socket
 /// ```
 /// **A NIC that vanishes** (USB pulled, interface deleted) loses its carrier and stays: bonds use
 /// their other members. When the interface is back it is put into its bridge again; a deleted TAP
@@ -260,6 +264,8 @@ public final class NicUnit {
             XdpPort.open(
                 bridges.require(uplink), () -> NodeThreads.memory(XdpPort.MEMORY_BYTES), count);
         case VFIO -> VfioUplink.open(threads, spec.name(), uplink, this::deviceChanged);
+        case VHOST_USER ->
+            VhostUserUplink.open(threads, spec.name(), Path.of(uplink), this::deviceChanged);
       };
     } catch (RuntimeException e) {
       bridges.out(spec);
@@ -449,7 +455,7 @@ public final class NicUnit {
   private void readLink() {
     synchronized (this) {
       state =
-          spec.kind() == NicSpec.Kind.VFIO
+          spec.kind().ownDriver()
               ? port.link()
               : bridges
                   .find(spec.watched())
@@ -547,7 +553,7 @@ public final class NicUnit {
 
   private void repair() {
     String made = spec.made();
-    if (spec.kind() != NicSpec.Kind.VFIO
+    if (!spec.kind().ownDriver()
         && !spec.watched().equals(made)
         && !bridges.present(spec.watched())) {
       return;
@@ -632,7 +638,7 @@ public final class NicUnit {
     sendLimit.lift();
     if (queues.attach(wire)) {
       threads.run(() -> tell(state));
-    } else if (wire instanceof VfioUplink device) {
+    } else if (wire instanceof DriverUplink device) {
       replace(new InterfaceQueues(threads, device, device.memory()));
     } else {
       if (wire instanceof XdpSocket) {
@@ -713,7 +719,7 @@ public final class NicUnit {
     } else if (!incomplete()) {
       bridges.mtu(next, nextMtu);
     }
-    if (next.kind() != NicSpec.Kind.VFIO) {
+    if (!next.kind().ownDriver()) {
       bridges.find(next.watched()).ifPresent(link -> linkEvent(link, true));
     }
     look();

@@ -1,9 +1,8 @@
 package braid.daemon.vtd;
 
 import braid.daemon.config.ConfigException;
-import braid.daemon.datapath.SoftwareOffload;
+import braid.daemon.driver.DriverUplink;
 import braid.daemon.runtime.ClosingStack;
-import braid.daemon.runtime.LinkWatch;
 import braid.daemon.runtime.NodeThreads;
 import braid.guest.DmaMemory;
 import braid.guest.DriverPort;
@@ -11,13 +10,8 @@ import braid.guest.Lent;
 import braid.guest.TransportException;
 import braid.guest.VfioNics;
 import braid.host.memory.Region;
-import braid.kernel.net.Wire;
 import braid.kernel.vfio.PciFunction;
-import braid.nic.UplinkPort;
-import braid.port.FramePool;
 import braid.port.LinkState;
-import braid.port.ThroughPort;
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Collection;
 import java.util.List;
@@ -34,20 +28,13 @@ import org.slf4j.LoggerFactory;
 /// The IOMMU stops all else.
 ///
 /// **Thread**: a [Port]'s; [#open], [#giveBack] and [#follow] others, as they say.
-public final class VfioUplink extends ThroughPort implements UplinkPort, Wire {
+public final class VfioUplink extends DriverUplink {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
-  private static final int SEGMENTS = 512;
-
-  /// For a segment at an ordinary MTU, with two tags.
-  private static final int SEGMENT_BYTES = 1600;
 
   private final DriverPort driver;
   private final VfioNics owner;
   private final LentPages lent;
-  private final MemorySegment memory;
-  private final LinkWatch watch;
   private final NodeThreads threads;
-  private boolean gone;
 
   private VfioUplink(
       NodeThreads threads,
@@ -55,21 +42,11 @@ public final class VfioUplink extends ThroughPort implements UplinkPort, Wire {
       VfioNics owner,
       DmaMemory memory,
       Consumer<LinkState> changed) {
-    super(new SoftwareOffload(driver, driver::offloads, segments(memory)));
+    super(threads, driver, memory, changed);
     this.threads = threads;
     this.driver = driver;
     this.owner = owner;
     this.lent = new LentPages("nic " + driver.name(), new Device());
-    this.watch = new LinkWatch(driver, changed);
-    // Frames may be out when the NIC is gone: it is unmapped when nobody refers to it any more.
-    this.memory =
-        MemorySegment.ofAddress(memory.memory().address())
-            .reinterpret(memory.memory().byteSize(), Arena.ofAuto(), _ -> memory.close());
-  }
-
-  private static FramePool segments(DmaMemory memory) {
-    return new FramePool(
-        memory.take(FramePool.bytesFor(SEGMENTS, SEGMENT_BYTES), 64), SEGMENT_BYTES, 0);
   }
 
   /// Takes the device from its driver and starts it; the control thread.
@@ -95,18 +72,6 @@ public final class VfioUplink extends ThroughPort implements UplinkPort, Wire {
       undo.close();
       throw e;
     }
-  }
-
-  /// From now on the device wakes the worker.
-  @Override
-  public void begin() {
-    driver.watch(threads.ring());
-    threads.worker().add(watch);
-  }
-
-  /// The device's memory, in which received frames lie.
-  public MemorySegment memory() {
-    return memory;
   }
 
   /// The memory that guests have now: it is lent to the device. Any thread but the worker, one at a
@@ -148,29 +113,6 @@ public final class VfioUplink extends ThroughPort implements UplinkPort, Wire {
       owner.close();
     } catch (RuntimeException e) {
       LOG.warn("nic {} does not go back to its driver: {}", name(), e.getMessage());
-    }
-  }
-
-  /// The device itself knows its link.
-  @Override
-  public void setLink(LinkState state) {}
-
-  @Override
-  public boolean gone() {
-    return gone;
-  }
-
-  @Override
-  public int outstanding() {
-    return driver.heldBuffers();
-  }
-
-  @Override
-  public void close() {
-    if (!gone) {
-      gone = true;
-      threads.worker().remove(watch);
-      driver.close();
     }
   }
 }

@@ -4,6 +4,7 @@ import braid.daemon.runtime.ClosingStack;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.PrivateFolder;
 import braid.daemon.runtime.SwitchUsers;
+import braid.daemon.uring.Rings;
 import braid.guest.DmaMemory;
 import braid.guest.TransportException;
 import braid.guest.VhostUserTransport;
@@ -115,8 +116,8 @@ public final class GuestRehearsal implements AutoCloseable {
   private final DmaMemory memory = undo.own(DmaMemory.shared(MEMORY_BYTES));
   private final FramePool frames =
       new FramePool(memory.take(FramePool.bytesFor(2 * BATCH, FRAME_BYTES), 64), FRAME_BYTES, 0);
-  private final IoUring nodeRing = new IoUring(QUEUE);
-  private final IoUring guestRing = new IoUring(QUEUE);
+  private final IoUring nodeRing = Rings.open(QUEUE);
+  private final IoUring guestRing = Rings.open(QUEUE);
   private final Worker node = new Worker("rehearsal-node", Clock.SYSTEM, nodeRing, 0);
   private final Worker guest = new Worker("rehearsal-guest", Clock.SYSTEM, guestRing, 0);
   private final VhostNetDevice device = new VhostNetDevice("rehearsal", node.clock(), nodeRing);
