@@ -76,6 +76,7 @@ final class Tidy {
         BackEndConnector: waits for another process, not without end
         BackgroundWork: leaves the processors to a failover for a fixed time
         Tap: waits for udev, not without end
+        Polling: waits for the node before a libvirt domain starts, not without end
         BridgeRecovery Drill LenderPath Provisioner ProtectCommand: wait for the LAN or the cluster
         ParkWaiter: is how a worker without io_uring waits
         Capture ControlServer GuestRehearsal: look again after a while, on their own thread
