@@ -6,6 +6,7 @@ RELEASED_COMMITS=(
   66bed8d097b7e5e5dc73994b9399357b4899b04a
   56e4a02cbdbb2e4a57973f071fff6195f08ee360
   e9c9f9e3326b0fc127d08aa211358b54f18b8809
+  1f4ec5c88083abe7f6464f22d11a5508b0e70c4b
 )
 
 # Builds each into the cache once, and names their launchers in BRAID_RELEASED, separated by colons.

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import javax.lang.model.element.Element;
@@ -32,7 +33,8 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/// The public types and members of the packages that a checkout exports to everybody.
+/// The public types and members of the packages that a checkout exports to everybody, and of the
+/// classes that the guide to the test VMs has taught although their package is not exported.
 ///
 /// They are read from the sources by the compiler, without method bodies, because no module has all
 /// the others on its class path. Inherited members count, so a method may move to a supertype.
@@ -41,6 +43,14 @@ final class PublicApi {
   private static final String MUST_IMPLEMENT = "must implement ";
   private static final Set<String> OF_EVERY_OBJECT =
       Set.of("toString()", "hashCode()", "equals(Object)");
+  private static final List<String> TAUGHT =
+      List.of(
+          "braid.vm.debian.DebianVm",
+          "braid.vm.wiring.DefaultCluster",
+          "braid.vm.wiring.FrontEndVm",
+          "braid.vm.wiring.Machine",
+          "braid.vm.wiring.Topology",
+          "braid.vm.wiring.UplinkFault");
 
   private final Baseline api = new Baseline();
   private final Elements elements;
@@ -65,11 +75,15 @@ final class PublicApi {
       for (CompilationUnitTree unit : task(javac, files, descriptors).parse()) {
         reader.module(unit.getModule());
       }
+      TAUGHT.stream()
+          .map(reader.elements::getTypeElement)
+          .filter(Objects::nonNull)
+          .forEach(reader::type);
       return reader.api;
     }
   }
 
-  /// What in `now` breaks a program that was written against `released`, or widens the promise.
+  /// What in `now` breaks a program that was written against `released`.
   static List<String> breaks(Baseline released, Baseline now) {
     List<String> found = new ArrayList<>();
     for (String fact : released.missingFrom(now)) {
@@ -78,13 +92,19 @@ final class PublicApi {
       }
     }
     for (String fact : now.missingFrom(released)) {
-      if (fact.contains(": " + EXPORTS)) {
-        found.add("new export, name the modules that need it: " + fact);
-      } else if (fact.contains(MUST_IMPLEMENT) && released.has(fact.split(":", 2)[0])) {
+      if (fact.contains(MUST_IMPLEMENT) && released.has(fact.split(":", 2)[0])) {
         found.add("new abstract method, give it a default: " + fact);
       }
     }
     return found;
+  }
+
+  /// The names of the packages that `now` exports and `released` did not.
+  static List<String> additions(Baseline released, Baseline now) {
+    return now.missingFrom(released).stream()
+        .filter(fact -> fact.contains(": " + EXPORTS))
+        .map(fact -> fact.substring(fact.lastIndexOf(' ') + 1))
+        .toList();
   }
 
   private static JavacTask task(JavaCompiler javac, StandardJavaFileManager files, List<Path> of) {

@@ -5,8 +5,9 @@ import java.nio.file.Path;
 
 /// Writes the baselines that the `Released*Test` classes compare this checkout with.
 ///
-/// To record a release, build its commit in a checkout `RELEASE` (`./dev build`), and run as root
-/// in the directory `node/cli` of this checkout, whose tests are compiled:
+/// To record a release, build its commit in a checkout `RELEASE` (`./dev build`). After
+/// `./dev setup`, run as root in the directory `node/cli` of this checkout, whose tests are
+// compiled:
 /// ```
 /// mvn -q dependency:copy-dependencies -DexcludeGroupIds=braid -DoutputDirectory=target/libraries
 /// r=$(realpath RELEASE)
@@ -14,8 +15,8 @@ import java.nio.file.Path;
 /// java -cp "$r/target/app/lib/*:${jars}target/test-classes:../../port/target/test-classes:\
 /// target/libraries/*" braid.release.RecordRelease $r COMMIT
 /// ```
-/// `COMMIT` is the first eight digits. Then add it to [Release#all] and to `dev.d/released.sh`. A
-/// baseline is never edited by hand, and is recorded only from a release.
+/// `COMMIT` is the first eight digits. Then add it to [Release#all], `dev.d/released.sh` and
+/// `TransparentGuestTest`. A baseline is never edited by hand, and is recorded only from a release.
 final class RecordRelease {
   private RecordRelease() {}
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// A program written against a release still compiles and links. [RecordRelease] says how the
 /// baseline is made for the next release.
 class ReleasedApiTest {
+  private static final String ADDITIONS = "node/cli/src/test/resources/released/additions.txt";
   private static final String MODULE = "module braid.m { exports braid.m; }";
   private static final String TYPES =
       """
@@ -31,7 +32,7 @@ class ReleasedApiTest {
   @TempDir Path directory;
 
   @Test
-  void everyReleasedTypeAndMemberIsStillThereAndNoPackageIsNewlyExported() throws IOException {
+  void everyReleasedTypeAndMemberIsStillThereAndEachAdditionIsListed() throws IOException {
     Baseline now = PublicApi.of(Checkout.ROOT);
     for (Release release : Release.all()) {
       Baseline released = Baseline.read(release.file("api.txt"));
@@ -41,6 +42,21 @@ class ReleasedApiTest {
           .as("add and deprecate; never rename or remove what %s has", release)
           .isEmpty();
     }
+    Baseline latest = Baseline.read(Release.all().getLast().file("api.txt"));
+    assertThat(PublicApi.additions(latest, now))
+        .as("what is exported stays for good: hide it, or list it in %s", ADDITIONS)
+        .containsExactlyInAnyOrderElementsOf(
+            Files.readAllLines(Checkout.file(ADDITIONS)).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .toList());
+  }
+
+  @Test
+  void aNewExportIsAnAdditionUnlessItNamesItsModules() throws IOException {
+    String more = MODULE.replace("}", "exports braid.n; exports braid.o to other; }");
+
+    assertThat(PublicApi.additions(api(MODULE, TYPES), api(more, TYPES)))
+        .containsExactly("braid.n");
   }
 
   @ParameterizedTest
@@ -60,7 +76,6 @@ class ReleasedApiTest {
           void changed();      | void changed(); void gone();      | must implement gone()
           ON, OFF              | ON                                | static OFF Api.Mode
           exports braid.m;     | exports braid.m to other;         | exports braid.m
-          exports braid.m;     | exports braid.m; exports braid.n; | exports braid.n
           """)
   void aBreakIsFound(String before, String after, String finding) throws IOException {
     assertThat(breaksOf(before, after)).anyMatch(line -> line.endsWith(finding));

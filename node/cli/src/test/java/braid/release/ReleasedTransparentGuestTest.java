@@ -3,12 +3,10 @@ package braid.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.cli.frontend.EnabledGuests;
-import braid.control.Json;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.config.NodeYaml;
 import braid.port.Checkout;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -89,16 +87,8 @@ class ReleasedTransparentGuestTest {
 
     ScriptedHost.run(host, StoredFiles.BRIDGED_HOST + "braid status -o json >status-now.json");
 
-    assertThat(devices(host.resolve("status-now.json")))
+    assertThat(StoredFiles.devices(host.resolve("status-now.json")))
         .hasSize(5)
-        .containsExactlyInAnyOrderElementsOf(devices(host.resolve("status.json")));
-  }
-
-  private static List<String> devices(Path status) throws IOException {
-    return Json.parse(Files.readString(status))
-        .required("guests")
-        .valueStream()
-        .map(each -> each.required("name") + " " + each.required("socket") + each.required("mac"))
-        .toList();
+        .containsExactlyInAnyOrderElementsOf(StoredFiles.devices(host.resolve("status.json")));
   }
 }

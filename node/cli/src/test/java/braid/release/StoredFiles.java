@@ -1,6 +1,7 @@
 package braid.release;
 
 import braid.cli.frontend.EnabledGuests;
+import braid.control.Json;
 import braid.daemon.TestGuest;
 import braid.daemon.host.HostMark;
 import braid.directory.FileDirectory;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -39,6 +41,16 @@ final class StoredFiles {
       export BRAID_SOCKET=/run/node.sock
       """;
 
+  private static final String ONE_GUEST =
+      """
+      node: alpha
+      nics: {lan: {packet: eth1}, second: {packet: eth2}}
+      bonds: {all: {members: ["*"]}}
+      guests: {vm1: {socket: /run/vm1.sock, bond: all}}
+      control: /run/node.sock
+      state: state.json
+      """;
+
   private static final String ARCHIVE = "stored.zip";
 
   private StoredFiles() {}
@@ -50,6 +62,9 @@ final class StoredFiles {
     savedChanges(files.resolve("saved"));
     EnabledGuests.record(files.resolve("guests"));
     transparentGuests(files.resolve("transparent"));
+    savedAddresses(files.resolve("addresses"));
+    expectedFailures(files.resolve("kit"));
+    AttachedDomain.record(files.resolve("attached"));
     StoredLogs.record(files, scratch);
     try (FileDirectory directory =
         FileDirectory.open(files.resolve("directory"), "alpha", Clock.sinceEpoch())) {
@@ -91,6 +106,19 @@ final class StoredFiles {
     }
   }
 
+  /// The name, socket and MAC address of each guest's device in the output of `braid status`.
+  static List<String> devices(Path status) throws IOException {
+    return Json.parse(Files.readString(status))
+        .required("guests")
+        .valueStream()
+        .map(
+            guest ->
+                Stream.of("name", "socket", "mac")
+                    .map(field -> guest.required(field).stringValue())
+                    .collect(Collectors.joining(" ")))
+        .toList();
+  }
+
   /// The files of `braid cluster init`, and the roster after a node was removed.
   private static void cluster(Path files) throws Exception {
     ScriptedHost.run(
@@ -112,16 +140,7 @@ final class StoredFiles {
 
   /// The saved changes of a host with two transparent guests, and the status with them.
   private static void transparentGuests(Path folder) throws Exception {
-    Files.writeString(
-        Files.createDirectories(folder).resolve("node.yaml"),
-        """
-        node: alpha
-        nics: {lan: {packet: eth1}, second: {packet: eth2}}
-        bonds: {all: {members: ["*"]}}
-        guests: {vm1: {socket: /run/vm1.sock, bond: all}}
-        control: /run/node.sock
-        state: state.json
-        """);
+    Files.writeString(Files.createDirectories(folder).resolve("node.yaml"), ONE_GUEST);
     ScriptedHost.run(
         folder,
         BRIDGED_HOST
@@ -130,6 +149,37 @@ final class StoredFiles {
             braid guests add vm2
             braid guest-config vm2 --ssi --transparent --per-nic
             braid status -o json >status.json
+            """);
+  }
+
+  /// The saved addresses of a guest of the configuration, of an added guest, and of one with a
+  /// device for each NIC.
+  private static void savedAddresses(Path folder) throws Exception {
+    Files.writeString(Files.createDirectories(folder).resolve("node.yaml"), ONE_GUEST);
+    ScriptedHost.run(
+        folder,
+        BRIDGED_HOST
+            + """
+            braid guests set vm1 mac=02:00:00:00:00:01 allow=02:00:00:00:00:11 anti-spoof=on
+            braid guests add vm2 mac=02:00:00:00:00:02 allow=02:00:00:00:00:12
+            braid guests add vm3
+            braid guest-config vm3 --ssi --per-nic --mac 02:00:00:00:00:03
+            braid status -o json >status.json
+            """);
+  }
+
+  /// Files of expected failures that name every test: one that the kit wrote, and its two lists.
+  private static void expectedFailures(Path folder) throws Exception {
+    Files.writeString(Files.createDirectories(folder).resolve("node.yaml"), ONE_GUEST);
+    ScriptedHost.run(
+        folder,
+        BRIDGED_HOST
+            + """
+            braid conformance driver --list >driver-list.txt
+            braid conformance device --list >device-list.txt
+            first=$(head -n 1 device-list.txt)
+            braid conformance device --socket /run/vm1.sock --only "${first% (*}" \\
+              --expected-failures device-list.txt --write-expected-failures device.txt
             """);
   }
 

@@ -1,0 +1,47 @@
+package braid.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// A domain that a release has attached works with this build, which can also detach it.
+@Tag("real")
+@Tag("extended")
+class ReleasedAttachTest {
+  static List<Release> releases() {
+    return Release.since("1f4ec5c8");
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void itsGuestsAreServedAndDetachRestoresItsDefinition(Release release, @TempDir Path stored)
+      throws Exception {
+    StoredFiles.unpack(release, stored);
+    Path host = stored.resolve("attached");
+
+    ScriptedHost.run(
+        host,
+        AttachedDomain.HOST
+            + """
+            cp -r braid-attach /var/lib/
+            virsh define attached.xml
+            braid status -o json >status-now.json
+            braid detach web1
+            definition >detached.xml
+            braid status -o json >status-detached.json
+            ls -A /var/lib/braid-attach >copies.txt
+            """);
+
+    assertThat(StoredFiles.devices(host.resolve("status-now.json")))
+        .hasSize(2)
+        .containsExactlyInAnyOrderElementsOf(StoredFiles.devices(host.resolve("status.json")));
+    assertThat(host.resolve("detached.xml")).hasSameTextualContentAs(host.resolve("before.xml"));
+    assertThat(StoredFiles.devices(host.resolve("status-detached.json"))).isEmpty();
+    assertThat(host.resolve("copies.txt")).isEmptyFile();
+  }
+}
