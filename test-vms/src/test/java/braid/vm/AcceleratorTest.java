@@ -26,6 +26,7 @@ class AcceleratorTest {
   /// The real QEMU gets all arguments but the first two, which ask for KVM.
   @Test
   @Tag("real")
+  @Tag("sockets")
   @Tag("extended")
   void aKernelThatBootsPassesTheTrial() throws IOException {
     GuestFiles files = GuestFiles.here();

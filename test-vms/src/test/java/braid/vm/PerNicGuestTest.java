@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
 /// A booted guest with the devices that `braid guest-config --ssi --per-nic` prints, and a bond in
 /// mode balance-tlb, on three hosts with the packaged configuration.
 @Tag("real")
-@Tag("long")
+@Tag("extended")
 class PerNicGuestTest {
   private static final int FLOWS = 12;
 

@@ -10,7 +10,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// A node that drives its NICs itself, behind VT-d: the demo, which judges itself.
 @Tag("real")
-@Tag("long")
+@Tag("extended")
 class VfioUplinkTest {
   @Test
   void framesGoBetweenTheGuestsPagesAndTheNics() {

@@ -103,7 +103,7 @@ class TestPartsTest {
     assertThat(find("(?m)^part_(\\S+)\\(\\)", read("dev.d/parts.sh")))
         .containsAll(PARTS.stream().map(Part::name).toList());
     List<String> known = new ArrayList<>(tagsOfParts());
-    known.addAll(List.of("real", "boringssl"));
+    known.addAll(List.of("real", "sockets", "boringssl"));
     // A tag that no test has would let a part pass without running anything.
     assertThat(
             CLASSES.stream()
