@@ -5,6 +5,7 @@ import braid.port.Frame;
 import braid.port.Port;
 import braid.port.hold.CopyPool;
 import braid.port.hold.HoldLimit;
+import org.jspecify.annotations.Nullable;
 
 /// The frames that have left a lender's switch, and wait for the session to another node.
 ///
@@ -33,15 +34,15 @@ final class BorrowerQueue {
     this.expired = session.counters().shared("tx_drop_expired");
   }
 
-  /// How many frames may be added.
-  int free() {
-    return FRAMES_MAX - queue.size();
-  }
-
-  /// Becomes the holder of the frames.
+  /// Becomes the holder of the frames. When the queue or its share of the copies is full, the
+  /// largest backlog makes room, so that a flood costs other guests and flows nothing.
   void add(Frame[] frames, int count, long now) {
     for (int i = 0; i < count; i++) {
-      Frame queued = hold.lagging() ? hold.unshare(frames[i], queue.size()) : frames[i];
+      Frame queued = admit(frames[i]);
+      while (queued == null && queue.size() > 0) {
+        session.dropped.add(queue.dropFromLargest(guests));
+        queued = admit(frames[i]);
+      }
       if (queued == null) {
         session.dropped.add(1);
         frames[i].release();
@@ -49,6 +50,14 @@ final class BorrowerQueue {
         queue.add(queued, guests, now);
       }
     }
+  }
+
+  /// Returns the frame or its copy, or null if there is no room and the caller still holds it.
+  private @Nullable Frame admit(Frame frame) {
+    if (queue.size() >= FRAMES_MAX) {
+      return null;
+    }
+    return hold.lagging() ? hold.unshare(frame, queue.size()) : frame;
   }
 
   /// Gives as many frames as the session has room for, and applies the limits to the others.

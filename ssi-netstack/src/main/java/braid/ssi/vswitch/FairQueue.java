@@ -25,6 +25,9 @@ final class FairQueue {
   /// So many guests can have their flows told apart at a time. Any further one has a single queue.
   private static final int FLOW_TABLES = 32;
 
+  /// One search for the largest backlog drops at most so many frames, which spreads its cost.
+  private static final int DROP_BATCH = 32;
+
   /// What one port has here.
   static final class Sender extends DeficitRoundRobin.Queue {
     private static final int INBOUND = -1;
@@ -215,6 +218,11 @@ final class FairQueue {
 
   /// Sorts a guest's new frames into its flows, and returns the flow whose turn it is.
   private Flow nextFlow(Flow unsorted, FlowTable table) {
+    sort(unsorted, table);
+    return table.turns.next();
+  }
+
+  private void sort(Flow unsorted, FlowTable table) {
     for (; unsorted.size > 0; unsorted.size--) {
       int at = unsorted.first;
       Entry entry = entries[at];
@@ -225,7 +233,37 @@ final class FairQueue {
       append(flow, at);
       table.turns.added(flow);
     }
-    return table.turns.next();
+  }
+
+  /// Drops the oldest frames of the largest flow of a sender's largest guest, as in RFC 8290,
+  /// section 4.1. The sender must have a frame here.
+  ///
+  /// @return how many frames were dropped: at least one, and otherwise at most half of that flow
+  int dropFromLargest(Sender sender) {
+    Guest guest = largest(sender.guests);
+    if (guest.table == null) {
+      guest.table = takeTable();
+    }
+    Flow flow = guest.unsorted;
+    if (guest.table != null) {
+      sort(guest.unsorted, guest.table);
+      flow = largest(guest.table.flows);
+    }
+    int count = Math.clamp(flow.size / 2, 1, DROP_BATCH);
+    for (int i = 0; i < count; i++) {
+      remove(flow.first).release();
+    }
+    return count;
+  }
+
+  private static <Q extends DeficitRoundRobin.Queue> Q largest(@Nullable Q[] queues) {
+    Q largest = null;
+    for (Q queue : queues) {
+      if (queue != null && (largest == null || queue.size > largest.size)) {
+        largest = queue;
+      }
+    }
+    return Objects.requireNonNull(largest);
   }
 
   /// When the oldest frame came, while there is one.

@@ -424,7 +424,7 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
     }
     int taken;
     do {
-      taken = take(into, Math.min(max, borrower.free()), now);
+      taken = take(into, max, now);
       borrower.add(into, taken, now);
     } while (taken > 0 && waiting > 0);
     return borrower.take(into, max, now);
@@ -559,7 +559,7 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
   @Override
   public boolean arm() {
     boolean ready = waiting > 0 && receiving.open(hub.now());
-    return borrower == null ? ready : (ready && borrower.free() > 0) || borrower.ready(hub.now());
+    return borrower == null ? ready : ready || borrower.ready(hub.now());
   }
 
   @Override
