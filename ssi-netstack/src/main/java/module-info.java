@@ -17,6 +17,8 @@ module braid.ssi {
   exports braid.ssi.plan to
       braid.daemon,
       braid.sim;
+  exports braid.ssi.pool to
+      braid.daemon;
   exports braid.ssi.station to
       braid.daemon;
   exports braid.ssi.view to

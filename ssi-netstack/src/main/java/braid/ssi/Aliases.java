@@ -2,6 +2,7 @@ package braid.ssi;
 
 import braid.port.Port;
 import braid.ssi.announce.AnnounceConfig;
+import braid.ssi.pool.AliasAddress;
 import braid.ssi.station.AnnounceTarget;
 import braid.ssi.wire.LocalAddresses;
 import java.util.ArrayList;
@@ -23,15 +24,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread**: the bond's.
 final class Aliases {
-  private static final long LOCAL = 0x0200_0000_0000L;
-
-  /// Group, locally administered, and the two bits that then say how it is administered (IEEE
-  /// 802c), stay as they are.
-  private static final long KEY_BITS = 0xf0ff_ffff_ffffL;
-
-  /// Changed as well when the host's own MAC is a global one.
-  private static final long GLOBAL = 0x0065_c3a9_5a3cL;
-
   /// Members that were taken out, and whose aliases some stations may still use.
   private static final int REMOVED_MAX = 8;
 
@@ -71,7 +63,7 @@ final class Aliases {
 
     @Override
     public long source(long host) {
-      return key == 0 ? host : alias(host, key);
+      return key == 0 ? host : AliasAddress.of(host, key);
     }
 
     @Override
@@ -114,17 +106,12 @@ final class Aliases {
   }
 
   private static long key(Member member) {
-    long spread = ((member.config().mac() + 1) * 0x9e37_79b9_7f4a_7c15L) >>> 16;
-    return spread & KEY_BITS;
-  }
-
-  private static long alias(long host, long key) {
-    return (host & LOCAL) != 0 ? host ^ key : (host ^ key ^ GLOBAL) | LOCAL;
+    return AliasAddress.key(member.config().mac());
   }
 
   /// The alias of a host on `member`.
   static long of(long host, Member member) {
-    return alias(host, key(member));
+    return AliasAddress.of(host, key(member));
   }
 
   /// Whose alias `mac` is, or whose own MAC; then [#host] has the host.
@@ -139,7 +126,7 @@ final class Aliases {
       host = mac;
       return all.getFirst();
     }
-    if ((mac & LOCAL) == 0) {
+    if (!AliasAddress.local(mac)) {
       return null;
     }
     long key = key(near);
@@ -154,12 +141,12 @@ final class Aliases {
   }
 
   private boolean stands(long mac, long key) {
-    long local = mac ^ key;
+    long local = AliasAddress.localHost(mac, key);
     if (hosts.contains(local)) {
       host = local;
       return true;
     }
-    long global = (local ^ GLOBAL) & ~LOCAL;
+    long global = AliasAddress.universalHost(mac, key);
     if (hosts.contains(global)) {
       host = global;
       return true;

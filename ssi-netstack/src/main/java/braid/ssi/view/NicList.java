@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 ///
 /// | part | fields |
 /// |---|---|
-/// | head | flags (1; bit 0: dedicated), VLAN (2), the node's name, number of NICs (1) |
+/// | head | flags (1; dedicated 1, aliases 2), VLAN (2), the node's name, number of NICs (1) |
 /// | each NIC | length of the rest (1), state (1), cause (1), Mbit/s (4), MTU (2), name |
 ///
 /// A reader skips further bytes of a NIC and of the list, so that later releases can add fields.
@@ -23,7 +23,8 @@ import java.util.regex.Pattern;
 /// @param dedicated the device stands for exactly one NIC, as in the per-NIC layout
 /// @param vlan      the guest's VLAN, 0 for none
 /// @param nics      at most [#NICS_MAX]
-public record NicList(String node, boolean dedicated, int vlan, List<Nic> nics) {
+/// @param aliases   the node permits the aliases of a guest that pools its dedicated devices
+public record NicList(String node, boolean dedicated, int vlan, List<Nic> nics, boolean aliases) {
   /// As many as a bond can have members.
   public static final int NICS_MAX = 64;
 
@@ -37,6 +38,7 @@ public record NicList(String node, boolean dedicated, int vlan, List<Nic> nics) 
   private static final Pattern NIC = Pattern.compile(NAME + "/" + NAME);
   private static final int NIC_FIXED_BYTES = 9;
   private static final int DEDICATED = 1;
+  private static final int ALIASES = 2;
   private static final int VLAN_MAX = 4094;
   private static final int MTU_MAX = 65_535;
 
@@ -101,10 +103,15 @@ public record NicList(String node, boolean dedicated, int vlan, List<Nic> nics) 
     }
   }
 
+  /// The list of a node of this release, which permits aliases on every dedicated device.
+  public NicList(String node, boolean dedicated, int vlan, List<Nic> nics) {
+    this(node, dedicated, vlan, nics, dedicated);
+  }
+
   /// The list in format 1.
   public byte[] encode() {
     ByteBuffer out = ByteBuffer.allocate(BYTES_MAX);
-    out.put((byte) (dedicated ? DEDICATED : 0)).putShort((short) vlan);
+    out.put((byte) ((dedicated ? DEDICATED : 0) | (aliases ? ALIASES : 0))).putShort((short) vlan);
     putName(out, node);
     out.put((byte) nics.size());
     for (Nic nic : nics) {
@@ -133,14 +140,15 @@ public record NicList(String node, boolean dedicated, int vlan, List<Nic> nics) 
   public static Optional<NicList> decode(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     try {
-      boolean dedicated = (in.get() & DEDICATED) != 0;
+      int flags = in.get();
       int vlan = Short.toUnsignedInt(in.getShort());
       String node = name(in);
       List<Nic> nics = new ArrayList<>();
       for (int left = Byte.toUnsignedInt(in.get()); left > 0; left--) {
         nics.add(nic(ByteBuffer.wrap(counted(in))));
       }
-      return Optional.of(new NicList(node, dedicated, vlan, nics));
+      return Optional.of(
+          new NicList(node, (flags & DEDICATED) != 0, vlan, nics, (flags & ALIASES) != 0));
     } catch (BufferUnderflowException | IllegalArgumentException _) {
       return Optional.empty();
     }

@@ -2,7 +2,9 @@ package braid.daemon.config;
 
 import braid.host.NetDevice;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -393,6 +395,18 @@ public record GuestSpec(
   public List<Long> sharedMacs() {
     Stream<Long> own = perNic.transparent() ? Stream.of(perNic.guestMac()) : perNic.macs();
     return Stream.concat(own, allow.stream()).distinct().toList();
+  }
+
+  /// Of a device of a per-NIC guest: the aliases that the guest's own bond uses in mode
+  /// `balance-alb`, each with the one of [#sharedMacs] that it stands for.
+  public Map<Long, Long> aliases() {
+    List<Long> hosts = sharedMacs();
+    Map<Long, Long> aliases = new LinkedHashMap<>();
+    for (long device : perNic.macs().skip(perNic.transparent() ? 1 : 0).toList()) {
+      hosts.forEach(host -> aliases.put(MacAddresses.aliasOn(device, host), host));
+    }
+    hosts.forEach(aliases::remove);
+    return aliases;
   }
 
   /// Only parts outside the device differ, so the guest need not notice.

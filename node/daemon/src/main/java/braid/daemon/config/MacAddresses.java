@@ -1,5 +1,6 @@
 package braid.daemon.config;
 
+import braid.ssi.pool.AliasAddress;
 import java.nio.charset.StandardCharsets;
 
 /// MAC addresses as the low 48 bits of a long: text, and addresses that we make.
@@ -33,6 +34,11 @@ public final class MacAddresses {
   /// device.
   public static long ofMember(long device) {
     return of("member " + text(device));
+  }
+
+  /// The alias that the bond of a per-NIC guest gives `host` on the device with this address.
+  static long aliasOn(long device, long host) {
+    return AliasAddress.of(host, AliasAddress.key(ofMember(device)));
   }
 
   /// The address of a device that is added to a transparent guest.

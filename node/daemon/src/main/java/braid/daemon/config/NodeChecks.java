@@ -317,6 +317,9 @@ public final class NodeChecks {
       if (guest.perNic().on()) {
         macs.add(MacAddresses.ofMember(device.deviceMac(config.node())));
       }
+      if (guest.perNic().on() && device.perNic().device() == 1) {
+        macs.addAll(device.aliases().keySet());
+      }
     }
     return macs;
   }

@@ -8,9 +8,13 @@ import braid.ssi.BondMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// What is wrong with a front-end, beyond what its bond reports. Pure.
 final class FrontEndConditions {
+  private static final Set<BondMode> ONE_DEVICE_PER_ADDRESS =
+      Set.of(BondMode.ACTIVE_BACKUP, BondMode.BALANCE_TLB, BondMode.BALANCE_ALB);
+
   private FrontEndConditions() {}
 
   /// @param mode     of its bond
@@ -29,7 +33,7 @@ final class FrontEndConditions {
               "Start the node on the host, or attach a device of it; see 'braid guest-config --help'"));
     }
     long dedicated = view.nics().stream().filter(nic -> isMember(view, nic)).count();
-    if (dedicated > 1 && mode != BondMode.ACTIVE_BACKUP && mode != BondMode.BALANCE_TLB) {
+    if (dedicated > 1 && !ONE_DEVICE_PER_ADDRESS.contains(mode)) {
       found.add(
           Condition.of(
               Kind.CONFIG,
@@ -38,7 +42,7 @@ final class FrontEndConditions {
               "mode "
                   + mode.text()
                   + " may lose frames: the host lets an address use one device at a time",
-              "Use active-backup or balance-tlb"));
+              "Use active-backup, balance-alb or balance-tlb"));
     }
     for (NodeView.ClusterNic nic : view.nics()) {
       // The bond itself reports a device that stands for one NIC.

@@ -1,8 +1,10 @@
 package braid.daemon.guest;
 
+import braid.ssi.vswitch.SwitchPortConfig;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,19 +21,35 @@ import org.jspecify.annotations.Nullable;
 /// The kernel's NIC of a transparent guest holds all addresses that no other device does, and
 /// yields them at once.
 ///
+/// **Aliases** are the further addresses of a guest that pools its devices. They move in the same
+/// way, but the kernel's NIC takes only those that were in use. A switch port has room for a
+/// limited number of addresses, so a device's least recently used alias makes way for a new one.
+///
 /// **Thread**: the worker's. Only [#configure] allocates.
 final class DeviceGroup {
   private static final long HOLD_NANOS = 100_000_000;
 
+  /// A guest cannot replace an alias that it has used within this time.
+  private static final long ALIAS_IDLE_NANOS = 1_000_000_000;
+
   /// A shared address and the device that holds it. Times are nanoseconds on the worker's clock.
   static final class Address {
     final long mac;
+
+    /// The address that this one is an alias of, or else `mac`.
+    final long host;
+
     @Nullable DevicePort holder;
     long sentAt;
     private long heldUntil;
 
-    private Address(long mac) {
+    private Address(long mac, long host) {
       this.mac = mac;
+      this.host = host;
+    }
+
+    boolean alias() {
+      return host != mac;
     }
 
     /// Whether `device`, which does not hold it, may take it now.
@@ -50,7 +68,7 @@ final class DeviceGroup {
     }
 
     /// Takes it from its holder, whose switch forgets it.
-    void moveTo(DevicePort device, long now) {
+    private void moveTo(DevicePort device, long now) {
       DevicePort before = holder;
       holder = device;
       sentAt = now;
@@ -69,31 +87,75 @@ final class DeviceGroup {
   long paidUntil = Long.MIN_VALUE;
 
   private Address[] shared = {};
+  private long[] sharedMacs = {};
   private long[] sorted = {};
+  private int aliasesPerDevice;
 
   /// Sets the guest's addresses. Those that stay keep their holder.
   ///
   /// @param movable those that any device may use
+  /// @param aliases more of them, each with the address that it stands for
   /// @param fixed   those that one device alone uses
-  void configure(List<Long> movable, List<Long> fixed) {
-    shared = movable.stream().map(this::keptOrNew).toArray(Address[]::new);
-    sorted =
-        Stream.concat(movable.stream(), fixed.stream()).mapToLong(mac -> mac).sorted().toArray();
+  void configure(List<Long> movable, Map<Long, Long> aliases, List<Long> fixed) {
+    long[] macs = sort(Stream.concat(movable.stream(), aliases.keySet().stream()));
+    shared =
+        Arrays.stream(macs)
+            .mapToObj(mac -> keptOrNew(mac, aliases.getOrDefault(mac, mac)))
+            .toArray(Address[]::new);
+    sharedMacs = macs;
+    sorted = sort(Stream.concat(Arrays.stream(macs).boxed(), fixed.stream()));
+    aliasesPerDevice = SwitchPortConfig.MACS_MAX - 1 - movable.size();
+    for (DevicePort device : devices) {
+      trimAliases(device, aliasesPerDevice);
+    }
   }
 
-  private Address keptOrNew(long mac) {
+  private static long[] sort(Stream<Long> macs) {
+    return macs.mapToLong(mac -> mac).sorted().toArray();
+  }
+
+  private Address keptOrNew(long mac, long host) {
     Address known = find(mac);
-    return known == null ? new Address(mac) : known;
+    return known == null || known.host != host ? new Address(mac, host) : known;
   }
 
   /// The shared address `mac`; null if it is none.
   @Nullable Address find(long mac) {
+    int index = Arrays.binarySearch(sharedMacs, mac);
+    return index < 0 ? null : shared[index];
+  }
+
+  /// Whether `device` has room for an address that it does not hold.
+  boolean hasRoom(DevicePort device, Address address, long now) {
+    Address oldest = address.alias() ? surplusAlias(device, aliasesPerDevice - 1) : null;
+    return oldest == null || now - oldest.sentAt >= ALIAS_IDLE_NANOS;
+  }
+
+  /// Gives an address to `device`.
+  void move(Address address, DevicePort device, long now) {
+    if (address.alias()) {
+      trimAliases(device, aliasesPerDevice - 1);
+    }
+    address.moveTo(device, now);
+  }
+
+  private void trimAliases(DevicePort device, int most) {
+    for (Address old = surplusAlias(device, most); old != null; old = surplusAlias(device, most)) {
+      old.holder = null;
+    }
+  }
+
+  /// The least recently used alias of a device that holds more than `most`; otherwise null.
+  private @Nullable Address surplusAlias(DevicePort device, int most) {
+    Address oldest = null;
+    int count = 0;
     for (Address address : shared) {
-      if (address.mac == mac) {
-        return address;
+      if (address.holder == device && address.alias()) {
+        count++;
+        oldest = oldest == null || address.sentAt < oldest.sentAt ? address : oldest;
       }
     }
-    return null;
+    return count > most ? oldest : null;
   }
 
   /// Some device of the guest may send from this address.
@@ -103,12 +165,13 @@ final class DeviceGroup {
 
   /// Gives the addresses without a holder to the kernel's NIC, if the guest has one.
   ///
+  /// @param released the addresses that a device has just given up
   /// @return that NIC
-  Optional<DevicePort> fallBack(long now) {
+  Optional<DevicePort> fallBack(List<Long> released, long now) {
     Optional<DevicePort> kernelNic = devices.stream().filter(DevicePort::isKernelNic).findAny();
     for (Address address : shared) {
-      if (address.holder == null) {
-        kernelNic.ifPresent(nic -> address.moveTo(nic, now));
+      if (address.holder == null && (!address.alias() || released.contains(address.mac))) {
+        kernelNic.ifPresent(nic -> move(address, nic, now));
       }
     }
     return kernelNic;

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// another device. Frames from any of the guest's addresses are not passed to the guest: they left
 /// by another of its devices, and the LAN has brought them back.
 ///
+/// The kernel's NIC of a transparent guest knows no aliases. So a frame for an alias that has
+/// fallen back to it gets the address that the alias stands for.
+///
 /// **Rate.** After each batch the port owes what all devices have sent until then, and it waits
 /// only for that. The devices thus take turns, and one that is busy cannot starve another's
 /// continuity check. The price is that each device may send one burst ahead.
@@ -74,7 +77,7 @@ final class DevicePort extends ThroughPort {
     spec = next;
     configureGroup();
     applyAddresses();
-    Optional<DevicePort> _ = group.fallBack(clock.nanos());
+    Optional<DevicePort> _ = group.fallBack(List.of(), clock.nanos());
   }
 
   /// Whether it is the first device of a transparent guest.
@@ -85,7 +88,10 @@ final class DevicePort extends ThroughPort {
   private void configureGroup() {
     // With balance-tlb, neighbour discovery names the bond's address on any device.
     PortHooks.allowStated(hub, name(), spec.sharedMacs().stream().mapToLong(mac -> mac).toArray());
-    group.configure(spec.sharedMacs(), spec.perNic().macs().map(MacAddresses::ofMember).toList());
+    group.configure(
+        spec.sharedMacs(),
+        spec.aliases(),
+        spec.perNic().macs().map(MacAddresses::ofMember).toList());
   }
 
   /// Gives the switch port the addresses that this device holds.
@@ -109,7 +115,7 @@ final class DevicePort extends ThroughPort {
     for (long mac : macs) {
       DeviceGroup.Address address = group.find(mac);
       if (address != null) {
-        address.moveTo(this, clock.nanos());
+        group.move(address, this, clock.nanos());
       }
     }
   }
@@ -117,13 +123,16 @@ final class DevicePort extends ThroughPort {
   /// Gives up all shared addresses. The kernel's NIC of a transparent guest takes them and has them
   /// announced, so that the LAN finds a guest that sends nothing.
   void release() {
-    if (held().isEmpty()) {
+    List<Long> released = held();
+    if (released.isEmpty()) {
       return;
     }
     byte[] stations = hub.saveStations(name());
     group.heldBy(this).forEach(address -> address.holder = null);
     applyAddresses();
-    group.fallBack(clock.nanos()).ifPresent(nic -> nic.hub.restoreStations(nic.name(), stations));
+    group
+        .fallBack(released, clock.nanos())
+        .ifPresent(nic -> nic.hub.restoreStations(nic.name(), stations));
   }
 
   /// Leaves the group; before the port is removed from its switch.
@@ -178,10 +187,10 @@ final class DevicePort extends ThroughPort {
       address.sentAt = now;
       return true;
     }
-    if (!address.yieldsTo(this, now)) {
+    if (!address.yieldsTo(this, now) || !group.hasRoom(this, address, now)) {
       return false;
     }
-    address.moveTo(this, now);
+    group.move(address, this, now);
     return true;
   }
 
@@ -195,10 +204,20 @@ final class DevicePort extends ThroughPort {
         dropOwn.add(1);
         frame.release();
       } else {
+        if (isKernelNic()) {
+          resolveAlias(frame);
+        }
         into[kept++] = frame;
       }
     }
     return kept;
+  }
+
+  private void resolveAlias(Frame frame) {
+    DeviceGroup.Address address = group.find(frame.mac(Ethernet.DESTINATION));
+    if (address != null && address.alias()) {
+      frame.putMac(Ethernet.DESTINATION, address.host);
+    }
   }
 
   private static long source(Frame frame) {

@@ -10,6 +10,7 @@ import braid.ssi.guard.SourceAddresses;
 import braid.ssi.view.ViewPort;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What differs between the five kinds of a guest's device: how each is connected to its switch,
@@ -67,7 +68,9 @@ sealed interface DeviceRole {
 
   /// The addresses that may move between this device and the guest's others.
   static List<Long> sharedAddresses(GuestSpec spec) {
-    return perNic(spec) ? spec.sharedMacs() : List.of();
+    return perNic(spec)
+        ? Stream.concat(spec.sharedMacs().stream(), spec.aliases().keySet().stream()).toList()
+        : List.of();
   }
 
   private static boolean perNic(GuestSpec spec) {

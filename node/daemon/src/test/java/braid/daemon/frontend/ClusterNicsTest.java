@@ -100,6 +100,6 @@ class ClusterNicsTest {
     assertThat(FrontEndConditions.of(view, BondMode.BALANCE_TLB, Map.of())).isEmpty();
     assertThat(FrontEndConditions.of(view, BondMode.BALANCE_RR, Map.of()))
         .extracting(Condition::remedy)
-        .containsExactly("Use active-backup or balance-tlb");
+        .containsExactly("Use active-backup, balance-alb or balance-tlb");
   }
 }

@@ -1,5 +1,6 @@
 package braid.daemon.guest;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
@@ -14,6 +15,7 @@ import braid.ssi.guard.GuardPort;
 import braid.ssi.guard.LanStations;
 import braid.ssi.guard.NodeAddresses;
 import braid.ssi.guard.SourceAddresses;
+import braid.ssi.pool.AliasAddress;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchConfig;
 import java.lang.foreign.Arena;
@@ -21,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Three devices of one guest, each on a switch of its own, in virtual time.
@@ -115,6 +118,56 @@ class DevicePortTest {
         assertThat(device.sends(DevicePort.ownMac(other.spec))).isEqualTo(other.equals(device));
       }
     }
+  }
+
+  private static long alias(long host, GuestSpec device) {
+    return AliasAddress.of(host, AliasAddress.key(DevicePort.ownMac(device)));
+  }
+
+  @Test
+  void theGuestsAliasesArePermittedAndNoOtherGuests() {
+    List<Device> all = devices("");
+    GuestSpec other =
+        GuestSpec.option("b=/b.sock,bond=all,mac=02:00:00:00:00:02,per-nic=on,devices=lan+b/lan")
+            .devices("a")
+            .getLast();
+    for (Device device : all) {
+      for (long host : List.of(GUEST, ALLOWED)) {
+        long alias = alias(host, device.spec);
+        assertThat(passes(arp(alias, alias), device.port, device.hub.uplink())).isTrue();
+        assertThat(device.hub.contains(alias)).isTrue();
+      }
+      assertThat(device.sends(alias(STRANGER, device.spec))).isFalse();
+      assertThat(device.sends(alias(other.perNic().guestMac(), other))).isFalse();
+    }
+  }
+
+  @Test
+  void theKernelsNicReceivesForTheAliasesOfAReleasedDevice() {
+    List<Device> all = devices(",transparent=on");
+    Device kernel = all.getFirst();
+    long alias = alias(GUEST, all.getLast().spec);
+    assertThat(all.getLast().sends(alias)).isTrue();
+    all.getLast().inner.release();
+
+    Frame[] one = {Objects.requireNonNull(pool.take())};
+    Ethernet.write(one[0], BYTES, alias, STRANGER, Ethernet.TYPE_IPV4);
+    kernel.hub.uplink().send(one, 1);
+    assertThat(kernel.port.receive(one, 1)).isOne();
+    assertThat(one[0].mac(Ethernet.DESTINATION)).isEqualTo(GUEST);
+    assertThat(kernel.hub.contains(alias(GUEST, all.get(1).spec))).as("never used").isFalse();
+  }
+
+  @Test
+  void aGuestThatUsesAllItsAliasesOnOneDeviceKeepsItsOwnAddresses() {
+    String nics = IntStream.range(0, 13).mapToObj(i -> "+n" + i + "/lan").collect(joining());
+    Device device = devices(nics).getFirst();
+    List<Long> aliases = List.copyOf(device.spec.aliases().keySet());
+    assertThat(aliases).hasSize(17 * 16);
+    assertThat(aliases.stream().filter(device::sends)).hasSize(64 - 1 - 17);
+    assertThat(device.spec.sharedMacs()).allMatch(device::sends);
+    clock.advance(1000 * MS);
+    assertThat(device.sends(aliases.getLast())).as("in place of an idle one").isTrue();
   }
 
   @Test
