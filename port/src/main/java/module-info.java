@@ -27,6 +27,7 @@ module braid.port {
       braid.nic,
       braid.ssi;
   exports braid.port.text to
+      braid.cli,
       braid.daemon,
       braid.pki;
 }
