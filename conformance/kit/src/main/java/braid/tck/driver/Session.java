@@ -58,7 +58,8 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
     if (missing != 0) {
       throw new LeftOut("not offered: " + ConstantNames.features(missing));
     }
-    features = Bits.reduce((setup.must() | setup.may()) & offered);
+    // Like QEMU, the kit stands in for a control queue that the back-end lacks.
+    features = Bits.reduce((setup.must() | setup.may()) & (offered | Bits.CTRL_VQ)) & offered;
     if ((features & setup.must()) != setup.must()) {
       throw new LeftOut(
           "offered without what it needs: " + ConstantNames.features(setup.must() & ~features));

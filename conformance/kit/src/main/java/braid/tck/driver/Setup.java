@@ -44,10 +44,10 @@ public record Setup(
     return new Setup(must, may, protocol | features, pairs, ordered, size, buffer, base);
   }
 
-  /// With several pairs of queues.
+  /// With several pairs of queues. Without CTRL_VQ, enabling their rings puts them to use.
   public Setup pairs(int count) {
     return new Setup(
-        must | Bits.MQ | Bits.CTRL_VQ, may, protocol, count, count, size, buffer, base);
+        must | Bits.MQ, may | Bits.CTRL_VQ, protocol, count, count, size, buffer, base);
   }
 
   /// With as many pairs in use at the beginning.

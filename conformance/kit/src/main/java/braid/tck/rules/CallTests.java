@@ -217,9 +217,11 @@ final class CallTests {
   /// The ring begins shortly before the wrap, as it does in a guest that was migrated.
   @Clause({"2.7.7.2-5", "2.7.10-2"})
   static void withEventIdxNotificationsGoOnWhenTheIndexWraps(QueueUnderTest queue) {
-    for (int batch : new int[] {1, FRAMES}) {
+    // The batches of the last two runs are shifted, so that at least one of them spans the wrap.
+    for (int run = 0; run < 3; run++) {
+      int batch = run == 0 ? 1 : FRAMES;
       queue
-          .with(queue.setup().must(Bits.EVENT_IDX).size(16).base(0x10000 - ROUNDS))
+          .with(queue.setup().must(Bits.EVENT_IDX).size(16).base(0x10000 - ROUNDS - 2 * run))
           .test(
               traffic -> {
                 traffic.driver().kickOnlyWhenAsked();

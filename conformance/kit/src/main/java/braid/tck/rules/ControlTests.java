@@ -244,8 +244,8 @@ final class ControlTests {
 
   /// hash_types u32 | mask u16 | unclassified u16 | table u16[mask + 1] | max_tx_vq u16 | key
   /// length u8 | key.
-  private static byte[] scaling(int classified, int other) {
-    PayloadBytes config = new PayloadBytes().u32(0x3f).u16(1).u16(other);
+  private static byte[] scaling(int hashTypes, int classified, int other) {
+    PayloadBytes config = new PayloadBytes().u32(hashTypes).u16(1).u16(other);
     config.u16(classified).u16(classified).u16(2).raw(new byte[] {40});
     byte[] key = new byte[40];
     Arrays.fill(key, (byte) 0x6d);
@@ -255,8 +255,13 @@ final class ControlTests {
   @Clause({"5.1.6.5.7.3-1", "5.1.6.5.7.3-2"})
   static void scalingSendsFramesToTheQueuesOfItsTable(Subject subject) {
     try (Ends ends = Ends.join(subject, pairs().must(Bits.RSS))) {
+      // A driver must not ask for a hash type that the device lacks.
+      int hashTypes = ends.near().config(20, 4)[0] & 0x3f;
+      if ((hashTypes & 3) == 0) {
+        throw new LeftOut("not offered: the hash type IPv4 or TCPv4");
+      }
       for (int queue = 0; queue < 2; queue++) {
-        order(ends.near(), MQ, 1, scaling(2 * queue / 2, 1 - queue));
+        order(ends.near(), MQ, 1, scaling(hashTypes, queue, 1 - queue));
         long to = ends.near().mac();
         byte[] frame = TestFrames.tcp(to, ends.far().mac(), 100, ends.seed(), queue);
         int pair = ends.deliver(Packet.of(frame)).pair();

@@ -35,7 +35,7 @@ final class OfferTests {
 
   @Clause({"2.2.2-1", "5.1.3.1-1"})
   static void eachFeatureIsOfferedWithThoseThatItNeeds(Subject subject) {
-    long unmet = Bits.unmet(offered(subject));
+    long unmet = Bits.unmetInBackEnd(offered(subject));
     Broken.unless(unmet == 0, "none without its needs", ConstantNames.features(unmet));
   }
 
@@ -137,6 +137,14 @@ final class OfferTests {
   static void whatNeedsTheControlQueueIsOfferedWithIt(Subject subject) {
     long offered = offered(subject);
     long needy = offered & (Bits.HASH_REPORT | Bits.CTRL_RX_EXTRA);
+    if (needy == Bits.HASH_REPORT && (offered & Bits.CTRL_VQ) == 0) {
+      try (NetDriver driver = NetDriver.connect(subject, Setup.SPLIT)) {
+        driver.agreeOnProtocol();
+        if (!driver.hasProtocol(Bits.P_CONFIG)) {
+          throw new LeftOut("the back-end leaves the control queue to its front-end");
+        }
+      }
+    }
     if (needy == 0) {
       throw new LeftOut("not offered: HASH_REPORT or CTRL_RX_EXTRA");
     }

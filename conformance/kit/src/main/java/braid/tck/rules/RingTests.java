@@ -177,11 +177,15 @@ final class RingTests {
     queue.test(
         traffic -> {
           traffic.layout(BufferLayout.WHOLE.poisoned());
+          // With a split ring, a device may write more than it reports (2.7.8.2).
+          boolean exact = traffic.driver().has(Bits.PACKED);
           traffic.observe(
               buffer ->
                   Broken.unless(
-                      buffer.used().written() == buffer.writtenBytes(),
-                      "a used length of " + buffer.writtenBytes(),
+                      exact
+                          ? buffer.used().written() == buffer.writtenBytes()
+                          : buffer.used().written() <= buffer.writtenBytes(),
+                      "a used length of " + (exact ? "" : "at most ") + buffer.writtenBytes(),
                       buffer.used().written()));
           traffic.run(ROUNDS);
         });

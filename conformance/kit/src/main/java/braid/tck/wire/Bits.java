@@ -217,6 +217,12 @@ public final class Bits {
     return unmet;
   }
 
+  /// As [#unmet], for the features of a back-end. QEMU serves the control queue itself and never
+  /// asks a back-end for CTRL_VQ, though it asks for some features that require it.
+  public static long unmetInBackEnd(long features) {
+    return unmet(features) & ~(GUEST_ANNOUNCE | MQ | RSS);
+  }
+
   /// The set without those whose requirements are not in it.
   public static long reduce(long features) {
     long left = features;

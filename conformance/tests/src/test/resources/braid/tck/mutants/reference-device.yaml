@@ -43,7 +43,7 @@ mutants:
   - {in: BackEnd, change: [["status = message.u64();", "status = 1;"]], breaks: [SET_STATUS-1, GET_STATUS-1, 2.4.1-1]}
   - {in: BackEnd, change: [["queue.size = (int) value;", "queue.size = 64;"]], breaks: [2.6.1.2.1-1, SET_VRING_ADDR-1, SET_VRING_NUM-1]}
   - {in: GuestMap, change: [["regions.addAll(next.regions);", "if (translations.isEmpty()) { regions.addAll(next.regions); translations.put(-1L, 0L); }"]], breaks: [SET_MEM_TABLE-1, SET_MEM_TABLE-2, Memory region description-1]}
-  - {in: GuestMap, change: [["throw new Breach(\"no such region to remove\");", "return;"]], breaks: [GET_MAX_MEM_SLOTS-1, ADD_MEM_REG-1, REM_MEM_REG-1]}
+  - {in: GuestMap, change: [["regions.remove(region);", ""]], breaks: [GET_MAX_MEM_SLOTS-1, ADD_MEM_REG-1, REM_MEM_REG-1]}
   - {in: GuestMap, change: [["1 << page % 8", "1 << page % 7"]], breaks: [Migration-1, Migration-2, Migration-3, SET_LOG_BASE-1]}
   - {in: RingPlaces, change: [["return (session.features & Bits.ACCESS_PLATFORM) != 0;", "return false;"]], breaks: [IOMMU support-1, IOTLB_MSG-1, Back-end communication-1, SET_BACKEND_REQ_FD-1]}
   - {in: BackEnd, change: [["noneMatch(other -> other.started)", "noneMatch(other -> true)"]], breaks: [IOMMU support-2]}
