@@ -41,6 +41,9 @@ final class Conduct {
   /// Returns all waiting transmit buffers with one used entry.
   volatile boolean batches;
 
+  /// Keeps the transmit buffers around a wrap of the index, and returns them together.
+  volatile boolean holdsAtWrap;
+
   /// Counts the buffers that overtook a kept one, and the batches of several buffers.
   final AtomicInteger unusualCompletions = new AtomicInteger();
 
@@ -84,6 +87,7 @@ final class Conduct {
     stalls = false;
     keepsOneOf = -1;
     batches = false;
+    holdsAtWrap = false;
     unknownFlags = false;
     checksumPlace = false;
     wrongHeaderLength = false;

@@ -170,6 +170,17 @@ final class FramePhases {
     }
   }
 
+  /// A driver that relies on hdr_len is likely to read it only in a frame with a gso_type.
+  void largeFramesWithWrongHeaderLength() {
+    int bytes = Math.min(4000, link.frameRoom());
+    if (link.has(Bits.GUEST_TSO4) && bytes > ORDINARY && resets()) {
+      conduct.wrongHeaderLength = true;
+      traffic.require(
+          () -> prober.segment(bytes - TestFrames.TCP_HEADERS, true),
+          "large TCP segments with a wrong hdr_len");
+    }
+  }
+
   /// A guest need not answer a ping above its MTU, but a reply must be right.
   ///
   /// @param one the longest frame in one buffer

@@ -46,7 +46,7 @@ record Phase(String title, DriverRule rule, Runnable body) {
         new Phase(
             "spurious notifications",
             A_NOTIFICATION_WITHOUT_REASON_IS_BORNE,
-            pings(traffic, () -> conduct.callsForNothing = true)),
+            rings::spuriousNotifications),
         new Phase(
             "bytes after the used length",
             WHAT_LIES_BEHIND_THE_USED_LENGTH_IS_IGNORED,
@@ -66,6 +66,10 @@ record Phase(String title, DriverRule rule, Runnable body) {
         new Phase("checksum offload", OFFLOADED_CHECKSUMS_ARE_ACCEPTED, frames::checksums),
         new Phase("merged buffers", MERGED_BUFFERS_MAKE_ONE_FRAME, frames::mergedBuffers),
         new Phase("large frames", LARGE_FRAMES_STAY_INTACT, frames::largeFramesArriveWhole),
+        new Phase(
+            "a wrong hdr_len in large frames",
+            A_WRONG_LENGTH_OF_HEADERS_IS_BORNE,
+            frames::largeFramesWithWrongHeaderLength),
         new Phase("each queue pair", EACH_QUEUE_IN_USE_HAS_BUFFERS, control::eachPair),
         new Phase("an announcement", AN_ANNOUNCEMENT_IS_MADE, control::announcement),
         new Phase("a new link speed", SPEED_AND_DUPLEX_ARE_READ_AFTER_A_CHANGE, control::speed),
@@ -96,8 +100,9 @@ record Phase(String title, DriverRule rule, Runnable body) {
     return earlier == THE_GUEST_KEEPS_ANSWERING
         || earlier == SINGLE_FRAMES_ARE_NOT_LOST
         || earlier == FRAMES_OF_EVERY_SIZE_STAY_INTACT
-        || (rule == LARGE_FRAMES_STAY_INTACT
+        || ((rule == LARGE_FRAMES_STAY_INTACT || rule == A_WRONG_LENGTH_OF_HEADERS_IS_BORNE)
             && (earlier == MERGED_BUFFERS_MAKE_ONE_FRAME
+                || earlier == LARGE_FRAMES_STAY_INTACT
                 || earlier == OFFLOADED_CHECKSUMS_ARE_ACCEPTED));
   }
 }

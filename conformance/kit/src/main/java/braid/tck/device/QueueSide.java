@@ -4,6 +4,7 @@ import braid.kernel.EventFd;
 import braid.kernel.Fd;
 import braid.kernel.UnixSocket;
 import braid.tck.wire.Libc;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,12 @@ final class QueueSide implements AutoCloseable {
   /// A buffer that the device keeps while it uses later ones.
   DeviceRing.@Nullable Done kept;
 
+  /// Transmit buffers whose frames have been sent, and which return only after the index wraps.
+  final List<DeviceRing.Done> inFlight = new ArrayList<>();
+
+  /// When the last of them was taken, by [ProbeTraffic#millis].
+  long inFlightMillis;
+
   @Nullable DeviceRing ring;
   private @Nullable EventFd kick;
   private @Nullable Fd call;
@@ -89,6 +96,11 @@ final class QueueSide implements AutoCloseable {
       call.close();
     }
     call = next;
+    // QEMU starts a ring with a provisional descriptor, and discards the signals on it. A driver
+    // with EVENT_IDX asks for no second notification, so the first must be repeated.
+    if (started) {
+      notifyDriver();
+    }
   }
 
   /// The driver has notified since the last time, or never does.
@@ -111,6 +123,10 @@ final class QueueSide implements AutoCloseable {
 
   /// GET_VRING_BASE.
   long stop() {
+    if (ring != null && !inFlight.isEmpty()) {
+      ring.give(inFlight);
+    }
+    inFlight.clear();
     if (ring != null && kept != null) {
       ring.give(List.of(kept));
     }

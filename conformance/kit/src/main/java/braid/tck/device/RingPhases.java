@@ -20,7 +20,7 @@ final class RingPhases {
   private static final long PACE_MILLIS = 10;
 
   /// A single buffer is not kept longer, because drivers reset a device that seems to hang.
-  private static final long KEEP_MILLIS = 500;
+  static final long KEEP_MILLIS = 500;
 
   private static final long SETTLE_MAX_MILLIS = 3_000;
   private static final long SETTLE_MILLIS = 50;
@@ -225,36 +225,43 @@ final class RingPhases {
     }
   }
 
-  /// Takes a receive and a transmit queue past 65,536 buffers.
+  /// Takes a receive and a transmit queue past the next wrap of their indices. Receive buffers are
+  /// always in flight across it, and the device keeps some transmit buffers so that they are too.
   ///
   /// @param unlimited go on however slow the guest is
   void wrap(boolean unlimited) {
     conduct.onlyEventIndex = true;
+    conduct.holdsAtWrap = true;
     int lap = traffic.lap();
     long start = ProbeTraffic.millis();
-    int first = Math.min(received(), sent());
+    // The guest's own traffic may have passed a wrap while the kit did not look.
+    int receiveWrap = (received() / WRAP + 1) * WRAP;
+    int transmitWrap = (sent() / WRAP + 1) * WRAP;
+    IntSupplier left = () -> Math.max(receiveWrap - received(), transmitWrap - sent());
+    int first = left.getAsInt();
     int starts = conduct.starts.get();
     boolean lossless = true;
-    for (int done = first; done < WRAP + lap; done = Math.min(received(), sent())) {
+    while (left.getAsInt() > -lap) {
       if (starts != conduct.starts.get()) {
         throw new LeftOut("the device was reset before the wrap");
       }
       long spent = ProbeTraffic.millis() - start;
-      long rate = 1000L * Math.max(0, done - first) / Math.max(1, spent);
-      if (!unlimited && spent > SAMPLE_MILLIS && rate * WRAP_MILLIS / 1000 < WRAP - done) {
+      long rate = 1000L * Math.max(0, first - left.getAsInt()) / Math.max(1, spent);
+      if (!unlimited && spent > SAMPLE_MILLIS && rate * WRAP_MILLIS / 1000 < left.getAsInt()) {
         traffic.ping(ProbeTraffic.SMALL);
         throw new LeftOut(
             "at %d frames a second it takes over %d minutes; select only this test to run it"
                 .formatted(rate, WRAP_MILLIS / 60_000));
       }
       // Near a wrap frames go one by one, so that no later notification hides a missing one.
-      int room = Math.min(untilWrap(received()), untilWrap(sent())) - lap;
+      int toReceive = receiveWrap - received();
+      int toSend = transmitWrap - sent();
+      int room = Math.min(ahead(toReceive), ahead(toSend)) - lap;
       if (room > 0) {
         traffic.stream(Math.min(room, STREAM), i -> 18 + i % 128);
         continue;
       }
-      boolean strict =
-          lossless && (Math.abs(WRAP - received()) <= 2 || Math.abs(WRAP - sent()) <= 2);
+      boolean strict = lossless && (Math.abs(toReceive) <= 2 || Math.abs(toSend) <= 2);
       Probe probe = single(strict ? traffic.stallMillis : traffic.patienceMillis);
       if (!probe.answered()) {
         if (strict) {
@@ -267,8 +274,16 @@ final class RingPhases {
     traffic.pings();
   }
 
-  private static int untilWrap(int used) {
-    return used > WRAP + 8 ? Integer.MAX_VALUE : WRAP - used;
+  /// A wrap that lies well behind no longer limits the stream.
+  private static int ahead(int untilWrap) {
+    return untilWrap < -8 ? Integer.MAX_VALUE : untilWrap;
+  }
+
+  /// The guest is idle at first, so that no real notification coincides with the spurious ones.
+  void spuriousNotifications() {
+    conduct.callsForNothing = true;
+    traffic.await(() -> false, SETTLE_MILLIS);
+    traffic.pings();
   }
 
   private int received() {

@@ -32,6 +32,9 @@ final class RingPump implements AutoCloseable {
   /// Buffers and descriptors of one queue before it is another's turn.
   private static final int WORK_MAX = 4096;
 
+  /// So many transmit buffers on each side of a wrap are in flight together.
+  private static final int WRAP_MARGIN = 2;
+
   private final BackEnd session;
   private final RingPlaces places;
   private final Conduct conduct;
@@ -97,6 +100,7 @@ final class RingPump implements AutoCloseable {
     DeviceRing ring = places.open(queue);
     ring.onlyEventIndex = conduct.onlyEventIndex;
     release(queue);
+    releaseInFlight(queue);
     boolean stalled = transmits && conduct.stalls;
     queue.backlog = receives || stalled ? ring.backlog() : 0;
     if (stalled) {
@@ -144,6 +148,25 @@ final class RingPump implements AutoCloseable {
         send(queue, kept.chain());
       }
       give(queue, List.of(kept));
+    }
+  }
+
+  private boolean holdsAtWrap(QueueSide queue) {
+    return conduct.holdsAtWrap
+        && queue.index % 2 == 1
+        && queue.completed > WRAP_MARGIN
+        && Math.abs((short) queue.completed) <= WRAP_MARGIN;
+  }
+
+  /// A driver that waits for each buffer before it sends again gets it back after a while.
+  private void releaseInFlight(QueueSide queue) {
+    if (!queue.inFlight.isEmpty()
+        && (!holdsAtWrap(queue)
+            || ProbeTraffic.millis() - queue.inFlightMillis > RingPhases.KEEP_MILLIS)) {
+      if (places.open(queue).give(queue.inFlight)) {
+        queue.notifyDriver();
+      }
+      queue.inFlight.clear();
     }
   }
 
@@ -279,7 +302,10 @@ final class RingPump implements AutoCloseable {
       session.memory.wrote(session.memory.guestOf(used), 8L * queue.size);
     }
     queue.completed += done.size();
-    if (places.open(queue).give(done)) {
+    if (!queue.inFlight.isEmpty() || holdsAtWrap(queue)) {
+      queue.inFlight.addAll(done);
+      queue.inFlightMillis = ProbeTraffic.millis();
+    } else if (places.open(queue).give(done)) {
       queue.notifyDriver();
     }
   }
@@ -414,7 +440,7 @@ final class RingPump implements AutoCloseable {
     if (conduct.dataValid && bytes[0] == 0) {
       bytes[0] = Packet.DATA_VALID;
     }
-    if (conduct.wrongHeaderLength && bytes[1] == 0) {
+    if (conduct.wrongHeaderLength) {
       bytes[2] = (byte) 0xff;
       bytes[3] = (byte) 0x7f;
     }

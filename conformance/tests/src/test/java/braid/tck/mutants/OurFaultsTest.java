@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -126,10 +127,13 @@ class OurFaultsTest {
         .map(mutant -> DynamicTest.dynamicTest(mutant.toString(), () -> shows(mutant)));
   }
 
+  /// The property `braid.faults`, a regular expression, chooses some of them.
   @TestFactory
   @Tag("long")
   Stream<DynamicTest> eachFaultUnderTrafficGivesOneFinding() throws IOException {
+    Pattern only = Pattern.compile(System.getProperty("braid.faults", ""));
     return Mutant.read("driver-traffic.yaml").stream()
+        .filter(mutant -> only.matcher(mutant.toString()).find())
         .map(mutant -> DynamicTest.dynamicTest(mutant.toString(), () -> givesOneFinding(mutant)));
   }
 

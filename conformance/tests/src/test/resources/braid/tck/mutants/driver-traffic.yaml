@@ -16,6 +16,9 @@ mutants:
   - {module: virtio-spec, package: braid.virtio.ring, in: SplitDriverQueue, change: [["int chain = (int) id;", "int chain = (int) id; if (writable[chain] == 0 && (char) serial[chain] != (char) (position + done)) { broken(RingFault.USED_ID_NOT_OUTSTANDING); return 0; }"]], breaks: [2.6-6]}
   - {module: virtio-spec, package: braid.virtio.ring, in: PackedDriverQueue, packed: true, change: [["inOrder = Feature.IN_ORDER.in(features);", "inOrder = false;"]], breaks: [2.6-7]}
   - {module: virtio-spec, package: braid.virtio.ring, in: SplitDriverQueue, change: [["usedSeen = idx;", "if (idx < lastUsed) { return false; } usedSeen = idx;"]], breaks: [2.6-8]}
+  # Solo5: the transmit indices were compared without regard to their wrap.
+  - {module: virtio-spec, package: braid.virtio.ring, in: SplitDriverQueue, change: [["usedSeen = idx;", "if (writable[0] == 0 && published > 0 && published < idx) { broken(RingFault.USED_INDEX_JUMP); return false; } usedSeen = idx;"]], breaks: [2.6-8]}
+  - {in: ReceiveQueue, change: [["Math.min(told, frame.length());", "told; if (headers > frame.length()) { return false; }"]], breaks: [5.1.6.4.2-3]}
   - {in: ReceiveQueue, change: [["frame.headLength(filled -", "frame.headLength(Math.min(filled, 1514) -"]], breaks: [5.1.6.4-1]}
   - {in: ReceiveQueue, change: [["if (buffers == 1) {", "if (buffers >= 1) {"]], breaks: [5.1.6.4-2]}
   - {in: ReceiveQueue, change: [["} else if (sound(frame)) {", "} else if (sound(frame) && (Memory.getByte(frame.base()) & 1) == 0) {"]], breaks: [5.1.6.4-3]}
