@@ -34,6 +34,19 @@ public final class PortHooks {
     port(hub, portName).borrower = new BorrowerQueue(next, hub.reserve());
   }
 
+  /// Takes up to `max` frames that wait for the uplink's carrier, which the caller then holds. It
+  /// gives none while there is a carrier.
+  ///
+  /// @return how many were put into `into`
+  public static int takeWithoutCarrier(Switch hub, Frame[] into, int max) {
+    return hub.top().takeWithoutCarrier(into, max);
+  }
+
+  /// Whether [#takeWithoutCarrier] has a frame.
+  public static boolean waitsForCarrier(Switch hub) {
+    return hub.top().waitsForCarrier();
+  }
+
   /// The zone in which the switch knows a station; 0 if it does not know it.
   public static byte zoneOf(Switch hub, long mac, int vlan) {
     return hub.portOf(hub.stations().peek(vlan, mac, hub.now())).zone;

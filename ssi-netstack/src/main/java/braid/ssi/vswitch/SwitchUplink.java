@@ -140,6 +140,24 @@ final class SwitchUplink extends SwitchPort {
     return bottleneck == null ? null : bottleneck.delayDrops(now);
   }
 
+  /// See [PortHooks#takeWithoutCarrier].
+  int takeWithoutCarrier(Frame[] into, int max) {
+    if (!waitsForCarrier()) {
+      return 0;
+    }
+    long now = hub.now();
+    int count = queue.take(into, max, Integer.MAX_VALUE, null, now);
+    if (count > 0) {
+      movedAt = now;
+      boolean _ = stall.update(queue.size(), 0, true, now);
+    }
+    return count;
+  }
+
+  boolean waitsForCarrier() {
+    return queue.size() > 0 && !link().up();
+  }
+
   /// Takes frames of `sender` out of the queue, oldest first.
   int takeBack(SwitchPort sender, Frame[] into, int max) {
     return queue.takeBack(sender.inUplink, into, max);
