@@ -413,7 +413,8 @@ public final class NodeView {
   /// @param mode      `active-backup`, `flowlet`, ...
   /// @param up        some member is usable
   /// @param speedMbps sum of the usable members' speeds
-  /// @param active    the member in use, empty when none is or several are
+  /// @param active    the member in use, or the first one in mode balance-alb; empty when none is or
+  ///                  several are
   /// @param options   the other options, as in the configuration
   /// @param members   its members in the order of their rank
   /// @param singleFailures each of these alone would leave it without a usable member
@@ -485,6 +486,7 @@ public final class NodeView {
   /// @param note         what beacons have found, or cannot find, about its LAN; empty for nothing
   /// @param rule         the rule of the failover plan that ranks it; empty from an older node
   /// @param lossPercent  the share of probes that are lost through its NIC
+  /// @param pooling      why a pooling bond uses it or not; empty in other modes
   public record Member(
       String name,
       String node,
@@ -500,11 +502,49 @@ public final class NodeView {
       long silenceMicros,
       String note,
       String rule,
-      int lossPercent) {
-    /// An older node sends no note and no rule.
+      int lossPercent,
+      String pooling) {
+    /// An older node sends no note, no rule and no pooling.
     public Member {
       note = Objects.requireNonNullElse(note, "");
       rule = Objects.requireNonNullElse(rule, "");
+      pooling = Objects.requireNonNullElse(pooling, "");
+    }
+
+    /// A member of a bond that does not pool.
+    public Member(
+        String name,
+        String node,
+        String state,
+        boolean active,
+        boolean draining,
+        boolean up,
+        long speedMbps,
+        int priority,
+        int distance,
+        long failures,
+        long missed,
+        long silenceMicros,
+        String note,
+        String rule,
+        int lossPercent) {
+      this(
+          name,
+          node,
+          state,
+          active,
+          draining,
+          up,
+          speedMbps,
+          priority,
+          distance,
+          failures,
+          missed,
+          silenceMicros,
+          note,
+          rule,
+          lossPercent,
+          "");
     }
 
     /// A member of which no plan says more than a note.

@@ -308,7 +308,23 @@ final class Screens {
           .cell(member.missed())
           .cell(Units.silence(member.silenceMicros()));
     }
-    return head + "\n" + members + notes(bond, List.of());
+    return head + "\n" + members + pooling(bond) + notes(bond, List.of());
+  }
+
+  /// Why each member of a pooling bond is used or not; empty in other modes.
+  private static String pooling(NodeView.Bond bond) {
+    if (bond.members().stream().allMatch(member -> member.pooling().isEmpty())) {
+      return "";
+    }
+    Table table = new Table("MEMBER", "POOLING");
+    for (NodeView.Member member : bond.members()) {
+      String name = member.name();
+      for (String direction : member.pooling().split("; ", -1)) {
+        table.row().cell(name).cell(direction);
+        name = "";
+      }
+    }
+    return "\n" + table;
   }
 
   /// `braid trace`.

@@ -74,7 +74,7 @@ public record DropWarnings(
           dropped(
               drops,
               who + " sends from an address that another of its devices uses",
-              "Give the guest's bond the mode active-backup or balance-tlb");
+              "Give the guest's bond the mode active-backup, balance-alb or balance-tlb");
       case TOO_LONG ->
           dropped(
               drops,

@@ -33,6 +33,7 @@ import braid.port.CapturePort;
 import braid.port.Clock;
 import braid.port.LinkState;
 import braid.port.Port;
+import braid.port.PortCounters;
 import braid.port.text.ShellWord;
 import braid.ssi.beacon.BeaconFilter;
 import braid.ssi.monitor.ArpLimiter;
@@ -91,6 +92,7 @@ public final class NicUnit {
   private final ArpLimiter arp;
   private final Cable cable;
   private final ControlFrames arpAnswers = ControlFrames.of(ARP_ANSWERS);
+  private final PortCounters borrowed = new PortCounters();
   private volatile UplinkPort port;
 
   private InterfaceQueues queues;
@@ -782,6 +784,12 @@ public final class NicUnit {
   /// None that was read is still to be passed on.
   public boolean quiet() {
     return queues.quiet();
+  }
+
+  /// The bytes that pooling bonds of other nodes have received and sent through it, although they
+  /// could have used their own NICs. The worker counts, and any thread may read.
+  public PortCounters borrowed() {
+    return borrowed;
   }
 
   /// The port that counts, for the log.
