@@ -5,6 +5,7 @@ module braid.vm {
   requires static transitive org.jspecify;
   requires braid.cli;
   requires braid.control;
+  requires braid.guest;
   requires braid.host;
   requires braid.nic;
   requires transitive braid.tck;
