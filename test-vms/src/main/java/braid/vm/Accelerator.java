@@ -15,6 +15,8 @@ public enum Accelerator {
   KVM("kvm,kernel-irqchip=split");
 
   private static final Duration TRIAL = Duration.ofSeconds(15);
+  private static final String KVM_HINT =
+      "Guests run under KVM. If one does not boot, set BRAID_KVM=off to emulate them.";
   private static volatile Accelerator current = EMULATION;
 
   private final String option;
@@ -44,6 +46,8 @@ public enum Accelerator {
     command.addAll(KVM.arguments());
     command.addAll(
         List.of("-no-user-config", "-nodefaults", "-no-reboot", "-M", "q35", "-m", "256"));
+    // A nested KVM may boot one processor and stall with two, which the front-end's guest has.
+    command.addAll(List.of("-smp", "2"));
     command.addAll(List.of("-device", "intel-iommu,intremap=on,eim=on", "-display", "none"));
     command.addAll(List.of("-serial", "stdio", "-kernel", kernel.toString()));
     command.addAll(List.of("-append", "console=ttyS0 quiet no_timer_check panic=-1"));
@@ -52,6 +56,7 @@ public enum Accelerator {
       output = Testbed.run(command, patience);
       // Without an initramfs, this is the last step of a good boot.
       if (output.contains("Unable to mount root fs")) {
+        System.err.println(KVM_HINT);
         return KVM;
       }
     } catch (TestbedException e) {
@@ -61,6 +66,13 @@ public enum Accelerator {
         "A trial boot with KVM failed, so guests are emulated. BRAID_KVM=off skips the trial.\n"
             + output);
     return EMULATION;
+  }
+
+  /// Returns the error for a guest that has not booted, with the remedy if KVM may be the cause.
+  TestbedException explain(TestbedException failure) {
+    return this == KVM
+        ? new TestbedException(failure.getMessage() + "\n" + KVM_HINT, failure)
+        : failure;
   }
 
   List<String> arguments() {

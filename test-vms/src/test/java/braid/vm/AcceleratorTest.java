@@ -23,6 +23,22 @@ class AcceleratorTest {
         .isEqualTo(Accelerator.EMULATION);
   }
 
+  @Test
+  void aKvmThatBootsOnlyOneProcessorIsNotUsed() throws IOException {
+    Path qemu = qemu("case $* in *'-smp 2'*) ;; *) echo Unable to mount root fs ;; esac");
+
+    assertThat(Accelerator.tryKvm(qemu, Path.of("vmlinux"), Guest.BOOT))
+        .isEqualTo(Accelerator.EMULATION);
+  }
+
+  @Test
+  void onlyAKvmGuestsFailureNamesTheVariable() {
+    TestbedException silent = new TestbedException("no line");
+
+    assertThat(Accelerator.KVM.explain(silent)).hasMessageContainingAll("no line", "BRAID_KVM=off");
+    assertThat(Accelerator.EMULATION.explain(silent)).isSameAs(silent);
+  }
+
   /// The real QEMU gets all arguments but the first two, which ask for KVM.
   @Test
   @Tag("real")
