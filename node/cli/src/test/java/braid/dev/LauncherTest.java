@@ -1,0 +1,72 @@
+package braid.dev;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import braid.port.Checkout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What the start script of `braid` gives to Java.
+class LauncherTest {
+  @TempDir Path home;
+
+  @BeforeEach
+  void writeRuntime() throws IOException {
+    Files.writeString(home.resolve("release"), "JAVA_VERSION=\"25\"");
+    Files.createDirectory(home.resolve("bin"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"LANG=", "LC_ALL=C", "LANG=xx_XX.UTF-8", "LANG=C.UTF-8 LC_TIME=xx_XX"})
+  void pathsAreInUtf8WhereTheLocaleWouldAllowOnlyAscii(String locale) throws IOException {
+    String java = System.getProperty("java.home") + "/bin/java";
+
+    assertThat(launch("exec '" + java + "' -XshowSettings:properties -version", "export " + locale))
+        .contains("sun.jnu.encoding = UTF-8");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "QEMU, tsc hpet acpi_pm, true",
+    "QEMU, kvm-clock tsc acpi_pm, false",
+    "Dell Inc., tsc hpet acpi_pm, false"
+  })
+  void anEmulatedFrontEndIsCompiledByC1Alone(String vendor, String clocks, boolean alone)
+      throws IOException {
+    Files.writeString(home.resolve("guest.yaml"), "front-end: {bond: ssi}\n");
+    Files.writeString(home.resolve("sys_vendor"), vendor);
+    Files.writeString(home.resolve("available_clocksource"), clocks);
+
+    String options =
+        launch(
+            "echo \"$@\"",
+            """
+            nproc() { echo 2; }
+            grep() { case $3 in /sys/*) set -- "$1" "$2" "${3##*/}" ;; esac; command grep "$@"; }
+            set -- node --config guest.yaml
+            """);
+
+    assertThat(options).contains("-Dbraid.front-end=true");
+    assertThat(options.contains("-XX:TieredStopAtLevel=1")).isEqualTo(alone);
+  }
+
+  /// Runs the launcher after some commands, with a script in place of Java.
+  private String launch(String java, String before) throws IOException {
+    Files.setAttribute(
+        Files.writeString(home.resolve("bin/java"), "#!/bin/sh\n" + java), "unix:mode", 0755);
+    String script = before + "\nBRAID_JAVA=$PWD; . \"$0\"";
+    ProcessBuilder shell =
+        new ProcessBuilder("sh", "-c", script, Checkout.file("dev.d/braid").toString());
+    shell.environment().keySet().removeIf(name -> name.matches("LANG|LC_.*"));
+    try (var output =
+        shell.directory(home.toFile()).redirectErrorStream(true).start().inputReader()) {
+      return output.readAllAsString();
+    }
+  }
+}
