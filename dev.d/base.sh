@@ -17,14 +17,30 @@ usage() {
 
 # Runs a command silently; shows all it said only if it fails.
 quiet() {
-  local log
-  log=$(mktemp)
-  if ! "$@" >"$log" 2>&1; then
-    cat "$log" >&2
-    rm -f "$log"
-    die "failed: $*" "see the lines above"
-  fi
-  rm -f "$log"
+  local said status=0 remedy="see the lines above"
+  # Not in a file, because the disk may be full.
+  said=$("$@" 2>&1) || status=$?
+  [ "$status" != 0 ] || return 0
+  printf '%s\n' "$said" >&2
+  case "$status $said" in
+    *"No space left on device"*) remedy="a disk is full: make room in the checkout, in $CACHE and in /tmp" ;;
+    137\ * | *OutOfMemoryError*) remedy="it seems to have run out of memory: end other programs, or give the container more" ;;
+  esac
+  die "failed: $*" "$remedy"
+}
+
+# From now on, all that this script starts ends with it, even after 'kill -9'.
+REAPER=
+start_reaper() {
+  [ -z "$REAPER" ] || return 0
+  perl "$ROOT/dev.d/reaper" $$ "$RUN_VARIABLE=${!RUN_VARIABLE}" </dev/null &>/dev/null &
+  REAPER=$!
+  disown "$REAPER" # 'wait' would wait for it
+}
+
+# For a program that takes this script's place, and ends its own processes.
+stop_reaper() {
+  [ -z "$REAPER" ] || kill -KILL "$REAPER" 2>/dev/null || true
 }
 
 # Idle processors poll instead of halting, until this process and those that it starts have ended
@@ -90,36 +106,49 @@ need_packages() {
   fi
   apt_refresh
   say "install for $why: ${missing[*]}"
-  DEBIAN_FRONTEND=noninteractive quiet apt-get install -q -y --no-install-recommends "${missing[@]}"
+  # The reaper must not interrupt dpkg, which would leave the machine's packages half installed.
+  quiet env -u "BRAID_RUN_$$" DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends "${missing[@]}"
 }
 
 DEBIAN_MIRROR=${BRAID_DEBIAN_MIRROR:-http://deb.debian.org}
+DEBIAN_MIRROR=${DEBIAN_MIRROR%/}
 
 # Apt looking at Debian 13 only, with lists, state and archives of its own: the machine's own
 # package sources and packages stay as they are.
+TRIXIE_CONFIGURED=
 trixie_apt() {
-  local apt=$CACHE/trixie
-  if [ ! -f "$apt/apt.conf" ]; then
-    mkdir -p "$apt/lists/partial" "$apt/archives/partial"
-    : >"$apt/status"
-    local key=/usr/share/keyrings/debian-archive-keyring.gpg
-    cat >"$apt/sources.list" <<LIST
+  [ -n "$TRIXIE_CONFIGURED" ] || configure_trixie_apt
+  # With -c the file is read again after the machine's own settings, and so overrides them.
+  APT_CONFIG=$CACHE/trixie/apt.conf "$1" -c "$CACHE/trixie/apt.conf" "${@:2}"
+}
+
+# Each run writes the files anew, because the mirror may have changed. The machine's proxy still applies,
+# but not its default release, its pins or its hooks.
+configure_trixie_apt() {
+  local apt=$CACHE/trixie key=/usr/share/keyrings/debian-archive-keyring.gpg
+  mkdir -p "$apt/lists/partial" "$apt/archives/partial" "$apt/empty"
+  : >"$apt/status"
+  cat >"$apt/new.$$" <<LIST
 deb [signed-by=$key] $DEBIAN_MIRROR/debian trixie main
 deb [signed-by=$key] $DEBIAN_MIRROR/debian trixie-updates main
 deb [signed-by=$key] $DEBIAN_MIRROR/debian-security trixie-security main
 LIST
-    cat >"$apt/apt.conf.new" <<CONF
+  mv "$apt/new.$$" "$apt/sources.list"
+  cat >"$apt/new.$$" <<CONF
 Dir::Etc::SourceList "$apt/sources.list";
-Dir::Etc::SourceParts "-";
+Dir::Etc::SourceParts "$apt/empty";
+Dir::Etc::Preferences "$apt/empty/preferences";
+Dir::Etc::PreferencesParts "$apt/empty";
 Dir::State::Lists "$apt/lists";
 Dir::State::Status "$apt/status";
 Dir::Cache "$apt";
 Dir::Cache::Archives "$apt/archives";
 APT::Sandbox::User "root";
+#clear APT::Default-Release;
+#clear APT::Update;
 CONF
-    mv "$apt/apt.conf.new" "$apt/apt.conf"
-  fi
-  APT_CONFIG=$apt/apt.conf "$@"
+  mv "$apt/new.$$" "$apt/apt.conf"
+  TRIXIE_CONFIGURED=yes
 }
 
 TRIXIE_FRESH=
@@ -127,8 +156,9 @@ trixie_refresh() {
   [ -z "$TRIXIE_FRESH" ] || return 0
   need_packages "Debian 13's packages" debian-archive-keyring
   say "read Debian 13's package lists (privately; this machine's apt sources stay as they are)"
-  (quiet trixie_apt apt-get update -q) || die "Debian 13's package lists cannot be read" \
-    "if a key is missing, install Debian 12's or 13's debian-archive-keyring; BRAID_DEBIAN_MIRROR names another mirror"
+  # Without that option, apt reports success for a mirror that it cannot reach.
+  (quiet trixie_apt apt-get update -q --error-on=any) || die "Debian 13's package lists cannot be read from $DEBIAN_MIRROR" \
+    "set BRAID_DEBIAN_MIRROR to a server with /debian and /debian-security; for a missing key, see docs/test-vms.md, 'Downloads'"
   TRIXIE_FRESH=yes
 }
 

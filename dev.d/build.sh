@@ -12,19 +12,23 @@ want_build() {
 
 # need_build [SUBJECT...]: an ordinary user is asked for the packages of those subjects at the same time.
 need_build() {
-  require ownership
+  require paths ownership memory
+  check_disk die "$*"
+  start_reaper
   need_packages_of build "$@"
   need_packages "the build" "${BUILD_PACKAGES[@]}"
   need_jdk
 }
 
 # The commit that is built, with its date, and a remark when files were changed since.
-COMMIT=$(git -C "$ROOT" log -1 --format='%h of %cs' 2>/dev/null || true)
-[ -z "$(git -C "$ROOT" status --porcelain 2>/dev/null)" ] || COMMIT+=', modified'
+# A source archive has none, even if it was unpacked inside another repository.
+own_git() { [ -e "$ROOT/.git" ] && git -C "$ROOT" "$@" 2>/dev/null; }
+COMMIT=$(own_git log -1 --format='%h of %cs' || true)
+[ -z "$(own_git status --porcelain)" ] || COMMIT+=', modified'
 
 # When it was made, seconds since 1970: jars and packages made of it are the same everywhere.
 # Without git a file's time serves, which in a source archive is that of the commit too.
-SOURCE_DATE_EPOCH=$(git -C "$ROOT" log -1 --format=%ct 2>/dev/null || stat -c %Y "$ROOT/pom.xml")
+SOURCE_DATE_EPOCH=$(own_git log -1 --format=%ct || stat -c %Y "$ROOT/pom.xml")
 export SOURCE_DATE_EPOCH
 
 # A build replaces the jars that a running verb uses, so verbs of one checkout take turns. The lock
@@ -44,6 +48,8 @@ MAVEN_JVM="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNA
 # .mvn/jvm.config turns C2 off, because compiling javac and Error Prone with it takes longer than the
 # build. It names no collector, which would conflict with one in a user's MAVEN_OPTS.
 MAVEN_JVM+=" -XX:+UseParallelGC -Xmn512m"
+# With 2 GiB of memory, the default heap would be no larger than that young generation.
+MAVEN_JVM+=" -XX:MaxRAMPercentage=60"
 MAVEN_JVM+=" ${MAVEN_OPTS:-}"
 
 maven() {
@@ -97,14 +103,16 @@ module_files() {
 }
 
 # fingerprint PRODUCT...: of all that a build reads, and of these files and directories that it wrote.
+# The commit is left out, so that a change of the docs builds nothing. Times are in whole seconds, because
+# a container's image keeps no more.
 fingerprint() {
   (
     cd "$ROOT"
-    echo "$ROOT $COMMIT $JAVA_HOME"
+    echo "$ROOT $JAVA_HOME"
     module_files pom.xml src
     find pom.xml "${FILES[@]}" .mvn dev.d/{braid,build.sh,ArchivableJar.java} "$JAVA_HOME/release" -type f -print0 |
       LC_ALL=C sort -z | xargs -0 sha256sum
-    find "$@" -type f -printf '%p %s %T@\n' 2>&1 | LC_ALL=C sort || true
+    find "$@" -type f -printf '%p %s %Ts\n' 2>&1 | LC_ALL=C sort || true
   ) | sha256sum
 }
 
@@ -124,19 +132,27 @@ build_jars() {
   module_files target/dependency
   rm -rf "$stamp" "${FILES[@]}"
   module_files 'target/*.jar'
-  [ ${#FILES[@]} -gt 0 ] || echo "$SOURCE_DATE_EPOCH" >"$ROOT/target/jars.date"
+  if [ ${#FILES[@]} = 0 ]; then
+    echo "$SOURCE_DATE_EPOCH $COMMIT" >"$ROOT/target/jars.commit"
+  elif ! jars_are_of_this_commit; then
+    rm -f "$ROOT/target/jars.commit"
+  fi
   sources=$(fingerprint /dev/null)
   quiet compiling_maven -T 1C package dependency:copy-dependencies -DskipTests -DincludeScope=runtime
   # A file that was saved meanwhile may not be in the jars.
   [ "$sources" != "$(fingerprint /dev/null)" ] || jars_fingerprint >"$stamp"
 }
 
-# A jar that Maven keeps has the date of the commit that last changed it. This removes such jars, so
+jars_are_of_this_commit() {
+  [ "$(cat "$ROOT/target/jars.commit" 2>/dev/null)" = "$SOURCE_DATE_EPOCH $COMMIT" ]
+}
+
+# A jar that is kept has the date and the version of the commit that last changed it. This removes such jars, so
 # that the next build gives the same bytes as one in a fresh clone.
 remove_jars_of_other_commits() {
   lock_checkout
   module_files 'target/*.jar'
-  [ "$(cat "$ROOT/target/jars.date" 2>/dev/null)" = "$SOURCE_DATE_EPOCH" ] || rm -f "${FILES[@]}"
+  jars_are_of_this_commit || rm -f "${FILES[@]}"
 }
 
 app_fingerprint() {
@@ -201,6 +217,7 @@ run_main() {
   local target=$ROOT/$module/target
   jars=$(printf '%s:' "$target"/*.jar "$target"/dependency/*.jar)
   [ "$SCOPE" != test ] || jars=$target/test-classes:$target/classes:$(cat "$target/test.classpath")
+  stop_reaper
   exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC "$HEAP" "$JIT" \
     -Dbraid.app="$APP" -cp "${jars%:}" "$main" "$@"
 }

@@ -28,11 +28,13 @@ doctor_packages() {
 
 doctor_kernel() {
   local check before
-  for check in "${GUEST_CHECKS[@]}" ownership; do
+  for check in system "${NAMESPACE_CHECKS[@]}" ownership memory disk paths; do
     before=$DOCTOR_LACKS
     "check_$check" lacks
     [ "$DOCTOR_LACKS" != "$before" ] || has "$check"
   done
+  [ -z "$(problems_of "${NAMESPACE_CHECKS[@]}")" ] ||
+    note "demo, vm --cluster, conformance and test work all the same, over Unix sockets"
   if [ -c /dev/kvm ]; then
     note "/dev/kvm is there; the tests use emulation all the same, so that they run everywhere"
   else
@@ -60,15 +62,16 @@ doctor_long_tests() {
 }
 
 verb_doctor() {
-  local home file
+  local home file obstacles
+  obstacles=$(obstacles_of_real_tests)
   if home=$(find_jdk); then has "JDK 25 at $home"; else lacks "a JDK 25" "./dev setup, or set JAVA_HOME"; fi
-  if is_root; then doctor_packages tshark dpdk-dev; else doctor_packages; fi
+  if [ -z "$obstacles" ]; then doctor_packages tshark dpdk-dev; else doctor_packages; fi
   if [ -x "$QEMU10/qemu-system-x86_64" ]; then
     has "QEMU 10 at $QEMU10"
   else
     lacks "QEMU 10" "./dev setup"
   fi
-  if is_root; then doctor_long_tests; else note "not root: the tools of the benchmarks and the long tests are not checked"; fi
+  if [ -z "$obstacles" ]; then doctor_long_tests; else note "a privilege is missing, so the tools of the benchmarks and the long tests are not checked"; fi
   for file in vmlinux initramfs.cpio jre.squashfs traffic bond-choices uml-{xstate,timer,idle}.so; do
     if [ -e "$GUEST/$file" ]; then has "guest file $file"; else lacks "guest file $file" "./dev setup"; fi
   done

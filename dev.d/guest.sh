@@ -4,7 +4,7 @@
 #   modules/         that kernel's modules
 #   initramfs.cpio   busybox, the modules the guests use, /init, traffic, iperf3, ping
 #   jre.squashfs     a Java runtime, read-only, for the guest that runs braid
-#   jre/             the same as a directory: to prepare class archives on the host
+#   jre/             the same as a directory that runs on the host, where it prepares class archives
 #   traffic          the traffic program, static: the same one on both ends
 #   bond-choices     what the kernel's bonding driver does with each frame, static
 #   uml-xstate.so    lets user-mode Linux run on processors with a large register state
@@ -232,7 +232,7 @@ guest_copy_programs() {
 }
 
 guest_jre() {
-  made "$GUEST/jre.squashfs" "$JAVA_HOME/release" <(declare -f guest_jre) <(echo "$PACKAGE_MODULES") && return 0
+  made "$GUEST/jre.squashfs" "$JAVA_HOME/release" <(declare -f guest_jre bundle_glibc) <(echo "$PACKAGE_MODULES") && return 0
   say "link the guest's Java runtime"
   local jre=$GUEST/jre.new
   rm -rf "$jre"
@@ -240,17 +240,13 @@ guest_jre() {
     --strip-debug --no-header-files --no-man-pages --vm server --output "$jre"
   find "$jre" -name '*.so' -exec strip --strip-unneeded {} +
   rm -rf "$GUEST/jre"
-  mv "$jre" "$GUEST/jre"
-  # The archive of the JDK's classes is made by the runtime itself, with the guest's C library.
-  guest_java -XX:SharedArchiveFile=/jre/lib/server/classes.jsa -XX:+UseSerialGC -Xshare:dump
-  rm -f "$GUEST/jre.squashfs"
-  quiet mksquashfs "$GUEST/jre" "$GUEST/jre.squashfs.new" -all-root -noappend -noI -noD -noF -noX -no-progress
+  cp -a "$jre" "$GUEST/jre"
+  ! uses_private_jdk || bundle_glibc "$GUEST/jre"
+  # An archive stays valid when its runtime or its jars move, so the host can make it without a chroot.
+  quiet "$GUEST/jre/bin/java" -XX:SharedArchiveFile="$jre/lib/server/classes.jsa" -XX:+UseSerialGC -Xshare:dump
+  cp "$jre/lib/server/classes.jsa" "$GUEST/jre/lib/server/"
+  quiet mksquashfs "$jre" "$GUEST/jre.squashfs.new" -all-root -noappend -noI -noD -noF -noX -no-progress
   mv "$GUEST/jre.squashfs.new" "$GUEST/jre.squashfs"
+  rm -rf "$jre"
   done_making "$GUEST/jre.squashfs"
-}
-
-# guest_java ARGUMENT...: the guest's runtime on the host, at the path it has in the guest.
-guest_java() {
-  local root=$GUEST/root
-  quiet "$GUEST_SOURCE/in-guest-root" "$GUEST" "$root" /jre/bin/java "$@"
 }

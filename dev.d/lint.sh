@@ -36,6 +36,10 @@ need_linters() {
   [ -n "$(javascript_files)" ] || return 0
   node -e 'process.exit(parseInt(process.versions.node) < 18 ? 1 : 0)' ||
     die "ESLint needs Node.js 18, and this is $(node --version)" "put a newer node and npm on the PATH"
+  with_cache_lock install_node_linters
+}
+
+install_node_linters() {
   made "$NODE_LINTERS/node_modules" "$LINT"/* && return 0
   say "install ESLint and TypeScript under $NODE_LINTERS"
   mkdir -p "$NODE_LINTERS"

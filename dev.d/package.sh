@@ -18,6 +18,7 @@ PACKAGE_GLIBC=2.36
 PACKAGE_ROOT=$ROOT/target/package
 
 package_fingerprint() {
+  echo "$COMMIT"
   fingerprint "$APP" "$PACKAGING" "$ROOT"/{*.md,docs,dev.d,target/braid_*.deb}
   jdk_library_versions
 }
@@ -73,7 +74,7 @@ package_version() {
 source_version() {
   local next tag
   next=$(sed -n 's:^  <version>\(.*\)-SNAPSHOT</version>$:\1:p' "$ROOT/pom.xml")
-  tag=$(git -C "$ROOT" describe --exact-match --tags --match 'v*' 2>/dev/null) && {
+  tag=$([ -e "$ROOT/.git" ] && git -C "$ROOT" describe --exact-match --tags --match 'v*' 2>/dev/null) && {
     echo "${tag#v}"
     return
   }
@@ -90,7 +91,10 @@ package_program() {
     --add-modules "$PACKAGE_MODULES,$PACKAGE_CASTLE" --strip-debug --no-header-files \
     --no-man-pages --vm server --output "$app/runtime"
   rm "$app"/lib/bc*-jdk*.jar
-  dpkg --compare-versions "$(glibc_needed "$app/runtime")" le "$PACKAGE_GLIBC" || bundle_glibc "$app/runtime"
+  if dpkg --compare-versions "$(glibc_needed "$app/runtime")" gt "$PACKAGE_GLIBC"; then
+    say "this JDK needs glibc $(glibc_needed "$app/runtime"), so the package gets its own copy"
+    bundle_glibc "$app/runtime"
+  fi
   ln -s ../lib/braid/bin/braid "$1/usr/bin/braid"
 }
 
@@ -102,12 +106,23 @@ glibc_needed() {
 
 # bundle_glibc RUNTIME: Debian's JDK 25 needs a newer C library than Debian 12 has, so its runtime gets a
 # copy. That includes the parts which Netty's libraries and the host's name services load later.
+#
+# A program can name its loader only by an absolute path. So that the runtime works in any folder, each
+# program is replaced by a script that starts the loader. A link gives the process the program's name.
 bundle_glibc() {
-  need_packages "the package" patchelf file
-  say "this JDK needs glibc $(glibc_needed "$1"), so the package gets its own copy"
+  local program name
   install -D -m 755 -t "$1/glibc" "$(guest_libc)"/{ld-linux-x86-64.so.2,lib{c,m,stdc++}.so.6,lib{dl,resolv}.so.2} \
     "$(guest_libc)"/{libpthread.so.0,lib{rt,gcc_s,z}.so.1}
-  patch_private_jdk "$1" /usr/lib/braid/runtime/glibc
+  for program in "$1"/bin/* "$1/lib/jspawnhelper"; do
+    name=${program##*/}
+    mv "$program" "$program.elf"
+    ln -s ld-linux-x86-64.so.2 "$1/glibc/$name"
+    cat >"$program" <<SCRIPT
+#!/bin/sh
+exec "\${0%/*}/../glibc/$name" --library-path "\${0%/*}/../glibc" "\$0.elf" "\$@"
+SCRIPT
+    chmod 755 "$program"
+  done
 }
 
 package_documents() {

@@ -11,19 +11,35 @@ part_names() {
   awk '/^[a-z]/ { print $1 }' "$ROOT/dev.d/parts.txt"
 }
 
+tags_of_part() {
+  sed -n "s/^$1  *[a-z]*  *//p" "$ROOT/dev.d/parts.txt"
+}
+
 # part_tests [MODULES [OPTION...]]: runs the tests of the current part, by default in all its modules.
 part_tests() {
-  local group tags modules
-  read -r _ group tags < <(grep "^$PART " "$ROOT/dev.d/parts.txt")
-  case $group in
-    guests) modules=$GUEST_TEST_MODULES ;;
-    others) modules=$(modules_except "$GUEST_TEST_MODULES") ;;
+  local tags modules options=("${@:2}")
+  case $PART in
+    selected)
+      tags=$(selected_tags) modules=$SELECTED_MODULES
+      [ -z "$SELECTED_TEST" ] || options+=(-Dtest="$SELECTED_TEST" -Dsurefire.failIfNoSpecifiedTests=false)
+      ;;
+    unprivileged) tags=$(tags_of_part default) ;;
+    *)
+      tags=$(tags_of_part "$PART") modules=$GUEST_TEST_MODULES
+      ! grep -q "^$PART  *others" "$ROOT/dev.d/parts.txt" || modules=$(modules_except "$modules")
+      ;;
   esac
-  tests_of "${1:-$modules}" -Preal -Dgroups="$tags" "${@:2}"
+  if [ -n "$OBSTACLES" ] || [ -z "$TEST_APP" ]; then
+    options+=(-DexcludedGroups= -Dgroups="($tags) & (!real | sockets)")
+  else
+    options+=(-Preal -Dgroups="$tags")
+  fi
+  tests_of "${1:-$modules}" "${options[@]}"
 }
 
 need_default_tests() {
   need_guests
+  [ -z "$OBSTACLES" ] || return 0
   need_packages "the tests of captures" tshark
   need_packages "the tests of protected bridges" nftables
   need_packages "the test of libvirt's XML" libvirt0 libxml2-utils
@@ -53,15 +69,19 @@ need_all_tests() {
 
 part_default() {
   need_linters
-  in_two_lanes linters
+  in_background stage lint lint_scripts
+  stage format check_format
+  wait
+  ! part_has_failed || return 0
+  in_two_lanes
 }
 
 part_extended() {
   need_libvirt
-  in_two_lanes true
+  in_two_lanes
 }
 
-# in_two_lanes COMMAND: runs the part's tests, and that command at a lower priority.
+# Runs the part's tests, two stages at a time.
 # Maven's own parallel build would leave a processor idle, because it tests a module only after those
 # that it depends on. The guests share the processors only with work that has no deadlines.
 in_two_lanes() {
@@ -71,7 +91,7 @@ in_two_lanes() {
   in_background in_own_session stage nodes part_tests "$NODE_MODULES"
   stage libraries part_tests "$(modules_except "$NODE_MODULES,$SIMULATED_MODULES,$GUEST_TEST_MODULES")"
   wait
-  in_background without_deadlines "$1"
+  in_background without_deadlines
   stage guests part_tests "$GUEST_TEST_MODULES"
   wait
 }
@@ -79,12 +99,6 @@ in_two_lanes() {
 without_deadlines() {
   renice -n 5 -p "$BASHPID" >/dev/null
   stage simulated part_tests "$SIMULATED_MODULES"
-  "$1"
-}
-
-linters() {
-  stage lint lint_scripts
-  stage format check_format
 }
 
 long_tests() {
@@ -151,16 +165,13 @@ part_rootless() {
   stage rootless first_commands_without_root
 }
 
-# It is a subset of 'default', so parts.txt does not list it.
+# These two are subsets of 'default', so parts.txt does not list them.
 part_fast() {
-  build_jars
   stage format check_format
+  ! part_has_failed || return 0
+  build_jars
   stage modules maven_tests -T 2 -Pextended -Dgroups='!extended | proof'
 }
 
-# What an ordinary user gets in place of 'default'.
-part_unprivileged() {
-  need_linters
-  part_fast
-  stage lint lint_scripts
-}
+# With OBSTACLES, part_tests leaves out the tests that need a privilege.
+part_unprivileged() { part_default; }

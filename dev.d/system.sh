@@ -16,10 +16,6 @@ fi
 
 check_system() {
   local version name
-  if [ "$(uname -sm)" != "Linux x86_64" ]; then
-    "$1" "this is $(uname -sm)" "use Linux on x86-64; Braid runs nowhere else"
-    return
-  fi
   version=$(os_release VERSION_ID)
   case "$(os_release ID) $(os_release ID_LIKE)" in
     debian\ *) [ "$DEBIAN_RELEASE" -lt 12 ] || return 0 ;;
@@ -28,18 +24,18 @@ check_system() {
   esac
   name=$(os_release PRETTY_NAME)
   "$1" "./dev installs Debian's packages, and does not support ${name:-this system}" \
-    "use Debian 12, Ubuntu 22.04 or a later one; elsewhere 'mvn verify' builds and tests with a JDK 25"
+    "use the Dockerfile, whose first lines say how, or Debian 12, Ubuntu 22.04 or a later one; with a JDK 25, 'mvn verify' works anywhere"
 }
 
 check_root() {
   is_root || "$1" "the benchmarks, the soaks and the parts of the tests need root" \
-    "run it with sudo; demo, vm, conformance, install and a plain test need no root"
+    "run it with sudo"
 }
 
 check_namespaces() {
   local error
   if is_root; then
-    unshare --net --mount true 2>/dev/null ||
+    unshare --net --mount mount -n -t sysfs sysfs /sys 2>/dev/null ||
       "$1" "network and mount namespaces cannot be made" "start a container with --privileged"
   # 'ip netns' mounts a sysfs, which a container can forbid by itself.
   elif ! error=$(unshare --map-root-user --net --mount mount -n -t sysfs sysfs /sys 2>&1); then
@@ -102,16 +98,82 @@ check_io_uring() {
     "put 'kernel.io_uring_disabled = 0' into /etc/sysctl.d/90-braid.conf and run 'sysctl --system'; start a container with --privileged"
 }
 
-# What the verbs with nodes and guests need.
-# shellcheck disable=SC2034  # used by dev and doctor.sh
-GUEST_CHECKS=(system namespaces tun io_uring)
-# shellcheck disable=SC2034
-ALL_CHECKS=(system root namespaces tun io_uring)
+# The limit of this process's memory in MiB: that of the machine, or a lower one of a cgroup around it.
+memory_limit() {
+  local path
+  {
+    awk '/^MemTotal:/ { printf "%.0f\n", $2 * 1024 }' /proc/meminfo
+    cat /sys/fs/cgroup/memory/memory.limit_in_bytes
+    path=$(sed -n 's/^0:://p' /proc/self/cgroup)/
+    while [[ $path = */* ]]; do
+      path=${path%/*}
+      cat "/sys/fs/cgroup$path/memory.max"
+    done
+  } 2>/dev/null | awk '/^[0-9]+$/ && (!least || $1 < least) { least = $1 } END { printf "%d\n", least / 1048576 }' || true
+}
+
+check_memory() {
+  local limit
+  limit=$(memory_limit)
+  # A machine with 2 GiB reports somewhat less.
+  [ "$limit" -ge 1800 ] ||
+    "$1" "there are $limit MiB of memory, and the build and the demo need 2 GiB" "give this machine or container more memory"
+}
+
+# check_room REPORT FOLDER MEBIBYTES REMEDY: the folder need not exist.
+check_room() {
+  local path=$2 free
+  until [ -e "$path" ]; do path=$(dirname "$path"); done
+  free=$(df -m --output=avail "$path" | tail -n 1 | tr -d ' ')
+  [ "$free" -ge "$3" ] || "$1" "$2 has $free MiB free, and needs $3" "$4"
+}
+
+# check_disk REPORT [SUBJECTS]
+check_disk() {
+  local for_checkout=400 for_cache=200
+  [ ! -d "$ROOT/target/app" ] || for_checkout=100
+  [[ -e $CACHE/guest/jre.squashfs || ${2:-} != *guests* ]] || for_cache=2000
+  check_room "$1" "$ROOT" $for_checkout "make room there"
+  check_room "$1" "$CACHE" $for_cache "make room there, or set BRAID_CACHE to a folder on another disk"
+}
+
+# A class path names about a hundred files, separated by colons, and Linux limits an argument to 128 KiB.
+check_paths() {
+  local path
+  for path in "$ROOT" "$CACHE"; do
+    if [[ $path = *:* || ${#path} -gt 500 ]]; then
+      "$1" "Java's class path cannot hold $path" "use a path without a colon, and with at most 500 characters"
+    fi
+  done
+}
+
+# What the wiring with namespaces needs.
+NAMESPACE_CHECKS=(namespaces tun io_uring)
+# shellcheck disable=SC2034  # used by dev
+ALL_CHECKS=(system root "${NAMESPACE_CHECKS[@]}")
+
+# refuse WHAT REMEDY: stops for lack of a privilege, and names the commands that need none.
+refuse() {
+  die "$1" "$2"$'\n'"[dev] These need no privilege: ./dev demo, ./dev vm --cluster, ./dev conformance and ./dev test."
+}
 
 # require CHECK...: stops at the first that fails.
 require() {
   local check
   for check; do
-    "check_$check" die
+    case $check in
+      root | namespaces | tun | io_uring) "check_$check" refuse ;;
+      *) "check_$check" die ;;
+    esac
+  done
+}
+
+print_problem() { echo "$1"; }
+
+# problems_of CHECK...: prints a line for each that fails.
+problems_of() {
+  local check
+  for check; do
+    "check_$check" print_problem
   done
 }

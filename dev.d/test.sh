@@ -4,8 +4,16 @@
 PASSED_PARTS=$ROOT/target/passed-parts
 TESTS_PASSED=0 TESTS_FAILED=0 TESTS_SKIPPED=0
 
+# Why the tests tagged 'real' cannot all run. It is empty if they can, or if a part demands them.
+OBSTACLES=
+# The application from which the tests start nodes, as users do.
+TEST_APP=$APP
+
+# check_format [OPTION OF MAVEN...]
 check_format() {
-  maven spotless:check
+  maven -T 1C spotless:check "$@" && return
+  echo "[ERROR] './dev format' mends the format."
+  return 1
 }
 
 # modules_except MODULES: both lists are separated by commas.
@@ -15,7 +23,6 @@ modules_except() {
 
 # tests_of MODULES OPTION...: Maven needs the modules that these depend on in the same run, and would
 # test them too. So their classes are excluded, and nested ones, which JUnit finds by itself.
-# Nodes start as users start them: from target/app.
 tests_of() {
   local module excludes
   excludes=$TEST_LOGS/$(basename "${1%%,*}").excludes
@@ -24,22 +31,22 @@ tests_of() {
     [ -d "$ROOT/$module/src/test/java" ] || continue
     find "$ROOT/$module/src/test/java" -name '*Test*.java' -printf '%P\n'
   done >>"$excludes"
-  maven_tests -pl "$1" -am -Dsurefire.excludesFile="$excludes" -Dbraid.app="$APP" "${@:2}"
+  maven_tests -pl "$1" -am -Dsurefire.excludesFile="$excludes" ${TEST_APP:+"-Dbraid.app=$TEST_APP"} "${@:2}"
 }
 
 # in_own_session COMMAND...: nodes run at nice -20, and would starve the other lane's tests. But the
 # scheduler shares the processors equally among sessions (autogroup), whatever the nice values within each.
 in_own_session() {
-  # shellcheck disable=SC2016,SC2034  # for the inner shell; used by maven
-  local MAVEN=(setsid --wait sh -c 'echo $$ >"$0" && exec mvn "$@"' "$TEST_LOGS/session")
+  # shellcheck disable=SC2034  # used by maven
+  local MAVEN=(setsid --wait mvn)
   "$@"
-  rm -f "$TEST_LOGS/session"
 }
 
 # Tests of a tree that is built. A module that fails does not keep the later ones from running;
-# Maven's status is then 0 all the same, so its last words count. No test may skip for lack of io_uring.
+# Maven's status is then 0 all the same, so its last words count. Where io_uring works, no test may skip.
 maven_tests() {
-  maven test --fail-never -Pbuilt -Dbraid.requireIoUring -Dmaven.test.redirectTestOutputToFile "$@" |
+  [[ $OBSTACLES = *io_uring* ]] || set -- -Dbraid.requireIoUring "$@"
+  maven test --fail-never -Pbuilt -Dmaven.test.redirectTestOutputToFile "$@" |
     tee /dev/stderr | grep -ac '^\[INFO\] BUILD SUCCESS' >/dev/null
 }
 
@@ -74,9 +81,8 @@ in_background() {
   ) &
 }
 
-# Ctrl-C does not reach another session.
-end_test_session() {
-  [ ! -f "$TEST_LOGS/session" ] || kill -- "-$(cat "$TEST_LOGS/session")" 2>/dev/null || true
+part_has_failed() {
+  [ -n "$(find "$TEST_LOGS" -name '*.failed')" ]
 }
 
 # Names the state of the tree: its commit, and a digest of all files that a test can read.
@@ -98,9 +104,7 @@ run_part() {
   module_files target/surefire-reports
   rm -rf "$TEST_LOGS" "${PASSED_PARTS:?}/$PART" "${FILES[@]}"
   mkdir -p "$TEST_LOGS" "$PASSED_PARTS"
-  trap end_test_session EXIT
   "part_$PART" "${@:2}"
-  trap - EXIT
   slowest_classes
   failed_tests
   count_tests
@@ -110,7 +114,7 @@ run_part() {
   else
     say "part $PART passed in $((SECONDS - started)) s"
     # With arguments, only some of its tests have run.
-    [ $# -gt 1 ] || echo "$version" >"$PASSED_PARTS/$PART"
+    [ $# -gt 1 ] || [ "$PART" = selected ] || echo "$version" >"$PASSED_PARTS/$PART"
   fi
 }
 
@@ -134,7 +138,8 @@ test_totals() {
 }
 
 slowest_classes() {
-  say "the ten slowest classes:"
+  grep -qa 'Time elapsed' "$TEST_LOGS"/*.log || return 0
+  say "the slowest classes:"
   sed -n 's/.*Time elapsed: \([0-9.,]*\) s.* -- in \(.*\)/\1 \2/p' "$TEST_LOGS"/*.log | tr -d , |
     LC_ALL=C sort -rn | awk 'NR <= 10 { printf "%8d s  %s\n", $1, $2 }' >&2
 }

@@ -43,32 +43,12 @@ CONF
 
 # needs_root WHAT REASON
 needs_root() {
-  is_root || die "$1 needs root: $2" "run it with sudo, best in a clone of its own, because root will own what it builds"
-}
-
-# refuse_privileged_demo ARGUMENT...
-refuse_privileged_demo() {
-  case " $* " in *" --help "* | *" -h "*) return ;; esac
-  while [ $# -gt 0 ]; do
-    case $1 in
-      --wiring | --json | --guest) shift ;;
-      migrate) needs_root "the demo migrate" "post-copy handles the kernel's page faults, which a user namespace may not" ;;
-    esac
-    shift || true
-  done
-}
-
-# refuse_privileged_targets ARGUMENT...
-refuse_privileged_targets() {
-  local target
-  for target; do
-    case $target in
-      all | device:ovs | driver:dpdk) needs_root "the target $target" "it reserves huge pages for DPDK" ;;
-    esac
-  done
+  is_root || refuse "$1 needs root: $2" "run it with sudo, best in a clone of its own, because root will own what it builds"
 }
 
 report_tests_left_out() {
-  echo "Left out, because they need root: the tests tagged 'real', which make interfaces, load BPF programs or boot guests."
-  echo "'./dev test' as root runs them. './dev demo' and './dev conformance' need no root."
+  echo "Left out: the tests that make interfaces or load BPF programs (the tag 'real' without 'sockets'), because"
+  echo "$OBSTACLES"
+  [[ $OBSTACLES != *io_uring* ]] || echo "The tests that need io_uring count as skipped."
+  echo "'./dev test' runs them as root, and in a container with --privileged."
 }

@@ -70,7 +70,7 @@ class DevWithoutRootTest {
 
   @Test
   void forbiddenUserNamespacesGetARemedyWithoutSysctl() {
-    assertThat(asUser("unshare --user ./dev demo"))
+    assertThat(asUser("unshare --user ./dev demo --wiring namespaces"))
         .contains("may not use user namespaces", "remedy:")
         .doesNotContain("sysctl")
         .endsWith("exit 1\n");
@@ -83,7 +83,7 @@ class DevWithoutRootTest {
     Files.writeString(checkout.resolve("dev.d/doctor.sh"), "run_part() { echo part $1; }");
 
     assertThat(asUser("./dev test"))
-        .containsSubsequence("part unprivileged", "Left out, because they need root", "0 failed")
+        .containsSubsequence("part unprivileged", "Left out", "this user is not root", "0 failed")
         .endsWith("exit 0\n");
   }
 

@@ -2,6 +2,7 @@ package braid.cli;
 
 import braid.daemon.ClusterRehearsal;
 import braid.daemon.Rehearsal;
+import braid.daemon.uring.Rings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -34,6 +35,8 @@ final class RehearseCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    // A build in a container has no io_uring, and a rehearsal has no VMM that could stall it.
+    Rings.allowFallback();
     if (guest) {
       Rehearsal.run(() -> false);
     } else {
