@@ -8,6 +8,7 @@ BARE=$ROOT/target/bare
 # with this machine's settings, and starts with its Maven repository.
 new_bare_root() {
   local root=$BARE/$1 file
+  [ -e "$ROOT/.git" ] || die "this part clones the checkout, which has no .git" "run it in a clone"
   rm -rf "$root"
   mkdir -p "$BARE"
   cp -a "$DEBIANS/$1" "$root"
@@ -56,15 +57,43 @@ verify_as_ordinary_user() {
   rm -rf "$BARE"
 }
 
+# The commands are taken from the pages. That Debian has no JDK, so ./dev takes Debian 13's, and no locale is set.
 first_commands_on_bare_debian() {
-  local release
+  local release commands
+  commands=$(grep -E '^\./dev (demo|test) *(#|$)' "$ROOT/README.md" | awk '!seen[$2]++')
+  [ "$(wc -l <<<"$commands")" = 2 ] || die "README.md lacks './dev demo' or './dev test'" "adapt dev.d/bare.sh to the page"
   new_bare_root bookworm
-  in_bare_root bookworm './dev demo; ./dev package'
-  mv "$BARE"/bookworm/braid/target/braid_*.deb "$BARE/braid.deb"
+  in_bare_root bookworm "$commands"'
+    ./dev package
+    /root/.cache/braid/jdk-25/usr/lib/jvm/*/bin/javac -cp "target/app/lib/*" -d target/example \
+      examples/echo-device/src/main/java/example/EchoDevice.java'
+  mv "$BARE"/bookworm/braid/target/{braid_*.deb,example} "$BARE/"
   for release in bookworm trixie; do
-    run_package_on "$release" "$BARE/braid.deb"
+    run_kit_recipe_on "$release"
+    run_package_on "$release" "$BARE"/braid_*.deb
   done
   rm -rf "$BARE"
+}
+
+# run_kit_recipe_on RELEASE: the code block of docs/conformance.md that unpacks the package. The example
+# device is its back-end, and runs on the unpacked runtime, because there is no other Java.
+run_kit_recipe_on() {
+  local recipe job=$BARE/$1/srv/café
+  recipe=$(awk '/^```/ { if (block ~ /dpkg-deb -x/) { printf "%s", block; exit } block = ""; inside = !inside; next }
+    inside { block = block $0 "\n" }' "$ROOT/docs/conformance.md")
+  [ -n "$recipe" ] || die "docs/conformance.md has no block with 'dpkg-deb -x'" "adapt dev.d/bare.sh to the page"
+  new_bare_root "$1"
+  mkdir "$job"
+  cp -r "$BARE"/{braid_*.deb,example} "$job/"
+  : >"$job/known.txt"
+  cat >"$job/my-backend" <<'END'
+#!/bin/sh
+exec kit/usr/lib/braid/runtime/bin/java --enable-native-access=ALL-UNNAMED -cp 'example:kit/usr/lib/braid/lib/*' example.EchoDevice "$@"
+END
+  chmod 755 "$job/my-backend"
+  in_bare_root "$1" "cd /srv/café
+    $recipe
+    grep -q '<testcase' kit.xml" --net
 }
 
 need_bootable_debian() {

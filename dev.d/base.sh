@@ -158,7 +158,7 @@ trixie_refresh() {
   say "read Debian 13's package lists (privately; this machine's apt sources stay as they are)"
   # Without that option, apt reports success for a mirror that it cannot reach.
   (quiet trixie_apt apt-get update -q --error-on=any) || die "Debian 13's package lists cannot be read from $DEBIAN_MIRROR" \
-    "set BRAID_DEBIAN_MIRROR to a server with /debian and /debian-security; for a missing key, see docs/test-vms.md, 'Downloads'"
+    "set BRAID_DEBIAN_MIRROR to a server with /debian and /debian-security; for a missing key, see 'Downloads' in CONTRIBUTING.md"
   TRIXIE_FRESH=yes
 }
 

@@ -25,7 +25,7 @@ build_release() {
   local commit=$1 app=$2 checkout
   git -C "$ROOT" cat-file -e "$commit^{commit}" 2>/dev/null ||
     die "the released commit ${commit:0:8} is not in this clone, and the upgrade tests build it" \
-      "fetch the history: git fetch --unshallow"
+      "use a clone, and fetch its history: git fetch --unshallow"
   say "build the release ${commit:0:8} (once, some minutes)"
   mkdir -p "$CACHE"
   checkout=$(mktemp -d "$app.XXXXXX")

@@ -113,6 +113,15 @@ class TestPartsTest {
   }
 
   @Test
+  void theWorkflowRunsEveryPartForAPushOrOnItsSchedule() throws IOException {
+    List<String> run = new ArrayList<>(find("test --part (\\w+)", read(".ci/run")));
+    String scheduled = find("part: \\[(.*)]", read(".github/workflows/ci.yml")).getFirst();
+    run.addAll(List.of(scheduled.split(", ")));
+
+    assertThat(run).containsExactlyElementsOf(PARTS.stream().map(Part::name).toList());
+  }
+
+  @Test
   void everyClassWithTestsHasANameThatSurefireSelects() {
     assertThat(CLASSES)
         .filteredOn(
