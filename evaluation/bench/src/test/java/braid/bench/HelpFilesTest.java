@@ -7,8 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// `./dev VERB --help` prints a file, so that it needs no build. This module has the programs
-// behind
-/// most verbs on its class path.
+/// behind most verbs on its class path.
 class HelpFilesTest {
   @ParameterizedTest
   @CsvSource({

@@ -5,9 +5,8 @@ import java.nio.file.Path;
 
 /// Writes the baselines that the `Released*Test` classes compare this checkout with.
 ///
-/// To record a release, build its commit in a checkout `RELEASE` (`./dev build`). After
-/// `./dev setup`, run as root in the directory `node/cli` of this checkout, whose tests are
-// compiled:
+/// To record a release, build its commit in a checkout `RELEASE` (`./dev build`). Run `./dev setup`
+/// and `./dev build` in this checkout, and then as root in its directory `node/cli`:
 /// ```
 /// mvn -q dependency:copy-dependencies -DexcludeGroupIds=braid -DoutputDirectory=target/libraries
 /// r=$(realpath RELEASE)
@@ -16,7 +15,8 @@ import java.nio.file.Path;
 /// target/libraries/*" braid.release.RecordRelease $r COMMIT
 /// ```
 /// `COMMIT` is the first eight digits. Then add it to [Release#all], `dev.d/released.sh` and
-/// `TransparentGuestTest`. A baseline is never edited by hand, and is recorded only from a release.
+/// `TransparentGuestTest`, and empty `released/additions.txt`. A baseline is never edited by hand,
+/// and is recorded only from a release.
 final class RecordRelease {
   private RecordRelease() {}
 
