@@ -52,6 +52,8 @@ make_guests() {
   install -C -m 755 "$GUEST_SOURCE"/{agent,uml-init,in-guest-root} "$GUEST/"
 }
 
+want_uefi() { WANTED+=(ovmf); }
+
 want_dpdk() { WANTED+=(dpdk-dev); }
 
 # The other implementations, on either end, in tests and benchmarks.

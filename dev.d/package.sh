@@ -17,6 +17,8 @@ PACKAGE_GLIBC=2.36
 
 PACKAGE_ROOT=$ROOT/target/package
 
+want_package() { WANTED+=(binutils jq); }
+
 package_fingerprint() {
   echo "$COMMIT"
   fingerprint "$APP" "$PACKAGING" "$ROOT"/{*.md,docs,dev.d,target/braid_*.deb}

@@ -44,6 +44,19 @@ check_demo() {
   done
 }
 
+# starts_cluster ARGUMENT...: whether these options of './dev vm' ask for the cluster. All but two do.
+starts_cluster() {
+  while [ $# -gt 0 ]; do
+    case $1 in
+      --guest | --wiring) shift ;;
+      --guest=* | --wiring=*) ;;
+      *) return 0 ;;
+    esac
+    shift || true
+  done
+  return 1
+}
+
 # check_targets ARGUMENT...: stops if one of the conformance targets among them cannot run here.
 check_targets() {
   local target

@@ -89,6 +89,7 @@ class DevScriptTest {
     "LACKS=tun ./dev vm --cluster, sockets",
     "LACKS=io_uring ./dev conformance device:braid, sockets",
     "./dev demo --wiring sockets --json bridge, sockets",
+    "LACKS=tun ./dev vm --run true, sockets",
     "./dev vm --cluster --wiring=sockets, sockets",
     "BRAID_WIRING=sockets ./dev conformance, sockets",
     "BRAID_WIRING=sockets ./dev demo --wiring namespaces, namespaces",
@@ -97,6 +98,14 @@ class DevScriptTest {
   void theWiringFollowsTheOptionTheVariableAndTheMachine(String command, String wiring)
       throws Exception {
     assertThat(run(command)).endsWith(" with " + wiring + "\nexit 0\n");
+  }
+
+  @Test
+  void theFrontEndForAnImageGetsThePackageAndUefi() throws Exception {
+    stub("build_package() { echo packaged; }; need_packages() { echo \"$*\"; }");
+
+    assertThat(run("./dev vm --disk a --front-end")).contains("ovmf", "packaged");
+    assertThat(run("./dev vm --cluster")).contains("built").doesNotContain("ovmf", "packaged");
   }
 
   @ParameterizedTest
