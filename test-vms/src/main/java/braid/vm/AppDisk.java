@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 /// Theory of operation. The class path holds more than the guest needs (test libraries, this
 /// module). The module descriptors, followed from the root module, show which of its entries belong
 /// to the application, service providers included. Entries that are directories become jars. Then
-/// the guest's Java runtime, run on the host in the guest's own file layout, writes an archive of
-/// loaded classes, which the guest's JVM maps at its start. Disks are kept in the cache under a
+/// the guest's Java runtime, run on the host, writes an archive of loaded classes, which the
+/// guest's JVM maps at its start although the jars have moved. Disks are kept in the cache under a
 /// name made from their content.
 public final class AppDisk {
   private static final int KEPT = 4;
@@ -186,24 +186,15 @@ public final class AppDisk {
   }
 
   /// Does what the package does when it is installed.
-  private void archiveClasses(Path tree) throws IOException {
-    Path root = Files.createTempDirectory("braid-root");
-    try {
-      Testbed.run(
-          List.of(
-              "env",
-              "APP=" + tree,
-              "BRAID_JAVA=/jre",
-              files.inGuestRoot().toString(),
-              files.guest().toString(),
-              root.toString(),
-              "/app/bin/braid",
-              "--train",
-              "/app/braid.jsa"),
-          TRAINING);
-    } finally {
-      Files.delete(root);
-    }
+  private void archiveClasses(Path tree) {
+    Testbed.run(
+        List.of(
+            "env",
+            "BRAID_JAVA=" + files.guest().resolve("jre"),
+            tree.resolve("bin/braid").toString(),
+            "--train",
+            tree.resolve("braid.jsa").toString()),
+        TRAINING);
   }
 
   /// The package's start script, so that the guest's JVM has the options that users have.

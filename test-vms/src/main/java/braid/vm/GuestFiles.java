@@ -65,7 +65,8 @@ public record GuestFiles(Path cache) {
     return present("uml13/modules");
   }
 
-  /// Runs a program of the guest on the host, with the files where the guest has them.
+  /// Runs a program of the guest on the host, with the files where the guest has them. It needs
+  /// namespaces, so the guests' images are made without it.
   public Path inGuestRoot() {
     return present("guest/in-guest-root");
   }

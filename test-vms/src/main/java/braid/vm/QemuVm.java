@@ -118,8 +118,12 @@ public final class QemuVm implements Guest {
 
   @Override
   public void awaitReady(Duration timeout) {
-    process.console().await(READY, timeout);
-    agent.check("true", timeout);
+    try {
+      process.console().await(READY, timeout);
+      agent.check("true", timeout);
+    } catch (TestbedException e) {
+      throw Accelerator.current().explain(e);
+    }
   }
 
   @Override
