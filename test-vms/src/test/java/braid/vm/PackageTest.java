@@ -54,21 +54,33 @@ class PackageTest {
       print "home: $!\n" unless opendir(D, "/home");
       """;
 
-  /// Runs a block of commands of docs/start.md.
+  /// Runs all commands of a section of docs/start.md.
   ///
   /// @return what they printed
-  private static String follow(DebianBox box, int block) throws IOException {
-    return firstPage("")
-        .get(block)
+  private static String follow(DebianBox box, String section) {
+    return commands(section)
         .lines()
         .map(command -> box.shell("cd /mnt\n" + command))
         .collect(Collectors.joining());
   }
 
-  /// The blocks of docs/start.md in a language, commands in none.
-  private static List<String> firstPage(String language) throws IOException {
+  /// The text of docs/start.md from this heading to the next. `DocumentedCommandsTest` compares the
+  /// calls of this method with the page.
+  private static String section(String heading) throws IOException {
+    return Stream.of(Files.readString(Path.of("..", "docs", "start.md")).split("(?m)^#{2,} "))
+        .filter(text -> text.startsWith(heading + "\n"))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("docs/start.md has no heading '" + heading + "'"));
+  }
+
+  private static String commands(String section) {
+    return String.join("", blocks(section, ""));
+  }
+
+  /// The code blocks in a language; commands have none.
+  private static List<String> blocks(String section, String language) {
     return BLOCK
-        .matcher(Files.readString(Path.of("..", "docs", "start.md")))
+        .matcher(section)
         .results()
         .filter(block -> block.group(1).equals(language))
         .map(block -> block.group(2))
@@ -86,8 +98,8 @@ class PackageTest {
       network.address("eth0", HOST + "/24");
       network.ip("route", "add", "default", "via", PEER);
       DebianBox box = testbed.own(new DebianBox(testbed, release, network, deb.getParent()));
-      assertThat(follow(box, 3)).contains("/etc/braid/braid.yaml").containsPattern("health +ok");
-      assertThat(follow(box, 4)).contains("vhostuser", "-netdev vhost-user");
+      assertThat(follow(box, section("1. Install the node"))).contains("/etc/braid/braid.yaml").containsPattern("health +ok");
+      assertThat(follow(box, section("2. Connect the virtual machine"))).contains("vhostuser", "-netdev vhost-user");
       return new Host(lan, network, box);
     }
   }
@@ -130,10 +142,12 @@ class PackageTest {
       Lan cluster = Lan.create(testbed, "cluster");
       DebianBox first = bridgedHost(testbed, lan, cluster, 4);
       DebianBox box = bridgedHost(testbed, lan, cluster, 2);
+      List<String> perHost = blocks(section("Make a cluster"), "");
+      assertThat(perHost).hasSize(2);
       first.shell(
           "cd /mnt\n"
-              + firstPage("")
-                  .get(0)
+              + perHost
+                  .getFirst()
                   .replaceFirst("(?m)^(braid cluster token).*", "$1 >/run/token 2>&1 &"));
       String join =
           await()
@@ -141,7 +155,7 @@ class PackageTest {
               .until(
                   () -> first.shell("grep '^braid join' /run/token").strip(),
                   line -> !line.isEmpty());
-      List<String> commands = (firstPage("").get(1) + firstPage("").get(2)).lines().toList();
+      List<String> commands = (perHost.getLast() + commands(section("Protect a bridge"))).lines().toList();
       assertThat(commands).hasSizeLessThanOrEqualTo(5);
       List<String> untilProtected = commands.subList(0, commands.size() - 1);
 
@@ -352,7 +366,7 @@ class PackageTest {
   }
 
   private static void poolingIsSavedAndCanBeUndone(Guest vm, DebianBox box) throws IOException {
-    String command = firstPage("").get(7);
+    String command = commands(section("Pool the uplinks"));
     box.shell(command + "braid reload");
     assertThat(box.run("braid", "bond", "show")).contains("balance-alb");
     assertReachesPeer(vm);
@@ -366,8 +380,9 @@ class PackageTest {
     DebianBox box = host.box();
     lan.attach("to-host-1", host.network(), "eth1");
     String changes = vm.check("cat /sys/class/net/eth0/carrier_changes");
-    Files.writeString(box.file("/etc/braid/braid.yaml"), firstPage("yaml").getFirst());
-    assertThat(follow(box, 5)).contains("uplinks", "left", "right");
+    String step = section("3. Give it a second uplink");
+    Files.writeString(box.file("/etc/braid/braid.yaml"), blocks(step, "yaml").getFirst());
+    assertThat(follow(box, step)).contains("uplinks", "left", "right");
     new Pings(3, 200, PEER).assertAnswered(vm);
     await()
         .atMost(WAIT)
@@ -376,7 +391,7 @@ class PackageTest {
                 assertThat(box.run("braid", "bond", "show")).doesNotContain("holding", "probing"));
     lan.unplug("to-host");
     assertThat(vm.check("ping -c 5 -i 0.2 -w 10 " + PEER)).contains("5 received");
-    assertThat(follow(box, 6)).contains("uplinks: left -> right (carrier");
+    assertThat(follow(box, section("4. Pull a cable"))).contains("uplinks: left -> right (carrier");
     assertThat(
             box.run("journalctl", "--unit=braid", "BRAID_EVENT=active-changed", "BRAID_FROM=left"))
         .contains("uplinks: left -> right (carrier");

@@ -54,6 +54,14 @@ record DocumentedCommand(String page, String text) {
     return all;
   }
 
+  /// The headings of a page that have a code block with commands before the next heading.
+  static List<String> headingsWithCommands(String page) throws IOException {
+    return Stream.of(Files.readString(ROOT.resolve(page)).split("(?m)^#{2,} "))
+        .filter(section -> !blocks(page, section).isEmpty())
+        .map(section -> section.substring(0, section.indexOf('\n')))
+        .toList();
+  }
+
   /// Those in the middle of a sentence, which may lack arguments.
   static List<DocumentedCommand> mentions() throws IOException {
     List<DocumentedCommand> all = new ArrayList<>();

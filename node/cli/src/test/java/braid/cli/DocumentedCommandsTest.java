@@ -24,6 +24,7 @@ class DocumentedCommandsTest {
   private static final Pattern BETWEEN = Pattern.compile("[$<]\\(|\\)| \\| | && ");
 
   private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
+  private static final Pattern SECTION = Pattern.compile("section\\(\\s*\"(.*?)\"\\)");
   private static final Pattern VERB = Pattern.compile("(?m)^verb_(\\w+)\\(\\)");
 
   private static final CommandLine BRAID = Braid.commandLine();
@@ -87,11 +88,22 @@ class DocumentedCommandsTest {
   }
 
   @Test
-  void thoseOfTheReadmeAndTheQuickStartAreAllRun() throws IOException {
+  void thoseOfTheReadmeAreAllRun() throws IOException {
     assertThat(DocumentedCommand.all())
-        .filteredOn(one -> Set.of("README.md", "docs/start.md").contains(one.page()))
+        .filteredOn(one -> one.page().equals("README.md"))
         .isNotEmpty()
         .noneMatch(one -> RunElsewhere.of(one).filter(by -> by.test().isEmpty()).isPresent());
+  }
+
+  /// That test runs all commands of the sections that it names. It is long, so this one notices a
+  /// new section or a changed heading in its place.
+  @Test
+  void packageTestFollowsEachSectionOfTheQuickStartThatHasCommands() throws IOException {
+    String test = Files.readString(Checkout.file("test-vms/src/test/java/braid/vm/PackageTest.java"));
+
+    assertThat(DocumentedCommand.headingsWithCommands("docs/start.md"))
+        .isNotEmpty()
+        .hasSameElementsAs(SECTION.matcher(test).results().map(call -> call.group(1)).toList());
   }
 
   /// A table cannot hold a code block, so its commands must be those that another page has in one.
