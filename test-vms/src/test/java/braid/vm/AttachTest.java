@@ -237,6 +237,22 @@ class AttachTest {
     refuses("libvirt refuses the new definition", "attach", "twice");
   }
 
+  @Test
+  void thePackageIsNotRemovedWhileADomainIsAttached() throws IOException {
+    define("kept $(id)", "pc", "", BRIDGED);
+    host.braid("attach", "kept $(id)");
+    // This copy ends where the script would make its first change.
+    String prerm =
+        "sed 's|/usr/lib/braid/bin/guest-network.*|echo goes on; exit|' '%s' >/run/prerm\n"
+            .formatted(BraidProgram.source("packaging/debian/prerm").toAbsolutePath());
+    assertThatThrownBy(() -> host.shell(prerm + "sh /run/prerm remove"))
+        .hasMessageContainingAll("  kept $(id)\n", "braid detach", "BRAID_FORCE_REMOVE=1 dpkg");
+    assertThat(host.shell("BRAID_FORCE_REMOVE=1 sh /run/prerm remove")).isEqualTo("goes on\n");
+    assertThat(host.shell("sh /run/prerm upgrade 1.0")).isEmpty();
+    host.braid("detach", "kept $(id)");
+    assertThat(host.shell("sh /run/prerm remove")).isEqualTo("goes on\n");
+  }
+
   private static void define(String name, String machine, String elements, String devices)
       throws IOException {
     host.define(
