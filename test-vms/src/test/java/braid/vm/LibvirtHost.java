@@ -12,10 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A host on which libvirt runs as Debian installs it: a network namespace that sees an /etc, /run
@@ -38,7 +40,7 @@ public final class LibvirtHost {
     this.space = space;
     this.root = testbed.directory().resolve(space.name());
     for (String each :
-        List.of("etc/libvirt/hooks/qemu.d", "run", "var/lib/boot", "var/log", "work")) {
+        List.of("etc/libvirt/hooks/qemu.d", "run/bin", "var/lib/boot", "var/log", "work")) {
       Files.createDirectories(root.resolve(each));
     }
     Files.createSymbolicLink(root.resolve("var/run"), Path.of("/run"));
@@ -67,6 +69,14 @@ public final class LibvirtHost {
         Path.of("..", "packaging", "debian", "libvirt-hook"),
         root.resolve("etc/libvirt/hooks/qemu.d/braid"),
         StandardCopyOption.COPY_ATTRIBUTES);
+    program(
+        "braid",
+        "export JAVA_HOME=%s\nexec %s \"$@\""
+            .formatted(
+                quoted(System.getProperty("java.home")),
+                BraidProgram.command().stream()
+                    .map(LibvirtHost::quoted)
+                    .collect(Collectors.joining(" "))));
     GuestFiles files = GuestFiles.here();
     Files.copy(files.kernel(), boot("vmlinux"));
     Files.copy(files.initramfs(), boot("initramfs"));
@@ -89,10 +99,21 @@ public final class LibvirtHost {
                 install -D /dev/null /var/lib/usbutils/usb.ids
                 mount --bind %2$s/run /run
                 hostname %3$s
-                exec libvirtd --listen
+                PATH=/run/bin:$PATH exec libvirtd --listen
                 """
                     .formatted(packages, root, space.name(), files.virtinst())));
     await().atMost(WAIT).until(() -> Files.exists(root.resolve("run/libvirt/libvirt-sock")));
+  }
+
+  private static String quoted(String word) {
+    return "'" + word.replace("'", "'\\''") + "'";
+  }
+
+  /// Puts a shell script first on the PATH of libvirtd and its hook.
+  void program(String name, String script) throws IOException {
+    Files.setPosixFilePermissions(
+        Files.writeString(root.resolve("run/bin").resolve(name), "#!/bin/sh\n" + script + "\n"),
+        PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
   private Path boot(String file) {

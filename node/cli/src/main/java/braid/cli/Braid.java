@@ -6,6 +6,7 @@ import braid.cli.operator.AttachCommand;
 import braid.cli.operator.BondCommand;
 import braid.cli.operator.BugReportCommand;
 import braid.cli.operator.CaptureCommand;
+import braid.cli.operator.CheckDomainCommand;
 import braid.cli.operator.CompletionCommand;
 import braid.cli.operator.DetachCommand;
 import braid.cli.operator.DrillCommand;
@@ -99,6 +100,7 @@ public final class Braid implements Runnable {
     COMMANDS.put("conformance", ConformanceCommand.class);
     COMMANDS.put("completion", CompletionCommand.class);
     COMMANDS.put("rehearse", RehearseCommand.class);
+    COMMANDS.put("check-domain", CheckDomainCommand.class);
     COMMANDS.put("manual", ManualCommand.class);
     COMMANDS.put("help", CommandLine.HelpCommand.class);
   }

@@ -113,6 +113,10 @@ final class Operations {
     change("nic.remove", List.of("name", "force", "save"), this::removeNic);
     ask("guests", List.of(), args -> Json.of(node.status().guests()));
     ask("guest.plan", List.of("name", "settings", "interface"), this::planGuest);
+    ask(
+        "guest.lookup",
+        List.of("socket"),
+        args -> Json.of(node.provisioning().lookUpGuest(args.text("socket"))));
     List<String> settings = List.of("name", "settings");
     save(
         "guest.add",

@@ -29,6 +29,13 @@ public interface Provisioning {
         "See 'braid guests --help'.");
   }
 
+  /// Describes the guest that serves a libvirt domain at a socket, or would once the domain starts.
+  ///
+  /// @return the texts of the operation `guest.lookup`; empty if there would be no such guest
+  default Map<String, String> lookUpGuest(String socket) {
+    return Map.of();
+  }
+
   /// Changes some settings of an added guest.
   ///
   /// @return false when it has them already

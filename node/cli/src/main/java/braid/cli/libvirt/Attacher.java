@@ -173,7 +173,8 @@ public final class Attacher {
     if (missing) {
       notes.add("That guest was missing, and " + (request.dryRun ? "would be" : "is") + " added.");
     }
-    boolean changed = missing && !request.dryRun && node.add(guest.name(), portable(guest));
+    boolean changed =
+        missing && !request.dryRun && node.add(guest.name(), guest.portableSettings());
     return new DomainReport(domain.name(), List.of(guest.name()), changed, "", notes);
   }
 
@@ -271,22 +272,11 @@ public final class Attacher {
       notes.add(
           "Anti-spoofing will stop further MAC addresses, such as those of macvlan containers. Permit them with --allow or --anti-spoof off, or later with 'braid guests set'.");
     }
-    notes.add(
-        "On each other host that the machine may migrate to, run:\n  braid guests add "
-            + guest.name()
-            + " "
-            + words(portable(guest)));
+    notes.add("On each other host that the machine may migrate to, run:\n  " + guest.addCommand());
     if (domain.hasSnapshots()) {
       notes.add("Its snapshots keep the old interface. Attach it again after reverting to one.");
     }
     return notes;
-  }
-
-  /// The settings for any host. Each node finds the NICs of a per-NIC guest by itself.
-  private static Map<String, String> portable(UndoLog.Guest guest) {
-    Map<String, String> settings = new TreeMap<>(guest.settings());
-    settings.keySet().removeAll(List.of("devices", "socket", "view"));
-    return settings;
   }
 
   private static String words(Map<String, String> settings) {

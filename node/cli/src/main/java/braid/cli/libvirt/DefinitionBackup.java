@@ -17,13 +17,17 @@ import java.util.Objects;
 /// removed the guests, so it also shows that this remains to be done.
 record DefinitionBackup(Path file) {
   static DefinitionBackup of(Domain domain) {
+    return of(domain.uuid());
+  }
+
+  static DefinitionBackup of(String uuid) {
     // It has passwords, and the node's user can read /var/lib/braid.
     Path system = Path.of("/var/lib");
     Path state =
         Files.isWritable(system)
             ? system
             : Path.of(System.getProperty("user.home"), ".local", "state");
-    return new DefinitionBackup(state.resolve("braid-attach", domain.uuid() + ".xml"));
+    return new DefinitionBackup(state.resolve("braid-attach", uuid + ".xml"));
   }
 
   boolean exists() {

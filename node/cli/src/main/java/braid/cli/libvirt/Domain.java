@@ -51,7 +51,7 @@ record Domain(String name, String uuid, String definition) {
       throw new RefusedException(
           CONFLICT,
           domain + " has a saved state, which would start with its old devices",
-          "Start it with 'virsh start', and try again.");
+          "Start it with 'virsh start', or discard that state with 'virsh managedsave-remove', and try again.");
     }
     return domain;
   }

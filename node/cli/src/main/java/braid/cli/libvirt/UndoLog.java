@@ -1,13 +1,13 @@
 package braid.cli.libvirt;
 
-import static braid.control.RefusedException.Kind.CONFLICT;
-
 import braid.control.RefusedException;
+import braid.port.text.ShellWord;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// Edits a definition, and records each edit in its `<metadata>`. There the record follows the
 /// domain through a rename, a migration and a snapshot. Later releases must be able to read it.
@@ -24,8 +24,9 @@ import java.util.TreeMap;
 /// An entry's `path` is relative to `<domain>`. One with the attribute `for` is not undone while
 /// the definition has another use for that [Facility].
 final class UndoLog {
-  private static final String PREFIX = "braid:";
-  private static final String LOG = "metadata/" + XmlElement.step(PREFIX + "attach");
+  static final String PREFIX = "braid:";
+  static final String NAMESPACE = "urn:braid:attach:1";
+  static final String LOG = "metadata/" + XmlElement.step(PREFIX + "attach");
 
   /// What devices that the user adds later may depend on.
   enum Facility {
@@ -53,6 +54,22 @@ final class UndoLog {
     String socket() {
       return settings.getOrDefault("socket", "");
     }
+
+    /// The command that adds it on any host. Each node finds the NICs of a per-NIC guest by itself.
+    String addCommand() {
+      return "braid guests add "
+          + name
+          + portableSettings().entrySet().stream()
+              .map(each -> " " + ShellWord.of(each.getKey() + "=" + each.getValue()))
+              .collect(Collectors.joining());
+    }
+
+    /// The settings of [#addCommand].
+    Map<String, String> portableSettings() {
+      Map<String, String> portable = new TreeMap<>(settings);
+      portable.keySet().removeAll(List.of("devices", "socket", "view"));
+      return portable;
+    }
   }
 
   private final XmlElement domain;
@@ -78,8 +95,7 @@ final class UndoLog {
     XmlElement log =
         domain
             .first(LOG)
-            .orElseGet(
-                () -> metadata.add(PREFIX + "attach").set("xmlns:braid", "urn:braid:attach:1"));
+            .orElseGet(() -> metadata.add(PREFIX + "attach").set("xmlns:braid", NAMESPACE));
     return log.add(PREFIX + kind).set("path", path).set("for", facility);
   }
 
@@ -128,7 +144,11 @@ final class UndoLog {
     guest.settings.forEach(settings::set);
   }
 
+  /// The recorded guests; none if the domain is not attached.
+  ///
+  /// @throws RefusedException if the record is damaged or from a newer release
   List<Guest> guests() {
+    RecordFormat.check(domain);
     List<Guest> guests = new ArrayList<>();
     for (XmlElement entry : domain.all(LOG + "/" + XmlElement.step(PREFIX + "guest"))) {
       Map<String, String> settings = new TreeMap<>();
@@ -144,6 +164,7 @@ final class UndoLog {
   ///
   /// @return the facilities that stay, in words
   List<String> undo() {
+    RecordFormat.checkEdits(domain);
     undoAll(domain.all(LOG + "/*[@path and not(@for)]"));
     List<String> kept = new ArrayList<>();
     for (Facility each : Facility.values()) {
@@ -190,11 +211,7 @@ final class UndoLog {
         }
       }
       case PREFIX + "ports" -> removePorts(entry, target);
-      default ->
-          throw new RefusedException(
-              CONFLICT,
-              "the domain's metadata has the unknown entry " + entry.name(),
-              "Use the release of Braid that attached it.");
+      default -> throw new AssertionError(entry.name());
     }
   }
 

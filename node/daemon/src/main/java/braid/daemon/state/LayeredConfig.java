@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -215,13 +216,15 @@ public final class LayeredConfig {
 
   /// Replaces what is saved for a guest of the file or of `guests add`, and applies it.
   ///
+  /// @param note adds what is saved with it, and does not count as a change
   /// @return false when it is so already
-  boolean saveGuest(String name, Map<String, String> settings) {
+  boolean saveGuest(String name, Map<String, String> settings, UnaryOperator<SavedState> note) {
     Section section = sectionOf(name);
-    return commit(
-        section.subject(name),
-        settings.isEmpty() ? saved().without(section, name) : saved().with(section, name, settings),
-        withGuest(name, settings));
+    SavedState state =
+        settings.isEmpty() ? saved().without(section, name) : saved().with(section, name, settings);
+    NodeConfig next = withGuest(name, settings);
+    boolean same = state.equals(saved()) && ConfigDiff.between(running(), next).isEmpty();
+    return commit(section.subject(name), note.apply(state), next) && !same;
   }
 
   /// Gives a per-NIC guest a device for each member of its bond that has none. The list is saved
@@ -233,7 +236,7 @@ public final class LayeredConfig {
     if (!devices.equals(guest.perNic().nics())) {
       Map<String, String> settings = saved().settings(sectionOf(name), name);
       settings.put("devices", String.join("+", devices));
-      boolean _ = saveGuest(name, settings);
+      boolean _ = saveGuest(name, settings, state -> state);
     }
   }
 

@@ -69,7 +69,8 @@ public final class Provisioner implements Provisioning {
           Map<String, String> settings =
               guestSettings(name, view ? Map.of("view", "on") : Map.of(), given);
           if (present.isEmpty()) {
-            return saveGuest(name, settings);
+            return saveGuest(
+                name, settings, state -> state.decidedBy("add", name, SavedState.TRACKED_KEYS));
           }
           // The node has added these, so they are no difference.
           present
@@ -129,6 +130,11 @@ public final class Provisioner implements Provisioning {
         });
   }
 
+  @Override
+  public Map<String, String> lookUpGuest(String socket) {
+    return threads.onRequest(() -> GuestLookup.at(socket, config));
+  }
+
   private GuestSpec planned(String name, Map<String, String> settings) {
     return Section.GUEST.apply(config.running(), name, settings).guest(name).orElseThrow();
   }
@@ -176,7 +182,10 @@ public final class Provisioner implements Provisioning {
                       key ->
                           GuestSpec.OVERRIDE_KEYS.contains(key)
                               || GuestSpec.ADDRESS_KEYS.contains(key))) {
-            return saveGuest(name, merged(config.saved().settings(Section.OVERRIDE, name), given));
+            return saveGuest(
+                name,
+                merged(config.saved().settings(Section.OVERRIDE, name), given),
+                state -> state);
           }
           refuseUnlessSaved(Section.GUEST, name);
           List<String> known = List.copyOf(config.saved().names(Section.GUEST));
@@ -186,12 +195,16 @@ public final class Provisioner implements Provisioning {
                 "there is no guest '" + name + "'",
                 Bonds.remedy(name, known, "added guest"));
           }
+          List<String> keys = given.keySet().stream().map(Field::canonical).toList();
           return saveGuest(
-              name, guestSettings(name, config.saved().settings(Section.GUEST, name), given));
+              name,
+              guestSettings(name, config.saved().settings(Section.GUEST, name), given),
+              state -> state.decidedBy("set", name, keys));
         });
   }
 
-  private boolean saveGuest(String name, Map<String, String> settings) {
+  private boolean saveGuest(
+      String name, Map<String, String> settings, UnaryOperator<SavedState> note) {
     GuestSpec next = config.withGuest(name, settings).guest(name).orElseThrow();
     if (!next.perNic().on()) {
       settings.remove("devices");
@@ -199,7 +212,7 @@ public final class Provisioner implements Provisioning {
       refuseOtherAddress(next);
       formerAddress(next).ifPresent(mac -> settings.put("mac", MacAddresses.text(mac)));
     }
-    boolean changed = config.saveGuest(name, settings);
+    boolean changed = config.saveGuest(name, settings, note);
     config.running().guest(name).filter(saved -> saved.perNic().on()).ifPresent(config::addDevices);
     return changed;
   }

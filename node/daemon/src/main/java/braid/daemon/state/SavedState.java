@@ -33,11 +33,17 @@ import tools.jackson.databind.node.ObjectNode;
 /// Older releases reject a guest with a key that they do not know, but keep and ignore an unknown
 /// section. The newer keys of a guest are therefore stored in `guest-options`, so that an older
 /// release can still take the guest over. The newer keys of an override are in
-/// `address-overrides` for the same reason.
+/// `address-overrides` for the same reason. `guest-commands` says whether `add` or `set` gave a
+// guest
+/// its VLAN and its address.
 record SavedState(ObjectNode json) {
   private static final int FORMAT = 1;
   private static final String GUEST_OPTIONS = "guest-options";
   private static final String ADDRESS_OVERRIDES = "address-overrides";
+  private static final String GUEST_COMMANDS = "guest-commands";
+
+  /// The keys for which [#command] is known.
+  static final List<String> TRACKED_KEYS = List.of("vlan", "mac");
 
   static final SavedState EMPTY = new SavedState(Json.object().put("format", FORMAT));
 
@@ -100,7 +106,8 @@ record SavedState(ObjectNode json) {
     }
     Stream<String> sections = Stream.of(Section.values()).map(Section::key);
     for (String key :
-        Stream.concat(sections, Stream.of(GUEST_OPTIONS, ADDRESS_OVERRIDES)).toList()) {
+        Stream.concat(sections, Stream.of(GUEST_OPTIONS, ADDRESS_OVERRIDES, GUEST_COMMANDS))
+            .toList()) {
       JsonNode entries = json.path(key);
       if (!entries.isMissingNode()
           && !(entries.isObject()
@@ -154,6 +161,29 @@ record SavedState(ObjectNode json) {
     ObjectNode next = json.deepCopy();
     next.withObjectProperty(section.key()).remove(name);
     storeNewerKeysApart(next, section, name, Json.object());
+    if (section == Section.GUEST && next.get(GUEST_COMMANDS) instanceof ObjectNode commands) {
+      commands.remove(name);
+      if (commands.isEmpty()) {
+        next.remove(GUEST_COMMANDS);
+      }
+    }
+    return new SavedState(next);
+  }
+
+  /// The command that last decided a key of an added guest: `add`, `set`, or empty if an older
+  /// release ran it.
+  String command(String guest, String key) {
+    return entry(GUEST_COMMANDS, guest).getOrDefault(key, "");
+  }
+
+  /// Notes the [#command] of those of `keys` that are tracked, if `guest` is an added one.
+  SavedState decidedBy(String command, String guest, Collection<String> keys) {
+    ObjectNode next = json.deepCopy();
+    for (String key : TRACKED_KEYS) {
+      if (keys.contains(key) && names(Section.GUEST).contains(guest)) {
+        next.withObjectProperty(GUEST_COMMANDS).withObjectProperty(guest).put(key, command);
+      }
+    }
     return new SavedState(next);
   }
 

@@ -1,0 +1,34 @@
+package braid.cli.libvirt;
+
+import static braid.control.RefusedException.Kind.FAILED;
+
+import braid.control.RefusedException;
+import braid.port.Failures;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// Tells the node of a starting domain, by the file that the hook itself writes for other domains.
+/// The hook deletes it when the domain ends.
+///
+/// @param file in the hook's folder, named after the domain's UUID
+record DomainRegistration(Path file) {
+  /// Asks for an automatic guest for each of these interfaces.
+  void write(List<SocketInterface> automatic) {
+    String lines =
+        automatic.stream()
+            .map(
+                nic -> "%s %s %d %s\n".formatted(nic.mode(), nic.mac(), nic.queues(), nic.socket()))
+            .collect(Collectors.joining());
+    try {
+      Path hidden = Files.writeString(file.resolveSibling("." + file.getFileName()), lines);
+      Files.move(hidden, file, StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      throw new RefusedException(
+          FAILED, file + " cannot be written: " + Failures.words(e), "Make room there.");
+    }
+  }
+}
