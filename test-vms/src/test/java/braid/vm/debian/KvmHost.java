@@ -89,6 +89,11 @@ final class KvmHost {
         .output();
   }
 
+  /// Reboots the host, which has no address afterwards.
+  void reboot() {
+    vm.reboot();
+  }
+
   /// The node's status.
   JsonNode status() {
     return Json.parse(run("ask status")).required("result");

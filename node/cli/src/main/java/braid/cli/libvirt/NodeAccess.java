@@ -25,8 +25,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Asks the node on behalf of libvirt's hook. libvirt may serve nobody else meanwhile, so every
-// wait
-/// has a limit.
+/// wait has a limit.
 ///
 /// | the node | wait |
 /// |---|---|

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
     description = "Checks that the node can serve the attached domain on the standard input.",
     footer = {"", "Example:", "  braid check-domain /run/braid-libvirt/UUID"})
 public final class CheckDomainCommand implements Callable<Integer> {
-  /// Four times the longest string that libvirt's protocol carries.
+  /// Longer XML is cut, and then refused as unreadable.
   private static final int XML_BYTES_MAX = 16 << 20;
 
   @Parameters(paramLabel = "FILE", description = "Tells the node of the domain.")

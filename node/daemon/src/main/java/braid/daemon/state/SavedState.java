@@ -34,8 +34,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// section. The newer keys of a guest are therefore stored in `guest-options`, so that an older
 /// release can still take the guest over. The newer keys of an override are in
 /// `address-overrides` for the same reason. `guest-commands` says whether `add` or `set` gave a
-// guest
-/// its VLAN and its address.
+/// guest its VLAN and its address.
 record SavedState(ObjectNode json) {
   private static final int FORMAT = 1;
   private static final String GUEST_OPTIONS = "guest-options";
