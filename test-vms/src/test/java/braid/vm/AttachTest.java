@@ -76,21 +76,36 @@ class AttachTest {
             "+    <interface type='vhostuser'>",
             "package in the machine first",
             "Anti-spoofing",
+            "memory is shared",
+            "domifstat",
+            "--receive-offloads off",
+            "braid protect br0",
             "braid guests add web1")
         .doesNotContain("secret");
     assertThat(state()).isEqualTo(state);
 
     host.braid(
-        "attach", "web1", "--ssi", "--transparent", "--per-nic", "--allow", "02:00:00:00:00:09");
+        "attach",
+        "web1",
+        "--ssi",
+        "--transparent",
+        "--per-nic",
+        "--allow",
+        "02:00:00:00:00:09",
+        "--receive-offloads",
+        "off");
 
     assertThat(host.definition("web1"))
         .contains("web1@2.sock", "<iommu", "passwd='secret'", "<boot order='1'/>")
         .contains(before.lines().filter(line -> line.matches(" *<(mac|address) .*")).toList());
-    assertThat(savedGuests()).contains("mtu:1400", "queues:2", "allow:02:00:00:00:00:09");
+    assertThat(savedGuests())
+        .contains("mtu:1400", "queues:2", "allow:02:00:00:00:00:09", "receive-offloads:off");
     assertThat(host.shell("stat -c '%a %U' /var/lib/braid-attach/$(virsh domuuid web1).xml"))
         .isEqualTo("600 root\n");
     assertThat(devicesInQemu("web1"))
-        .contains("host_mtu = 1400", "mq = true", "iommu_platform = true");
+        .contains(
+            "host_mtu = 1400", "mq = true", "iommu_platform = true", "ctrl_guest_offloads = false")
+        .doesNotContain("ctrl_guest_offloads = true");
     refuses("attached already, with other options", "attach", "web1");
     host.braid("detach", "web1");
     assertThat(state()).isEqualTo(state);

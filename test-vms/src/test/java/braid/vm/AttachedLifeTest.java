@@ -2,11 +2,13 @@ package braid.vm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -15,13 +17,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The events in the life of an attached domain, its node and the package, with a real libvirt.
-// After
-/// each a start works, or fails with its remedy. No operating system is booted.
+/// After each a start works, or fails with its remedy. Only one test boots a guest.
 ///
 /// | of | events |
 /// |---|---|
 /// | the domain | start, managed save, restore, migration, clone, edit, detach |
-/// | the node | stop, kill, freeze, first start, takeover, `guests add`, `set` and `remove` |
+/// | the node | stop, kill, freeze, first start, takeover, loss of all uplinks, changed guests |
 /// | the package | upgrade from the last release; [AttachTest] has its removal |
 @Tag("real")
 @Tag("long")
@@ -132,6 +133,41 @@ class AttachedLifeTest {
     refused(source, "virsh start copy", "Upgrade Braid");
     source.braid("detach", "tagged");
     assertThat(source.definition("tagged")).isEqualTo(before);
+  }
+
+  @Test
+  void withoutAnyUplinkTheMachineStillReachesItsHost() throws IOException {
+    lan.address("10.77.0.1/24");
+    LibvirtHost host = host(11);
+    Child node = node(host, BraidProgram.command());
+    define(host, "web", "");
+    host.define(
+        host.definition("web")
+            .replace(">32768<", ">262144<")
+            .replace("</os>", LibvirtHost.kernel("braid.ip=10.77.0.2/24") + "</os>"));
+    host.braid("attach", "web");
+    host.shell("virsh start web");
+    String ping = "ping -c3 -i0.2 -W1 10.77.0.2";
+    awaitAnswers(() -> host.shell(ping));
+
+    lan.unplug("to-11");
+    await().atMost(WAIT).until(() -> host.braid("status", "-o", "json").contains("bond-down"));
+    awaitAnswers(() -> host.shell(ping));
+    node.kill();
+    node(host, BraidProgram.command());
+    awaitAnswers(() -> host.shell(ping));
+    lan.plug("to-11");
+    awaitAnswers(() -> lan.namespace().run(ping.split(" ")));
+
+    assertThat(host.shell("virsh -q destroy web; ls -A /run/braid-libvirt")).isBlank();
+  }
+
+  private static void awaitAnswers(Supplier<String> ping) {
+    await()
+        .atMost(WAIT)
+        .ignoreExceptions()
+        .untilAsserted(
+            () -> assertThat(ping.get()).contains(" 0% packet loss").doesNotContain("DUP"));
   }
 
   private LibvirtHost host(int number) throws IOException {

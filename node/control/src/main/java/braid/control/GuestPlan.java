@@ -8,7 +8,18 @@ import java.util.Map;
 /// @param settings     for [Provisioning#addGuest]
 /// @param devices      those that the guest would have, in their order
 /// @param otherNetwork why the guest may not be on that interface's network; empty if it is
-public record GuestPlan(Map<String, String> settings, List<Device> devices, String otherNetwork) {
+/// @param unprotectedBridge the host's bridge that the guest would use, if it is not protected;
+///     otherwise empty
+public record GuestPlan(
+    Map<String, String> settings,
+    List<Device> devices,
+    String otherNetwork,
+    String unprotectedBridge) {
+  /// One without an unprotected bridge.
+  public GuestPlan(Map<String, String> settings, List<Device> devices, String otherNetwork) {
+    this(settings, devices, otherNetwork, "");
+  }
+
   /// One device, with the values of [NodeView.Guest].
   public record Device(String name, String socket, String mac) {}
 }

@@ -91,13 +91,14 @@ public final class Attacher {
     }
     new DomainEdit(definition, nic, pieces(plan, port)).apply();
     UndoLog.Guest guest =
-        new UndoLog.Guest(name, domain.uuid(), request.options(), new TreeMap<>(plan.settings()));
+        new UndoLog.Guest(
+            name, domain.uuid(), request.options(), true, new TreeMap<>(plan.settings()));
     log.addedGuest(guest);
     List<String> notes = new ArrayList<>();
     notes.add(
         "Interface %s of %s %s attached as guest %s."
             .formatted(mac, domain, request.dryRun ? "would be" : "is", name));
-    notes.addAll(advice(guest, plan.devices().size() > 1));
+    notes.addAll(new AttachAdvice(domain, request, guest, plan).lines());
     if (request.dryRun) {
       notes.add("This was a dry run, and nothing has changed.");
       return new DomainReport(
@@ -218,9 +219,13 @@ public final class Attacher {
     Qemu qemu =
         request.qemu.apply(
             definition.text("devices/emulator"), definition.get("type").equals("kvm"));
-    return request.frontEnd
-        ? Vmm.LIBVIRT.frontEndPieces(devices, qemu, Vmm.MEMORY)
-        : Vmm.LIBVIRT.pieces(devices.getFirst(), qemu, Vmm.MEMORY);
+    List<Vmm.Piece> pieces =
+        new ArrayList<>(
+            request.frontEnd
+                ? Vmm.LIBVIRT.frontEndPieces(devices, qemu, Vmm.MEMORY)
+                : Vmm.LIBVIRT.pieces(devices.getFirst(), qemu, Vmm.MEMORY));
+    pieces.add(Vmm.fixedOffloads(request.frontEnd ? devices : devices.subList(0, 1)));
+    return pieces;
   }
 
   private void commit(UndoLog.Guest guest, DefinitionBackup backup, boolean first) {
@@ -252,31 +257,6 @@ public final class Attacher {
       }
       throw failure;
     }
-  }
-
-  private List<String> advice(UndoLog.Guest guest, boolean addsDevices) {
-    List<String> notes = new ArrayList<>();
-    if (addsDevices) {
-      notes.add(
-          "Install Braid's package in the machine first, before it starts with the added devices. Otherwise its network manager may configure them.");
-    }
-    notes.add(
-        domain.active()
-            ? "The machine keeps its old interface until you shut it down and start it. A reboot is not enough."
-            : "The change applies when you start the machine.");
-    boolean transparent = !request.frontEnd || request.settings.containsKey("transparent");
-    notes.add(
-        "For ssi0 and the list of NICs, run this in the machine:\n  dpkg -i braid_*.deb && braid guest enable"
-            + (transparent ? " --transparent" : ""));
-    if (!"off".equals(request.settings.get("anti-spoof"))) {
-      notes.add(
-          "Anti-spoofing will stop further MAC addresses, such as those of macvlan containers. Permit them with --allow or --anti-spoof off, or later with 'braid guests set'.");
-    }
-    notes.add("On each other host that the machine may migrate to, run:\n  " + guest.addCommand());
-    if (domain.hasSnapshots()) {
-      notes.add("Its snapshots keep the old interface. Attach it again after reverting to one.");
-    }
-    return notes;
   }
 
   private static String words(Map<String, String> settings) {

@@ -27,8 +27,27 @@ record DomainRegistration(Path file) {
       Path hidden = Files.writeString(file.resolveSibling("." + file.getFileName()), lines);
       Files.move(hidden, file, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
-      throw new RefusedException(
-          FAILED, file + " cannot be written: " + Failures.words(e), "Make room there.");
+      throw unwritable(file, e);
     }
+  }
+
+  /// Sets whether the machine at a socket keeps its carrier when no uplink is left. The mark is a
+  /// link to the domain's file, so it ends with that.
+  void keepCarrier(SocketInterface nic, boolean keep) {
+    String socket = nic.socket();
+    Path mark = file.resolveSibling(".carrier-" + socket.substring(socket.lastIndexOf('/') + 1));
+    try {
+      Files.deleteIfExists(mark);
+      if (keep) {
+        Files.createSymbolicLink(mark, file.getFileName());
+      }
+    } catch (IOException e) {
+      throw unwritable(mark, e);
+    }
+  }
+
+  private static RefusedException unwritable(Path path, IOException e) {
+    return new RefusedException(
+        FAILED, path + " cannot be written: " + Failures.words(e), "Make room there.");
   }
 }

@@ -77,6 +77,10 @@ public final class StartCheck {
       // The registration would replace the automatic guest of another machine at the same socket.
       awaitSockets(connecting, false);
       registration.write(automatic);
+      for (UndoLog.Guest guest : recorded) {
+        boolean keep = guest.keepsCarrier() && domain.all("devices/interface").size() == 1;
+        at(guest.socket(), nics).ifPresent(nic -> registration.keepCarrier(nic, keep));
+      }
       awaitSockets(connecting, true);
     } catch (RefusedException e) {
       throw new RefusedException(

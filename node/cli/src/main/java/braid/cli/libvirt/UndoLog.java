@@ -50,7 +50,14 @@ final class UndoLog {
   ///
   /// @param owner   the UUID of the domain, which differs in a clone
   /// @param options those that `attach` was given
-  record Guest(String name, String owner, String options, Map<String, String> settings) {
+  /// @param keepsCarrier the machine is to keep its carrier while it has no other interface; false
+  ///     in the records of older releases
+  record Guest(
+      String name,
+      String owner,
+      String options,
+      boolean keepsCarrier,
+      Map<String, String> settings) {
     String socket() {
       return settings.getOrDefault("socket", "");
     }
@@ -140,6 +147,7 @@ final class UndoLog {
             .set("name", guest.name)
             .set("owner", guest.owner)
             .set("options", guest.options)
+            .set("carrier", guest.keepsCarrier ? "keep" : "")
             .add(PREFIX + "settings");
     guest.settings.forEach(settings::set);
   }
@@ -155,7 +163,13 @@ final class UndoLog {
       entry
           .first("*")
           .ifPresent(all -> all.attributes().forEach(key -> settings.put(key, all.get(key))));
-      guests.add(new Guest(entry.get("name"), entry.get("owner"), entry.get("options"), settings));
+      guests.add(
+          new Guest(
+              entry.get("name"),
+              entry.get("owner"),
+              entry.get("options"),
+              entry.get("carrier").equals("keep"),
+              settings));
     }
     return guests;
   }

@@ -21,7 +21,10 @@ import picocli.CommandLine.Parameters;
       "Gives a libvirt domain the cluster's NICs.",
       "",
       "Adds a guest, and changes an interface in the domain's saved definition. It keeps its MAC and"
-          + " PCI addresses, VLAN, MTU and queues. The machine is neither stopped nor started."
+          + " PCI addresses, VLAN, MTU and queues. The machine is neither stopped nor started.",
+      "",
+      "This is for pooled uplinks, ssi0 and Braid's driver. For failover alone, 'braid protect' serves"
+          + " better. A dry run lists what the machine loses."
     },
     footer = {
       "",
@@ -31,7 +34,7 @@ import picocli.CommandLine.Parameters;
       "  braid attach web1 --ssi --transparent --per-nic"
     })
 public final class AttachCommand implements Runnable {
-  private enum AntiSpoof {
+  private enum OnOff {
     ON,
     OFF
   }
@@ -64,7 +67,13 @@ public final class AttachCommand implements Runnable {
       names = "--anti-spoof",
       paramLabel = "on|off",
       description = "Whether frames from other MAC addresses are dropped; default on.")
-  private AntiSpoof antiSpoof = AntiSpoof.ON;
+  private OnOff antiSpoof = OnOff.ON;
+
+  @Option(
+      names = "--receive-offloads",
+      paramLabel = "on|off",
+      description = "Whether it gets frames above its MTU; default on. Turn it off for a router.")
+  private OnOff receiveOffloads = OnOff.ON;
 
   @Option(
       names = "--bond",
@@ -87,7 +96,8 @@ public final class AttachCommand implements Runnable {
   public void run() {
     Map<String, String> settings = new TreeMap<>();
     settings.put("allow", String.join("+", allow));
-    settings.put("anti-spoof", antiSpoof == AntiSpoof.OFF ? "off" : "");
+    settings.put("anti-spoof", antiSpoof == OnOff.OFF ? "off" : "");
+    settings.put("receive-offloads", receiveOffloads == OnOff.OFF ? "off" : "");
     settings.put("bond", bond);
     settings.put("nic", nic);
     settings.put("per-nic", machine.perNic() ? "on" : "");

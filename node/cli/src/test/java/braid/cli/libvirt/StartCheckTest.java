@@ -215,6 +215,19 @@ class StartCheckTest {
   }
 
   @Test
+  void onlyANewlyAttachedMachineWithOneInterfaceKeepsItsCarrier() {
+    Path mark = folder.resolve(".carrier-web.sock");
+    check();
+    assertThat(mark).doesNotExist();
+    xml = xml.replace("options=", "carrier='keep' options=");
+    check();
+    assertThat(mark).exists();
+    xml = xml.replace("</devices>", "<interface type='bridge'/></devices>");
+    check();
+    assertThat(mark).doesNotExist();
+  }
+
+  @Test
   void aCloneIsRefused() {
     xml = xml.replace("0001</uuid>", "0002</uuid>");
     refused("is a clone", "braid detach web");

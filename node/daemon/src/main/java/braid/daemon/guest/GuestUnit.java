@@ -95,6 +95,10 @@ public final class GuestUnit {
   /// Another process takes it over: its queues stop, but its driver stays.
   private volatile boolean departing;
 
+  /// The connection for which [#keepsCarrier] was read.
+  private long markReadIn;
+
+  private boolean keepsCarrier;
   private boolean closed;
   private SwitchUsers users;
 
@@ -348,7 +352,20 @@ public final class GuestUnit {
   }
 
   private LinkState linkToShow(LinkState state) {
-    return refused() ? LinkState.DOWN : state;
+    if (refused()) {
+      return LinkState.DOWN;
+    }
+    return !state.up() && CarrierMark.isSet(spec) ? LinkState.UP : state;
+  }
+
+  /// Whether its present machine keeps its carrier when no uplink is left.
+  public boolean keepsCarrier() {
+    long now = attachment.connection();
+    if (now != markReadIn) {
+      markReadIn = now;
+      keepsCarrier = now != 0 && CarrierMark.isSet(spec);
+    }
+    return keepsCarrier;
   }
 
   /// On the worker: its driver came or went.
@@ -539,7 +556,7 @@ public final class GuestUnit {
         // A refused guest was not notified of link changes, so the server must see this as a
         // change.
         attachment.link(LinkState.UP);
-        attachment.link(behind);
+        attachment.link(linkToShow(behind));
       }
       settleSoon.run();
       LOG.info("{}: is allowed on the network", spec);

@@ -16,6 +16,7 @@ import braid.daemon.config.NodeConfig;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.host.BridgeCheck;
 import braid.daemon.host.HostView;
+import braid.daemon.localpath.LocalPaths;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.snapshot.HostSnapshot;
 import braid.daemon.state.SavedState.Section;
@@ -126,13 +127,23 @@ public final class Provisioner implements Provisioning {
                               each.socket().toString(),
                               MacAddresses.text(each.deviceMac(node))))
                   .toList(),
-              otherNetwork);
+              otherNetwork,
+              unprotectedBridge(guest));
         });
   }
 
   @Override
   public Map<String, String> lookUpGuest(String socket) {
     return threads.onRequest(() -> GuestLookup.at(socket, config));
+  }
+
+  private String unprotectedBridge(GuestSpec guest) {
+    return wiring.nics().stream()
+        .filter(nic -> config.running().uses(guest, nic.spec()))
+        .flatMap(nic -> LocalPaths.unprotectedBridge(nic).stream())
+        .sorted()
+        .findFirst()
+        .orElse("");
   }
 
   private GuestSpec planned(String name, Map<String, String> settings) {

@@ -171,15 +171,28 @@ public enum Vmm {
       properties.append(property("host_mtu", devices.getFirst().mtu()));
     }
     if (!note.isEmpty()) {
-      pieces.add(
-          new Piece(
-              DOMAIN,
-              note,
-              "<qemu:override xmlns:qemu='http://libvirt.org/schemas/domain/qemu/1.0'>\n"
-                  + each(devices, device -> override(device, properties.toString()))
-                  + "</qemu:override>\n"));
+      pieces.add(overrides(devices, note, properties.toString()));
     }
     return pieces;
+  }
+
+  /// The XML for libvirt that makes a guest's change of its receive offloads fail, because QEMU
+  /// would confirm it without telling the node. libvirt applies it since 8.2.
+  ///
+  /// @param devices of one guest
+  public static Piece fixedOffloads(List<GuestDevice> devices) {
+    String property =
+        "      <qemu:property name='ctrl_guest_offloads' type='bool' value='false'/>\n";
+    return overrides(devices, List.of("The guest cannot change its receive offloads."), property);
+  }
+
+  private static Piece overrides(List<GuestDevice> devices, List<String> note, String properties) {
+    return new Piece(
+        DOMAIN,
+        note,
+        "<qemu:override xmlns:qemu='http://libvirt.org/schemas/domain/qemu/1.0'>\n"
+            + each(devices, device -> override(device, properties))
+            + "</qemu:override>\n");
   }
 
   private static String each(List<GuestDevice> devices, Function<GuestDevice, String> text) {
