@@ -106,7 +106,7 @@ public final class NodeViews {
         wiring.protection().all().stream().map(BridgeViews::of).toList(),
         about.unsaved,
         about.frontEnd,
-        notes());
+        Stream.concat(notes().stream(), wiring.advice().stream()).toList());
   }
 
   private static List<String> notes() {

@@ -19,6 +19,7 @@ import braid.daemon.guest.KernelAttachment;
 import braid.daemon.guest.VhostAttachment;
 import braid.daemon.host.HostView;
 import braid.daemon.host.Neighbours;
+import braid.daemon.localpath.LocalPaths;
 import braid.daemon.offload.KernelOffload;
 import braid.daemon.runtime.CounterText;
 import braid.daemon.runtime.NodeThreads;
@@ -74,6 +75,7 @@ public final class Wiring {
   private final DeviceGroups groups = new DeviceGroups();
   private final PairPlacement placement;
   private final DmaMapper dma;
+  private final LocalPaths localPaths;
 
   /// The node that this one replaces, while it starts.
   private @Nullable Predecessor before;
@@ -103,6 +105,12 @@ public final class Wiring {
     this.offload = new KernelOffload(threads, bridges);
     this.placement = new PairPlacement(threads, guests);
     this.dma = new DmaMapper(threads);
+    this.localPaths = new LocalPaths(threads);
+  }
+
+  /// Advice for `status`, a line each; any thread.
+  public List<String> advice() {
+    return localPaths.advice();
   }
 
   /// What lets the kernel forward the frames of its `tap` guests; any thread.
@@ -504,6 +512,7 @@ public final class Wiring {
   private void closeBond(String name) {
     BondUnit unit = bonds.remove(name);
     if (unit != null) {
+      localPaths.clear();
       unit.close();
       LOG.info("{}: {}", unit, CounterText.text(unit.bond()));
     }
@@ -618,6 +627,7 @@ public final class Wiring {
   void closeNic(String name) {
     NicUnit unit = nics.remove(name);
     if (unit != null) {
+      localPaths.clear();
       followOffload();
       cluster.moveBorrowers(name);
       planning.beacons().remove(unit);
@@ -665,6 +675,7 @@ public final class Wiring {
             && threads.call(() -> guests.values().stream().anyMatch(GuestUnit::ready));
     nics.values().forEach(nic -> nic.bypass().guestsRun(guestsRun));
     nics.values().forEach(nic -> nic.look(host));
+    localPaths.follow(guests.values(), bonds, nics);
     protection.measure();
     followOffload();
   }
