@@ -1,5 +1,6 @@
 package braid.host;
 
+import braid.kernel.EventFd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.host.session.VhostUserEndpoint;
@@ -98,6 +99,28 @@ class VhostUserSessionTest implements OnWorkers {
       echo(frontEnd, 70, 3);
     }
     until("link down", () -> !node.worker.call(() -> device.pair(0).link().up()));
+  }
+
+  /// QEMU starts a ring with a provisional call descriptor, discards its signals, and only then
+  /// sends the real one. With EVENT_IDX no later frame would cause another interrupt.
+  @ParameterizedTest
+  @EnumSource
+  void aNewCallDescriptorIsSignalledForBuffersThatWereUsedBefore(RingFormat format) {
+    VhostNetDevice device = node.loop("call");
+    node.serve(device, false);
+    try (TestGuest its = new TestGuest(format);
+        TestFrontEnd frontEnd = new TestFrontEnd(node.socket(device), its)) {
+      frontEnd.likeQemu(ANY);
+      echo(frontEnd, 60, 1);
+      for (int ring = 0; ring < 2; ring++) {
+        EventFd provisional = frontEnd.calls[ring];
+        until("the call on the provisional descriptor", () -> provisional.drain() > 0);
+        try (EventFd real = EventFd.create()) {
+          frontEnd.send(new SetVringCall(ring, true), real.fd());
+          until("the call on the new descriptor", () -> real.drain() > 0);
+        }
+      }
+    }
   }
 
   /// The vhost-user way of VIRTIO 2.6.1.
