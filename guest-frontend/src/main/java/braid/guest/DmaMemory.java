@@ -78,8 +78,11 @@ public final class DmaMemory implements AutoCloseable {
   /// @param alignment a power of two up to the page size
   /// @throws IllegalStateException when the area is full
   public MemorySegment take(long length, long alignment) {
+    if (alignment < 1) {
+      throw new IllegalArgumentException("an alignment of " + alignment + " is not positive");
+    }
     long at = (taken + alignment - 1) & -alignment;
-    if (length < 0 || at + length > bytes) {
+    if (length < 0 || length > bytes - at) {
       throw new IllegalStateException(
           "DMA memory of "
               + bytes
@@ -101,7 +104,7 @@ public final class DmaMemory implements AutoCloseable {
   /// All of `address` to `address + length` lies in this area.
   public boolean contains(long address, int length) {
     long offset = address - start;
-    return offset >= 0 && offset + length <= bytes;
+    return offset >= 0 && length >= 0 && offset <= bytes - length;
   }
 
   /// The whole area.

@@ -1,9 +1,9 @@
 package braid.host;
 
-import braid.kernel.EventFd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.host.session.VhostUserEndpoint;
+import braid.kernel.EventFd;
 import braid.port.Counter;
 import braid.virtio.net.NetConfig;
 import braid.virtio.ring.RingFormat;

@@ -2,7 +2,8 @@ package braid.kernel;
 
 import braid.kernel.sys.CFunction;
 
-/// System calls on sockets; the conventions are those of [CFunction].
+/// System calls on sockets; the conventions are those of [CFunction]. Native addresses and their
+/// lengths are unchecked.
 public final class LinuxSocket {
   private static final CFunction SOCKET = CFunction.of("socket");
   private static final CFunction SOCKETPAIR = CFunction.of("socketpair");

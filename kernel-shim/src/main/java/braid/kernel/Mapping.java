@@ -188,6 +188,7 @@ public final class Mapping implements AutoCloseable {
   /// reports whether it could. Only for memory that is in use anyway, because this allocates its
   /// pages.
   ///
+  /// @param address native and unchecked
   /// @return true also where the kernel cannot tell (before Linux 5.14)
   public static boolean readable(long address, long length) {
     long first = address & -PAGE_BYTES;

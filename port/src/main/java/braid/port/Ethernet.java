@@ -94,8 +94,8 @@ public final class Ethernet {
 
   /// Makes `frame` one of `bytes` zero bytes with a plain virtio_net_hdr and this Ethernet header.
   public static void write(Frame frame, int bytes, long destination, long source, int type) {
-    frame.plainHeader();
     frame.headLength(bytes);
+    frame.plainHeader();
     long at = frame.head();
     int i = 0;
     for (; i + 8 <= bytes; i += 8) {

@@ -1,6 +1,7 @@
 package braid.port;
 
 import java.util.Arrays;
+import java.util.Objects;
 
 /// One Ethernet frame (without FCS) and its virtio_net_hdr, in native memory.
 ///
@@ -19,6 +20,11 @@ import java.util.Arrays;
 /// gso_size u16, 6 csum_start u16, 8 csum_offset u16, 10 num_buffers u16. It travels with the frame
 /// from end to end; the byte order and layout are those that a TAP with IFF_VNET_HDR and a header
 /// size of 12 reads and writes.
+///
+/// **Bounds.** An offset, length or index that is negative, or reaches beyond the frame's capacity
+/// or its pieces, throws [IndexOutOfBoundsException] and changes nothing. A read between
+/// [#headLength()] and [#headCapacity] is only an assertion. The constructor, [#addPiece] and
+/// [#copyTo] take native addresses, which are unchecked.
 ///
 /// **Thread**: the worker's that holds it. **Lifetime**: until [#release]; the object is reused
 /// afterwards.
@@ -55,7 +61,7 @@ public final class Frame {
 
   private FrameSource source;
   private final long base;
-  private final int capacity;
+  private final int headCapacity;
   private final int piecesMax;
 
   // As long as the longest frame so far needed.
@@ -72,7 +78,7 @@ public final class Frame {
   /// Makes an empty frame over the maker's memory.
   ///
   /// @param source    who gets the frame back
-  /// @param base      native address of own memory, which the maker keeps alive
+  /// @param base      native address of own memory, which the maker keeps alive; unchecked
   /// @param capacity  bytes of own memory, header included; at least [#HEADER_BYTES]
   /// @param piecesMax how many pieces it can carry, 0 to [#PIECES_MAX]
   public Frame(FrameSource source, long base, int capacity, int piecesMax) {
@@ -81,7 +87,7 @@ public final class Frame {
     }
     this.source = source;
     this.base = base;
-    this.capacity = capacity;
+    this.headCapacity = capacity - HEADER_BYTES;
     this.piecesMax = piecesMax;
   }
 
@@ -101,23 +107,42 @@ public final class Frame {
   }
 
   /// The holder is done: memory goes back to the maker.
+  ///
+  /// @throws IllegalStateException when the frame is not held
   public void release() {
-    assert held : "frame released twice";
+    if (!held) {
+      throw notHeld();
+    }
     held = false;
     source.reclaim(this);
   }
 
   /// Releases `frames[from..to)`, in order. Makers take back their frames by runs, which costs less
   /// than one by one.
+  ///
+  /// @throws IllegalStateException when one is not held or is there twice; then none is released
   public static void release(Frame[] frames, int from, int to) {
     for (int i = from; i < to; i++) {
-      assert frames[i].held : "frame released twice";
+      if (!frames[i].held) {
+        throw holdAgain(frames, from, i);
+      }
       frames[i].held = false;
     }
     int i = from;
     while (i < to) {
       i += frames[i].source.reclaim(frames, i, to);
     }
+  }
+
+  private static IllegalStateException holdAgain(Frame[] frames, int from, int to) {
+    for (int i = from; i < to; i++) {
+      frames[i].held = true;
+    }
+    return notHeld();
+  }
+
+  private static IllegalStateException notHeld() {
+    return new IllegalStateException("the frame is not held: it was released or never opened");
   }
 
   /// Who gets the frame back.
@@ -190,12 +215,14 @@ public final class Frame {
 
   /// Most bytes the head can hold.
   public int headCapacity() {
-    return capacity - HEADER_BYTES;
+    return headCapacity;
   }
 
   /// Sets how many bytes of the frame lie in the head, after they were written there.
   public void headLength(int bytes) {
-    assert bytes >= 0 && bytes <= capacity - HEADER_BYTES : bytes;
+    if (bytes < 0 || bytes > headCapacity) {
+      throw outside(0, bytes);
+    }
     headLength = bytes;
   }
 
@@ -211,18 +238,24 @@ public final class Frame {
 
   /// Native address of piece `i`.
   public long pieceAddress(int i) {
-    return pieceAddress[i];
+    return pieceAddress[Objects.checkIndex(i, pieces)];
   }
 
   /// Bytes of piece `i`.
   public int pieceLength(int i) {
-    return pieceLength[i];
+    return pieceLength[Objects.checkIndex(i, pieces)];
   }
 
   /// Appends memory in place. It stays the maker's until release.
   ///
+  /// @param address native and unchecked
+  /// @param length  bytes, not negative
   /// @return false when the frame has no place for another piece
   public boolean addPiece(long address, int length) {
+    // The second limit keeps length() from overflowing.
+    if (length < 0 || length > Integer.MAX_VALUE - headCapacity - piecesBytes) {
+      throw new IndexOutOfBoundsException("a piece cannot have " + length + " bytes");
+    }
     if (pieces == pieceAddress.length && !morePieces()) {
       return false;
     }
@@ -251,64 +284,84 @@ public final class Frame {
     return length + Math.min(length, 4096) + 1024;
   }
 
+  /// The native address of `bytes` bytes of the head that are to be read. The head's length never
+  /// exceeds its capacity, so an ordinary read needs only the comparison with the length.
+  private long toRead(int offset, int bytes) {
+    if (offset < 0 || offset > headLength - bytes) {
+      checkReadBeyondHead(offset, bytes);
+    }
+    return base + HEADER_BYTES + offset;
+  }
+
+  private void checkReadBeyondHead(int offset, int bytes) {
+    long _ = toWrite(offset, bytes);
+    assert false : "a read at " + offset + " ends beyond the head of " + headLength + " bytes";
+  }
+
+  /// The native address of `bytes` bytes of the head that are to be written.
+  private long toWrite(int offset, int bytes) {
+    if (offset < 0 || offset > headCapacity - bytes) {
+      throw outside(offset, bytes);
+    }
+    return base + HEADER_BYTES + offset;
+  }
+
+  private IndexOutOfBoundsException outside(int offset, int bytes) {
+    return new IndexOutOfBoundsException(
+        bytes + " bytes at offset " + offset + " are outside a head of capacity " + headCapacity);
+  }
+
   /// Unsigned byte `offset` of the head.
   public int u8(int offset) {
-    assert offset < headLength : offset;
-    return Memory.getByte(base + HEADER_BYTES + offset) & 0xff;
+    return Memory.getByte(toRead(offset, 1)) & 0xff;
   }
 
   /// Unsigned 16-bit number at `offset` of the head, network order.
   public int u16(int offset) {
-    assert offset + 2 <= headLength : offset;
-    return Short.reverseBytes(Memory.getShort(base + HEADER_BYTES + offset)) & 0xffff;
+    return Short.reverseBytes(Memory.getShort(toRead(offset, 2))) & 0xffff;
   }
 
   /// 32-bit number at `offset` of the head, network order.
   public int i32(int offset) {
-    assert offset + 4 <= headLength : offset;
-    return Integer.reverseBytes(Memory.getInt(base + HEADER_BYTES + offset));
+    return Integer.reverseBytes(Memory.getInt(toRead(offset, 4)));
   }
 
   /// 64-bit number at `offset` of the head, network order.
   public long i64(int offset) {
-    return ((long) i32(offset) << 32) | (i32(offset + 4) & 0xffff_ffffL);
+    return Long.reverseBytes(Memory.getLong(toRead(offset, 8)));
   }
 
   /// 48-bit MAC address at `offset` of the head, as the low bits of a long.
   public long mac(int offset) {
-    assert offset + 6 <= headLength : offset;
     // One load. The two bytes before the address are own memory too, at least the header's.
-    return Long.reverseBytes(Memory.getLong(base + HEADER_BYTES + offset - 2)) & Ethernet.BROADCAST;
+    return Long.reverseBytes(Memory.getLong(toRead(offset, 6) - 2)) & Ethernet.BROADCAST;
   }
 
   /// Writes a byte at `offset` of the head.
   public void put8(int offset, int value) {
-    assert offset < headCapacity() : offset;
-    Memory.putByte(head() + offset, (byte) value);
+    Memory.putByte(toWrite(offset, 1), (byte) value);
   }
 
   /// Writes 16 bits at `offset` of the head, network order.
   public void put16(int offset, int value) {
-    assert offset + 2 <= headCapacity() : offset;
-    Memory.putShort(head() + offset, Short.reverseBytes((short) value));
+    Memory.putShort(toWrite(offset, 2), Short.reverseBytes((short) value));
   }
 
   /// 32 bits.
   public void put32(int offset, int value) {
-    assert offset + 4 <= headCapacity() : offset;
-    Memory.putInt(head() + offset, Integer.reverseBytes(value));
+    Memory.putInt(toWrite(offset, 4), Integer.reverseBytes(value));
   }
 
   /// 64 bits.
   public void put64(int offset, long value) {
-    assert offset + 8 <= headCapacity() : offset;
-    Memory.putLong(head() + offset, Long.reverseBytes(value));
+    Memory.putLong(toWrite(offset, 8), Long.reverseBytes(value));
   }
 
   /// A MAC address.
   public void putMac(int offset, long mac) {
-    put16(offset, (int) (mac >>> 32));
-    put32(offset + 2, (int) mac);
+    long at = toWrite(offset, 6);
+    Memory.putShort(at, Short.reverseBytes((short) (mac >>> 32)));
+    Memory.putInt(at + 2, Integer.reverseBytes((int) mac));
   }
 
   /// Sets the header to "nothing special": no checksum to finish, no GSO, one buffer.
@@ -366,7 +419,7 @@ public final class Frame {
 
   /// Copies header and bytes to native memory, one behind the other.
   ///
-  /// @param to where there is room for [#HEADER_BYTES] and [#length]
+  /// @param to an unchecked native address with room for [#HEADER_BYTES] and [#length]
   public void copyTo(long to) {
     Memory.copy(base, to, HEADER_BYTES + headLength);
     long at = to + HEADER_BYTES + headLength;
@@ -379,9 +432,10 @@ public final class Frame {
   /// Makes this frame one that shares the bytes of `from`: header and the first `own` bytes are
   /// copied, the rest stays where it is and is this frame's pieces. `from` must outlive this use.
   ///
-  /// @param own at most [#headCapacity], so that what is looked at is copied
+  /// @param own at most [#headCapacity] and the head's length in `from`; what is looked at is
+  ///     copied
   public void share(Frame from, int own) {
-    assert own <= from.headLength && own <= headCapacity() : own;
+    Objects.checkFromIndexSize(0, own, Math.min(from.headLength, headCapacity));
     Memory.copy(from.base, base, HEADER_BYTES + own);
     headLength = own;
     boolean room = own == from.headLength || addPiece(from.head() + own, from.headLength - own);

@@ -23,6 +23,9 @@ public final class FramePool implements FrameSource {
   /// @param frameBytes own memory per frame, header included; rounded up to a multiple of 64
   /// @param piecesMax  how many pieces each frame can carry
   public FramePool(MemorySegment memory, int frameBytes, int piecesMax) {
+    if (!memory.isNative()) {
+      throw new IllegalArgumentException("frames need native memory, and this is on the heap");
+    }
     this.memory = memory;
     int stride = strideOf(frameBytes);
     int count = Math.toIntExact(memory.byteSize() / stride);

@@ -4,7 +4,8 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
-/// Native memory by address, without bounds checks.
+/// Native memory by address. Every method is unchecked: a wrong address corrupts or ends the
+/// process.
 ///
 /// Every address was checked before it got here: a guest's addresses are checked against its memory
 /// table when a descriptor chain is taken, once, and only the checked native address travels in a

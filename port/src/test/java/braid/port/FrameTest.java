@@ -112,12 +112,12 @@ class FrameTest {
   void releasingTwiceReadingPastTheHeadAndWritingTooMuchAreBugs() {
     frame.write(new byte[] {1, 2});
     assertThatThrownBy(() -> frame.u16(1)).isInstanceOf(AssertionError.class);
-    assertThatThrownBy(() -> frame.headLength(245)).isInstanceOf(AssertionError.class);
+    assertThatThrownBy(() -> frame.headLength(245)).isInstanceOf(IndexOutOfBoundsException.class);
     assertThatThrownBy(() -> frame.write(new byte[245]))
         .isInstanceOf(IllegalArgumentException.class);
     Frame other = balance.pool.take();
     other.release();
-    assertThatThrownBy(other::release).isInstanceOf(AssertionError.class);
+    assertThatThrownBy(other::release).isInstanceOf(IllegalStateException.class);
   }
 
   @Test

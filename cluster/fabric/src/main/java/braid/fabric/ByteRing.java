@@ -4,6 +4,7 @@ import braid.port.Memory;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.Objects;
 
 /// A pipe of bytes between two threads, over native memory: one puts, one takes, neither waits.
 ///
@@ -14,6 +15,9 @@ import java.lang.invoke.VarHandle;
 /// is released after the last read, so a place is overwritten only after it was read. Each side
 /// keeps the last value it saw of the other's counter and reads it again only when that is not
 /// enough, so the counters' cache lines seldom move between processors.
+///
+/// **Bounds.** An offset or length that is negative, or reaches beyond [#size], throws
+/// [IndexOutOfBoundsException]. The native addresses of [#put] and [#copy] are unchecked.
 ///
 /// **Thread**: the methods under "putting" belong to one thread, those under "taking" to one.
 /// **Ownership**: the memory is the caller's and outlives the ring.
@@ -84,6 +88,7 @@ public final class ByteRing {
 
   /// Puts bytes from native memory; there is room for them.
   public void put(long address, int bytes) {
+    Objects.checkFromIndexSize(0, bytes, size);
     long written = counters[WRITTEN];
     assert bytes <= size - (written - counters[CONSUMED_SEEN]) : "ring overrun";
     int at = (int) written & mask;
@@ -129,6 +134,7 @@ public final class ByteRing {
 
   /// Bytes were written at [#putAddress].
   public void advance(int bytes) {
+    Objects.checkFromIndexSize(0, bytes, size);
     counters[WRITTEN] += bytes;
   }
 
@@ -152,6 +158,7 @@ public final class ByteRing {
 
   /// The 32-bit little-endian number `offset` bytes from here; it was published.
   public int getInt(int offset) {
+    Objects.checkFromIndexSize(offset, Integer.BYTES, size);
     int at = (int) (counters[READ] + offset) & mask;
     if (at <= size - Integer.BYTES) {
       return Memory.getInt(base + at);
@@ -171,6 +178,7 @@ public final class ByteRing {
   /// Copies bytes that lie `offset` bytes from here to native memory, and leaves them; they were
   /// published.
   public void copy(int offset, long to, int bytes) {
+    Objects.checkFromIndexSize(offset, bytes, size);
     int at = (int) (counters[READ] + offset) & mask;
     int first = Math.min(bytes, size - at);
     Memory.copy(base + at, to, first);
@@ -197,6 +205,7 @@ public final class ByteRing {
 
   /// Gives the place of `bytes` bytes back to the putting thread.
   public void consume(int bytes) {
+    Objects.checkFromIndexSize(0, bytes, size);
     long read = counters[READ] + bytes;
     counters[READ] = read;
     LONG.setRelease(counters, CONSUMED, read);

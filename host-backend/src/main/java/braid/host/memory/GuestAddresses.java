@@ -136,6 +136,9 @@ public final class GuestAddresses implements AddressSpace {
     if (table == null) {
       return memory.translate(address, length, write, into);
     }
+    if (length < 0) {
+      return FAULT;
+    }
     int permission = write ? Iotlb.WRITE : Iotlb.READ;
     int result = table.translate(address, length, permission, into);
     if (result != MISS) {

@@ -135,6 +135,9 @@ public final class GuestMemory implements AddressSpace {
 
   @Override
   public int translate(long address, int length, boolean write, Chain into) {
+    if (length < 0) {
+      return FAULT;
+    }
     int i = guestHint;
     if (i >= guestStart.length
         || Long.compareUnsigned(address - guestStart[i], guestSize[i]) >= 0) {
@@ -154,6 +157,9 @@ public final class GuestMemory implements AddressSpace {
 
   @Override
   public long direct(long address, int length, boolean write) {
+    if (length < 0) {
+      return 0;
+    }
     long within = address - lastStart;
     if (Long.compareUnsigned(within, lastSize) < 0 && lastSize - within >= length) {
       return lastNative + within;

@@ -7,6 +7,7 @@ import braid.port.Threads;
 import braid.virtio.ProtocolException;
 import braid.virtio.vhostuser.MemoryRegion;
 import java.lang.foreign.MemorySegment;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -157,7 +158,9 @@ public final class Region {
   /// Brings pages in, and waits until they have come; not for a worker.
   ///
   /// @param offset of the first byte in the region
+  /// @throws IndexOutOfBoundsException when the range is not in the region
   public void bringIn(long offset, long bytes) {
+    Objects.checkFromIndexSize(offset, bytes, place.size);
     boolean _ = Mapping.readable(nativeAddress + offset, bytes);
   }
 

@@ -113,7 +113,8 @@ public record RingPlace(RingFormat format, int size, long descriptor, long drive
       for (Region region : regions) {
         long offset = part.address() - region.userAddress();
         if (Long.compareUnsigned(offset, region.size()) < 0) {
-          region.bringIn(offset, part.bytes());
+          // The front-end chose the address, so the part may reach beyond this region.
+          region.bringIn(offset, Math.min(part.bytes(), region.size() - offset));
         }
       }
     }

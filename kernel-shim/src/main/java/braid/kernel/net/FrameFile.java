@@ -45,7 +45,7 @@ public sealed interface FrameFile extends Wire permits Tap, PacketSocket {
   /// num_buffers is not written.
   ///
   /// @param index      0 to [#READS_MAX] - 1, of no read that is under way
-  /// @param bytes      room at `address`
+  /// @param bytes      room at `address`; both are unchecked, also in [#readNow]
   /// @param completion asks [#bytesRead]
   /// @return the operation, or [IoUring#NONE] when the ring is full
   long read(IoUring ring, int index, long address, int bytes, IoUring.Completion completion);

@@ -3,6 +3,7 @@ package braid.kernel.net;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
+import java.util.Objects;
 
 /// One of the four rings that an AF_XDP socket shares with the kernel.
 ///
@@ -61,12 +62,18 @@ public final class XdpRing {
   }
 
   /// Native address of the entry `i` behind the first of ours, from 0 on and less than [#ours].
+  ///
+  /// @throws IndexOutOfBoundsException when `i` is negative or not less than [#size]
   public long entry(int i) {
+    Objects.checkIndex(i, size);
     return entries + (long) ((index + i) & (size - 1)) * entryBytes;
   }
 
   /// Gives the first `count` of our entries to the kernel.
+  ///
+  /// @throws IndexOutOfBoundsException when `count` is negative or exceeds [#size]
   public void pass(int count) {
+    Objects.checkFromIndexSize(0, count, size);
     index += count;
     INT.setRelease(memory, own, index);
   }

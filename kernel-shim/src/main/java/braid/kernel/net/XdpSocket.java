@@ -41,6 +41,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread**: [#open] the control thread; the rest the worker's. **Ownership**: the UMEM is the
 /// caller's and outlives this.
+///
+/// The `entry` of [#offset], [#length] and [#describe] is a native address, and is unchecked.
 public final class XdpSocket implements Wire {
   /// Bytes of a chunk, the largest that AF_XDP takes: a page.
   public static final int CHUNK_BYTES = 4096;

@@ -31,6 +31,7 @@ public final class Futex {
   }
 
   /// Wakes those who wait for the 32-bit number at `address`. Data path: allocates nothing.
+  /// The address is native and unchecked.
   ///
   /// @return how many, or a negative error number
   public static int wake(long address) {

@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// **Thread**: all methods are the worker's, except [#wake]. Operations queued before [#start], by
 /// the thread that builds the worker, are handed over after it.
 ///
+/// **Addresses** and lengths of operations go to the kernel unchecked.
+///
 /// **Ownership**: memory of an operation stays the caller's and must live until its completion.
 /// [#close] cancels what is in flight and returns when nothing is, so memory may go afterwards. The
 /// descriptor of an operation is held from the moment it is queued until its (last) completion: its

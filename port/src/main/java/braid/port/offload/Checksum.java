@@ -11,6 +11,7 @@ public final class Checksum {
   private Checksum() {}
 
   /// The sum of `bytes` bytes at `address`, not folded, not complemented; at most 64 KiB at a time.
+  /// The address is native and unchecked.
   public static long sum(long address, int bytes) {
     long sum = 0;
     int at = 0;
@@ -48,10 +49,11 @@ public final class Checksum {
   ///
   /// @param start  offset of the first byte that counts, from the Ethernet header
   /// @param offset offset of the field from `start`
-  /// @return false, and nothing changed, when the field does not lie in the frame's own head
+  /// @return false, and nothing changed, when an offset is negative or the field does not lie in
+  ///     the frame's own head
   public static boolean complete(Frame frame, int start, int offset) {
-    int field = start + offset;
-    if (field + 2 > frame.headLength()) {
+    long field = (long) start + offset;
+    if (start < 0 || offset < 0 || field + 2 > frame.headLength()) {
       return false;
     }
     Memory.putShort(frame.head() + field, finish(sum(frame, start)));

@@ -123,12 +123,13 @@ public final class Segmenter {
     int bytes = Math.min(segmentBytes, payloadBytes - payloadDone);
     boolean last = payloadDone + bytes == payloadBytes;
     long to = scratch.head();
-    copyHeaders(to);
     int before = headerBytes + headers.added();
+    // Set first, because it refuses a segment that does not fit.
+    scratch.headLength(before + bytes);
+    copyHeaders(to);
     gather(to + before, bytes);
     built = bytes;
     scratch.plainHeader();
-    scratch.headLength(before + bytes);
     headers.correct(to, index, payloadDone, bytes, last);
     return scratch;
   }

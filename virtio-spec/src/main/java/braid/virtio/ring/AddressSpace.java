@@ -3,6 +3,8 @@ package braid.virtio.ring;
 /// The memory a device may use, as the driver names it: guest-physical addresses, or I/O virtual
 /// ones behind an IOMMU.
 ///
+/// The native addresses that an implementation returns are used unchecked.
+///
 /// **Thread**: the one that owns the [DeviceQueue]; an implementation changes only between two of
 /// its calls.
 public interface AddressSpace {

@@ -7,6 +7,8 @@ package braid.virtio.ring;
 /// A device has native addresses and heads in it, a driver addresses as the device sees them and
 /// its own numbers instead of heads.
 ///
+/// An index outside the burst, or a negative length, throws [IndexOutOfBoundsException].
+///
 /// **Thread**: the one that owns the queue.
 public final class Burst {
   final int[] head;
@@ -45,7 +47,9 @@ public final class Burst {
   /// Makes chain `i` one that a driver offers.
   ///
   /// @param label the driver's number for it
+  /// @param at    where the device sees the buffer; unchecked
   public void offer(int i, int label, long at, int bytes) {
+    Lengths.check(bytes);
     head[i] = label;
     address[i] = at;
     length[i] = bytes;
@@ -55,6 +59,7 @@ public final class Burst {
   ///
   /// @param written bytes that the device wrote
   public void done(int i, int chainHead, int written) {
+    Lengths.check(written);
     head[i] = chainHead;
     length[i] = written;
   }

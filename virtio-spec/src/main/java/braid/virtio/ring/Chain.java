@@ -2,6 +2,7 @@ package braid.virtio.ring;
 
 import braid.virtio.SpecLimits;
 import java.util.Arrays;
+import java.util.Objects;
 
 /// One descriptor chain as native memory: first the pieces the device reads, then those it writes.
 ///
@@ -89,9 +90,11 @@ public final class Chain {
 
   /// Appends a piece of native memory; for implementations of [AddressSpace].
   ///
-  /// @param nativeAddress where it starts
+  /// @param nativeAddress where it starts; unchecked
   /// @param count         bytes, at least 1
+  /// @throws IndexOutOfBoundsException when `count` is negative
   public void append(long nativeAddress, int count) {
+    Lengths.check(count);
     int i = pieces;
     if (i == address.length) {
       address = Arrays.copyOf(address, 2 * i);
@@ -137,13 +140,17 @@ public final class Chain {
   }
 
   /// Native address of piece `i`.
+  ///
+  /// @throws IndexOutOfBoundsException unless `i` is one of the [#pieces]
   public long address(int i) {
-    return address[i];
+    return address[Objects.checkIndex(i, pieces)];
   }
 
   /// Bytes of piece `i`, at least 1.
+  ///
+  /// @throws IndexOutOfBoundsException unless `i` is one of the [#pieces]
   public int length(int i) {
-    return length[i];
+    return length[Objects.checkIndex(i, pieces)];
   }
 
   /// Bytes the device may read, also those whose places are not kept. 0 to

@@ -16,8 +16,11 @@ package braid.virtio.ring;
 /// and [#fault] the reason; the caller notifies the driver by its own means (DEVICE_NEEDS_RESET,
 /// the error eventfd, hanging up).
 ///
-/// **Never** here: exceptions or logging after construction, or allocation but for a chain or table
-/// larger than all before. **Thread**: one, its worker's.
+/// **Bounds.** [#complete] and [#rewind] throw [IndexOutOfBoundsException] for a negative argument,
+/// a head outside the ring, or more chains than there are.
+///
+/// **Never** here: an exception for what the driver does, logging, or allocation after construction
+/// but for a chain or table larger than all before. **Thread**: one, its worker's.
 public sealed interface DeviceQueue permits SplitDeviceQueue, PackedDeviceQueue {
   /// A chain was taken.
   int TAKEN = 1;

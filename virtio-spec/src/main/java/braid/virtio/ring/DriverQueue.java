@@ -16,8 +16,11 @@ package braid.virtio.ring;
 /// After that, or after a device died, [#outstandingTokens] lists the chains that it had accepted
 /// and not given back, in the order of submission.
 ///
-/// **Never** here: allocation, exceptions or logging after construction, except
-/// [#outstandingTokens]. **Thread**: one, its worker's.
+/// **Bounds.** A negative length or count, or a count beyond the arrays or the burst, throws
+/// [IndexOutOfBoundsException] and changes nothing. The addresses of buffers are unchecked.
+///
+/// **Never** here: an exception for what the device does, logging, or allocation after
+/// construction, except in [#outstandingTokens]. **Thread**: one, its worker's.
 public sealed interface DriverQueue permits SplitDriverQueue, PackedDriverQueue {
   /// [#poll]: a chain came back.
   int TAKEN = 1;

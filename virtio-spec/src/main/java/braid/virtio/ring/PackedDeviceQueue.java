@@ -9,6 +9,7 @@ import static braid.virtio.ring.SplitRing.U64;
 import braid.virtio.Feature;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The device half of a packed virtqueue.
@@ -360,7 +361,7 @@ public final class PackedDeviceQueue implements DeviceQueue {
 
   @Override
   public void rewind(int count) {
-    assert count >= 0 && count <= outstanding() : count;
+    Objects.checkFromIndexSize(0, count, outstanding());
     for (int i = 0; i < count; i++) {
       int last = entry(after(next, 2 * size - 1, size), size);
       next = after(next, 2 * size - entries[last], size);
@@ -377,6 +378,8 @@ public final class PackedDeviceQueue implements DeviceQueue {
 
   @Override
   public void complete(int head, int bytes) {
+    Objects.checkIndex(head, size);
+    Lengths.check(bytes);
     done(head, bytes);
     if (!suspended && head == entry(oldest, size)) {
       giveBack();
@@ -385,6 +388,7 @@ public final class PackedDeviceQueue implements DeviceQueue {
 
   @Override
   public void complete(Burst burst, int count) {
+    Objects.checkFromIndexSize(0, count, burst.most());
     int begin = entry(oldest, size);
     int most = suspended ? 0 : Math.min(count, size - begin);
     int i = 0;

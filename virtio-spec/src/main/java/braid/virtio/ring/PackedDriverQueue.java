@@ -9,6 +9,7 @@ import braid.virtio.Feature;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;
 import java.util.Comparator;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -118,6 +119,7 @@ public final class PackedDriverQueue implements DriverQueue {
 
   @Override
   public int add(long[] address, int[] length, int readable, int writing, int label) {
+    Lengths.checkChain(address, length, readable, writing);
     int buffers = readable + writing;
     IndirectTables indirect = tables;
     if (indirect != null && buffers > 1 && buffers <= indirect.entries()) {
@@ -140,6 +142,7 @@ public final class PackedDriverQueue implements DriverQueue {
 
   @Override
   public int addReadable(long address, int length, int label) {
+    Lengths.check(length);
     if (free == 0) {
       return FULL;
     }
@@ -149,6 +152,7 @@ public final class PackedDriverQueue implements DriverQueue {
 
   @Override
   public int addWritable(long address, int length, int label) {
+    Lengths.check(length);
     if (free == 0) {
       return FULL;
     }
@@ -158,6 +162,7 @@ public final class PackedDriverQueue implements DriverQueue {
 
   @Override
   public int add(Burst from, int count, boolean write) {
+    Objects.checkFromIndexSize(0, count, from.most());
     int most = Math.min(count, free);
     int done = 0;
     while (done < most) {

@@ -9,6 +9,7 @@ import static braid.virtio.ring.SplitRing.USED_BYTES;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The device half of a split virtqueue: takes the chains a driver offers and gives them back used.
@@ -331,7 +332,7 @@ public final class SplitDeviceQueue implements DeviceQueue {
 
   @Override
   public void rewind(int count) {
-    assert count >= 0 && count <= outstanding() : count;
+    Objects.checkFromIndexSize(0, count, outstanding());
     int position = next;
     for (int i = 0; i < count; i++) {
       position = (position - 1) & 0xffff;
@@ -347,6 +348,8 @@ public final class SplitDeviceQueue implements DeviceQueue {
 
   @Override
   public void complete(int head, int bytes) {
+    Objects.checkIndex(head, size);
+    Lengths.check(bytes);
     assert state[head] == OUT : "head " + head + " completed twice or never taken";
     int position = oldest;
     if ((order[position & mask] & 0xffff) != head || suspended) {
@@ -360,6 +363,7 @@ public final class SplitDeviceQueue implements DeviceQueue {
 
   @Override
   public void complete(Burst burst, int count) {
+    Objects.checkFromIndexSize(0, count, burst.most());
     int position = oldest;
     int i = 0;
     if (!suspended) {

@@ -16,6 +16,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -113,6 +114,7 @@ public final class SplitDriverQueue implements DriverQueue {
 
   @Override
   public int add(long[] address, int[] length, int readable, int writing, int label) {
+    Lengths.checkChain(address, length, readable, writing);
     int buffers = readable + writing;
     IndirectTables indirect = tables;
     if (indirect != null && buffers > 1 && buffers <= indirect.entries()) {
@@ -143,11 +145,13 @@ public final class SplitDriverQueue implements DriverQueue {
 
   @Override
   public int addReadable(long address, int length, int label) {
+    Lengths.check(length);
     return addOne(address, length & 0xffff_ffffL, 0, label);
   }
 
   @Override
   public int addWritable(long address, int length, int label) {
+    Lengths.check(length);
     return addOne(address, (length & 0xffff_ffffL) | ((long) DESC_WRITE << 32), length, label);
   }
 
@@ -163,6 +167,7 @@ public final class SplitDriverQueue implements DriverQueue {
 
   @Override
   public int add(Burst from, int count, boolean write) {
+    Objects.checkFromIndexSize(0, count, from.most());
     int most = Math.min(count, free);
     long flags = write ? (long) DESC_WRITE << 32 : 0;
     int head = freeHead;
