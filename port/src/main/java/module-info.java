@@ -13,6 +13,7 @@ module braid.port {
       braid.pki;
   exports braid.port.flow;
   exports braid.port.hold to
+      braid.daemon,
       braid.fabric,
       braid.host,
       braid.nic,

@@ -6,6 +6,7 @@ import braid.port.LinkState;
 import braid.port.Memory;
 import braid.port.Port;
 import braid.port.PortCounters;
+import braid.port.hold.DelayedReceiver;
 import braid.port.wake.WakeSource;
 import braid.virtio.ring.DeviceQueue;
 
@@ -45,6 +46,9 @@ public final class QueuePair implements Port {
 
   /// The worker is at work in here; still so after a fault.
   private boolean inside;
+
+  /// See [DelayedReceiver#delayedUntil].
+  private volatile long delayedUntil = DelayedReceiver.NEVER;
 
   /// @param counters the device's, in which this one's are included
   /// @param receive  the queue that the guest receives from
@@ -127,7 +131,25 @@ public final class QueuePair implements Port {
     received.publish(into.stuck());
     transmitted.publish(false);
     into.enforceLimit();
+    noteDelay();
     leave();
+  }
+
+  private void noteDelay() {
+    boolean delayed = into.delayed();
+    if (delayed != (delayedUntil == DelayedReceiver.STILL)) {
+      delayedUntil = delayed ? DelayedReceiver.STILL : clock.nanos();
+    }
+  }
+
+  /// See [DelayedReceiver#delayedUntil]; any thread.
+  long delayedUntil() {
+    return delayedUntil;
+  }
+
+  @Override
+  public int pending() {
+    return into.pending();
   }
 
   @Override
@@ -215,6 +237,7 @@ public final class QueuePair implements Port {
     into.enable(receive.live() && receives);
     boolean up = receive.present() && receives && transmit.present() && transmit.enabled;
     link = up ? LinkState.UP : LinkState.DOWN;
+    noteDelay();
   }
 
   /// Both queues are disabled, and nothing is left to do for them until a kick or a command comes.

@@ -8,6 +8,7 @@ import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.PortCounters;
 import braid.port.flow.FlowKey;
+import braid.port.hold.DelayedReceiver;
 import braid.port.wake.WakeSource;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,10 +32,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// One pair without room holds back all, so that a guest that is a little late loses nothing. After
 /// [ReceivePath#HELD_NANOS] it is *stalled*: until it has room again, its frames are dropped and
-/// counted, and the other pairs get theirs.
+/// counted, and the other pairs get theirs. Time in which the device is delayed does not count.
 ///
 /// **Never**: allocation per frame. **Thread**: the worker's, except [#name] and [#counters].
-final class QueuePairs implements Port, WakeSource {
+final class QueuePairs implements Port, WakeSource, DelayedReceiver {
   private static final int FLOWS = 1024;
 
   private final Port first;
@@ -71,10 +72,11 @@ final class QueuePairs implements Port, WakeSource {
   /// A bit for each of those that is stalled.
   private long stalled;
 
-  /// By pair that is full: when it is stalled.
-  private long[] stalledAt = {};
+  /// By pair that is full: since when.
+  private long[] fullSince = {};
 
   private final IntPredicate idle;
+  private final DelayedReceiver device;
 
   /// How many pairs are polled, from the first on. The others are idle.
   private int polled;
@@ -82,7 +84,9 @@ final class QueuePairs implements Port, WakeSource {
   /// @param first the first pair, whose name and counters all share
   /// @param clock of the worker that has this port
   /// @param idle  whether the pair with this index needs no attention until [#poll] names it
-  QueuePairs(Port first, Clock clock, IntPredicate idle) {
+  /// @param device all pairs together, whichever workers have them
+  QueuePairs(Port first, Clock clock, IntPredicate idle, DelayedReceiver device) {
+    this.device = device;
     this.clock = clock;
     this.idle = idle;
     // The pairs count in counters of their own, so this thread is the only writer.
@@ -98,7 +102,7 @@ final class QueuePairs implements Port, WakeSource {
     pairs[polled - 1] = pair;
     batches = Arrays.copyOf(batches, polled);
     batches[polled - 1] = new Frame[Cable.BATCH];
-    stalledAt = Arrays.copyOf(stalledAt, polled);
+    fullSince = Arrays.copyOf(fullSince, polled);
     inUse = Arrays.copyOf(inUse, polled);
     counts = Arrays.copyOf(counts, polled);
     if (pair instanceof QueuePair queues) {
@@ -253,11 +257,20 @@ final class QueuePairs implements Port, WakeSource {
     }
     if ((full & bit) == 0) {
       full |= bit;
-      stalledAt[pair] = clock.nanos() + ReceivePath.HELD_NANOS;
-    } else if (clock.nanos() >= stalledAt[pair]) {
+      fullSince[pair] = clock.nanos();
+    } else if (clock.nanos() >= stalledAt(pair)) {
       stalled |= bit;
     }
     return (stalled & bit) == 0 ? 0 : Integer.MAX_VALUE;
+  }
+
+  private long stalledAt(int pair) {
+    return ageCountsFrom(fullSince[pair]) + ReceivePath.HELD_NANOS;
+  }
+
+  @Override
+  public long delayedUntil() {
+    return device.delayedUntil();
   }
 
   @Override
@@ -301,7 +314,7 @@ final class QueuePairs implements Port, WakeSource {
     for (int i = 0; i < polled; i++) {
       soonest = Math.min(soonest, pairs[i].deadline());
       if ((full & ~stalled & (1L << i)) != 0) {
-        soonest = Math.min(soonest, stalledAt[i]);
+        soonest = Math.min(soonest, stalledAt(i));
       }
     }
     return soonest;

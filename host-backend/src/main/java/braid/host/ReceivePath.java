@@ -5,6 +5,7 @@ import braid.port.Clock;
 import braid.port.Frame;
 import braid.port.PortCounters;
 import braid.port.Worker;
+import braid.port.hold.DelayedReceiver;
 import braid.port.hold.HoldLimit;
 import braid.virtio.ring.DeviceQueue;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,7 @@ final class ReceivePath implements QueuePath {
   static final long HELD_NANOS = 100_000_000;
 
   /// How long it waits for an IOTLB update.
-  static final long MISSED_NANOS = 1_000_000_000;
+  static final long MISSED_NANOS = DelayedReceiver.DELAY_NANOS_MAX;
 
   private static final int HELD_MAX = 128;
 
@@ -418,6 +419,16 @@ final class ReceivePath implements QueuePath {
     } else if (to != null) {
       to.forget();
     }
+  }
+
+  /// Whether it cannot take frames because it waits for the front-end.
+  boolean delayed() {
+    return paused || (missed && held.count() > 0);
+  }
+
+  /// How many frames wait.
+  int pending() {
+    return held.count();
   }
 
   /// Frames wait, as a rule for buffers.

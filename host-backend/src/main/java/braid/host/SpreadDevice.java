@@ -4,6 +4,7 @@ import braid.port.Port;
 import braid.port.PortCounters;
 import braid.port.ThreadPipe;
 import braid.port.Worker;
+import braid.port.hold.DelayedReceiver;
 import braid.port.wake.Sleeper;
 import braid.port.wake.WakeSource;
 import java.util.Arrays;
@@ -165,7 +166,8 @@ public final class SpreadDevice {
 
   private QueuePairs joinAll(List<ThreadPipe> ends, Worker worker) {
     joined = worker;
-    QueuePairs all = new QueuePairs(pump(ends.getFirst()), worker.clock(), _ -> false);
+    QueuePairs all =
+        new QueuePairs(pump(ends.getFirst()), worker.clock(), _ -> false, this::delayedUntil);
     ends.stream().skip(1).forEach(end -> all.add(pump(end)));
     Part first = parts.getFirst();
     first.run(
@@ -176,6 +178,14 @@ public final class SpreadDevice {
           first.worker.add(control, sleeper);
         });
     return all;
+  }
+
+  private long delayedUntil() {
+    long latest = DelayedReceiver.NEVER;
+    for (int i = 0; i < parts.size(); i++) {
+      latest = Math.max(latest, parts.get(i).device.delayedUntil());
+    }
+    return latest;
   }
 
   /// Starts the pipe of the next pair, and returns its other end.

@@ -9,6 +9,7 @@ import braid.port.Frame;
 import braid.port.Memory;
 import braid.port.Port;
 import braid.port.PortCounters;
+import braid.port.hold.DelayedReceiver;
 import braid.virtio.ProtocolException;
 import braid.virtio.ring.DeviceQueue;
 import braid.virtio.ring.RingFault;
@@ -110,7 +111,8 @@ public final class VhostNetDevice {
     queues.add(controlState);
     this.pauses = new Pauses(clock, queues);
     this.filter = new ReceiveFilter(counters);
-    this.together = new QueuePairs(newPair(), clock, pair -> this.pairs.get(pair).idle());
+    this.together =
+        new QueuePairs(newPair(), clock, pair -> this.pairs.get(pair).idle(), this::delayedUntil);
     while (this.pairs.size() < pairs) {
       addPair();
     }
@@ -230,6 +232,15 @@ public final class VhostNetDevice {
   /// @param index from 0 on
   public QueuePair pair(int index) {
     return pairs.get(index);
+  }
+
+  /// See [DelayedReceiver#delayedUntil]; any thread.
+  long delayedUntil() {
+    long latest = DelayedReceiver.NEVER;
+    for (int i = 0; i < pairs.size(); i++) {
+      latest = Math.max(latest, pairs.get(i).delayedUntil());
+    }
+    return latest;
   }
 
   /// The control queue.

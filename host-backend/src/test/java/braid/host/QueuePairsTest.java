@@ -425,6 +425,18 @@ class QueuePairsTest {
     assertThat(arrived(1)).isEqualTo(FLOWS - first);
   }
 
+  @Test
+  void aQueueThatWaitsForTheFrontEndIsNotTakenForStalled() throws Exception {
+    int base = device.pause(2);
+    assertThat(device.port().room()).isZero();
+
+    clock.advance(Pauses.NANOS_MAX - 1);
+    assertThat(device.port().room()).as("its frames would be dropped").isZero();
+
+    device.start(2, new QueueSetup(guest.place(2), FEATURES, base, null, null));
+    assertThat(device.port().room()).isPositive();
+  }
+
   /// Rings are started again whenever the memory table changes.
   @Test
   void theNumberOfPairsOutlivesARestartOfTheControlQueue() throws Exception {

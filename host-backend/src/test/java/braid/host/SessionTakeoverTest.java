@@ -9,6 +9,8 @@ import braid.host.session.VhostUserEndpoint;
 import braid.kernel.UnixSocket;
 import braid.port.Clock;
 import braid.port.Echo;
+import braid.port.Frame;
+import braid.port.FramePool;
 import braid.port.Memory;
 import braid.virtio.DeviceStatus;
 import braid.virtio.Feature;
@@ -102,6 +104,11 @@ class SessionTakeoverTest {
 
   /// @param more messages that the old back-end sends after those about the session
   private void takeOver(FrontendMessage... more) {
+    takeOver(() -> {}, more);
+  }
+
+  /// @param meanwhile runs when the new back-end has been told, and the old one's rings still run
+  private void takeOver(Runnable meanwhile, FrontendMessage... more) {
     Departure session = endpoint.depart().orElseThrow();
     UnixSocket connection = UnixSocket.of(session.connection().orElseThrow().fd().duplicate());
     List<UnixSocket> ends = UnixSocket.pair();
@@ -115,11 +122,59 @@ class SessionTakeoverTest {
         byte[] bytes = VhostUserCodec.encode(message, false);
         to.send(Arena.ofAuto().allocateFrom(ValueLayout.JAVA_BYTE, bytes), List.of());
       }
+      meanwhile.run();
       orders.complete(session.stop());
       session.start(to);
     }
     session.leave();
     frontEnd.number(new GetFeatures());
+  }
+
+  /// Connects a guest behind an IOMMU, and translates only its rings.
+  private void connectTranslated() {
+    guest = new TestGuest();
+    makeBackEnd();
+    endpoint.start();
+    frontEnd = new TestFrontEnd(node.socket(device), guest);
+    TranslatedSessionTest.start(frontEnd);
+    long offered = guest.accepted(frontEnd.number(new GetFeatures()));
+    frontEnd.send(new SetFeatures(offered & ~Features.of(Feature.HASH_REPORT, Feature.LOG_ALL)));
+    TranslatedSessionTest.map(frontEnd, 0, TestGuest.BUFFERS, 3);
+  }
+
+  @Test
+  void theOldBackEndTakesTranslationsUntilItsRingsStop() {
+    connectTranslated();
+    takeOver(
+        () -> {
+          TranslatedSessionTest.map(frontEnd, 0, TestGuest.BYTES, 3);
+          transmit();
+          until("the echo", () -> !guest.received().isEmpty());
+        });
+  }
+
+  /// The new back-end may be told long before the old one stops, and the rings of such a guest
+  /// start only when the front-end has translated them.
+  @Test
+  void framesWaitForTheTranslationOfTheRingsAfterASlowTakeover() {
+    connectTranslated();
+    takeOver(
+        () -> {
+          until("the pause", () -> node.worker.call(() -> device.pair(0).link().up()));
+          until("its end", () -> !node.worker.call(() -> device.pair(0).link().up()));
+        });
+    FramePool pool = new FramePool(Arena.ofAuto().allocate(FramePool.bytesFor(1, 256)), 256, 0);
+    node.worker.run(
+        () -> {
+          Frame frame = pool.take();
+          frame.write(new byte[60]);
+          device.port().send(new Frame[] {frame}, 1);
+        });
+    assertThat(VhostUserSessionTest.count(device, "tx_drop_link_down")).isZero();
+    guest.post(1, 2048);
+    TranslatedSessionTest.map(frontEnd, 0, TestGuest.BYTES, 3);
+    until("the frame", () -> !guest.received().isEmpty());
+    until("its release", () -> node.worker.call(pool::balanced));
   }
 
   private void transmit() {

@@ -8,13 +8,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /// A session on its way to another process, which replaces this one.
 ///
-/// **Order**: [#connection], [#tell]; the guest's rings still run, and only its front-end waits for
-/// answers. Until then it can [#stay]. Then [#silence], [#stop], [#start], and [#leave].
+/// **Order**: [#connection], [#tell]; the guest's rings still run, and its front-end waits for all
+/// answers but those to IOTLB messages. Until then it can [#stay]. Then [#silence], [#stop],
+/// [#start], and [#leave].
 ///
-/// **Thread**: one control thread; the session's own waits in [#stays].
+/// **Thread**: one control thread; the session's own calls [#share].
 public final class Departure {
   private static final long PATIENCE_SECONDS = 2;
 
@@ -23,22 +25,20 @@ public final class Departure {
   private final CompletableFuture<Optional<UnixSocket>> connection = new CompletableFuture<>();
   private final CompletableFuture<Boolean> decision = new CompletableFuture<>();
 
+  private volatile @Nullable SharedConnection shared;
+
   Departure(VhostUserSession session) {
     this.session = session;
   }
 
-  /// The session's thread: the connection is free. Waits for the decision.
+  /// The session's thread: the connection is free for the other process.
   ///
-  /// @param free empty when the front-end has hung up
-  /// @return true when it goes on here
-  boolean stays(Optional<UnixSocket> free) {
+  /// @param free empty when the front-end has hung up; so is the result then
+  Optional<SharedConnection> share(Optional<UnixSocket> free) {
+    Optional<SharedConnection> made = free.map(socket -> new SharedConnection(socket, decision));
+    shared = made.orElse(null);
     connection.complete(free);
-    boolean here = free.isPresent() && decision.join();
-    if (!here) {
-      // The other process has its own descriptor.
-      free.ifPresent(UnixSocket::close);
-    }
-    return here;
+    return made;
   }
 
   /// The connection to the front-end, once everything that came was answered.
@@ -75,6 +75,10 @@ public final class Departure {
   /// @return the orders of its driver that hold, for [Inherited#orders]
   public List<byte[]> stop() {
     silence();
+    SharedConnection both = shared;
+    if (both != null) {
+      both.stopReading();
+    }
     halted.addAll(session.rings().halt(false));
     return session.rings().standingOrders();
   }

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Two processes.** When a node is replaced while its guests run, the stream ends in the old
 /// process between two messages ([#part]), and the connection goes to the new one. There the stream
-/// begins with what the old process tells ([Inherited]) and goes on with the connection.
+/// begins with what the old process tells ([Inherited]) and goes on with the connection. While
+/// both have the connection, the old one still reads IOTLB messages ([SharedConnection]).
 ///
 /// **Thread**: the session's control thread; [#hangUp] and [#part] any.
 final class FrontEndStream implements AutoCloseable {
@@ -36,6 +37,7 @@ final class FrontEndStream implements AutoCloseable {
   private volatile @Nullable FastCloseRelay relay;
   private @Nullable Inherited inherited;
   private volatile @Nullable Departure parting;
+  private @Nullable SharedConnection shared;
   private volatile boolean over;
 
   /// @param name of the guest
@@ -80,20 +82,32 @@ final class FrontEndStream implements AutoCloseable {
   @Nullable VhostUserHeader next() throws ProtocolException {
     closeFds();
     MemorySegment head = buffer.asSlice(0, VhostUserHeader.BYTES);
-    int got = socket.receiveFully(head, fds);
+    int got = receiveHeader(head);
     while (got == 0) {
       if (!goesOn()) {
         return null;
       }
-      got = socket.receiveFully(head, fds);
+      got = receiveHeader(head);
     }
     requireWhole(got, VhostUserHeader.BYTES);
     VhostUserHeader header = VhostUserHeader.parse(head.asByteBuffer());
     payloadBytes = header.size();
     if (payloadBytes > 0) {
-      requireWhole(socket.receiveFully(payload(), fds), payloadBytes);
+      requireWhole(current().receiveFully(payload(), fds), payloadBytes);
     }
     return header;
+  }
+
+  /// @return 0 when nothing more is to be read from the present socket
+  private int receiveHeader(MemorySegment head) {
+    return shared == null || shared.awaitIotlbMessage(buffer)
+        ? current().receiveFully(head, fds)
+        : 0;
+  }
+
+  /// [#hangUp] must not end a shared connection, so that is never the [#socket].
+  private UnixSocket current() {
+    return shared == null ? socket : shared.socket();
   }
 
   private static void requireWhole(int got, int wanted) throws ProtocolException {
@@ -105,6 +119,12 @@ final class FrontEndStream implements AutoCloseable {
 
   /// The socket has ended; the stream may go on with another.
   private boolean goesOn() {
+    if (shared != null) {
+      Optional<UnixSocket> kept = shared.awaitDecision();
+      shared = null;
+      kept.ifPresent(this::hold);
+      return kept.isPresent();
+    }
     Inherited from = inherited;
     Departure leaving = parting;
     FastCloseRelay before = relay;
@@ -123,11 +143,18 @@ final class FrontEndStream implements AutoCloseable {
     }
     Optional<UnixSocket> connection = before.takeBack();
     before.close();
-    if (!leaving.stays(connection)) {
-      return false;
+    shared = leaving.share(connection).orElse(null);
+    return shared != null;
+  }
+
+  /// The session ends. If a message has broken it during a takeover, this hangs up for both
+  /// processes, and waits until the takeover no longer needs the session.
+  void abandonDeparture() {
+    if (shared != null) {
+      shared.socket().shutdown();
+      shared.awaitDecision().ifPresent(UnixSocket::close);
+      shared = null;
     }
-    connection.ifPresent(this::hold);
-    return connection.isPresent();
   }
 
   /// Whether the present message comes from the process that had the session before, and not from
@@ -154,10 +181,14 @@ final class FrontEndStream implements AutoCloseable {
   /// Sends a message; the payload is void afterwards.
   ///
   /// @param with descriptors, which stay the caller's
-  void send(byte[] bytes, List<Fd> with) {
+  void send(byte[] bytes, List<Fd> with) throws ProtocolException {
     MemorySegment out = buffer.asSlice(0, bytes.length);
     MemorySegment.copy(bytes, 0, out, ValueLayout.JAVA_BYTE, 0, bytes.length);
-    socket.send(out, with);
+    if (shared == null) {
+      socket.send(out, with);
+    } else {
+      shared.reply(out);
+    }
   }
 
   /// Lets the stream end behind the present message, so that another process can go on with it.

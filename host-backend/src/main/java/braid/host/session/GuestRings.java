@@ -116,12 +116,26 @@ final class GuestRings {
   /// @param sending those that the guest transmits to, or the others
   List<Retelling.Halted> halt(boolean sending) {
     List<Retelling.Halted> halted = new ArrayList<>();
-    for (Vring ring : rings) {
-      if (ring.kicked() && device.transmits(ring.index()) == sending) {
-        halted.add(new Retelling.Halted(vrings.number(ring), base(ring), ring.kick()));
+    // The session's thread may be taking a translation.
+    lock().lock();
+    try {
+      for (Vring ring : rings) {
+        if (ring.kicked() && device.transmits(ring.index()) == sending) {
+          halted.add(new Retelling.Halted(vrings.number(ring), base(ring), ring.kick()));
+        }
       }
+    } finally {
+      lock().unlock();
     }
     return halted;
+  }
+
+  /// The old process of a takeover is about to start a ring. Behind an IOMMU the rings first have
+  /// to be translated, so frames wait from now on, however long the takeover has taken.
+  void expectTranslations() {
+    if (Feature.ACCESS_PLATFORM.in(features) && rings.stream().noneMatch(Vring::kicked)) {
+      device.expect();
+    }
   }
 
   /// SET_FEATURES. Rings that run go on with what is negotiated now: the meaning of their addresses

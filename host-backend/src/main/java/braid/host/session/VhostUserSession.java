@@ -122,10 +122,12 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
     } finally {
       rings.lock().unlock();
     }
-    VhostUserHeader header = stream.next();
-    while (header != null) {
-      handle(header, stream.payload(), stream.fds());
-      header = stream.next();
+    try {
+      for (VhostUserHeader header = stream.next(); header != null; header = stream.next()) {
+        handle(header, stream.payload(), stream.fds());
+      }
+    } finally {
+      stream.abandonDeparture();
     }
   }
 
@@ -185,7 +187,7 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
     }
   }
 
-  private void reply(int id, VhostUserReply reply) {
+  private void reply(int id, VhostUserReply reply) throws ProtocolException {
     stream.send(VhostUserCodec.encodeReply(id, reply), enclosed);
     enclosed = List.of();
   }
@@ -300,6 +302,9 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
       }
       case SetVringKick(_, boolean hasFd) -> {
         postcopy.require(ring);
+        if (stream.retold()) {
+          rings.expectTranslations();
+        }
         rings.kick(ring, PeerFds.eventFd(fds, hasFd, clause));
       }
       case SetVringCall(_, boolean hasFd) -> rings.call(ring, PeerFds.doorbell(fds, hasFd, clause));

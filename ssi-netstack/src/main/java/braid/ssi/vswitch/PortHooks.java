@@ -3,6 +3,7 @@ package braid.ssi.vswitch;
 import braid.port.Counter;
 import braid.port.Frame;
 import braid.port.Port;
+import braid.port.hold.DelayedReceiver;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -45,6 +46,12 @@ public final class PortHooks {
   /// Whether [#takeWithoutCarrier] has a frame.
   public static boolean waitsForCarrier(Switch hub) {
     return hub.top().waitsForCarrier();
+  }
+
+  /// Lets a port's frames wait longer while `receiver`, which takes them, is delayed.
+  @SuppressWarnings("exports")
+  public static void allowDelay(Switch hub, String portName, DelayedReceiver receiver) {
+    port(hub, portName).receiver = receiver;
   }
 
   /// The zone in which the switch knows a station; 0 if it does not know it.

@@ -6,6 +6,7 @@ import braid.port.Frame;
 import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.PortCounters;
+import braid.port.hold.DelayedReceiver;
 import braid.port.hold.HoldLimit;
 import braid.port.offload.WireLength;
 import braid.port.wake.WakeSource;
@@ -90,6 +91,9 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
 
   /// See [PortHooks#separateZones]; 0 at the uplink, which is in all.
   byte zone = PortHooks.FIRST_ZONE;
+
+  /// See [PortHooks#allowDelay].
+  DelayedReceiver receiver = () -> DelayedReceiver.NEVER;
 
   /// See [PortHooks#observeRefusals].
   BiConsumer<Frame, Counter> onRefusal = (_, _) -> {};
@@ -455,7 +459,7 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
       expiring = false;
     }
     boolean lagging = hold.update(waiting, waiting == 0 ? 0 : now - since[head], progressed, now);
-    while (waiting > 0 && now >= expiresAt()) {
+    while (waiting > 0 && now >= expiresAt(now)) {
       expiring = true;
       dropStale.add(1);
       pull().release();
@@ -468,10 +472,13 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
   }
 
   /// When the oldest frame is dropped, while there is one.
-  private long expiresAt() {
-    return expiring || hub.hasSeveralPorts()
-        ? since[head] + hub.patience()
-        : Math.max(since[head], takenAt) + Math.max(ONLY_PORT_NANOS, hub.patience());
+  private long expiresAt(long now) {
+    long at =
+        expiring || hub.hasSeveralPorts()
+            ? since[head] + hub.patience()
+            : Math.max(since[head], takenAt) + Math.max(ONLY_PORT_NANOS, hub.patience());
+    // The receiver may belong to another worker, so it is asked only when that matters.
+    return now < at ? at : Math.max(at, receiver.ageCountsFrom(since[head]) + hub.patience());
   }
 
   /// Releases all shared buffers, and drops the oldest frames if there are too few copies. Flooded
@@ -503,6 +510,9 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
         settled++;
       } else if (mayCopy()) {
         replace(at, frame);
+      } else if (receiver.delayedUntil() == DelayedReceiver.STILL) {
+        // It is not the guest's fault, so the whole queue may wait.
+        unshare();
       } else {
         dropFull.add(1);
         pull().release();
@@ -568,7 +578,7 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
     long at = sending.open(now) ? Long.MAX_VALUE : sending.opensAt();
     if (waiting > 0) {
       at = receiving.open(now) ? at : Math.min(at, receiving.opensAt());
-      at = Math.min(at, expiresAt());
+      at = Math.min(at, expiresAt(now));
       at = unshared < waiting ? Math.min(at, hold.deadline(since[head])) : at;
       boolean lent = hub.hasSeveralPorts() && settled < waiting;
       at = lent ? Math.min(at, since[place(settled)] + LENT_NANOS) : at;

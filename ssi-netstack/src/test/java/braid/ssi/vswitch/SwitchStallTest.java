@@ -14,6 +14,7 @@ import braid.port.PipePort;
 import braid.port.Port;
 import braid.port.SimClock;
 import braid.port.ThroughPort;
+import braid.port.hold.DelayedReceiver;
 import java.lang.foreign.Arena;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -175,6 +176,32 @@ class SwitchStallTest {
 
     assertUndisturbed(lan, guest, other, 45);
     assertResumes(lan, guest);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 1000, 256", "false, 1000, 256", "true, 1150, 0"})
+  void aDelayedGuestsFramesWaitForASecond(boolean fromLan, int millis, int kept) {
+    Party neighbour = attach(bond, "neighbour");
+    learnAddresses();
+    guest.framesPerMilli = 0;
+    PortHooks.allowDelay(bond, "guest", () -> DelayedReceiver.STILL);
+
+    (fromLan ? lan : neighbour).offer(guest.mac, 256);
+    run(millis);
+    guest.framesPerMilli = UNLIMITED;
+    run(1);
+
+    assertThat(guest.received).hasSize(kept).isSorted();
+  }
+
+  @Test
+  void aDelayedGuestDoesNotStopItsNeighbour() {
+    Party neighbour = attach(bond, "neighbour");
+    learnAddresses();
+    guest.framesPerMilli = 0;
+    PortHooks.allowDelay(bond, "guest", () -> DelayedReceiver.STILL);
+
+    assertUndisturbed(lan, guest, neighbour, 45);
   }
 
   @ParameterizedTest

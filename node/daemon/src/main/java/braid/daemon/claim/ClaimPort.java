@@ -51,7 +51,7 @@ public final class ClaimPort extends ThroughPort {
     this.ended = ended;
     this.claims = device.counters().shared("claims");
     this.unclaimed = device.counters().shared("rx_drop_unclaimed");
-    guest.devices++;
+    guest.devices.add(this);
   }
 
   /// Whether the guest's frames are delivered to this added device.
@@ -84,7 +84,7 @@ public final class ClaimPort extends ThroughPort {
   /// Leaves the guest.
   public void close() {
     reset();
-    guest.devices--;
+    guest.devices.remove(this);
     if (!added) {
       guest.disconnectKernelNic();
     }

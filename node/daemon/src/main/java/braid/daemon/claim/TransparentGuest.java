@@ -7,6 +7,9 @@ import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.PortCounters;
 import braid.port.ThroughPort;
+import braid.port.hold.DelayedReceiver;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// addresses and one rate, and the LAN does not notice a change of the path.
 ///
 /// **Thread**: the worker.
-public final class TransparentGuest {
-  int devices;
+public final class TransparentGuest implements DelayedReceiver {
+  final List<ClaimPort> devices = new ArrayList<>();
   int claims;
   int tag;
   private @Nullable Port kernelPort;
@@ -33,7 +36,18 @@ public final class TransparentGuest {
 
   /// Whether it has no [ClaimPort].
   public boolean unused() {
-    return devices == 0;
+    return devices.isEmpty();
+  }
+
+  /// The latest delay of its devices, any of which may take the frames of a shared switch port.
+  /// Unlike a single device's, only the worker may ask for it.
+  @Override
+  public long delayedUntil() {
+    long latest = NEVER;
+    for (int i = 0; i < devices.size(); i++) {
+      latest = Math.max(latest, DelayedReceiver.of(devices.get(i).inner()).delayedUntil());
+    }
+    return latest;
   }
 
   private boolean claimed() {

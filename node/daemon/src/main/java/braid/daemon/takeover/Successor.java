@@ -14,6 +14,8 @@ import braid.kernel.LinuxException;
 import braid.kernel.UnixSocket;
 import braid.kernel.net.FrameFile;
 import braid.port.Clock;
+import braid.port.Port;
+import braid.port.hold.DelayedReceiver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -128,7 +130,7 @@ public final class Successor implements AutoCloseable {
     return next;
   }
 
-  /// Everything goes on meanwhile, but front-ends wait for answers.
+  /// Everything goes on meanwhile, but front-ends get answers only to IOTLB messages.
   private void offer() {
     for (NicUnit nic : nics) {
       nic.wire().ifPresent(wire -> offer(Predecessor.key(nic.spec()), wire));
@@ -199,6 +201,7 @@ public final class Successor implements AutoCloseable {
           .flatMap(_ -> InheritedStations.line(guest))
           .ifPresent(line -> to.say(List.of(), line));
     }
+    awaitTranslations();
     bridges.forEach(BridgeUnit::handOver);
     taps().forEach(tap -> tap.hold(true));
     nics.forEach(nic -> nic.hold(true));
@@ -237,7 +240,23 @@ public final class Successor implements AutoCloseable {
     }
   }
 
-  /// Waits for the frames that have left the guests' queues: no other process can send them again.
+  /// Waits, while all traffic still flows, for a moment in which no guest's frames wait for a
+  /// translation. The other guests then do not have to wait for such frames in [#drain].
+  private void awaitTranslations() {
+    long until = Clock.SYSTEM.nanos() + DelayedReceiver.DELAY_NANOS_MAX;
+    while (threads.call(() -> leaving.stream().anyMatch(Successor::delayed))
+        && Clock.SYSTEM.nanos() - until < 0) {
+      Thread.onSpinWait();
+    }
+  }
+
+  private static boolean delayed(Leaving one) {
+    Port device = one.guest.vhost().orElseThrow().port();
+    return DelayedReceiver.of(device).delayedUntil() == DelayedReceiver.STILL;
+  }
+
+  /// Waits for the frames that are between the guests' queues and the switch: no other process
+  /// can send them again.
   private void drain() {
     leaving.forEach(one -> one.guest.liftRateLimit());
     long until = Clock.SYSTEM.nanos() + DRAIN_NANOS;
