@@ -45,18 +45,11 @@ public final class Fd implements AutoCloseable {
   /// The same for those that have no disk behind them.
   private static final Set<Long> IN_MEMORY = Set.of(0x0102_1994L, 0x9584_58f6L, 0x8584_58f6L);
 
-  /// fcntl(2): locks of an open file, not of a process; the C library hides them at first.
-  private static final int F_OFD_SETLK = 37;
-
-  private static final int F_WRLCK = 1;
-  private static final int F_UNLCK = 2;
-  private static final int EACCES = 13;
-
   /// struct flock.
-  private static final int FLOCK_BYTES = 32;
+  private static final int FLOCK_BYTES = Sys.SIZEOF_flock();
 
-  private static final int FLOCK_START = 8;
-  private static final int FLOCK_LENGTH = 16;
+  private static final int FLOCK_START = Sys.OFFSETOF_flock_l_start();
+  private static final int FLOCK_LENGTH = Sys.OFFSETOF_flock_l_len();
 
   private final int number;
 
@@ -253,17 +246,17 @@ public final class Fd implements AutoCloseable {
   /// @return false when it is locked by another who opened the file, also in this process
   /// @throws LinuxException when the kernel refuses for another reason
   public boolean lock(long at) {
-    int result = lock(at, F_WRLCK);
-    if (result == -Sys.EAGAIN() || result == -EACCES) {
+    int result = lock(at, Sys.F_WRLCK());
+    if (result == -Sys.EAGAIN() || result == -Sys.EACCES()) {
       return false;
     }
-    Linux.check(result, "fcntl F_OFD_SETLK", "lock a byte of " + this);
+    Linux.check(result, "fcntl Sys.F_OFD_SETLK()", "lock a byte of " + this);
     return true;
   }
 
   /// Ends a lock, if there is one.
   public void unlock(long at) {
-    int _ = lock(at, F_UNLCK);
+    int _ = lock(at, Sys.F_UNLCK());
   }
 
   private int lock(long at, int kind) {
@@ -272,7 +265,7 @@ public final class Fd implements AutoCloseable {
       lock.set(ValueLayout.JAVA_SHORT, 0, (short) kind);
       lock.set(ValueLayout.JAVA_LONG, FLOCK_START, at);
       lock.set(ValueLayout.JAVA_LONG, FLOCK_LENGTH, 1);
-      return Linux.fcntl(this, F_OFD_SETLK, lock.address());
+      return Linux.fcntl(this, Sys.F_OFD_SETLK(), lock.address());
     }
   }
 

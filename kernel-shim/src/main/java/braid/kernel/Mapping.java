@@ -21,11 +21,6 @@ public final class Mapping implements AutoCloseable {
 
   private static final long PAGE_BYTES = 4096;
 
-  /// asm-generic/mman-common.h.
-  private static final int MADV_DONTDUMP = 16;
-
-  private static final int MADV_NOHUGEPAGE = 15;
-
   private final long address;
   private final long length;
   private final Arena arena = Arena.ofShared();
@@ -42,7 +37,7 @@ public final class Mapping implements AutoCloseable {
   /// The flag belongs to a mapping, so whatever is mapped over a range needs it again.
   private static void excludeFromDumps(long address, long length) {
     // For a range that was just mapped, this fails only when the process has too many mappings.
-    Linux.madvise(address, length, MADV_DONTDUMP);
+    Linux.madvise(address, length, Sys.MADV_DONTDUMP());
   }
 
   /// Maps a part of a file, shared with all who map it, for reading and writing.
@@ -114,7 +109,7 @@ public final class Mapping implements AutoCloseable {
   ///
   /// @param memory begins on a page border
   public static void keepSparse(MemorySegment memory) {
-    Linux.madvise(memory.address(), memory.byteSize(), MADV_NOHUGEPAGE);
+    Linux.madvise(memory.address(), memory.byteSize(), Sys.MADV_NOHUGEPAGE());
   }
 
   /// As [#anonymous], from the pool of huge pages.

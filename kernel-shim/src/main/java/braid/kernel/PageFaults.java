@@ -16,13 +16,13 @@ public final class PageFaults implements AutoCloseable {
   private static final String DEVICE = "/dev/userfaultfd";
 
   /// linux/userfaultfd.h: requests, and the version of the interface.
-  private static final long NEW = 0xaa00;
+  private static final long NEW = Sys.USERFAULTFD_IOC_NEW();
 
-  private static final long API = 0xc018_aa3fL;
-  private static final long REGISTER = 0xc020_aa00L;
-  private static final long UNREGISTER = 0x8010_aa01L;
-  private static final long VERSION = 0xaa;
-  private static final long MISSING = 1;
+  private static final long API = Sys.UFFDIO_API();
+  private static final long REGISTER = Sys.UFFDIO_REGISTER();
+  private static final long UNREGISTER = Sys.UFFDIO_UNREGISTER();
+  private static final long VERSION = Sys.UFFD_API();
+  private static final long MISSING = Sys.UFFDIO_REGISTER_MODE_MISSING();
 
   private final Fd fd;
   private final List<MemorySegment> registered = new ArrayList<>();

@@ -30,19 +30,6 @@ public final class UnixSocket implements AutoCloseable {
   /// Most descriptors taken or given with one message; vhost-user has up to 8.
   public static final int FDS_MAX = 32;
 
-  /// Options of a socket, socket(7): what kind it is.
-  private static final int SO_TYPE = 3;
-
-  private static final int SO_DOMAIN = 39;
-
-  private static final int SO_PEERCRED = 17;
-
-  /// Of recvmsg(2): what is read stays in the socket.
-  private static final int MSG_PEEK = 2;
-
-  /// Of shutdown(2): no more is sent.
-  private static final int SHUT_WR = 1;
-
   /// Most bytes of a path that the kernel takes, without the closing zero.
   private static final int PATH_BYTES_MAX = 107;
 
@@ -88,12 +75,12 @@ public final class UnixSocket implements AutoCloseable {
   /// The descriptor is a Unix socket. Only for those, closing the last descriptor surely returns at
   /// once: TCP may wait for its peer (SO_LINGER).
   public static boolean isUnix(Fd fd) {
-    return option(fd, SO_DOMAIN) == Sys.AF_UNIX();
+    return option(fd, Sys.SO_DOMAIN()) == Sys.AF_UNIX();
   }
 
   /// It is a Unix stream socket, so that [#shutdown] ends every wait on it.
   public static boolean isUnixStream(Fd fd) {
-    return isUnix(fd) && option(fd, SO_TYPE) == Sys.SOCK_STREAM();
+    return isUnix(fd) && option(fd, Sys.SO_TYPE()) == Sys.SOCK_STREAM();
   }
 
   private static int option(Fd fd, int option) {
@@ -127,7 +114,7 @@ public final class UnixSocket implements AutoCloseable {
       MemorySegment length = arena.allocateFrom(ValueLayout.JAVA_INT, (int) peer.byteSize());
       int result =
           LinuxSocket.getsockopt(
-              fd, Sys.SOL_SOCKET(), SO_PEERCRED, peer.address(), length.address());
+              fd, Sys.SOL_SOCKET(), Sys.SO_PEERCRED(), peer.address(), length.address());
       return result < 0 ? -1 : peer.getAtIndex(ValueLayout.JAVA_INT, index);
     }
   }
@@ -228,7 +215,7 @@ public final class UnixSocket implements AutoCloseable {
   public int peek(MemorySegment into) {
     synchronized (incoming) {
       incoming.prepare(into, 0);
-      return receive(MSG_PEEK);
+      return receive(Sys.MSG_PEEK());
     }
   }
 
@@ -310,7 +297,7 @@ public final class UnixSocket implements AutoCloseable {
 
   /// Says that nothing more comes from here; the peer can still send.
   public void endOutput() {
-    int _ = LinuxSocket.shutdown(fd, SHUT_WR);
+    int _ = LinuxSocket.shutdown(fd, Sys.SHUT_WR());
   }
 
   /// The descriptor; stays owned by this.

@@ -42,7 +42,9 @@ class LayoutTest {
 
   private void constant(String name) throws ReflectiveOperationException {
     Number value = (Number) Class.forName(PACKAGE + "Sys").getMethod(name).invoke(null);
-    ours.put(name, value.longValue());
+    // jextract gives an unsigned int of C as an int with the same bits.
+    String asInt = "sizeof(%1$s) > 4 ? (long long)(%1$s) : (int)(%1$s)".formatted(name);
+    ours.put(value instanceof Integer ? asInt : name, value.longValue());
   }
 
   private void struct(String name) throws ReflectiveOperationException {

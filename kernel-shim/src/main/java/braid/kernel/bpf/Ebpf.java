@@ -14,10 +14,10 @@ public final class Ebpf {
   /// Room for the part of `union bpf_attr` that we use; the kernel takes the rest for zeros.
   private static final int ATTRIBUTE_BYTES = 64;
 
-  // linux/errno.h and linux/bpf.h
-  private static final int ENOSYS = 38;
-  private static final int PROG_QUERY = 16;
-  private static final int QUERY_COUNT = 24;
+  private static final int PROG_QUERY = Sys.BPF_PROG_QUERY();
+  private static final int QUERY_COUNT = Sys.OFFSETOF_bpf_attr_query_prog_cnt();
+
+  // linux/bpf.h, since Linux 6.6.
   private static final int TCX_INGRESS = 46;
   private static final int TCX_EGRESS = 47;
 
@@ -32,7 +32,7 @@ public final class Ebpf {
       query.set(ValueLayout.JAVA_INT, 4, ingress ? TCX_INGRESS : TCX_EGRESS);
       int result = Linux.bpf(PROG_QUERY, query.address(), ATTRIBUTE_BYTES);
       // Linux before 6.6 has no tcx, and a kernel may be built without eBPF.
-      if (result == -Sys.EINVAL() || result == -ENOSYS) {
+      if (result == -Sys.EINVAL() || result == -Sys.ENOSYS()) {
         return false;
       }
       Linux.check(result, "bpf BPF_PROG_QUERY", "look for tcx programs");

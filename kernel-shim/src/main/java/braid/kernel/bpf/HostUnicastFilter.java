@@ -1,5 +1,6 @@
 package braid.kernel.bpf;
 
+import braid.kernel.jextract.Sys;
 import braid.port.Ethernet;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -17,19 +18,16 @@ import java.util.stream.LongStream;
 /// bits.
 public final class HostUnicastFilter {
   /// `SO_ATTACH_FILTER` of asm-generic/socket.h, which is `SO_GET_FILTER` when read.
-  public static final int ATTACH = 26;
+  public static final int ATTACH = Sys.SO_ATTACH_FILTER();
 
-  // linux/bpf_common.h, linux/filter.h and linux/if_packet.h.
-  private static final int LOAD_WORD = 0x20; // BPF_LD | BPF_W | BPF_ABS
-  private static final int LOAD_HALF = 0x28; // BPF_LD | BPF_H | BPF_ABS
-  private static final int LOAD_BYTE = 0x30; // BPF_LD | BPF_B | BPF_ABS
-  private static final int JUMP_IF_EQUAL = 0x15; // BPF_JMP | BPF_JEQ | BPF_K
-  private static final int JUMP_IF_SET = 0x45; // BPF_JMP | BPF_JSET | BPF_K
-  private static final int JUMP = 0x05; // BPF_JMP | BPF_JA
-  private static final int RETURN = 0x06; // BPF_RET | BPF_K
-  private static final int PACKET_TYPE = -0x1000 + 4; // SKF_AD_OFF + SKF_AD_PKTTYPE
-  private static final int PACKET_HOST = 0;
-  private static final int PACKET_OUTGOING = 4;
+  private static final int LOAD_WORD = Sys.BPF_LD() | Sys.BPF_W() | Sys.BPF_ABS();
+  private static final int LOAD_HALF = Sys.BPF_LD() | Sys.BPF_H() | Sys.BPF_ABS();
+  private static final int LOAD_BYTE = Sys.BPF_LD() | Sys.BPF_B() | Sys.BPF_ABS();
+  private static final int JUMP_IF_EQUAL = Sys.BPF_JMP() | Sys.BPF_JEQ() | Sys.BPF_K();
+  private static final int JUMP_IF_SET = Sys.BPF_JMP() | Sys.BPF_JSET() | Sys.BPF_K();
+  private static final int JUMP = Sys.BPF_JMP() | Sys.BPF_JA();
+  private static final int RETURN = Sys.BPF_RET() | Sys.BPF_K();
+  private static final int PACKET_TYPE = Sys.SKF_AD_OFF() + Sys.SKF_AD_PKTTYPE();
   private static final int WHOLE_FRAME = -1;
 
   /// A station's first request is answered before the station can be in the filter.
@@ -60,9 +58,9 @@ public final class HostUnicastFilter {
     first.forEach(code::add);
     LongStream.of(
             statement(LOAD_WORD, PACKET_TYPE),
-            jump(JUMP_IF_EQUAL, PACKET_HOST, 0, 1),
+            jump(JUMP_IF_EQUAL, Sys.PACKET_HOST(), 0, 1),
             statement(RETURN, pass ? WHOLE_FRAME : 0),
-            jump(JUMP_IF_EQUAL, PACKET_OUTGOING, 0, 9),
+            jump(JUMP_IF_EQUAL, Sys.PACKET_OUTGOING(), 0, 9),
             statement(LOAD_WORD, Ethernet.SOURCE + LOW),
             jump(JUMP_IF_EQUAL, (int) host, 1, 0),
             statement(RETURN, 0),
@@ -102,7 +100,7 @@ public final class HostUnicastFilter {
       jump(JUMP_IF_EQUAL, (int) alias, 3, 0),
       jump(JUMP_IF_EQUAL, (int) master, 2, 0),
       statement(LOAD_WORD, PACKET_TYPE),
-      jump(JUMP_IF_EQUAL, PACKET_HOST, 0, 4),
+      jump(JUMP_IF_EQUAL, Sys.PACKET_HOST(), 0, 4),
       statement(LOAD_HALF, Ethernet.TYPE),
       jump(JUMP_IF_EQUAL, type, 1, 0),
       jump(JUMP_IF_EQUAL, otherType, 0, 1),

@@ -12,6 +12,7 @@ import static braid.kernel.bpf.StationPrograms.MATCH;
 import static braid.kernel.bpf.StationPrograms.MISS;
 
 import braid.kernel.bpf.StationPrograms.Station;
+import braid.kernel.jextract.Sys;
 import braid.port.Ethernet;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,10 +26,8 @@ import java.util.stream.Stream;
 /// node, which checks them. So are frames with a service tag (802.1ad), which are in no guest's
 /// VLAN.
 public final class OffloadPrograms {
-  // linux/filter.h and linux/if_packet.h
-  private static final int PACKET_TYPE = -0x1000 + 4;
-  private static final int PACKET_OUTGOING = 4;
-  private static final int TAG_TYPE = -0x1000 + 60;
+  private static final int PACKET_TYPE = Sys.SKF_AD_OFF() + Sys.SKF_AD_PKTTYPE();
+  private static final int TAG_TYPE = Sys.SKF_AD_OFF() + Sys.SKF_AD_VLAN_TPID();
 
   private static final int NEXT_HEADER = Ethernet.HEADER_BYTES + 6;
   private static final int TCP = 6;
@@ -82,7 +81,8 @@ public final class OffloadPrograms {
   /// local addresses, and goes on after its end for all others.
   public static List<Long> dropTo(Collection<Station> stations) {
     List<Long> received =
-        List.of(statement(LOAD_WORD, PACKET_TYPE), jump(IF_EQUAL, PACKET_OUTGOING, 0, 1), MISS);
+        List.of(
+            statement(LOAD_WORD, PACKET_TYPE), jump(IF_EQUAL, Sys.PACKET_OUTGOING(), 0, 1), MISS);
     return inverted(join(received, to(stations, List.of())));
   }
 

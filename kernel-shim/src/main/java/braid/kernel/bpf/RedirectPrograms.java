@@ -1,6 +1,7 @@
 package braid.kernel.bpf;
 
 import braid.kernel.Fd;
+import braid.kernel.jextract.Sys;
 import braid.port.Ethernet;
 import java.util.Arrays;
 
@@ -24,30 +25,29 @@ public final class RedirectPrograms {
 
   private static final int TRANSACTION = 18;
 
-  // linux/bpf.h and linux/pkt_cls.h
-  private static final int LOAD_U16 = 0x69;
-  private static final int LOAD_U32 = 0x61;
-  private static final int LOAD_U64 = 0x79;
-  private static final int LOAD_ADDRESS = 0x18;
-  private static final int SET = 0xb7;
-  private static final int COPY = 0xbf;
-  private static final int ADD = 0x07;
-  private static final int STORE_U64 = 0x7a;
-  private static final int IF_NOT_EQUAL = 0x56;
-  private static final int IF_AT_LEAST_REGISTER = 0x3d;
-  private static final int CALL = 0x85;
-  private static final long EXIT = 0x95;
-  private static final int STACK = 10;
-  private static final int MAP_VALUE = 2;
-  private static final int CLONE_REDIRECT = 13;
-  private static final int REDIRECT = 23;
-  private static final int SKB_LOAD_BYTES = 26;
-  private static final int KTIME_GET_COARSE_NS = 160;
-  private static final int SKB_PROTOCOL = 16;
-  private static final int TO_INGRESS = 1;
-  private static final int NEXT_FILTER = -1;
-  private static final int DROP = 2;
-  private static final int STOLEN = 4;
+  private static final int LOAD_U16 = Sys.BPF_LDX() | Sys.BPF_MEM() | Sys.BPF_H();
+  private static final int LOAD_U32 = Sys.BPF_LDX() | Sys.BPF_MEM() | Sys.BPF_W();
+  private static final int LOAD_U64 = Sys.BPF_LDX() | Sys.BPF_MEM() | Sys.BPF_DW();
+  private static final int LOAD_ADDRESS = Sys.BPF_LD() | Sys.BPF_IMM() | Sys.BPF_DW();
+  private static final int SET = Sys.BPF_ALU64() | Sys.BPF_MOV() | Sys.BPF_K();
+  private static final int COPY = Sys.BPF_ALU64() | Sys.BPF_MOV() | Sys.BPF_X();
+  private static final int ADD = Sys.BPF_ALU64() | Sys.BPF_ADD() | Sys.BPF_K();
+  private static final int STORE_U64 = Sys.BPF_ST() | Sys.BPF_MEM() | Sys.BPF_DW();
+  private static final int IF_NOT_EQUAL = Sys.BPF_JMP32() | Sys.BPF_JNE() | Sys.BPF_K();
+  private static final int IF_AT_LEAST_REGISTER = Sys.BPF_JMP() | Sys.BPF_JGE() | Sys.BPF_X();
+  private static final int CALL = Sys.BPF_JMP() | Sys.BPF_CALL();
+  private static final long EXIT = Sys.BPF_JMP() | Sys.BPF_EXIT();
+  private static final int STACK = Sys.BPF_REG_10();
+  private static final int MAP_VALUE = Sys.BPF_PSEUDO_MAP_VALUE();
+  private static final int CLONE_REDIRECT = Sys.BPF_FUNC_clone_redirect();
+  private static final int REDIRECT = Sys.BPF_FUNC_redirect();
+  private static final int SKB_LOAD_BYTES = Sys.BPF_FUNC_skb_load_bytes();
+  private static final int KTIME_GET_COARSE_NS = Sys.BPF_FUNC_ktime_get_coarse_ns();
+  private static final int SKB_PROTOCOL = Sys.OFFSETOF_sk_buff_protocol();
+  private static final int TO_INGRESS = Sys.BPF_F_INGRESS();
+  private static final int NEXT_FILTER = Sys.TC_ACT_UNSPEC();
+  private static final int DROP = Sys.TC_ACT_SHOT();
+  private static final int STOLEN = Sys.TC_ACT_STOLEN();
 
   private RedirectPrograms() {}
 

@@ -3,6 +3,7 @@ package braid.kernel.bpf;
 import static braid.kernel.bpf.HostUnicastFilter.jump;
 import static braid.kernel.bpf.HostUnicastFilter.statement;
 
+import braid.kernel.jextract.Sys;
 import braid.port.Ethernet;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,21 +15,20 @@ import java.util.stream.Stream;
 /// Classic BPF programs that select frames by their addresses, for tc and for packet sockets. Each
 /// element of a program is one `struct sock_filter`. Sets are searched as binary trees.
 public final class StationPrograms {
-  // linux/bpf_common.h and linux/filter.h
-  static final int LOAD_WORD = 0x20;
-  static final int LOAD_HALF = 0x28;
-  static final int LOAD_BYTE = 0x30;
-  private static final int SHIFT_LEFT = 0x64;
-  private static final int AND = 0x54;
-  private static final int OR_X = 0x4c;
-  private static final int A_TO_X = 0x07;
-  private static final int X_TO_A = 0x87;
-  static final int JUMP = 0x05;
-  static final int IF_EQUAL = 0x15;
-  private static final int IF_GREATER = 0x25;
-  static final int IF_SET = 0x45;
-  private static final int RETURN = 0x06;
-  private static final int VLAN_TAG = -0x1000 + 44;
+  static final int LOAD_WORD = Sys.BPF_LD() | Sys.BPF_W() | Sys.BPF_ABS();
+  static final int LOAD_HALF = Sys.BPF_LD() | Sys.BPF_H() | Sys.BPF_ABS();
+  static final int LOAD_BYTE = Sys.BPF_LD() | Sys.BPF_B() | Sys.BPF_ABS();
+  private static final int SHIFT_LEFT = Sys.BPF_ALU() | Sys.BPF_LSH() | Sys.BPF_K();
+  private static final int AND = Sys.BPF_ALU() | Sys.BPF_AND() | Sys.BPF_K();
+  private static final int OR_X = Sys.BPF_ALU() | Sys.BPF_OR() | Sys.BPF_X();
+  private static final int A_TO_X = Sys.BPF_MISC() | Sys.BPF_TAX();
+  private static final int X_TO_A = Sys.BPF_MISC() | Sys.BPF_TXA();
+  static final int JUMP = Sys.BPF_JMP() | Sys.BPF_JA();
+  static final int IF_EQUAL = Sys.BPF_JMP() | Sys.BPF_JEQ() | Sys.BPF_K();
+  private static final int IF_GREATER = Sys.BPF_JMP() | Sys.BPF_JGT() | Sys.BPF_K();
+  static final int IF_SET = Sys.BPF_JMP() | Sys.BPF_JSET() | Sys.BPF_K();
+  private static final int RETURN = Sys.BPF_RET() | Sys.BPF_K();
+  private static final int VLAN_TAG = Sys.SKF_AD_OFF() + Sys.SKF_AD_VLAN_TAG();
 
   static final long MATCH = statement(RETURN, -1);
   static final long MISS = statement(RETURN, 0);

@@ -54,13 +54,9 @@ public final class BridgeBypass {
 
   private static final int HANDLE = 1;
 
-  // linux/rtnetlink.h, linux/if_link.h and linux/if_bridge.h
-  private static final int RTM_SETLINK = 19;
-  private static final int IFLA_PROTINFO = 12;
-  private static final int IFLA_INFO_SLAVE_DATA = 5;
-  private static final int PORT_STATE = 1;
-  private static final byte DISABLED = 0;
-  private static final byte FORWARDING = 3;
+  private static final int PORT_STATE = Sys.IFLA_BRPORT_STATE();
+  private static final byte DISABLED = (byte) Sys.BR_STATE_DISABLED();
+  private static final byte FORWARDING = (byte) Sys.BR_STATE_FORWARDING();
 
   private final Netlink netlink;
   private final Link tap;
@@ -163,7 +159,7 @@ public final class BridgeBypass {
     return slots.stream().noneMatch(slot -> slot.check().attached().isEmpty())
         && ask(NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_ACK(), tap.index())).stream()
             .map(body -> NetlinkMessage.find(body.asSlice(ifinfomsg.sizeof()), Sys.IFLA_LINKINFO()))
-            .map(info -> NetlinkMessage.find(info, IFLA_INFO_SLAVE_DATA))
+            .map(info -> NetlinkMessage.find(info, Sys.IFLA_INFO_SLAVE_DATA()))
             .anyMatch(port -> NetlinkMessage.unsigned(port, PORT_STATE) == DISABLED);
   }
 
@@ -211,10 +207,10 @@ public final class BridgeBypass {
   }
 
   private void portState(byte state) {
-    NetlinkMessage out = NetlinkMessage.bridgePort(RTM_SETLINK, Sys.NLM_F_ACK(), tap.index());
+    NetlinkMessage out = NetlinkMessage.bridgePort(Sys.RTM_SETLINK(), Sys.NLM_F_ACK(), tap.index());
     NetlinkClient.of(netlink)
         .request(
-            out.nested(IFLA_PROTINFO, () -> out.attribute(PORT_STATE, new byte[] {state})),
+            out.nested(Sys.IFLA_PROTINFO(), () -> out.attribute(PORT_STATE, new byte[] {state})),
             "set the state of bridge port " + tap.name());
   }
 }

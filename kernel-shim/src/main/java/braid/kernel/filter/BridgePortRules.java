@@ -22,26 +22,37 @@ import java.util.function.Predicate;
 ///
 /// **Thread**: any.
 public final class BridgePortRules {
-  // linux/netfilter/nf_tables.h and linux/netfilter.h
-  private static final int NETLINK_NETFILTER = 12;
-  private static final int GET_CHAIN = 10 << 8 | 4;
-  private static final int GET_RULE = 10 << 8 | 7;
-  private static final int HEADER_BYTES = 4;
-  private static final int TABLE = 1;
-  private static final int RULE_CHAIN = 2;
-  private static final int RULE_EXPRESSIONS = 4;
-  private static final int CHAIN_NAME = 3;
-  private static final int CHAIN_HOOK = 4;
-  private static final int HOOK_DEVICE = 3;
-  private static final int HOOK_DEVICES = 4;
-  private static final int FAMILY_BRIDGE = 7;
-  private static final Set<Integer> META_INDEX = Set.of(4, 5);
-  private static final Set<Integer> META_NAME = Set.of(6, 7);
+  private static final int GET_CHAIN = Sys.NFNL_SUBSYS_NFTABLES() << 8 | Sys.NFT_MSG_GETCHAIN();
+  private static final int GET_RULE = Sys.NFNL_SUBSYS_NFTABLES() << 8 | Sys.NFT_MSG_GETRULE();
+  private static final int HEADER_BYTES = Sys.SIZEOF_nfgenmsg();
+  private static final int TABLE = Sys.NFTA_RULE_TABLE();
+  private static final int RULE_CHAIN = Sys.NFTA_RULE_CHAIN();
+  private static final int RULE_EXPRESSIONS = Sys.NFTA_RULE_EXPRESSIONS();
+  private static final int CHAIN_NAME = Sys.NFTA_CHAIN_NAME();
+  private static final int CHAIN_HOOK = Sys.NFTA_CHAIN_HOOK();
+  private static final int HOOK_DEVICE = Sys.NFTA_HOOK_DEV();
+  private static final int HOOK_DEVICES = Sys.NFTA_HOOK_DEVS();
+  private static final int FAMILY_BRIDGE = Sys.NFPROTO_BRIDGE();
+  private static final Set<Integer> META_INDEX = Set.of(Sys.NFT_META_IIF(), Sys.NFT_META_OIF());
+  private static final Set<Integer> META_NAME =
+      Set.of(Sys.NFT_META_IIFNAME(), Sys.NFT_META_OIFNAME());
   private static final Map<Integer, String> FAMILIES =
-      Map.of(1, "inet", 2, "ip", 3, "arp", 5, "netdev", FAMILY_BRIDGE, "bridge", 10, "ip6");
+      Map.of(
+          Sys.NFPROTO_INET(),
+          "inet",
+          Sys.NFPROTO_IPV4(),
+          "ip",
+          Sys.NFPROTO_ARP(),
+          "arp",
+          Sys.NFPROTO_NETDEV(),
+          "netdev",
+          FAMILY_BRIDGE,
+          "bridge",
+          Sys.NFPROTO_IPV6(),
+          "ip6");
 
   /// Where `struct xt_physdev_info` has the name of the outgoing port.
-  private static final int PHYSDEV_OUT = 32;
+  private static final int PHYSDEV_OUT = Sys.OFFSETOF_xt_physdev_info_physoutdev();
 
   private BridgePortRules() {}
 
@@ -50,7 +61,7 @@ public final class BridgePortRules {
     List<String> found = new ArrayList<>();
     try (Netlink route = new Netlink();
         NetlinkClient filter =
-            new NetlinkClient(new NetlinkSocket(NETLINK_NETFILTER, 0, "talk to netlink"))) {
+            new NetlinkClient(new NetlinkSocket(Sys.NETLINK_NETFILTER(), 0, "talk to netlink"))) {
       if (BridgeBypass.hasOtherFilters(route, port)) {
         found.add("its tc filters");
       }
@@ -105,8 +116,8 @@ public final class BridgePortRules {
   private static boolean names(MemorySegment rule, Link port) {
     int loaded = -1;
     for (MemorySegment expression : items(attribute(rule, RULE_EXPRESSIONS))) {
-      String kind = NetlinkMessage.string(NetlinkMessage.find(expression, 1));
-      MemorySegment data = NetlinkMessage.find(expression, 2);
+      String kind = NetlinkMessage.string(NetlinkMessage.find(expression, Sys.NFTA_EXPR_NAME()));
+      MemorySegment data = NetlinkMessage.find(expression, Sys.NFTA_EXPR_DATA());
       boolean named =
           switch (kind) {
             case "cmp" -> family(rule) == FAMILY_BRIDGE && compares(data, loaded, port);
@@ -116,14 +127,19 @@ public final class BridgePortRules {
       if (named) {
         return true;
       }
-      loaded = kind.equals("meta") ? Integer.reverseBytes(NetlinkMessage.unsigned(data, 2)) : -1;
+      loaded =
+          kind.equals("meta")
+              ? Integer.reverseBytes(NetlinkMessage.unsigned(data, Sys.NFTA_META_KEY()))
+              : -1;
     }
     return false;
   }
 
   /// A name without its closing zero is a prefix.
   private static boolean compares(MemorySegment comparison, int loaded, Link port) {
-    MemorySegment value = NetlinkMessage.find(NetlinkMessage.find(comparison, 3), 1);
+    MemorySegment value =
+        NetlinkMessage.find(
+            NetlinkMessage.find(comparison, Sys.NFTA_CMP_DATA()), Sys.NFTA_DATA_VALUE());
     if (META_INDEX.contains(loaded)) {
       return NetlinkMessage.number(value, 0) == port.index();
     }
@@ -135,8 +151,9 @@ public final class BridgePortRules {
   }
 
   private static boolean physdev(MemorySegment match, Link port) {
-    MemorySegment info = NetlinkMessage.find(match, 3);
-    return NetlinkMessage.string(NetlinkMessage.find(match, 1)).equals("physdev")
+    MemorySegment info = NetlinkMessage.find(match, Sys.NFTA_MATCH_INFO());
+    return NetlinkMessage.string(NetlinkMessage.find(match, Sys.NFTA_MATCH_NAME()))
+            .equals("physdev")
         && info.byteSize() >= PHYSDEV_OUT + Sys.IFNAMSIZ()
         && List.of(0, PHYSDEV_OUT).stream()
             .map(at -> NetlinkMessage.string(info.asSlice(at, Sys.IFNAMSIZ())))

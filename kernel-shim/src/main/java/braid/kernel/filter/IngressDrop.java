@@ -20,15 +20,9 @@ import java.lang.foreign.MemorySegment;
 /// **Thread**: that of the [Netlink]. **Errors**: [LinuxException] when the kernel refuses; it
 /// needs `sch_ingress` and `cls_bpf`.
 public final class IngressDrop {
-  // linux/rtnetlink.h, linux/pkt_sched.h, linux/pkt_cls.h and linux/bpf_common.h.
-  private static final int RTM_DELTFILTER = 45;
-  private static final int CLSACT_INGRESS = 0xffff_fff2;
-  private static final int TCA_BPF_OPS_LEN = 4;
-  private static final int TCA_BPF_OPS = 5;
-  private static final int TCA_BPF_FLAGS = 8;
-  private static final int TCA_BPF_FLAG_ACT_DIRECT = 1;
-  private static final int BPF_RET_K = 6;
-  private static final int TC_ACT_SHOT = 2;
+  private static final int CLSACT_INGRESS =
+      (Sys.TC_H_CLSACT() & Sys.TC_H_MAJ_MASK()) | Sys.TC_H_MIN_INGRESS();
+  private static final int BPF_RET_K = Sys.BPF_RET() | Sys.BPF_K();
 
   /// Identifies our filter; tc itself assigns priorities from 49152 down.
   private static final int PRIORITY = 47_009;
@@ -44,15 +38,17 @@ public final class IngressDrop {
     int options = filter.open(TcMessages.TCA_OPTIONS);
     // One struct sock_filter: the code with two jump offsets of 0, and the operand.
     filter
-        .attribute(TCA_BPF_OPS_LEN, MemorySegment.ofArray(new short[] {1}))
-        .attribute(TCA_BPF_OPS, MemorySegment.ofArray(new int[] {BPF_RET_K, TC_ACT_SHOT}))
-        .attribute(TCA_BPF_FLAGS, MemorySegment.ofArray(new int[] {TCA_BPF_FLAG_ACT_DIRECT}));
+        .attribute(Sys.TCA_BPF_OPS_LEN(), MemorySegment.ofArray(new short[] {1}))
+        .attribute(
+            Sys.TCA_BPF_OPS(), MemorySegment.ofArray(new int[] {BPF_RET_K, Sys.TC_ACT_SHOT()}))
+        .attribute(
+            Sys.TCA_BPF_FLAGS(), MemorySegment.ofArray(new int[] {Sys.TCA_BPF_FLAG_ACT_DIRECT()}));
     NetlinkClient.of(netlink).request(filter.close(options), tried);
   }
 
   /// Removes the filter if it is there. The qdisc stays, and does nothing without filters.
   public static void remove(Netlink netlink, Link link) {
-    NetlinkMessage message = new NetlinkMessage(RTM_DELTFILTER, Sys.NLM_F_ACK());
+    NetlinkMessage message = new NetlinkMessage(Sys.RTM_DELTFILTER(), Sys.NLM_F_ACK());
     MemorySegment body =
         MemorySegment.ofArray(new int[] {0, link.index(), 0, CLSACT_INGRESS, PRIORITY << 16});
     message.body(body.byteSize()).copyFrom(body);

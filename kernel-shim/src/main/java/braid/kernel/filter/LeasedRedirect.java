@@ -5,6 +5,7 @@ import braid.kernel.Mapping;
 import braid.kernel.bpf.Ebpf;
 import braid.kernel.bpf.RedirectPrograms;
 import braid.kernel.filter.TrafficControl.Hook;
+import braid.kernel.jextract.Sys;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
 import braid.kernel.net.Tap;
@@ -23,10 +24,9 @@ public final class LeasedRedirect implements AutoCloseable {
   /// Identifies the filters, also in braid-guest-transparent.service. tc puts others before it.
   static final int PRIORITY = 65_073;
 
-  // linux/bpf.h
-  private static final int MAP_TYPE_ARRAY = 2;
-  private static final int MAP_MMAPABLE = 1 << 10;
-  private static final int PROGRAM_TYPE_CLASSIFIER = 3;
+  private static final int MAP_TYPE_ARRAY = Sys.BPF_MAP_TYPE_ARRAY();
+  private static final int MAP_MMAPABLE = Sys.BPF_F_MMAPABLE();
+  private static final int PROGRAM_TYPE_CLASSIFIER = Sys.BPF_PROG_TYPE_SCHED_CLS();
   private static final VarHandle LONG = ValueLayout.JAVA_LONG.varHandle();
 
   private final Netlink netlink;

@@ -25,11 +25,7 @@ public final class ReceiveVeth {
 
   private static final String EXIT = "brd-oo";
 
-  // linux/veth.h and linux/if_link.h
-  private static final int VETH_INFO_PEER = 1;
-  private static final int IFLA_AF_SPEC = 26;
-  private static final int IFLA_INET6_ADDR_GEN_MODE = 8;
-  private static final byte NO_ADDRESS = 1;
+  private static final byte NO_ADDRESS = (byte) Sys.IN6_ADDR_GEN_MODE_NONE();
   private static final int MTU = 65_535;
 
   private ReceiveVeth() {}
@@ -74,7 +70,7 @@ public final class ReceiveVeth {
             .attribute(Sys.IFLA_MTU(), MTU);
     int info = out.open(Sys.IFLA_LINKINFO());
     int data = out.attribute(Sys.IFLA_INFO_KIND(), "veth").open(Sys.IFLA_INFO_DATA());
-    int peer = out.open(VETH_INFO_PEER);
+    int peer = out.open(Sys.VETH_INFO_PEER());
     var _ = out.body(ifinfomsg.sizeof());
     out.attribute(Sys.IFLA_IFNAME(), EXIT + tap.index()).attribute(Sys.IFLA_MTU(), MTU);
     NetlinkClient.of(netlink)
@@ -94,9 +90,11 @@ public final class ReceiveVeth {
 
   private static void preventIpv6Addresses(Netlink netlink, Link link) {
     NetlinkMessage out = NetlinkMessage.link(Sys.RTM_NEWLINK(), Sys.NLM_F_ACK(), link.index());
-    int families = out.open(IFLA_AF_SPEC);
+    int families = out.open(Sys.IFLA_AF_SPEC());
     int ipv6 = out.open(Sys.AF_INET6());
-    out.attribute(IFLA_INET6_ADDR_GEN_MODE, new byte[] {NO_ADDRESS}).close(ipv6).close(families);
+    out.attribute(Sys.IFLA_INET6_ADDR_GEN_MODE(), new byte[] {NO_ADDRESS})
+        .close(ipv6)
+        .close(families);
     try {
       NetlinkClient.of(netlink).request(out, "keep IPv6 addresses from " + link.name());
     } catch (LinuxException _) {

@@ -20,9 +20,6 @@ import java.util.Locale;
 ///
 /// **Thread**: that of the [Netlink]. **Errors**: [braid.kernel.LinuxException].
 public final class RedirectObstacles {
-  // linux/if_link.h
-  private static final int IFLA_XDP = 43;
-  private static final int IFLA_XDP_ATTACHED = 2;
 
   private RedirectObstacles() {}
 
@@ -63,8 +60,9 @@ public final class RedirectObstacles {
             "look for an XDP program on " + link.name(),
             ArrayList<Boolean>::new,
             (found, body) -> {
-              MemorySegment xdp = NetlinkMessage.find(body.asSlice(ifinfomsg.sizeof()), IFLA_XDP);
-              found.add(NetlinkMessage.unsigned(xdp, IFLA_XDP_ATTACHED) != 0);
+              MemorySegment xdp =
+                  NetlinkMessage.find(body.asSlice(ifinfomsg.sizeof()), Sys.IFLA_XDP());
+              found.add(NetlinkMessage.unsigned(xdp, Sys.IFLA_XDP_ATTACHED()) != 0);
             })
         .contains(true);
   }

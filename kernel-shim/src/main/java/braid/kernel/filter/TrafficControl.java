@@ -24,33 +24,18 @@ import java.util.function.Function;
 /// @param index   of the interface
 /// @param name    of the interface, for messages
 record TrafficControl(Netlink netlink, int index, String name) {
-  // linux/rtnetlink.h, linux/pkt_sched.h and linux/pkt_cls.h
-  private static final int RTM_NEWQDISC = 36;
-  private static final int RTM_DELQDISC = 37;
-  private static final int RTM_GETQDISC = 38;
-  private static final int RTM_NEWTFILTER = 44;
-  private static final int RTM_DELTFILTER = 45;
-  private static final int RTM_GETTFILTER = 46;
-  private static final int TC_H_CLSACT = 0xffff_fff1;
-  private static final int TCMSG_BYTES = 20;
-  private static final int TCM_IFINDEX = 4;
-  private static final int TCM_PARENT = 12;
-  private static final int TCA_KIND = 1;
-  private static final int TCA_BPF_ACT = 1;
-  private static final int TCA_BPF_OPS_LEN = 4;
-  private static final int TCA_BPF_OPS = 5;
-  private static final int TCA_BPF_FD = 6;
-  private static final int TCA_BPF_FLAGS = 8;
-  private static final int DIRECT_ACTION = 1;
-  private static final int EVERY_PROTOCOL = 0x0300;
+  private static final int TCMSG_BYTES = Sys.SIZEOF_tcmsg();
+  private static final int TCM_IFINDEX = Sys.OFFSETOF_tcmsg_tcm_ifindex();
+  private static final int TCM_PARENT = Sys.OFFSETOF_tcmsg_tcm_parent();
+  private static final int DIRECT_ACTION = Sys.TCA_BPF_FLAG_ACT_DIRECT();
+  private static final int EVERY_PROTOCOL = Sys.ETH_P_ALL() << 8;
   private static final int HANDLE = 1;
   private static final int MESSAGE_BYTES = 512;
-  private static final int TC_H_ROOT = -1;
-  private static final int TCM_HANDLE = 8;
-  private static final int TCM_INFO = 16;
+  private static final int TCM_HANDLE = Sys.OFFSETOF_tcmsg_tcm_handle();
+  private static final int TCM_INFO = Sys.OFFSETOF_tcmsg_tcm_info();
 
   /// `TCA_OPTIONS`, `TCA_BPF_ACT`, the first action, `TCA_ACT_STATS` and `TCA_STATS_BASIC`.
-  private static final List<Integer> PATH_TO_STATS = List.of(2, TCA_BPF_ACT, 1, 4, 1);
+  private static final List<Integer> PATH_TO_STATS = List.of(2, Sys.TCA_BPF_ACT(), 1, 4, 1);
 
   /// Where a filter sees frames.
   enum Hook {
@@ -76,18 +61,18 @@ record TrafficControl(Netlink netlink, int index, String name) {
 
   /// Whether somebody has replaced the root qdisc. The kernel's default has no handle.
   boolean hasOwnRootQdisc() {
-    return qdiscs(TC_H_ROOT, body -> body.get(ValueLayout.JAVA_INT, TCM_HANDLE)).stream()
+    return qdiscs(Sys.TC_H_ROOT(), body -> body.get(ValueLayout.JAVA_INT, TCM_HANDLE)).stream()
         .anyMatch(handle -> handle != 0);
   }
 
   /// The kind of the qdisc in the place of `clsact`; empty when there is none.
   String qdisc() {
-    return kindAt(TC_H_CLSACT);
+    return kindAt(Sys.TC_H_CLSACT());
   }
 
   /// Whether the root qdisc is `noqueue`, which gives each frame straight to the driver.
   boolean hasNoQueue() {
-    return kindAt(TC_H_ROOT).equals("noqueue");
+    return kindAt(Sys.TC_H_ROOT()).equals("noqueue");
   }
 
   /// Replaces the default root qdisc by `noqueue`. The kernel refuses to replace any other.
@@ -96,7 +81,8 @@ record TrafficControl(Netlink netlink, int index, String name) {
       int flags = Sys.NLM_F_ACK() | Sys.NLM_F_CREATE() | Sys.NLM_F_EXCL();
       NetlinkClient.of(netlink)
           .request(
-              message(RTM_NEWQDISC, flags, 0, TC_H_ROOT, 0, 0).attribute(TCA_KIND, "noqueue"),
+              message(Sys.RTM_NEWQDISC(), flags, 0, Sys.TC_H_ROOT(), 0, 0)
+                  .attribute(Sys.TCA_KIND(), "noqueue"),
               "remove the queue of " + name);
     }
   }
@@ -104,7 +90,9 @@ record TrafficControl(Netlink netlink, int index, String name) {
   private String kindAt(int parent) {
     return qdiscs(
             parent,
-            body -> NetlinkMessage.string(NetlinkMessage.find(body.asSlice(TCMSG_BYTES), TCA_KIND)))
+            body ->
+                NetlinkMessage.string(
+                    NetlinkMessage.find(body.asSlice(TCMSG_BYTES), Sys.TCA_KIND())))
         .stream()
         .findFirst()
         .orElse("");
@@ -115,7 +103,7 @@ record TrafficControl(Netlink netlink, int index, String name) {
   private <T> List<T> qdiscs(int parent, Function<MemorySegment, T> property) {
     return NetlinkClient.of(netlink)
         .list(
-            NetlinkMessage.all(RTM_GETQDISC, TCMSG_BYTES, 0),
+            NetlinkMessage.all(Sys.RTM_GETQDISC(), TCMSG_BYTES, 0),
             "read the qdisc of " + name,
             ArrayList<T>::new,
             (found, body) -> {
@@ -143,7 +131,7 @@ record TrafficControl(Netlink netlink, int index, String name) {
     if (qdisc().equals("clsact") && !hasFilters(Hook.INGRESS) && !hasFilters(Hook.EGRESS)) {
       NetlinkClient.of(netlink)
           .request(
-              message(RTM_DELQDISC, Sys.NLM_F_ACK(), 0, TC_H_CLSACT, 0, 0),
+              message(Sys.RTM_DELQDISC(), Sys.NLM_F_ACK(), 0, Sys.TC_H_CLSACT(), 0, 0),
               "remove the clsact qdisc of " + name);
     }
   }
@@ -175,7 +163,7 @@ record TrafficControl(Netlink netlink, int index, String name) {
   private List<Filter> filters(int parent) {
     return NetlinkClient.of(netlink)
         .list(
-            message(RTM_GETTFILTER, Sys.NLM_F_DUMP(), 0, parent, 0, 0),
+            message(Sys.RTM_GETTFILTER(), Sys.NLM_F_DUMP(), 0, parent, 0, 0),
             "list the tc filters of " + name,
             ArrayList<Filter>::new,
             (all, body) -> all.add(parse(body)));
@@ -183,7 +171,7 @@ record TrafficControl(Netlink netlink, int index, String name) {
 
   private static Filter parse(MemorySegment body) {
     MemorySegment stats = body.asSlice(TCMSG_BYTES);
-    boolean bpf = NetlinkMessage.string(NetlinkMessage.find(stats, TCA_KIND)).equals("bpf");
+    boolean bpf = NetlinkMessage.string(NetlinkMessage.find(stats, Sys.TCA_KIND())).equals("bpf");
     for (int type : PATH_TO_STATS) {
       stats = bpf ? NetlinkMessage.find(stats, type) : MemorySegment.NULL;
     }
@@ -201,7 +189,8 @@ record TrafficControl(Netlink netlink, int index, String name) {
     try {
       NetlinkClient.of(netlink)
           .request(
-              filter(RTM_GETTFILTER, 0, hook, priority, HANDLE, 0), "read a tc filter of " + name);
+              filter(Sys.RTM_GETTFILTER(), 0, hook, priority, HANDLE, 0),
+              "read a tc filter of " + name);
       return true;
     } catch (LinuxException e) {
       unlessAbsent(e);
@@ -219,16 +208,16 @@ record TrafficControl(Netlink netlink, int index, String name) {
     long[] code = program.stream().mapToLong(Long::longValue).toArray();
     NetlinkMessage out =
         filter(
-            RTM_NEWTFILTER,
+            Sys.RTM_NEWTFILTER(),
             Sys.NLM_F_CREATE() | Sys.NLM_F_REPLACE(),
             hook,
             priority,
             handle,
             code.length * Long.BYTES);
     int options = out.open(TcMessages.TCA_OPTIONS);
-    out.attribute(TCA_BPF_OPS_LEN, MemorySegment.ofArray(new short[] {(short) code.length}))
-        .attribute(TCA_BPF_OPS, MemorySegment.ofArray(code));
-    int list = out.open(TCA_BPF_ACT);
+    out.attribute(Sys.TCA_BPF_OPS_LEN(), MemorySegment.ofArray(new short[] {(short) code.length}))
+        .attribute(Sys.TCA_BPF_OPS(), MemorySegment.ofArray(code));
+    int list = out.open(Sys.TCA_BPF_ACT());
     for (int i = 0; i < actions.length; i++) {
       actions[i].write(out, i + 1);
     }
@@ -238,9 +227,15 @@ record TrafficControl(Netlink netlink, int index, String name) {
   /// Adds or replaces a filter that is an eBPF program in direct-action mode.
   void put(Hook hook, int priority, Fd program) {
     NetlinkMessage out =
-        filter(RTM_NEWTFILTER, Sys.NLM_F_CREATE() | Sys.NLM_F_REPLACE(), hook, priority, HANDLE, 0);
+        filter(
+            Sys.RTM_NEWTFILTER(),
+            Sys.NLM_F_CREATE() | Sys.NLM_F_REPLACE(),
+            hook,
+            priority,
+            HANDLE,
+            0);
     int options = out.open(TcMessages.TCA_OPTIONS);
-    out.attribute(TCA_BPF_FD, program.number()).attribute(TCA_BPF_FLAGS, DIRECT_ACTION);
+    out.attribute(Sys.TCA_BPF_FD(), program.number()).attribute(Sys.TCA_BPF_FLAGS(), DIRECT_ACTION);
     NetlinkClient.of(netlink).request(out.close(options), "add a tc filter to " + name);
   }
 
@@ -254,8 +249,8 @@ record TrafficControl(Netlink netlink, int index, String name) {
     try {
       NetlinkClient.of(netlink)
           .request(
-              message(RTM_DELTFILTER, Sys.NLM_F_ACK(), handle, hook.parent, priority << 16, 0)
-                  .attribute(TCA_KIND, "bpf"),
+              message(Sys.RTM_DELTFILTER(), Sys.NLM_F_ACK(), handle, hook.parent, priority << 16, 0)
+                  .attribute(Sys.TCA_KIND(), "bpf"),
               "remove a tc filter of " + name);
     } catch (LinuxException e) {
       unlessAbsent(e);
@@ -273,7 +268,7 @@ record TrafficControl(Netlink netlink, int index, String name) {
       int type, int flags, Hook hook, int priority, int handle, int moreBytes) {
     int info = priority << 16 | EVERY_PROTOCOL;
     return message(type, flags | Sys.NLM_F_ACK(), handle, hook.parent, info, moreBytes)
-        .attribute(TCA_KIND, "bpf");
+        .attribute(Sys.TCA_KIND(), "bpf");
   }
 
   private NetlinkMessage message(

@@ -104,6 +104,15 @@ public class Sys extends Sys$shared {
     public static int ENOMEM() {
         return ENOMEM;
     }
+    private static final int EACCES = (int)13L;
+    /**
+     * {@snippet lang=c :
+     * #define EACCES 13
+     * }
+     */
+    public static int EACCES() {
+        return EACCES;
+    }
     private static final int EFAULT = (int)14L;
     /**
      * {@snippet lang=c :
@@ -148,6 +157,24 @@ public class Sys extends Sys$shared {
      */
     public static int EINVAL() {
         return EINVAL;
+    }
+    private static final int EPIPE = (int)32L;
+    /**
+     * {@snippet lang=c :
+     * #define EPIPE 32
+     * }
+     */
+    public static int EPIPE() {
+        return EPIPE;
+    }
+    private static final int ENOSYS = (int)38L;
+    /**
+     * {@snippet lang=c :
+     * #define ENOSYS 38
+     * }
+     */
+    public static int ENOSYS() {
+        return ENOSYS;
     }
     private static final int ETIME = (int)62L;
     /**
@@ -275,6 +302,15 @@ public class Sys extends Sys$shared {
     public static int O_NONBLOCK() {
         return O_NONBLOCK;
     }
+    private static final int F_OFD_SETLK = (int)37L;
+    /**
+     * {@snippet lang=c :
+     * #define F_OFD_SETLK 37
+     * }
+     */
+    public static int F_OFD_SETLK() {
+        return F_OFD_SETLK;
+    }
     private static final int F_GETFL = (int)3L;
     /**
      * {@snippet lang=c :
@@ -320,6 +356,24 @@ public class Sys extends Sys$shared {
     public static int F_DUPFD_CLOEXEC() {
         return F_DUPFD_CLOEXEC;
     }
+    private static final int F_WRLCK = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * #define F_WRLCK 1
+     * }
+     */
+    public static int F_WRLCK() {
+        return F_WRLCK;
+    }
+    private static final int F_UNLCK = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * #define F_UNLCK 2
+     * }
+     */
+    public static int F_UNLCK() {
+        return F_UNLCK;
+    }
     private static final int F_SEAL_SEAL = (int)1L;
     /**
      * {@snippet lang=c :
@@ -355,6 +409,15 @@ public class Sys extends Sys$shared {
      */
     public static int POLLIN() {
         return POLLIN;
+    }
+    private static final int POLLOUT = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * #define POLLOUT 4
+     * }
+     */
+    public static int POLLOUT() {
+        return POLLOUT;
     }
     private static final int MAP_NORESERVE = (int)16384L;
     /**
@@ -446,6 +509,24 @@ public class Sys extends Sys$shared {
     public static int MADV_HUGEPAGE() {
         return MADV_HUGEPAGE;
     }
+    private static final int MADV_NOHUGEPAGE = (int)15L;
+    /**
+     * {@snippet lang=c :
+     * #define MADV_NOHUGEPAGE 15
+     * }
+     */
+    public static int MADV_NOHUGEPAGE() {
+        return MADV_NOHUGEPAGE;
+    }
+    private static final int MADV_DONTDUMP = (int)16L;
+    /**
+     * {@snippet lang=c :
+     * #define MADV_DONTDUMP 16
+     * }
+     */
+    public static int MADV_DONTDUMP() {
+        return MADV_DONTDUMP;
+    }
     private static final int MADV_POPULATE_READ = (int)22L;
     /**
      * {@snippet lang=c :
@@ -500,6 +581,15 @@ public class Sys extends Sys$shared {
     public static int SOL_SOCKET() {
         return SOL_SOCKET;
     }
+    private static final int SO_TYPE = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * #define SO_TYPE 3
+     * }
+     */
+    public static int SO_TYPE() {
+        return SO_TYPE;
+    }
     private static final int SO_SNDBUFFORCE = (int)32L;
     /**
      * {@snippet lang=c :
@@ -517,6 +607,42 @@ public class Sys extends Sys$shared {
      */
     public static int SO_RCVBUFFORCE() {
         return SO_RCVBUFFORCE;
+    }
+    private static final int SO_PRIORITY = (int)12L;
+    /**
+     * {@snippet lang=c :
+     * #define SO_PRIORITY 12
+     * }
+     */
+    public static int SO_PRIORITY() {
+        return SO_PRIORITY;
+    }
+    private static final int SO_PEERCRED = (int)17L;
+    /**
+     * {@snippet lang=c :
+     * #define SO_PEERCRED 17
+     * }
+     */
+    public static int SO_PEERCRED() {
+        return SO_PEERCRED;
+    }
+    private static final int SO_ATTACH_FILTER = (int)26L;
+    /**
+     * {@snippet lang=c :
+     * #define SO_ATTACH_FILTER 26
+     * }
+     */
+    public static int SO_ATTACH_FILTER() {
+        return SO_ATTACH_FILTER;
+    }
+    private static final int SO_DOMAIN = (int)39L;
+    /**
+     * {@snippet lang=c :
+     * #define SO_DOMAIN 39
+     * }
+     */
+    public static int SO_DOMAIN() {
+        return SO_DOMAIN;
     }
     private static final int SO_RXQ_OVFL = (int)40L;
     /**
@@ -572,6 +698,294 @@ public class Sys extends Sys$shared {
     public static int RWF_NOWAIT() {
         return RWF_NOWAIT;
     }
+    private static final int BPF_LD = (int)0L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_LD 0
+     * }
+     */
+    public static int BPF_LD() {
+        return BPF_LD;
+    }
+    private static final int BPF_LDX = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_LDX 1
+     * }
+     */
+    public static int BPF_LDX() {
+        return BPF_LDX;
+    }
+    private static final int BPF_ST = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_ST 2
+     * }
+     */
+    public static int BPF_ST() {
+        return BPF_ST;
+    }
+    private static final int BPF_ALU = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_ALU 4
+     * }
+     */
+    public static int BPF_ALU() {
+        return BPF_ALU;
+    }
+    private static final int BPF_JMP = (int)5L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_JMP 5
+     * }
+     */
+    public static int BPF_JMP() {
+        return BPF_JMP;
+    }
+    private static final int BPF_RET = (int)6L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_RET 6
+     * }
+     */
+    public static int BPF_RET() {
+        return BPF_RET;
+    }
+    private static final int BPF_MISC = (int)7L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_MISC 7
+     * }
+     */
+    public static int BPF_MISC() {
+        return BPF_MISC;
+    }
+    private static final int BPF_W = (int)0L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_W 0
+     * }
+     */
+    public static int BPF_W() {
+        return BPF_W;
+    }
+    private static final int BPF_H = (int)8L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_H 8
+     * }
+     */
+    public static int BPF_H() {
+        return BPF_H;
+    }
+    private static final int BPF_B = (int)16L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_B 16
+     * }
+     */
+    public static int BPF_B() {
+        return BPF_B;
+    }
+    private static final int BPF_IMM = (int)0L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_IMM 0
+     * }
+     */
+    public static int BPF_IMM() {
+        return BPF_IMM;
+    }
+    private static final int BPF_ABS = (int)32L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_ABS 32
+     * }
+     */
+    public static int BPF_ABS() {
+        return BPF_ABS;
+    }
+    private static final int BPF_MEM = (int)96L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_MEM 96
+     * }
+     */
+    public static int BPF_MEM() {
+        return BPF_MEM;
+    }
+    private static final int BPF_ADD = (int)0L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_ADD 0
+     * }
+     */
+    public static int BPF_ADD() {
+        return BPF_ADD;
+    }
+    private static final int BPF_OR = (int)64L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_OR 64
+     * }
+     */
+    public static int BPF_OR() {
+        return BPF_OR;
+    }
+    private static final int BPF_AND = (int)80L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_AND 80
+     * }
+     */
+    public static int BPF_AND() {
+        return BPF_AND;
+    }
+    private static final int BPF_LSH = (int)96L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_LSH 96
+     * }
+     */
+    public static int BPF_LSH() {
+        return BPF_LSH;
+    }
+    private static final int BPF_JA = (int)0L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_JA 0
+     * }
+     */
+    public static int BPF_JA() {
+        return BPF_JA;
+    }
+    private static final int BPF_JEQ = (int)16L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_JEQ 16
+     * }
+     */
+    public static int BPF_JEQ() {
+        return BPF_JEQ;
+    }
+    private static final int BPF_JGT = (int)32L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_JGT 32
+     * }
+     */
+    public static int BPF_JGT() {
+        return BPF_JGT;
+    }
+    private static final int BPF_JGE = (int)48L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_JGE 48
+     * }
+     */
+    public static int BPF_JGE() {
+        return BPF_JGE;
+    }
+    private static final int BPF_JSET = (int)64L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_JSET 64
+     * }
+     */
+    public static int BPF_JSET() {
+        return BPF_JSET;
+    }
+    private static final int BPF_K = (int)0L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_K 0
+     * }
+     */
+    public static int BPF_K() {
+        return BPF_K;
+    }
+    private static final int BPF_X = (int)8L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_X 8
+     * }
+     */
+    public static int BPF_X() {
+        return BPF_X;
+    }
+    private static final int BPF_MAXINSNS = (int)4096L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_MAXINSNS 4096
+     * }
+     */
+    public static int BPF_MAXINSNS() {
+        return BPF_MAXINSNS;
+    }
+    private static final int BPF_JMP32 = (int)6L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_JMP32 6
+     * }
+     */
+    public static int BPF_JMP32() {
+        return BPF_JMP32;
+    }
+    private static final int BPF_ALU64 = (int)7L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_ALU64 7
+     * }
+     */
+    public static int BPF_ALU64() {
+        return BPF_ALU64;
+    }
+    private static final int BPF_DW = (int)24L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_DW 24
+     * }
+     */
+    public static int BPF_DW() {
+        return BPF_DW;
+    }
+    private static final int BPF_MOV = (int)176L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_MOV 176
+     * }
+     */
+    public static int BPF_MOV() {
+        return BPF_MOV;
+    }
+    private static final int BPF_JNE = (int)80L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_JNE 80
+     * }
+     */
+    public static int BPF_JNE() {
+        return BPF_JNE;
+    }
+    private static final int BPF_CALL = (int)128L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_CALL 128
+     * }
+     */
+    public static int BPF_CALL() {
+        return BPF_CALL;
+    }
+    private static final int BPF_EXIT = (int)144L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_EXIT 144
+     * }
+     */
+    public static int BPF_EXIT() {
+        return BPF_EXIT;
+    }
     private static final int BPF_PSEUDO_MAP_FD = (int)1L;
     /**
      * {@snippet lang=c :
@@ -580,6 +994,15 @@ public class Sys extends Sys$shared {
      */
     public static int BPF_PSEUDO_MAP_FD() {
         return BPF_PSEUDO_MAP_FD;
+    }
+    private static final int BPF_PSEUDO_MAP_VALUE = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_PSEUDO_MAP_VALUE 2
+     * }
+     */
+    public static int BPF_PSEUDO_MAP_VALUE() {
+        return BPF_PSEUDO_MAP_VALUE;
     }
     private static final int XDP_PACKET_HEADROOM = (int)256L;
     /**
@@ -590,6 +1013,15 @@ public class Sys extends Sys$shared {
     public static int XDP_PACKET_HEADROOM() {
         return XDP_PACKET_HEADROOM;
     }
+    private static final int ETH_P_802_EX1 = (int)34997L;
+    /**
+     * {@snippet lang=c :
+     * #define ETH_P_802_EX1 34997
+     * }
+     */
+    public static int ETH_P_802_EX1() {
+        return ETH_P_802_EX1;
+    }
     private static final int ETH_P_ALL = (int)3L;
     /**
      * {@snippet lang=c :
@@ -598,6 +1030,15 @@ public class Sys extends Sys$shared {
      */
     public static int ETH_P_ALL() {
         return ETH_P_ALL;
+    }
+    private static final int ETHTOOL_SSET = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * #define ETHTOOL_SSET 2
+     * }
+     */
+    public static int ETHTOOL_SSET() {
+        return ETHTOOL_SSET;
     }
     private static final int ETHTOOL_GFLAGS = (int)37L;
     /**
@@ -608,6 +1049,15 @@ public class Sys extends Sys$shared {
     public static int ETHTOOL_GFLAGS() {
         return ETHTOOL_GFLAGS;
     }
+    private static final int ETHTOOL_GGRO = (int)43L;
+    /**
+     * {@snippet lang=c :
+     * #define ETHTOOL_GGRO 43
+     * }
+     */
+    public static int ETHTOOL_GGRO() {
+        return ETHTOOL_GGRO;
+    }
     private static final int ETHTOOL_GCHANNELS = (int)60L;
     /**
      * {@snippet lang=c :
@@ -616,6 +1066,60 @@ public class Sys extends Sys$shared {
      */
     public static int ETHTOOL_GCHANNELS() {
         return ETHTOOL_GCHANNELS;
+    }
+    private static final int DUPLEX_FULL = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * #define DUPLEX_FULL 1
+     * }
+     */
+    public static int DUPLEX_FULL() {
+        return DUPLEX_FULL;
+    }
+    private static final int BPF_TAX = (int)0L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_TAX 0
+     * }
+     */
+    public static int BPF_TAX() {
+        return BPF_TAX;
+    }
+    private static final int BPF_TXA = (int)128L;
+    /**
+     * {@snippet lang=c :
+     * #define BPF_TXA 128
+     * }
+     */
+    public static int BPF_TXA() {
+        return BPF_TXA;
+    }
+    private static final int SKF_AD_PKTTYPE = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * #define SKF_AD_PKTTYPE 4
+     * }
+     */
+    public static int SKF_AD_PKTTYPE() {
+        return SKF_AD_PKTTYPE;
+    }
+    private static final int SKF_AD_VLAN_TAG = (int)44L;
+    /**
+     * {@snippet lang=c :
+     * #define SKF_AD_VLAN_TAG 44
+     * }
+     */
+    public static int SKF_AD_VLAN_TAG() {
+        return SKF_AD_VLAN_TAG;
+    }
+    private static final int SKF_AD_VLAN_TPID = (int)60L;
+    /**
+     * {@snippet lang=c :
+     * #define SKF_AD_VLAN_TPID 60
+     * }
+     */
+    public static int SKF_AD_VLAN_TPID() {
+        return SKF_AD_VLAN_TPID;
     }
     private static final int IFNAMSIZ = (int)16L;
     /**
@@ -635,6 +1139,15 @@ public class Sys extends Sys$shared {
     public static int NETLINK_ROUTE() {
         return NETLINK_ROUTE;
     }
+    private static final int NETLINK_NETFILTER = (int)12L;
+    /**
+     * {@snippet lang=c :
+     * #define NETLINK_NETFILTER 12
+     * }
+     */
+    public static int NETLINK_NETFILTER() {
+        return NETLINK_NETFILTER;
+    }
     private static final int NLM_F_REQUEST = (int)1L;
     /**
      * {@snippet lang=c :
@@ -652,6 +1165,15 @@ public class Sys extends Sys$shared {
      */
     public static int NLM_F_ACK() {
         return NLM_F_ACK;
+    }
+    private static final int NLM_F_DUMP_INTR = (int)16L;
+    /**
+     * {@snippet lang=c :
+     * #define NLM_F_DUMP_INTR 16
+     * }
+     */
+    public static int NLM_F_DUMP_INTR() {
+        return NLM_F_DUMP_INTR;
     }
     private static final int NLM_F_REPLACE = (int)256L;
     /**
@@ -734,6 +1256,15 @@ public class Sys extends Sys$shared {
     public static int NETLINK_EXT_ACK() {
         return NETLINK_EXT_ACK;
     }
+    private static final int NETLINK_GET_STRICT_CHK = (int)12L;
+    /**
+     * {@snippet lang=c :
+     * #define NETLINK_GET_STRICT_CHK 12
+     * }
+     */
+    public static int NETLINK_GET_STRICT_CHK() {
+        return NETLINK_GET_STRICT_CHK;
+    }
     private static final int IFA_F_NODAD = (int)2L;
     /**
      * {@snippet lang=c :
@@ -742,6 +1273,42 @@ public class Sys extends Sys$shared {
      */
     public static int IFA_F_NODAD() {
         return IFA_F_NODAD;
+    }
+    private static final int BR_STATE_DISABLED = (int)0L;
+    /**
+     * {@snippet lang=c :
+     * #define BR_STATE_DISABLED 0
+     * }
+     */
+    public static int BR_STATE_DISABLED() {
+        return BR_STATE_DISABLED;
+    }
+    private static final int BR_STATE_FORWARDING = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * #define BR_STATE_FORWARDING 3
+     * }
+     */
+    public static int BR_STATE_FORWARDING() {
+        return BR_STATE_FORWARDING;
+    }
+    private static final int PACKET_HOST = (int)0L;
+    /**
+     * {@snippet lang=c :
+     * #define PACKET_HOST 0
+     * }
+     */
+    public static int PACKET_HOST() {
+        return PACKET_HOST;
+    }
+    private static final int PACKET_OUTGOING = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * #define PACKET_OUTGOING 4
+     * }
+     */
+    public static int PACKET_OUTGOING() {
+        return PACKET_OUTGOING;
     }
     private static final int PACKET_ADD_MEMBERSHIP = (int)1L;
     /**
@@ -770,6 +1337,15 @@ public class Sys extends Sys$shared {
     public static int PACKET_VNET_HDR() {
         return PACKET_VNET_HDR;
     }
+    private static final int PACKET_FANOUT = (int)18L;
+    /**
+     * {@snippet lang=c :
+     * #define PACKET_FANOUT 18
+     * }
+     */
+    public static int PACKET_FANOUT() {
+        return PACKET_FANOUT;
+    }
     private static final int PACKET_IGNORE_OUTGOING = (int)23L;
     /**
      * {@snippet lang=c :
@@ -778,6 +1354,24 @@ public class Sys extends Sys$shared {
      */
     public static int PACKET_IGNORE_OUTGOING() {
         return PACKET_IGNORE_OUTGOING;
+    }
+    private static final int PACKET_FANOUT_HASH = (int)0L;
+    /**
+     * {@snippet lang=c :
+     * #define PACKET_FANOUT_HASH 0
+     * }
+     */
+    public static int PACKET_FANOUT_HASH() {
+        return PACKET_FANOUT_HASH;
+    }
+    private static final int PACKET_FANOUT_FLAG_UNIQUEID = (int)8192L;
+    /**
+     * {@snippet lang=c :
+     * #define PACKET_FANOUT_FLAG_UNIQUEID 8192
+     * }
+     */
+    public static int PACKET_FANOUT_FLAG_UNIQUEID() {
+        return PACKET_FANOUT_FLAG_UNIQUEID;
     }
     private static final int PACKET_MR_PROMISC = (int)1L;
     /**
@@ -814,6 +1408,24 @@ public class Sys extends Sys$shared {
      */
     public static int IFF_VNET_HDR() {
         return IFF_VNET_HDR;
+    }
+    private static final int IFF_MULTI_QUEUE = (int)256L;
+    /**
+     * {@snippet lang=c :
+     * #define IFF_MULTI_QUEUE 256
+     * }
+     */
+    public static int IFF_MULTI_QUEUE() {
+        return IFF_MULTI_QUEUE;
+    }
+    private static final int IFF_DETACH_QUEUE = (int)1024L;
+    /**
+     * {@snippet lang=c :
+     * #define IFF_DETACH_QUEUE 1024
+     * }
+     */
+    public static int IFF_DETACH_QUEUE() {
+        return IFF_DETACH_QUEUE;
     }
     private static final int TUN_F_CSUM = (int)1L;
     /**
@@ -932,6 +1544,177 @@ public class Sys extends Sys$shared {
     public static int XDP_PGOFF_RX_RING() {
         return XDP_PGOFF_RX_RING;
     }
+    private static final int NUD_REACHABLE = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * #define NUD_REACHABLE 2
+     * }
+     */
+    public static int NUD_REACHABLE() {
+        return NUD_REACHABLE;
+    }
+    private static final int NUD_PERMANENT = (int)128L;
+    /**
+     * {@snippet lang=c :
+     * #define NUD_PERMANENT 128
+     * }
+     */
+    public static int NUD_PERMANENT() {
+        return NUD_PERMANENT;
+    }
+    private static final int NF_DROP = (int)0L;
+    /**
+     * {@snippet lang=c :
+     * #define NF_DROP 0
+     * }
+     */
+    public static int NF_DROP() {
+        return NF_DROP;
+    }
+    private static final int NF_ACCEPT = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * #define NF_ACCEPT 1
+     * }
+     */
+    public static int NF_ACCEPT() {
+        return NF_ACCEPT;
+    }
+    private static final int NFNL_SUBSYS_NFTABLES = (int)10L;
+    /**
+     * {@snippet lang=c :
+     * #define NFNL_SUBSYS_NFTABLES 10
+     * }
+     */
+    public static int NFNL_SUBSYS_NFTABLES() {
+        return NFNL_SUBSYS_NFTABLES;
+    }
+    private static final int NF_BR_PRE_ROUTING = (int)0L;
+    /**
+     * {@snippet lang=c :
+     * #define NF_BR_PRE_ROUTING 0
+     * }
+     */
+    public static int NF_BR_PRE_ROUTING() {
+        return NF_BR_PRE_ROUTING;
+    }
+    private static final int NF_BR_FORWARD = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * #define NF_BR_FORWARD 2
+     * }
+     */
+    public static int NF_BR_FORWARD() {
+        return NF_BR_FORWARD;
+    }
+    private static final int NF_BR_POST_ROUTING = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * #define NF_BR_POST_ROUTING 4
+     * }
+     */
+    public static int NF_BR_POST_ROUTING() {
+        return NF_BR_POST_ROUTING;
+    }
+    private static final int PCI_COMMAND = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * #define PCI_COMMAND 4
+     * }
+     */
+    public static int PCI_COMMAND() {
+        return PCI_COMMAND;
+    }
+    private static final int PCI_COMMAND_MEMORY = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * #define PCI_COMMAND_MEMORY 2
+     * }
+     */
+    public static int PCI_COMMAND_MEMORY() {
+        return PCI_COMMAND_MEMORY;
+    }
+    private static final int PCI_COMMAND_MASTER = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * #define PCI_COMMAND_MASTER 4
+     * }
+     */
+    public static int PCI_COMMAND_MASTER() {
+        return PCI_COMMAND_MASTER;
+    }
+    private static final int TC_PRIO_CONTROL = (int)7L;
+    /**
+     * {@snippet lang=c :
+     * #define TC_PRIO_CONTROL 7
+     * }
+     */
+    public static int TC_PRIO_CONTROL() {
+        return TC_PRIO_CONTROL;
+    }
+    private static final int TC_ACT_SHOT = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * #define TC_ACT_SHOT 2
+     * }
+     */
+    public static int TC_ACT_SHOT() {
+        return TC_ACT_SHOT;
+    }
+    private static final int TC_ACT_PIPE = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * #define TC_ACT_PIPE 3
+     * }
+     */
+    public static int TC_ACT_PIPE() {
+        return TC_ACT_PIPE;
+    }
+    private static final int TC_ACT_STOLEN = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * #define TC_ACT_STOLEN 4
+     * }
+     */
+    public static int TC_ACT_STOLEN() {
+        return TC_ACT_STOLEN;
+    }
+    private static final int TC_U32_TERMINAL = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * #define TC_U32_TERMINAL 1
+     * }
+     */
+    public static int TC_U32_TERMINAL() {
+        return TC_U32_TERMINAL;
+    }
+    private static final int RTPROT_RA = (int)9L;
+    /**
+     * {@snippet lang=c :
+     * #define RTPROT_RA 9
+     * }
+     */
+    public static int RTPROT_RA() {
+        return RTPROT_RA;
+    }
+    private static final int RTM_F_FIB_MATCH = (int)8192L;
+    /**
+     * {@snippet lang=c :
+     * #define RTM_F_FIB_MATCH 8192
+     * }
+     */
+    public static int RTM_F_FIB_MATCH() {
+        return RTM_F_FIB_MATCH;
+    }
+    private static final int RTNH_F_ONLINK = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * #define RTNH_F_ONLINK 4
+     * }
+     */
+    public static int RTNH_F_ONLINK() {
+        return RTNH_F_ONLINK;
+    }
     private static final int RTMGRP_LINK = (int)1L;
     /**
      * {@snippet lang=c :
@@ -941,6 +1724,51 @@ public class Sys extends Sys$shared {
     public static int RTMGRP_LINK() {
         return RTMGRP_LINK;
     }
+    private static final int CLONE_FILES = (int)1024L;
+    /**
+     * {@snippet lang=c :
+     * #define CLONE_FILES 1024
+     * }
+     */
+    public static int CLONE_FILES() {
+        return CLONE_FILES;
+    }
+    private static final int SCHED_NORMAL = (int)0L;
+    /**
+     * {@snippet lang=c :
+     * #define SCHED_NORMAL 0
+     * }
+     */
+    public static int SCHED_NORMAL() {
+        return SCHED_NORMAL;
+    }
+    private static final int SCHED_FIFO = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * #define SCHED_FIFO 1
+     * }
+     */
+    public static int SCHED_FIFO() {
+        return SCHED_FIFO;
+    }
+    private static final int SCHED_FLAG_KEEP_POLICY = (int)8L;
+    /**
+     * {@snippet lang=c :
+     * #define SCHED_FLAG_KEEP_POLICY 8
+     * }
+     */
+    public static int SCHED_FLAG_KEEP_POLICY() {
+        return SCHED_FLAG_KEEP_POLICY;
+    }
+    private static final int SCHED_ATTR_SIZE_VER0 = (int)48L;
+    /**
+     * {@snippet lang=c :
+     * #define SCHED_ATTR_SIZE_VER0 48
+     * }
+     */
+    public static int SCHED_ATTR_SIZE_VER0() {
+        return SCHED_ATTR_SIZE_VER0;
+    }
     private static final int SIOCETHTOOL = (int)35142L;
     /**
      * {@snippet lang=c :
@@ -949,6 +1777,24 @@ public class Sys extends Sys$shared {
      */
     public static int SIOCETHTOOL() {
         return SIOCETHTOOL;
+    }
+    private static final int TCA_VLAN_ACT_POP = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * #define TCA_VLAN_ACT_POP 1
+     * }
+     */
+    public static int TCA_VLAN_ACT_POP() {
+        return TCA_VLAN_ACT_POP;
+    }
+    private static final int TCA_VLAN_ACT_PUSH = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * #define TCA_VLAN_ACT_PUSH 2
+     * }
+     */
+    public static int TCA_VLAN_ACT_PUSH() {
+        return TCA_VLAN_ACT_PUSH;
     }
     private static final int VFIO_API_VERSION = (int)0L;
     /**
@@ -1031,6 +1877,15 @@ public class Sys extends Sys$shared {
     public static int EFD_NONBLOCK() {
         return EFD_NONBLOCK;
     }
+    private static final int PRIO_PROCESS = (int)0L;
+    /**
+     * {@snippet lang=c :
+     * enum __priority_which.PRIO_PROCESS = 0
+     * }
+     */
+    public static int PRIO_PROCESS() {
+        return PRIO_PROCESS;
+    }
     private static final int SOCK_STREAM = (int)1L;
     /**
      * {@snippet lang=c :
@@ -1066,6 +1921,15 @@ public class Sys extends Sys$shared {
      */
     public static int SOCK_CLOEXEC() {
         return SOCK_CLOEXEC;
+    }
+    private static final int MSG_PEEK = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.MSG_PEEK = 2
+     * }
+     */
+    public static int MSG_PEEK() {
+        return MSG_PEEK;
     }
     private static final int MSG_TRUNC = (int)32L;
     /**
@@ -1112,6 +1976,15 @@ public class Sys extends Sys$shared {
     public static int SCM_RIGHTS() {
         return SCM_RIGHTS;
     }
+    private static final int SHUT_WR = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.SHUT_WR = 1
+     * }
+     */
+    public static int SHUT_WR() {
+        return SHUT_WR;
+    }
     private static final int SHUT_RDWR = (int)2L;
     /**
      * {@snippet lang=c :
@@ -1120,6 +1993,15 @@ public class Sys extends Sys$shared {
      */
     public static int SHUT_RDWR() {
         return SHUT_RDWR;
+    }
+    private static final int BPF_REG_10 = (int)10L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.BPF_REG_10 = 10
+     * }
+     */
+    public static int BPF_REG_10() {
+        return BPF_REG_10;
     }
     private static final int BPF_MAP_CREATE = (int)0L;
     /**
@@ -1148,6 +2030,15 @@ public class Sys extends Sys$shared {
     public static int BPF_PROG_LOAD() {
         return BPF_PROG_LOAD;
     }
+    private static final int BPF_PROG_QUERY = (int)16L;
+    /**
+     * {@snippet lang=c :
+     * enum bpf_cmd.BPF_PROG_QUERY = 16
+     * }
+     */
+    public static int BPF_PROG_QUERY() {
+        return BPF_PROG_QUERY;
+    }
     private static final int BPF_LINK_CREATE = (int)28L;
     /**
      * {@snippet lang=c :
@@ -1157,6 +2048,15 @@ public class Sys extends Sys$shared {
     public static int BPF_LINK_CREATE() {
         return BPF_LINK_CREATE;
     }
+    private static final int BPF_MAP_TYPE_ARRAY = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum bpf_map_type.BPF_MAP_TYPE_ARRAY = 2
+     * }
+     */
+    public static int BPF_MAP_TYPE_ARRAY() {
+        return BPF_MAP_TYPE_ARRAY;
+    }
     private static final int BPF_MAP_TYPE_XSKMAP = (int)17L;
     /**
      * {@snippet lang=c :
@@ -1165,6 +2065,15 @@ public class Sys extends Sys$shared {
      */
     public static int BPF_MAP_TYPE_XSKMAP() {
         return BPF_MAP_TYPE_XSKMAP;
+    }
+    private static final int BPF_PROG_TYPE_SCHED_CLS = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum bpf_prog_type.BPF_PROG_TYPE_SCHED_CLS = 3
+     * }
+     */
+    public static int BPF_PROG_TYPE_SCHED_CLS() {
+        return BPF_PROG_TYPE_SCHED_CLS;
     }
     private static final int BPF_PROG_TYPE_XDP = (int)6L;
     /**
@@ -1184,6 +2093,42 @@ public class Sys extends Sys$shared {
     public static int BPF_XDP() {
         return BPF_XDP;
     }
+    private static final int BPF_F_MMAPABLE = (int)1024L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.BPF_F_MMAPABLE = 1024
+     * }
+     */
+    public static int BPF_F_MMAPABLE() {
+        return BPF_F_MMAPABLE;
+    }
+    private static final int BPF_FUNC_clone_redirect = (int)13L;
+    /**
+     * {@snippet lang=c :
+     * enum bpf_func_id.BPF_FUNC_clone_redirect = 13
+     * }
+     */
+    public static int BPF_FUNC_clone_redirect() {
+        return BPF_FUNC_clone_redirect;
+    }
+    private static final int BPF_FUNC_redirect = (int)23L;
+    /**
+     * {@snippet lang=c :
+     * enum bpf_func_id.BPF_FUNC_redirect = 23
+     * }
+     */
+    public static int BPF_FUNC_redirect() {
+        return BPF_FUNC_redirect;
+    }
+    private static final int BPF_FUNC_skb_load_bytes = (int)26L;
+    /**
+     * {@snippet lang=c :
+     * enum bpf_func_id.BPF_FUNC_skb_load_bytes = 26
+     * }
+     */
+    public static int BPF_FUNC_skb_load_bytes() {
+        return BPF_FUNC_skb_load_bytes;
+    }
     private static final int BPF_FUNC_redirect_map = (int)51L;
     /**
      * {@snippet lang=c :
@@ -1192,6 +2137,24 @@ public class Sys extends Sys$shared {
      */
     public static int BPF_FUNC_redirect_map() {
         return BPF_FUNC_redirect_map;
+    }
+    private static final int BPF_FUNC_ktime_get_coarse_ns = (int)160L;
+    /**
+     * {@snippet lang=c :
+     * enum bpf_func_id.BPF_FUNC_ktime_get_coarse_ns = 160
+     * }
+     */
+    public static int BPF_FUNC_ktime_get_coarse_ns() {
+        return BPF_FUNC_ktime_get_coarse_ns;
+    }
+    private static final int BPF_F_INGRESS = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.BPF_F_INGRESS = 1
+     * }
+     */
+    public static int BPF_F_INGRESS() {
+        return BPF_F_INGRESS;
     }
     private static final int XDP_PASS = (int)2L;
     /**
@@ -1283,6 +2246,69 @@ public class Sys extends Sys$shared {
     public static int IFA_FLAGS() {
         return IFA_FLAGS;
     }
+    private static final int IFA_TARGET_NETNSID = (int)10L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFA_TARGET_NETNSID = 10
+     * }
+     */
+    public static int IFA_TARGET_NETNSID() {
+        return IFA_TARGET_NETNSID;
+    }
+    private static final int IFLA_BRIDGE_VLAN_INFO = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_BRIDGE_VLAN_INFO = 2
+     * }
+     */
+    public static int IFLA_BRIDGE_VLAN_INFO() {
+        return IFLA_BRIDGE_VLAN_INFO;
+    }
+    private static final int MDBA_MDB = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.MDBA_MDB = 1
+     * }
+     */
+    public static int MDBA_MDB() {
+        return MDBA_MDB;
+    }
+    private static final int MDBA_MDB_EATTR_SOURCE = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.MDBA_MDB_EATTR_SOURCE = 4
+     * }
+     */
+    public static int MDBA_MDB_EATTR_SOURCE() {
+        return MDBA_MDB_EATTR_SOURCE;
+    }
+    private static final int MDB_RTR_TYPE_TEMP_QUERY = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.MDB_RTR_TYPE_TEMP_QUERY = 1
+     * }
+     */
+    public static int MDB_RTR_TYPE_TEMP_QUERY() {
+        return MDB_RTR_TYPE_TEMP_QUERY;
+    }
+    private static final int MDB_RTR_TYPE_PERM = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.MDB_RTR_TYPE_PERM = 2
+     * }
+     */
+    public static int MDB_RTR_TYPE_PERM() {
+        return MDB_RTR_TYPE_PERM;
+    }
+    private static final int MDB_RTR_TYPE_TEMP = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.MDB_RTR_TYPE_TEMP = 3
+     * }
+     */
+    public static int MDB_RTR_TYPE_TEMP() {
+        return MDB_RTR_TYPE_TEMP;
+    }
     private static final int IFLA_ADDRESS = (int)1L;
     /**
      * {@snippet lang=c :
@@ -1328,6 +2354,15 @@ public class Sys extends Sys$shared {
     public static int IFLA_MASTER() {
         return IFLA_MASTER;
     }
+    private static final int IFLA_PROTINFO = (int)12L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_PROTINFO = 12
+     * }
+     */
+    public static int IFLA_PROTINFO() {
+        return IFLA_PROTINFO;
+    }
     private static final int IFLA_LINKINFO = (int)18L;
     /**
      * {@snippet lang=c :
@@ -1337,6 +2372,42 @@ public class Sys extends Sys$shared {
     public static int IFLA_LINKINFO() {
         return IFLA_LINKINFO;
     }
+    private static final int IFLA_STATS64 = (int)23L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_STATS64 = 23
+     * }
+     */
+    public static int IFLA_STATS64() {
+        return IFLA_STATS64;
+    }
+    private static final int IFLA_AF_SPEC = (int)26L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_AF_SPEC = 26
+     * }
+     */
+    public static int IFLA_AF_SPEC() {
+        return IFLA_AF_SPEC;
+    }
+    private static final int IFLA_EXT_MASK = (int)29L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_EXT_MASK = 29
+     * }
+     */
+    public static int IFLA_EXT_MASK() {
+        return IFLA_EXT_MASK;
+    }
+    private static final int IFLA_PROMISCUITY = (int)30L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_PROMISCUITY = 30
+     * }
+     */
+    public static int IFLA_PROMISCUITY() {
+        return IFLA_PROMISCUITY;
+    }
     private static final int IFLA_CARRIER = (int)33L;
     /**
      * {@snippet lang=c :
@@ -1345,6 +2416,33 @@ public class Sys extends Sys$shared {
      */
     public static int IFLA_CARRIER() {
         return IFLA_CARRIER;
+    }
+    private static final int IFLA_LINK_NETNSID = (int)37L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_LINK_NETNSID = 37
+     * }
+     */
+    public static int IFLA_LINK_NETNSID() {
+        return IFLA_LINK_NETNSID;
+    }
+    private static final int IFLA_XDP = (int)43L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_XDP = 43
+     * }
+     */
+    public static int IFLA_XDP() {
+        return IFLA_XDP;
+    }
+    private static final int IFLA_TARGET_NETNSID = (int)46L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_TARGET_NETNSID = 46
+     * }
+     */
+    public static int IFLA_TARGET_NETNSID() {
+        return IFLA_TARGET_NETNSID;
     }
     private static final int IFLA_PROP_LIST = (int)52L;
     /**
@@ -1364,6 +2462,105 @@ public class Sys extends Sys$shared {
     public static int IFLA_ALT_IFNAME() {
         return IFLA_ALT_IFNAME;
     }
+    private static final int IFLA_INET6_ADDR_GEN_MODE = (int)8L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_INET6_ADDR_GEN_MODE = 8
+     * }
+     */
+    public static int IFLA_INET6_ADDR_GEN_MODE() {
+        return IFLA_INET6_ADDR_GEN_MODE;
+    }
+    private static final int IN6_ADDR_GEN_MODE_NONE = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum in6_addr_gen_mode.IN6_ADDR_GEN_MODE_NONE = 1
+     * }
+     */
+    public static int IN6_ADDR_GEN_MODE_NONE() {
+        return IN6_ADDR_GEN_MODE_NONE;
+    }
+    private static final int IFLA_BR_STP_STATE = (int)5L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_BR_STP_STATE = 5
+     * }
+     */
+    public static int IFLA_BR_STP_STATE() {
+        return IFLA_BR_STP_STATE;
+    }
+    private static final int IFLA_BR_VLAN_FILTERING = (int)7L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_BR_VLAN_FILTERING = 7
+     * }
+     */
+    public static int IFLA_BR_VLAN_FILTERING() {
+        return IFLA_BR_VLAN_FILTERING;
+    }
+    private static final int IFLA_BR_VLAN_PROTOCOL = (int)8L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_BR_VLAN_PROTOCOL = 8
+     * }
+     */
+    public static int IFLA_BR_VLAN_PROTOCOL() {
+        return IFLA_BR_VLAN_PROTOCOL;
+    }
+    private static final int IFLA_BRPORT_STATE = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_BRPORT_STATE = 1
+     * }
+     */
+    public static int IFLA_BRPORT_STATE() {
+        return IFLA_BRPORT_STATE;
+    }
+    private static final int IFLA_BRPORT_UNICAST_FLOOD = (int)9L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_BRPORT_UNICAST_FLOOD = 9
+     * }
+     */
+    public static int IFLA_BRPORT_UNICAST_FLOOD() {
+        return IFLA_BRPORT_UNICAST_FLOOD;
+    }
+    private static final int IFLA_BRPORT_FLUSH = (int)24L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_BRPORT_FLUSH = 24
+     * }
+     */
+    public static int IFLA_BRPORT_FLUSH() {
+        return IFLA_BRPORT_FLUSH;
+    }
+    private static final int IFLA_BRPORT_MULTICAST_ROUTER = (int)25L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_BRPORT_MULTICAST_ROUTER = 25
+     * }
+     */
+    public static int IFLA_BRPORT_MULTICAST_ROUTER() {
+        return IFLA_BRPORT_MULTICAST_ROUTER;
+    }
+    private static final int IFLA_BRPORT_MCAST_FLOOD = (int)27L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_BRPORT_MCAST_FLOOD = 27
+     * }
+     */
+    public static int IFLA_BRPORT_MCAST_FLOOD() {
+        return IFLA_BRPORT_MCAST_FLOOD;
+    }
+    private static final int IFLA_BRPORT_BCAST_FLOOD = (int)30L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_BRPORT_BCAST_FLOOD = 30
+     * }
+     */
+    public static int IFLA_BRPORT_BCAST_FLOOD() {
+        return IFLA_BRPORT_BCAST_FLOOD;
+    }
     private static final int IFLA_INFO_KIND = (int)1L;
     /**
      * {@snippet lang=c :
@@ -1382,6 +2579,33 @@ public class Sys extends Sys$shared {
     public static int IFLA_INFO_DATA() {
         return IFLA_INFO_DATA;
     }
+    private static final int IFLA_INFO_SLAVE_DATA = (int)5L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_INFO_SLAVE_DATA = 5
+     * }
+     */
+    public static int IFLA_INFO_SLAVE_DATA() {
+        return IFLA_INFO_SLAVE_DATA;
+    }
+    private static final int IFLA_VLAN_ID = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_VLAN_ID = 1
+     * }
+     */
+    public static int IFLA_VLAN_ID() {
+        return IFLA_VLAN_ID;
+    }
+    private static final int IFLA_VLAN_PROTOCOL = (int)5L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_VLAN_PROTOCOL = 5
+     * }
+     */
+    public static int IFLA_VLAN_PROTOCOL() {
+        return IFLA_VLAN_PROTOCOL;
+    }
     private static final int IFLA_MACVLAN_MODE = (int)1L;
     /**
      * {@snippet lang=c :
@@ -1399,6 +2623,24 @@ public class Sys extends Sys$shared {
      */
     public static int MACVLAN_MODE_PASSTHRU() {
         return MACVLAN_MODE_PASSTHRU;
+    }
+    private static final int IFLA_XDP_ATTACHED = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_XDP_ATTACHED = 2
+     * }
+     */
+    public static int IFLA_XDP_ATTACHED() {
+        return IFLA_XDP_ATTACHED;
+    }
+    private static final int IFLA_TUN_NUM_QUEUES = (int)8L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_TUN_NUM_QUEUES = 8
+     * }
+     */
+    public static int IFLA_TUN_NUM_QUEUES() {
+        return IFLA_TUN_NUM_QUEUES;
     }
     private static final int IORING_OP_READV = (int)1L;
     /**
@@ -1463,6 +2705,15 @@ public class Sys extends Sys$shared {
     public static int IORING_OP_WRITE() {
         return IORING_OP_WRITE;
     }
+    private static final int IORING_OP_SEND = (int)26L;
+    /**
+     * {@snippet lang=c :
+     * enum io_uring_op.IORING_OP_SEND = 26
+     * }
+     */
+    public static int IORING_OP_SEND() {
+        return IORING_OP_SEND;
+    }
     private static final int IORING_REGISTER_ENABLE_RINGS = (int)12L;
     /**
      * {@snippet lang=c :
@@ -1471,6 +2722,942 @@ public class Sys extends Sys$shared {
      */
     public static int IORING_REGISTER_ENABLE_RINGS() {
         return IORING_REGISTER_ENABLE_RINGS;
+    }
+    private static final int NDA_DST = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.NDA_DST = 1
+     * }
+     */
+    public static int NDA_DST() {
+        return NDA_DST;
+    }
+    private static final int NDA_LLADDR = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.NDA_LLADDR = 2
+     * }
+     */
+    public static int NDA_LLADDR() {
+        return NDA_LLADDR;
+    }
+    private static final int NDA_CACHEINFO = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.NDA_CACHEINFO = 3
+     * }
+     */
+    public static int NDA_CACHEINFO() {
+        return NDA_CACHEINFO;
+    }
+    private static final int NDA_VLAN = (int)5L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.NDA_VLAN = 5
+     * }
+     */
+    public static int NDA_VLAN() {
+        return NDA_VLAN;
+    }
+    private static final int NDA_MASTER = (int)9L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.NDA_MASTER = 9
+     * }
+     */
+    public static int NDA_MASTER() {
+        return NDA_MASTER;
+    }
+    private static final int NETNSA_NSID = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.NETNSA_NSID = 1
+     * }
+     */
+    public static int NETNSA_NSID() {
+        return NETNSA_NSID;
+    }
+    private static final int NETNSA_FD = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.NETNSA_FD = 3
+     * }
+     */
+    public static int NETNSA_FD() {
+        return NETNSA_FD;
+    }
+    private static final int NFPROTO_INET = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.NFPROTO_INET = 1
+     * }
+     */
+    public static int NFPROTO_INET() {
+        return NFPROTO_INET;
+    }
+    private static final int NFPROTO_IPV4 = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.NFPROTO_IPV4 = 2
+     * }
+     */
+    public static int NFPROTO_IPV4() {
+        return NFPROTO_IPV4;
+    }
+    private static final int NFPROTO_ARP = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.NFPROTO_ARP = 3
+     * }
+     */
+    public static int NFPROTO_ARP() {
+        return NFPROTO_ARP;
+    }
+    private static final int NFPROTO_NETDEV = (int)5L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.NFPROTO_NETDEV = 5
+     * }
+     */
+    public static int NFPROTO_NETDEV() {
+        return NFPROTO_NETDEV;
+    }
+    private static final int NFPROTO_BRIDGE = (int)7L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.NFPROTO_BRIDGE = 7
+     * }
+     */
+    public static int NFPROTO_BRIDGE() {
+        return NFPROTO_BRIDGE;
+    }
+    private static final int NFPROTO_IPV6 = (int)10L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.NFPROTO_IPV6 = 10
+     * }
+     */
+    public static int NFPROTO_IPV6() {
+        return NFPROTO_IPV6;
+    }
+    private static final int NFT_REG_VERDICT = (int)0L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_registers.NFT_REG_VERDICT = 0
+     * }
+     */
+    public static int NFT_REG_VERDICT() {
+        return NFT_REG_VERDICT;
+    }
+    private static final int NFT_REG_1 = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_registers.NFT_REG_1 = 1
+     * }
+     */
+    public static int NFT_REG_1() {
+        return NFT_REG_1;
+    }
+    private static final int NFT_JUMP = (int)-3L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_verdicts.NFT_JUMP = -3
+     * }
+     */
+    public static int NFT_JUMP() {
+        return NFT_JUMP;
+    }
+    private static final int NFT_MSG_NEWTABLE = (int)0L;
+    /**
+     * {@snippet lang=c :
+     * enum nf_tables_msg_types.NFT_MSG_NEWTABLE = 0
+     * }
+     */
+    public static int NFT_MSG_NEWTABLE() {
+        return NFT_MSG_NEWTABLE;
+    }
+    private static final int NFT_MSG_DELTABLE = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum nf_tables_msg_types.NFT_MSG_DELTABLE = 2
+     * }
+     */
+    public static int NFT_MSG_DELTABLE() {
+        return NFT_MSG_DELTABLE;
+    }
+    private static final int NFT_MSG_NEWCHAIN = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum nf_tables_msg_types.NFT_MSG_NEWCHAIN = 3
+     * }
+     */
+    public static int NFT_MSG_NEWCHAIN() {
+        return NFT_MSG_NEWCHAIN;
+    }
+    private static final int NFT_MSG_GETCHAIN = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * enum nf_tables_msg_types.NFT_MSG_GETCHAIN = 4
+     * }
+     */
+    public static int NFT_MSG_GETCHAIN() {
+        return NFT_MSG_GETCHAIN;
+    }
+    private static final int NFT_MSG_NEWRULE = (int)6L;
+    /**
+     * {@snippet lang=c :
+     * enum nf_tables_msg_types.NFT_MSG_NEWRULE = 6
+     * }
+     */
+    public static int NFT_MSG_NEWRULE() {
+        return NFT_MSG_NEWRULE;
+    }
+    private static final int NFT_MSG_GETRULE = (int)7L;
+    /**
+     * {@snippet lang=c :
+     * enum nf_tables_msg_types.NFT_MSG_GETRULE = 7
+     * }
+     */
+    public static int NFT_MSG_GETRULE() {
+        return NFT_MSG_GETRULE;
+    }
+    private static final int NFT_MSG_NEWSET = (int)9L;
+    /**
+     * {@snippet lang=c :
+     * enum nf_tables_msg_types.NFT_MSG_NEWSET = 9
+     * }
+     */
+    public static int NFT_MSG_NEWSET() {
+        return NFT_MSG_NEWSET;
+    }
+    private static final int NFT_MSG_NEWSETELEM = (int)12L;
+    /**
+     * {@snippet lang=c :
+     * enum nf_tables_msg_types.NFT_MSG_NEWSETELEM = 12
+     * }
+     */
+    public static int NFT_MSG_NEWSETELEM() {
+        return NFT_MSG_NEWSETELEM;
+    }
+    private static final int NFT_MSG_GETSETELEM = (int)13L;
+    /**
+     * {@snippet lang=c :
+     * enum nf_tables_msg_types.NFT_MSG_GETSETELEM = 13
+     * }
+     */
+    public static int NFT_MSG_GETSETELEM() {
+        return NFT_MSG_GETSETELEM;
+    }
+    private static final int NFT_MSG_DELSETELEM = (int)14L;
+    /**
+     * {@snippet lang=c :
+     * enum nf_tables_msg_types.NFT_MSG_DELSETELEM = 14
+     * }
+     */
+    public static int NFT_MSG_DELSETELEM() {
+        return NFT_MSG_DELSETELEM;
+    }
+    private static final int NFTA_LIST_ELEM = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_list_attributes.NFTA_LIST_ELEM = 1
+     * }
+     */
+    public static int NFTA_LIST_ELEM() {
+        return NFTA_LIST_ELEM;
+    }
+    private static final int NFTA_HOOK_HOOKNUM = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_hook_attributes.NFTA_HOOK_HOOKNUM = 1
+     * }
+     */
+    public static int NFTA_HOOK_HOOKNUM() {
+        return NFTA_HOOK_HOOKNUM;
+    }
+    private static final int NFTA_HOOK_PRIORITY = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_hook_attributes.NFTA_HOOK_PRIORITY = 2
+     * }
+     */
+    public static int NFTA_HOOK_PRIORITY() {
+        return NFTA_HOOK_PRIORITY;
+    }
+    private static final int NFTA_HOOK_DEV = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_hook_attributes.NFTA_HOOK_DEV = 3
+     * }
+     */
+    public static int NFTA_HOOK_DEV() {
+        return NFTA_HOOK_DEV;
+    }
+    private static final int NFTA_HOOK_DEVS = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_hook_attributes.NFTA_HOOK_DEVS = 4
+     * }
+     */
+    public static int NFTA_HOOK_DEVS() {
+        return NFTA_HOOK_DEVS;
+    }
+    private static final int NFT_TABLE_F_OWNER = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_table_flags.NFT_TABLE_F_OWNER = 2
+     * }
+     */
+    public static int NFT_TABLE_F_OWNER() {
+        return NFT_TABLE_F_OWNER;
+    }
+    private static final int NFTA_TABLE_NAME = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_table_attributes.NFTA_TABLE_NAME = 1
+     * }
+     */
+    public static int NFTA_TABLE_NAME() {
+        return NFTA_TABLE_NAME;
+    }
+    private static final int NFTA_TABLE_FLAGS = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_table_attributes.NFTA_TABLE_FLAGS = 2
+     * }
+     */
+    public static int NFTA_TABLE_FLAGS() {
+        return NFTA_TABLE_FLAGS;
+    }
+    private static final int NFTA_CHAIN_NAME = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_chain_attributes.NFTA_CHAIN_NAME = 3
+     * }
+     */
+    public static int NFTA_CHAIN_NAME() {
+        return NFTA_CHAIN_NAME;
+    }
+    private static final int NFTA_CHAIN_HOOK = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_chain_attributes.NFTA_CHAIN_HOOK = 4
+     * }
+     */
+    public static int NFTA_CHAIN_HOOK() {
+        return NFTA_CHAIN_HOOK;
+    }
+    private static final int NFTA_CHAIN_TYPE = (int)7L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_chain_attributes.NFTA_CHAIN_TYPE = 7
+     * }
+     */
+    public static int NFTA_CHAIN_TYPE() {
+        return NFTA_CHAIN_TYPE;
+    }
+    private static final int NFTA_RULE_TABLE = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_rule_attributes.NFTA_RULE_TABLE = 1
+     * }
+     */
+    public static int NFTA_RULE_TABLE() {
+        return NFTA_RULE_TABLE;
+    }
+    private static final int NFTA_RULE_CHAIN = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_rule_attributes.NFTA_RULE_CHAIN = 2
+     * }
+     */
+    public static int NFTA_RULE_CHAIN() {
+        return NFTA_RULE_CHAIN;
+    }
+    private static final int NFTA_RULE_EXPRESSIONS = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_rule_attributes.NFTA_RULE_EXPRESSIONS = 4
+     * }
+     */
+    public static int NFTA_RULE_EXPRESSIONS() {
+        return NFTA_RULE_EXPRESSIONS;
+    }
+    private static final int NFT_SET_TIMEOUT = (int)16L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_flags.NFT_SET_TIMEOUT = 16
+     * }
+     */
+    public static int NFT_SET_TIMEOUT() {
+        return NFT_SET_TIMEOUT;
+    }
+    private static final int NFT_SET_EVAL = (int)32L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_flags.NFT_SET_EVAL = 32
+     * }
+     */
+    public static int NFT_SET_EVAL() {
+        return NFT_SET_EVAL;
+    }
+    private static final int NFTA_SET_NAME = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_attributes.NFTA_SET_NAME = 2
+     * }
+     */
+    public static int NFTA_SET_NAME() {
+        return NFTA_SET_NAME;
+    }
+    private static final int NFTA_SET_FLAGS = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_attributes.NFTA_SET_FLAGS = 3
+     * }
+     */
+    public static int NFTA_SET_FLAGS() {
+        return NFTA_SET_FLAGS;
+    }
+    private static final int NFTA_SET_KEY_TYPE = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_attributes.NFTA_SET_KEY_TYPE = 4
+     * }
+     */
+    public static int NFTA_SET_KEY_TYPE() {
+        return NFTA_SET_KEY_TYPE;
+    }
+    private static final int NFTA_SET_KEY_LEN = (int)5L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_attributes.NFTA_SET_KEY_LEN = 5
+     * }
+     */
+    public static int NFTA_SET_KEY_LEN() {
+        return NFTA_SET_KEY_LEN;
+    }
+    private static final int NFTA_SET_ID = (int)10L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_attributes.NFTA_SET_ID = 10
+     * }
+     */
+    public static int NFTA_SET_ID() {
+        return NFTA_SET_ID;
+    }
+    private static final int NFTA_SET_USERDATA = (int)13L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_attributes.NFTA_SET_USERDATA = 13
+     * }
+     */
+    public static int NFTA_SET_USERDATA() {
+        return NFTA_SET_USERDATA;
+    }
+    private static final int NFTA_SET_ELEM_KEY = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_elem_attributes.NFTA_SET_ELEM_KEY = 1
+     * }
+     */
+    public static int NFTA_SET_ELEM_KEY() {
+        return NFTA_SET_ELEM_KEY;
+    }
+    private static final int NFTA_SET_ELEM_TIMEOUT = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_elem_attributes.NFTA_SET_ELEM_TIMEOUT = 4
+     * }
+     */
+    public static int NFTA_SET_ELEM_TIMEOUT() {
+        return NFTA_SET_ELEM_TIMEOUT;
+    }
+    private static final int NFTA_SET_ELEM_EXPIRATION = (int)5L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_elem_attributes.NFTA_SET_ELEM_EXPIRATION = 5
+     * }
+     */
+    public static int NFTA_SET_ELEM_EXPIRATION() {
+        return NFTA_SET_ELEM_EXPIRATION;
+    }
+    private static final int NFTA_SET_ELEM_LIST_SET = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_elem_list_attributes.NFTA_SET_ELEM_LIST_SET = 2
+     * }
+     */
+    public static int NFTA_SET_ELEM_LIST_SET() {
+        return NFTA_SET_ELEM_LIST_SET;
+    }
+    private static final int NFTA_SET_ELEM_LIST_ELEMENTS = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_elem_list_attributes.NFTA_SET_ELEM_LIST_ELEMENTS = 3
+     * }
+     */
+    public static int NFTA_SET_ELEM_LIST_ELEMENTS() {
+        return NFTA_SET_ELEM_LIST_ELEMENTS;
+    }
+    private static final int NFTA_DATA_VALUE = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_data_attributes.NFTA_DATA_VALUE = 1
+     * }
+     */
+    public static int NFTA_DATA_VALUE() {
+        return NFTA_DATA_VALUE;
+    }
+    private static final int NFTA_DATA_VERDICT = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_data_attributes.NFTA_DATA_VERDICT = 2
+     * }
+     */
+    public static int NFTA_DATA_VERDICT() {
+        return NFTA_DATA_VERDICT;
+    }
+    private static final int NFTA_VERDICT_CODE = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_verdict_attributes.NFTA_VERDICT_CODE = 1
+     * }
+     */
+    public static int NFTA_VERDICT_CODE() {
+        return NFTA_VERDICT_CODE;
+    }
+    private static final int NFTA_VERDICT_CHAIN = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_verdict_attributes.NFTA_VERDICT_CHAIN = 2
+     * }
+     */
+    public static int NFTA_VERDICT_CHAIN() {
+        return NFTA_VERDICT_CHAIN;
+    }
+    private static final int NFTA_EXPR_NAME = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_expr_attributes.NFTA_EXPR_NAME = 1
+     * }
+     */
+    public static int NFTA_EXPR_NAME() {
+        return NFTA_EXPR_NAME;
+    }
+    private static final int NFTA_EXPR_DATA = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_expr_attributes.NFTA_EXPR_DATA = 2
+     * }
+     */
+    public static int NFTA_EXPR_DATA() {
+        return NFTA_EXPR_DATA;
+    }
+    private static final int NFTA_IMMEDIATE_DREG = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_immediate_attributes.NFTA_IMMEDIATE_DREG = 1
+     * }
+     */
+    public static int NFTA_IMMEDIATE_DREG() {
+        return NFTA_IMMEDIATE_DREG;
+    }
+    private static final int NFTA_IMMEDIATE_DATA = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_immediate_attributes.NFTA_IMMEDIATE_DATA = 2
+     * }
+     */
+    public static int NFTA_IMMEDIATE_DATA() {
+        return NFTA_IMMEDIATE_DATA;
+    }
+    private static final int NFTA_BITWISE_SREG = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_bitwise_attributes.NFTA_BITWISE_SREG = 1
+     * }
+     */
+    public static int NFTA_BITWISE_SREG() {
+        return NFTA_BITWISE_SREG;
+    }
+    private static final int NFTA_BITWISE_DREG = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_bitwise_attributes.NFTA_BITWISE_DREG = 2
+     * }
+     */
+    public static int NFTA_BITWISE_DREG() {
+        return NFTA_BITWISE_DREG;
+    }
+    private static final int NFTA_BITWISE_LEN = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_bitwise_attributes.NFTA_BITWISE_LEN = 3
+     * }
+     */
+    public static int NFTA_BITWISE_LEN() {
+        return NFTA_BITWISE_LEN;
+    }
+    private static final int NFTA_BITWISE_MASK = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_bitwise_attributes.NFTA_BITWISE_MASK = 4
+     * }
+     */
+    public static int NFTA_BITWISE_MASK() {
+        return NFTA_BITWISE_MASK;
+    }
+    private static final int NFTA_BITWISE_XOR = (int)5L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_bitwise_attributes.NFTA_BITWISE_XOR = 5
+     * }
+     */
+    public static int NFTA_BITWISE_XOR() {
+        return NFTA_BITWISE_XOR;
+    }
+    private static final int NFT_CMP_EQ = (int)0L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_cmp_ops.NFT_CMP_EQ = 0
+     * }
+     */
+    public static int NFT_CMP_EQ() {
+        return NFT_CMP_EQ;
+    }
+    private static final int NFT_CMP_NEQ = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_cmp_ops.NFT_CMP_NEQ = 1
+     * }
+     */
+    public static int NFT_CMP_NEQ() {
+        return NFT_CMP_NEQ;
+    }
+    private static final int NFTA_CMP_SREG = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_cmp_attributes.NFTA_CMP_SREG = 1
+     * }
+     */
+    public static int NFTA_CMP_SREG() {
+        return NFTA_CMP_SREG;
+    }
+    private static final int NFTA_CMP_OP = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_cmp_attributes.NFTA_CMP_OP = 2
+     * }
+     */
+    public static int NFTA_CMP_OP() {
+        return NFTA_CMP_OP;
+    }
+    private static final int NFTA_CMP_DATA = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_cmp_attributes.NFTA_CMP_DATA = 3
+     * }
+     */
+    public static int NFTA_CMP_DATA() {
+        return NFTA_CMP_DATA;
+    }
+    private static final int NFT_LOOKUP_F_INV = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_lookup_flags.NFT_LOOKUP_F_INV = 1
+     * }
+     */
+    public static int NFT_LOOKUP_F_INV() {
+        return NFT_LOOKUP_F_INV;
+    }
+    private static final int NFTA_LOOKUP_SET = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_lookup_attributes.NFTA_LOOKUP_SET = 1
+     * }
+     */
+    public static int NFTA_LOOKUP_SET() {
+        return NFTA_LOOKUP_SET;
+    }
+    private static final int NFTA_LOOKUP_SREG = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_lookup_attributes.NFTA_LOOKUP_SREG = 2
+     * }
+     */
+    public static int NFTA_LOOKUP_SREG() {
+        return NFTA_LOOKUP_SREG;
+    }
+    private static final int NFTA_LOOKUP_FLAGS = (int)5L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_lookup_attributes.NFTA_LOOKUP_FLAGS = 5
+     * }
+     */
+    public static int NFTA_LOOKUP_FLAGS() {
+        return NFTA_LOOKUP_FLAGS;
+    }
+    private static final int NFT_DYNSET_OP_UPDATE = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_dynset_ops.NFT_DYNSET_OP_UPDATE = 1
+     * }
+     */
+    public static int NFT_DYNSET_OP_UPDATE() {
+        return NFT_DYNSET_OP_UPDATE;
+    }
+    private static final int NFTA_DYNSET_SET_NAME = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_dynset_attributes.NFTA_DYNSET_SET_NAME = 1
+     * }
+     */
+    public static int NFTA_DYNSET_SET_NAME() {
+        return NFTA_DYNSET_SET_NAME;
+    }
+    private static final int NFTA_DYNSET_OP = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_dynset_attributes.NFTA_DYNSET_OP = 3
+     * }
+     */
+    public static int NFTA_DYNSET_OP() {
+        return NFTA_DYNSET_OP;
+    }
+    private static final int NFTA_DYNSET_SREG_KEY = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_dynset_attributes.NFTA_DYNSET_SREG_KEY = 4
+     * }
+     */
+    public static int NFTA_DYNSET_SREG_KEY() {
+        return NFTA_DYNSET_SREG_KEY;
+    }
+    private static final int NFTA_DYNSET_TIMEOUT = (int)6L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_dynset_attributes.NFTA_DYNSET_TIMEOUT = 6
+     * }
+     */
+    public static int NFTA_DYNSET_TIMEOUT() {
+        return NFTA_DYNSET_TIMEOUT;
+    }
+    private static final int NFT_PAYLOAD_LL_HEADER = (int)0L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_payload_bases.NFT_PAYLOAD_LL_HEADER = 0
+     * }
+     */
+    public static int NFT_PAYLOAD_LL_HEADER() {
+        return NFT_PAYLOAD_LL_HEADER;
+    }
+    private static final int NFTA_PAYLOAD_DREG = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_payload_attributes.NFTA_PAYLOAD_DREG = 1
+     * }
+     */
+    public static int NFTA_PAYLOAD_DREG() {
+        return NFTA_PAYLOAD_DREG;
+    }
+    private static final int NFTA_PAYLOAD_BASE = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_payload_attributes.NFTA_PAYLOAD_BASE = 2
+     * }
+     */
+    public static int NFTA_PAYLOAD_BASE() {
+        return NFTA_PAYLOAD_BASE;
+    }
+    private static final int NFTA_PAYLOAD_OFFSET = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_payload_attributes.NFTA_PAYLOAD_OFFSET = 3
+     * }
+     */
+    public static int NFTA_PAYLOAD_OFFSET() {
+        return NFTA_PAYLOAD_OFFSET;
+    }
+    private static final int NFTA_PAYLOAD_LEN = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_payload_attributes.NFTA_PAYLOAD_LEN = 4
+     * }
+     */
+    public static int NFTA_PAYLOAD_LEN() {
+        return NFTA_PAYLOAD_LEN;
+    }
+    private static final int NFT_META_MARK = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_meta_keys.NFT_META_MARK = 3
+     * }
+     */
+    public static int NFT_META_MARK() {
+        return NFT_META_MARK;
+    }
+    private static final int NFT_META_IIF = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_meta_keys.NFT_META_IIF = 4
+     * }
+     */
+    public static int NFT_META_IIF() {
+        return NFT_META_IIF;
+    }
+    private static final int NFT_META_OIF = (int)5L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_meta_keys.NFT_META_OIF = 5
+     * }
+     */
+    public static int NFT_META_OIF() {
+        return NFT_META_OIF;
+    }
+    private static final int NFT_META_IIFNAME = (int)6L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_meta_keys.NFT_META_IIFNAME = 6
+     * }
+     */
+    public static int NFT_META_IIFNAME() {
+        return NFT_META_IIFNAME;
+    }
+    private static final int NFT_META_OIFNAME = (int)7L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_meta_keys.NFT_META_OIFNAME = 7
+     * }
+     */
+    public static int NFT_META_OIFNAME() {
+        return NFT_META_OIFNAME;
+    }
+    private static final int NFT_META_IIFKIND = (int)26L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_meta_keys.NFT_META_IIFKIND = 26
+     * }
+     */
+    public static int NFT_META_IIFKIND() {
+        return NFT_META_IIFKIND;
+    }
+    private static final int NFT_META_OIFKIND = (int)27L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_meta_keys.NFT_META_OIFKIND = 27
+     * }
+     */
+    public static int NFT_META_OIFKIND() {
+        return NFT_META_OIFKIND;
+    }
+    private static final int NFTA_META_DREG = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_meta_attributes.NFTA_META_DREG = 1
+     * }
+     */
+    public static int NFTA_META_DREG() {
+        return NFTA_META_DREG;
+    }
+    private static final int NFTA_META_KEY = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_meta_attributes.NFTA_META_KEY = 2
+     * }
+     */
+    public static int NFTA_META_KEY() {
+        return NFTA_META_KEY;
+    }
+    private static final int NFTA_MATCH_NAME = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_match_attributes.NFTA_MATCH_NAME = 1
+     * }
+     */
+    public static int NFTA_MATCH_NAME() {
+        return NFTA_MATCH_NAME;
+    }
+    private static final int NFTA_MATCH_INFO = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_match_attributes.NFTA_MATCH_INFO = 3
+     * }
+     */
+    public static int NFTA_MATCH_INFO() {
+        return NFTA_MATCH_INFO;
+    }
+    private static final int TCA_ACT_OPTIONS = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.TCA_ACT_OPTIONS = 2
+     * }
+     */
+    public static int TCA_ACT_OPTIONS() {
+        return TCA_ACT_OPTIONS;
+    }
+    private static final int TCA_U32_SEL = (int)5L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.TCA_U32_SEL = 5
+     * }
+     */
+    public static int TCA_U32_SEL() {
+        return TCA_U32_SEL;
+    }
+    private static final int TCA_U32_ACT = (int)7L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.TCA_U32_ACT = 7
+     * }
+     */
+    public static int TCA_U32_ACT() {
+        return TCA_U32_ACT;
+    }
+    private static final int TCA_BPF_ACT = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.TCA_BPF_ACT = 1
+     * }
+     */
+    public static int TCA_BPF_ACT() {
+        return TCA_BPF_ACT;
+    }
+    private static final int TCA_BPF_OPS_LEN = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.TCA_BPF_OPS_LEN = 4
+     * }
+     */
+    public static int TCA_BPF_OPS_LEN() {
+        return TCA_BPF_OPS_LEN;
+    }
+    private static final int TCA_BPF_OPS = (int)5L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.TCA_BPF_OPS = 5
+     * }
+     */
+    public static int TCA_BPF_OPS() {
+        return TCA_BPF_OPS;
+    }
+    private static final int TCA_BPF_FD = (int)6L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.TCA_BPF_FD = 6
+     * }
+     */
+    public static int TCA_BPF_FD() {
+        return TCA_BPF_FD;
+    }
+    private static final int TCA_BPF_FLAGS = (int)8L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.TCA_BPF_FLAGS = 8
+     * }
+     */
+    public static int TCA_BPF_FLAGS() {
+        return TCA_BPF_FLAGS;
     }
     private static final int RTM_NEWLINK = (int)16L;
     /**
@@ -1498,6 +3685,15 @@ public class Sys extends Sys$shared {
      */
     public static int RTM_GETLINK() {
         return RTM_GETLINK;
+    }
+    private static final int RTM_SETLINK = (int)19L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.RTM_SETLINK = 19
+     * }
+     */
+    public static int RTM_SETLINK() {
+        return RTM_SETLINK;
     }
     private static final int RTM_NEWADDR = (int)20L;
     /**
@@ -1552,6 +3748,132 @@ public class Sys extends Sys$shared {
      */
     public static int RTM_GETROUTE() {
         return RTM_GETROUTE;
+    }
+    private static final int RTM_NEWNEIGH = (int)28L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.RTM_NEWNEIGH = 28
+     * }
+     */
+    public static int RTM_NEWNEIGH() {
+        return RTM_NEWNEIGH;
+    }
+    private static final int RTM_DELNEIGH = (int)29L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.RTM_DELNEIGH = 29
+     * }
+     */
+    public static int RTM_DELNEIGH() {
+        return RTM_DELNEIGH;
+    }
+    private static final int RTM_GETNEIGH = (int)30L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.RTM_GETNEIGH = 30
+     * }
+     */
+    public static int RTM_GETNEIGH() {
+        return RTM_GETNEIGH;
+    }
+    private static final int RTM_NEWQDISC = (int)36L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.RTM_NEWQDISC = 36
+     * }
+     */
+    public static int RTM_NEWQDISC() {
+        return RTM_NEWQDISC;
+    }
+    private static final int RTM_DELQDISC = (int)37L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.RTM_DELQDISC = 37
+     * }
+     */
+    public static int RTM_DELQDISC() {
+        return RTM_DELQDISC;
+    }
+    private static final int RTM_GETQDISC = (int)38L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.RTM_GETQDISC = 38
+     * }
+     */
+    public static int RTM_GETQDISC() {
+        return RTM_GETQDISC;
+    }
+    private static final int RTM_NEWTFILTER = (int)44L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.RTM_NEWTFILTER = 44
+     * }
+     */
+    public static int RTM_NEWTFILTER() {
+        return RTM_NEWTFILTER;
+    }
+    private static final int RTM_DELTFILTER = (int)45L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.RTM_DELTFILTER = 45
+     * }
+     */
+    public static int RTM_DELTFILTER() {
+        return RTM_DELTFILTER;
+    }
+    private static final int RTM_GETTFILTER = (int)46L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.RTM_GETTFILTER = 46
+     * }
+     */
+    public static int RTM_GETTFILTER() {
+        return RTM_GETTFILTER;
+    }
+    private static final int RTM_NEWMDB = (int)84L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.RTM_NEWMDB = 84
+     * }
+     */
+    public static int RTM_NEWMDB() {
+        return RTM_NEWMDB;
+    }
+    private static final int RTM_DELMDB = (int)85L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.RTM_DELMDB = 85
+     * }
+     */
+    public static int RTM_DELMDB() {
+        return RTM_DELMDB;
+    }
+    private static final int RTM_GETMDB = (int)86L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.RTM_GETMDB = 86
+     * }
+     */
+    public static int RTM_GETMDB() {
+        return RTM_GETMDB;
+    }
+    private static final int RTM_NEWNSID = (int)88L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.RTM_NEWNSID = 88
+     * }
+     */
+    public static int RTM_NEWNSID() {
+        return RTM_NEWNSID;
+    }
+    private static final int RTM_GETNSID = (int)90L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.RTM_GETNSID = 90
+     * }
+     */
+    public static int RTM_GETNSID() {
+        return RTM_GETNSID;
     }
     private static final int RTM_NEWLINKPROP = (int)108L;
     /**
@@ -1616,6 +3938,15 @@ public class Sys extends Sys$shared {
     public static int RTA_GATEWAY() {
         return RTA_GATEWAY;
     }
+    private static final int RTA_PRIORITY = (int)6L;
+    /**
+     * {@snippet lang=c :
+     * enum rtattr_type_t.RTA_PRIORITY = 6
+     * }
+     */
+    public static int RTA_PRIORITY() {
+        return RTA_PRIORITY;
+    }
     private static final int RTA_MULTIPATH = (int)9L;
     /**
      * {@snippet lang=c :
@@ -1660,6 +3991,69 @@ public class Sys extends Sys$shared {
      */
     public static int RTA_NH_ID() {
         return RTA_NH_ID;
+    }
+    private static final int TCA_KIND = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.TCA_KIND = 1
+     * }
+     */
+    public static int TCA_KIND() {
+        return TCA_KIND;
+    }
+    private static final int TCA_OPTIONS = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.TCA_OPTIONS = 2
+     * }
+     */
+    public static int TCA_OPTIONS() {
+        return TCA_OPTIONS;
+    }
+    private static final int TCA_STATS = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.TCA_STATS = 3
+     * }
+     */
+    public static int TCA_STATS() {
+        return TCA_STATS;
+    }
+    private static final int TCA_MIRRED_PARMS = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.TCA_MIRRED_PARMS = 2
+     * }
+     */
+    public static int TCA_MIRRED_PARMS() {
+        return TCA_MIRRED_PARMS;
+    }
+    private static final int TCA_VLAN_PARMS = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.TCA_VLAN_PARMS = 2
+     * }
+     */
+    public static int TCA_VLAN_PARMS() {
+        return TCA_VLAN_PARMS;
+    }
+    private static final int TCA_VLAN_PUSH_VLAN_ID = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.TCA_VLAN_PUSH_VLAN_ID = 3
+     * }
+     */
+    public static int TCA_VLAN_PUSH_VLAN_ID() {
+        return TCA_VLAN_PUSH_VLAN_ID;
+    }
+    private static final int VETH_INFO_PEER = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.VETH_INFO_PEER = 1
+     * }
+     */
+    public static int VETH_INFO_PEER() {
+        return VETH_INFO_PEER;
     }
     private static final int VFIO_PCI_BAR0_REGION_INDEX = (int)0L;
     /**
@@ -1850,6 +4244,33 @@ public class Sys extends Sys$shared {
     public static int MFD_ALLOW_SEALING() {
         return MFD_ALLOW_SEALING;
     }
+    private static final int MLOCK_ONFAULT = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * #define MLOCK_ONFAULT 1
+     * }
+     */
+    public static int MLOCK_ONFAULT() {
+        return MLOCK_ONFAULT;
+    }
+    private static final int RLIMIT_RTTIME = (int)15L;
+    /**
+     * {@snippet lang=c :
+     * #define RLIMIT_RTTIME 15
+     * }
+     */
+    public static int RLIMIT_RTTIME() {
+        return RLIMIT_RTTIME;
+    }
+    private static final long RLIM_INFINITY = -1L;
+    /**
+     * {@snippet lang=c :
+     * #define RLIM_INFINITY -1
+     * }
+     */
+    public static long RLIM_INFINITY() {
+        return RLIM_INFINITY;
+    }
     private static final int AF_UNIX = (int)1L;
     /**
      * {@snippet lang=c :
@@ -1867,6 +4288,15 @@ public class Sys extends Sys$shared {
      */
     public static int AF_INET() {
         return AF_INET;
+    }
+    private static final int AF_BRIDGE = (int)7L;
+    /**
+     * {@snippet lang=c :
+     * #define AF_BRIDGE 7
+     * }
+     */
+    public static int AF_BRIDGE() {
+        return AF_BRIDGE;
     }
     private static final int AF_INET6 = (int)10L;
     /**
@@ -1922,6 +4352,60 @@ public class Sys extends Sys$shared {
     public static int SO_SNDTIMEO() {
         return SO_SNDTIMEO;
     }
+    private static final int SYS_close_range = (int)436L;
+    /**
+     * {@snippet lang=c :
+     * #define SYS_close_range 436
+     * }
+     */
+    public static int SYS_close_range() {
+        return SYS_close_range;
+    }
+    private static final int SYS_getpriority = (int)140L;
+    /**
+     * {@snippet lang=c :
+     * #define SYS_getpriority 140
+     * }
+     */
+    public static int SYS_getpriority() {
+        return SYS_getpriority;
+    }
+    private static final int SYS_sched_setattr = (int)314L;
+    /**
+     * {@snippet lang=c :
+     * #define SYS_sched_setattr 314
+     * }
+     */
+    public static int SYS_sched_setattr() {
+        return SYS_sched_setattr;
+    }
+    private static final int SPEED_UNKNOWN = (int)-1L;
+    /**
+     * {@snippet lang=c :
+     * #define SPEED_UNKNOWN -1
+     * }
+     */
+    public static int SPEED_UNKNOWN() {
+        return SPEED_UNKNOWN;
+    }
+    private static final int SKF_AD_OFF = (int)-4096L;
+    /**
+     * {@snippet lang=c :
+     * #define SKF_AD_OFF -4096
+     * }
+     */
+    public static int SKF_AD_OFF() {
+        return SKF_AD_OFF;
+    }
+    private static final int FUTEX_BITSET_MATCH_ANY = (int)4294967295L;
+    /**
+     * {@snippet lang=c :
+     * #define FUTEX_BITSET_MATCH_ANY 4294967295
+     * }
+     */
+    public static int FUTEX_BITSET_MATCH_ANY() {
+        return FUTEX_BITSET_MATCH_ANY;
+    }
     private static final int NLM_F_DUMP = (int)768L;
     /**
      * {@snippet lang=c :
@@ -1931,6 +4415,33 @@ public class Sys extends Sys$shared {
     public static int NLM_F_DUMP() {
         return NLM_F_DUMP;
     }
+    private static final int NLMSG_HDRLEN = (int)16L;
+    /**
+     * {@snippet lang=c :
+     * #define NLMSG_HDRLEN 16
+     * }
+     */
+    public static int NLMSG_HDRLEN() {
+        return NLMSG_HDRLEN;
+    }
+    private static final int NLA_F_NESTED = (int)32768L;
+    /**
+     * {@snippet lang=c :
+     * #define NLA_F_NESTED 32768
+     * }
+     */
+    public static int NLA_F_NESTED() {
+        return NLA_F_NESTED;
+    }
+    private static final int NLA_TYPE_MASK = (int)-49153L;
+    /**
+     * {@snippet lang=c :
+     * #define NLA_TYPE_MASK -49153
+     * }
+     */
+    public static int NLA_TYPE_MASK() {
+        return NLA_TYPE_MASK;
+    }
     private static final int IFA_F_TEMPORARY = (int)1L;
     /**
      * {@snippet lang=c :
@@ -1939,6 +4450,42 @@ public class Sys extends Sys$shared {
      */
     public static int IFA_F_TEMPORARY() {
         return IFA_F_TEMPORARY;
+    }
+    private static final int BRIDGE_VLAN_INFO_PVID = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * #define BRIDGE_VLAN_INFO_PVID 2
+     * }
+     */
+    public static int BRIDGE_VLAN_INFO_PVID() {
+        return BRIDGE_VLAN_INFO_PVID;
+    }
+    private static final int BRIDGE_VLAN_INFO_UNTAGGED = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * #define BRIDGE_VLAN_INFO_UNTAGGED 4
+     * }
+     */
+    public static int BRIDGE_VLAN_INFO_UNTAGGED() {
+        return BRIDGE_VLAN_INFO_UNTAGGED;
+    }
+    private static final int BRIDGE_VLAN_INFO_RANGE_BEGIN = (int)8L;
+    /**
+     * {@snippet lang=c :
+     * #define BRIDGE_VLAN_INFO_RANGE_BEGIN 8
+     * }
+     */
+    public static int BRIDGE_VLAN_INFO_RANGE_BEGIN() {
+        return BRIDGE_VLAN_INFO_RANGE_BEGIN;
+    }
+    private static final int BRIDGE_VLAN_INFO_RANGE_END = (int)16L;
+    /**
+     * {@snippet lang=c :
+     * #define BRIDGE_VLAN_INFO_RANGE_END 16
+     * }
+     */
+    public static int BRIDGE_VLAN_INFO_RANGE_END() {
+        return BRIDGE_VLAN_INFO_RANGE_END;
     }
     private static final int XDP_FLAGS_SKB_MODE = (int)2L;
     /**
@@ -1985,6 +4532,24 @@ public class Sys extends Sys$shared {
     public static long TUNSETIFF() {
         return TUNSETIFF;
     }
+    private static final long TUNSETPERSIST = 1074025675L;
+    /**
+     * {@snippet lang=c :
+     * #define TUNSETPERSIST 1074025675
+     * }
+     */
+    public static long TUNSETPERSIST() {
+        return TUNSETPERSIST;
+    }
+    private static final long TUNSETOWNER = 1074025676L;
+    /**
+     * {@snippet lang=c :
+     * #define TUNSETOWNER 1074025676
+     * }
+     */
+    public static long TUNSETOWNER() {
+        return TUNSETOWNER;
+    }
     private static final long TUNSETOFFLOAD = 1074025680L;
     /**
      * {@snippet lang=c :
@@ -1994,6 +4559,15 @@ public class Sys extends Sys$shared {
     public static long TUNSETOFFLOAD() {
         return TUNSETOFFLOAD;
     }
+    private static final long TUNSETSNDBUF = 1074025684L;
+    /**
+     * {@snippet lang=c :
+     * #define TUNSETSNDBUF 1074025684
+     * }
+     */
+    public static long TUNSETSNDBUF() {
+        return TUNSETSNDBUF;
+    }
     private static final long TUNSETVNETHDRSZ = 1074025688L;
     /**
      * {@snippet lang=c :
@@ -2002,6 +4576,15 @@ public class Sys extends Sys$shared {
      */
     public static long TUNSETVNETHDRSZ() {
         return TUNSETVNETHDRSZ;
+    }
+    private static final long TUNSETQUEUE = 1074025689L;
+    /**
+     * {@snippet lang=c :
+     * #define TUNSETQUEUE 1074025689
+     * }
+     */
+    public static long TUNSETQUEUE() {
+        return TUNSETQUEUE;
     }
     private static final long TUNSETCARRIER = 1074025698L;
     /**
@@ -2047,6 +4630,15 @@ public class Sys extends Sys$shared {
      */
     public static int XDP_OPTIONS_ZEROCOPY() {
         return XDP_OPTIONS_ZEROCOPY;
+    }
+    private static final int XDP_PGOFF_TX_RING = (int)2147483648L;
+    /**
+     * {@snippet lang=c :
+     * #define XDP_PGOFF_TX_RING 2147483648
+     * }
+     */
+    public static int XDP_PGOFF_TX_RING() {
+        return XDP_PGOFF_TX_RING;
     }
     private static final long XDP_UMEM_PGOFF_FILL_RING = 4294967296L;
     /**
@@ -2218,6 +4810,168 @@ public class Sys extends Sys$shared {
      */
     public static int IORING_FEAT_EXT_ARG() {
         return IORING_FEAT_EXT_ARG;
+    }
+    private static final int NETNSA_NSID_NOT_ASSIGNED = (int)-1L;
+    /**
+     * {@snippet lang=c :
+     * #define NETNSA_NSID_NOT_ASSIGNED -1
+     * }
+     */
+    public static int NETNSA_NSID_NOT_ASSIGNED() {
+        return NETNSA_NSID_NOT_ASSIGNED;
+    }
+    private static final int NFNL_MSG_BATCH_BEGIN = (int)16L;
+    /**
+     * {@snippet lang=c :
+     * #define NFNL_MSG_BATCH_BEGIN 16
+     * }
+     */
+    public static int NFNL_MSG_BATCH_BEGIN() {
+        return NFNL_MSG_BATCH_BEGIN;
+    }
+    private static final int NFNL_MSG_BATCH_END = (int)17L;
+    /**
+     * {@snippet lang=c :
+     * #define NFNL_MSG_BATCH_END 17
+     * }
+     */
+    public static int NFNL_MSG_BATCH_END() {
+        return NFNL_MSG_BATCH_END;
+    }
+    private static final int TC_H_MAJ_MASK = (int)4294901760L;
+    /**
+     * {@snippet lang=c :
+     * #define TC_H_MAJ_MASK 4294901760
+     * }
+     */
+    public static int TC_H_MAJ_MASK() {
+        return TC_H_MAJ_MASK;
+    }
+    private static final int TC_H_ROOT = (int)4294967295L;
+    /**
+     * {@snippet lang=c :
+     * #define TC_H_ROOT 4294967295
+     * }
+     */
+    public static int TC_H_ROOT() {
+        return TC_H_ROOT;
+    }
+    private static final int TC_H_INGRESS = (int)4294967281L;
+    /**
+     * {@snippet lang=c :
+     * #define TC_H_INGRESS 4294967281
+     * }
+     */
+    public static int TC_H_INGRESS() {
+        return TC_H_INGRESS;
+    }
+    private static final int TC_H_CLSACT = (int)4294967281L;
+    /**
+     * {@snippet lang=c :
+     * #define TC_H_CLSACT 4294967281
+     * }
+     */
+    public static int TC_H_CLSACT() {
+        return TC_H_CLSACT;
+    }
+    private static final int TC_H_MIN_INGRESS = (int)65522L;
+    /**
+     * {@snippet lang=c :
+     * #define TC_H_MIN_INGRESS 65522
+     * }
+     */
+    public static int TC_H_MIN_INGRESS() {
+        return TC_H_MIN_INGRESS;
+    }
+    private static final int TC_ACT_UNSPEC = (int)-1L;
+    /**
+     * {@snippet lang=c :
+     * #define TC_ACT_UNSPEC -1
+     * }
+     */
+    public static int TC_ACT_UNSPEC() {
+        return TC_ACT_UNSPEC;
+    }
+    private static final int TCA_BPF_FLAG_ACT_DIRECT = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * #define TCA_BPF_FLAG_ACT_DIRECT 1
+     * }
+     */
+    public static int TCA_BPF_FLAG_ACT_DIRECT() {
+        return TCA_BPF_FLAG_ACT_DIRECT;
+    }
+    private static final int RTEXT_FILTER_BRVLAN_COMPRESSED = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * #define RTEXT_FILTER_BRVLAN_COMPRESSED 4
+     * }
+     */
+    public static int RTEXT_FILTER_BRVLAN_COMPRESSED() {
+        return RTEXT_FILTER_BRVLAN_COMPRESSED;
+    }
+    private static final int SIOCOUTQ = (int)21521L;
+    /**
+     * {@snippet lang=c :
+     * #define SIOCOUTQ 21521
+     * }
+     */
+    public static int SIOCOUTQ() {
+        return SIOCOUTQ;
+    }
+    private static final int USERFAULTFD_IOC_NEW = (int)43520L;
+    /**
+     * {@snippet lang=c :
+     * #define USERFAULTFD_IOC_NEW 43520
+     * }
+     */
+    public static int USERFAULTFD_IOC_NEW() {
+        return USERFAULTFD_IOC_NEW;
+    }
+    private static final long UFFD_API = 170L;
+    /**
+     * {@snippet lang=c :
+     * #define UFFD_API 170
+     * }
+     */
+    public static long UFFD_API() {
+        return UFFD_API;
+    }
+    private static final long UFFDIO_API = 3222841919L;
+    /**
+     * {@snippet lang=c :
+     * #define UFFDIO_API 3222841919
+     * }
+     */
+    public static long UFFDIO_API() {
+        return UFFDIO_API;
+    }
+    private static final long UFFDIO_REGISTER = 3223366144L;
+    /**
+     * {@snippet lang=c :
+     * #define UFFDIO_REGISTER 3223366144
+     * }
+     */
+    public static long UFFDIO_REGISTER() {
+        return UFFDIO_REGISTER;
+    }
+    private static final long UFFDIO_UNREGISTER = 2148575745L;
+    /**
+     * {@snippet lang=c :
+     * #define UFFDIO_UNREGISTER 2148575745
+     * }
+     */
+    public static long UFFDIO_UNREGISTER() {
+        return UFFDIO_UNREGISTER;
+    }
+    private static final long UFFDIO_REGISTER_MODE_MISSING = 1L;
+    /**
+     * {@snippet lang=c :
+     * #define UFFDIO_REGISTER_MODE_MISSING 1
+     * }
+     */
+    public static long UFFDIO_REGISTER_MODE_MISSING() {
+        return UFFDIO_REGISTER_MODE_MISSING;
     }
     private static final int VFIO_GET_API_VERSION = (int)15204L;
     /**
@@ -2569,6 +5323,312 @@ public class Sys extends Sys$shared {
      */
     public static int VFIO_IOMMU_UNMAP_DMA() {
         return VFIO_IOMMU_UNMAP_DMA;
+    }
+    private static final int OFFSETOF_bpf_attr_query_prog_cnt = (int)24L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_bpf_attr_query_prog_cnt 24
+     * }
+     */
+    public static int OFFSETOF_bpf_attr_query_prog_cnt() {
+        return OFFSETOF_bpf_attr_query_prog_cnt;
+    }
+    private static final int OFFSETOF_br_mdb_entry_addr = (int)8L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_br_mdb_entry_addr 8
+     * }
+     */
+    public static int OFFSETOF_br_mdb_entry_addr() {
+        return OFFSETOF_br_mdb_entry_addr;
+    }
+    private static final int OFFSETOF_br_mdb_entry_addr_proto = (int)24L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_br_mdb_entry_addr_proto 24
+     * }
+     */
+    public static int OFFSETOF_br_mdb_entry_addr_proto() {
+        return OFFSETOF_br_mdb_entry_addr_proto;
+    }
+    private static final int OFFSETOF_br_mdb_entry_vid = (int)6L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_br_mdb_entry_vid 6
+     * }
+     */
+    public static int OFFSETOF_br_mdb_entry_vid() {
+        return OFFSETOF_br_mdb_entry_vid;
+    }
+    private static final int OFFSETOF_br_port_msg_ifindex = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_br_port_msg_ifindex 4
+     * }
+     */
+    public static int OFFSETOF_br_port_msg_ifindex() {
+        return OFFSETOF_br_port_msg_ifindex;
+    }
+    private static final int OFFSETOF_flock_l_len = (int)16L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_flock_l_len 16
+     * }
+     */
+    public static int OFFSETOF_flock_l_len() {
+        return OFFSETOF_flock_l_len;
+    }
+    private static final int OFFSETOF_flock_l_start = (int)8L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_flock_l_start 8
+     * }
+     */
+    public static int OFFSETOF_flock_l_start() {
+        return OFFSETOF_flock_l_start;
+    }
+    private static final int OFFSETOF_ndmsg_ndm_ifindex = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_ndmsg_ndm_ifindex 4
+     * }
+     */
+    public static int OFFSETOF_ndmsg_ndm_ifindex() {
+        return OFFSETOF_ndmsg_ndm_ifindex;
+    }
+    private static final int OFFSETOF_ndmsg_ndm_state = (int)8L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_ndmsg_ndm_state 8
+     * }
+     */
+    public static int OFFSETOF_ndmsg_ndm_state() {
+        return OFFSETOF_ndmsg_ndm_state;
+    }
+    private static final int OFFSETOF_nlmsghdr_nlmsg_type = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_nlmsghdr_nlmsg_type 4
+     * }
+     */
+    public static int OFFSETOF_nlmsghdr_nlmsg_type() {
+        return OFFSETOF_nlmsghdr_nlmsg_type;
+    }
+    private static final int OFFSETOF_rta_cacheinfo_rta_expires = (int)8L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_rta_cacheinfo_rta_expires 8
+     * }
+     */
+    public static int OFFSETOF_rta_cacheinfo_rta_expires() {
+        return OFFSETOF_rta_cacheinfo_rta_expires;
+    }
+    private static final int OFFSETOF_rtmsg_rtm_dst_len = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_rtmsg_rtm_dst_len 1
+     * }
+     */
+    public static int OFFSETOF_rtmsg_rtm_dst_len() {
+        return OFFSETOF_rtmsg_rtm_dst_len;
+    }
+    private static final int OFFSETOF_rtnexthop_rtnh_flags = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_rtnexthop_rtnh_flags 2
+     * }
+     */
+    public static int OFFSETOF_rtnexthop_rtnh_flags() {
+        return OFFSETOF_rtnexthop_rtnh_flags;
+    }
+    private static final int OFFSETOF_rtnexthop_rtnh_ifindex = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_rtnexthop_rtnh_ifindex 4
+     * }
+     */
+    public static int OFFSETOF_rtnexthop_rtnh_ifindex() {
+        return OFFSETOF_rtnexthop_rtnh_ifindex;
+    }
+    private static final int OFFSETOF_sched_attr_sched_flags = (int)8L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_sched_attr_sched_flags 8
+     * }
+     */
+    public static int OFFSETOF_sched_attr_sched_flags() {
+        return OFFSETOF_sched_attr_sched_flags;
+    }
+    private static final int OFFSETOF_sched_attr_sched_nice = (int)16L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_sched_attr_sched_nice 16
+     * }
+     */
+    public static int OFFSETOF_sched_attr_sched_nice() {
+        return OFFSETOF_sched_attr_sched_nice;
+    }
+    private static final int OFFSETOF_sched_attr_sched_runtime = (int)24L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_sched_attr_sched_runtime 24
+     * }
+     */
+    public static int OFFSETOF_sched_attr_sched_runtime() {
+        return OFFSETOF_sched_attr_sched_runtime;
+    }
+    private static final int OFFSETOF_sk_buff_protocol = (int)16L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_sk_buff_protocol 16
+     * }
+     */
+    public static int OFFSETOF_sk_buff_protocol() {
+        return OFFSETOF_sk_buff_protocol;
+    }
+    private static final int OFFSETOF_tc_stats_backlog = (int)32L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_tc_stats_backlog 32
+     * }
+     */
+    public static int OFFSETOF_tc_stats_backlog() {
+        return OFFSETOF_tc_stats_backlog;
+    }
+    private static final int OFFSETOF_tcmsg_tcm_handle = (int)8L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_tcmsg_tcm_handle 8
+     * }
+     */
+    public static int OFFSETOF_tcmsg_tcm_handle() {
+        return OFFSETOF_tcmsg_tcm_handle;
+    }
+    private static final int OFFSETOF_tcmsg_tcm_ifindex = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_tcmsg_tcm_ifindex 4
+     * }
+     */
+    public static int OFFSETOF_tcmsg_tcm_ifindex() {
+        return OFFSETOF_tcmsg_tcm_ifindex;
+    }
+    private static final int OFFSETOF_tcmsg_tcm_info = (int)16L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_tcmsg_tcm_info 16
+     * }
+     */
+    public static int OFFSETOF_tcmsg_tcm_info() {
+        return OFFSETOF_tcmsg_tcm_info;
+    }
+    private static final int OFFSETOF_tcmsg_tcm_parent = (int)12L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_tcmsg_tcm_parent 12
+     * }
+     */
+    public static int OFFSETOF_tcmsg_tcm_parent() {
+        return OFFSETOF_tcmsg_tcm_parent;
+    }
+    private static final int OFFSETOF_xt_physdev_info_physoutdev = (int)32L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_xt_physdev_info_physoutdev 32
+     * }
+     */
+    public static int OFFSETOF_xt_physdev_info_physoutdev() {
+        return OFFSETOF_xt_physdev_info_physoutdev;
+    }
+    private static final int SIZEOF_br_mdb_entry = (int)28L;
+    /**
+     * {@snippet lang=c :
+     * #define SIZEOF_br_mdb_entry 28
+     * }
+     */
+    public static int SIZEOF_br_mdb_entry() {
+        return SIZEOF_br_mdb_entry;
+    }
+    private static final int SIZEOF_br_port_msg = (int)8L;
+    /**
+     * {@snippet lang=c :
+     * #define SIZEOF_br_port_msg 8
+     * }
+     */
+    public static int SIZEOF_br_port_msg() {
+        return SIZEOF_br_port_msg;
+    }
+    private static final int SIZEOF_ethtool_cmd = (int)44L;
+    /**
+     * {@snippet lang=c :
+     * #define SIZEOF_ethtool_cmd 44
+     * }
+     */
+    public static int SIZEOF_ethtool_cmd() {
+        return SIZEOF_ethtool_cmd;
+    }
+    private static final int SIZEOF_flock = (int)32L;
+    /**
+     * {@snippet lang=c :
+     * #define SIZEOF_flock 32
+     * }
+     */
+    public static int SIZEOF_flock() {
+        return SIZEOF_flock;
+    }
+    private static final int SIZEOF_ndmsg = (int)12L;
+    /**
+     * {@snippet lang=c :
+     * #define SIZEOF_ndmsg 12
+     * }
+     */
+    public static int SIZEOF_ndmsg() {
+        return SIZEOF_ndmsg;
+    }
+    private static final int SIZEOF_nfgenmsg = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * #define SIZEOF_nfgenmsg 4
+     * }
+     */
+    public static int SIZEOF_nfgenmsg() {
+        return SIZEOF_nfgenmsg;
+    }
+    private static final int SIZEOF_rtnexthop = (int)8L;
+    /**
+     * {@snippet lang=c :
+     * #define SIZEOF_rtnexthop 8
+     * }
+     */
+    public static int SIZEOF_rtnexthop() {
+        return SIZEOF_rtnexthop;
+    }
+    private static final int SIZEOF_tc_u32_key = (int)16L;
+    /**
+     * {@snippet lang=c :
+     * #define SIZEOF_tc_u32_key 16
+     * }
+     */
+    public static int SIZEOF_tc_u32_key() {
+        return SIZEOF_tc_u32_key;
+    }
+    private static final int SIZEOF_tc_u32_sel = (int)16L;
+    /**
+     * {@snippet lang=c :
+     * #define SIZEOF_tc_u32_sel 16
+     * }
+     */
+    public static int SIZEOF_tc_u32_sel() {
+        return SIZEOF_tc_u32_sel;
+    }
+    private static final int SIZEOF_tcmsg = (int)20L;
+    /**
+     * {@snippet lang=c :
+     * #define SIZEOF_tcmsg 20
+     * }
+     */
+    public static int SIZEOF_tcmsg() {
+        return SIZEOF_tcmsg;
     }
 }
 

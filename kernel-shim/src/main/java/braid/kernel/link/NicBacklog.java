@@ -22,8 +22,6 @@ import java.util.Set;
 /// @param inFlight bytes that its driver has taken and not completed; 0 if the driver does not
 ///                 report them to the kernel's byte queue limits
 public record NicBacklog(QdiscCounts qdisc, long inFlight) {
-  /// linux/if_link.h
-  private static final int IFLA_STATS64 = 23;
 
   /// Asks the kernel.
   public static NicBacklog of(Netlink netlink, Link nic) {
@@ -42,7 +40,7 @@ public record NicBacklog(QdiscCounts qdisc, long inFlight) {
             ArrayList<Long>::new,
             (found, body) ->
                 found.add(
-                    NetlinkMessage.find(body.asSlice(ifinfomsg.sizeof()), IFLA_STATS64)
+                    NetlinkMessage.find(body.asSlice(ifinfomsg.sizeof()), Sys.IFLA_STATS64())
                         .get(ValueLayout.JAVA_LONG_UNALIGNED, Long.BYTES)))
         .getFirst();
   }

@@ -40,20 +40,9 @@ public final class StackedDevices implements AutoCloseable {
   /// The most objects that are read from one dump, because a container decides how many it has.
   private static final int OBJECTS_MAX = 4096;
 
-  private static final int EACCES = 13;
-
   // linux/rtnetlink.h, linux/net_namespace.h, linux/if_link.h and linux/if_addr.h
-  private static final int RTM_NEWNSID = 88;
-  private static final int RTM_GETNSID = 90;
   private static final int RTGENMSG_BYTES = 4;
-  private static final int NETNSA_NSID = 1;
-  private static final int NETNSA_FD = 3;
-  private static final int NO_ID = -1;
-  private static final int IFLA_STATS64 = 23;
-  private static final int IFLA_PROMISCUITY = 30;
-  private static final int IFLA_LINK_NETNSID = 37;
-  private static final int IFLA_TARGET_NETNSID = 46;
-  private static final int IFA_TARGET_NETNSID = 10;
+  private static final int NO_ID = Sys.NETNSA_NSID_NOT_ASSIGNED();
 
   /// A device whose lower interface is in the host's namespace.
   ///
@@ -80,7 +69,7 @@ public final class StackedDevices implements AutoCloseable {
   /// up and has another address than the bridge adds one, whichever namespace it is in.
   public Set<Long> secondaryMacs(int bridge) {
     // The dump walks the whole FDB. A bridge with such an address is always promiscuous.
-    if (ask(link(bridge), body -> NetlinkMessage.unsigned(attributes(body), IFLA_PROMISCUITY))
+    if (ask(link(bridge), body -> NetlinkMessage.unsigned(attributes(body), Sys.IFLA_PROMISCUITY()))
         .stream()
         .allMatch(users -> users == 0)) {
       return Set.of();
@@ -103,14 +92,15 @@ public final class StackedDevices implements AutoCloseable {
 
   /// The IDs of the namespaces that can be read.
   public List<Integer> namespaces() {
-    return ask(NetlinkMessage.all(RTM_GETNSID, RTGENMSG_BYTES, 0), StackedDevices::id);
+    return ask(NetlinkMessage.all(Sys.RTM_GETNSID(), RTGENMSG_BYTES, 0), StackedDevices::id);
   }
 
   /// Gives the namespace of a file such as `/run/netns/NAME` an ID. It does nothing if that has
   /// one, or if the file is no namespace that this process may open.
   public void assignId(Path namespace) {
     try (Fd file = Fd.open(namespace.toString(), Sys.O_NONBLOCK())) {
-      client.request(about(RTM_NEWNSID, file).attribute(NETNSA_NSID, NO_ID), "number a namespace");
+      client.request(
+          about(Sys.RTM_NEWNSID(), file).attribute(Sys.NETNSA_NSID(), NO_ID), "number a namespace");
     } catch (LinuxException _) {
       // The caller notices the devices that stay hidden.
     }
@@ -120,17 +110,17 @@ public final class StackedDevices implements AutoCloseable {
   public List<StackedDevice> in(int namespace, Set<Long> macs) {
     NetlinkMessage links =
         NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_DUMP(), 0)
-            .attribute(IFLA_TARGET_NETNSID, namespace);
+            .attribute(Sys.IFLA_TARGET_NETNSID(), namespace);
     List<MemorySegment> found = ask(links, body -> macs.contains(mac(body)) ? copy(body) : null);
     if (found.isEmpty()) {
       return List.of();
     }
     // That dump names the namespace of each lower interface by its ID in ours, even our own.
-    List<Integer> own = ask(about(RTM_GETNSID, ownNamespace), StackedDevices::id);
+    List<Integer> own = ask(about(Sys.RTM_GETNSID(), ownNamespace), StackedDevices::id);
     List<Address> addresses =
         ask(
             NetlinkMessage.all(Sys.RTM_GETADDR(), ifaddrmsg.sizeof(), 0)
-                .attribute(IFA_TARGET_NETNSID, namespace),
+                .attribute(Sys.IFA_TARGET_NETNSID(), namespace),
             StackedDevices::address);
     return found.stream()
         .filter(body -> lowerNamespace(body) != NO_ID && own.contains(lowerNamespace(body)))
@@ -156,7 +146,7 @@ public final class StackedDevices implements AutoCloseable {
         used.close();
       }
     } catch (LinuxException e) {
-      if (e.errno() != Sys.ENODEV() && e.errno() != Sys.EINVAL() && e.errno() != EACCES) {
+      if (e.errno() != Sys.ENODEV() && e.errno() != Sys.EINVAL() && e.errno() != Sys.EACCES()) {
         throw e;
       }
     }
@@ -170,7 +160,7 @@ public final class StackedDevices implements AutoCloseable {
   private static NetlinkMessage about(int type, Fd namespace) {
     NetlinkMessage request = new NetlinkMessage(type, Sys.NLM_F_ACK());
     MemorySegment _ = request.body(RTGENMSG_BYTES);
-    return request.attribute(NETNSA_FD, namespace.number());
+    return request.attribute(Sys.NETNSA_FD(), namespace.number());
   }
 
   private static MemorySegment copy(MemorySegment body) {
@@ -178,7 +168,7 @@ public final class StackedDevices implements AutoCloseable {
   }
 
   private static int id(MemorySegment body) {
-    return NetlinkMessage.unsigned(body.asSlice(RTGENMSG_BYTES), NETNSA_NSID);
+    return NetlinkMessage.unsigned(body.asSlice(RTGENMSG_BYTES), Sys.NETNSA_NSID());
   }
 
   private static MemorySegment attributes(MemorySegment link) {
@@ -190,13 +180,14 @@ public final class StackedDevices implements AutoCloseable {
   }
 
   private static int lowerNamespace(MemorySegment link) {
-    return NetlinkMessage.number(NetlinkMessage.find(attributes(link), IFLA_LINK_NETNSID), NO_ID);
+    return NetlinkMessage.number(
+        NetlinkMessage.find(attributes(link), Sys.IFLA_LINK_NETNSID()), NO_ID);
   }
 
   private static StackedDevice device(MemorySegment link, List<Address> addresses) {
     MemorySegment attributes = attributes(link);
     MemorySegment info = NetlinkMessage.find(attributes, Sys.IFLA_LINKINFO());
-    MemorySegment counts = NetlinkMessage.find(attributes, IFLA_STATS64);
+    MemorySegment counts = NetlinkMessage.find(attributes, Sys.IFLA_STATS64());
     return new StackedDevice(
         NetlinkMessage.string(NetlinkMessage.find(info, Sys.IFLA_INFO_KIND())),
         mac(link),

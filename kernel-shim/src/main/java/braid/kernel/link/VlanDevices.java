@@ -12,8 +12,6 @@ import braid.kernel.netlink.NetlinkMessage;
 ///
 /// @param netlink stays the caller's
 public record VlanDevices(Netlink netlink) {
-  // linux/if_link.h
-  private static final int IFLA_VLAN_ID = 1;
 
   /// Makes a VLAN device on `lower`, down. The kernel deletes it together with `lower`.
   public void create(String name, Link lower, int vlan) {
@@ -27,7 +25,7 @@ public record VlanDevices(Netlink netlink) {
         Sys.IFLA_LINKINFO(),
         () ->
             out.attribute(Sys.IFLA_INFO_KIND(), "vlan")
-                .nested(Sys.IFLA_INFO_DATA(), () -> out.attribute(IFLA_VLAN_ID, id)));
+                .nested(Sys.IFLA_INFO_DATA(), () -> out.attribute(Sys.IFLA_VLAN_ID(), id)));
     NetlinkClient.of(netlink).request(out, "make VLAN device " + name + " on " + lower.name());
   }
 }

@@ -26,9 +26,6 @@ public final class KernelLog implements AutoCloseable {
   /// The kernel refuses a read that has no room for the whole record.
   private static final int RECORD_BYTES = 8192;
 
-  /// Records were overwritten before they were read; the next read has the oldest that is left.
-  private static final int EPIPE = 32;
-
   private final Fd device;
   private final MemorySegment record = Arena.ofAuto().allocate(RECORD_BYTES);
 
@@ -78,7 +75,8 @@ public final class KernelLog implements AutoCloseable {
     long bytes;
     do {
       bytes = Linux.read(device, record.address(), RECORD_BYTES);
-    } while (bytes == -EPIPE || bytes == -Sys.EINTR());
+      // After EPIPE, records were overwritten, and the next read has the oldest that is left.
+    } while (bytes == -Sys.EPIPE() || bytes == -Sys.EINTR());
     if (bytes == 0 || bytes == -Sys.EAGAIN()) {
       return null;
     }

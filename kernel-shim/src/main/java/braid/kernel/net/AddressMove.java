@@ -25,16 +25,16 @@ import java.util.Objects;
 /// makes by itself.
 public final class AddressMove {
   /// Flag of a new route: its gateway is on the link, whatever the addresses say.
-  private static final int ON_LINK = 4;
+  private static final int ON_LINK = Sys.RTNH_F_ONLINK();
 
   /// `RTPROT_RA`: the protocol of a route from a router advertisement.
-  private static final byte ADVERTISED = 9;
+  private static final byte ADVERTISED = (byte) Sys.RTPROT_RA();
 
   /// Ticks of a route's lifetime in a second (USER_HZ).
   private static final int TICKS = 100;
 
   /// In a `struct rta_cacheinfo`: when the route ends.
-  private static final int EXPIRES = 8;
+  private static final int EXPIRES = Sys.OFFSETOF_rta_cacheinfo_rta_expires();
 
   private final Netlink netlink;
   private final Link from;

@@ -34,12 +34,9 @@ import org.jspecify.annotations.Nullable;
 /// @param netlink stays the caller's
 /// @param bridge  its interface index
 public record BridgeDatabase(Netlink netlink, int bridge) {
-  // linux/rtnetlink.h and linux/if_bridge.h
-  private static final int RTM_GETMDB = 86;
-  private static final int INDEX_AT = 4;
-  private static final int PORT_MESSAGE_BYTES = 8;
-  private static final int MDBA_MDB = 1;
-  private static final int MDB_SOURCE = 4;
+  private static final int INDEX_AT = Sys.OFFSETOF_br_port_msg_ifindex();
+  private static final int PORT_MESSAGE_BYTES = Sys.SIZEOF_br_port_msg();
+  private static final int MDB_SOURCE = Sys.MDBA_MDB_EATTR_SOURCE();
 
   private static final int STATIONS_MAX = 65_536;
   private static final int PORT_STATIONS_MAX = 16_384;
@@ -49,10 +46,10 @@ public record BridgeDatabase(Netlink netlink, int bridge) {
   private static final int OWN_ENTRIES_MAX = 4096;
 
   // struct br_mdb_entry
-  private static final int VLAN_AT = 6;
-  private static final int GROUP_AT = 8;
-  private static final int PROTOCOL_AT = 24;
-  private static final int ENTRY_BYTES = 28;
+  private static final int VLAN_AT = Sys.OFFSETOF_br_mdb_entry_vid();
+  private static final int GROUP_AT = Sys.OFFSETOF_br_mdb_entry_addr();
+  private static final int PROTOCOL_AT = Sys.OFFSETOF_br_mdb_entry_addr_proto();
+  private static final int ENTRY_BYTES = Sys.SIZEOF_br_mdb_entry();
 
   /// An address behind a port, in the low 48 bits.
   public record FdbEntry(long mac, int vlan, int port) {}
@@ -161,7 +158,7 @@ public record BridgeDatabase(Netlink netlink, int bridge) {
   static List<MdbEntry> groups(Netlink netlink, BiConsumer<List<MdbEntry>, MemorySegment> add) {
     try {
       return netlink.list(
-          NetlinkMessage.all(RTM_GETMDB, PORT_MESSAGE_BYTES, NetlinkMessage.AF_BRIDGE),
+          NetlinkMessage.all(Sys.RTM_GETMDB(), PORT_MESSAGE_BYTES, NetlinkMessage.AF_BRIDGE),
           "read a bridge's MDB",
           ArrayList<MdbEntry>::new,
           add);
@@ -182,7 +179,7 @@ public record BridgeDatabase(Netlink netlink, int bridge) {
   /// Adds the entries of an RTM_NEWMDB or RTM_DELMDB, whichever bridge it is about.
   static void parseGroups(List<MdbEntry> all, MemorySegment body) {
     NetlinkMessage.each(
-        NetlinkMessage.find(body.asSlice(PORT_MESSAGE_BYTES), MDBA_MDB),
+        NetlinkMessage.find(body.asSlice(PORT_MESSAGE_BYTES), Sys.MDBA_MDB()),
         (_, group) -> NetlinkMessage.each(group, (_, entry) -> addGroup(all, entry)));
   }
 

@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 /// **Thread**: one at a time. **Errors**: [LinuxException]. A change is in force when its method
 /// returns.
 public final class BridgeLease implements AutoCloseable {
-  private static final int NETLINK_NETFILTER = 12;
 
   /// The bridge ports that one lease switches together.
   ///
@@ -63,7 +62,7 @@ public final class BridgeLease implements AutoCloseable {
 
   /// A lease that is not held, in the network namespace of the calling thread.
   public static BridgeLease open(String bridge) {
-    return new BridgeLease(new NetlinkSocket(NETLINK_NETFILTER, 0, "use nftables"), bridge);
+    return new BridgeLease(new NetlinkSocket(Sys.NETLINK_NETFILTER(), 0, "use nftables"), bridge);
   }
 
   /// Takes over the [#fd] of another process, and closes it with this.

@@ -16,26 +16,20 @@ import java.util.Map;
 ///
 /// @param netlink stays the caller's
 public record BridgePorts(Netlink netlink) {
-  // linux/if_link.h and linux/if_bridge.h
-  private static final int RTM_SETLINK = 19;
-  private static final int IFLA_PROTINFO = 12;
-  private static final int IFLA_AF_SPEC = 26;
-  private static final int IFLA_EXT_MASK = 29;
-  private static final int VLANS_COMPRESSED = 4;
-  private static final int VLAN_INFO = 2;
-  private static final int PVID = 2;
-  private static final int UNTAGGED = 4;
-  private static final int RANGE_BEGIN = 8;
-  private static final int RANGE_END = 16;
-  private static final int UNICAST_FLOOD = 9;
-  private static final int FLUSH = 24;
-  private static final int MULTICAST_ROUTER = 25;
-  private static final int MULTICAST_FLOOD = 27;
-  private static final int BROADCAST_FLOOD = 30;
-  private static final int IFLA_INFO_SLAVE_DATA = 5;
-  private static final byte ROUTER_BY_QUERY = 1;
-  private static final byte PERMANENT_ROUTER = 2;
-  private static final byte TEMPORARY_ROUTER = 3;
+  private static final int VLANS_COMPRESSED = Sys.RTEXT_FILTER_BRVLAN_COMPRESSED();
+  private static final int VLAN_INFO = Sys.IFLA_BRIDGE_VLAN_INFO();
+  private static final int PVID = Sys.BRIDGE_VLAN_INFO_PVID();
+  private static final int UNTAGGED = Sys.BRIDGE_VLAN_INFO_UNTAGGED();
+  private static final int RANGE_BEGIN = Sys.BRIDGE_VLAN_INFO_RANGE_BEGIN();
+  private static final int RANGE_END = Sys.BRIDGE_VLAN_INFO_RANGE_END();
+  private static final int UNICAST_FLOOD = Sys.IFLA_BRPORT_UNICAST_FLOOD();
+  private static final int FLUSH = Sys.IFLA_BRPORT_FLUSH();
+  private static final int MULTICAST_ROUTER = Sys.IFLA_BRPORT_MULTICAST_ROUTER();
+  private static final int MULTICAST_FLOOD = Sys.IFLA_BRPORT_MCAST_FLOOD();
+  private static final int BROADCAST_FLOOD = Sys.IFLA_BRPORT_BCAST_FLOOD();
+  private static final byte ROUTER_BY_QUERY = (byte) Sys.MDB_RTR_TYPE_TEMP_QUERY();
+  private static final byte PERMANENT_ROUTER = (byte) Sys.MDB_RTR_TYPE_PERM();
+  private static final byte TEMPORARY_ROUTER = (byte) Sys.MDB_RTR_TYPE_TEMP();
 
   /// A range of VLANs that a port is a member of.
   ///
@@ -50,18 +44,18 @@ public record BridgePorts(Netlink netlink) {
 
   /// Removes the addresses that the bridge has learned at a port.
   public void flush(int port) {
-    NetlinkMessage out = NetlinkMessage.bridgePort(RTM_SETLINK, Sys.NLM_F_ACK(), port);
+    NetlinkMessage out = NetlinkMessage.bridgePort(Sys.RTM_SETLINK(), Sys.NLM_F_ACK(), port);
     netlink.request(
-        out.nested(IFLA_PROTINFO, () -> out.attribute(FLUSH, new byte[0])),
+        out.nested(Sys.IFLA_PROTINFO(), () -> out.attribute(FLUSH, new byte[0])),
         "flush bridge port " + port);
   }
 
   /// Lets a port get all broadcast, multicast and unknown unicast, or none.
   public void flood(int port, boolean on) {
-    NetlinkMessage out = NetlinkMessage.bridgePort(RTM_SETLINK, Sys.NLM_F_ACK(), port);
+    NetlinkMessage out = NetlinkMessage.bridgePort(Sys.RTM_SETLINK(), Sys.NLM_F_ACK(), port);
     byte[] flag = {(byte) (on ? 1 : 0)};
     out.nested(
-        IFLA_PROTINFO,
+        Sys.IFLA_PROTINFO(),
         () ->
             out.attribute(UNICAST_FLOOD, flag)
                 .attribute(MULTICAST_FLOOD, flag)
@@ -76,10 +70,11 @@ public record BridgePorts(Netlink netlink) {
   public void expectMulticastRouter(int port) {
     int mode = multicastRouter(port);
     if (mode == ROUTER_BY_QUERY || mode == TEMPORARY_ROUTER) {
-      NetlinkMessage out = NetlinkMessage.bridgePort(RTM_SETLINK, Sys.NLM_F_ACK(), port);
+      NetlinkMessage out = NetlinkMessage.bridgePort(Sys.RTM_SETLINK(), Sys.NLM_F_ACK(), port);
       netlink.request(
           out.nested(
-              IFLA_PROTINFO, () -> out.attribute(MULTICAST_ROUTER, new byte[] {TEMPORARY_ROUTER})),
+              Sys.IFLA_PROTINFO(),
+              () -> out.attribute(MULTICAST_ROUTER, new byte[] {TEMPORARY_ROUTER})),
           "make bridge port " + port + " a multicast router port");
     }
   }
@@ -95,7 +90,7 @@ public record BridgePorts(Netlink netlink) {
                   NetlinkMessage.find(body.asSlice(ifinfomsg.sizeof()), Sys.IFLA_LINKINFO());
               found.add(
                   NetlinkMessage.unsigned(
-                      NetlinkMessage.find(info, IFLA_INFO_SLAVE_DATA), MULTICAST_ROUTER));
+                      NetlinkMessage.find(info, Sys.IFLA_INFO_SLAVE_DATA()), MULTICAST_ROUTER));
             })
         .getFirst();
   }
@@ -104,12 +99,12 @@ public record BridgePorts(Netlink netlink) {
   public Map<Integer, List<Vlans>> vlans() {
     return netlink.list(
         NetlinkMessage.bridgePort(Sys.RTM_GETLINK(), Sys.NLM_F_DUMP(), 0)
-            .attribute(IFLA_EXT_MASK, VLANS_COMPRESSED),
+            .attribute(Sys.IFLA_EXT_MASK(), VLANS_COMPRESSED),
         "list VLANs of bridges",
         HashMap<Integer, List<Vlans>>::new,
         (all, body) ->
             NetlinkMessage.each(
-                NetlinkMessage.find(body.asSlice(ifinfomsg.sizeof()), IFLA_AF_SPEC),
+                NetlinkMessage.find(body.asSlice(ifinfomsg.sizeof()), Sys.IFLA_AF_SPEC()),
                 (type, value) -> {
                   if (type == VLAN_INFO) {
                     add(
@@ -149,7 +144,7 @@ public record BridgePorts(Netlink netlink) {
       List<Vlans> present = all.getOrDefault(port, List.of());
       wanted.stream()
           .filter(range -> !present.contains(range))
-          .forEach(range -> change(RTM_SETLINK, port, range));
+          .forEach(range -> change(Sys.RTM_SETLINK(), port, range));
       BitSet surplus = new BitSet();
       present.forEach(range -> surplus.set(range.first, range.last + 1));
       wanted.forEach(range -> surplus.clear(range.first, range.last + 1));
@@ -162,7 +157,7 @@ public record BridgePorts(Netlink netlink) {
   private void change(int type, int port, Vlans range) {
     NetlinkMessage out = NetlinkMessage.bridgePort(type, Sys.NLM_F_ACK(), port);
     int flags = (range.pvid ? PVID : 0) | (range.untagged ? UNTAGGED : 0);
-    int list = out.open(IFLA_AF_SPEC);
+    int list = out.open(Sys.IFLA_AF_SPEC());
     if (range.first == range.last) {
       out.attribute(VLAN_INFO, range.first << 16 | flags);
     } else {

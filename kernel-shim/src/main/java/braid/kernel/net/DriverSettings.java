@@ -19,11 +19,8 @@ import java.nio.charset.StandardCharsets;
 /// @param receive  queues that only receive
 /// @param untags   it takes VLAN tags out of frames and tells them apart from these
 record DriverSettings(int combined, int receive, boolean untags) {
-  private static final int ETHTOOL_SSET = 2;
-  private static final int ETHTOOL_GGRO = 0x2b;
-  private static final int ETHTOOL_CMD_BYTES = 44;
-  private static final int SPEED_UNKNOWN = -1;
-  private static final byte DUPLEX_FULL = 1;
+  private static final int ETHTOOL_CMD_BYTES = Sys.SIZEOF_ethtool_cmd();
+  private static final byte DUPLEX_FULL = (byte) Sys.DUPLEX_FULL();
 
   /// Asks the driver, in the network namespace of the calling thread.
   ///
@@ -49,7 +46,7 @@ record DriverSettings(int combined, int receive, boolean untags) {
     try (Fd socket = socket(link);
         Arena arena = Arena.ofConfined()) {
       MemorySegment value = ethtool_value.allocate(arena);
-      ethtool_value.cmd(value, ETHTOOL_GGRO);
+      ethtool_value.cmd(value, Sys.ETHTOOL_GGRO());
       ask(link, socket, value, arena);
       return ethtool_value.data(value) != 0;
     }
@@ -59,12 +56,12 @@ record DriverSettings(int combined, int receive, boolean untags) {
   ///
   /// @param mbps 0 for unknown
   static void setSpeed(String link, int mbps) {
-    int speed = mbps == 0 ? SPEED_UNKNOWN : mbps;
+    int speed = mbps == 0 ? Sys.SPEED_UNKNOWN() : mbps;
     try (Fd socket = socket(link);
         Arena arena = Arena.ofConfined()) {
       // struct ethtool_cmd of linux/ethtool.h: cmd at 0, speed at 12, duplex at 14, speed_hi at 28.
       MemorySegment settings = arena.allocate(ETHTOOL_CMD_BYTES, Integer.BYTES);
-      settings.set(ValueLayout.JAVA_INT, 0, ETHTOOL_SSET);
+      settings.set(ValueLayout.JAVA_INT, 0, Sys.ETHTOOL_SSET());
       settings.set(ValueLayout.JAVA_SHORT, 12, (short) speed);
       settings.set(ValueLayout.JAVA_BYTE, 14, DUPLEX_FULL);
       settings.set(ValueLayout.JAVA_SHORT, 28, (short) (speed >>> 16));

@@ -1,6 +1,7 @@
 package braid.kernel.net;
 
 import braid.kernel.LinuxException;
+import braid.kernel.jextract.Sys;
 import braid.kernel.netlink.NetlinkMessage;
 import braid.kernel.netlink.TcAction;
 import braid.kernel.netlink.TcMessages;
@@ -13,13 +14,9 @@ import braid.kernel.netlink.TcMessages;
 /// ```
 /// Only `FROM` is changed, and the rule goes with it.
 public final class IngressRedirect {
-  // linux/pkt_cls.h.
-  private static final int TCA_U32_SEL = 5;
-  private static final int TCA_U32_ACT = 7;
-  private static final int TC_U32_TERMINAL = 1;
 
   /// A `struct tc_u32_sel` and one `struct tc_u32_key`.
-  private static final int SELECTOR_BYTES = 32;
+  private static final int SELECTOR_BYTES = Sys.SIZEOF_tc_u32_sel() + Sys.SIZEOF_tc_u32_key();
 
   private static final int PRIORITY = 1;
   private static final int FIRST_ACTION = 1;
@@ -38,10 +35,10 @@ public final class IngressRedirect {
     NetlinkMessage filter =
         TcMessages.filter(from.index(), TcMessages.INGRESS_HANDLE, PRIORITY, "u32");
     byte[] everyFrame = new byte[SELECTOR_BYTES];
-    everyFrame[0] = TC_U32_TERMINAL;
+    everyFrame[0] = (byte) Sys.TC_U32_TERMINAL();
     everyFrame[2] = 1; // one key, whose mask is 0
     int options = filter.open(TcMessages.TCA_OPTIONS);
-    int actions = filter.attribute(TCA_U32_SEL, everyFrame).open(TCA_U32_ACT);
+    int actions = filter.attribute(Sys.TCA_U32_SEL(), everyFrame).open(Sys.TCA_U32_ACT());
     TcAction.receiveAt(to.index()).write(filter, FIRST_ACTION);
     netlink.request(filter.close(actions).close(options), tried);
   }

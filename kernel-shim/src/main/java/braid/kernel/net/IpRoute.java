@@ -15,11 +15,11 @@ import java.util.stream.Stream;
 /// @param beyond it leads through a gateway, to hosts that the interface does not reach itself
 public record IpRoute(int link, int prefix, boolean beyond) {
   /// Of a `struct rtnexthop`: length and index.
-  private static final int HOP_INDEX = 4;
+  private static final int HOP_INDEX = Sys.OFFSETOF_rtnexthop_rtnh_ifindex();
 
-  private static final int HOP_FLAGS = 2;
-  private static final int HOP_BYTES = 8;
-  private static final int ON_LINK = 4;
+  private static final int HOP_FLAGS = Sys.OFFSETOF_rtnexthop_rtnh_flags();
+  private static final int HOP_BYTES = Sys.SIZEOF_rtnexthop();
+  private static final int ON_LINK = Sys.RTNH_F_ONLINK();
 
   /// Link-local IPv6 networks, which every interface has: fe80::/10.
   private static final int LINK_LOCAL = 0xfe80;

@@ -32,7 +32,7 @@ public final class LearningProbe implements AutoCloseable {
   }
 
   /// Local experimental EtherType 1 (IEEE 802-2014, 9.2.4).
-  private static final short TYPE = (short) 0x88b5;
+  private static final short TYPE = (short) Sys.ETH_P_802_EX1();
 
   private static final long EVERYBODY = 0xFFFF_FFFF_FFFFL;
   private static final int TRIES = 3;

@@ -32,40 +32,41 @@ import java.util.List;
 ///   chain to-port { ... }    # drops if the other port is one of the PhysicalLinks
 /// }
 /// ```
-/// The chain `forward` prevents a loop through an uplink that the node has not seen yet. Numbers
-/// are those of linux/netfilter/nf_tables.h.
+/// The chain `forward` prevents a loop through an uplink that the node has not seen yet.
 record LeaseRules(String table) {
-  private static final int SUBSYSTEM = 10;
-  private static final int BATCH_BEGIN = 16;
-  private static final int BATCH_END = 17;
-  private static final int FAMILY_BRIDGE = 7;
+  private static final int SUBSYSTEM = Sys.NFNL_SUBSYS_NFTABLES();
+  private static final int BATCH_BEGIN = Sys.NFNL_MSG_BATCH_BEGIN();
+  private static final int BATCH_END = Sys.NFNL_MSG_BATCH_END();
+  private static final int FAMILY_BRIDGE = Sys.NFPROTO_BRIDGE();
 
-  private static final int NEW_TABLE = 0;
-  private static final int DELETE_TABLE = 2;
-  private static final int NEW_CHAIN = 3;
-  private static final int NEW_RULE = 6;
-  private static final int NEW_SET = 9;
-  private static final int NEW_ELEMENT = 12;
-  private static final int GET_ELEMENT = 13;
-  private static final int DELETE_ELEMENT = 14;
+  private static final int NEW_TABLE = Sys.NFT_MSG_NEWTABLE();
+  private static final int DELETE_TABLE = Sys.NFT_MSG_DELTABLE();
+  private static final int NEW_CHAIN = Sys.NFT_MSG_NEWCHAIN();
+  private static final int NEW_RULE = Sys.NFT_MSG_NEWRULE();
+  private static final int NEW_SET = Sys.NFT_MSG_NEWSET();
+  private static final int NEW_ELEMENT = Sys.NFT_MSG_NEWSETELEM();
+  private static final int GET_ELEMENT = Sys.NFT_MSG_GETSETELEM();
+  private static final int DELETE_ELEMENT = Sys.NFT_MSG_DELSETELEM();
 
-  private static final int OWNER = 2;
-  private static final int WITH_TIMEOUT = 0x10;
-  private static final int DYNAMIC = 0x20;
+  private static final int OWNER = Sys.NFT_TABLE_F_OWNER();
+  private static final int WITH_TIMEOUT = Sys.NFT_SET_TIMEOUT();
+  private static final int DYNAMIC = Sys.NFT_SET_EVAL();
+  private static final int PREROUTING = Sys.NF_BR_PRE_ROUTING();
+  private static final int FORWARD = Sys.NF_BR_FORWARD();
+  private static final int POSTROUTING = Sys.NF_BR_POST_ROUTING();
+  private static final int ELEMENTS = Sys.NFTA_SET_ELEM_LIST_ELEMENTS();
+  private static final int LIST_ITEM = Sys.NFTA_LIST_ELEM();
+  private static final int EXPIRATION = Sys.NFTA_SET_ELEM_EXPIRATION();
+
+  // Data types of the nft program, which the kernel only stores; none of its headers has them.
   private static final int TYPE_MARK = 19;
   private static final int TYPE_IFNAME = 41;
-  private static final int PREROUTING = 0;
-  private static final int FORWARD = 2;
-  private static final int POSTROUTING = 4;
-  private static final int ELEMENTS = 3;
-  private static final int LIST_ITEM = 1;
-  private static final int EXPIRATION = 5;
 
   /// Before ebtables, connection tracking and br_netfilter.
   private static final int PRIORITY = -400;
 
   /// Local Experimental EtherType 1.
-  private static final short RENEWAL_TYPE = (short) 0x88b5;
+  private static final short RENEWAL_TYPE = (short) Sys.ETH_P_802_EX1();
 
   private static final int RENEWAL_BYTES = 60;
 
@@ -90,13 +91,16 @@ record LeaseRules(String table) {
 
   /// The first attribute of every object is its table.
   private NetlinkMessage request(int type, int flags) {
-    return message(SUBSYSTEM << 8 | type, flags, FAMILY_BRIDGE, 0).attribute(1, table);
+    return message(SUBSYSTEM << 8 | type, flags, FAMILY_BRIDGE, 0)
+        .attribute(Sys.NFTA_TABLE_NAME(), table);
   }
 
   /// The whole table. Only errors and its last message, the lease's element, are answered.
   List<NetlinkMessage> create(BridgeLease.Ports ports, Duration term) {
     List<NetlinkMessage> all = new ArrayList<>();
-    all.add(request(NEW_TABLE, Sys.NLM_F_CREATE() | Sys.NLM_F_EXCL()).bigEndian(2, OWNER));
+    all.add(
+        request(NEW_TABLE, Sys.NLM_F_CREATE() | Sys.NLM_F_EXCL())
+            .bigEndian(Sys.NFTA_TABLE_FLAGS(), OWNER));
     all.add(set(1, LEASE, WITH_TIMEOUT | DYNAMIC, TYPE_MARK, Integer.BYTES));
     all.add(set(2, UPLINKS, 0, TYPE_IFNAME, Sys.IFNAMSIZ()));
     for (String uplink : ports.uplinks()) {
@@ -189,12 +193,12 @@ record LeaseRules(String table) {
     // In its user data nft notes that keys have the host's byte order: type 0, length 4, value 1.
     byte[] hostOrder = {0, 4, 1, 0, 0, 0};
     return request(NEW_SET, Sys.NLM_F_CREATE())
-        .attribute(2, name)
-        .bigEndian(3, flags)
-        .bigEndian(4, keyType)
-        .bigEndian(5, keyBytes)
-        .bigEndian(10, number)
-        .attribute(13, hostOrder);
+        .attribute(Sys.NFTA_SET_NAME(), name)
+        .bigEndian(Sys.NFTA_SET_FLAGS(), flags)
+        .bigEndian(Sys.NFTA_SET_KEY_TYPE(), keyType)
+        .bigEndian(Sys.NFTA_SET_KEY_LEN(), keyBytes)
+        .bigEndian(Sys.NFTA_SET_ID(), number)
+        .attribute(Sys.NFTA_SET_USERDATA(), hostOrder);
   }
 
   private NetlinkMessage leaseElement(int type, Duration timeout) {
@@ -206,26 +210,32 @@ record LeaseRules(String table) {
     NetlinkMessage out = request(type, flags);
     Runnable element =
         () -> {
-          out.nested(1, () -> out.attribute(1, key));
+          out.nested(Sys.NFTA_SET_ELEM_KEY(), () -> out.attribute(Sys.NFTA_DATA_VALUE(), key));
           if (!timeout.isZero()) {
-            out.attribute(4, NftRule.milliseconds(timeout));
+            out.attribute(Sys.NFTA_SET_ELEM_TIMEOUT(), NftRule.milliseconds(timeout));
           }
         };
-    return out.attribute(2, set).nested(ELEMENTS, () -> out.nested(LIST_ITEM, element));
+    return out.attribute(Sys.NFTA_SET_ELEM_LIST_SET(), set)
+        .nested(ELEMENTS, () -> out.nested(LIST_ITEM, element));
   }
 
   private NetlinkMessage chain(String name) {
-    return request(NEW_CHAIN, Sys.NLM_F_CREATE()).attribute(3, name);
+    return request(NEW_CHAIN, Sys.NLM_F_CREATE()).attribute(Sys.NFTA_CHAIN_NAME(), name);
   }
 
   private NetlinkMessage chain(String name, int hook) {
     NetlinkMessage out = chain(name);
-    return out.nested(4, () -> out.bigEndian(1, hook).bigEndian(2, PRIORITY))
-        .attribute(7, "filter");
+    return out.nested(
+            Sys.NFTA_CHAIN_HOOK(),
+            () ->
+                out.bigEndian(Sys.NFTA_HOOK_HOOKNUM(), hook)
+                    .bigEndian(Sys.NFTA_HOOK_PRIORITY(), PRIORITY))
+        .attribute(Sys.NFTA_CHAIN_TYPE(), "filter");
   }
 
   private NftRule rule(String chain) {
     return new NftRule(
-        request(NEW_RULE, Sys.NLM_F_CREATE() | Sys.NLM_F_APPEND()).attribute(2, chain));
+        request(NEW_RULE, Sys.NLM_F_CREATE() | Sys.NLM_F_APPEND())
+            .attribute(Sys.NFTA_RULE_CHAIN(), chain));
   }
 }

@@ -18,14 +18,6 @@ import java.util.ArrayList;
 /// @param vlanProtocol of a VLAN device: the EtherType of its tags; otherwise 0
 public record LinkDetails(
     boolean spanningTree, int vlanType, int vlanId, long packets, int tapQueues, int vlanProtocol) {
-  // linux/if_link.h
-  private static final int IFLA_STATS64 = 23;
-  private static final int IFLA_BR_STP_STATE = 5;
-  private static final int IFLA_BR_VLAN_FILTERING = 7;
-  private static final int IFLA_BR_VLAN_PROTOCOL = 8;
-  private static final int IFLA_VLAN_ID = 1;
-  private static final int IFLA_VLAN_PROTOCOL = 5;
-  private static final int IFLA_TUN_NUM_QUEUES = 8;
 
   /// With the protocol 802.1Q if it is a VLAN device.
   public LinkDetails(boolean spanningTree, int vlanType, int vlanId, long packets, int tapQueues) {
@@ -49,20 +41,21 @@ public record LinkDetails(
     MemorySegment data =
         NetlinkMessage.find(
             NetlinkMessage.find(attributes, Sys.IFLA_LINKINFO()), Sys.IFLA_INFO_DATA());
-    MemorySegment counts = NetlinkMessage.find(attributes, IFLA_STATS64);
+    MemorySegment counts = NetlinkMessage.find(attributes, Sys.IFLA_STATS64());
     boolean bridge = kind.equals("bridge");
-    boolean filters = bridge && NetlinkMessage.unsigned(data, IFLA_BR_VLAN_FILTERING) != 0;
+    boolean filters = bridge && NetlinkMessage.unsigned(data, Sys.IFLA_BR_VLAN_FILTERING()) != 0;
     return new LinkDetails(
-        bridge && NetlinkMessage.unsigned(data, IFLA_BR_STP_STATE) != 0,
+        bridge && NetlinkMessage.unsigned(data, Sys.IFLA_BR_STP_STATE()) != 0,
         filters
-            ? Integer.reverseBytes(NetlinkMessage.unsigned(data, IFLA_BR_VLAN_PROTOCOL)) >>> 16
+            ? Integer.reverseBytes(NetlinkMessage.unsigned(data, Sys.IFLA_BR_VLAN_PROTOCOL()))
+                >>> 16
             : 0,
-        kind.equals("vlan") ? NetlinkMessage.unsigned(data, IFLA_VLAN_ID) : 0,
+        kind.equals("vlan") ? NetlinkMessage.unsigned(data, Sys.IFLA_VLAN_ID()) : 0,
         counts.get(ValueLayout.JAVA_LONG_UNALIGNED, 0)
             + counts.get(ValueLayout.JAVA_LONG_UNALIGNED, Long.BYTES),
-        kind.equals("tun") ? NetlinkMessage.unsigned(data, IFLA_TUN_NUM_QUEUES) : 0,
+        kind.equals("tun") ? NetlinkMessage.unsigned(data, Sys.IFLA_TUN_NUM_QUEUES()) : 0,
         kind.equals("vlan")
-            ? Integer.reverseBytes(NetlinkMessage.unsigned(data, IFLA_VLAN_PROTOCOL)) >>> 16
+            ? Integer.reverseBytes(NetlinkMessage.unsigned(data, Sys.IFLA_VLAN_PROTOCOL())) >>> 16
             : 0);
   }
 }

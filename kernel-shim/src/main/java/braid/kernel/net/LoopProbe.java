@@ -32,7 +32,7 @@ public final class LoopProbe implements AutoCloseable {
   public record Echo(int link, long source, long number) {}
 
   /// Local experimental EtherType 1 (IEEE 802-2014, 9.2.4).
-  private static final short TYPE = (short) 0x88b5;
+  private static final short TYPE = (short) Sys.ETH_P_802_EX1();
 
   /// A group address without members: locally administered, so that switches flood it.
   public static final long GROUP = 0x03_62_72_61_69_64L;

@@ -24,19 +24,19 @@ final class NetlinkEventFilter {
   /// The kernel doubles this, which makes room for about 5,000 FDB notifications.
   private static final int QUEUE_BYTES = 2 << 20;
 
-  // linux/bpf_common.h
-  private static final int LOAD_BYTE = 0x30;
-  private static final int JUMP_IF_EQUAL = 0x15;
-  private static final int JUMP_IF_AT_LEAST = 0x35;
-  private static final int JUMP_IF_SET = 0x45;
-  private static final int RETURN = 0x06;
+  private static final int LOAD_BYTE = Sys.BPF_LD() | Sys.BPF_B() | Sys.BPF_ABS();
+  private static final int JUMP_IF_EQUAL = Sys.BPF_JMP() | Sys.BPF_JEQ() | Sys.BPF_K();
+  private static final int JUMP_IF_AT_LEAST = Sys.BPF_JMP() | Sys.BPF_JGE() | Sys.BPF_K();
+  private static final int JUMP_IF_SET = Sys.BPF_JMP() | Sys.BPF_JSET() | Sys.BPF_K();
+  private static final int RETURN = Sys.BPF_RET() | Sys.BPF_K();
 
   // Offsets in a message. Those of 16-bit fields name the low byte on a little-endian machine.
-  private static final int TYPE_AT = 4;
-  private static final int FAMILY_AT = 16;
-  private static final int ROUTE_PREFIX_AT = 17;
-  private static final int NEIGHBOUR_STATE_AT = 24;
-  private static final int FILTER_PRIORITY_AT = 34;
+  private static final int TYPE_AT = Sys.OFFSETOF_nlmsghdr_nlmsg_type();
+  private static final int FAMILY_AT = Sys.NLMSG_HDRLEN();
+  private static final int ROUTE_PREFIX_AT = Sys.NLMSG_HDRLEN() + Sys.OFFSETOF_rtmsg_rtm_dst_len();
+  private static final int NEIGHBOUR_STATE_AT = Sys.NLMSG_HDRLEN() + Sys.OFFSETOF_ndmsg_ndm_state();
+  private static final int FILTER_PRIORITY_AT =
+      Sys.NLMSG_HDRLEN() + Sys.OFFSETOF_tcmsg_tcm_info() + 2;
 
   private NetlinkEventFilter() {}
 

@@ -66,13 +66,7 @@ public final class NetlinkEvents implements AutoCloseable {
     void group(BridgeDatabase.MdbEntry entry, boolean present);
   }
 
-  // linux/rtnetlink.h
-  private static final int RTM_NEWQDISC = 36;
-  private static final int RTM_DELQDISC = 37;
-  static final int RTM_NEWTFILTER = 44;
-  private static final int RTM_DELTFILTER = 45;
-  private static final int RTM_NEWMDB = 84;
-  private static final int RTM_DELMDB = 85;
+  static final int RTM_NEWTFILTER = Sys.RTM_NEWTFILTER();
 
   /// `RTNLGRP_` LINK, NEIGH, TC, IPV4_IFADDR, IPV4_ROUTE, IPV6_IFADDR, IPV6_ROUTE and MDB.
   private static final List<Integer> GROUPS = List.of(1, 3, 4, 5, 7, 9, 11, 26);
@@ -154,15 +148,15 @@ public final class NetlinkEvents implements AutoCloseable {
       listener.defaultRoute();
     } else if (type == RTM_NEWNEIGH || type == RTM_DELNEIGH) {
       neighbour(listener, body, type == RTM_NEWNEIGH);
-    } else if (type == RTM_NEWQDISC
-        || type == RTM_DELQDISC
+    } else if (type == Sys.RTM_NEWQDISC()
+        || type == Sys.RTM_DELQDISC()
         || type == RTM_NEWTFILTER
-        || type == RTM_DELTFILTER) {
+        || type == Sys.RTM_DELTFILTER()) {
       listener.trafficControl();
-    } else if (type == RTM_NEWMDB || type == RTM_DELMDB) {
+    } else if (type == Sys.RTM_NEWMDB() || type == Sys.RTM_DELMDB()) {
       List<BridgeDatabase.MdbEntry> entries = new ArrayList<>();
       BridgeDatabase.parseGroups(entries, body);
-      entries.forEach(entry -> listener.group(entry, type == RTM_NEWMDB));
+      entries.forEach(entry -> listener.group(entry, type == Sys.RTM_NEWMDB()));
     }
   }
 

@@ -7,13 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 
-/// Writes the expressions of one nftables rule: first its matches, then one verdict. Numbers are
-/// those of linux/netfilter/nf_tables.h.
+/// Writes the expressions of one nftables rule: first its matches, then one verdict.
 final class NftRule {
   /// The interface that a match looks at, with its `meta` keys for name and kind.
   enum Side {
-    INPUT(6, 26),
-    OUTPUT(7, 27);
+    INPUT(Sys.NFT_META_IIFNAME(), Sys.NFT_META_IIFKIND()),
+    OUTPUT(Sys.NFT_META_OIFNAME(), Sys.NFT_META_OIFKIND());
 
     private final int nameKey;
     private final int kindKey;
@@ -24,26 +23,13 @@ final class NftRule {
     }
   }
 
-  private static final int EXPRESSIONS = 4;
-  private static final int LIST_ITEM = 1;
-  private static final int VERDICT_REGISTER = 0;
-  private static final int REGISTER = 1;
-  private static final int META_MARK = 3;
-  private static final int EQUAL = 0;
-  private static final int NOT_EQUAL = 1;
-  private static final int LINK_LAYER = 0;
-  private static final int UPDATE = 1;
-  private static final int DROP = 0;
-  private static final int ACCEPT = 1;
-  private static final int JUMP = -3;
-
   private final NetlinkMessage out;
   private final int expressions;
 
   /// @param request for a new rule, with its table and chain
   NftRule(NetlinkMessage request) {
     this.out = request;
-    this.expressions = request.open(EXPRESSIONS | NetlinkMessage.NESTED);
+    this.expressions = request.open(Sys.NFTA_RULE_EXPRESSIONS() | NetlinkMessage.NESTED);
   }
 
   /// An interface's name or kind as the kernel compares it.
@@ -56,11 +42,11 @@ final class NftRule {
   }
 
   NftRule name(Side side, String name) {
-    return meta(side.nameKey).compare(EQUAL, padded(name));
+    return meta(side.nameKey).compare(Sys.NFT_CMP_EQ(), padded(name));
   }
 
   NftRule namePrefix(Side side, String prefix) {
-    return meta(side.nameKey).compare(EQUAL, prefix.getBytes(StandardCharsets.UTF_8));
+    return meta(side.nameKey).compare(Sys.NFT_CMP_EQ(), prefix.getBytes(StandardCharsets.UTF_8));
   }
 
   NftRule nameIn(Side side, String set) {
@@ -68,12 +54,12 @@ final class NftRule {
   }
 
   NftRule kind(Side side, String kind) {
-    return meta(side.kindKey).compare(EQUAL, padded(kind));
+    return meta(side.kindKey).compare(Sys.NFT_CMP_EQ(), padded(kind));
   }
 
   /// Matches every interface but hardware, for which the kernel ends the rule at the `meta`.
   NftRule anyKind(Side side) {
-    return meta(side.kindKey).compare(NOT_EQUAL, padded("none"));
+    return meta(side.kindKey).compare(Sys.NFT_CMP_NEQ(), padded("none"));
   }
 
   /// Matches bytes of the Ethernet header.
@@ -81,11 +67,11 @@ final class NftRule {
     expression(
         "payload",
         () ->
-            out.bigEndian(1, REGISTER)
-                .bigEndian(2, LINK_LAYER)
-                .bigEndian(3, offset)
-                .bigEndian(4, bytes.length));
-    return compare(EQUAL, bytes);
+            out.bigEndian(Sys.NFTA_PAYLOAD_DREG(), Sys.NFT_REG_1())
+                .bigEndian(Sys.NFTA_PAYLOAD_BASE(), Sys.NFT_PAYLOAD_LL_HEADER())
+                .bigEndian(Sys.NFTA_PAYLOAD_OFFSET(), offset)
+                .bigEndian(Sys.NFTA_PAYLOAD_LEN(), bytes.length));
+    return compare(Sys.NFT_CMP_EQ(), bytes);
   }
 
   /// Matches while a set has the element 0, or while it has not.
@@ -99,66 +85,86 @@ final class NftRule {
         .expression(
             "dynset",
             () ->
-                out.attribute(1, set)
-                    .bigEndian(3, UPDATE)
-                    .bigEndian(4, REGISTER)
-                    .attribute(6, milliseconds(timeout)));
+                out.attribute(Sys.NFTA_DYNSET_SET_NAME(), set)
+                    .bigEndian(Sys.NFTA_DYNSET_OP(), Sys.NFT_DYNSET_OP_UPDATE())
+                    .bigEndian(Sys.NFTA_DYNSET_SREG_KEY(), Sys.NFT_REG_1())
+                    .attribute(Sys.NFTA_DYNSET_TIMEOUT(), milliseconds(timeout)));
   }
 
   NetlinkMessage drop() {
-    return verdict(() -> out.bigEndian(1, DROP));
+    return verdict(() -> out.bigEndian(Sys.NFTA_VERDICT_CODE(), Sys.NF_DROP()));
   }
 
   NetlinkMessage accept() {
-    return verdict(() -> out.bigEndian(1, ACCEPT));
+    return verdict(() -> out.bigEndian(Sys.NFTA_VERDICT_CODE(), Sys.NF_ACCEPT()));
   }
 
   NetlinkMessage jump(String chain) {
-    return verdict(() -> out.bigEndian(1, JUMP).attribute(2, chain));
+    return verdict(
+        () ->
+            out.bigEndian(Sys.NFTA_VERDICT_CODE(), Sys.NFT_JUMP())
+                .attribute(Sys.NFTA_VERDICT_CHAIN(), chain));
   }
 
   private NetlinkMessage verdict(Runnable code) {
     expression(
-        "immediate", () -> out.bigEndian(1, VERDICT_REGISTER).nested(2, () -> out.nested(2, code)));
+        "immediate",
+        () ->
+            out.bigEndian(Sys.NFTA_IMMEDIATE_DREG(), Sys.NFT_REG_VERDICT())
+                .nested(
+                    Sys.NFTA_IMMEDIATE_DATA(), () -> out.nested(Sys.NFTA_DATA_VERDICT(), code)));
     return out.close(expressions);
   }
 
   /// Loads a constant key, in a form that nft can print and read again.
   private NftRule zero() {
-    return meta(META_MARK)
+    return meta(Sys.NFT_META_MARK())
         .expression(
             "bitwise",
             () -> {
-              out.bigEndian(1, REGISTER).bigEndian(2, REGISTER).bigEndian(3, Integer.BYTES);
-              value(4, new byte[Integer.BYTES]); // mask
-              value(5, new byte[Integer.BYTES]); // xor
+              out.bigEndian(Sys.NFTA_BITWISE_SREG(), Sys.NFT_REG_1())
+                  .bigEndian(Sys.NFTA_BITWISE_DREG(), Sys.NFT_REG_1())
+                  .bigEndian(Sys.NFTA_BITWISE_LEN(), Integer.BYTES);
+              value(Sys.NFTA_BITWISE_MASK(), new byte[Integer.BYTES]);
+              value(Sys.NFTA_BITWISE_XOR(), new byte[Integer.BYTES]);
             });
   }
 
   private NftRule meta(int key) {
-    return expression("meta", () -> out.bigEndian(1, REGISTER).bigEndian(2, key));
+    return expression(
+        "meta",
+        () ->
+            out.bigEndian(Sys.NFTA_META_DREG(), Sys.NFT_REG_1())
+                .bigEndian(Sys.NFTA_META_KEY(), key));
   }
 
   private NftRule compare(int operator, byte[] bytes) {
     return expression(
         "cmp",
         () -> {
-          out.bigEndian(1, REGISTER).bigEndian(2, operator);
-          value(3, bytes);
+          out.bigEndian(Sys.NFTA_CMP_SREG(), Sys.NFT_REG_1())
+              .bigEndian(Sys.NFTA_CMP_OP(), operator);
+          value(Sys.NFTA_CMP_DATA(), bytes);
         });
   }
 
   private NftRule lookUp(String set, boolean present) {
     return expression(
-        "lookup", () -> out.attribute(1, set).bigEndian(2, REGISTER).bigEndian(5, present ? 0 : 1));
+        "lookup",
+        () ->
+            out.attribute(Sys.NFTA_LOOKUP_SET(), set)
+                .bigEndian(Sys.NFTA_LOOKUP_SREG(), Sys.NFT_REG_1())
+                .bigEndian(Sys.NFTA_LOOKUP_FLAGS(), present ? 0 : Sys.NFT_LOOKUP_F_INV()));
   }
 
   private NftRule expression(String name, Runnable data) {
-    out.nested(LIST_ITEM, () -> out.attribute(1, name).nested(2, data));
+    out.nested(
+        Sys.NFTA_LIST_ELEM(),
+        () -> out.attribute(Sys.NFTA_EXPR_NAME(), name).nested(Sys.NFTA_EXPR_DATA(), data));
     return this;
   }
 
   private void value(int type, byte[] bytes) {
-    out.nested(type, () -> out.attribute(1, bytes));
+    out.nested(type, () -> out.attribute(Sys.NFTA_DATA_VALUE(), bytes));
   }
 }

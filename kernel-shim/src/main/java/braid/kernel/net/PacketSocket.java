@@ -37,7 +37,7 @@ public final class PacketSocket implements FrameFile {
   public static final int STATIONS_MAX = 500;
 
   /// `BPF_MAXINSNS`.
-  private static final int INSTRUCTIONS_MAX = 4096;
+  private static final int INSTRUCTIONS_MAX = Sys.BPF_MAXINSNS();
 
   /// The kernel has no num_buffers here.
   private static final int OWN_HEADER_BYTES = 10;
@@ -48,16 +48,17 @@ public final class PacketSocket implements FrameFile {
 
   private static final int RECEIVE_BYTES = 8 << 20;
 
-  private static final int EXPERIMENTAL = 0x88b5;
+  private static final int EXPERIMENTAL = Sys.ETH_P_802_EX1();
 
   /// `SO_PRIORITY` of asm-generic/socket.h, and `TC_PRIO_CONTROL` of linux/pkt_sched.h.
-  private static final int PRIORITY = 12;
+  private static final int PRIORITY = Sys.SO_PRIORITY();
 
-  private static final int PRIORITY_CONTROL = 7;
+  private static final int PRIORITY_CONTROL = Sys.TC_PRIO_CONTROL();
 
   /// `PACKET_FANOUT`, and its value for a new group by flow hash (linux/if_packet.h).
-  private static final int FANOUT = 18;
-  private static final int NEW_GROUP = 0x2000 << 16;
+  private static final int FANOUT = Sys.PACKET_FANOUT();
+  private static final int NEW_GROUP =
+      (Sys.PACKET_FANOUT_HASH() | Sys.PACKET_FANOUT_FLAG_UNIQUEID()) << 16;
 
   /// Nothing but the version tells. A vendor may have put USO into an older kernel; there it is not
   /// used, which only costs time.

@@ -1,5 +1,6 @@
 package braid.kernel.net;
 
+import braid.kernel.jextract.Sys;
 import braid.kernel.netlink.NetlinkMessage;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -12,14 +13,10 @@ import java.util.Set;
 /// @param sent    bytes that have left so far, with the headers of each segment
 /// @param backlog bytes that wait
 public record QdiscCounts(long sent, long backlog) {
-  // linux/rtnetlink.h: struct tcmsg; linux/pkt_sched.h: struct tc_stats
-  private static final int RTM_GETQDISC = 38;
-  private static final int TCMSG_BYTES = 20;
-  private static final int TCM_IFINDEX = 4;
-  private static final int TCM_PARENT = 12;
-  private static final int TC_H_ROOT = -1;
-  private static final int TCA_STATS = 3;
-  private static final int STATS_BACKLOG = 32;
+  private static final int TCMSG_BYTES = Sys.SIZEOF_tcmsg();
+  private static final int TCM_IFINDEX = Sys.OFFSETOF_tcmsg_tcm_ifindex();
+  private static final int TCM_PARENT = Sys.OFFSETOF_tcmsg_tcm_parent();
+  private static final int STATS_BACKLOG = Sys.OFFSETOF_tc_stats_backlog();
   private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
 
   /// The sums for the root qdiscs of some interfaces; any thread.
@@ -29,13 +26,13 @@ public record QdiscCounts(long sent, long backlog) {
   public static QdiscCounts of(Netlink netlink, Set<Integer> links) {
     List<QdiscCounts> roots =
         netlink.list(
-            NetlinkMessage.all(RTM_GETQDISC, TCMSG_BYTES, 0),
+            NetlinkMessage.all(Sys.RTM_GETQDISC(), TCMSG_BYTES, 0),
             "list queueing disciplines",
             ArrayList<QdiscCounts>::new,
             (found, body) -> {
-              if (body.get(INT, TCM_PARENT) == TC_H_ROOT
+              if (body.get(INT, TCM_PARENT) == Sys.TC_H_ROOT()
                   && links.contains(body.get(INT, TCM_IFINDEX))) {
-                found.add(parse(NetlinkMessage.find(body.asSlice(TCMSG_BYTES), TCA_STATS)));
+                found.add(parse(NetlinkMessage.find(body.asSlice(TCMSG_BYTES), Sys.TCA_STATS())));
               }
             });
     return new QdiscCounts(

@@ -22,9 +22,9 @@ public final class RouteQueries {
   private static final int ROUTES_MAX = 1024;
 
   /// `RTM_F_FIB_MATCH` and `RTA_PRIORITY` of linux/rtnetlink.h.
-  private static final int FIB_MATCH = 0x2000;
+  private static final int FIB_MATCH = Sys.RTM_F_FIB_MATCH();
 
-  private static final int PRIORITY = 6;
+  private static final int PRIORITY = Sys.RTA_PRIORITY();
 
   /// An address that is assigned to nobody, so that it takes the default route. Only looked up.
   private static final byte[] UNASSIGNED = InetAddress.ofLiteral("e000::1").getAddress();

@@ -1,5 +1,6 @@
 package braid.kernel.net;
 
+import braid.kernel.jextract.Sys;
 import braid.kernel.sys.CFunction;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -7,8 +8,6 @@ import java.lang.foreign.ValueLayout;
 
 /// What a TCP socket still holds of the bytes that were written to it (SIOCOUTQ of tcp(7)).
 public final class SendQueue {
-  /// linux/sockios.h.
-  private static final int SIOCOUTQ = 0x5411;
 
   private static final CFunction IOCTL = CFunction.of("ioctl");
 
@@ -20,7 +19,7 @@ public final class SendQueue {
   public static boolean empty(int socket) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment bytes = arena.allocate(ValueLayout.JAVA_INT);
-      return IOCTL.asInt(socket, SIOCOUTQ, bytes.address()) == 0
+      return IOCTL.asInt(socket, Sys.SIOCOUTQ(), bytes.address()) == 0
           && bytes.get(ValueLayout.JAVA_INT, 0) == 0;
     }
   }

@@ -29,19 +29,10 @@ public final class Tap implements FrameFile {
   private static final String DEVICE = "/dev/net/tun";
   private static final int NAME_BYTES_MAX = Sys.IFNAMSIZ() - 1;
 
-  /// TUN_F_USO4 and TUN_F_USO6, which the headers that we build with need not have yet. Linux
+  /// TUN_F_USO4 and TUN_F_USO6 of linux/if_tun.h, since Linux 6.2. Linux
   /// takes both or none.
   private static final int TUN_F_USO = 0x20 | 0x40;
 
-  /// IFF_MULTI_QUEUE, which has to be as it was when a persistent TAP was made.
-  private static final int IFF_MULTI_QUEUE = 0x100;
-
-  private static final int IFF_DETACH_QUEUE = 0x400;
-  private static final long TUNSETQUEUE = 0x400454d9;
-  private static final long TUNSETSNDBUF = 0x400454d4;
-  private static final long TUNSETPERSIST = 0x400454cb;
-  private static final long TUNSETOWNER = 0x400454cc;
-  private static final int EACCES = 13;
   private static final int UDEV_WAITS = 150;
   private static final long UDEV_WAIT_NANOS = 20_000_000;
 
@@ -115,8 +106,9 @@ public final class Tap implements FrameFile {
   private static void detach(Fd queue, String name) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment request = ifreq.allocate(arena);
-      ifreq.ifr_ifru.ifru_flags(ifreq.ifr_ifru(request), (short) IFF_DETACH_QUEUE);
-      control(queue, TUNSETQUEUE, "TUNSETQUEUE", request.address(), "add a queue to TAP " + name);
+      ifreq.ifr_ifru.ifru_flags(ifreq.ifr_ifru(request), (short) Sys.IFF_DETACH_QUEUE());
+      control(
+          queue, Sys.TUNSETQUEUE(), "TUNSETQUEUE", request.address(), "add a queue to TAP " + name);
     }
   }
 
@@ -132,15 +124,19 @@ public final class Tap implements FrameFile {
       MemorySegment request = ifreq.allocate(arena);
       MemorySegment.copy(bytes, 0, request, ValueLayout.JAVA_BYTE, 0, bytes.length);
       int flags =
-          Sys.IFF_TAP() | Sys.IFF_NO_PI() | Sys.IFF_VNET_HDR() | (multiQueue ? IFF_MULTI_QUEUE : 0);
+          Sys.IFF_TAP()
+              | Sys.IFF_NO_PI()
+              | Sys.IFF_VNET_HDR()
+              | (multiQueue ? Sys.IFF_MULTI_QUEUE() : 0);
       int result = attach(fd, request, flags);
       if (result == -Sys.EINVAL()) {
-        flags ^= IFF_MULTI_QUEUE;
+        // The flag has to be as it was when a persistent TAP was made.
+        flags ^= Sys.IFF_MULTI_QUEUE();
         result = attach(fd, request, flags);
       }
       Linux.check(result, "ioctl TUNSETIFF", tried);
       Tap tap = new Tap(fd, request.getString(0));
-      tap.multiQueue = (flags & IFF_MULTI_QUEUE) != 0;
+      tap.multiQueue = (flags & Sys.IFF_MULTI_QUEUE()) != 0;
       return ready(tap);
     } catch (RuntimeException e) {
       fd.close();
@@ -201,7 +197,7 @@ public final class Tap implements FrameFile {
   /// @param open gives a descriptor, or a negative errno
   static int openWhenAllowed(IntSupplier open) {
     int result = open.getAsInt();
-    for (int i = 0; i < UDEV_WAITS && result == -EACCES; i++) {
+    for (int i = 0; i < UDEV_WAITS && result == -Sys.EACCES(); i++) {
       LockSupport.parkNanos(UDEV_WAIT_NANOS);
       result = open.getAsInt();
     }
@@ -286,8 +282,8 @@ public final class Tap implements FrameFile {
   ///
   /// @throws LinuxException when the kernel refuses
   public void persist(boolean on) {
-    control(fd, TUNSETOWNER, "TUNSETOWNER", 0, "set the owner of TAP " + name);
-    control(fd, TUNSETPERSIST, "TUNSETPERSIST", on ? 1 : 0, "keep TAP " + name);
+    control(fd, Sys.TUNSETOWNER(), "TUNSETOWNER", 0, "set the owner of TAP " + name);
+    control(fd, Sys.TUNSETPERSIST(), "TUNSETPERSIST", on ? 1 : 0, "keep TAP " + name);
   }
 
   /// Sets the interface's carrier.
@@ -332,7 +328,7 @@ public final class Tap implements FrameFile {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment value =
           arena.allocateFrom(ValueLayout.JAVA_INT, bytes == 0 ? Integer.MAX_VALUE : 2 * bytes);
-      return writer == null && Linux.ioctl(fd, TUNSETSNDBUF, value.address()) >= 0;
+      return writer == null && Linux.ioctl(fd, Sys.TUNSETSNDBUF(), value.address()) >= 0;
     }
   }
 

@@ -23,11 +23,12 @@ import java.lang.foreign.ValueLayout;
 final class XdpProgram implements AutoCloseable {
 
   // Operation codes, linux/bpf_common.h and linux/bpf.h.
-  private static final int LOAD_U32 = 0x61; // BPF_LDX | BPF_MEM | BPF_W
-  private static final int LOAD_IMMEDIATE_64 = 0x18; // BPF_LD | BPF_IMM | BPF_DW, two instructions
-  private static final int MOVE_IMMEDIATE = 0xb7; // BPF_ALU64 | BPF_MOV | BPF_K
-  private static final int CALL = 0x85; // BPF_JMP | BPF_CALL
-  private static final int EXIT = 0x95; // BPF_JMP | BPF_EXIT
+  private static final int LOAD_U32 = Sys.BPF_LDX() | Sys.BPF_MEM() | Sys.BPF_W();
+  private static final int LOAD_IMMEDIATE_64 =
+      Sys.BPF_LD() | Sys.BPF_IMM() | Sys.BPF_DW(); // two instructions
+  private static final int MOVE_IMMEDIATE = Sys.BPF_ALU64() | Sys.BPF_MOV() | Sys.BPF_K();
+  private static final int CALL = Sys.BPF_JMP() | Sys.BPF_CALL();
+  private static final int EXIT = Sys.BPF_JMP() | Sys.BPF_EXIT();
 
   /// Room for the part of `union bpf_attr` that any of our calls has; the kernel takes the missing
   /// rest for zeros.

@@ -60,7 +60,7 @@ public final class XdpSocket implements Wire {
   private static final int MTU_MAX = CHUNK_BYTES - HEADROOM_BYTES - HEADER_BYTES;
 
   /// Offset at which the tx ring is mapped: linux/if_xdp.h; jextract makes a negative int of it.
-  private static final long XDP_PGOFF_TX_RING = 0x8000_0000L;
+  private static final long XDP_PGOFF_TX_RING = Integer.toUnsignedLong(Sys.XDP_PGOFF_TX_RING());
 
   /// A socket that was closed gives its queue back a little later.
   private static final int BUSY_MILLIS = 20;

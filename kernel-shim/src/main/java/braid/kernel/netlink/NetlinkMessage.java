@@ -17,16 +17,16 @@ public final class NetlinkMessage {
   private static final int BYTES_MAX = 1024;
   private static final ValueLayout.OfShort SHORT = ValueLayout.JAVA_SHORT_UNALIGNED;
   private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
-  private static final int TYPE_MASK = 0x3fff;
+  private static final int TYPE_MASK = Sys.NLA_TYPE_MASK() & 0xffff;
 
   /// Flag of an attribute that holds attributes; some requests need it.
-  public static final int NESTED = 0x8000;
+  public static final int NESTED = Sys.NLA_F_NESTED();
 
   /// `NLM_F_DUMP_INTR` of linux/netlink.h.
-  public static final int DUMP_INTERRUPTED = 0x10;
+  public static final int DUMP_INTERRUPTED = Sys.NLM_F_DUMP_INTR();
 
   /// The address family of messages about bridges.
-  public static final int AF_BRIDGE = 7;
+  public static final int AF_BRIDGE = Sys.AF_BRIDGE();
 
   private final MemorySegment memory;
   private int length = (int) nlmsghdr.sizeof();

@@ -27,7 +27,7 @@ public final class NetlinkSocket implements AutoCloseable {
   private static final int BUFFER_BYTES = 64 * 1024;
 
   /// `NETLINK_GET_STRICT_CHK` of linux/netlink.h.
-  private static final int GET_STRICT_CHECK = 12;
+  private static final int GET_STRICT_CHECK = Sys.NETLINK_GET_STRICT_CHK();
 
   private final Fd fd;
   private final MemorySegment buffer = Arena.ofAuto().allocate(BUFFER_BYTES, 8);

@@ -11,28 +11,24 @@ public final class TcMessages {
   public static final int FIRST_PRIORITY = 7_001;
 
   /// The attribute that holds the options of a filter.
-  public static final int TCA_OPTIONS = 2;
+  public static final int TCA_OPTIONS = Sys.TCA_OPTIONS();
 
   /// The handle of the qdisc that [#qdisc] creates.
-  public static final int INGRESS_HANDLE = 0xffff_0000;
+  public static final int INGRESS_HANDLE = Sys.TC_H_INGRESS() & Sys.TC_H_MAJ_MASK();
 
-  // linux/rtnetlink.h and linux/pkt_sched.h.
-  private static final int RTM_NEWQDISC = 36;
-  private static final int RTM_NEWTFILTER = 44;
-  private static final int TC_H_INGRESS = 0xffff_fff1;
-  static final int TCA_KIND = 1;
+  static final int TCA_KIND = Sys.TCA_KIND();
 
   private TcMessages() {}
 
   /// The request for a qdisc of the kind `ingress` or `clsact`.
   public static NetlinkMessage qdisc(int link, String kind) {
-    return message(RTM_NEWQDISC, link, INGRESS_HANDLE, TC_H_INGRESS, 0, kind);
+    return message(Sys.RTM_NEWQDISC(), link, INGRESS_HANDLE, Sys.TC_H_INGRESS(), 0, kind);
   }
 
   /// The request for a filter of all protocols; its options are to follow.
   public static NetlinkMessage filter(int link, int parent, int priority, String kind) {
     int everyProtocol = Short.reverseBytes((short) Sys.ETH_P_ALL()) & 0xffff;
-    return message(RTM_NEWTFILTER, link, 0, parent, priority << 16 | everyProtocol, kind);
+    return message(Sys.RTM_NEWTFILTER(), link, 0, parent, priority << 16 | everyProtocol, kind);
   }
 
   private static NetlinkMessage message(

@@ -1,5 +1,6 @@
 package braid.kernel.paging;
 
+import braid.kernel.jextract.Sys;
 import braid.kernel.sys.Linux;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,6 @@ import java.util.regex.Pattern;
 ///
 /// **Thread**: any except a worker.
 public final class ProgramPages {
-  private static final int MLOCK_ONFAULT = 1; // asm-generic/mman-common.h
 
   /// A readable, private mapping of a file, in proc_pid_maps(5).
   private static final Pattern PROGRAM_FILE =
@@ -39,7 +39,8 @@ public final class ProgramPages {
 
   private static boolean lock(MatchResult mapping) {
     long start = Long.parseUnsignedLong(mapping.group(1), 16);
-    return Linux.mlock2(start, Long.parseUnsignedLong(mapping.group(2), 16) - start, MLOCK_ONFAULT)
+    return Linux.mlock2(
+            start, Long.parseUnsignedLong(mapping.group(2), 16) - start, Sys.MLOCK_ONFAULT())
         == 0;
   }
 }

@@ -14,26 +14,23 @@ import java.util.stream.IntStream;
 
 /// System calls about threads of this process; the conventions are those of [CFunction].
 final class LinuxThread {
-  /// linux/sched.h: the table of file descriptors.
-  private static final int CLONE_FILES = 0x400;
 
-  private static final int PRIO_PROCESS = 0;
   static final int SELF = 0;
 
   /// The call's number on x86-64: the C library has no function for it before 2.41.
-  private static final int SCHED_SETATTR = 314;
+  private static final int SCHED_SETATTR = Sys.SYS_sched_setattr();
 
   /// Unlike the C library's function, the call returns 1 to 40, which no error looks like.
-  private static final int GETPRIORITY = 140;
+  private static final int GETPRIORITY = Sys.SYS_getpriority();
 
   private static final int NICE_ZERO = 20;
 
   // struct sched_attr of linux/sched/types.h, first version.
-  private static final int ATTR_BYTES = 48;
-  private static final int ATTR_FLAGS = 8;
-  private static final int ATTR_NICE = 16;
-  private static final int ATTR_RUNTIME = 24;
-  private static final long KEEP_POLICY = 0x08;
+  private static final int ATTR_BYTES = Sys.SCHED_ATTR_SIZE_VER0();
+  private static final int ATTR_FLAGS = Sys.OFFSETOF_sched_attr_sched_flags();
+  private static final int ATTR_NICE = Sys.OFFSETOF_sched_attr_sched_nice();
+  private static final int ATTR_RUNTIME = Sys.OFFSETOF_sched_attr_sched_runtime();
+  private static final long KEEP_POLICY = Sys.SCHED_FLAG_KEEP_POLICY();
 
   /// After standard input, output and error.
   private static final int FIRST = 3;
@@ -42,7 +39,7 @@ final class LinuxThread {
   private static final int LOW_NUMBERS = 1024;
 
   /// The call's number: the C library has no function for it before 2.34.
-  private static final int CLOSE_RANGE = 436;
+  private static final int CLOSE_RANGE = Sys.SYS_close_range();
 
   private static final int NUMBERS_MAX = 4096;
 
@@ -54,7 +51,7 @@ final class LinuxThread {
 
   /// The nice value of a thread, -20 to 19; 0 if the kernel does not tell.
   static int nice(int thread) {
-    int told = SYSCALL.asInt(GETPRIORITY, PRIO_PROCESS, thread, 0, 0, 0, 0);
+    int told = SYSCALL.asInt(GETPRIORITY, Sys.PRIO_PROCESS(), thread, 0, 0, 0, 0);
     return told < 0 ? 0 : NICE_ZERO - told;
   }
 
@@ -62,7 +59,7 @@ final class LinuxThread {
   ///
   /// @param thread its id, or [#SELF]
   static int nice(int thread, int value) {
-    return SETPRIORITY.asInt(PRIO_PROCESS, thread, value);
+    return SETPRIORITY.asInt(Sys.PRIO_PROCESS(), thread, value);
   }
 
   /// Sets the nice value and the time slice of one thread, sched_setattr(2). Kernels before 6.12
@@ -80,7 +77,7 @@ final class LinuxThread {
 
   /// Gives the calling thread a table of file descriptors of its own, a copy of the process's.
   static int ownDescriptors() {
-    return UNSHARE.asInt(CLONE_FILES, 0, 0);
+    return UNSHARE.asInt(Sys.CLONE_FILES(), 0, 0);
   }
 
   /// Closes all descriptors in the calling thread's own table except `kept` and the regular files

@@ -3,6 +3,7 @@ package braid.kernel.sched;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import braid.kernel.jextract.Sys;
 import braid.kernel.sys.CFunction;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -12,11 +13,7 @@ import java.lang.foreign.MemorySegment;
 ///
 /// **Thread**: any; each method concerns the calling one.
 public final class RealTimeClass {
-  // linux/sched.h and asm-generic/resource.h
-  private static final int SCHED_OTHER = 0;
-  private static final int SCHED_FIFO = 1;
-  private static final int RLIMIT_RTTIME = 15;
-  private static final long RLIM_INFINITY = -1;
+  private static final int SCHED_OTHER = Sys.SCHED_NORMAL();
 
   private static final int SELF = 0;
   private static final CFunction GET = CFunction.of("sched_getscheduler");
@@ -39,8 +36,8 @@ public final class RealTimeClass {
   private static boolean timeUnlimited() {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment limits = arena.allocate(JAVA_LONG, 2);
-      return LIMIT.asInt(RLIMIT_RTTIME, limits.address(), 0) == 0
-          && limits.get(JAVA_LONG, 0) == RLIM_INFINITY;
+      return LIMIT.asInt(Sys.RLIMIT_RTTIME(), limits.address(), 0) == 0
+          && limits.get(JAVA_LONG, 0) == Sys.RLIM_INFINITY();
     }
   }
 
@@ -48,7 +45,7 @@ public final class RealTimeClass {
   ///
   /// @return false if the kernel refused, and the action ran in the usual class
   public static boolean run(Runnable action) {
-    boolean entered = SET.asInt(SELF, SCHED_FIFO, LOWEST_PRIORITY) == 0;
+    boolean entered = SET.asInt(SELF, Sys.SCHED_FIFO(), LOWEST_PRIORITY) == 0;
     try {
       action.run();
     } finally {

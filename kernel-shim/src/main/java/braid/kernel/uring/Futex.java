@@ -1,5 +1,6 @@
 package braid.kernel.uring;
 
+import braid.kernel.jextract.Sys;
 import braid.kernel.sys.Linux;
 import java.lang.foreign.Arena;
 
@@ -19,7 +20,7 @@ public final class Futex {
   static final int FLAGS = 2;
 
   /// FUTEX_BITSET_MATCH_ANY.
-  static final long ANYBODY = 0xffff_ffffL;
+  static final long ANYBODY = Integer.toUnsignedLong(Sys.FUTEX_BITSET_MATCH_ANY());
 
   private Futex() {}
 

@@ -77,7 +77,7 @@ public final class IoUring implements Waiter {
   private static final int CLOSE_WAITS = 100;
 
   /// `IORING_OP_SEND` of linux/io_uring.h, since Linux 5.6.
-  private static final int OP_SEND = 26;
+  private static final int OP_SEND = Sys.IORING_OP_SEND();
 
   /// The errors of a kernel or container that forbids or lacks io_uring.
   private static final Set<String> REFUSALS = Set.of("EPERM", "EACCES", "ENOSYS", "EOPNOTSUPP");

@@ -23,7 +23,6 @@ final class PollQueues implements RingQueues {
   private static final CFunction WRITE = CFunction.of("write");
   private static final CFunction WRITEV = CFunction.of("writev");
 
-  private static final int POLLOUT = 4;
   private static final long SECOND = 1_000_000_000L;
   private static final long SQE_BYTES = io_uring_sqe.sizeof();
   private static final long CQE_BYTES = io_uring_cqe.sizeof();
@@ -129,7 +128,7 @@ final class PollQueues implements RingQueues {
     } else if (opcode == Sys.IORING_OP_READ() || opcode == Sys.IORING_OP_READV()) {
       beginTransfer(entry, Sys.POLLIN());
     } else if (opcode == Sys.IORING_OP_WRITE() || opcode == Sys.IORING_OP_WRITEV()) {
-      beginTransfer(entry, POLLOUT);
+      beginTransfer(entry, Sys.POLLOUT());
     } else {
       complete(entry, -Sys.EOPNOTSUPP(), 0);
     }

@@ -37,9 +37,6 @@ public final class VfioDevice implements AutoCloseable {
   }
 
   private static final int NO_INTERRUPTS = -1;
-  private static final int PCI_COMMAND = 4;
-  private static final int PCI_COMMAND_MEMORY = 1 << 1;
-  private static final int PCI_COMMAND_MASTER = 1 << 2;
 
   private final String address;
   private final Fd fd;
@@ -122,15 +119,15 @@ public final class VfioDevice implements AutoCloseable {
   /// Switches bus mastering: with `on` the function may access memory by itself; off stops every
   /// DMA at once. Its registers answer in both cases.
   public void busMaster(boolean on) {
-    long at = region(Sys.VFIO_PCI_CONFIG_REGION_INDEX()).offset() + PCI_COMMAND;
+    long at = region(Sys.VFIO_PCI_CONFIG_REGION_INDEX()).offset() + Sys.PCI_COMMAND();
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment command = arena.allocate(ValueLayout.JAVA_SHORT);
       Linux.check(
           Linux.pread(fd, command.address(), command.byteSize(), at),
           "pread",
           "read the command register of " + address);
-      int bits = (command.get(ValueLayout.JAVA_SHORT, 0) & 0xffff) | PCI_COMMAND_MEMORY;
-      bits = on ? bits | PCI_COMMAND_MASTER : bits & ~PCI_COMMAND_MASTER;
+      int bits = (command.get(ValueLayout.JAVA_SHORT, 0) & 0xffff) | Sys.PCI_COMMAND_MEMORY();
+      bits = on ? bits | Sys.PCI_COMMAND_MASTER() : bits & ~Sys.PCI_COMMAND_MASTER();
       command.set(ValueLayout.JAVA_SHORT, 0, (short) bits);
       Linux.check(
           Linux.pwrite(fd, command.address(), command.byteSize(), at),
