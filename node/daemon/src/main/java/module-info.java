@@ -27,5 +27,7 @@ module braid.daemon {
       braid.cli;
   exports braid.daemon.uring to
       braid.cli;
+  exports braid.daemon.rights to
+      braid.cli;
   exports braid.daemon.vmm;
 }

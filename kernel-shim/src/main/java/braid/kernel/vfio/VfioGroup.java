@@ -55,10 +55,10 @@ public final class VfioGroup implements AutoCloseable {
             Sys.EPERM(),
             "IOMMU group "
                 + number
-                + " is not viable: every function of it must be bound to vfio-pci or to no driver;"
-                + " ls /sys/kernel/iommu_groups/"
+                + " is not viable: it holds another device, which a driver of the kernel has"
+                + " (ls /sys/kernel/iommu_groups/"
                 + number
-                + "/devices lists them");
+                + "/devices). Put the NIC into a slot where it has a group of its own");
       }
     }
   }

@@ -78,6 +78,9 @@ final class ConfigCommand implements Runnable {
     if (ring.level() != Level.OK) {
       out.println("warning: io_uring: " + ring.text() + ". " + ring.remedy());
     }
+    for (Finding step : VfioFindings.of(config)) {
+      out.println("warning: " + step.text() + ". " + step.remedy());
+    }
     config.guests().stream()
         .filter(GuestSpec::listens)
         .map(

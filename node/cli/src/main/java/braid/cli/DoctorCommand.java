@@ -132,6 +132,7 @@ final class DoctorCommand implements Callable<Integer> {
 
   private int examine() {
     List<Finding> checks = new ArrayList<>(HostChecks.all());
+    checks.addAll(vfio(config));
     checks.add(qemu(Qemu.ask(Qemu.PROGRAM, Qemu.kvmHere())));
     checks.addAll(node(socket(config), config, wide || printing.json()));
     DoctorInterfaces interfaces =
@@ -142,6 +143,14 @@ final class DoctorCommand implements Callable<Integer> {
             : text(checks) + "\n" + (wide ? interfaces.wide() : interfaces.brief()));
     boolean runs = checks.stream().noneMatch(check -> check.level() == Level.FAULT);
     return runs && interfaces.anyUsable() ? 0 : 1;
+  }
+
+  private static List<Finding> vfio(Path config) {
+    try {
+      return Files.isReadable(config) ? VfioFindings.of(NodeYaml.read(config)) : List.of();
+    } catch (ConfigException _) {
+      return List.of(); // The checks of the node report it.
+    }
   }
 
   private static Finding lan(String pair) {

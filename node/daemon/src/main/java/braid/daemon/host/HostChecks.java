@@ -3,6 +3,8 @@ package braid.daemon.host;
 import braid.control.health.Finding;
 import braid.control.health.Level;
 import braid.daemon.config.ConfigException;
+import braid.daemon.rights.NodeRights;
+import braid.daemon.rights.NodeRights.Capability;
 import braid.kernel.LinuxException;
 import braid.kernel.uring.IoUring;
 import java.io.IOException;
@@ -18,20 +20,10 @@ import java.util.stream.Stream;
 /// What a node needs of this machine, and what it has: for `braid doctor`. Changes nothing.
 /// **Thread**: any.
 public final class HostChecks {
-  /// Numbers of capabilities, linux/capability.h.
-  private static final int NET_ADMIN = 12;
-
-  private static final int NET_RAW = 13;
-  private static final int IPC_LOCK = 14;
-
   /// Guests' memory that a NIC or an AF_XDP socket works with is locked.
   private static final long LOCKED_BYTES = 64L << 20;
 
   private static final int OPERATIONS = 16;
-  private static final String UNLIMITED = "unlimited";
-  private static final Pattern CAPABILITIES = Pattern.compile("(?m)^CapEff:\\s*([0-9a-f]+)$");
-  private static final Pattern LOCKED =
-      Pattern.compile("(?m)^Max locked memory\\s+(" + UNLIMITED + "|[0-9]+)");
   private static final Pattern HUGE_PAGES = Pattern.compile("(?m)^HugePages_Free:\\s*([0-9]+)$");
   private static final String SHMEM_ENABLED = "sys/kernel/mm/transparent_hugepage/shmem_enabled";
   private static final Pattern SHARED_HUGE_PAGES =
@@ -43,20 +35,22 @@ public final class HostChecks {
     this.root = root;
   }
 
-  /// Of the machine, as this user finds it.
+  /// Of the machine. The rights and limits are those of the packaged service if it is installed,
+  /// and otherwise this user's.
   public static List<Finding> all() {
     List<Finding> all = new ArrayList<>(List.of(ioUring()));
-    all.addAll(of(Path.of("/")));
+    Path root = Path.of("/");
+    all.addAll(of(root, NodeRights.ofService().orElseGet(() -> NodeRights.ofThisProcess(root))));
     return all;
   }
 
   /// Those that are read from files.
   ///
   /// @param root where `proc` and `sys` are
-  static List<Finding> of(Path root) {
+  static List<Finding> of(Path root, NodeRights node) {
     HostChecks host = new HostChecks(root);
     return List.of(
-        host.rights(), host.lockedMemory(), host.packetFilter(), host.iommu(), host.hugePages());
+        rights(node), lockedMemory(node), host.packetFilter(), host.iommu(), host.hugePages());
   }
 
   /// Refuses a machine that forbids or lacks io_uring, which no further attempt would change.
@@ -104,38 +98,31 @@ public final class HostChecks {
             : "allowed; this kernel may show an idle node as iowait, which is harmless");
   }
 
-  private Finding rights() {
-    long had = capabilities();
-    boolean all = (had >> NET_ADMIN & 1) == 1 && (had >> NET_RAW & 1) == 1;
-    return all
-        ? Finding.good("rights", "this user may use all interfaces")
-        : new Finding(
-            "rights",
-            Level.WARNING,
-            "this user may not run a node",
-            "Run it as root, or as the service of the Debian package does (SECURITY.md)");
+  private static Finding rights(NodeRights node) {
+    if (node.capabilities()
+        .containsAll(List.of(Capability.CAP_NET_ADMIN, Capability.CAP_NET_RAW))) {
+      return Finding.good("rights", node.subject() + " may use all interfaces");
+    }
+    return new Finding(
+        "rights",
+        Level.WARNING,
+        node.subject() + " may not run a node",
+        node.service()
+            ? "Give it CAP_NET_ADMIN and CAP_NET_RAW again; 'systemctl cat braid' shows its drop-ins"
+            : "Run it as root, or as the service of the Debian package does (SECURITY.md)");
   }
 
-  private long capabilities() {
-    return found(CAPABILITIES, "proc/self/status")
-        .map(mask -> Long.parseUnsignedLong(mask, 16))
-        .orElse(0L);
-  }
-
-  private Finding lockedMemory() {
-    String limit = found(LOCKED, "proc/self/limits").orElse(UNLIMITED);
-    boolean enough =
-        limit.equals(UNLIMITED)
-            || Long.parseLong(limit) >= LOCKED_BYTES
-            || (capabilities() >> IPC_LOCK & 1) == 1;
-    return enough
+  private static Finding lockedMemory(NodeRights node) {
+    return node.lockedBytes() >= LOCKED_BYTES
         ? Finding.good("locked memory", "as much as a NIC needs")
         : new Finding(
             "locked memory",
             Level.WARNING,
             "%d KiB, too little for NICs of the kinds 'xdp' and 'vfio'"
-                .formatted(Long.parseLong(limit) >> 10),
-            "Raise 'ulimit -l', or LimitMEMLOCK of the service");
+                .formatted(node.lockedBytes() >> 10),
+            node.service()
+                ? "Set LimitMEMLOCK=infinity with 'systemctl edit braid'"
+                : "Raise 'ulimit -l', or LimitMEMLOCK of the service");
   }
 
   /// The kernel's bridge asks it only where the module br_netfilter is loaded.

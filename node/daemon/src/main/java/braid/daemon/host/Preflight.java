@@ -11,6 +11,7 @@ import braid.daemon.config.MacAddresses;
 import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.config.SourceLocations;
+import braid.daemon.rights.VfioAccess;
 import braid.daemon.uring.Rings;
 import braid.directory.DirectoryException;
 import braid.directory.FileDirectory;
@@ -520,8 +521,21 @@ public final class Preflight {
   private void function(NicSpec nic) {
     try {
       PciFunction function = PciFunction.at(PciFunction.SYSFS_PCI, nic.interfaceName());
+      if (!VfioAccess.supported(function)) {
+        throw wrong(
+            nic,
+            "%s is to drive %s, a device %04x:%04x, and Braid has drivers only for virtio-net and the Intel 82574L"
+                .formatted(nic, function, function.vendor(), function.device()),
+            "Check the address with 'lspci -Dnn', or use 'packet'");
+      }
       function.iommuGroup();
       for (String eth : function.interfaces()) {
+        if (next.nics().stream().anyMatch(other -> eth.equals(other.watched()))) {
+          throw wrong(
+              nic,
+              nic + " is to drive " + function + ", that is " + eth + ", which another NIC uses",
+              "Remove one of the two");
+        }
         host()
             .link(eth)
             .flatMap(link -> UplinkCheck.check(routed(link), nic, link, false))

@@ -61,7 +61,8 @@ final class UplinkCheck {
     if (nic.kind() == NicSpec.Kind.PACKET) {
       return Optional.empty();
     }
-    Optional<Objection> user = nic.kind() == NicSpec.Kind.XDP ? cutOff(ours) : Optional.empty();
+    boolean exclusive = nic.kind() == NicSpec.Kind.XDP || nic.kind() == NicSpec.Kind.VFIO;
+    Optional<Objection> user = exclusive ? cutOff(ours) : Optional.empty();
     if (user.isPresent()) {
       return user;
     }
@@ -94,14 +95,18 @@ final class UplinkCheck {
     return nic.move() ? movable() : reached();
   }
 
-  /// What would get no frames any more once an AF_XDP socket has them; a bridge or a macvtap leaves
-  /// it some.
+  /// What would get no frames any more once an AF_XDP socket or VFIO has them; a bridge or a
+  /// macvtap leaves it some.
   private Optional<Objection> cutOff(boolean ours) {
     List<HostMark> marks = HostMark.of(uplink);
     if (!ours && !marks.isEmpty()) {
       return Optional.of(
           new Objection(
-              "which node " + marks.getFirst().node() + " uses, and AF_XDP shares with nobody",
+              "which node "
+                  + marks.getFirst().node()
+                  + " uses, and "
+                  + (nic.kind() == NicSpec.Kind.XDP ? "AF_XDP" : "VFIO")
+                  + " shares with nobody",
               "Name another interface, or share this one with that node ('packet: "
                   + uplink.name()
                   + "' on both)"));
@@ -114,7 +119,9 @@ final class UplinkCheck {
                 new Objection(
                     "on which the VLAN interface "
                         + vlan.name()
-                        + " stands: with AF_XDP it would be cut off",
+                        + " stands"
+                        + where()
+                        + " it would be cut off",
                     "Remove that ('ip link del "
                         + ShellWord.of(vlan.name())
                         + "'), or share this interface with the host ('packet: "

@@ -2,6 +2,8 @@ package braid.daemon.vtd;
 
 import braid.daemon.config.ConfigException;
 import braid.daemon.driver.DriverUplink;
+import braid.daemon.rights.NodeRights;
+import braid.daemon.rights.VfioAccess;
 import braid.daemon.runtime.ClosingStack;
 import braid.daemon.runtime.NodeThreads;
 import braid.guest.DmaMemory;
@@ -13,6 +15,7 @@ import braid.host.memory.Region;
 import braid.kernel.vfio.PciFunction;
 import braid.port.LinkState;
 import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
@@ -49,16 +52,22 @@ public final class VfioUplink extends DriverUplink {
     this.lent = new LentPages("nic " + driver.name(), new Device());
   }
 
-  /// Takes the device from its driver and starts it; the control thread.
+  /// Starts the device, which only root takes from its driver; the control thread.
   ///
   /// @param name    the NIC's
   /// @param address of the PCI function
   /// @param changed told of each change of the link, on the worker
-  /// @throws ConfigException                when it is no device that we can drive
+  /// @throws ConfigException                when we cannot drive it, or lack the rights
   /// @throws braid.kernel.LinuxException with the remedy; the former driver has it again then
   public static VfioUplink open(
       NodeThreads threads, String name, String address, Consumer<LinkState> changed) {
     PciFunction function = PciFunction.at(PciFunction.SYSFS_PCI, address);
+    Path root = Path.of("/");
+    VfioAccess.message(VfioAccess.obstacles(root, address, NodeRights.ofThisProcess(root)))
+        .ifPresent(
+            message -> {
+              throw new ConfigException("nic " + name, message);
+            });
     ClosingStack undo = new ClosingStack(LOG);
     try {
       DmaMemory memory = undo.own(DmaMemory.pinned(VfioNics.DRIVER_BYTES));

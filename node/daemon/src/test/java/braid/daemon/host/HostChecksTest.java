@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.control.health.Finding;
 import braid.control.health.Level;
+import braid.daemon.rights.NodeRights;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ class HostChecksTest {
   }
 
   private Finding check(String subject) {
-    return HostChecks.of(root).stream()
+    return HostChecks.of(root, NodeRights.ofThisProcess(root)).stream()
         .filter(each -> each.subject().equals(subject))
         .findFirst()
         .orElseThrow();
@@ -46,6 +47,26 @@ class HostChecksTest {
     write("proc/self/status", "CapEff:\t0000000000000000\n");
     write("proc/self/limits", limits.replace("8388608", "unlimited"));
     assertThat(check("locked memory").level()).isEqualTo(Level.OK);
+  }
+
+  @Test
+  void theServiceIsJudgedByItsUnitAndNotByThisProcess() throws IOException {
+    write("proc/self/status", "CapEff:\t000001ffffffffff\n");
+    String unit =
+        """
+        LoadState=loaded
+        User=braid
+        LimitMEMLOCKSoft=65536
+        CapabilityBoundingSet=cap_chown cap_net_admin
+        AmbientCapabilities=cap_chown cap_net_admin cap_net_raw
+        """;
+    assertThat(HostChecks.of(root, NodeRights.ofUnit(unit).orElseThrow()))
+        .filteredOn(finding -> finding.level() == Level.WARNING)
+        .extracting(Finding::text)
+        .containsExactly(
+            "the service may not run a node",
+            "64 KiB, too little for NICs of the kinds 'xdp' and 'vfio'");
+    assertThat(NodeRights.ofUnit("LoadState=not-found\n")).isEmpty();
   }
 
   @Test

@@ -97,6 +97,19 @@ class UplinkCheckTest {
   }
 
   @Test
+  void aNicWithAVlanInterfaceOrAnotherNodeKeepsItsDriver() {
+    String vfio = "vfio:0000:03:00.0";
+    Link eth0 = link(UPLINK, "eth0", "", 0, 0);
+    assertThat(objection(vfio, eth0, false)).isEmpty();
+    link(9, "eth0.7", "vlan", 0, UPLINK);
+    assertThat(objection(vfio, eth0, false))
+        .contains("eth0.7 stands: without its driver it would be cut off");
+    HostMark mark = new HostMark(HostMark.Did.USED, 0, true, "p", 20, "beta");
+    Link eth1 = link(20, "eth1", "", 0, 0, mark.text());
+    assertThat(objection(vfio, eth1, false)).contains("which node beta uses");
+  }
+
+  @Test
   void aNodesOwnMacvtapIsNoReason() {
     Link eth0 = link(UPLINK, "eth0", "", 0, 0);
     HostMark mark = new HostMark(HostMark.Did.MADE, 0, true, "p", 10, "alpha");
