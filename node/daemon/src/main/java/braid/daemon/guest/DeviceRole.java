@@ -6,6 +6,7 @@ import braid.daemon.config.GuestSpec;
 import braid.daemon.runtime.SwitchUsers;
 import braid.port.Clock;
 import braid.port.Port;
+import braid.port.hold.DelayedReceiver;
 import braid.ssi.guard.SourceAddresses;
 import braid.ssi.view.ViewPort;
 import java.util.List;
@@ -131,7 +132,10 @@ sealed interface DeviceRole {
 
     @Override
     public Port connect(GuestSpec spec, SwitchUsers users) {
-      return parts.connection.plug(users, portName(spec), parts.ready.getAsBoolean(), end -> end);
+      Port guard =
+          parts.connection.plug(users, portName(spec), parts.ready.getAsBoolean(), end -> end);
+      parts.connection.allowDelay(DelayedReceiver.of(parts.device));
+      return guard;
     }
 
     @Override
@@ -187,6 +191,7 @@ sealed interface DeviceRole {
                 port = new DevicePort(end, users.hub(), group, spec, parts.addresses, parts.clock);
                 return port;
               });
+      parts.connection.allowDelay(DelayedReceiver.of(parts.device));
       configure(spec);
       return guard;
     }
@@ -286,6 +291,7 @@ sealed interface DeviceRole {
       Port end = plain.connect(spec, users);
       TransparentGuest guest = guest(spec);
       ClaimPort _ = insertClaimPort(guest, false, () -> {});
+      parts.connection.allowDelay(guest);
       return guest.connectKernelNic(
           end, !perNic(spec), () -> parts.ready.getAsBoolean() || parts.departing.getAsBoolean());
     }

@@ -5,6 +5,7 @@ import braid.kernel.net.LoopProbe;
 import braid.port.Clock;
 import braid.port.LinkState;
 import braid.port.Port;
+import braid.port.hold.DelayedReceiver;
 import braid.ssi.guard.GuardPort;
 import braid.ssi.guard.SourceAddresses;
 import braid.ssi.vswitch.PortHooks;
@@ -70,6 +71,13 @@ final class SwitchConnection {
       paidUntil = PortHooks.paidUntil(port.hub(), port.name);
       port.users.unplug(port.name);
       port = null;
+    }
+  }
+
+  /// Lets the port's frames wait while `receiver` is delayed.
+  void allowDelay(DelayedReceiver receiver) {
+    if (port != null) {
+      PortHooks.allowDelay(port.hub(), port.name, receiver);
     }
   }
 
