@@ -18,6 +18,7 @@ nav:
       - The transparent front-end: transparent.md
       - Protecting a bridge: bridges.md
       - NIC types: nics.md
+      - A vfio NIC under the service: vfio.md
       - Bonds: bonds.md
       - Failure detection: failure-detection.md
       - Beacons: beacons.md

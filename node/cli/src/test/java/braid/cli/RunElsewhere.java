@@ -27,6 +27,11 @@ record RunElsewhere(String begin, String page, String test, String why) {
           here("./dev ", "builds, and runs these tests"),
           here("mvn ", "as ./dev test does"),
           new RunElsewhere("", "docs/start.md", VMS + "PackageTest.java", "needs systemd"),
+          new RunElsewhere(
+              "",
+              "docs/vfio.md",
+              VMS + "debian/VfioServiceTest.java",
+              "needs systemd and an IOMMU"),
           by("braid guest enable", "debian/GuestEnableTest", "needs a guest with systemd"),
           by("braid guest disable", "debian/GuestEnableTest", "needs a guest with systemd"),
           by("braid protect ", "demo/ProtectedBridgeTest", "needs other hosts"),
