@@ -20,7 +20,7 @@ final class OutageTables {
   static final String DEFAULTS = "Braid, packaged configuration";
 
   /// The name of the floor among the faults.
-  static final String NO_FAULT = "none";
+  private static final String NO_FAULT = "none";
 
   private static final String HEADING = "median / longest outage, ms";
 
@@ -42,7 +42,7 @@ final class OutageTables {
   }
 
   /// A row of `bench failover`.
-  static JsonNode row(JsonNode result, String contender, String fault) {
+  private static JsonNode row(JsonNode result, String contender, String fault) {
     return find(result, contender, fault)
         .orElseThrow(
             () -> new IllegalStateException("the result lacks " + contender + ": " + fault));

@@ -94,7 +94,7 @@ final class Publisher {
     if (available("the README's figures", Headlines.SOURCES)) {
       readme.replace(
           HEADLINES,
-          Headlines.table(results(Headlines.SOURCES)) + "\n" + caption(Headlines.SOURCES));
+          Headlines.list(results(Headlines.SOURCES)) + "\n" + caption(Headlines.SOURCES));
     }
   }
 

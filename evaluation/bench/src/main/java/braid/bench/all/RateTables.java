@@ -20,7 +20,7 @@ final class RateTables {
   }
 
   static final Pair POOLED = new Pair("three pooled ports", "one port");
-  static final Pair REMOTE = new Pair("tap, remote NIC", "VXLAN");
+  private static final Pair REMOTE = new Pair("tap, remote NIC", "VXLAN");
 
   private static final List<Pair> PATHS =
       List.of(

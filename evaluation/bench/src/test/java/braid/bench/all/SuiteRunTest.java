@@ -130,16 +130,12 @@ class SuiteRunTest {
     assertThat(root.resolve(APPENDIX)).content().contains("`./dev bench frontend ");
     assertThat(readme())
         .contains(
-            "silent port | 9.0 ms; RSTP 4,029 | longest 35.0; nearly idle 9.0 |",
-            "| 3.4 / 3.4 ms; 3.4 without a fault | longest 5.9 / 5.9 |",
-            "| 24.0 ms, 0 packets lost | a crash: 24.0 |",
-            "| 0.75 / 0.75 of virtio_net | one processor: 0.50 / 0.10 |",
-            "| 0.90 / 0.90 of a Linux bridge | through the node: 0.50 / 0.50 |",
-            "| 0.25 / 0.25 of VXLAN | an unlimited link: 0.25 / 0.25 |",
-            "| 3.00 / 2.50 times one port | a new cluster's first 12 s, out: 2.00;"
-                + " 2.5 Gbit/s ports: 1.50 / 1.00 |",
-            "| longest 35.0; a node's first failover 9.0 |",
-            "| 1.13 of DPDK's | slower in 4 of 8 cases, down to 0.75 |",
+            "pauses for **9.0 ms**, and one with RSTP for 4,029 ms.",
+            "send **3.00 times** as much",
+            "carries **8.00 Gbit/s** where a Linux bridge carries 20 Gbit/s",
+            "receives at **0.75** of",
+            "took up to **1,184 ms**.",
+            "takes **139 MiB** and 7.70 % of a core",
             "`./dev bench all` at commit first (");
   }
 
