@@ -49,6 +49,7 @@ nav:
       - The paper's claims: claims.md
   - Developers:
       - Architecture: architecture.md
+      - Internals: internals.md
       - Contributing: contributing.md
       - Testing: testing.md
       - Test VMs: test-vms.md
