@@ -11,21 +11,28 @@ import org.jspecify.annotations.Nullable;
 
 /// The MACs by which the LAN reaches the hosts behind a bond through one member or another.
 ///
-/// **Theory of operation.** On each member a host has an *alias*: its own MAC, with the bits of a
-/// key changed that follows from the member's MAC. So an alias is the same after a restart, it
-/// tells the host that it stands for, and there is no table that could overflow. An alias is
-/// locally administered; the bit that says so of the host's own MAC goes into another one.
+/// On each member a host has an *alias* ([AliasAddress]). Each alias has a *place*, the member at
+/// which switches are to know it: its own member while that is in use for receive balancing, and
+/// otherwise the active one. The hosts' own MACs have their place there, too.
 ///
-/// Each alias has a place, the member at which switches are to know it: its own member while that
-/// is in use, otherwise the active one. The hosts' own MACs have their place there, too. When a
-/// place changes, the aliases are announced at the new one: what is still sent to a dead member's
-/// aliases arrives at once, before any station has learned of another. They are also announced when
-/// a frame comes in elsewhere: then a switch knows an old place, or none, and sends it everywhere.
+/// When a place changes, the aliases are announced at the new one, so what is still sent to a dead
+/// member's aliases arrives at once. They are also announced when a frame comes in elsewhere. Only
+/// aliases that clients have lately used are announced, so the LAN never sees those of a quiet
+/// host.
 ///
 /// **Thread**: the bond's.
 final class Aliases {
   /// Members that were taken out, and whose aliases some stations may still use.
   private static final int REMOVED_MAX = 8;
+
+  /// The most hosts whose aliases are announced for one member; the longest unused makes way.
+  private static final int HOSTS_MAX = 128;
+
+  /// How long an alias counts as used after a frame for it.
+  private static final long USED_NANOS = BondStations.REFRESH_NANOS;
+
+  /// The frames for one member's aliases are examined at most once in this time.
+  private static final long LOOK_NANOS = 1_000_000;
 
   /// The aliases on one member.
   static final class Alias implements AnnounceTarget {
@@ -35,6 +42,13 @@ final class Aliases {
     private @Nullable Member member;
 
     private @Nullable Member place;
+
+    /// The hosts whose alias is in use, and when each was last used.
+    private final long[] users = new long[HOSTS_MAX];
+
+    private final long[] usedAt = new long[HOSTS_MAX];
+    private int userCount;
+    private long lookAt = Long.MIN_VALUE;
 
     private Alias(long key, @Nullable Member member) {
       this.key = key;
@@ -51,9 +65,41 @@ final class Aliases {
       return key == 0;
     }
 
-    /// It is that of this member.
-    boolean of(@Nullable Member other) {
-      return member == other;
+    /// Returns the address that it stands for with this host.
+    long address(long host) {
+      return key == 0 ? host : AliasAddress.of(host, key);
+    }
+
+    private int indexOf(long host) {
+      for (int i = 0; i < userCount; i++) {
+        if (users[i] == host) {
+          return i;
+        }
+      }
+      return -1;
+    }
+
+    private void use(long host, long now) {
+      int index = indexOf(host);
+      if (index < 0 && userCount < HOSTS_MAX) {
+        index = userCount++;
+      } else if (index < 0) {
+        index = 0;
+        for (int i = 1; i < userCount; i++) {
+          index = usedAt[i] < usedAt[index] ? i : index;
+        }
+      }
+      users[index] = host;
+      usedAt[index] = now;
+    }
+
+    private void expire(long now) {
+      for (int i = userCount - 1; i >= 0; i--) {
+        if (now - usedAt[i] > USED_NANOS) {
+          users[i] = users[--userCount];
+          usedAt[i] = usedAt[userCount];
+        }
+      }
     }
 
     @Override
@@ -63,7 +109,7 @@ final class Aliases {
 
     @Override
     public long source(long host) {
-      return key == 0 ? host : AliasAddress.of(host, key);
+      return key == 0 || indexOf(host) >= 0 ? address(host) : 0;
     }
 
     @Override
@@ -77,21 +123,56 @@ final class Aliases {
   private final List<Alias> all = new ArrayList<>();
   private AnnounceConfig config = AnnounceConfig.DEFAULT;
   private long host;
+  private long expireAt = Long.MAX_VALUE;
 
   Aliases(LocalAddresses hosts, BondStations stations) {
     this.hosts = hosts;
     this.stations = stations;
   }
 
-  /// Stations of the LAN may know some.
-  boolean used() {
-    return !all.isEmpty();
+  /// Notes that a client is told the alias of `ofHost` on `member`.
+  void handOut(long ofHost, Member member, long now) {
+    for (int i = 1; i < all.size(); i++) {
+      if (all.get(i).member == member) {
+        use(all.get(i), ofHost, now);
+      }
+    }
   }
 
-  /// No station uses any.
-  void forget() {
-    while (!all.isEmpty()) {
-      remove(all.size() - 1);
+  /// Notes a frame for an alias, and returns whether its sender should be looked up.
+  boolean reached(Alias alias, long ofHost, long now) {
+    if (now < alias.lookAt) {
+      return false;
+    }
+    alias.lookAt = now + LOOK_NANOS;
+    use(alias, ofHost, now);
+    return true;
+  }
+
+  private void use(Alias alias, long ofHost, long now) {
+    alias.use(ofHost, now);
+    expireAt = Math.min(expireAt, now + USED_NANOS);
+    stations.refreshLater(now);
+  }
+
+  /// Forgets the aliases that are no longer used. It is cheap while none is due.
+  void expire(long now) {
+    if (now < expireAt) {
+      return;
+    }
+    expireAt = Long.MAX_VALUE;
+    for (int i = 1; i < all.size(); i++) {
+      all.get(i).expire(now);
+      expireAt = all.get(i).userCount > 0 ? now + USED_NANOS / 4 : expireAt;
+    }
+  }
+
+  /// Announces the aliases that are in use at their places.
+  void announce(long now) {
+    for (Alias alias : all) {
+      if (alias.userCount > 0) {
+        stations.announcer.announce(alias, now, now);
+      }
     }
   }
 
@@ -159,7 +240,7 @@ final class Aliases {
     return host;
   }
 
-  /// The members in use or the active one have changed.
+  /// The members, those in use or the active one have changed.
   ///
   /// @param spread each alias has its place at its member; otherwise all are at the active one
   void changed(List<Member> members, @Nullable Member active, boolean spread, long now) {
@@ -167,9 +248,7 @@ final class Aliases {
       all.add(new Alias(0, null));
     }
     for (Member member : members) {
-      if (member.inUse()) {
-        seat(member);
-      }
+      seat(member);
     }
     int removed = 0;
     for (int i = all.size() - 1; i >= 0; i--) {
@@ -204,10 +283,10 @@ final class Aliases {
       return;
     }
     alias.place = next;
-    if (alias.own() || (before == null && next == alias.member)) {
-      return; // every bond announces the hosts' own MACs; no station knows a new alias yet
+    if (alias.userCount == 0) {
+      return; // Every bond announces the hosts' own MACs.
     }
-    // What a healthy member still gets is taken; its clients are told first, and spread.
+    // What a healthy member still gets is taken, and its clients are told first.
     boolean late = spread && alias.member != null && before == alias.member && before.healthy();
     stations.announcer.announce(alias, late ? now + config.intervalNanos() : now, now);
   }

@@ -10,6 +10,7 @@ import braid.port.PortCounters;
 import braid.ssi.announce.KnownHosts;
 import braid.ssi.lacp.LacpStatus;
 import braid.ssi.monitor.TargetWatch;
+import braid.ssi.pool.Pooling;
 import braid.ssi.station.StationAddress;
 import braid.ssi.wire.LocalAddresses;
 import braid.ssi.wire.Macs;
@@ -66,6 +67,8 @@ public final class Bond implements Port, AutoCloseable {
   private final Forwarder forwarder;
   private final BondStations stations;
   private final Changeover changeover;
+  private final ReceiveBalance balance;
+  private final Pooler pooler;
   private final TargetWatch targets;
   private final BondListener listener;
   private BondConfig config;
@@ -109,10 +112,11 @@ public final class Bond implements Port, AutoCloseable {
 
     long now = clock.nanos();
     this.stations = new BondStations(hosts, inUse, control, counters, now);
-    ReceiveBalance balance =
-        new ReceiveBalance(members, inUse, hosts, stations, control, counters, listener);
+    this.balance = new ReceiveBalance(members, inUse, hosts, stations, control, counters, listener);
+    this.pooler = new Pooler(members, inUse, balance, clock);
     this.health = new BondHealth(members, election, aggregation, counters, listener, now);
-    BondSender sender = new BondSender(members, inUse, stations, balance, control, counters);
+    BondSender sender =
+        new BondSender(members, inUse, stations, balance, pooler, control, counters);
     BondReceiver receiver =
         new BondReceiver(
             members, inUse, aggregation, health, hosts, stations, balance, control, counters);
@@ -151,6 +155,7 @@ public final class Bond implements Port, AutoCloseable {
             control,
             targets));
     aggregation.configure(config, members, clock.nanos());
+    balance.changed(clock.nanos());
     health.membersChanged();
   }
 
@@ -181,6 +186,7 @@ public final class Bond implements Port, AutoCloseable {
   /// them.
   @Override
   public void close() {
+    pooler.suspend();
     while (!members.isEmpty()) {
       boolean _ = remove(members.getLast().name());
     }
@@ -216,7 +222,14 @@ public final class Bond implements Port, AutoCloseable {
   /// machine has moved to another host.
   public void announce() {
     stations.announce(clock.nanos());
+    balance.announce(clock.nanos());
     health.wake();
+  }
+
+  /// For the node that runs this bond.
+  @SuppressWarnings("exports")
+  public Pooling pooling() {
+    return pooler;
   }
 
   /// Tells the bond that frames of its hosts have just passed the active member without passing the
@@ -371,6 +384,9 @@ public final class Bond implements Port, AutoCloseable {
     long now = clock.nanos();
     health.beginTurn(now);
     int count = forwarder.receive(into, max, now);
+    if (count > 0) {
+      pooler.wake(now);
+    }
     if (health.due(now)) {
       if (health.judge(now)) {
         changeover.choose(config, now, Reason.FAIL_BACK);

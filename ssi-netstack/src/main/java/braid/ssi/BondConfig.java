@@ -65,8 +65,8 @@ public record BondConfig(
   ///                        kind are taken from each; default false: group-addressed frames are
   ///                        taken from the active member alone, others only when their
   ///                        destination is local. 802.3ad implies it
-  /// @param receiveBalance  flowlet: each station of the LAN learns the MAC of one member and sends
-  ///                        to it, as in balance-alb, which implies it; default false. Not with
+  /// @param receiveBalance  flowlet: busy stations of the LAN are told to send to further
+  ///                        members, as in balance-alb, which implies it; default false. Not with
   ///                        `lag`: the switch chooses then
   public record Balance(
       HashPolicy hashPolicy,

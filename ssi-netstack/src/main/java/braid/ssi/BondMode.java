@@ -13,7 +13,7 @@ import java.util.List;
 /// | balance-xor | one, chosen by a hash of headers | all | kept while they stay |
 /// | broadcast | all, a copy each | all | kept on each |
 /// | balance-tlb | the least loaded, chosen for each flow | the active member | kept |
-/// | balance-alb | as balance-tlb | all, each station of the LAN to one | kept |
+/// | balance-alb | the active member; others if it is full | the same | kept between moves |
 /// | 802.3ad | as balance-xor, where LACP lets | where LACP lets | kept while they stay |
 /// | flowlet | the least loaded, chosen for each flow, local ones first | all | kept |
 ///
@@ -32,8 +32,8 @@ public enum BondMode {
   /// Flows leave on the least loaded member, which uses its own MAC; everything comes in on the
   /// active one. Needs no support in the switch.
   BALANCE_TLB("balance-tlb"),
-  /// As balance-tlb, and each station of the LAN learns the MAC of one member and sends to it.
-  /// Needs no support in the switch.
+  /// As active-backup until the active member is nearly full. Busy flows and busy stations of the
+  /// LAN then move to other members, if they gain by it. Needs no support in the switch.
   BALANCE_ALB("balance-alb"),
   /// Link aggregation by LACP (IEEE 802.1AX); the switch must speak it.
   LACP("802.3ad"),

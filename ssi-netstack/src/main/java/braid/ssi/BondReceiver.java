@@ -147,8 +147,8 @@ final class BondReceiver {
       return false;
     }
     Counter refusal = refusal(member, frame, now);
-    if (balance.on() && refusal != counters.dropOwn) {
-      balance.came(frame, member, now);
+    if (refusal != counters.dropOwn) {
+      balance.came(frame, member, refusal == null, now);
     }
     if (refusal != null) {
       refusal.add(1);
@@ -166,7 +166,7 @@ final class BondReceiver {
       return false;
     }
     stations.snooper.received(frame);
-    if (balance.used() && balance.heard(frame, now)) {
+    if (balance.heard(frame, type, now)) {
       counters.controlReceived.add(1);
       return false;
     }
@@ -177,9 +177,12 @@ final class BondReceiver {
   /// cannot be one of our own announcements.
   private void reportRival(Frame frame, Member member, long now) {
     boolean unicast = !Ethernet.group(frame.mac(Ethernet.DESTINATION));
-    if (hosts instanceof Switch hub
-        && hub.contains(frame.mac(Ethernet.SOURCE))
-        && (unicast || echoNanos(member, now) == 0)) {
+    long source = frame.mac(Ethernet.SOURCE);
+    boolean noEcho = echoNanos(member, now) == 0;
+    if (noEcho) {
+      balance.requests.hostSeenOnLan(source, now);
+    }
+    if (hosts instanceof Switch hub && hub.contains(source) && (unicast || noEcho)) {
       PortHooks.observed(hub, frame);
     }
   }
@@ -189,7 +192,7 @@ final class BondReceiver {
     if (foreign(frame, member, now)) {
       return counters.dropOwn;
     }
-    boolean restored = balance.used() && balance.restore(frame, member);
+    boolean restored = balance.restore(frame, member);
     if (balance.on()) {
       if (!restored && balance.own(frame, member)) {
         return counters.dropOwn;

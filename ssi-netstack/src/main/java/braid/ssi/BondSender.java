@@ -18,6 +18,7 @@ final class BondSender {
   private final BondStations stations;
   private final Frame[] batch = new Frame[BondLimits.BATCH];
   private final ReceiveBalance balance;
+  private final Pooler pooler;
   private BondMode mode = BondMode.ACTIVE_BACKUP;
   private Steering steering = new OneMember();
   private @Nullable BroadcastCopies copies;
@@ -28,12 +29,14 @@ final class BondSender {
       MembersInUse inUse,
       BondStations stations,
       ReceiveBalance balance,
+      Pooler pooler,
       FramePool control,
       BondCounters counters) {
     this.members = members;
     this.inUse = inUse;
     this.stations = stations;
     this.balance = balance;
+    this.pooler = pooler;
     this.control = control;
     this.counters = counters;
   }
@@ -51,6 +54,7 @@ final class BondSender {
     mode = config.mode();
     stations.configure(config);
     balance.configure(config, now);
+    pooler.configure(config, now);
     if (!same || !steering.reconfigure(config.balance())) {
       steering = steering(config.balance());
     }
@@ -63,9 +67,11 @@ final class BondSender {
       case BALANCE_RR -> new RoundRobin(config.framesPerMember());
       case BALANCE_XOR, LACP -> new HashSteering(config.hashPolicy());
       case BALANCE_TLB -> new TransmitBalance(config);
-      case BALANCE_ALB -> new AdaptiveBalance(config, false, balance);
+      case BALANCE_ALB -> new AdaptiveBalance(new PooledFlows(pooler), balance, stations);
       case FLOWLET ->
-          balance.on() ? new AdaptiveBalance(config, true, balance) : new Flowlets(config, true);
+          balance.on()
+              ? new AdaptiveBalance(new Flowlets(config, true), balance, stations)
+              : new Flowlets(config, true);
     };
   }
 
@@ -91,6 +97,10 @@ final class BondSender {
   /// Takes them all; see [braid.port.Port#send].
   void send(Frame[] frames, int count, long now) {
     turn(now);
+    pooler.wake(now);
+    if (mode == BondMode.BALANCE_ALB && inUse.size() > 1) {
+      inUse.active().out().noteWaiting(now);
+    }
     begin();
     int sent = 0;
     long bytes = 0;
@@ -104,6 +114,7 @@ final class BondSender {
       }
       if (type != 0) {
         stations.sent(frame, now);
+        balance.sent(frame, type);
       }
       if (inUse.size() == 0) {
         counters.dropNoMember.add(1);
@@ -214,14 +225,16 @@ final class BondSender {
     }
   }
 
-  /// The members in use or the active one have changed.
+  /// The members, those in use or the active one have changed.
   void changed(long now) {
     balance.changed(now);
+    pooler.changed(now);
   }
 
   /// Sends waiting frames as far as there is room now. Frames of a dead member that wait for too
   /// long are dropped.
   void turn(long now) {
+    pooler.turn(now);
     balance.turn(now);
     if (resends.size() == 0 && held() == 0) {
       return;
@@ -231,6 +244,7 @@ final class BondSender {
       Frame frame = resends.first();
       Member member = steering.pick(frame, inUse, now);
       if (member.out().spare() <= ProbeFrames.CONTROL_ROOM) {
+        balance.unsign(frame, member);
         break;
       }
       resends.removeFirst(now);
@@ -252,7 +266,7 @@ final class BondSender {
 
   /// When [#turn] must be called at the latest.
   long deadline() {
-    return Math.min(resends.deadline(), balance.deadline());
+    return Math.min(resends.deadline(), Math.min(pooler.deadline(), balance.requests.deadline()));
   }
 
   /// Frames that wait here.

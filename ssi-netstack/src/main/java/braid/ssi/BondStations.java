@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// A bond behind a [Switch] uses that switch's table. Any other bond keeps a table of its own with
 /// one port, the bond's upper side, and stores there the segments in which its hosts have sent.
 ///
-/// **Refreshing.** In the modes that send a station's frames under other source addresses, switches
+/// **Refreshing.** While a station's frames leave under other source addresses, switches
 /// do not learn from its traffic. Stations that send are announced again every 30 s then.
 ///
 /// **Thread**: the bond's.
@@ -77,7 +77,7 @@ final class BondStations implements AnnounceTarget, StationPort {
 
   void configure(BondConfig config) {
     announcer.configure(config.announce());
-    refreshes = config.mode() == BondMode.BALANCE_TLB || config.balancesReceive();
+    refreshes = config.mode() == BondMode.BALANCE_TLB;
   }
 
   /// Reads a frame of a host, before its source address is changed.
@@ -86,7 +86,14 @@ final class BondStations implements AnnounceTarget, StationPort {
       table.seen(own, Segments.of(frame), frame.mac(Ethernet.SOURCE), now);
     }
     snooper.sent(frame, now);
-    if (refreshes && refreshAt == Long.MAX_VALUE && inUse.size() > 1) {
+    if (refreshes && inUse.size() > 1) {
+      refreshLater(now);
+    }
+  }
+
+  /// Notes that an address is in use from which switches may see no frames.
+  void refreshLater(long now) {
+    if (refreshAt == Long.MAX_VALUE) {
       refreshAt = now + REFRESH_NANOS;
     }
   }

@@ -8,6 +8,9 @@ import braid.port.Port;
 import braid.ssi.lacp.LacpPort;
 import braid.ssi.monitor.Mep;
 import braid.ssi.monitor.TargetWatch;
+import braid.ssi.pool.LoadSource;
+import braid.ssi.pool.MemberLane;
+import braid.ssi.pool.PortLoad;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +25,9 @@ final class Member {
   private final Port port;
   private final long probeMac;
   private final Checks checks;
+  private final MemberLane inward;
+  private final MemberLane outward;
+  private LoadSource loadSource = () -> PortLoad.UNREPORTED;
   private BondConfig.Health health;
   private MemberState state = MemberState.DOWN;
   private HoldDown hold;
@@ -57,6 +63,8 @@ final class Member {
     this.port = port;
     this.out = new MemberQueue(port, counters.dropFull);
     this.config = config;
+    this.inward = new MemberLane(slot, config.distance() == 0);
+    this.outward = new MemberLane(slot, config.distance() == 0);
     this.probeMac = probeMac;
     this.health = health;
     this.hold = HoldDown.none(health);
@@ -136,6 +144,24 @@ final class Member {
 
   MemberQueue out() {
     return out;
+  }
+
+  /// Its part in the pooling of what the hosts receive.
+  MemberLane inward() {
+    return inward;
+  }
+
+  /// Its part in the pooling of what they send.
+  MemberLane outward() {
+    return outward;
+  }
+
+  LoadSource loadSource() {
+    return loadSource;
+  }
+
+  void loadSource(LoadSource source) {
+    loadSource = source;
   }
 
   /// It carries frames.

@@ -4,6 +4,7 @@ import braid.port.Counter;
 import braid.port.Frame;
 import braid.port.Port;
 import braid.ssi.monitor.ProbeFrames;
+import braid.ssi.pool.Placement;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,11 @@ final class MemberQueue {
   private long lastSent = Long.MIN_VALUE / 2;
   private int sent;
 
+  /// For how long frames have waited for the port, since [#takeWaitedNanos].
+  private long waitedNanos;
+
+  private long notedAt;
+
   /// @param dropFull counts frames that are dropped because too many wait already
   MemberQueue(Port port, Counter dropFull) {
     this.port = port;
@@ -40,6 +46,21 @@ final class MemberQueue {
     for (int i = look(); i > 0; i--) {
       push(takeHeld());
     }
+  }
+
+  /// Notes before a batch whether frames have waited ever since the last one.
+  void noteWaiting(long now) {
+    if (heldCount > 0 || port.pending() > 0) {
+      waitedNanos += Math.min(now - notedAt, Placement.PERIOD_NANOS / 2);
+    }
+    notedAt = now;
+  }
+
+  /// Returns for how long frames have waited since the last call.
+  long takeWaitedNanos() {
+    long waited = waitedNanos;
+    waitedNanos = 0;
+    return waited;
   }
 
   /// Makes [#spare] what it will be in the next batch.

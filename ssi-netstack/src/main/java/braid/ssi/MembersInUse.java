@@ -11,6 +11,7 @@ final class MembersInUse {
   private int size;
   private @Nullable Member active;
   private LinkState link = LinkState.DOWN;
+  private boolean pooled;
 
   int size() {
     return size;
@@ -32,6 +33,26 @@ final class MembersInUse {
   /// The active member, null when none is in use.
   @Nullable Member activeOrNull() {
     return active;
+  }
+
+  /// The member with this number, null when it is not in use.
+  @Nullable Member withSlot(int slot) {
+    for (int i = 0; i < size; i++) {
+      if (members[i].slot() == slot) {
+        return members[i];
+      }
+    }
+    return null;
+  }
+
+  /// Sets whether a member other than the active one sends only the flows that were moved to it.
+  /// Without such flows its room must not count, or the hosts would lose their back-pressure.
+  void pooled(boolean on) {
+    pooled = on;
+  }
+
+  private boolean sends(Member member) {
+    return !pooled || member == active || member.outward().carries();
   }
 
   boolean isActive(Member member) {
@@ -88,7 +109,7 @@ final class MembersInUse {
   int room() {
     int most = 0;
     for (int i = 0; i < size; i++) {
-      most = Math.max(most, members[i].port().room());
+      most = sends(members[i]) ? Math.max(most, members[i].port().room()) : most;
     }
     return most;
   }
@@ -97,7 +118,7 @@ final class MembersInUse {
   int byteRoom() {
     int most = size == 0 ? Integer.MAX_VALUE : 0;
     for (int i = 0; i < size; i++) {
-      most = Math.max(most, members[i].port().byteRoom());
+      most = sends(members[i]) ? Math.max(most, members[i].port().byteRoom()) : most;
     }
     return most;
   }

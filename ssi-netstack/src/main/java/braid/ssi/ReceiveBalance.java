@@ -5,69 +5,58 @@ import braid.port.Frame;
 import braid.port.FramePool;
 import braid.ssi.clients.Client;
 import braid.ssi.clients.ClientTable;
+import braid.ssi.clients.Pace;
+import braid.ssi.clients.Sampler;
 import braid.ssi.clients.Statement;
 import braid.ssi.station.Segments;
 import braid.ssi.wire.LocalAddresses;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Spreads what the LAN sends to the hosts over all members in use, as Linux's balance-alb does:
-/// each station of the LAN (a *client*) learns the MAC that the host has on one member, its alias
-/// there ([Aliases]), and so sends to this member. Switches need not know of it.
+/// Lets busy stations of the LAN (*clients*) send to further members of the bond. Such a client is
+/// told the host's alias on one member ([Aliases], [ClientRequests]); [Pooler] chooses which.
+/// Switches need not know of it.
 ///
-/// **What a host says** of its own MAC, in ARP or neighbour discovery, is changed when it is for
-/// one station: that learns its own member's alias, and the frame leaves there. What is for all
-/// stays as it is, because all would learn the same; the clients are corrected right after it.
+/// **Outwards**, ARP and neighbour discovery for a client with an alias state that alias, and leave
+/// through its member. All others pass unchanged.
 ///
-/// **Which member**: the one with the fewest clients of the same IP address for its speed, of
-/// equals the one with the fewest of all. Addresses count apart, because a station that knows
-/// several of a host sends nearly everything to one of them. When a member comes or goes, as few
-/// clients as possible move. Frames for the aliases of a member that is gone arrive at the active
-/// one meanwhile.
+/// **Inwards**, a frame for an alias gets the host's own MAC back. It is taken only at the alias's
+/// place, so that a frame that a switch floods arrives once. Sampled packets show each client's
+/// rate, and the address that it really uses.
 ///
-/// **What comes in** for an alias gets the host's own MAC back. It is taken only at the alias's
-/// place, so that a frame that a switch sends to all members arrives once.
+/// **In every mode** aliases are recognised, and their users are corrected. They may have them from
+/// an earlier mode or an earlier process.
 ///
-/// **Left alone**: frames of stations that the bond does not know as hosts, as behind a bridge in a
-/// guest, and clients for whom the table has no room. These learn the host's own MAC and use the
-/// active member.
-///
-/// **Thread**: the bond's. No allocation per frame, except for a new client.
+/// **Thread**: the bond's. No allocation per frame, except while the table of clients grows.
 final class ReceiveBalance {
   /// Most clients.
   static final int CLIENTS = 512;
 
-  /// Questions to clients at a time.
-  private static final int BURST = 32;
-
-  private static final long PACE_NANOS = 1_000_000;
   private static final long QUIET_NANOS = 60_000_000_000L;
-  private static final long FORGET_NANOS = 300_000_000_000L;
-  private static final int NOWHERE = Client.NOWHERE;
+
+  final ClientTable clients = new ClientTable(CLIENTS);
+  final ClientRequests requests;
 
   private final List<Member> members;
   private final MembersInUse inUse;
   private final LocalAddresses hosts;
   private final BondStations stations;
-  private final FramePool control;
   private final BondCounters counters;
   private final BondListener listener;
   private final Aliases aliases;
-  private final ClientTable clients = new ClientTable(CLIENTS);
   private final Statement said = new Statement();
-  private final Frame[] one = new Frame[1];
+  private final Sampler sampler = new Sampler();
 
-  /// Clients of each member: those of one IP address of a host, and all.
-  private final int[] same = new int[BondLimits.MEMBERS];
+  /// Limits the unknown users of aliases that are corrected, because anybody can invent them.
+  private final Pace strangers = new Pace(20, 64);
 
-  private final int[] all = new int[BondLimits.MEMBERS];
   private boolean on;
   private Aliases.@Nullable Alias reached;
-  private long dueAt = Long.MAX_VALUE;
+
+  /// The last destination that was a host's own address. It spares other modes the look-up.
+  private long lastOwn;
+
   private long quietUntil = Long.MIN_VALUE;
-  private long forgetAt = Long.MIN_VALUE;
-  private long meetAt = Long.MIN_VALUE;
 
   ReceiveBalance(
       List<Member> members,
@@ -81,34 +70,48 @@ final class ReceiveBalance {
     this.inUse = inUse;
     this.hosts = hosts;
     this.stations = stations;
-    this.control = control;
     this.counters = counters;
     this.listener = listener;
     this.aliases = new Aliases(hosts, stations);
+    this.requests = new ClientRequests(clients, inUse, hosts, stations, aliases, control, counters);
   }
 
-  /// Changes the settings. Switched off, it tells clients the hosts' own MACs, and still takes
-  /// frames for aliases for some minutes.
+  /// Changes the settings.
   void configure(BondConfig config, long now) {
-    boolean was = on;
     on = config.balancesReceive();
     aliases.configure(config.announce());
-    if (on != was) {
-      forgetAt = now + FORGET_NANOS;
-      changed(now);
-    }
+    changed(now);
   }
 
   boolean on() {
     return on;
   }
 
-  /// It is on, or was: stations of the LAN may still use aliases.
-  boolean used() {
-    return on || aliases.used();
+  /// The members, those in use or the active one have changed.
+  void changed(long now) {
+    aliases.changed(members, inUse.activeOrNull(), on, now);
+  }
+
+  /// Ends a period of the [Pooler], before it measures. A client whose IP address is not known to
+  /// be its host's cannot be moved.
+  void endPeriod(long nextEnd) {
+    sampler.nextPeriod();
+    for (int i = 0; i < clients.size(); i++) {
+      Client client = clients.get(i);
+      if (client.busy() && !requests.current(client)) {
+        client.pin(nextEnd);
+      }
+    }
   }
 
   // Out
+
+  /// Reads a frame of a host, in any mode: it may have taken an IP address from another.
+  void sent(Frame frame, int type) {
+    if (clients.size() > 0 && type != Ethernet.TYPE_IPV4 && said.read(frame, false)) {
+      clients.claimed(said);
+    }
+  }
 
   /// Changes what a host states about itself.
   ///
@@ -117,29 +120,14 @@ final class ReceiveBalance {
     if (!said.read(frame, true)) {
       return null;
     }
+    if (!forOneClient(frame)) {
+      return inUse.active();
+    }
     long host = frame.mac(Ethernet.SOURCE);
-    boolean ours = said.stated() == host && hosts.contains(host);
-    if (!ours) {
-      return inUse.active();
+    Member member = aliasMember(meet(host, now));
+    if (!inUse.isActive(member)) {
+      restate(frame, host, Aliases.of(host, member));
     }
-    if (Ethernet.group(frame.mac(Ethernet.DESTINATION))) {
-      if (said.forAll()) {
-        clients.correct(said, now);
-        dueAt = now;
-      }
-      return inUse.active();
-    }
-    Client client = clients.find(said);
-    if (client == null) {
-      client = welcome(host, now);
-    } else {
-      client.met(said);
-    }
-    Member member = client == null ? null : memberOf(client);
-    if (member == null) {
-      return inUse.active();
-    }
-    restate(frame, host, Aliases.of(host, member));
     return member;
   }
 
@@ -148,14 +136,30 @@ final class ReceiveBalance {
     if (!said.read(frame, true)) {
       return null;
     }
+    return forOneClient(frame) ? aliasMember(clients.find(said)) : inUse.active();
+  }
+
+  private boolean forOneClient(Frame frame) {
     long host = frame.mac(Ethernet.SOURCE);
-    boolean group = Ethernet.group(frame.mac(Ethernet.DESTINATION));
-    if (group || said.stated() != host || !hosts.contains(host)) {
-      return inUse.active();
-    }
+    return said.stated() == host
+        && !Ethernet.group(frame.mac(Ethernet.DESTINATION))
+        && hosts.contains(host);
+  }
+
+  private Member aliasMember(@Nullable Client client) {
+    return client == null || client.wanted() == client.host()
+        ? inUse.active()
+        : requests.memberOf(client);
+  }
+
+  /// Notes the station of the last statement. Only that shows a router's own IP address.
+  private @Nullable Client meet(long host, long now) {
     Client client = clients.find(said);
-    Member member = client == null ? best(clients.imagine(said, host)) : memberOf(client);
-    return member == null ? inUse.active() : member;
+    if (client == null) {
+      return on ? clients.add(said, host, now) : null;
+    }
+    client.met(said);
+    return client;
   }
 
   private void restate(Frame frame, long from, long to) {
@@ -194,14 +198,17 @@ final class ReceiveBalance {
 
   /// Gives a frame for an alias the host's own MAC back.
   ///
-  /// @return it is for a host of ours
+  /// @return it is for a host of ours; this is reliable only while receive balancing is on
   boolean restore(Frame frame, Member member) {
     long to = frame.mac(Ethernet.DESTINATION);
-    reached = Ethernet.group(to) ? null : aliases.find(to, member);
+    boolean plain = Ethernet.group(to) || (to == lastOwn && !on && clients.size() == 0);
+    reached = plain ? null : aliases.find(to, member);
     if (reached == null) {
       return false;
     }
-    if (aliases.host() != to) {
+    if (reached.own()) {
+      lastOwn = to;
+    } else {
       frame.putMac(Ethernet.DESTINATION, aliases.host());
     }
     return true;
@@ -218,203 +225,89 @@ final class ReceiveBalance {
     return source != null && !source.own();
   }
 
-  /// A frame that [#restore] has looked at came in by `member`. If that is the wrong place, the
-  /// right one is announced. A station that sends to the host's own MAC was not told another yet:
-  /// the bond has just begun, say, and the station had no need to ask. One is met in a millisecond.
-  void came(Frame frame, Member member, long now) {
-    if (reached != null && reached.own() && now >= meetAt) {
-      meetAt = now + PACE_NANOS;
-      long host = frame.mac(Ethernet.DESTINATION);
-      boolean stranger =
-          clients.size() < CLIENTS
-              && said.readPacket(frame)
-              && stations.snooper.holds(Segments.of(frame), host, said.hostHigh(), said.hostLow())
-              && clients.find(said) == null;
-      boolean _ = stranger && welcome(host, now) != null;
-    }
-    if (reached != null && !reached.at(member)) {
-      stations.strayed(reached, frame, now);
-    }
-  }
-
-  /// Reads what a station of the LAN states to a host; the frame was restored last.
+  /// The frame that was restored last came in by `member`. If that is the wrong place, the right
+  /// one is announced.
   ///
-  /// @return it answers a question of ours, and is not for the host
-  boolean heard(Frame frame, long now) {
-    if (!said.read(frame, false)) {
-      return false;
-    }
-    clients.taken(said);
-    if (reached == null || !said.answer()) {
-      return false;
+  /// @param taken it goes on to the host
+  void came(Frame frame, Member member, boolean taken, long now) {
+    Aliases.Alias alias = reached;
+    if (alias == null || (alias.own() && !on)) {
+      return;
     }
     long host = frame.mac(Ethernet.DESTINATION);
-    said.readdress(frame, host);
-    Client client = clients.find(said);
-    if (client == null) {
-      // It has learned the host's MAC from a question to all.
-      boolean _ = on && welcome(host, now) != null;
-      return false;
+    long bytes = 0;
+    if (on && taken) {
+      member.inward().count(frame.length());
+      bytes = sampler.take(frame.length());
     }
-    client.met(said);
-    Member member = memberOf(client);
-    boolean right = reached.of(on ? member : null);
-    if (right && client.answers(now)) {
-      if (!on) {
-        clients.remove(client);
-      }
-      return true;
+    boolean look = !alias.own() && aliases.reached(alias, host, now);
+    if ((bytes > 0 || look) && said.readPacket(frame)) {
+      observe(alias, host, Segments.of(frame), bytes, now);
     }
-    if (!right) {
-      client.tell(now);
-      dueAt = Math.min(dueAt, client.askAt());
+    if (!alias.at(member)) {
+      stations.strayed(alias, frame, now);
     }
-    return false;
   }
 
-  // Clients
-
-  private @Nullable Client welcome(long host, long now) {
-    Client client = clients.add(said, host, now);
-    Member member = client == null ? null : best(client);
-    if (client == null) {
-      counters.clientsRefused.add(1);
-      refused(now);
-    } else if (member != null) {
-      client.move(member.slot(), now);
+  /// Attributes the packet that was read last to its client.
+  private void observe(Aliases.Alias alias, long host, int segment, long bytes, long now) {
+    boolean own = stations.snooper.holds(segment, host, said.hostHigh(), said.hostLow());
+    Client client = clients.sender(said, host, !own);
+    if (client == null && (alias.own() ? own : strangers.take(now))) {
+      client = clients.add(said, host, now);
+      if (client == null) {
+        refused(now);
+      }
     }
-    dueAt = now;
-    return client;
+    if (client != null) {
+      client.count(bytes);
+      client.sent(alias.address(host), now);
+      requests.changed(client, now);
+    }
   }
 
   private void refused(long now) {
+    counters.clientsRefused.add(1);
     if (now >= quietUntil) {
       quietUntil = now + QUIET_NANOS;
       listener.clientsRefused(clients.size());
     }
   }
 
-  private @Nullable Member memberOf(Client client) {
-    for (int i = 0; i < inUse.size(); i++) {
-      if (inUse.get(i).slot() == client.slot()) {
-        return inUse.get(i);
-      }
-    }
-    return null;
-  }
-
-  /// The member for a client; null when none is in use. It stays where it is if no other is better.
-  private @Nullable Member best(Client client) {
-    Arrays.fill(same, 0);
-    Arrays.fill(all, 0);
-    for (int i = 0; i < clients.size(); i++) {
-      Client other = clients.get(i);
-      if (other != client && other.slot() != NOWHERE) {
-        all[other.slot()]++;
-        same[other.slot()] += other.sharesHost(client) ? 1 : 0;
-      }
-    }
-    Member best = memberOf(client);
-    for (int i = 0; i < inUse.size(); i++) {
-      best = best == null || better(inUse.get(i), best) ? inUse.get(i) : best;
-    }
-    return best;
-  }
-
-  private boolean better(Member member, Member than) {
-    int order = order(same, member, than);
-    return order < 0 || (order == 0 && order(all, member, than) < 0);
-  }
-
-  /// Compares how full two members would be with one client more.
-  private static int order(int[] clients, Member one, Member other) {
-    return Long.compare(
-        (clients[one.slot()] + 1L) * other.out().weight(),
-        (clients[other.slot()] + 1L) * one.out().weight());
-  }
-
-  /// The members in use or the active one have changed.
-  void changed(long now) {
-    if (!on && now >= forgetAt) {
-      aliases.forget();
-    }
-    if (!used()) {
-      return;
-    }
-    aliases.changed(members, inUse.activeOrNull(), on, now);
-    if (on) {
-      spread(now);
-    } else {
-      for (int i = 0; i < clients.size(); i++) {
-        clients.get(i).tell(now);
-      }
-    }
-    dueAt = now;
-  }
-
-  /// Clients leave members that are not in use, or have too many.
-  private void spread(long now) {
-    for (int i = 0; i < clients.size(); i++) {
-      Client client = clients.get(i);
-      Member to = best(client);
-      int slot = to == null ? NOWHERE : to.slot();
-      if (slot != client.slot()) {
-        client.move(slot, now);
-      }
-    }
-    dueAt = now;
-  }
-
-  /// Asks clients, as far as that is due.
-  void turn(long now) {
-    if (now < dueAt) {
-      return;
-    }
-    dueAt = Long.MAX_VALUE;
-    int asked = 0;
-    int before = clients.size();
-    for (int i = clients.size() - 1; i >= 0 && inUse.size() > 0; i--) {
-      Client client = clients.get(i);
-      if (now < client.askAt()) {
-        dueAt = Math.min(dueAt, client.askAt());
-      } else if (client.gone() || !hosts.contains(client.host())) {
-        clients.remove(i);
-      } else if (asked == BURST || !ask(client, now)) {
-        dueAt = Math.min(dueAt, now + PACE_NANOS);
-        break;
-      } else {
-        asked++;
-        dueAt = Math.min(dueAt, client.askAt());
-      }
-    }
-    if (on && clients.size() < before) {
-      spread(now);
-    }
-  }
-
-  /// Tells a client where to send.
+  /// Reads what a station of the LAN states; the frame was restored last.
   ///
-  /// @return false when there is no frame for it now
-  private boolean ask(Client client, long now) {
-    Frame frame = control.take();
-    if (frame == null) {
-      counters.noControlFrame.add(1);
+  /// @return it answers a request of ours, and is not for the host
+  boolean heard(Frame frame, int type, long now) {
+    boolean matters = on || clients.size() > 0 || reached != null;
+    if (!matters || type == Ethernet.TYPE_IPV4 || !said.read(frame, false)) {
       return false;
     }
-    Member member = on ? memberOf(client) : null;
-    long host = client.host();
-    long told = member == null ? host : Aliases.of(host, member);
-    boolean behind = member == null || client.correction();
-    client.ask(frame, told, behind ? host : told, now);
-    one[0] = frame;
-    Member way = member == null || behind ? inUse.active() : member;
-    way.port().send(one, 1);
-    counters.clientsTold.add(1);
-    return true;
+    clients.claimed(said);
+    Aliases.Alias alias = reached;
+    if (alias == null || !said.answer()) {
+      return false;
+    }
+    long host = frame.mac(Ethernet.DESTINATION);
+    if (!alias.own()) {
+      said.readdress(frame, host);
+    }
+    Client client = meet(host, now);
+    if (client == null || client.host() != host) {
+      return false;
+    }
+    boolean ours = client.answered(alias.address(host), now);
+    requests.changed(client, now);
+    return ours;
   }
 
-  /// When [#turn] has something to do.
-  long deadline() {
-    return inUse.size() == 0 ? Long.MAX_VALUE : dueAt;
+  /// Announces the aliases that are in use, as after a failover.
+  void announce(long now) {
+    aliases.announce(now);
+  }
+
+  /// Does what is due.
+  void turn(long now) {
+    requests.turn(now, true);
+    aliases.expire(now);
   }
 }

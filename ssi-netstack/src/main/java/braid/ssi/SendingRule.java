@@ -23,5 +23,7 @@ public enum SendingRule {
   /// Its flow may leave its member now, and goes to the one that is the best for it.
   FLOW_MOVES,
   /// Its flow is new, and goes to the member that is the best for it.
-  FLOW_BEGINS
+  FLOW_BEGINS,
+  /// Its flow is busy, and the bond has moved it off the active member.
+  FLOW_POOLED
 }

@@ -5,7 +5,13 @@ import braid.port.Frame;
 /// Chooses the member that carries a frame: one implementation for each way. The bond's worker
 /// only.
 sealed interface Steering
-    permits OneMember, RoundRobin, HashSteering, Flowlets, TransmitBalance, AdaptiveBalance {
+    permits OneMember,
+        RoundRobin,
+        HashSteering,
+        Flowlets,
+        TransmitBalance,
+        AdaptiveBalance,
+        PooledFlows {
   /// The member for `frame`. It must not keep the frame.
   ///
   /// @param inUse at least one member

@@ -1,5 +1,7 @@
 package braid.ssi;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.port.Counter;
@@ -13,6 +15,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,17 +33,22 @@ final class NeighbourLab implements BondListener {
   static final long HOST = 0x5254_0012_3456L;
   static final String HOST_V4 = "00000000000000000000ffff0a000001";
   static final String HOST_V6 = "fd000000000000000000000000000001";
-  private static final long TURN = MS / 10;
+  static final long MEMBER = 0x0200_0000_c000L;
+  private static final long TURN = MS;
+  private static final int DATA_BYTES = 200;
   private static final int DATA = 0x11;
 
   final SimClock clock = new SimClock(1_000_000_000_000L);
   final Pools pools;
-  final Bond bond;
+  Bond bond;
   final List<PipePort> ports = new ArrayList<>();
   final List<Station> stations = new ArrayList<>();
 
   /// Numbers of the data frames that the host got, in order, and the member of each.
   final List<Integer> got = new ArrayList<>();
+
+  /// The host that got the last of them.
+  long receiver;
 
   final Map<Integer, Integer> ways = new HashMap<>();
 
@@ -48,6 +57,12 @@ final class NeighbourLab implements BondListener {
 
   /// MACs that the host has, itself and what is behind a bridge in it.
   final Set<Long> hosts = new HashSet<>(Set.of(HOST));
+
+  /// The MAC of the host that has each IP address.
+  final Map<String, Long> owners = new HashMap<>(Map.of(HOST_V4, HOST, HOST_V6, HOST));
+
+  /// The address that busy stations send to; null while there is no load.
+  String loaded;
 
   /// Frames that the bond put on the wire.
   final List<byte[]> wire = new ArrayList<>();
@@ -58,7 +73,11 @@ final class NeighbourLab implements BondListener {
   private final int vlan;
   private final Map<Long, Object> learned = new HashMap<>();
   private final Frame[] batch = new Frame[256];
+  private final List<Bond> bonds = new ArrayList<>();
+  private final Object elsewhere = new Object();
+  private boolean movedAway;
   private int number;
+  private int sender;
   private int nextStation = 10;
 
   /// A station of the LAN.
@@ -72,6 +91,15 @@ final class NeighbourLab implements BondListener {
     final List<Long> heard = new ArrayList<>();
 
     boolean deaf;
+
+    /// It takes part in the load.
+    boolean busy = true;
+
+    /// It believes only what is addressed to it, and so ignores gratuitous ARP.
+    boolean strict;
+
+    /// Its packets come from other networks.
+    boolean router;
 
     Station(int i) {
       mac = 0x0011_2233_0000L + i;
@@ -88,14 +116,13 @@ final class NeighbourLab implements BondListener {
         lan(tagged(asks(host)), this);
         return -1;
       }
-      lan(
-          tagged(Packets.done(Packets.ethernet(to, mac, 0x0800).put(data(++number, v4, host)))),
-          this);
+      String from = host.startsWith("fd") ? v6 : v4;
+      lan(tagged(data(to, mac, router ? from.substring(0, 26) + "990001" : from, host)), this);
       return number;
     }
 
     private byte[] asks(String host) {
-      return host.equals(HOST_V6)
+      return host.startsWith("fd")
           ? solicitation(0x3333_ff00_0001L, mac, v6, host, mac)
           : Neighbours.arp(Ethernet.BROADCAST, 1, mac, v4, 0, host);
     }
@@ -109,7 +136,7 @@ final class NeighbourLab implements BondListener {
         return;
       }
       boolean toMe = said.to().equals(v4) || said.to().equals(v6);
-      if (said.mac() != 0 && (toMe || cache.containsKey(said.from()))) {
+      if (said.mac() != 0 && (toMe || (!strict && cache.containsKey(said.from())))) {
         cache.put(said.from(), said.mac());
         heard.add(said.mac());
       }
@@ -122,6 +149,16 @@ final class NeighbourLab implements BondListener {
   NeighbourLab(Pools pools, BondConfig config, int members, int vlan) {
     this.pools = pools;
     this.vlan = vlan;
+    for (int i = 0; i < members; i++) {
+      PipePort port = new PipePort("m" + i, "far" + i, 1024);
+      port.carrier(new LinkState(true, 1000));
+      ports.add(port);
+    }
+    start(config);
+  }
+
+  /// Puts a new bond on the ports, which knows nothing of an earlier one.
+  void start(BondConfig config) {
     LocalAddresses local =
         new LocalAddresses() {
           @Override
@@ -135,11 +172,9 @@ final class NeighbourLab implements BondListener {
           }
         };
     bond = new Bond("b", local, config, pools.control, clock, this);
-    for (int i = 0; i < members; i++) {
-      PipePort port = new PipePort("m" + i, "far" + i, 1024);
-      port.carrier(new LinkState(true, 1000));
-      ports.add(port);
-      bond.add(port, new MemberConfig("m" + i, 0x0200_0000_c000L + i, 0, 0));
+    bonds.add(bond);
+    for (int i = 0; i < ports.size(); i++) {
+      bond.add(ports.get(i), new MemberConfig("m" + i, MEMBER + i, 0, 0));
     }
     pass(10 * MS);
   }
@@ -160,21 +195,59 @@ final class NeighbourLab implements BondListener {
     return vlan == 0 || early ? frame : Neighbours.untagged(frame, vlan);
   }
 
-  private static byte[] data(int number, String from, String to) {
-    byte[] ip = new byte[46];
-    ip[0] = 0x45;
-    ip[9] = DATA;
-    ByteBuffer.wrap(ip)
-        .putInt(12, Neighbours.v4(from))
-        .putInt(16, Neighbours.v4(to))
-        .putInt(20, number);
-    return ip;
+  /// A numbered IP packet.
+  private byte[] data(long toMac, long fromMac, String from, String to) {
+    ByteBuffer out = ByteBuffer.allocate(DATA_BYTES);
+    Packets.mac(out, toMac);
+    Packets.mac(out, fromMac);
+    if (to.startsWith("fd")) {
+      out.putShort((short) 0x86dd).putInt(0x6000_0000).putInt(0x0400_1140);
+      out.put(HexFormat.of().parseHex(from + to));
+    } else {
+      out.putShort((short) 0x0800).put((byte) 0x45).put(23, (byte) DATA);
+      out.putInt(26, Neighbours.v4(from)).putInt(30, Neighbours.v4(to));
+    }
+    return out.putInt(DATA_BYTES - 4, ++number).array();
+  }
+
+  private static int numberOf(byte[] data) {
+    return ByteBuffer.wrap(data).getInt(data.length - 4);
   }
 
   void pass(long nanos) {
     for (long end = clock.nanos() + nanos; clock.nanos() < end; clock.advance(TURN)) {
+      if (loaded != null) {
+        fillPorts();
+      }
       turn();
     }
+  }
+
+  /// Each port takes one frame, which makes 1.6 Mbit/s; its busy stations take turns.
+  private void fillPorts() {
+    sender++;
+    stations.stream()
+        .filter(station -> station.busy)
+        .collect(
+            groupingBy(
+                station -> learned.getOrDefault(station.cache.get(loaded), this),
+                LinkedHashMap::new,
+                toList()))
+        .values()
+        .forEach(sharing -> sharing.get(sender % sharing.size()).sends(loaded));
+  }
+
+  /// The busy stations fill the ports for two seconds, and go on until [#loaded] is cleared.
+  void load(String host) {
+    meet(host);
+    loaded = host;
+    pass(2_000 * MS);
+  }
+
+  /// The host runs at another port of the switch from now on, and sends only QEMU's RARP there.
+  void arriveElsewhere() {
+    movedAway = true;
+    lan(tagged(Packets.done(Packets.ethernet(Ethernet.BROADCAST, HOST, 0x8035))), elsewhere);
   }
 
   void turn() {
@@ -201,20 +274,30 @@ final class NeighbourLab implements BondListener {
   /// The host behind the bond.
   private void host(byte[] frame) {
     byte[] plain = untagged(frame);
-    if (!Ethernet.group(Packets.mac(plain, 0))) {
-      assertThat(hosts).contains(Packets.mac(plain, 0));
+    long to = Packets.mac(plain, 0);
+    if (!Ethernet.group(to) && !hosts.contains(to)) {
+      assertThat(to).as("a destination that is not here").isEqualTo(HOST);
+      return;
     }
     Neighbours said = Neighbours.read(plain);
     if (said == null) {
-      got.add(ByteBuffer.wrap(plain).getInt(34));
-    } else if (said.question() && (said.to().equals(HOST_V4) || said.to().equals(HOST_V6))) {
-      sends(said.answer(HOST));
+      if (plain.length == DATA_BYTES) {
+        got.add(numberOf(plain));
+        receiver = Packets.mac(plain, 0);
+      }
+    } else if (said.question() && hosts.contains(owners.get(said.to()))) {
+      sends(said.answer(owners.get(said.to())));
     }
   }
 
   /// The host sends an untagged frame, which gets its VLAN's tag.
   void sends(byte[] frame) {
     bond.send(new Frame[] {pools.frame(tagged(frame))}, 1);
+  }
+
+  /// Another machine of the LAN sends an untagged frame.
+  void fromLan(byte[] frame) {
+    lan(tagged(frame), this);
   }
 
   /// A frame from a station or a member enters the switch.
@@ -229,6 +312,11 @@ final class NeighbourLab implements BondListener {
         note(frame, i);
       }
     }
+    if (movedAway && to == elsewhere && untagged(frame).length == DATA_BYTES) {
+      got.add(numberOf(frame));
+      receiver = destination;
+      ways.put(numberOf(frame), 0);
+    }
     for (Station station : List.copyOf(stations)) {
       if (station != from && (to == null || to == station)) {
         station.hears(frame);
@@ -238,8 +326,8 @@ final class NeighbourLab implements BondListener {
 
   private void note(byte[] frame, int member) {
     byte[] plain = untagged(frame);
-    if (Packets.type(plain) == 0x0800) {
-      ways.put(ByteBuffer.wrap(plain).getInt(34), member);
+    if (plain.length == DATA_BYTES) {
+      ways.put(numberOf(plain), member);
     }
   }
 
@@ -248,20 +336,29 @@ final class NeighbourLab implements BondListener {
     learned.clear();
   }
 
-  /// Each station sends one frame to the host.
+  /// The MAC that each station has for an address.
+  List<Long> cached(String host) {
+    return stations.stream().map(station -> station.cache.get(host)).toList();
+  }
+
+  /// Each station sends one frame to the host, and the load pauses meanwhile.
   ///
   /// @return how many came in by each member
   int[] round(String host) {
     int[] by = new int[ports.size()];
+    String load = loaded;
+    loaded = null;
     for (Station station : stations) {
       int sent = station.sends(host);
       pass(TURN);
       pass(TURN);
       if (sent >= 0) {
         assertThat(got).as("frame of " + station.v4).endsWith(sent);
+        assertThat(receiver).as("receiver of " + station.v4).isEqualTo(owners.get(host));
         by[ways.get(sent)]++;
       }
     }
+    loaded = load;
     return by;
   }
 
@@ -287,7 +384,7 @@ final class NeighbourLab implements BondListener {
   }
 
   void close() {
-    bond.close();
+    bonds.forEach(Bond::close);
     ports.forEach(PipePort::drain);
   }
 

@@ -413,8 +413,8 @@ public final class NodeView {
   /// @param mode      `active-backup`, `flowlet`, ...
   /// @param up        some member is usable
   /// @param speedMbps sum of the usable members' speeds
-  /// @param active    the member in use, or the first one in mode balance-alb; empty when none is or
-  ///                  several are
+  /// @param active    the member in use, or the first one in mode balance-alb; empty when none is
+  ///                  or several are
   /// @param options   the other options, as in the configuration
   /// @param members   its members in the order of their rank
   /// @param singleFailures each of these alone would leave it without a usable member

@@ -3,26 +3,32 @@ package braid.ssi.clients;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.VlanTag;
+import braid.ssi.pool.Demand;
 import braid.ssi.wire.NeighbourDiscovery;
 
-/// A station of the LAN that sends to one IP address of a host behind the bond, and the member that
-/// it is to send to. Reused.
+/// A station of the LAN that sends to one IP address of a host behind the bond, with the MAC
+/// address that it is to send to. Objects are reused, and times are nanoseconds.
 ///
-/// **Telling it** another MAC is a question to it alone, for its own MAC: whoever is asked believes
-/// what the question says about the sender, at once and whatever was known before (RFC 826; RFC
-/// 4861, 7.2.3). An answer shows that the station is there and has read it. Without an answer the
-/// question is repeated, after 100 ms first and then after twice as long each time; after the fifth
-/// the station counts as gone.
-public final class Client {
-  /// How often a client is asked that has nothing new to learn: so those that are gone are noticed,
-  /// and switches, which forget after 5 minutes, go on knowing the addresses.
-  static final long CHECK_NANOS = 60_000_000_000L;
-
-  /// Instead of a member's number: none is in use.
-  public static final int NOWHERE = -1;
-
+/// **Telling it** another address takes a request to it alone, for its own MAC address. A station
+/// believes at once what such a request says about its sender (RFC 826; RFC 4861, 7.2.3), even one
+/// that ignores gratuitous ARP. Its answer, or a packet to the new address, confirms that.
+/// Otherwise the request is repeated after 100 ms, and then after twice as long each time.
+///
+/// An **orphan** is a client whose host has left this bond. Its answers go to the host's new place,
+/// so it gets all its requests, and is then forgotten.
+public final class Client extends Demand {
+  private static final long NEVER = Long.MAX_VALUE;
   private static final long AGAIN_NANOS = 100_000_000;
-  private static final int QUESTIONS_MAX = 5;
+  private static final int REQUESTS_MAX = 4;
+
+  /// Frames that were queued on the former path can arrive for this long after a request.
+  private static final long LATE_NANOS = 300_000_000;
+
+  private static final long ANSWER_NANOS = 1_000_000_000;
+
+  /// A client that has ignored all requests is left alone for this long.
+  private static final long DEAF_NANOS = 60_000_000_000L;
+
   private static final int ARP_REQUEST = 1;
 
   /// VLAN identifier, -1 for untagged.
@@ -42,42 +48,45 @@ public final class Client {
   long mac;
 
   private long host;
-  private int slot;
-  private int questions;
-  private boolean answered;
-  private boolean correction;
+  private long wanted;
+  private long held;
+  private boolean moved;
+  private boolean orphan;
+  private int requests;
+  private boolean answerDue;
   private long askedAt;
   private long askAt;
+  private long seenAt;
+  private long deafUntil;
 
   /// Makes an empty one.
   Client() {}
 
-  /// Begins again as the station of a statement, which is asked at once.
+  /// Begins again as the station of a statement, which sends to the host's own address.
   void begin(Statement said, long ofHost, long now) {
+    clear();
     vlan = said.vlan;
     hostHigh = said.hostHigh;
     hostLow = said.hostLow;
     met(said);
     host = ofHost;
-    slot = NOWHERE;
-    questions = 0;
-    answered = false;
-    correction = false;
-    askedAt = now - AGAIN_NANOS;
-    askAt = now;
+    wanted = ofHost;
+    orphan = false;
+    answerDue = false;
+    askedAt = now - LATE_NANOS;
+    seenAt = now;
+    deafUntil = now;
+    confirmed();
   }
 
   /// It is the station of a statement: by its MAC or its IP address, some have several of one.
   boolean is(Statement said) {
-    return hostLow == said.hostLow
-        && hostHigh == said.hostHigh
-        && vlan == said.vlan
+    return sendsTo(said.vlan, said.hostHigh, said.hostLow)
         && (mac == said.mac || (low == said.low && high == said.high));
   }
 
-  /// Both send to the same IP address of a host.
-  public boolean sharesHost(Client other) {
-    return hostLow == other.hostLow && hostHigh == other.hostHigh && vlan == other.vlan;
+  boolean sendsTo(int inVlan, long ipHigh, long ipLow) {
+    return hostLow == ipLow && hostHigh == ipHigh && vlan == inVlan;
   }
 
   /// Takes its addresses as they are in its latest statement.
@@ -87,71 +96,150 @@ public final class Client {
     mac = said.mac;
   }
 
-  /// The host's own MAC.
+  /// Returns the host's own MAC address.
   public long host() {
     return host;
   }
 
-  /// The number of the member that it is to send to.
-  public int slot() {
-    return slot;
+  /// Returns the VLAN as a segment of the table of stations.
+  public int segment() {
+    return Math.max(0, vlan);
+  }
+
+  /// Returns the first half of the host's IP address.
+  public long hostHigh() {
+    return hostHigh;
+  }
+
+  /// Returns the second half.
+  public long hostLow() {
+    return hostLow;
   }
 
   /// It sends to an IPv6 address.
-  public boolean ipv6() {
-    return hostHigh != 0 || hostLow >>> 32 != Statement.IPV4 >>> 32;
+  boolean ipv6() {
+    return Statement.ipv6(hostHigh, hostLow);
   }
 
-  /// It is to send to another member, and is told at once.
-  public void move(int member, long now) {
-    slot = member;
-    correction = false;
-    tell(now);
+  /// Returns the MAC address that it is to send to.
+  public long wanted() {
+    return wanted;
   }
 
-  /// It must be told again, but not more than ten times a second.
-  public void tell(long now) {
-    questions = 0;
-    askAt = Math.max(now, askedAt + AGAIN_NANOS);
+  /// Returns the alias that it may have in its cache; 0 for none.
+  public long held() {
+    return held;
   }
 
-  /// A broadcast of the host has just told it the host's own MAC: it is corrected by a question
-  /// that goes the same way, so that it cannot arrive before the broadcast.
-  void correct(long now) {
-    correction = true;
-    tell(now);
+  /// Returns when it was last seen sending.
+  public long seenAt() {
+    return seenAt;
   }
 
-  /// When it is to be asked.
+  /// Its entry may make way: it is not busy, and holds no alias that this bond has given it.
+  boolean replaceable() {
+    return idle() && !moved;
+  }
+
+  /// Has it told to send to another address, unless that is the wanted one already.
+  public void direct(long address, long now) {
+    if (address != wanted) {
+      wanted = address;
+      held = address == host ? held : address;
+      moved = true;
+      tell(now);
+    }
+  }
+
+  private void tell(long now) {
+    requests = 0;
+    askAt = now;
+  }
+
+  /// Notes that it has sent a packet to this address, and has it corrected if that is wrong.
+  public void sent(long address, long now) {
+    seenAt = now;
+    if (orphan) {
+      return;
+    }
+    if (address == wanted) {
+      if (requests > 0) {
+        confirmed();
+      }
+    } else if (askAt == NEVER && now - askedAt >= LATE_NANOS) {
+      held = address == host ? held : address;
+      if (now >= deafUntil) {
+        tell(now);
+      }
+    }
+  }
+
+  /// Notes an ARP reply or a neighbour advertisement that it has sent to this address.
+  ///
+  /// @return whether that answers a request of the bond, and so is not for the host
+  public boolean answered(long address, long now) {
+    boolean ours = address == wanted && answerDue && now - askedAt < ANSWER_NANOS;
+    answerDue &= !ours;
+    sent(address, now);
+    return ours;
+  }
+
+  private void confirmed() {
+    requests = 0;
+    askAt = NEVER;
+    if (wanted == host) {
+      held = 0;
+      moved = false;
+    }
+  }
+
+  /// Whether its host has left.
+  public boolean orphan() {
+    return orphan;
+  }
+
+  /// Has it told the own address of its host, which has left this bond.
+  public void abandon(long now) {
+    if (!orphan) {
+      orphan = true;
+      pin(NEVER);
+      wanted = host;
+      tell(now);
+    }
+  }
+
+  /// Returns when the next request is due; [Long#MAX_VALUE] for never.
   public long askAt() {
     return askAt;
   }
 
-  /// It answered none of the questions.
-  public boolean gone() {
-    return questions == QUESTIONS_MAX;
+  /// Whether it has had all its requests.
+  public boolean exhausted() {
+    return requests == REQUESTS_MAX;
   }
 
-  /// It has never answered, though it had the time: perhaps somebody floods the network and has
-  /// invented it.
-  boolean doubtful() {
-    return !answered && questions > 1;
+  /// Stops asking a client that has ignored all requests. It may have believed them all the same,
+  /// so one that was told an alias is first told the host's own address.
+  public void giveUp(long now) {
+    pin(now + DEAF_NANOS);
+    if (wanted == host) {
+      deafUntil = now + DEAF_NANOS;
+      moved = false;
+      requests = 0;
+      askAt = NEVER;
+    } else {
+      direct(host, now);
+    }
   }
 
-  /// The question corrects what a broadcast said.
-  public boolean correction() {
-    return correction;
-  }
-
-  /// Makes `frame` the question.
-  ///
-  /// @param told   the MAC that it is to send to
-  /// @param source of the frame
-  public void ask(Frame frame, long told, long source, long now) {
+  /// Makes `frame` the request that states the wanted address. An orphan's request comes from its
+  /// alias, because the host's own address would draw the host's traffic back to this bond.
+  public void ask(Frame frame, long now) {
     askedAt = now;
-    askAt = now + (AGAIN_NANOS << questions);
-    questions++;
-    correction = false;
+    askAt = now + (AGAIN_NANOS << requests);
+    requests++;
+    answerDue = true;
+    long source = orphan ? held : wanted;
     int at = Ethernet.HEADER_BYTES;
     if (ipv6()) {
       int bytes = at + NeighbourDiscovery.BYTES;
@@ -159,27 +247,14 @@ public final class Client {
       NeighbourDiscovery.address(frame, at + NeighbourDiscovery.SOURCE, hostHigh, hostLow);
       NeighbourDiscovery.address(frame, at + NeighbourDiscovery.DESTINATION, high, low);
       NeighbourDiscovery.address(frame, at + NeighbourDiscovery.TARGET, high, low);
-      NeighbourDiscovery.finish(frame, at, NeighbourDiscovery.SOLICITATION, 0, told);
+      NeighbourDiscovery.finish(frame, at, NeighbourDiscovery.SOLICITATION, 0, wanted);
     } else {
       Ethernet.write(frame, Ethernet.SHORTEST_BYTES, mac, source, Ethernet.TYPE_ARP);
       Ethernet.arp(frame, at, ARP_REQUEST);
-      frame.putMac(at + Statement.ARP_SENDER_MAC, told);
+      frame.putMac(at + Statement.ARP_SENDER_MAC, wanted);
       frame.put32(at + Statement.ARP_SENDER_IP, (int) hostLow);
       frame.put32(at + Statement.ARP_TARGET_IP, (int) low);
     }
     VlanTag.tag(frame, vlan);
-  }
-
-  /// It has answered.
-  ///
-  /// @return false when it was not asked: the answer is for the host
-  public boolean answers(long now) {
-    boolean asked = questions > 0;
-    questions = 0;
-    answered = true;
-    if (asked) {
-      askAt = now + CHECK_NANOS;
-    }
-    return asked;
   }
 }

@@ -1,20 +1,19 @@
 package braid.ssi.clients;
 
+import braid.ssi.pool.Demand;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The clients of the hosts behind a bond: for each station and each IP address of a host that it
-/// sends to, one.
+/// The clients of the hosts behind a bond: one for each station and each IP address of a host that
+/// it sends to.
 ///
-/// **A limit**: when the table is full, a new client takes the place of one that never answered.
-/// Stations that answer keep theirs, so somebody who floods the network with invented ones
-/// displaces only these. A look-up reads the whole table; only ARP and neighbour discovery need
-/// one.
+/// When the table is full, a new client replaces one that is idle and was given no alias. So
+/// invented stations displace no client that matters. A look-up reads the whole table; only ARP,
+/// neighbour discovery and sampled packets need one.
 public final class ClientTable {
   private static final int FIRST = 16;
 
   private final int capacity;
-  private final Client imagined = new Client();
   private Client[] clients = {};
   private int size;
   private int hand;
@@ -32,6 +31,11 @@ public final class ClientTable {
     return clients[i];
   }
 
+  /// Returns an array that has the clients in its first [#size] places, until the next change.
+  public Demand[] demands() {
+    return clients;
+  }
+
   /// The station of a statement, null when it is not known.
   public @Nullable Client find(Statement said) {
     for (int i = 0; i < size; i++) {
@@ -42,22 +46,34 @@ public final class ClientTable {
     return null;
   }
 
-  /// Adds the station of a statement, which [#find] did not find.
+  /// Returns the sender of an IP packet to `host`; null if it is not known.
+  ///
+  /// @param routed the packet may be for a network behind the host, so any of its addresses matches
+  public @Nullable Client sender(Statement packet, long host, boolean routed) {
+    Client other = null;
+    for (int i = 0; i < size; i++) {
+      Client client = clients[i];
+      if (client.mac == packet.mac && client.host() == host && client.vlan == packet.vlan) {
+        if (client.sendsTo(packet.vlan, packet.hostHigh, packet.hostLow)) {
+          return client;
+        }
+        boolean sameFamily = client.ipv6() == Statement.ipv6(packet.hostHigh, packet.hostLow);
+        other = routed && other == null && sameFamily ? client : other;
+      }
+    }
+    return other;
+  }
+
+  /// Adds the station of a statement or a packet, which is not in the table.
   ///
   /// @param host the MAC of the host that it sends to
-  /// @return on no member yet; null when there is no place
+  /// @return null when there is no place
   public @Nullable Client add(Statement said, long host, long now) {
-    Client client = size < capacity ? free() : doubtful();
+    Client client = size < capacity ? free() : replaceable();
     if (client != null) {
       client.begin(said, host, now);
     }
     return client;
-  }
-
-  /// The station of a statement as [#add] would make it; for questions.
-  public Client imagine(Statement said, long host) {
-    imagined.begin(said, host, 0);
-    return imagined;
   }
 
   private Client free() {
@@ -71,25 +87,14 @@ public final class ClientTable {
     return clients[size++];
   }
 
-  /// One that never answered; they take turns.
-  private @Nullable Client doubtful() {
+  private @Nullable Client replaceable() {
     for (int i = 0; i < size; i++) {
       hand = hand + 1 < size ? hand + 1 : 0;
-      if (clients[hand].doubtful()) {
+      if (clients[hand].replaceable()) {
         return clients[hand];
       }
     }
     return null;
-  }
-
-  /// Removes one.
-  public void remove(Client client) {
-    for (int i = 0; i < size; i++) {
-      if (clients[i] == client) {
-        remove(i);
-        return;
-      }
-    }
   }
 
   /// Removes one; the last takes its place.
@@ -99,24 +104,14 @@ public final class ClientTable {
     clients[size] = gone;
   }
 
-  /// A host has stated its own MAC to all stations.
-  public void correct(Statement said, long now) {
-    for (int i = 0; i < size; i++) {
-      Client client = clients[i];
-      if (client.vlan == said.vlan
-          && client.hostLow == said.hostLow
-          && client.hostHigh == said.hostHigh) {
-        client.correct(now);
-      }
-    }
-  }
-
-  /// A station of the LAN says that it has an IP address; when a host had it, its clients are not
-  /// told any more that it is here.
-  public void taken(Statement said) {
+  /// Forgets the clients that another MAC address has had for the IP address in a statement, so
+  /// that they are told nothing more about it.
+  ///
+  /// @param said was read from its speaker's view
+  public void claimed(Statement said) {
     for (int i = size - 1; i >= 0; i--) {
       Client client = clients[i];
-      if (client.hostLow == said.low && client.hostHigh == said.high && client.vlan == said.vlan) {
+      if (client.sendsTo(said.vlan, said.high, said.low) && client.host() != said.stated()) {
         remove(i);
       }
     }

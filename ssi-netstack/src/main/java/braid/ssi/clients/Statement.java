@@ -51,7 +51,6 @@ public final class Statement {
   private int macAt;
   private boolean arp;
   private boolean answer;
-  private boolean forAll;
 
   /// Nothing read yet.
   public Statement() {}
@@ -134,12 +133,16 @@ public final class Statement {
     hostHigh = 0;
     hostLow = ipv4(frame.i32(at + ARP_TARGET_IP));
     answer = frame.u16(at + ARP_OPERATION) == ARP_REPLY;
-    forAll = true;
     return sender != 0;
   }
 
   private static long ipv4(int address) {
     return IPV4 | (address & 0xffff_ffffL);
+  }
+
+  /// Whether an address is not a mapped IPv4 address.
+  static boolean ipv6(long high, long low) {
+    return high != 0 || low >>> 32 != IPV4 >>> 32;
   }
 
   private boolean readDiscovery(Frame frame) {
@@ -160,8 +163,6 @@ public final class Statement {
     stated = frame.mac(macAt);
     mac = stated;
     addresses(frame, at + (answer ? NeighbourDiscovery.TARGET : NeighbourDiscovery.SOURCE));
-    // A solicitation goes to the few stations whose address ends as the wanted one does.
-    forAll = type != NeighbourDiscovery.SOLICITATION;
     return high != 0 || low != 0;
   }
 
@@ -210,12 +211,6 @@ public final class Statement {
   /// It answers a question.
   public boolean answer() {
     return answer;
-  }
-
-  /// Sent to a group, it changes what every station believes that knows the address, not only the
-  /// one that it asks.
-  public boolean forAll() {
-    return forAll;
   }
 
   /// States another MAC in `frame`, which was read last. A checksum that is still to be finished

@@ -9,7 +9,8 @@ public interface AnnounceTarget {
   /// The member to send on; null ends the announcements.
   @Nullable Port member();
 
-  /// The address under which the LAN is to find the station `mac` at that member.
+  /// The address under which the LAN is to find the station `mac` at that member; 0 if
+  /// that station is not to be announced there.
   long source(long mac);
 
   /// The source address of queries for multicast groups; 0 to send none.

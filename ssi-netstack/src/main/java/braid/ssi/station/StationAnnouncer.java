@@ -160,7 +160,7 @@ public final class StationAnnouncer {
     Station station = table.station(Station.key(segment, mac), now);
     Port member = target.member();
     if (station == null
-        || !mayAnnounce(station, now)
+        || !mayAnnounce(station, target, now)
         || member == null
         || now < usedUntil - burstNanos) {
       return;
@@ -235,15 +235,17 @@ public final class StationAnnouncer {
       Station station = series.stations[series.nextStation];
       if (station.port == series.port
           && station.seenAt >= series.activeSince
-          && mayAnnounce(station, now)) {
+          && mayAnnounce(station, series.target, now)) {
         return station;
       }
     }
     return null;
   }
 
-  private boolean mayAnnounce(Station station, long now) {
-    return table.present(station, now) && hosts.contains(station.mac());
+  private boolean mayAnnounce(Station station, AnnounceTarget target, long now) {
+    return table.present(station, now)
+        && hosts.contains(station.mac())
+        && target.source(station.mac()) != 0;
   }
 
   private static int nextQuery(Series series) {

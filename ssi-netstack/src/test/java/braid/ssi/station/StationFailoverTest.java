@@ -50,7 +50,9 @@ class StationFailoverTest {
 
   private void mode(BondMode mode) {
     lab.close();
-    lab = new StationLab(pools, CONFIG.withMode(mode));
+    lab =
+        new StationLab(
+            pools, CONFIG.withMode(mode).withReceiveBalance(true).withLocalFirst(false, 80));
   }
 
   /// Each station sends one frame; they are spread over VLANs 1 to `vlans`.
@@ -92,8 +94,7 @@ class StationFailoverTest {
     stations(lab.guest("vm"), 1000, 4);
     lab.failOver();
     lab.pass(10 * SECOND);
-    // In balance-alb the dead member's aliases move too.
-    assertThat(lab.sent).hasSize(mode == BondMode.BALANCE_ALB ? 6000 : 3000);
+    assertThat(lab.sent).hasSize(3000);
     for (int i = 1000; i < lab.sent.size(); i++) {
       assertThat(lab.sent.get(i).at() - lab.sent.get(i - 1000).at()).isGreaterThanOrEqualTo(SECOND);
     }
@@ -301,12 +302,7 @@ class StationFailoverTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "BALANCE_TLB, 300, 0",
-    "BALANCE_ALB, 300, 0",
-    "BALANCE_TLB, 3, 200",
-    "BALANCE_ALB, 3, 200"
-  })
+  @CsvSource({"BALANCE_TLB, 300, 0", "FLOWLET, 300, 0", "BALANCE_TLB, 3, 200", "FLOWLET, 3, 200"})
   void theLanDoesNotForgetAStationThatSendsUnderAnotherAddress(
       BondMode mode, int ageingSeconds, int floodsMax) {
     mode(mode);

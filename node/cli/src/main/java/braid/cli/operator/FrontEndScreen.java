@@ -67,6 +67,10 @@ final class FrontEndScreen {
                 kernel || bond.up() ? Mood.PLAIN : Mood.BAD);
       }
     }
+    long active = frontEnd.nics().stream().filter(nic -> nic.state().equals("active")).count();
+    if (active > 1) {
+      head.row().cell("uplink").cell("pooled over " + active + " NICs");
+    }
     if (!frontEnd.path().isEmpty()) {
       String path =
           frontEnd.pathReason().isEmpty()

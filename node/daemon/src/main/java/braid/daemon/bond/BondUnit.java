@@ -7,6 +7,9 @@ import braid.daemon.config.Field;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.datapath.CheckPort;
 import braid.daemon.datapath.LagNotice;
+import braid.daemon.load.LocalLoad;
+import braid.daemon.load.PathLoad;
+import braid.daemon.load.RemoteLoad;
 import braid.daemon.runtime.ControlFrames;
 import braid.daemon.runtime.LinkWatch;
 import braid.daemon.runtime.NodeThreads;
@@ -27,6 +30,8 @@ import braid.ssi.plan.BondPlan;
 import braid.ssi.plan.MemberPlan;
 import braid.ssi.plan.PlanRule;
 import braid.ssi.plan.StandbyCheck;
+import braid.ssi.pool.LoadSource;
+import braid.ssi.pool.PortLoad;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchConfig;
 import java.time.Duration;
@@ -300,9 +305,11 @@ public final class BondUnit implements BondListener {
     try {
       threads.run(
           () -> {
-            Port port = plug(member);
+            Port port = member.plug();
+            LoadSource load = loadOf(member, port);
             try {
-              bond.add(port, member.config());
+              bond.add(wrap(member, load instanceof Port asking ? asking : port), member.config());
+              bond.pooling().watch(member.name(), load);
             } catch (IllegalArgumentException e) {
               member.unplug();
               throw e;
@@ -316,8 +323,23 @@ public final class BondUnit implements BondListener {
     replan.run();
   }
 
-  private Port plug(MemberUnit member) {
-    Port port = member.plug();
+  /// The source of a member's load. That of another node's NIC wraps `port`.
+  private LoadSource loadOf(MemberUnit member, Port port) {
+    return switch (member) {
+      case LocalMember local -> new LocalLoad(threads, local.nic(), port.counters());
+      case RemoteMember remote ->
+          new RemoteLoad(
+              port,
+              member.config().mac(),
+              new PathLoad(threads, remote::exit),
+              control.pool(),
+              threads.clock());
+      case DeviceMember _, UplinkMember _ -> () -> PortLoad.UNREPORTED;
+    };
+  }
+
+  private Port wrap(MemberUnit member, Port plugged) {
+    Port port = plugged;
     if (member instanceof RemoteMember remote) {
       remote.onLeaving(() -> threads.worker().submit(() -> followLeaving(remote)));
     }
@@ -464,20 +486,28 @@ public final class BondUnit implements BondListener {
   @Override
   public void clientsRefused(int known) {
     LOG.warn(
-        "{}: {} hosts of the LAN already have a NIC of their own for what they send; further ones"
-            + " share one. If there are not so many, somebody floods the LAN with ARP",
+        "{}: {} hosts of the LAN are busy sending, so further ones cannot move to another"
+            + " NIC. If there are not so many, somebody floods the LAN",
         spec,
         known);
+  }
+
+  /// Tells the LAN's hosts the guests' own addresses, before this process stops serving them.
+  public void suspendPooling() {
+    if (threads.failure().isEmpty()) {
+      threads.run(bond.pooling()::suspend);
+    }
   }
 
   /// The node ends, so the loss of members is not reported from now on.
   public void closing() {
     closing = true;
+    suspendPooling();
   }
 
   /// Removes it with its members; its guests were removed before.
   public void close() {
-    closing = true;
+    closing();
     members().forEach(member -> remove(member.name()));
     threads.run(
         () -> {

@@ -2,6 +2,8 @@ package braid.daemon.bond;
 
 import braid.daemon.datapath.FabricEndpoints;
 import braid.daemon.datapath.FabricLoopGuard;
+import braid.daemon.load.PathLoad;
+import braid.daemon.path.NodePaths;
 import braid.daemon.runtime.NodeThreads;
 import braid.fabric.Fabric;
 import braid.fabric.FabricPath;
@@ -89,6 +91,17 @@ public final class RemoteMember implements MemberUnit {
   /// The paths of its session, best first; the worker.
   public List<FabricPath.Status> paths() {
     return port == null ? List.of() : port.paths();
+  }
+
+  /// How its session leaves this host now; the worker.
+  PathLoad.Exit exit() {
+    for (FabricPath.Status status : paths()) {
+      if (status.use() == FabricPath.Use.ACTIVE && !sharesMemory()) {
+        return new PathLoad.Exit(
+            NodePaths.ownLink(status.path()), NodePaths.beginsOnNic(status.path()));
+      }
+    }
+    return PathLoad.Exit.NONE;
   }
 
   /// It has left its bond for good; the control thread.

@@ -543,6 +543,11 @@ public final class Cluster implements AutoCloseable {
     }
   }
 
+  /// Whether a node is absent without a goodbye, and has not been removed; any thread.
+  public boolean lost(String other) {
+    return nodes.absent(map.members()).contains(other) && !stopped().contains(other);
+  }
+
   /// The nodes that are absent after a goodbye, sorted; any thread.
   public List<String> stopped() {
     return nodes.stopped();

@@ -7,6 +7,7 @@ import braid.daemon.datapath.FabricLoopGuard;
 import braid.daemon.datapath.LagNotice;
 import braid.daemon.datapath.LendingGate;
 import braid.daemon.datapath.OwnerGuard;
+import braid.daemon.load.LoadReporter;
 import braid.daemon.runtime.ControlFrames;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.uplink.NicUnit;
@@ -35,7 +36,8 @@ import org.slf4j.LoggerFactory;
 /// answers continuity checks, so that the far bond sees carrier and silence as on a NIC of its own.
 ///
 /// ```
-///   FabricPort ── FabricLoopGuard ── LagNotice ── MepPort ── LendingGate ── OwnerGuard ── switch
+///   FabricPort ── FabricLoopGuard ── LagNotice ── LoadReporter ── MepPort ── LendingGate
+///       ── OwnerGuard ── switch
 /// ```
 /// **Thread**: the worker's.
 final class NicExport implements SessionHandler {
@@ -73,8 +75,10 @@ final class NicExport implements SessionHandler {
     String end = peer.node() + "/" + peer.user() + "@" + nic.spec().name();
     ControlFrames control = ControlFrames.of(CONTROL_FRAMES);
     var lag = new LagNotice.Listener(new FabricLoopGuard(session, endpoints), threads.clock());
+    Port reporter = new LoadReporter(lag, nic, threads, control.pool());
     MepPort mep =
-        new MepPort(lag, Continuity.NODE, MacAddresses.of(end), control.pool(), threads.clock())
+        new MepPort(
+                reporter, Continuity.NODE, MacAddresses.of(end), control.pool(), threads.clock())
             .reflecting();
     OwnerGuard guard =
         new OwnerGuard(

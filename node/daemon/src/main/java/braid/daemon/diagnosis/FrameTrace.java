@@ -63,6 +63,7 @@ public final class FrameTrace {
           SendingRule.HASH,
           SendingRule.FLOW_BEGINS,
           SendingRule.FLOW_MOVES,
+          SendingRule.FLOW_POOLED,
           SendingRule.FLOW_STAYS);
 
   private final Wiring wiring;

@@ -12,6 +12,7 @@ import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.ThroughPort;
 import braid.ssi.MemberConfig;
+import braid.ssi.pool.PortLoad;
 import braid.ssi.view.NicList;
 import braid.ssi.view.ViewClientPort;
 import braid.ssi.wire.LocalAddresses;
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread**: the control thread.
 final class Device {
+  private static final PortLoad ALIASES_REFUSED = PortLoad.of(PortLoad.Basis.ALIASES_REFUSED, 0);
+
   private final NodeThreads threads;
   private final int number;
   private final Candidate origin;
@@ -38,7 +41,7 @@ final class Device {
   private final NamedPort port;
   private final CapturePort point;
   private final Optional<ClaimClientPort> claim;
-  private @Nullable NicList list;
+  private volatile @Nullable NicList list;
   private @Nullable MemberConfig member;
 
   /// @param note    why the kernel's driver has it; empty when ours has, or that was configured
@@ -116,6 +119,18 @@ final class Device {
     return list;
   }
 
+  /// Whether its node is of a release that drops frames from the aliases of a pooling bond; any
+  /// thread.
+  boolean refusesAliases() {
+    NicList now = list;
+    return now != null && now.dedicated() && !now.aliases();
+  }
+
+  /// A node does not tell a guest how busy its NICs are.
+  private PortLoad load() {
+    return refusesAliases() ? ALIASES_REFUSED : PortLoad.UNREPORTED;
+  }
+
   /// Its name in the bond.
   String name() {
     return member == null ? nameOf(number) : member.name();
@@ -137,6 +152,7 @@ final class Device {
       port.name = wanted.name();
       bond.add(new DeviceMember(wanted, point));
       member = wanted;
+      threads.run(() -> bond.bond().pooling().watch(wanted.name(), this::load));
     }
     int speed = list == null ? 0 : ClusterNics.speedInUse(list);
     if (speed != port.up.speedMbps()) {

@@ -25,6 +25,7 @@ import braid.kernel.net.Netlink;
 import braid.kernel.paging.ProgramPages;
 import braid.kernel.vfio.PciFunction;
 import braid.port.Clock;
+import braid.ssi.BondMode;
 import braid.ssi.MemberStatus;
 import braid.ssi.view.NicList;
 import braid.ssi.view.NicList.State;
@@ -367,15 +368,21 @@ public final class GuestFrontEnd {
             reason.map(why -> why.isEmpty() ? "front-end" : "kernel").orElse(""),
             reason.orElse(""));
     unpaired = others;
-    List<Condition> found =
-        new ArrayList<>(FrontEndConditions.of(view, bond.spec().settings().mode(), failures));
+    conditions = conditions(bond.spec().settings().mode());
+  }
+
+  private List<Condition> conditions(BondMode mode) {
+    List<Condition> found = new ArrayList<>(FrontEndConditions.of(view, mode, failures));
+    if (mode == BondMode.BALANCE_ALB && devices.stream().anyMatch(Device::refusesAliases)) {
+      found.add(FrontEndConditions.aliasesRefused(view));
+    }
     if (transparent.filter(TransparentPath::devicesUnused).isPresent()) {
       found.add(FrontEndConditions.driverUnused(view));
     }
     if (transparent.filter(TransparentPath::listMissing).isPresent()) {
       found.add(FrontEndConditions.listMissing());
     }
-    conditions = found;
+    return found;
   }
 
   private static State stateOf(MemberStatus member) {
@@ -409,6 +416,7 @@ public final class GuestFrontEnd {
     Netlink open = netlink;
     if (open != null) {
       netlink = null;
+      wiring.bonds().forEach(BondUnit::suspendPooling);
       transparent.ifPresent(TransparentPath::close);
       scan.awaitProbes();
       List.copyOf(devices).reversed().forEach(this::remove);

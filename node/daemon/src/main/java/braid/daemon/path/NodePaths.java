@@ -245,13 +245,23 @@ public final class NodePaths implements HostAddresses {
 
   /// A path of a bond's member, for operators.
   public static NodeView.Path view(String member, FabricPath.Status status) {
-    String link = PathPlan.ownLink(status.path());
     return new NodeView.Path(
         member,
         endpoint(status.path().address()).toString(),
-        link.equals(PathPlan.UNKNOWN) ? "" : link,
+        ownLink(status.path()),
         NodeView.word(status.use()),
         status.fault());
+  }
+
+  /// The physical interface at which a path leaves this host; empty when it is unknown.
+  public static String ownLink(FabricPath path) {
+    String link = PathPlan.ownLink(path);
+    return link.equals(PathPlan.UNKNOWN) ? "" : link;
+  }
+
+  /// Whether a path leaves this host through one of the node's own NICs.
+  public static boolean beginsOnNic(FabricPath path) {
+    return PathPlan.beginsOnNic(path);
   }
 
   /// A warning for each configured address that is absent, and each address whose port is taken.

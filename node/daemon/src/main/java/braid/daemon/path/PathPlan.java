@@ -101,6 +101,11 @@ final class PathPlan {
     return path.links().replaceFirst(" .*", "");
   }
 
+  /// Whether a path leaves this host through one of the node's own NICs.
+  static boolean beginsOnNic(FabricPath path) {
+    return path.rank() < UNPUBLISHED && (path.rank() & BEGINS_ON_NIC) != 0;
+  }
+
   private static FabricPath path(
       InetSocketAddress at,
       @Nullable NodeAddress far,

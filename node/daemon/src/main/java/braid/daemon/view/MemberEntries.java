@@ -5,6 +5,12 @@ import braid.ssi.MemberStatus;
 import braid.ssi.view.NicList;
 import braid.ssi.view.NicList.Cause;
 import braid.ssi.view.NicList.State;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Describes a member of a bond as an entry of a guest's list. Pure.
@@ -25,6 +31,26 @@ final class MemberEntries {
     State state = member.inUse() ? State.ACTIVE : usable ? State.STANDBY : State.DOWN;
     return new NicList.Nic(
         name, state, cause, state == State.DOWN ? 0 : member.link().speedMbps(), mtu(record));
+  }
+
+  /// Returns a bond's entries by name, with those of dead hosts. The bond drops such members, but a
+  /// guest should see why it has fewer NICs.
+  ///
+  /// @param before the last result for this bond
+  /// @param lost   whether the node with this name has died
+  static List<NicList.Nic> withLost(
+      List<NicList.Nic> members, List<NicList.Nic> before, Predicate<String> lost) {
+    Set<String> names = members.stream().map(NicList.Nic::name).collect(Collectors.toSet());
+    Stream<NicList.Nic> dead =
+        before.stream()
+            .map(NicList.Nic::name)
+            .filter(name -> !names.contains(name))
+            .filter(name -> lost.test(name.substring(0, name.indexOf('/'))))
+            .map(name -> new NicList.Nic(name, State.DOWN, Cause.HOST_UNREACHABLE, 0, 0));
+    return Stream.concat(members.stream(), dead)
+        .limit(NicList.NICS_MAX)
+        .sorted(Comparator.comparing(NicList.Nic::name))
+        .toList();
   }
 
   private static Cause cause(MemberStatus member, boolean reachable, @Nullable NicRecord record) {

@@ -16,7 +16,6 @@ import braid.ssi.view.NicList.Cause;
 import braid.ssi.view.NicList.State;
 import braid.ssi.view.ViewPort;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +31,9 @@ public final class NicListPublisher {
   private final Wiring wiring;
   private final Cluster cluster;
   private final CoalescedTask soon;
+
+  /// The entries of the bonds that were read in the last pass.
+  private Map<BondUnit, List<NicList.Nic>> listed = Map.of();
 
   /// One that has published nothing yet.
   public NicListPublisher(NodeThreads threads, Wiring wiring, Cluster cluster) {
@@ -56,6 +58,7 @@ public final class NicListPublisher {
         }
       }
     }
+    listed = known;
     if (!changes.isEmpty()) {
       // This waits, so that the next pass compares with these lists.
       threads.run(() -> changes.forEach(Runnable::run));
@@ -67,7 +70,7 @@ public final class NicListPublisher {
     GuestSpec.Behind behind = guest.spec().behind();
     List<NicList.Nic> nics =
         behind.bond()
-            ? known.computeIfAbsent(wiring.bondOf(guest), this::members)
+            ? known.computeIfAbsent(wiring.bondOf(guest), this::entries)
             : ownNic(behind.name());
     String only = guest.dedicatedNic();
     if (!only.isEmpty() && nics.isEmpty()) {
@@ -94,6 +97,11 @@ public final class NicListPublisher {
                     nic.link().speedMbps(),
                     MemberEntries.mtu(ownRecords().get(name))))
         .toList();
+  }
+
+  private List<NicList.Nic> entries(BondUnit bond) {
+    return MemberEntries.withLost(
+        members(bond), listed.getOrDefault(bond, List.of()), cluster::lost);
   }
 
   private List<NicList.Nic> members(BondUnit bond) {
@@ -124,7 +132,6 @@ public final class NicListPublisher {
               String full = name.contains("/") ? name : cluster.node() + "/" + name;
               return MemberEntries.of(full, seen.status, seen.reachable, record);
             })
-        .sorted(Comparator.comparing(NicList.Nic::name))
         .toList();
   }
 }

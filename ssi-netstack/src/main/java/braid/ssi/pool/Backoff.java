@@ -1,0 +1,36 @@
+package braid.ssi.pool;
+
+/// The wait after a failed trial, which doubles with each further failure. Rates are bits per
+/// second, and times are nanoseconds.
+final class Backoff {
+  private static final long FIRST_NANOS = 2_000_000_000L;
+  private static final int DOUBLINGS_MAX = 7;
+
+  /// Failures no longer count this long after their wait has ended.
+  private static final long FORGET_NANOS = 600_000_000_000L;
+
+  /// A load that has grown by this factor since the failure ends the wait.
+  private static final double NEW_LOAD = 1.5;
+
+  private int failures;
+  private long retryAt = Long.MIN_VALUE / 2;
+  private long failedLoad;
+
+  /// Begins a wait.
+  ///
+  /// @param load the bond's whole rate in this direction
+  void fail(long load, long now) {
+    failures = now - retryAt >= FORGET_NANOS ? 0 : failures;
+    retryAt = now + (FIRST_NANOS << Math.min(failures++, DOUBLINGS_MAX));
+    failedLoad = load;
+  }
+
+  boolean waits(long load, long now) {
+    return now < retryAt && load < failedLoad * NEW_LOAD;
+  }
+
+  /// Makes the next wait the shortest one.
+  void reset() {
+    failures = 0;
+  }
+}
