@@ -15,6 +15,7 @@ import braid.control.WayFinder;
 import braid.control.health.Condition;
 import braid.control.health.Health;
 import braid.control.health.Level;
+import braid.daemon.bond.BondUnit;
 import braid.daemon.cluster.Cluster;
 import braid.daemon.cluster.MapWatchers;
 import braid.daemon.config.ConfigException;
@@ -370,7 +371,10 @@ public final class Node implements NodeControl, AutoCloseable {
                     wiring.guests(),
                     wiring.protection().all(),
                     cluster.members(),
-                    cluster::moveAllBorrowers,
+                    () -> {
+                      wiring.bonds().forEach(BondUnit::suspendPooling);
+                      cluster.moveAllBorrowers();
+                    },
                     socket);
           } catch (RuntimeException e) {
             wiring.suspendOffload(false);

@@ -31,6 +31,7 @@ import braid.port.Counter;
 import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.PortCounters;
+import braid.ssi.BondMode;
 import braid.ssi.MemberStatus;
 import braid.ssi.plan.MemberPlan;
 import java.time.Instant;
@@ -167,7 +168,9 @@ public final class NodeViews {
     Map<String, String> options = new LinkedHashMap<>(unit.spec().texts());
     String mode = String.valueOf(options.remove("mode"));
     List<MemberStatus> members = unit.bond().members();
-    List<MemberStatus> active = members.stream().filter(MemberStatus::inUse).toList();
+    boolean pools = unit.spec().settings().mode() == BondMode.BALANCE_ALB;
+    List<MemberStatus> active =
+        members.stream().filter(pools ? MemberStatus::active : MemberStatus::inUse).toList();
     SingleFailures failures = BondPaths.singleFailures(unit, wiring.nics(), cluster.host());
     return new NodeView.Bond(
         unit.spec().name(),
@@ -211,7 +214,8 @@ public final class NodeViews {
         status.silenceNanos() / 1_000,
         plan.finding().text(),
         plan.rule().text(),
-        plan.lossPercent());
+        plan.lossPercent(),
+        bond.bond().pooling().explain(status.name()));
   }
 
   /// All ports, with only their counters of losses that are not 0. Not among them: copies that a
