@@ -39,6 +39,7 @@ import javax.tools.ToolProvider;
 /// They are read from the sources by the compiler, without method bodies, because no module has all
 /// the others on its class path. Inherited members count, so a method may move to a supertype.
 final class PublicApi {
+  private static final String MODULE = "module ";
   private static final String EXPORTS = "exports ";
   private static final String MUST_IMPLEMENT = "must implement ";
   private static final Set<String> OF_EVERY_OBJECT =
@@ -99,12 +100,15 @@ final class PublicApi {
     return found;
   }
 
-  /// The names of the packages that `now` exports and `released` did not.
+  /// The names of the exported packages and the public types that `now` has and `released` had not.
   static List<String> additions(Baseline released, Baseline now) {
-    return now.missingFrom(released).stream()
-        .filter(fact -> fact.contains(": " + EXPORTS))
-        .map(fact -> fact.substring(fact.lastIndexOf(' ') + 1))
-        .toList();
+    Stream<String> packages =
+        now.missingFrom(released).stream()
+            .filter(fact -> fact.contains(": " + EXPORTS))
+            .map(fact -> fact.substring(fact.lastIndexOf(' ') + 1));
+    Stream<String> types =
+        now.subjects().stream().filter(name -> !name.startsWith(MODULE) && !released.has(name));
+    return Stream.concat(packages, types).toList();
   }
 
   private static JavacTask task(JavaCompiler javac, StandardJavaFileManager files, List<Path> of) {
@@ -132,7 +136,7 @@ final class PublicApi {
     for (DirectiveTree directive : module.getDirectives()) {
       if (directive instanceof ExportsTree export && export.getModuleNames() == null) {
         String name = export.getPackageName().toString();
-        api.add("module " + module.getName(), EXPORTS + name);
+        api.add(MODULE + module.getName(), EXPORTS + name);
         PackageElement exported = elements.getPackageElement(name);
         if (exported != null) {
           // The class path has tests in the same packages; only the sources count.

@@ -52,6 +52,14 @@ class ReleasedApiTest {
   }
 
   @Test
+  void aNewTypeIsAnAdditionOnlyIfItIsPublic() throws IOException {
+    String more = TYPES.replace("public enum", "public class New {} class Hidden {} public enum");
+
+    assertThat(PublicApi.additions(api(MODULE, TYPES), api(MODULE, more)))
+        .containsExactly("braid.m.Api.New");
+  }
+
+  @Test
   void aNewExportIsAnAdditionUnlessItNamesItsModules() throws IOException {
     String more = MODULE.replace("}", "exports braid.n; exports braid.o to other; }");
 
