@@ -6,6 +6,7 @@ import braid.cli.conformance.RunOptions;
 import braid.daemon.config.ConfigException;
 import braid.ssi.monitor.ArpTarget;
 import braid.tck.device.DriverJudge;
+import braid.tck.program.BootPlan;
 import braid.tck.program.QemuCommand;
 import braid.tck.report.Case;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +34,18 @@ import picocli.CommandLine.Option;
           + " Otherwise it waits at --socket for a front-end that shares its memory, such as QEMU,"
           + " user-mode Linux or DPDK's virtio-user.",
       "",
+      "The guest is booted once for each of up to four offers of features, and again after a"
+          + " failure that stops it, at most "
+          + BootPlan.BOOTS_MAX
+          + " times in all. At --socket,"
+          + " the kit hangs up instead, and briefly awaits a new connection.",
+      "",
       "The guest need only answer ARP and ping. It gets the address --guest by DHCP, or has it"
           + " already. Behind the device is a host that answers ARP, ping and TCP for every other"
           + " address. The guest's segmentation offload is judged if it sends a stream, for"
           + " instance by 'head -c 10000000 /dev/zero | nc 10.9.9.1 9'.",
       "",
-      "Exit code 0 when all is well, 1 when a test failed or the driver is absent or stops, 2 for wrong input."
+      "Exit code 0 when all is well, 1 when a test failed or the run ended early, 2 for wrong input."
     },
     footer = {
       "",
@@ -61,10 +69,12 @@ final class ConformanceDriver implements Callable<Integer> {
   @Option(
       names = "--guest",
       paramLabel = "IPV4",
-      description = "The guest's address; default ${DEFAULT-VALUE}.")
-  private String guest = "10.9.9.2";
+      description = "The guest's address; default 10.9.9.2, or the one that it announces by ARP.")
+  private @Nullable String guest;
 
-  @Option(names = "--packed", description = "Offer packed rings.")
+  @Option(
+      names = "--packed",
+      description = "Offer packed rings in every boot, and not only in the last.")
   private boolean packed;
 
   @Option(names = "--plain", description = "Offer no checksum and segmentation offloads.")
@@ -76,9 +86,17 @@ final class ConformanceDriver implements Callable<Integer> {
   private boolean translated;
 
   @Option(
+      names = "--without",
+      split = ",",
+      paramLabel = "FEATURE",
+      description =
+          "Never offer this feature, such as EVENT_IDX, nor those that require it. May be repeated.")
+  private List<String> without = new ArrayList<>();
+
+  @Option(
       names = "--broken",
       description =
-          "Be a broken device at the end: the driver may give it up, but its machine has to live.")
+          "Also be a broken device: the driver may give it up, but its machine has to live.")
   private boolean broken;
 
   @Option(
@@ -102,7 +120,7 @@ final class ConformanceDriver implements Callable<Integer> {
 
   private int address() {
     try {
-      return ArpTarget.parse(guest);
+      return ArpTarget.parse(guest == null ? "10.9.9.2" : guest);
     } catch (IllegalArgumentException e) {
       throw new ConfigException("--guest " + guest, "not an IPv4 address", "As 10.9.9.2");
     }
@@ -130,11 +148,25 @@ final class ConformanceDriver implements Callable<Integer> {
     DriverJudge.Options judging =
         new DriverJudge.Options(
             path, connect, address(), packed, !plain, translated, 1000 * patience);
-    JudgedDriver.Boot boot =
-        command == null
-            ? null
-            : new JudgedDriver.Boot(command.words(path, packed, translated), options.newLog());
-    return new JudgedDriver(judging, tests, Duration.ofSeconds(wait), broken, boot);
+    long withdrawn = BootPlan.features(without);
+    refuseWithdrawal(packed, "--packed", "PACKED", withdrawn);
+    refuseWithdrawal(translated, "--translated", "ACCESS_PLATFORM", withdrawn);
+    if (command != null) {
+      command.check(withdrawn, translated);
+    }
+    return new JudgedDriver(
+        judging,
+        tests,
+        command == null ? null : new JudgedDriver.Boot(command, options.newLog()),
+        machine ->
+            new BootPlan(machine, Duration.ofSeconds(wait), broken, withdrawn, guest == null));
+  }
+
+  private static void refuseWithdrawal(
+      boolean given, String option, String feature, long withdrawn) {
+    if (given && (withdrawn & BootPlan.features(List.of(feature))) != 0) {
+      throw new ConfigException(option, "--without withdraws " + feature, "Choose one of them");
+    }
   }
 
   private static Path privateSocket() {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// A session of the reference device: serves the front-end's messages. The rings have a thread of
 /// their own ([RingPump]); both hold this object's lock while they work.
 final class BackEnd implements AutoCloseable {
-  private static final long FEATURES =
+  static final long FEATURES =
       Bits.VERSION_1
           | Bits.PROTOCOL
           | Bits.CSUM
@@ -86,6 +86,13 @@ final class BackEnd implements AutoCloseable {
   private final MessageSocket socket;
   private final RingPump pump;
   long features;
+
+  /// A ring has run in this session.
+  volatile boolean ran;
+
+  /// The first ring had been in use before the session, so the driver has not negotiated anew.
+  volatile boolean resumed;
+
   @Nullable MessageSocket channel;
   private long protocol;
   private long status;

@@ -59,6 +59,9 @@ final class Conduct {
   /// Sets a length of headers that cannot be.
   volatile boolean wrongHeaderLength;
 
+  /// Gives frames the size of header that was not negotiated, to find a driver that expects it.
+  volatile boolean otherHeaderSize;
+
   /// Wants no notifications and looks at its rings by itself.
   volatile boolean quiet;
 
@@ -91,6 +94,7 @@ final class Conduct {
     unknownFlags = false;
     checksumPlace = false;
     wrongHeaderLength = false;
+    otherHeaderSize = false;
     quiet = false;
     holdNanos = 0;
   }

@@ -31,6 +31,12 @@ abstract sealed class DeviceRing permits SplitDeviceRing, PackedDeviceRing {
     boolean has(int flag) {
       return (flags & flag) != 0;
     }
+
+    @Override
+    public String toString() {
+      return "%d %s bytes at 0x%x (flags 0x%x, next or id %d)"
+          .formatted(length, has(WRITE) ? "writable" : "readable", address, flags, extra);
+    }
   }
 
   /// A buffer that the driver offers.
@@ -46,6 +52,16 @@ abstract sealed class DeviceRing permits SplitDeviceRing, PackedDeviceRing {
       return new Chain(id, parts, slots, position, List.of());
     }
 
+    @Override
+    public String toString() {
+      int shown = Math.min(parts.size(), 4);
+      return "buffer %d, which has %s%s"
+          .formatted(
+              id,
+              parts.subList(0, shown),
+              shown < parts.size() ? " of " + parts.size() + " descriptors" : "");
+    }
+
     long writable() {
       return parts.stream().filter(part -> part.has(WRITE)).mapToLong(Descriptor::length).sum();
     }
@@ -56,11 +72,22 @@ abstract sealed class DeviceRing permits SplitDeviceRing, PackedDeviceRing {
   }
 
   /// A descriptor of the ring.
-  record Entry(int index, Descriptor descriptor) {}
+  record Entry(int index, Descriptor descriptor) {
+    @Override
+    public String toString() {
+      return "descriptor " + index + " with " + descriptor;
+    }
+  }
 
   /// What both sides have agreed on for a ring, and who looks at how the driver keeps to it.
   record Terms(
-      int size, boolean eventIndex, boolean indirect, boolean inOrder, Watch watch, Buffers at) {}
+      int size,
+      boolean eventIndex,
+      boolean indirect,
+      boolean inOrder,
+      Watch watch,
+      RingEvents events,
+      Buffers at) {}
 
   /// A buffer that goes back.
   record Done(Chain chain, long written) {}
@@ -70,6 +97,7 @@ abstract sealed class DeviceRing permits SplitDeviceRing, PackedDeviceRing {
   final boolean indirect;
   final boolean inOrder;
   final Watch watch;
+  final RingEvents events;
   private final Buffers buffers;
 
   /// Descriptors as they were when the device first saw them offered, by their index.
@@ -91,6 +119,7 @@ abstract sealed class DeviceRing permits SplitDeviceRing, PackedDeviceRing {
     indirect = terms.indirect;
     inOrder = terms.inOrder;
     watch = terms.watch;
+    events = terms.events;
     buffers = terms.at;
     firstSeen = new Descriptor[size];
   }

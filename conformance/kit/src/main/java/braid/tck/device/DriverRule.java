@@ -1,5 +1,6 @@
 package braid.tck.device;
 
+import braid.tck.clause.Catalogue;
 import braid.tck.report.Case;
 import braid.tck.wire.Bits;
 import java.util.List;
@@ -145,7 +146,10 @@ public enum DriverRule {
   FRAMES_OF_EVERY_SIZE_STAY_INTACT("5.1.6.4-1"),
   MERGED_BUFFERS_MAKE_ONE_FRAME("5.1.6.4-2"),
   OFFLOADED_CHECKSUMS_ARE_ACCEPTED("5.1.6.4-3"),
-  LARGE_FRAMES_STAY_INTACT("5.1.6.4-4");
+  LARGE_FRAMES_STAY_INTACT("5.1.6.4-4"),
+
+  // Initialization, as far as only the machine's trace shows it.
+  NO_NOTIFICATION_COMES_BEFORE_DRIVER_OK("3.1.1-6");
 
   @SuppressWarnings("ImmutableEnumChecker") // List.of is
   private final List<String> clauses;
@@ -167,7 +171,7 @@ public enum DriverRule {
   /// a back-end only as the front-end tells them.
   boolean concernsFrontEnd() {
     return !Character.isDigit(clauses.getFirst().charAt(0))
-        || isIn("2.1.1", "3.1.1")
+        || (isIn("2.1.1", "3.1.1") && this != NO_NOTIFICATION_COMES_BEFORE_DRIVER_OK)
         || this == A_RING_IS_SET_UP_BEFORE_IT_IS_STARTED;
   }
 
@@ -190,12 +194,26 @@ public enum DriverRule {
     return List.of(sections).stream().anyMatch(clauses.getFirst()::startsWith);
   }
 
-  /// Why a whole run with these features may show nothing of it.
-  String whyUnseen(long features) {
-    boolean packed = (features & Bits.PACKED) != 0;
+  private boolean needsOtherRings(long features) {
+    return (features & Bits.PACKED) != 0
+        ? isIn("2.7", "3.3", "4.1.4.3.2-3")
+        : isIn("2.8", "Packed", "4.1.4.3.2-2");
+  }
+
+  /// Why a whole run may show nothing of it.
+  ///
+  /// @param accepted the features that the driver accepted of each offer; at least one entry
+  String whyUnseen(List<Long> accepted) {
+    long features =
+        accepted.stream()
+            .filter(each -> !needsOtherRings(each))
+            .findFirst()
+            .orElse(accepted.getFirst());
     String reason;
-    if (packed ? isIn("2.7", "3.3", "4.1.4.3.2-3") : isIn("2.8", "Packed", "4.1.4.3.2-2")) {
-      reason = "the driver uses " + (packed ? "packed" : "split") + " rings";
+    if (needsOtherRings(features)) {
+      reason = "the driver uses " + ((features & Bits.PACKED) != 0 ? "packed" : "split") + " rings";
+    } else if (this == NO_NOTIFICATION_COMES_BEFORE_DRIVER_OK) {
+      reason = "only the trace of a QEMU that the kit starts shows it";
     } else if (concernsFrontEnd() || this == CONFIGURATION_SPACE_IS_NOT_WRITTEN) {
       reason = "the front-end sent no such message";
     } else if (isIn("5.1.6.5")) {
@@ -213,6 +231,11 @@ public enum DriverRule {
           "it applied to no %s of this driver, with the features 0x%x".formatted(what, features);
     }
     return "did not come up: " + reason;
+  }
+
+  /// Its first rule as a sentence.
+  String expectation() {
+    return Catalogue.all().find(clauses.getFirst()).getFirst().sentence();
   }
 
   /// The name as a sentence.

@@ -3,6 +3,7 @@ package braid.tck.device;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Packet;
 import braid.tck.wire.TestFrames;
+import java.nio.ByteBuffer;
 import java.util.function.BiPredicate;
 
 /// Looks at the packets that a driver sends (VIRTIO 5.1.6.2.1).
@@ -52,6 +53,50 @@ final class HeaderRules {
     if (types(watch, packet, features) && large) {
       large(watch, packet, features);
     }
+  }
+
+  /// Returns the size of the legacy header for that of the modern one, and the other way round.
+  static int otherSize(int headerBytes) {
+    return headerBytes == Packet.HEADER ? Packet.HEADER - 2 : Packet.HEADER;
+  }
+
+  /// Recognizes a header of the wrong size, which would otherwise break several unrelated rules.
+  ///
+  /// @param sent        the header and the frame
+  /// @param needed      the size of the header with the negotiated features
+  /// @param bufferBytes the size of the driver's receive buffers
+  /// @throws Breach if the header has the other size
+  static void size(Watch watch, byte[] sent, int needed, int bufferBytes) {
+    int other = otherSize(needed);
+    if (beginsFrame(sent, needed) || !beginsFrame(sent, other)) {
+      return;
+    }
+    if (bufferBytes == other + 1514 || bufferBytes == other + 65_550) {
+      String reason = "the buffers have room for the header that the driver wrongly uses";
+      watch.excuse(DriverRule.BUFFERS_TAKE_ORDINARY_FRAMES, reason);
+      watch.excuse(DriverRule.BUFFERS_TAKE_LARGE_FRAMES, reason);
+    }
+    String features =
+        needed == Packet.HEADER
+            ? "VERSION_1 or MRG_RXBUF is"
+            : "neither VERSION_1 nor MRG_RXBUF is";
+    watch.must(
+        DriverRule.PACKETS_BEGIN_WITH_THEIR_HEADER,
+        false,
+        () ->
+            "the header has %d bytes and needs %d, because %s negotiated"
+                .formatted(other, needed, features));
+  }
+
+  /// Whether a frame of IPv4, ARP or IPv6 begins at this offset.
+  private static boolean beginsFrame(byte[] bytes, int at) {
+    if (bytes.length < at + TestFrames.ETHERNET + 2) {
+      return false;
+    }
+    int typeAndMore = ByteBuffer.wrap(bytes).getInt(at + 12);
+    return (typeAndMore >>> 12) == 0x0800_4
+        || typeAndMore == 0x0806_0001
+        || (typeAndMore >>> 12) == 0x86dd_6;
   }
 
   /// TCP or UDP with a whole header.

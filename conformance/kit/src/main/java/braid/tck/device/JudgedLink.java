@@ -1,49 +1,27 @@
 package braid.tck.device;
 
-import braid.kernel.LinuxException;
-import braid.kernel.UnixListener;
 import braid.kernel.UnixSocket;
 import braid.tck.peer.WireHost;
+import braid.tck.program.BootPlan;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Packet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The device that a judged driver uses, with a host behind it. It serves one session after the
-/// other on a thread of its own; any thread may ask for its state.
-final class JudgedLink implements AutoCloseable {
+/// The device that a judged driver uses during one boot, with a host behind it. The thread of the
+/// [DeviceSocket] serves its sessions; any thread may ask for its state.
+final class JudgedLink {
   private static final int REPLIES_MAX = 1024;
-  private static final long RECONNECT_MILLIS = 5;
   private static final long MAC = 0x0200_0000_0b01L;
 
-  /// No version of the specification up to 1.4 defines it, so nobody may accept it.
-  private static final long UNDEFINED = 1L << 45;
-
-  private static final long OFFLOADS =
-      Bits.CSUM
-          | Bits.GUEST_CSUM
-          | Bits.GUEST_TSO4
-          | Bits.GUEST_TSO6
-          | Bits.GUEST_ECN
-          | Bits.GUEST_UFO
-          | Bits.GUEST_USO4
-          | Bits.GUEST_USO6
-          | Bits.HOST_TSO4
-          | Bits.HOST_TSO6
-          | Bits.HOST_ECN
-          | Bits.HOST_UFO
-          | Bits.HOST_USO
-          | Bits.MRG_RXBUF
-          | Bits.GUEST_HDRLEN
-          | Bits.RSS
-          | Bits.CTRL_GUEST_OFFLOADS;
-
-  final Watch watch = new Watch();
+  final Circumstances circumstances;
+  final Watch watch;
   final Conduct conduct = new Conduct();
   final NetCard card = new NetCard(MAC);
   final WireHost host;
@@ -51,25 +29,23 @@ final class JudgedLink implements AutoCloseable {
   /// Frames that wait for receive buffers.
   final Queue<Packet> toGuest = new LinkedBlockingQueue<>();
 
-  private final DriverJudge.Options options;
-  private final Thread thread;
-  private final @Nullable UnixListener listener;
-  private volatile @Nullable BackEnd session;
-  private volatile boolean wasConnected;
-  private volatile boolean stop;
+  /// Counts the sessions that have begun.
+  final AtomicInteger sessions = new AtomicInteger();
 
-  JudgedLink(DriverJudge.Options options) {
-    this.options = options;
-    this.host = new WireHost(options.guest(), this::reply);
-    conduct.without =
-        (options.translated() ? 0 : Bits.ACCESS_PLATFORM)
-            | (options.packed() ? 0 : Bits.PACKED)
-            | (options.offloads() ? 0 : OFFLOADS);
-    conduct.undefined = UNDEFINED;
+  private final boolean managed;
+  private volatile @Nullable BackEnd session;
+  private boolean hungUp;
+
+  /// @param plan null if the kit does not boot the guest again
+  JudgedLink(DriverJudge.Options options, Offer offer, @Nullable BootPlan plan) {
+    managed = plan != null;
+    circumstances = new Circumstances(offer, plan == null ? null : plan.machine());
+    watch = new Watch(circumstances::of);
+    host = new WireHost(options.guest(), this::reply);
+    conduct.without = ~offer.features();
+    conduct.undefined = offer.features() & Offer.UNDEFINED;
     conduct.judges = true;
     conduct.kickMillis = 3L * options.patienceMillis();
-    listener = options.connect() ? null : UnixListener.listen(options.socket());
-    thread = Thread.ofPlatform().name("judge").start(this::serve);
   }
 
   private void reply(Packet packet) {
@@ -78,40 +54,70 @@ final class JudgedLink implements AutoCloseable {
     }
   }
 
-  private @Nullable UnixSocket next() throws InterruptedException {
-    UnixListener from = listener;
-    if (from != null) {
-      return from.accept();
+  /// Begins a session, which [#serve] must then run.
+  ///
+  /// @return false if this boot is over, so that the connection belongs to the next
+  synchronized boolean open(UnixSocket socket) {
+    if (hungUp || (managed && (watch.fatal() != null || watch.refusedSinceClose()))) {
+      return false;
     }
-    while (!stop) {
-      try {
-        return UnixSocket.connect(options.socket());
-      } catch (LinuxException e) {
-        TimeUnit.MILLISECONDS.sleep(RECONNECT_MILLIS);
-      }
-    }
-    return null;
+    toGuest.clear();
+    card.reset();
+    session = new BackEnd(socket, card, new BackEnd.Around(host::gets, toGuest, watch, conduct));
+    circumstances.session = session;
+    sessions.incrementAndGet();
+    return true;
   }
 
-  private void serve() {
+  /// Serves the session until it ends.
+  void serve() {
+    BackEnd open = Objects.requireNonNull(session);
     try {
-      for (UnixSocket socket = next(); socket != null; socket = stop ? null : next()) {
-        toGuest.clear();
-        card.reset();
-        BackEnd.Around around = new BackEnd.Around(host::gets, toGuest, watch, conduct);
-        try (BackEnd open = new BackEnd(socket, card, around)) {
-          session = open;
-          wasConnected = true;
-          if (!stop) {
-            open.run();
-          }
+      open.run();
+    } finally {
+      synchronized (this) {
+        try {
+          open.close();
         } finally {
           session = null;
+          notifyAll();
         }
+      }
+    }
+  }
+
+  /// Ends the session, waits for that, and takes no other.
+  synchronized void hangUp() {
+    hungUp = true;
+    BackEnd open = session;
+    if (open != null) {
+      open.stop();
+    }
+    try {
+      while (session != null) {
+        wait();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /// Whether a ring has run in the latest session.
+  boolean ran() {
+    BackEnd last = circumstances.session;
+    return last != null && last.ran;
+  }
+
+  /// Whether the latest session went on with rings that an earlier one had used.
+  boolean resumed() {
+    BackEnd last = circumstances.session;
+    return last != null && last.resumed;
+  }
+
+  /// Whether a queue is started and enabled.
+  boolean running() {
+    return locked(
+        open -> open.queues.stream().anyMatch(queue -> queue.started && queue.enabled), false);
   }
 
   /// The present session, or null.
@@ -184,14 +190,14 @@ final class JudgedLink implements AutoCloseable {
   /// What the device sees of a guest that does not answer.
   String state() {
     String absent =
-        wasConnected ? "the front-end's session has ended" : "no front-end has connected";
+        sessions.get() > 0 ? "the front-end's session has ended" : "no front-end has connected";
     List<String> refusals = watch.refusals();
     return locked(this::queueState, absent)
         + (refusals.isEmpty() ? "" : "; the device refused: " + refusals.getLast());
   }
 
   private String queueState(BackEnd open) {
-    if (open.queues.stream().noneMatch(queue -> queue.started && queue.enabled)) {
+    if (!running()) {
       return "the front-end is connected, but no queue is running";
     }
     return "the device has used %d receive and %d transmit buffers%s"
@@ -199,22 +205,5 @@ final class JudgedLink implements AutoCloseable {
             receive(queue -> queue.completed),
             transmit(queue -> queue.completed),
             toGuest.isEmpty() ? "" : ", and waits for a receive buffer");
-  }
-
-  @Override
-  public void close() {
-    stop = true;
-    if (listener != null) {
-      listener.close();
-    }
-    BackEnd open = session;
-    if (open != null) {
-      open.stop();
-    }
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 }

@@ -29,6 +29,7 @@ final class PackedDeviceRing extends DeviceRing {
     this.taken = (int) base & 0xffff;
     this.given = (int) (base >>> 16) & 0xffff;
     Breach.unless((taken & ~WRAP) < size && (given & ~WRAP) < size, "a position beyond the ring");
+    events.opened(size, true, taken, given);
   }
 
   private int advance(int position, int by) {
@@ -59,7 +60,9 @@ final class PackedDeviceRing extends DeviceRing {
     int count = 0;
     for (int at = taken; count < size && isAvailable(at); at = advance(at, 1)) {
       if (!remembers(at & ~WRAP)) {
-        remember(at & ~WRAP, read(ring, 16L * (at & ~WRAP)));
+        Descriptor offered = read(ring, 16L * (at & ~WRAP));
+        remember(at & ~WRAP, offered);
+        noteOffer(offered, at);
       }
       count++;
     }
@@ -94,6 +97,9 @@ final class PackedDeviceRing extends DeviceRing {
       }
       part = read(ring, 16L * (position & ~WRAP));
       entries.add(new Entry(position & ~WRAP, part));
+      if (!remembers(position & ~WRAP)) {
+        noteOffer(part, position);
+      }
       unchanged(DriverRule.DESCRIPTORS_IN_USE_ARE_NOT_CHANGED, entries.getLast());
       if (part.has(INDIRECT)) {
         watch.must(DriverRule.PACKED_TABLES_ARE_USED_WITH_THEIR_FEATURE, indirect, part::toString);
@@ -112,6 +118,13 @@ final class PackedDeviceRing extends DeviceRing {
         DriverRule.LISTS_ARE_NO_LONGER_THAN_THE_QUEUE);
     taken = position;
     return chain;
+  }
+
+  /// The last descriptor of a list has the buffer's id.
+  private void noteOffer(Descriptor descriptor, int position) {
+    if (!descriptor.has(NEXT)) {
+      events.offered(descriptor.extra(), advance(position, 1));
+    }
   }
 
   private void table(Descriptor reference, List<Descriptor> parts) {
@@ -152,6 +165,7 @@ final class PackedDeviceRing extends DeviceRing {
       }
       positions.add(position);
       position = advance(position, each.chain().slots());
+      events.used(each.chain().id(), position);
     }
     for (int i = done.size() - 1; i >= 0; i--) {
       long at = 16L * (positions.get(i) & ~WRAP);

@@ -34,7 +34,16 @@ final class ProbeTraffic {
   boolean lenient;
 
   private final JudgedLink link;
-  private volatile @Nullable String aborted;
+
+  /// Gives the reason why the guest cannot answer any more, or null.
+  volatile Supplier<@Nullable String> aborted = () -> null;
+
+  /// How often the device had been started before the latest request that was answered.
+  int startsAtReply;
+
+  /// The features that were negotiated then.
+  long featuresAtReply;
+
   private volatile boolean cancelled;
 
   ProbeTraffic(JudgedLink link, int patienceMillis) {
@@ -50,7 +59,7 @@ final class ProbeTraffic {
   }
 
   void abort(String reason) {
-    aborted = reason;
+    aborted = () -> reason;
   }
 
   void cancel() {
@@ -65,7 +74,7 @@ final class ProbeTraffic {
     if (cancelled) {
       throw new LeftOut(CANCELLED);
     }
-    String reason = aborted;
+    String reason = aborted.get();
     if (reason != null) {
       throw new Broken(reason);
     }
@@ -114,6 +123,7 @@ final class ProbeTraffic {
   ///
   /// @return false after `millis` without a reply to any request
   boolean answers(Supplier<Probe> request, long millis) {
+    int starts = link.conduct.starts.get();
     int first = send(request.get()).number();
     long interval = 1 + patienceMillis / 16;
     long silent = 0;
@@ -130,6 +140,8 @@ final class ProbeTraffic {
       }
       interval = Math.min(2 * interval, patienceMillis);
     }
+    startsAtReply = starts;
+    featuresAtReply = link.card.features();
     return true;
   }
 

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class QueueSide implements AutoCloseable {
   final int index;
   final KickWatch kicks;
+  final RingEvents events = new RingEvents();
   int size = 256;
   long base;
   long descriptors;
@@ -107,6 +108,9 @@ final class QueueSide implements AutoCloseable {
   boolean kicked() {
     EventFd from = kick;
     notified = from != null && from.drain() > 0;
+    if (notified) {
+      events.note("kick");
+    }
     boolean now = polled || notified || again;
     again = false;
     started |= now && addressed;
@@ -118,6 +122,7 @@ final class QueueSide implements AutoCloseable {
     Fd to = call;
     if (to != null && Libc.writable(to)) {
       Libc.add(to, 1);
+      events.note("interrupt");
     }
   }
 
@@ -129,6 +134,9 @@ final class QueueSide implements AutoCloseable {
     inFlight.clear();
     if (ring != null && kept != null) {
       ring.give(List.of(kept));
+    }
+    if (started) {
+      events.note("stopped");
     }
     kept = null;
     mostBuffers = 0;

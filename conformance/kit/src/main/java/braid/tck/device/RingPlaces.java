@@ -142,6 +142,7 @@ final class RingPlaces {
               (session.features & Bits.INDIRECT) != 0,
               (session.features & Bits.IN_ORDER) != 0,
               session.watch,
+              queue.events,
               this::buffer);
       ring =
           packed()
@@ -149,6 +150,13 @@ final class RingPlaces {
               : new SplitDeviceRing(
                   terms, parts.get(0), parts.get(1), parts.get(2), (int) queue.base);
       queue.ring = ring;
+      if (!session.ran) {
+        session.resumed =
+            packed()
+                ? queue.base != 0x8000_8000L
+                : (queue.base != 0 || DeviceRing.u16(parts.get(2), 2) != 0);
+        session.ran = true;
+      }
       ring.wantKicks(true);
     }
     return ring;

@@ -130,11 +130,12 @@ final class RingPump implements AutoCloseable {
       session.watch.must(
           DriverRule.BUFFERS_ARE_NOT_OFFERED_TWICE,
           kept.chain().id() != chain.id(),
-          chain::toString);
+          () -> "buffer " + chain.id() + " is offered again while the device keeps it");
       conduct.unusualCompletions.incrementAndGet();
       return false;
     }
     // In a packed ring, later used descriptors overwrite those of this buffer.
+    queue.events.kept(chain.id());
     queue.kept = new Done(places.packed() ? chain.unchecked() : chain, written);
     return true;
   }
@@ -237,7 +238,12 @@ final class RingPump implements AutoCloseable {
     session.watch.must(
         DriverRule.QUEUES_HAVE_THEIR_DIRECTION, chain.writable() == 0, chain::toString);
     Breach.unless(chain.readable() <= FRAME_MAX, "a frame of " + chain.readable() + " bytes");
-    byte[] bytes = resizeHeader(read(chain), session.card.headerBytes(), Packet.HEADER);
+    byte[] sent = read(chain);
+    if (conduct.judges) {
+      HeaderRules.size(
+          session.watch, sent, session.card.headerBytes(), session.queues.getFirst().bufferBytes);
+    }
+    byte[] bytes = resizeHeader(sent, session.card.headerBytes(), Packet.HEADER);
     session.watch.see(
         DriverRule.PACKETS_BEGIN_WITH_THEIR_HEADER, bytes.length > Packet.HEADER, chain::toString);
     if (queue.enabled && bytes.length > Packet.HEADER) {
@@ -353,7 +359,9 @@ final class RingPump implements AutoCloseable {
   private boolean put(QueueSide queue, Packet packet) {
     DeviceRing ring = places.open(queue);
     boolean merge = (session.features & Bits.MRG_RXBUF) != 0;
-    byte[] bytes = resizeHeader(packet.bytes(), Packet.HEADER, session.card.headerBytes());
+    int header = session.card.headerBytes();
+    header = conduct.otherHeaderSize ? HeaderRules.otherSize(header) : header;
+    byte[] bytes = resizeHeader(packet.bytes(), Packet.HEADER, header);
     List<Done> done = new ArrayList<>();
     int at = 0;
     while (at < bytes.length) {
@@ -373,7 +381,7 @@ final class RingPump implements AutoCloseable {
       done.add(new Done(chain, length));
       at += length;
     }
-    if (session.card.headerBytes() == Packet.HEADER) {
+    if (header == Packet.HEADER) {
       bytes[10] = (byte) done.size();
       bytes[11] = (byte) (done.size() >> 8);
     }
@@ -429,7 +437,12 @@ final class RingPump implements AutoCloseable {
           case BUFFERS_TAKE_LARGE_FRAMES -> FRAME_MAX - Packet.HEADER + session.card.headerBytes();
           default -> session.card.headerBytes() + ETHERNET + mtu;
         };
-    session.watch.see(rule, chain.writable() >= least, chain::toString);
+    session.watch.see(
+        rule,
+        chain.writable() >= least,
+        () ->
+            "receive buffer %d has %d bytes and needs %d"
+                .formatted(chain.id(), chain.writable(), least));
   }
 
   /// Writes into the header what a driver has to ignore.

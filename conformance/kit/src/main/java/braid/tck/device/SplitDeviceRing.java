@@ -27,6 +27,7 @@ final class SplitDeviceRing extends DeviceRing {
     this.taken = base;
     this.seen = base;
     this.given = u16(used, 2);
+    events.opened(size, false, base, given);
     if (base == 0 && given == 0) {
       watch.see(
           DriverRule.THE_USED_RINGS_FLAGS_ARE_0_AT_FIRST,
@@ -69,7 +70,7 @@ final class SplitDeviceRing extends DeviceRing {
       watch.must(
           DriverRule.BUFFERS_ARE_NOT_OFFERED_TWICE,
           waiting <= size,
-          () -> waiting + " buffers in a queue of " + size);
+          () -> "available index %d: %d buffers in a queue of %d".formatted(shown, waiting, size));
       look(shown);
     }
     return waiting;
@@ -106,6 +107,7 @@ final class SplitDeviceRing extends DeviceRing {
   private void look(int shown) {
     while (seen != shown) {
       int head = u16(available, 4 + 2L * (seen % size));
+      events.offered(head, shown);
       watch.must(
           DriverRule.BUFFERS_ARE_NOT_OFFERED_TWICE,
           !held.get(head),
@@ -201,6 +203,7 @@ final class SplitDeviceRing extends DeviceRing {
       used.set(ValueLayout.JAVA_INT, at, each.chain().id());
       used.set(ValueLayout.JAVA_INT, at + 4, (int) each.written());
       given = (given + 1) & 0xffff;
+      events.used(each.chain().id(), given);
     }
     return publish(before);
   }
@@ -211,6 +214,7 @@ final class SplitDeviceRing extends DeviceRing {
     chains.forEach(chain -> held.clear(chain.id()));
     used.set(ValueLayout.JAVA_LONG_UNALIGNED, 4 + 8L * (before % size), chains.getLast().id());
     given = (before + chains.size()) & 0xffff;
+    chains.forEach(chain -> events.used(chain.id(), given));
     return publish(before);
   }
 

@@ -9,6 +9,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,10 +31,19 @@ public final class Watch {
   private final List<String> refusals = new ArrayList<>();
   private final Map<DriverRule, Seen> seen = new EnumMap<>(DriverRule.class);
   private final Map<DriverRule, String> leftOut = new EnumMap<>(DriverRule.class);
+  private final Function<DriverRule, String> circumstances;
   private volatile @Nullable DriverRule fatal;
 
   /// Nothing seen yet.
-  public Watch() {}
+  public Watch() {
+    this(_ -> "");
+  }
+
+  /// @param circumstances gives the text that follows a rule's evidence, and must take no lock that
+  ///                      is held while a rule is noted
+  Watch(Function<DriverRule, String> circumstances) {
+    this.circumstances = circumstances;
+  }
 
   /// Notes something.
   ///
@@ -49,7 +59,7 @@ public final class Watch {
             : new Seen(
                 before.kept,
                 before.broken + 1,
-                before.broken == 0 ? evidence.get() : before.evidence);
+                before.broken == 0 ? evidence.get() + circumstances.apply(rule) : before.evidence);
     seen.put(rule, now);
   }
 
@@ -74,6 +84,13 @@ public final class Watch {
   /// The rule cannot count as kept in this run. A violation still counts.
   synchronized void leaveOut(DriverRule rule, String reason) {
     leftOut.putIfAbsent(rule, reason);
+  }
+
+  /// What was seen of the rule so far is the effect of another fault.
+  synchronized void excuse(DriverRule rule, String reason) {
+    if (!blind && seen.remove(rule) != null) {
+      leaveOut(rule, reason);
+    }
   }
 
   synchronized void forget(DriverRule rule) {

@@ -5,7 +5,8 @@
 ///
 /// **Reading order**: [ReferenceDevice], [BackEnd] (a session), [GuestMap] (its memory),
 /// [DeviceRing] with [SplitDeviceRing] and [PackedDeviceRing], [NetCard] (what a network device
-/// does), [Cutting]. For drivers: [DriverJudge], [Phase], [ProbeTraffic], [KickWatch].
+/// does), [Cutting]. For drivers: [DriverJudge], [GuestRun] (its boots and offers), [JudgedBoot],
+/// [Phase], [ProbeTraffic], [KickWatch].
 ///
 /// **Threads**: one for messages and one for rings, with one lock. **Never**: speed.
 package braid.tck.device;

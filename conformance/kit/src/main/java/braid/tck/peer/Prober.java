@@ -29,8 +29,8 @@ public final class Prober {
   private static final int PSH = 8;
   private static final int ACK = 16;
 
-  private final int own;
-  private final int guest;
+  private int own;
+  private int guest;
   private final @Nullable Probe[] recent = new Probe[REMEMBERED];
   private long guestMac = -1;
   private int made;
@@ -43,7 +43,12 @@ public final class Prober {
     this.guest = guest;
   }
 
-  synchronized void learn(long mac) {
+  /// Directs all further requests to the guest with these addresses.
+  ///
+  /// @param from the host's own IPv4 address
+  synchronized void learn(long mac, int address, int from) {
+    guest = address;
+    own = from;
     guestMac = mac;
   }
 

@@ -3,6 +3,7 @@ package braid.tck.peer;
 import braid.tck.wire.Packet;
 import braid.tck.wire.TestFrames;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,25 +15,64 @@ public final class WireHost {
   private static final int ARP_BYTES = 42;
   private static final int REQUEST = 8;
 
-  private final int guest;
-  private final int own;
+  private final int expected;
   private final Consumer<Packet> toGuest;
   private final Prober prober;
   private final DhcpServer dhcp;
   private final Reassembly reassembly = new Reassembly();
+  private int guest;
   private int announced;
+  private boolean findsAddress;
+
+  /// The last address other than the expected one that the guest has stated by ARP, or 0.
+  private int stated;
+
+  private boolean echoes;
 
   /// A host that has heard nothing yet.
   ///
   /// @param guest   its IPv4 address; ours is the one beside it
   /// @param toGuest takes the host's replies
   public WireHost(int guest, Consumer<Packet> toGuest) {
-    int beside = (guest ^ 3) & 0xff;
+    this.expected = guest;
     this.guest = guest;
-    this.own = guest ^ (beside == 0 || beside == 0xff ? 2 : 3);
     this.toGuest = toGuest;
-    this.prober = new Prober(own, guest);
-    this.dhcp = new DhcpServer(own, guest);
+    this.prober = new Prober(beside(guest), guest);
+    this.dhcp = new DhcpServer(beside(guest), guest);
+  }
+
+  private static int beside(int address) {
+    int last = (address ^ 3) & 0xff;
+    return address ^ (last == 0 || last == 0xff ? 2 : 3);
+  }
+
+  /// From now on, also asks for an address that the guest states, and uses it if the guest replies.
+  ///
+  /// @param known such an address from an earlier boot, or 0
+  public synchronized void findAddress(int known) {
+    findsAddress = true;
+    stated = known;
+  }
+
+  /// Returns the guest's address if it is not the expected one, and otherwise 0.
+  public synchronized int foundAddress() {
+    return guest == expected ? 0 : guest;
+  }
+
+  /// Explains, as far as the guest's frames do, why it does not answer ARP; or returns nothing.
+  public synchronized String whySilent() {
+    if (echoes) {
+      return "the guest sent the kit's own requests back, and needs to answer ARP and ping instead";
+    }
+    return stated == 0 || guest == stated
+        ? ""
+        : "the guest announced %s, and the kit asked for %s%s"
+            .formatted(text(stated), findsAddress ? "that and " : "", text(expected));
+  }
+
+  private static String text(int address) {
+    return "%d.%d.%d.%d"
+        .formatted(address >>> 24, (address >>> 16) & 0xff, (address >>> 8) & 0xff, address & 0xff);
   }
 
   /// The host's own requests.
@@ -78,13 +118,30 @@ public final class WireHost {
     int operation = in.getShort(20);
     int sender = in.getInt(28);
     int target = in.getInt(38);
-    if (sender == guest) {
-      prober.learn(from);
+    if (in.getChar(22) == (MAC >>> 32) && in.getInt(24) == (int) MAC) {
+      echoes = true;
+      return;
     }
+    learn(from, sender, operation == 2 && target == beside(sender));
     if (target == sender) {
       announced++;
-    } else if (operation == 1 && target != guest) {
+    } else if (operation == 1 && target != guest && sender != 0) {
+      // A request without a sender asks whether its target is free (RFC 5227), and gets no reply.
       toGuest.accept(arp(from, 2, target, from, sender));
+    }
+  }
+
+  /// The expected address has precedence, until a ping has been answered.
+  private void learn(long mac, int sender, boolean repliesToUs) {
+    boolean open = findsAddress && prober.answers() == 0;
+    if (sender != expected && sender != 0) {
+      stated = sender;
+    }
+    if (open && (sender == expected || (sender != 0 && repliesToUs && prober.guestMac() < 0))) {
+      guest = sender;
+    }
+    if (sender == guest) {
+      prober.learn(mac, guest, beside(guest));
     }
   }
 
@@ -117,8 +174,19 @@ public final class WireHost {
   }
 
   /// An ARP request for the guest's address.
-  public Packet arpRequest() {
-    return arp(TestFrames.BROADCAST, 1, own, 0, guest);
+  public synchronized Packet arpRequest() {
+    return arpRequest(guest);
+  }
+
+  private static Packet arpRequest(int address) {
+    return arp(TestFrames.BROADCAST, 1, beside(address), 0, address);
+  }
+
+  /// ARP requests for each address that the guest may have.
+  public synchronized List<Packet> arpRequests() {
+    return findsAddress && stated != 0
+        ? List.of(arpRequest(expected), arpRequest(stated))
+        : List.of(arpRequest());
   }
 
   /// Announcements that the guest has made of its own address.

@@ -1,18 +1,19 @@
 package braid.tck.program;
 
 import java.io.IOException;
-import java.io.RandomAccessFile;
+import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Queue;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A command whose processes do not outlive the kit. Any thread may call its methods.
@@ -28,30 +29,35 @@ public final class ChildProgram implements Restartable, AutoCloseable {
   /// The environment variable that identifies processes which have left the process group.
   private static final String MARK = "BRAID_CONFORMANCE_CHILD";
 
-  private static final Pattern TERMINAL_CODES =
-      Pattern.compile("\\e\\[[0-9;?=]*[A-Za-z]|\\ec|[\\p{Cntrl}&&[^\\n]]");
-  private static final int TAIL_BYTES = 400;
+  private static final int READ_BYTES = 8192;
   private static final int TAIL_LINES = 3;
   private static final int GRACE_SECONDS = 2;
 
   private final List<String> command =
       new ArrayList<>(List.of("setsid", "sh", "-c", WRAPPER, "sh"));
-  private final @Nullable Path log;
+  private final @Nullable ProgramLog log;
+  private final @Nullable Predicate<String> trace;
   private final String mark = UUID.randomUUID().toString();
 
-  // These are read without the lock: stop() holds it while it waits for the thread of onExit().
+  // These are read without the lock, which stop() holds while it waits.
   private volatile @Nullable Process process;
-  private volatile long logStart;
+  private final Queue<Thread> readers = new ConcurrentLinkedQueue<>();
 
   private boolean closed;
 
   /// Prepares the command without starting it.
   ///
   /// @param words the program and its arguments
-  /// @param log   the file to which all output is appended, or null for the kit's own output
+  /// @param log   the file to which its output is appended, or null for the kit's own output
   public ChildProgram(List<String> words, @Nullable Path log) {
+    this(words, log == null ? null : new ProgramLog(log), null);
+  }
+
+  /// @param trace gets each line of the standard error, and returns true to keep it out of the log
+  ChildProgram(List<String> words, @Nullable ProgramLog log, @Nullable Predicate<String> trace) {
     command.addAll(words);
     this.log = log;
+    this.trace = trace;
   }
 
   @Override
@@ -59,14 +65,86 @@ public final class ChildProgram implements Restartable, AutoCloseable {
     if (closed) {
       throw new StartException("the run has ended");
     }
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.redirectOutput(log == null ? Redirect.INHERIT : Redirect.appendTo(log.toFile()));
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(trace == null);
+    builder.redirectOutput(log == null ? Redirect.INHERIT : Redirect.PIPE);
     builder.environment().put(MARK, mark);
-    logStart = log == null ? 0 : log.toFile().length();
+    Process next;
     try {
-      process = builder.start();
+      next = builder.start();
     } catch (IOException e) {
       throw new StartException(e.getMessage() + ". The kit needs sh, and setsid of util-linux");
+    }
+    if (log != null) {
+      read(next, log);
+    }
+    process = next;
+  }
+
+  /// A step that ends when its stream does.
+  private interface StreamTask {
+    void run() throws IOException, InterruptedException;
+  }
+
+  private void read(Process from, ProgramLog to) {
+    awaitOutput();
+    to.begin("");
+    startReader(
+        () -> {
+          byte[] bytes = new byte[READ_BYTES];
+          InputStream in = from.getInputStream();
+          for (int length = in.read(bytes); length >= 0; length = in.read(bytes)) {
+            to.append(bytes, length);
+          }
+        });
+    Predicate<String> traced = trace;
+    if (traced != null) {
+      startReader(() -> readErrors(from.getErrorStream(), to, traced));
+    }
+    // The JDK closes this pipe only after the output, which the process group holds open till then.
+    startReader(
+        () -> {
+          from.waitFor();
+          from.getOutputStream().close();
+        });
+  }
+
+  private static void readErrors(InputStream in, ProgramLog to, Predicate<String> traced)
+      throws IOException {
+    byte[] line = new byte[READ_BYTES];
+    int length = 0;
+    for (int next = in.read(); next >= 0; next = in.read()) {
+      line[length++] = (byte) next;
+      if (next == '\n' || length == line.length) {
+        if (!traced.test(new String(line, 0, length, StandardCharsets.UTF_8))) {
+          to.append(line, length);
+        }
+        length = 0;
+      }
+    }
+    to.append(line, length);
+  }
+
+  private void startReader(StreamTask task) {
+    Runnable body =
+        () -> {
+          try {
+            task.run();
+          } catch (IOException | InterruptedException _) {
+            // The process has ended, and its stream was closed.
+          }
+        };
+    readers.add(Thread.ofPlatform().daemon().name("program output").start(body));
+  }
+
+  /// Waits until the output of an ended process has been read. A daemon may keep it open for ever.
+  private void awaitOutput() {
+    try {
+      for (Thread reader : List.copyOf(readers)) {
+        reader.join(Duration.ofSeconds(GRACE_SECONDS));
+        readers.remove(reader);
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     }
   }
 
@@ -82,11 +160,6 @@ public final class ChildProgram implements Restartable, AutoCloseable {
     return started().pid();
   }
 
-  /// Returns a future that completes when the process that was started last has ended.
-  public CompletableFuture<?> onExit() {
-    return started().onExit();
-  }
-
   @Override
   public OptionalInt exitCode() {
     Process last = started();
@@ -98,37 +171,34 @@ public final class ChildProgram implements Restartable, AutoCloseable {
     if (log == null) {
       return "";
     }
-    try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
-      file.seek(Math.max(logStart, file.length() - TAIL_BYTES));
-      byte[] tail = new byte[TAIL_BYTES];
-      String text = new String(tail, 0, Math.max(0, file.read(tail)), StandardCharsets.UTF_8);
-      List<String> lines =
-          TERMINAL_CODES
-              .matcher(text)
-              .replaceAll("")
-              .lines()
-              .filter(line -> !line.isBlank())
-              .toList();
-      return String.join(
-          " | ", lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size()));
-    } catch (IOException _) {
-      return "";
+    if (exitCode().isPresent()) {
+      awaitOutput();
     }
+    return String.join(" | ", log.lines().last(TAIL_LINES));
   }
 
   /// Sends SIGTERM, and SIGKILL after two seconds.
   @Override
   public synchronized void stop() {
     Process last = process;
-    if (last == null || !last.isAlive()) {
-      return;
+    if (last != null && last.isAlive()) {
+      List<ProcessHandle> descendants = last.descendants().toList();
+      descendants.forEach(ProcessHandle::destroy);
+      last.toHandle().destroy();
+      try {
+        last.waitFor(Duration.ofSeconds(GRACE_SECONDS));
+        descendants.forEach(ProcessHandle::destroyForcibly);
+        last.toHandle().destroyForcibly();
+        last.waitFor();
+      } catch (InterruptedException _) {
+        last.destroyForcibly();
+        Thread.currentThread().interrupt();
+      }
     }
-    List<ProcessHandle> descendants = last.descendants().toList();
-    descendants.forEach(ProcessHandle::destroy);
-    last.toHandle().destroy();
-    last.onExit().completeOnTimeout(last, GRACE_SECONDS, TimeUnit.SECONDS).join();
-    descendants.forEach(ProcessHandle::destroyForcibly);
-    last.destroyForcibly().onExit().join();
+    awaitOutput();
+    if (log != null) {
+      log.end();
+    }
   }
 
   /// Ends the program for good, with the daemons that it has started.

@@ -26,10 +26,17 @@ public record GuestImage(
   ///
   /// @throws StartException if a file cannot be read, or a part needs a kernel that is not given
   public List<String> qemuArguments() {
+    return qemuArguments("ttyS0", NicTransport.PCI);
+  }
+
+  /// @param console   Linux's name for the machine's serial port
+  /// @param transport that of the disk
+  List<String> qemuArguments(String console, NicTransport transport) {
     List<String> words = new ArrayList<>();
     if (kernel != null) {
       words.addAll(List.of("-kernel", readable("--kernel", kernel), "-no-reboot"));
-      words.addAll(List.of("-append", append == null ? DEFAULT_APPEND : append));
+      words.addAll(
+          List.of("-append", append == null ? DEFAULT_APPEND.replace("ttyS0", console) : append));
     } else if (initrd != null || append != null) {
       throw new StartException("--initrd and --append need a kernel. Add --kernel FILE");
     }
@@ -37,8 +44,15 @@ public record GuestImage(
       words.addAll(List.of("-initrd", readable("--initrd", initrd)));
     }
     if (disk != null) {
+      String file = ",snapshot=on,file=" + escape(readable("--disk", disk));
       words.addAll(
-          List.of("-drive", "if=virtio,snapshot=on,file=" + escape(readable("--disk", disk))));
+          transport.isMmio()
+              ? List.of(
+                  "-drive",
+                  "if=none,id=kit-disk" + file,
+                  "-device",
+                  transport.device("blk") + ",drive=kit-disk")
+              : List.of("-drive", "if=virtio" + file));
     }
     return words;
   }

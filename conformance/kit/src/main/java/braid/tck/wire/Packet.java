@@ -143,7 +143,17 @@ public record Packet(byte[] header, byte[] frame) {
 
   @Override
   public String toString() {
-    return "header %s, frame of %d bytes %s"
-        .formatted(Hex.of(header, HEADER), frame.length, Hex.of(frame, 64));
+    return ("a header with flags %d, gso_type %d, hdr_len %d, gso_size %d, csum_start %d,"
+            + " csum_offset %d and num_buffers %d, before a frame of %d bytes: %s")
+        .formatted(
+            flags(),
+            gsoType(),
+            headerLength(),
+            gsoSize(),
+            checksumStart(),
+            checksumOffset(),
+            buffers(),
+            frame.length,
+            Hex.of(frame, 64));
   }
 }

@@ -367,7 +367,7 @@ sections:
       - [must, read the status again after FEATURES_OK, *machine]
       - [should, set FAILED when it gives up, "it would take a device that refuses every set of features"]
       - [must not, go on after it gave up, "it would take a device that refuses every set of features"]
-      - [must not, notify before DRIVER_OK, "front-ends notify by themselves, to start a ring"]
+      - [must not, notify before DRIVER_OK]
   - section: "3.3.1"
     title: Cleaning up
     side: driver

@@ -67,7 +67,10 @@ class DriverJudgeTest {
       judge.judge(phases::add);
       judge.misbehave(phases::add);
       assertThat(phases).containsExactly("a full receive ring");
-      assertThat(failures(judge)).containsExactly("a full receive ring recovers: QEMU has ended");
+      assertThat(failures(judge))
+          .singleElement()
+          .asString()
+          .startsWith("a full receive ring recovers: QEMU has ended\nexpected: ");
       assertThat(judge.findings().verdicts().getLast().detail()).contains("after the failure of");
     }
   }

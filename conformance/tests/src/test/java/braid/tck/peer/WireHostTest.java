@@ -23,7 +23,7 @@ class WireHostTest {
 
   private byte[] reply(Probe ping) {
     byte[] request = ping.packet().frame();
-    host.prober().learn(Ipv4Frames.HOST_MAC);
+    host.prober().learn(Ipv4Frames.HOST_MAC, GUEST, GUEST ^ 3);
     int bytes = request.length - 34;
     byte[] reply =
         Ipv4Frames.ipv4(Ipv4Frames.HOST_MAC, GUEST, HOST, Ipv4Frames.ICMP, bytes)

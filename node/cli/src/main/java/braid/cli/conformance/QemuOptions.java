@@ -1,8 +1,10 @@
 package braid.cli.conformance;
 
 import braid.cli.image.ImageOptions;
+import braid.daemon.config.ConfigException;
 import braid.tck.program.GuestImage;
 import braid.tck.program.InstalledQemu;
+import braid.tck.program.NicTransport;
 import braid.tck.program.QemuCommand;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +20,16 @@ public final class QemuOptions {
   @Option(
       names = "--qemu",
       paramLabel = "PROGRAM",
-      description = "The QEMU to start; default ${DEFAULT-VALUE}.")
+      description =
+          "The QEMU to start, whose architecture decides the machine; default ${DEFAULT-VALUE}.")
   private String program = "qemu-system-x86_64";
+
+  @Option(
+      names = "--transport",
+      paramLabel = "KIND",
+      description =
+          "How the driver reaches the NIC: ${COMPLETION-CANDIDATES}. Default: pci on x86, mmio on Arm and RISC-V, ccw on s390x.")
+  private @Nullable NicTransport transport;
 
   @Parameters(
       paramLabel = "QEMU-ARGUMENT",
@@ -36,13 +46,20 @@ public final class QemuOptions {
   public @Nullable QemuCommand command() {
     GuestImage image = imageOptions.image();
     if (image.isEmpty() && arguments.isEmpty()) {
+      if (transport != null) {
+        throw new ConfigException(
+            "--transport " + transport, "the kit does not start QEMU", "Give --kernel or --disk");
+      }
       return null;
     }
     // A whole command line may be pasted after '--'.
     if (!arguments.isEmpty() && arguments.getFirst().matches("(.*/)?qemu-(system-\\w+|kvm)")) {
       return new QemuCommand(
-          InstalledQemu.find(arguments.getFirst()), image, arguments.subList(1, arguments.size()));
+          InstalledQemu.find(arguments.getFirst()),
+          image,
+          arguments.subList(1, arguments.size()),
+          transport);
     }
-    return new QemuCommand(InstalledQemu.find(program), image, arguments);
+    return new QemuCommand(InstalledQemu.find(program), image, arguments, transport);
   }
 }

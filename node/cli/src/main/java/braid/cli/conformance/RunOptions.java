@@ -131,10 +131,13 @@ public final class RunOptions {
     ParseResult given = whole.commandLine().getParseResult();
     List<String> words = new ArrayList<>(isolation);
     words.addAll(List.of("braid", "conformance", whole.name()));
-    for (OptionSpec option : given.matchedOptions()) {
+    for (OptionSpec option : given.matchedOptionsSet()) {
       if (Objects.requireNonNull(shared).findOption(option.longestName()) == null) {
         words.add(option.longestName());
-        words.addAll(option.arity().max() == 0 ? List.of() : option.originalStringValues());
+        if (option.arity().max() > 0) {
+          // The only option with several values splits them at commas.
+          words.add(String.join(",", option.originalStringValues()));
+        }
       }
     }
     words.addAll(List.of("--only", test.name()));

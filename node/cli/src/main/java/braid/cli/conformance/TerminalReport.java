@@ -61,13 +61,13 @@ final class TerminalReport {
     sections(verdicts);
     group(verdicts.stream().filter(Verdict::leftOut), Verdict::detail)
         .forEach((reason, tests) -> out.printf("%3d skipped: %s%n", tests.size(), reason));
-    // What fails the run comes last, where a reader of the log looks first.
+    // Rules come before hostile cases, and within each the tolerated failures come first.
     Stream<Verdict> failures =
         verdicts.stream()
             .filter(each -> !each.passed())
             .sorted(
-                Comparator.comparing(column::failsRun)
-                    .thenComparing(each -> !each.shape().hostile()));
+                Comparator.comparing((Verdict each) -> each.shape().hostile())
+                    .thenComparing(column::failsRun));
     group(failures, each -> heading(column, each))
         .forEach((heading, failed) -> failures(column, heading, failed));
     out.println();
@@ -103,7 +103,7 @@ final class TerminalReport {
     out.printf("%n%s%n", heading);
     for (List<Verdict> alike :
         group(failed.stream(), each -> each.outcome() + each.detail()).values()) {
-      out.println(alike.getFirst());
+      out.println(alike.getFirst().toString().replace("\n", "\n     "));
       out.println("     repeat: " + column.remark(alike.getFirst()).repeat());
       alike.stream().skip(1).forEach(each -> out.println("     also in: " + each.shape()));
     }

@@ -179,6 +179,7 @@ class ConformanceCommandTest {
         "device --socket s --start true --skip nonsense|no test has that",
         "driver --socket s --write-expected-failures no/such|cannot be written",
         "driver --kernel out --qemu no-qemu|no-qemu is missing",
+        "driver --socket s --without NONSENSE|no such optional feature",
         "driver|there is no guest"
       })
   void wrongInputEndsWithItsCause(String arguments, String cause) throws Exception {

@@ -1,0 +1,70 @@
+package braid.tck.device;
+
+import braid.tck.wire.Bits;
+import braid.tck.wire.ConstantNames;
+import java.util.List;
+
+/// The features that the device offers during one boot of the guest.
+///
+/// @param name for the reports
+record Offer(String name, long features) {
+  /// No version of the specification up to 1.4 defines it, so nobody may accept it.
+  static final long UNDEFINED = 1L << 45;
+
+  private static final long VHOST = Bits.PROTOCOL | Bits.LOG_ALL;
+
+  /// What even the least offer keeps, if the first has it.
+  private static final long REQUIRED = VHOST | Bits.VERSION_1 | Bits.ACCESS_PLATFORM | Bits.PACKED;
+
+  private static final long OFFLOADS =
+      Bits.CSUM
+          | Bits.GUEST_CSUM
+          | Bits.GUEST_TSO4
+          | Bits.GUEST_TSO6
+          | Bits.GUEST_ECN
+          | Bits.GUEST_UFO
+          | Bits.GUEST_USO4
+          | Bits.GUEST_USO6
+          | Bits.HOST_TSO4
+          | Bits.HOST_TSO6
+          | Bits.HOST_ECN
+          | Bits.HOST_UFO
+          | Bits.HOST_USO
+          | Bits.MRG_RXBUF
+          | Bits.GUEST_HDRLEN
+          | Bits.RSS
+          | Bits.CTRL_GUEST_OFFLOADS;
+
+  /// Returns the offers of a run in their order. Some of them may be equal.
+  ///
+  /// @param withdrawn features that no offer has; those that require them go too
+  static List<Offer> all(DriverJudge.Options options, long withdrawn) {
+    long most =
+        Bits.reduce(
+            (BackEnd.FEATURES | UNDEFINED)
+                & ~withdrawn
+                & ~(options.translated() ? 0 : Bits.ACCESS_PLATFORM)
+                & ~(options.offloads() ? 0 : OFFLOADS));
+    if ((most & Bits.CTRL_VQ) == 0) {
+      most &= ~(Bits.CTRL_RX_EXTRA | Bits.CTRL_GUEST_OFFLOADS);
+    }
+    long first = options.packed() ? most : most & ~Bits.PACKED;
+    return List.of(
+        new Offer("the first", first),
+        new Offer("without MRG_RXBUF", first & ~Bits.MRG_RXBUF),
+        new Offer("the least that a device may offer", first & REQUIRED),
+        new Offer("everything, with packed rings", most));
+  }
+
+  /// Whether a driver that accepted these features of this offer would accept the same of `other`.
+  boolean covers(Offer other, long accepted) {
+    // The legacy interface has only 32 feature bits.
+    long visible = (accepted & Bits.VERSION_1) == 0 ? 0xffff_ffffL : -1L;
+    return (accepted & ~other.features) == 0 && (other.features & ~features & visible) == 0;
+  }
+
+  /// Names the virtio features among these bits.
+  static String names(long features) {
+    return (features & ~VHOST) == 0 ? "no feature" : ConstantNames.features(features & ~VHOST);
+  }
+}

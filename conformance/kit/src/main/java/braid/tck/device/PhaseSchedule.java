@@ -1,0 +1,118 @@
+package braid.tck.device;
+
+import braid.tck.report.Case;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Which phases a run still has to go through, over all of its boots. The judging thread changes
+/// it, and any thread may call [#whyUndecided].
+final class PhaseSchedule {
+  static final String NOT_SELECTED = "not selected";
+
+  volatile Predicate<Case> selected = _ -> true;
+
+  /// The titles of the phases that are over with the current offer.
+  private final Set<String> done = new HashSet<>();
+
+  /// The titles of the failed phases that no further offer repeats.
+  private final Set<String> failed = new HashSet<>();
+
+  /// The rules of those phases, each with the test that has the finding.
+  private final Map<DriverRule, DriverRule> findings = new ConcurrentHashMap<>();
+
+  /// The tests whose phase has failed or was missed.
+  private final Map<DriverRule, String> undecided = new ConcurrentHashMap<>();
+
+  /// The test that has the finding of a basic phase with the current offer.
+  private @Nullable DriverRule basicFinding;
+
+  boolean isSelected(DriverRule rule) {
+    return selected.test(rule.shape());
+  }
+
+  /// Whether the wrap is the only selected phase, so that it may take any time.
+  boolean onlyWrapIsSelected(List<Phase> phases) {
+    return phases.stream()
+        .allMatch(
+            phase -> isSelected(phase.rule()) == (phase.rule() == DriverRule.RING_INDICES_WRAP));
+  }
+
+  /// Most tests have no phase of their own and watch all traffic. If only such tests are selected,
+  /// every phase runs, because any of them may provoke the fault.
+  private boolean isWanted(Phase phase, List<Phase> phases) {
+    List<DriverRule> active = phases.stream().map(Phase::rule).toList();
+    boolean watched =
+        Stream.of(DriverRule.values())
+            .filter(rule -> !active.contains(rule) && rule.dependsOnTraffic())
+            .anyMatch(this::isSelected);
+    boolean general = phase.rule() == DriverRule.THE_GUEST_KEEPS_ANSWERING;
+    return isSelected(phase.rule())
+        || (watched && (general || active.stream().noneMatch(this::isSelected)));
+  }
+
+  /// Returns the phases that are not over with the current offer.
+  List<Phase> remaining(List<Phase> phases) {
+    return phases.stream().filter(phase -> !done.contains(phase.title())).toList();
+  }
+
+  /// Returns why a phase does not run, or nothing if it does.
+  Optional<String> whySkipped(Phase phase, List<Phase> phases) {
+    if (!isWanted(phase, phases)) {
+      return Optional.of(NOT_SELECTED);
+    }
+    return Stream.concat(
+            Stream.ofNullable(basicFinding),
+            findings.entrySet().stream()
+                .filter(
+                    each ->
+                        phase.reliesOn(each.getKey())
+                            || (failed.contains(phase.title()) && each.getKey() == phase.rule()))
+                .map(Map.Entry::getValue))
+        .findFirst()
+        .map(PhaseSchedule::after);
+  }
+
+  static String after(DriverRule failed) {
+    return "not judged after the failure of '" + failed.sentence() + "'";
+  }
+
+  void done(Phase phase) {
+    done.add(phase.title());
+  }
+
+  /// Notes that a phase has failed.
+  ///
+  /// @param finding the test that reports it
+  void failed(Phase phase, DriverRule finding) {
+    undecided.putIfAbsent(phase.rule(), after(finding));
+    if (phase.isBasic()) {
+      basicFinding = finding;
+    } else {
+      failed.add(phase.title());
+      findings.put(phase.rule(), finding);
+    }
+  }
+
+  /// Notes that a phase of the first offer cannot run, since the run has ended.
+  void missed(Phase phase, String reason) {
+    undecided.putIfAbsent(phase.rule(), reason);
+  }
+
+  /// Returns why a test cannot pass although another of its phases did, or null.
+  @Nullable String whyUndecided(DriverRule rule) {
+    return undecided.get(rule);
+  }
+
+  /// Begins the phases again.
+  void nextOffer() {
+    done.clear();
+    basicFinding = null;
+  }
+}

@@ -1,0 +1,227 @@
+package braid.tck.device;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import braid.tck.driver.Setup;
+import braid.tck.program.BootPlan;
+import braid.tck.program.JudgedMachine.Step;
+import braid.tck.report.Findings;
+import braid.tck.report.Outcome;
+import braid.tck.report.Verdict;
+import braid.tck.wire.Bits;
+import braid.tck.wire.Packet;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A whole run on guests with planted faults: its boots, its offers and its evidence.
+@Tag("extended")
+class GuestRunTest {
+  private static final String ANSWERS = "the guest answers";
+  private static final String FLAGS = "unknown flags are ignored";
+  private static final String LENGTH = "a wrong length of headers is borne";
+  private static final String SHORT_FRAME = "a frame without a whole header";
+
+  @TempDir Path folder;
+  private ScriptedGuest guest;
+  private int patienceMillis = 10_000;
+  private Duration bootTime = Duration.ofMinutes(1);
+  private long withdrawn;
+  private boolean findsAddress = true;
+  private boolean managed = true;
+  private Findings findings;
+  private List<String> notes;
+
+  @BeforeEach
+  void makeGuest() {
+    guest = new ScriptedGuest(folder.resolve("s"));
+  }
+
+  /// Runs the tests that have one of these texts in their names.
+  private void run(String... tests) {
+    DriverJudge.Options options =
+        new DriverJudge.Options(
+            folder.resolve("s"), false, 0x0a09_0902, false, true, false, patienceMillis);
+    BootPlan plan = new BootPlan(managed ? guest : null, bootTime, true, withdrawn, findsAddress);
+    try (DriverJudge judge = new DriverJudge(options, plan)) {
+      judge.select(test -> Stream.of(tests).anyMatch(test.name()::contains));
+      if (!managed) {
+        guest.start(0);
+      }
+      notes = judge.run(_ -> {});
+      findings = judge.findings();
+    } finally {
+      guest.stop();
+    }
+  }
+
+  private Verdict verdict(String name) {
+    return findings.verdicts().stream()
+        .filter(each -> each.shape().name().equals(name))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private List<String> failed() {
+    return findings.verdicts().stream()
+        .filter(each -> !each.passed())
+        .map(each -> each.shape().name())
+        .toList();
+  }
+
+  @Test
+  void aGuestThatHasStoppedIsBootedAgainAndTheRunIsComplete() {
+    guest.endsAt = packet -> packet.flags() == 0xc0;
+    run(FLAGS, LENGTH);
+    assertThat(failed()).containsExactly(FLAGS);
+    assertThat(verdict(LENGTH).outcome()).isEqualTo(Outcome.KEPT);
+    assertThat(findings.gone()).isFalse();
+    assertThat(guest.offers).as("four offers, and one repeated boot").hasSize(5);
+    assertThat(verdict(FLAGS).detail())
+        .containsSubsequence(
+            "the machine has ended",
+            "expected: The driver must ignore flags",
+            "just before: the device set the undefined header flags",
+            "receive queue 0: 64 entries, available index",
+            "last events:",
+            "console: a line");
+  }
+
+  @Test
+  void aFrontEndThatDoesNotReturnEndsTheRunEarly() {
+    managed = false;
+    patienceMillis = 250;
+    guest.endsAt = packet -> packet.flags() == 0xc0;
+    run(FLAGS, LENGTH);
+    assertThat(failed()).containsExactly(FLAGS);
+    assertThat(verdict(LENGTH).leftOut()).isTrue();
+    assertThat(findings.gone()).isTrue();
+  }
+
+  @Test
+  void aFrontEndThatDoesNotReturnForAFurtherOfferIsNotBlamed() {
+    managed = false;
+    patienceMillis = 250;
+    run(ANSWERS);
+    assertThat(findings.clean()).isTrue();
+    assertThat(notes).hasSize(3).allMatch(note -> note.endsWith("the front-end did not return"));
+  }
+
+  @Test
+  void aFaultThatNeedsAnotherOfferIsFoundWithIt() {
+    guest.setup = Setup.SPLIT.may(Bits.MRG_RXBUF | Bits.GUEST_CSUM | Bits.GUEST_TSO4);
+    run(ANSWERS);
+    assertThat(failed()).containsExactly("buffers take large frames");
+    assertThat(verdict("buffers take large frames").detail())
+        .contains("has 2048 bytes and needs 65562", "offer: without MRG_RXBUF");
+  }
+
+  @Test
+  void offersThatCannotChangeWhatTheDriverAcceptsAreLeftOut() {
+    guest.setup = Setup.SPLIT;
+    withdrawn =
+        BootPlan.features(List.of("VIRTIO_F_RING_PACKED", "ctrl_vq", "STATUS", "GUEST_CSUM"));
+    run(ANSWERS);
+    assertThat(guest.offers).hasSize(1);
+    assertThat(guest.offers.getFirst() & (withdrawn | Bits.MQ | Bits.GUEST_TSO4)).isZero();
+    assertThatThrownBy(() -> BootPlan.features(List.of("VERSION_1")))
+        .hasMessageContaining("EVENT_IDX");
+  }
+
+  @Test
+  void aDriverMayDeclineAFurtherOffer() {
+    patienceMillis = 100;
+    guest.setup = Setup.SPLIT.must(Bits.MAC);
+    run(ANSWERS);
+    assertThat(findings.clean()).isTrue();
+    assertThat(notes).contains("the driver declined the offer 'the least that a device may offer'");
+  }
+
+  @Test
+  void aGuestThatCrashesInEveryBootEndsTheRunAtTheLimit() {
+    guest.endsInSecondStep = true;
+    run(
+        "ignored",
+        "borne",
+        "checksums place",
+        "merged",
+        "recovers",
+        "any order",
+        "indices wrap",
+        "a used",
+        "a frame without",
+        "beyond what came",
+        "used twice");
+    assertThat(guest.offers).hasSize(BootPlan.BOOTS_MAX);
+    assertThat(findings.gone()).isTrue();
+    assertThat(notes).contains("the run ended at its limit of 16 boots");
+    assertThat(failed()).contains(FLAGS);
+  }
+
+  @Test
+  void aPanicFailsAHostileCaseAndTheNextCaseGetsANewBoot() {
+    guest.panic = "the console reports a panic";
+    run(SHORT_FRAME, "a used id");
+    assertThat(failed()).containsExactly(SHORT_FRAME, "a used id that there is not");
+    assertThat(verdict(SHORT_FRAME).detail()).startsWith(guest.panic);
+    assertThat(findings.gone()).isFalse();
+  }
+
+  @Test
+  void silenceSkipsAHostileCase() {
+    patienceMillis = 100;
+    run(SHORT_FRAME);
+    assertThat(findings.clean()).isTrue();
+    assertThat(verdict(SHORT_FRAME).detail()).contains("fell silent");
+  }
+
+  @Test
+  void theTraceFailsAnEarlyNotification() {
+    guest.steps =
+        List.of(
+            new Step(Step.Kind.STATUS, 3),
+            new Step(Step.Kind.STATUS, 11),
+            new Step(Step.Kind.NOTIFICATION, 0),
+            new Step(Step.Kind.STATUS, 15));
+    run(ANSWERS);
+    assertThat(failed()).containsExactly("no notification comes before driver ok");
+  }
+
+  @Test
+  void aLegacyHeaderWithVersion1IsOneFinding() {
+    guest.setup = Setup.SPLIT.buffers(1524);
+    guest.sends =
+        packet -> Packet.read(Arrays.copyOfRange(packet.bytes(), 2, packet.bytes().length));
+    run("");
+    assertThat(failed()).containsExactly("packets begin with their header");
+    assertThat(verdict(failed().getFirst()).detail())
+        .startsWith("the header has 10 bytes and needs 12");
+    assertThat(findings.gone()).isTrue();
+  }
+
+  @Test
+  void anAnnouncedAddressIsTried() {
+    guest.address = 0x0a00_0002;
+    run(ANSWERS);
+    assertThat(verdict(ANSWERS).outcome()).isEqualTo(Outcome.KEPT);
+  }
+
+  @Test
+  void anAnnouncedAddressIsNamedWhenTheUserGaveAnother() {
+    guest.address = 0x0a00_0002;
+    findsAddress = false;
+    bootTime = Duration.ofSeconds(2);
+    run(ANSWERS);
+    assertThat(verdict(ANSWERS).detail())
+        .contains("announced 10.0.0.2, and the kit asked for 10.9.9.2");
+    assertThat(findings.gone()).isTrue();
+    assertThat(guest.offers).hasSize(1);
+  }
+}
