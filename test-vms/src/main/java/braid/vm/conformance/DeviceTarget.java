@@ -99,7 +99,7 @@ public enum DeviceTarget {
   /// @param name unique within the testbed
   abstract Running start(Testbed testbed, Namespace space, String name);
 
-  private static Subject subject(Path socket) {
+  static Subject subject(Path socket) {
     return new Subject(socket, PATIENCE_MILLIS, false);
   }
 

@@ -2,6 +2,7 @@ package braid.vm.conformance;
 
 import braid.tck.Conformance;
 import braid.tck.device.DriverJudge;
+import braid.tck.program.Restartable;
 import braid.tck.program.StartException;
 import braid.tck.report.Case;
 import braid.tck.report.Column;
@@ -9,6 +10,7 @@ import braid.tck.report.Findings;
 import braid.tck.report.HtmlReport;
 import braid.tck.report.JsonReport;
 import braid.tck.report.Matrix;
+import braid.tck.report.Subject;
 import braid.tck.report.Verdict;
 import braid.tck.run.DeviceRun;
 import braid.tck.run.DriverColumn;
@@ -26,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// `./dev conformance`: the kit on our device and our driver, or on others.
@@ -47,10 +50,18 @@ public final class Judgement {
   private final PrintStream out;
   private final Path logs;
 
+  /// Whether the targets are joined only by Unix sockets, so that they need no privilege.
+  private final boolean socketsOnly;
+
   /// A run that has not begun.
   ///
   /// @param logs where the targets' logs go
   public Judgement(PrintStream out, Path logs) {
+    this(out, logs, "sockets".equals(System.getenv("BRAID_WIRING")));
+  }
+
+  Judgement(PrintStream out, Path logs, boolean socketsOnly) {
+    this.socketsOnly = socketsOnly;
     this.out = out;
     this.logs = logs;
   }
@@ -145,7 +156,14 @@ public final class Judgement {
   }
 
   /// Judges targets, one after the other.
+  ///
+  /// @throws TestbedException if a target cannot work on this machine
   public Matrix judge(List<DeviceTarget> devices, List<DriverTarget> drivers, List<Case> cases) {
+    if (socketsOnly) {
+      refuseOthersThanOurs(devices, drivers);
+      out.println(
+          "No privilege is used: the node's NIC is a socket, and the driver runs without a TAP.");
+    }
     List<Column> columns = new ArrayList<>();
     for (DeviceTarget target : devices) {
       columns.add(told(device(target, cases)));
@@ -160,6 +178,22 @@ public final class Judgement {
       }
     }
     return matrix;
+  }
+
+  private static void refuseOthersThanOurs(List<DeviceTarget> devices, List<DriverTarget> drivers) {
+    List<String> others =
+        Stream.concat(
+                devices.stream().map(target -> "device:" + target.name()),
+                drivers.stream().map(target -> "driver:" + target.name()))
+            .map(name -> name.toLowerCase(Locale.ROOT))
+            .filter(name -> !name.endsWith(":braid"))
+            .toList();
+    if (!others.isEmpty()) {
+      throw new TestbedException(
+          String.join(", ", others)
+              + " cannot run without namespaces, TUN and io_uring."
+              + " './dev conformance' judges device:braid and driver:braid here");
+    }
   }
 
   private Column told(Column column) {
@@ -182,24 +216,36 @@ public final class Judgement {
 
   private Column device(DeviceTarget target, List<Case> cases) {
     out.println(target + " as a device:");
-    try (Testbed testbed = Testbed.open(logs.resolve("device-" + target.name()))) {
-      StartedTarget program = new StartedTarget(target, testbed);
-      DeviceRun run = new DeviceRun(program.subject(), cases, program, Guest.BOOT);
-      run.run(_ -> {});
-      return new Column(target.toString(), true, run.findings(), run.notes());
+    Path log = logs.resolve("device-" + target.name());
+    if (socketsOnly) {
+      try (UnprivilegedNode node = new UnprivilegedNode(log)) {
+        return device(target, node.subject(), node.program(), cases);
+      }
     }
+    try (Testbed testbed = Testbed.open(log)) {
+      StartedTarget program = new StartedTarget(target, testbed);
+      return device(target, program.subject(), program, cases);
+    }
+  }
+
+  private static Column device(
+      DeviceTarget target, Subject subject, Restartable program, List<Case> cases) {
+    DeviceRun run = new DeviceRun(subject, cases, program, Guest.BOOT);
+    run.run(_ -> {});
+    return new Column(target.toString(), true, run.findings(), run.notes());
   }
 
   /// Twice: with split rings and all offloads, then with packed rings and none.
   private Column driver(DriverTarget target) {
-    out.println(target + " as a driver:");
+    out.println((socketsOnly ? "braid" : target) + " as a driver:");
     Map<String, Verdict> merged = new LinkedHashMap<>();
     List<String> notes = new ArrayList<>();
     for (boolean packed : new boolean[] {false, true}) {
       driver(target, packed, merged, notes);
     }
     List<Verdict> verdicts = List.copyOf(merged.values());
-    return DriverColumn.of(target.toString(), new Findings(verdicts, 0, false), notes);
+    String name = socketsOnly ? "braid's driver" : target.toString();
+    return DriverColumn.of(name, new Findings(verdicts, 0, false), notes);
   }
 
   private void driver(
@@ -213,20 +259,31 @@ public final class Judgement {
             socket, false, GUEST_ADDRESS, packed, !packed, target.translated(), PATIENCE_MILLIS);
     try (DriverJudge judge = new DriverJudge(options)) {
       // Ends first: a front-end that ends properly stops its rings.
-      try (Testbed testbed = Testbed.open(log)) {
-        Runnable more = target.start(testbed, socket, packed);
-        if (judge.reaches(Guest.BOOT.toMillis())) {
-          judge.judge(_ -> {});
-          more.run();
-          if (!packed) {
-            judge.misbehave(_ -> {});
-          }
-        } else {
-          notes.add("the guest did not answer with " + (packed ? "packed" : "split") + " rings");
+      if (socketsOnly) {
+        try (InProcessGuest _ = InProcessGuest.start(socket, GUEST_ADDRESS)) {
+          runPhases(judge, packed, () -> {}, notes);
+        }
+      } else {
+        try (Testbed testbed = Testbed.open(log)) {
+          runPhases(judge, packed, target.start(testbed, socket, packed), notes);
         }
       }
       judge.refusals().forEach(why -> notes.add("the device refused something: " + why));
       judge.findings().verdicts().forEach(each -> merge(merged, each));
+    }
+  }
+
+  /// @param more has the guest send what the kit cannot ask for
+  private static void runPhases(
+      DriverJudge judge, boolean packed, Runnable more, List<String> notes) {
+    if (judge.reaches(Guest.BOOT.toMillis())) {
+      judge.judge(_ -> {});
+      more.run();
+      if (!packed) {
+        judge.misbehave(_ -> {});
+      }
+    } else {
+      notes.add("the guest did not answer with " + (packed ? "packed" : "split") + " rings");
     }
   }
 
