@@ -10,14 +10,18 @@ module braid.vm {
   requires braid.nic;
   requires transitive braid.tck;
   requires transitive tools.jackson.databind;
+  requires java.logging;
   requires org.slf4j;
 
   exports braid.vm;
+  exports braid.vm.cluster;
   exports braid.vm.conformance;
   exports braid.vm.demo;
   exports braid.vm.wiring to
       braid.bench;
 
+  opens braid.vm.demo to
+      info.picocli;
   opens braid.vm.interactive to
       info.picocli;
 }

@@ -2,25 +2,27 @@ package example;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.vm.Guest;
-import braid.vm.Testbed;
-import braid.vm.wiring.DefaultCluster;
-import braid.vm.wiring.Topology;
-import java.nio.file.Path;
+import braid.vm.cluster.ClusterFault;
+import braid.vm.cluster.ClusterGuest;
+import braid.vm.cluster.ClusterHost;
+import braid.vm.cluster.TestCluster;
 import org.junit.jupiter.api.Test;
 
 /// Boots a Linux guest on a cluster of three hosts, and pulls the cable of the guest's host.
 class CableTest {
   @Test
   void theGuestReachesTheGatewayWithoutItsHostsCable() {
-    try (Testbed testbed = Testbed.open(Path.of("target", "logs", "cable"))) {
-      DefaultCluster cluster = DefaultCluster.start(testbed, Topology.CLUSTER_SWITCH);
-      Guest guest = cluster.boot(cluster.alpha(), "10.77.0.2");
+    try (TestCluster cluster = TestCluster.start()) {
+      ClusterHost alpha = cluster.host("alpha");
+      alpha.braid("bond set all mode=balance-alb");
+      ClusterGuest guest = alpha.bootGuest();
 
-      cluster.lan().unplug(Topology.port(cluster.alpha()));
-      guest.pingUntilAnswered(Topology.GATEWAY);
-
-      assertThat(cluster.lender()).isIn("beta", "gamma");
+      try (ClusterFault _ = alpha.pullCable()) {
+        guest.pingUntilAnswered(cluster.gateway());
+        cluster.await("alpha's NIC to be given up", () -> !alpha.usableNics().contains("alpha"));
+        assertThat(alpha.usableNics()).containsExactly("beta", "gamma");
+      }
+      cluster.awaitAllNics();
     }
   }
 }

@@ -1,7 +1,11 @@
 package braid.vm;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +34,25 @@ public final class Agent {
   Agent(String name, OutputStream requests) {
     this.name = name;
     this.requests = requests;
+  }
+
+  /// Returns the agent behind a socket of QEMU, which a new thread reads until it is closed.
+  static Agent on(String name, SocketChannel channel) {
+    Agent agent = new Agent(name, Channels.newOutputStream(channel));
+    Thread.ofPlatform().daemon().name("agent of " + name).start(() -> agent.read(channel));
+    return agent;
+  }
+
+  private void read(SocketChannel channel) {
+    try (BufferedReader in =
+        new BufferedReader(
+            new InputStreamReader(Channels.newInputStream(channel), StandardCharsets.ISO_8859_1))) {
+      for (String line = in.readLine(); line != null; line = in.readLine()) {
+        take(line);
+      }
+    } catch (IOException e) {
+      // The machine is gone; waits for an answer have a time-out.
+    }
   }
 
   /// What a script did.

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 /// ended only by its own id.
 ///
 /// Inside `ip netns exec` the program replaces `ip`, so the id is the program's.
-public final class Child implements AutoCloseable {
+public final class Child implements Job {
   private static final Duration GRACE = Duration.ofSeconds(5);
 
   private final String name;
@@ -77,6 +77,7 @@ public final class Child implements AutoCloseable {
   }
 
   /// All of its output, line by line.
+  @Override
   public Console console() {
     return console;
   }
@@ -105,6 +106,7 @@ public final class Child implements AutoCloseable {
   ///
   /// @param timeout after which a [TestbedException] tells its last lines
   /// @return the exit status; 128 + n after signal n
+  @Override
   public int awaitExit(Duration timeout) {
     try {
       if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -124,6 +126,7 @@ public final class Child implements AutoCloseable {
   ///
   /// @param signal its name without SIG: STOP, CONT, USR1, HUP
   /// @throws TestbedException if the process is gone
+  @Override
   public void signal(String signal) {
     shell.run(List.of("kill", "-" + signal, Long.toString(pid())));
   }

@@ -1,18 +1,15 @@
 package braid.vm;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
-import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -37,8 +34,7 @@ public final class QemuVm implements Guest {
   private QemuVm(String name, Child process, Path agentSocket, Path qmpSocket) {
     this.process = process;
     this.agentChannel = connect(agentSocket);
-    this.agent = new Agent(name, Channels.newOutputStream(agentChannel));
-    Thread.ofPlatform().daemon().name("agent of " + name).start(this::readAgent);
+    this.agent = Agent.on(name, agentChannel);
     this.qmp = Qmp.on(connect(qmpSocket));
   }
 
@@ -66,35 +62,27 @@ public final class QemuVm implements Guest {
     return new Builder(name);
   }
 
-  private void readAgent() {
-    try (BufferedReader in =
-        new BufferedReader(
-            new InputStreamReader(
-                Channels.newInputStream(agentChannel), StandardCharsets.ISO_8859_1))) {
-      for (String line = in.readLine(); line != null; line = in.readLine()) {
-        agent.take(line);
-      }
-    } catch (IOException e) {
-      // The machine is gone; waits for an answer have a time-out.
-    }
+  private SocketChannel connect(Path socket) {
+    return connect(
+        socket,
+        process::alive,
+        problem ->
+            "%s: QEMU %s:%n%s"
+                .formatted(process.name(), problem, String.join("\n", process.console().tail(20))));
   }
 
-  private SocketChannel connect(Path socket) {
+  /// Connects to a socket as soon as QEMU has opened it.
+  ///
+  /// @param explain makes the error's message from a short problem, such as `ended`
+  static SocketChannel connect(Path socket, BooleanSupplier alive, UnaryOperator<String> explain) {
     Deadline deadline = Deadline.in(BOOT);
     while (true) {
       try {
-        SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
-        channel.connect(UnixDomainSocketAddress.of(socket));
-        return channel;
+        return SocketChannel.open(UnixDomainSocketAddress.of(socket));
       } catch (IOException e) {
-        if (!process.alive() || deadline.passed()) {
+        if (!alive.getAsBoolean() || deadline.passed()) {
           throw new TestbedException(
-              "%s: QEMU %s:%n%s"
-                  .formatted(
-                      process.name(),
-                      process.alive() ? "does not open " + socket : "ended",
-                      String.join("\n", process.console().tail(20))),
-              e);
+              explain.apply(alive.getAsBoolean() ? "does not open " + socket : "ended"), e);
         }
       }
       Deadline.pause(Duration.ofMillis(20));
@@ -314,20 +302,9 @@ public final class QemuVm implements Guest {
       Path agent = testbed.directory().resolve(name + ".agent");
       Path qmp = testbed.directory().resolve(name + ".qmp");
       List<String> command = new ArrayList<>(command());
-      command.addAll(
-          List.of(
-              "-display",
-              "none",
-              "-serial",
-              "stdio",
-              "-chardev",
-              "socket,id=agent,path=" + agent + ",server=on,wait=off",
-              "-device",
-              "virtio-serial-pci",
-              "-device",
-              "virtserialport,chardev=agent,name=braid.agent",
-              "-qmp",
-              "unix:" + qmp + ",server=on,wait=off"));
+      command.addAll(List.of("-display", "none", "-serial", "stdio"));
+      command.addAll(agentArguments(agent));
+      command.addAll(List.of("-qmp", "unix:" + qmp + ",server=on,wait=off"));
       command.addAll(scriptArguments(testbed));
       Child child = testbed.start(name, namespace, testbed.ahead(command));
       return testbed.own(new QemuVm(name, child, agent, qmp));
@@ -341,8 +318,20 @@ public final class QemuVm implements Guest {
     public TerminalVm startOnTerminal(Testbed testbed) {
       List<String> command = new ArrayList<>(kernelWord("braid.shell").command());
       command.addAll(scriptArguments(testbed));
+      Path agent = testbed.directory().resolve(name + ".agent");
+      command.addAll(agentArguments(agent));
       return TerminalVm.start(
-          testbed, name, namespace == null ? command : namespace.within(command));
+          testbed, name, namespace == null ? command : namespace.within(command), agent);
+    }
+
+    private static List<String> agentArguments(Path socket) {
+      return List.of(
+          "-chardev",
+          "socket,id=agent,path=" + socket + ",server=on,wait=off",
+          "-device",
+          "virtio-serial-pci,id=agent-bus",
+          "-device",
+          "virtserialport,bus=agent-bus.0,chardev=agent,name=braid.agent");
     }
 
     private List<String> scriptArguments(Testbed testbed) {

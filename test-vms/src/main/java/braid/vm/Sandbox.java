@@ -19,31 +19,37 @@ import org.jspecify.annotations.Nullable;
 /// One process, `sandbox.sh`, does both. For an ordinary user it holds a user namespace and a mount
 /// namespace, in which each command runs as root. The JVM stays outside, because a process with
 /// threads cannot enter a user namespace; so a test needs no special launcher. Process ids and the
-/// network namespace are the machine's.
+/// network namespace are the machine's. A testbed that needs no rights gets no namespace.
 ///
 /// Thread safe.
 final class Sandbox {
   private static @Nullable Sandbox current;
 
+  /// Replaced sandboxes, whose holders would end this JVM's processes if their input were closed.
+  private static final List<Sandbox> REPLACED = new ArrayList<>();
+
   /// Its input has to stay open as long as this JVM runs.
   private final Process holder;
 
-  private final boolean root;
+  private final boolean userNamespace;
 
   /// The name of an environment variable by which the holder finds this JVM's processes.
   private final String marker = "BRAID_TESTBED_" + UUID.randomUUID().toString().replace("-", "");
 
-  private Sandbox(String prefix) throws IOException {
-    root = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
+  private Sandbox(String prefix, boolean userNamespace) throws IOException {
+    this.userNamespace = userNamespace;
     // In a session of its own, it outlives a signal to the JVM's process group.
     List<String> command = new ArrayList<>(List.of("setsid"));
-    if (!root) {
+    if (userNamespace) {
       command.addAll(List.of("unshare", "--map-root-user", "--mount"));
     }
     command.addAll(List.of("sh", "-c", "eval \"$SCRIPT\"", "braid-sandbox"));
     command.addAll(
         List.of(
-            root ? "root" : "user", marker + "=1", prefix, System.getProperty("java.io.tmpdir")));
+            userNamespace ? "user" : "plain",
+            marker + "=1",
+            prefix,
+            System.getProperty("java.io.tmpdir")));
     ProcessBuilder builder = withSystemPath(command).redirectErrorStream(true);
     builder.environment().put("SCRIPT", script());
     holder = builder.start();
@@ -58,18 +64,23 @@ final class Sandbox {
 
   /// Starts this JVM's sandbox, unless it runs.
   ///
-  /// @param prefix of the names of all namespaces and directories of this JVM's testbeds
+  /// @param prefix     of the names of all namespaces and directories of this JVM's testbeds
+  /// @param privileged whether its processes need the rights of root
   /// @throws TestbedException if the machine forbids user namespaces
-  static synchronized void start(String prefix) throws IOException {
+  static synchronized void start(String prefix, boolean privileged) throws IOException {
+    boolean needed = privileged && !Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
     if (current == null || !current.holder.isAlive()) {
-      current = new Sandbox(prefix);
+      current = new Sandbox(prefix, needed);
+    } else if (needed && !current.userNamespace) {
+      REPLACED.add(current);
+      current = new Sandbox(prefix, true);
     }
   }
 
   /// The words before a command that make it run in the sandbox, under the same process id. There
-  /// are none for root, or before [#start].
+  /// are none without a user namespace, or before [#start].
   static synchronized List<String> entry() {
-    if (current == null || current.root) {
+    if (current == null || !current.userNamespace) {
       return List.of();
     }
     String pid = Long.toString(current.holder.pid());

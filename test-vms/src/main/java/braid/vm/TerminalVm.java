@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// A QEMU guest whose serial console is this program's terminal. Ctrl-C goes to the guest, and
 /// Ctrl-A X ends QEMU. [QemuVm.Builder#startOnTerminal] starts one. Thread safe.
@@ -19,13 +20,16 @@ public final class TerminalVm {
 
   private final Process qemu;
   private final Path log;
+  private final Path agentSocket;
+  private @Nullable Agent agent;
 
-  private TerminalVm(Process qemu, Path log) {
+  private TerminalVm(Process qemu, Path log, Path agentSocket) {
+    this.agentSocket = agentSocket;
     this.qemu = qemu;
     this.log = log;
   }
 
-  static TerminalVm start(Testbed testbed, String name, List<String> machine) {
+  static TerminalVm start(Testbed testbed, String name, List<String> machine, Path agentSocket) {
     Path log = testbed.logs().resolve(name + ".log").toAbsolutePath();
     List<String> command = new ArrayList<>(machine);
     String file = log.toString().replace(",", ",,");
@@ -33,12 +37,30 @@ public final class TerminalVm {
     command.addAll(List.of("-display", "none", "-serial", "chardev:terminal", "-mon", "terminal"));
     try {
       Files.writeString(log, "");
-      TerminalVm vm = new TerminalVm(testbed.process(command).inheritIO().start(), log);
+      TerminalVm vm =
+          new TerminalVm(testbed.process(command).inheritIO().start(), log, agentSocket);
       testbed.own(vm::stop);
       return vm;
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start " + name, e);
     }
+  }
+
+  /// Returns what runs commands in the guest, once that has started an agent.
+  ///
+  /// @throws TestbedException if QEMU has ended before it could be reached
+  public synchronized Agent agent() {
+    if (agent == null) {
+      agent =
+          Agent.on(
+              "the guest",
+              QemuVm.connect(
+                  agentSocket,
+                  this::alive,
+                  problem ->
+                      "QEMU could not run the guest: it " + problem + ". See its message above"));
+    }
+    return agent;
   }
 
   /// Returns whether QEMU still runs.

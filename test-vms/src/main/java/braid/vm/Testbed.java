@@ -67,11 +67,27 @@ public final class Testbed implements AutoCloseable {
   /// @return to be closed by the caller
   /// @throws TestbedException if this is not root, and the machine forbids user namespaces
   public static Testbed open(Path logs) {
+    return open(logs, true);
+  }
+
+  /// Opens a testbed that needs neither root nor a user namespace. It runs processes and QEMU
+  /// guests, but [#namespace] may fail.
+  ///
+  /// @param logs as for [#open(Path)]
+  /// @return to be closed by the caller
+  public static Testbed openUnprivileged(Path logs) {
+    return open(logs, false);
+  }
+
+  private static Testbed open(Path logs, boolean privileged) {
     try {
-      Sandbox.start(OURS);
+      Sandbox.start(OURS, privileged);
       Files.createDirectories(logs);
       Path directory = Files.createTempDirectory(OURS);
-      sweep(Files.getOwner(directory));
+      if (privileged) {
+        sweepNamespaces();
+      }
+      sweepDirectories(Files.getOwner(directory));
       return new Testbed(directory.getFileName().toString(), directory, logs);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot make the testbed's directories", e);
@@ -312,10 +328,9 @@ public final class Testbed implements AutoCloseable {
     }
   }
 
-  /// Removes leftovers of dead runs: namespaces (with their processes) and directories with the id
-  /// of a process that is gone. Another run may be removing the same ones, so failures are only
-  /// logged.
-  private static void sweep(UserPrincipal user) throws IOException {
+  /// Removes leftovers of dead runs: namespaces (with their processes) with the id of a process
+  /// that is gone. Another run may be removing the same ones, so failures are only logged.
+  private static void sweepNamespaces() {
     for (String line : run(List.of("ip", "netns", "list")).lines().toList()) {
       String name = line.split(" ", 2)[0];
       try {
@@ -326,6 +341,10 @@ public final class Testbed implements AutoCloseable {
         LoggerFactory.getLogger(Testbed.class).debug("cannot remove {}", name, e);
       }
     }
+  }
+
+  /// Removes this user's directories of dead runs in the same way.
+  private static void sweepDirectories(UserPrincipal user) throws IOException {
     try (Stream<Path> paths = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
       for (Path path : paths.filter(p -> orphan(p.getFileName().toString())).toList()) {
         try {

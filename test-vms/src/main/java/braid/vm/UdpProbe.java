@@ -4,8 +4,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Sends numbered UDP packets at a steady rate in both directions between a guest and a peer in a
@@ -54,9 +56,9 @@ public final class UdpProbe {
   }
 
   private final Place guest;
-  private final Child peer;
+  private final Job peer;
 
-  private UdpProbe(Place guest, Child peer) {
+  private UdpProbe(Place guest, Job peer) {
     this.guest = guest;
     this.peer = peer;
   }
@@ -133,26 +135,42 @@ public final class UdpProbe {
       String to,
       int port,
       int rate) {
-    String number = Integer.toString(port);
-    String pace = "rate=" + rate;
-    String gap = "gap=" + (testbed.measures() ? FINE_INTERVALS : INTERVALS) * 1000 / rate;
-    Child atPeer =
-        testbed.start(
-            name,
-            peer,
-            testbed.first(
-                List.of(
-                    GuestFiles.here().traffic().toString(),
-                    "udp",
-                    number,
-                    from,
-                    number,
-                    pace,
-                    gap)));
+    String program = GuestFiles.here().traffic().toString();
+    return start(
+        guest,
+        arguments -> testbed.start(name, peer, testbed.first(words(program, arguments))),
+        new Traffic.Flow(from, to, port, rate, 0),
+        testbed.measures() ? FINE_INTERVALS : INTERVALS);
+  }
+
+  /// Starts both ends, with a peer that may be anywhere.
+  ///
+  /// @param peer starts a command where `traffic` is on the PATH, as on a test cluster's LAN client
+  /// @param rate packets a second each way, 1 to 1000
+  public static UdpProbe start(
+      Guest guest, Function<String[], Job> peer, String from, String to, int port, int rate) {
+    return start(
+        new InGuest(guest, port),
+        arguments -> peer.apply(words("traffic", arguments).toArray(String[]::new)),
+        new Traffic.Flow(from, to, port, rate, 0),
+        INTERVALS);
+  }
+
+  /// @param peer      starts the traffic program with these arguments
+  /// @param intervals a time without a packet is recorded if it is longer than this many
+  private static UdpProbe start(
+      Place guest, Function<String, Job> peer, Traffic.Flow flow, double intervals) {
+    String settings =
+        flow.port() + " rate=" + flow.rate() + " gap=" + intervals * 1000 / flow.rate();
+    Job atPeer = peer.apply("udp " + flow.port() + " " + flow.guestAddress() + " " + settings);
     // Before that a signal would end it.
     atPeer.console().await(LISTENING, MINUTE);
-    guest.start(String.join(" ", "udp", number, to, number, pace, gap));
+    guest.start("udp " + flow.port() + " " + flow.peerAddress() + " " + settings);
     return new UdpProbe(guest, atPeer);
+  }
+
+  private static List<String> words(String program, String arguments) {
+    return Stream.concat(Stream.of(program), Stream.of(arguments.split(" ", -1))).toList();
   }
 
   private record InGuest(Guest vm, String program, String files) implements Place {

@@ -1,7 +1,7 @@
 # The process behind Sandbox.java. It waits for the end of its input, which comes when the JVM ends
 # in any way, and then removes what that JVM's testbeds have left.
-# Arguments: 'root' or 'user'; the entry in the environment of their processes; the prefix of their
-# namespaces and directories; the parent of those directories.
+# Arguments: 'user' in a user namespace, or 'plain'; the entry in the environment of their processes;
+# the prefix of their namespaces and directories; the parent of those directories.
 # shellcheck shell=sh
 mode=$1 marker=$2 prefix=$3 parent=$4
 trap '' HUP INT TERM PIPE
@@ -23,7 +23,7 @@ processes() {
   namespaces | xargs -r -n 1 ip netns pids
 }
 
-[ "$mode" = root ] || (private_run) || exit
+[ "$mode" = plain ] || (private_run) || exit
 echo ready
 exec >/dev/null 2>&1
 read -r _
@@ -39,4 +39,4 @@ for signal in TERM KILL KILL KILL; do
   sleep 0.5
 done
 namespaces | xargs -r -n 1 ip netns delete
-find -H "$parent" -maxdepth 1 -name "$prefix*" -user 0 -exec rm -rf --one-file-system {} +
+find -H "$parent" -maxdepth 1 -name "$prefix*" -user "$(id -u)" -exec rm -rf --one-file-system {} +

@@ -187,9 +187,6 @@ public final class DefaultCluster {
 
   /// Boots a host after [#powerOff], and waits until its node serves.
   public void powerOn(Machine host) {
-    // The kernel has dropped the default route with the link, and the node finds its NIC by it.
-    host.network().ip("link", "set", topology.lanNic(), "up");
-    host.network().ip("route", "replace", "default", "via", Topology.GATEWAY);
     host.powerOn();
   }
 

@@ -1,5 +1,6 @@
 package braid.vm.wiring;
 
+import braid.vm.Accelerator;
 import braid.vm.AppDisk;
 import braid.vm.Console;
 import braid.vm.Guest;
@@ -8,12 +9,13 @@ import braid.vm.Nic;
 import braid.vm.QemuVm;
 import braid.vm.Testbed;
 import braid.vm.TestbedException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Braid's front-end in the small QEMU guest, on a host of a [DefaultCluster]. That guest has no
 /// systemd, so this class does what `braid guest enable` and its unit do: it writes the
@@ -55,27 +57,60 @@ public final class FrontEndVm {
 
   /// The same for another guest, which the host must have.
   public static Definition define(String guest, Machine host, String... options) {
-    String command =
-        "braid guest-config %s --ssi --format qemu --memory 512M --no-kvm --qemu %s %s"
-            .formatted(guest, GuestFiles.here().qemu10(), String.join(" ", options));
-    String arguments =
-        host.run(command.strip())
-            .lines()
-            .filter(line -> line.startsWith("-"))
-            .collect(Collectors.joining(" "))
-            // QEMU runs outside the host's mount namespace.
-            .replace("path=/run/", "path=" + host.file("/run") + "/");
-    Matcher mac = MAC.matcher(arguments);
-    if (!mac.find()) {
-      throw new TestbedException("'" + command + "' printed no device: " + arguments);
-    }
-    QemuVm.Builder machine =
-        QemuVm.builder(guest)
-            .braid(AppDisk.braid())
-            .definition(WORD_GAP.splitAsStream(arguments).toList());
-    Definition definition = new Definition(machine, mac.group(1), true);
+    List<String> command = host.inside("env");
+    command.addAll(configCommand(guest, 512));
+    Stream.of(options).flatMap(WORD_GAP::splitAsStream).forEach(command::add);
+    Definition definition = define(guest, Testbed.run(command), host.file("/run"));
     definition.transparent = List.of(options).contains("--transparent");
     return definition;
+  }
+
+  /// Returns the command that prints a guest's definition on its host. The caller may add options.
+  public static List<String> configCommand(String guest, int mebibytes) {
+    List<String> command = new ArrayList<>(List.of("braid", "guest-config", guest, "--ssi"));
+    command.addAll(List.of("--format", "qemu", "--memory", mebibytes + "M", "--no-kvm"));
+    command.addAll(List.of("--qemu", GuestFiles.here().qemu10().toString()));
+    return command;
+  }
+
+  /// Defines a machine by the output of [#configCommand].
+  ///
+  /// @param name of the machine and of its log
+  /// @param run  the host's /run, as QEMU reaches it from outside the host's mount namespace
+  public static Definition define(String name, String printed, Path run) {
+    List<String> arguments = qemuArguments(printed, run);
+    Matcher mac = MAC.matcher(String.join(" ", arguments));
+    if (!mac.find()) {
+      throw new TestbedException("'braid guest-config' printed no device: " + printed);
+    }
+    QemuVm.Builder machine = QemuVm.builder(name).braid(AppDisk.braid()).definition(arguments);
+    return new Definition(machine, mac.group(1), true);
+  }
+
+  /// Returns QEMU's arguments in the output of [#configCommand].
+  ///
+  /// @param run as for [#define(String, String, Path)]
+  public static List<String> qemuArguments(String printed, Path run) {
+    return printed
+        .lines()
+        .filter(line -> line.startsWith("-"))
+        .flatMap(WORD_GAP::splitAsStream)
+        .map(word -> word.replace("path=/run/", "path=" + run + "/"))
+        .toList();
+  }
+
+  /// Saves a third of the processor time that one of our guests needs to start under emulation.
+  public static QemuVm.Builder quickBoot(QemuVm.Builder machine) {
+    if (Accelerator.current() == Accelerator.KVM) {
+      return machine;
+    }
+    return machine
+        // QEMU emulates the string and vector instructions of newer processors slowly.
+        .more("-cpu", "Westmere,+rdrand,+x2apic")
+        // With randomised addresses QEMU would translate the libraries again for each process.
+        .kernelWord("norandmaps init_on_alloc=0 cryptomgr.notests rodata=off")
+        // The kernel puts this into the environment of init.
+        .kernelWord("BRAID_JAVA_OPTIONS=\"-XX:TieredStopAtLevel=1 -XX:-UsePerfData\"");
   }
 
   /// Defines a machine for the same guest without an IOMMU, so that the kernel drives its device.
@@ -135,7 +170,8 @@ public final class FrontEndVm {
     }
 
     /// Returns the machine for use without an agent. It starts the engine, which logs to
-    /// `/tmp/braid.log`, and gives `ssi0` an address. If the engine ends first, it prints that log.
+    /// `/tmp/braid.log`, and gives `ssi0` an address. It prints each failover, and that log if
+    /// the engine ends first.
     ///
     /// @param address on the LAN, without a prefix length
     /// @param then    a script that it runs once the gateway answers
@@ -145,7 +181,7 @@ public final class FrontEndVm {
               + """
               sh /run/engine 2>&1 | tee /tmp/braid.log | {
                 grep -qE '%s'
-                cat <&3 >/dev/null &
+                grep -o 'ssi0: .* -> .*' <&3 &
                 ip address add %s/24 dev ssi0 || exec cat /tmp/braid.log
                 ip link set ssi0 up
                 until ping -c 1 -W 1 %s >/dev/null 2>&1; do sleep 0.1; done

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -71,6 +72,9 @@ public final class Machine {
 
   private @Nullable Child node;
   private int starts;
+
+  /// The routes that the kernel dropped with the links, each as arguments of `ip`.
+  private List<List<String>> lostRoutes = List.of();
 
   /// Makes a host with a loopback interface and no configuration.
   public Machine(Testbed testbed, String name) {
@@ -183,16 +187,47 @@ public final class Machine {
 
   /// Loses power: its NICs lose their links first, so that no peer is told of the node's end.
   public void powerOff() {
+    if (lostRoutes.isEmpty()) {
+      lostRoutes = Stream.of("-4", "-6").flatMap(this::addedRoutes).toList();
+    }
+    // A boot would give the interfaces their IPv6 addresses again.
+    String _ = shell("f=/proc/sys/net/ipv6/conf/all/keep_addr_on_down; [ ! -e $f ] || echo 1 >$f");
     setNics("down");
     node().kill();
     String _ = run("rm -rf /run/braid");
   }
 
+  /// The commands that restore the routes which the kernel has not made itself. Those without a
+  /// gateway come first, because the others may need them.
+  private Stream<List<String>> addedRoutes(String family) {
+    return network
+        .ip("-oneline", family, "route", "show", "table", "all")
+        .lines()
+        .filter(route -> !route.contains(" proto kernel ") && !route.contains(" proto ra "))
+        .sorted(Comparator.comparing(route -> route.contains(" via ")))
+        .map(route -> family + " route replace " + route.replaceAll("\\\\| linkdown", ""))
+        .map(command -> List.of(command.strip().split("\\s+", -1)));
+  }
+
   /// Boots after [#powerOff] with the NICs that it has now, and waits until the node serves.
   public void powerOn() {
-    setNics("up");
+    connectNics();
     startNode();
     awaitNode();
+  }
+
+  /// Does the part of [#powerOn] before the node: the NICs get their links and their routes.
+  public void connectNics() {
+    setNics("up");
+    String links = "\n" + network.ip("-brief", "link");
+    for (List<String> route : lostRoutes) {
+      int device = route.indexOf("dev") + 1;
+      if (device == 0
+          || Stream.of(" ", "@").anyMatch(end -> links.contains("\n" + route.get(device) + end))) {
+        network.ip(route.toArray(String[]::new));
+      }
+    }
+    lostRoutes = List.of();
   }
 
   private void setNics(String state) {
@@ -238,14 +273,27 @@ public final class Machine {
 
   /// Bytes that an interface has sent since it was made.
   public long sentBytes(String interfaceName) {
-    String table = run("cat /proc/net/dev");
-    Matcher sent =
-        Pattern.compile(
-                "(?m)^\\s*" + Pattern.quote(interfaceName) + ":(?:\\s*\\d+\\s){8}\\s*(\\d+)")
-            .matcher(table);
-    if (!sent.find()) {
+    return interfaceCounter(interfaceName, 8);
+  }
+
+  /// Returns the bytes that an interface has received since it was made.
+  public long receivedBytes(String interfaceName) {
+    return interfaceCounter(interfaceName, 0);
+  }
+
+  /// It starts no process, so that the counters of several hosts can be read at nearly one time.
+  private long interfaceCounter(String interfaceName, int column) {
+    String table;
+    try {
+      table = Files.readString(Path.of("/proc/" + init.pid() + "/net/dev"));
+    } catch (IOException e) {
+      throw new TestbedException("cannot read the counters of " + name, e);
+    }
+    Matcher row =
+        Pattern.compile("(?m)^\\s*" + Pattern.quote(interfaceName) + ":(.*)").matcher(table);
+    if (!row.find()) {
       throw new TestbedException(name + " has no " + interfaceName + ":\n" + table);
     }
-    return Long.parseLong(sent.group(1));
+    return Long.parseLong(row.group(1).strip().split("\\s+", -1)[column]);
   }
 }

@@ -1,0 +1,61 @@
+package braid.vm.cluster;
+
+import braid.vm.Guest;
+import braid.vm.Nic;
+import braid.vm.QemuVm;
+import braid.vm.Testbed;
+import braid.vm.UmlVm;
+import braid.vm.exec.GuestLauncher;
+import braid.vm.exec.HostFiles;
+import braid.vm.exec.StreamPorts;
+import braid.vm.wiring.FrontEndVm;
+import java.nio.file.Path;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+
+/// Boots a machine as a host's guest `vm1`, and waits for it.
+///
+/// @param address that the guest gets on the LAN
+record GuestBoot(Testbed testbed, ClusterHost host, String address) {
+  private String name() {
+    return host.name() + "-guest";
+  }
+
+  ClusterGuest stock(ClusterWiring wiring) {
+    JsonNode device = host.ask("status").required("guests").required(0);
+    Path socket = host.file(device.required("socket").stringValue());
+    if (wiring == ClusterWiring.NAMESPACES) {
+      UmlVm vm =
+          UmlVm.start(testbed, new UmlVm.Options(name(), 256, List.of(socket), address + "/24"));
+      vm.awaitReady(Guest.BOOT);
+      return new ClusterGuest(
+          name(), address, vm, new GuestLauncher(vm.agent(), new HostFiles(testbed.directory())));
+    }
+    // User-mode Linux needs ptrace and executable shared memory, which a container may forbid.
+    StreamPorts ports = new StreamPorts(testbed, name());
+    QemuVm vm =
+        FrontEndVm.quickBoot(QemuVm.builder(name()))
+            .memory(SocketRig.STOCK_MEBIBYTES)
+            .nic(new Nic.VhostUser(socket, device.required("mac").stringValue()))
+            .address(address + "/24")
+            .more(ports.qemuArguments())
+            .start(testbed);
+    vm.awaitReady(Computer.PATIENCE);
+    return new ClusterGuest(name(), address, vm, new GuestLauncher(vm.agent(), ports));
+  }
+
+  /// @param options of `braid guest-config --ssi`
+  ClusterGuest frontEnd(String... options) {
+    List<String> command = FrontEndVm.configCommand("vm1", 512);
+    command.addAll(List.of(options));
+    String printed =
+        host.checked(String.join(" ", command), host.run(command.toArray(String[]::new)));
+    FrontEndVm.Definition definition = FrontEndVm.define(name(), printed, host.file("/run"));
+    StreamPorts ports = new StreamPorts(testbed, name());
+    FrontEndVm.quickBoot(definition.machine()).processors(2).more(ports.qemuArguments());
+    FrontEndVm frontEnd = definition.start(testbed);
+    frontEnd.connect(address);
+    QemuVm vm = frontEnd.vm();
+    return new ClusterGuest(name(), address, vm, new GuestLauncher(vm.agent(), ports));
+  }
+}

@@ -1,0 +1,63 @@
+package braid.vm.cluster;
+
+import braid.vm.Child;
+import braid.vm.Namespace;
+import braid.vm.TestbedException;
+import java.nio.file.Path;
+import java.util.List;
+
+/// What differs between the [ClusterWiring]s. The nodes serve when a rig has been made.
+interface Rig {
+  List<String> HOSTS = List.of("alpha", "beta", "gamma");
+
+  /// The first three bytes of each address on the LAN.
+  String NETWORK = "10.77.0.";
+
+  /// Returns the hosts, in the order of [#HOSTS].
+  List<Chassis> hosts();
+
+  /// Returns the gateway, once it runs.
+  LanClient gateway();
+
+  /// Connects a further computer to the LAN.
+  LanClient addClient(String name, String address);
+
+  /// Returns the error for something that only the other wiring has.
+  static TestbedException needsNamespaces(String what) {
+    return new TestbedException(
+        what + " needs the wiring 'namespaces', and this cluster is wired with sockets");
+  }
+
+  /// One host and its cables. Each change is followed by its opposite, never by itself.
+  interface Chassis {
+    /// Returns the command line, for the testbed, that runs a command on this host.
+    List<String> enter(List<String> command);
+
+    Path file(String path);
+
+    Path controlSocket();
+
+    Namespace network();
+
+    Child node();
+
+    /// Starts the node, and waits until it serves.
+    void startNode();
+
+    void setCable(boolean plugged);
+
+    void setPortSilent(boolean silent);
+
+    void setClusterLinkSilent(boolean silent);
+
+    /// Cuts the power, which ends the node, or restores it without starting the node.
+    void setPower(boolean on);
+
+    /// Limits the LAN port in each direction; 0 lifts the limit.
+    void limitPort(int megabits);
+
+    long sentBytes();
+
+    long receivedBytes();
+  }
+}

@@ -1,0 +1,77 @@
+package braid.vm.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import braid.vm.Testbed;
+import braid.vm.cluster.ClusterFault.Kind;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Random;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// The test cluster without any privilege.
+@Tag("real")
+@Tag("sockets")
+@Tag("long")
+@Tag("clusters")
+class SocketClusterTest extends ClusterContract {
+  @Override
+  ClusterWiring wiring() {
+    return ClusterWiring.SOCKETS;
+  }
+
+  @Test
+  void whatItLacksIsRefusedByName() {
+    List<ThrowingCallable> calls =
+        List.of(
+            alpha::address,
+            alpha::network,
+            cluster.gateway()::network,
+            () -> alpha.run("ip", "link"),
+            () -> alpha.braid("doctor"),
+            () -> alpha.inject(Kind.CLUSTER_LINK_SILENT));
+    calls.forEach(call -> assertThatThrownBy(call).hasMessageContaining("wiring 'namespaces'"));
+  }
+
+  @Test
+  void itsNodesUseOnlyLoopback() {
+    String pid = "pid=" + alpha.node().pid() + ",";
+    assertThat(Testbed.run(List.of("ss", "-Hanptuw")).lines().filter(line -> line.contains(pid)))
+        .isNotEmpty()
+        .allSatisfy(line -> assertThat(line.split("\\s+")[4]).matches("(\\[::ffff:)?127\\..*"));
+  }
+
+  @Test
+  void aLargeFileGoesThroughAGuest() {
+    byte[] file = new byte[3_000_000];
+    new Random(2).nextBytes(file);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+    assertThat(guest.exec(List.of("cat"), new ByteArrayInputStream(file), out, out)).isZero();
+    assertThat(out.toByteArray()).isEqualTo(file);
+  }
+
+  @Test
+  void anInterruptEndsTheProgramInTheGuest() throws InterruptedException {
+    OutputStream none = OutputStream.nullOutputStream();
+    Thread caller =
+        Thread.ofPlatform()
+            .uncaughtExceptionHandler((_, _) -> {})
+            .start(
+                () ->
+                    guest.exec(
+                        List.of("sleep", "7777"), InputStream.nullInputStream(), none, none));
+    cluster.await("the program", () -> guest.check("ps").contains("sleep 7777"));
+
+    caller.interrupt();
+    caller.join();
+
+    cluster.await("its end", () -> !guest.check("ps").contains("sleep 7777"));
+  }
+}
