@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 /// Follows the failovers that a guest logs, and prints them on a timeline in their true order with
 /// the demo's own steps. One thread.
 final class FailoverLog {
-  private static final Duration WAIT = Duration.ofSeconds(90);
+  private static final Duration WAIT = Duration.ofMinutes(3);
   private static final Duration POLL = Duration.ofMillis(5);
   private static final Pattern CHANGE = Pattern.compile("ssi0: (\\S+) -> (\\S+) .*");
   private static final Pattern SILENCE = Pattern.compile("silence ([0-9.]+) ms");
@@ -70,7 +70,7 @@ final class FailoverLog {
   /// Waits until the guest uses one of `members`.
   ///
   /// @return that member
-  /// @throws TestbedException after 90 s, with the end of the guest's log
+  /// @throws TestbedException after three minutes, with the end of the guest's log
   String await(String... members) {
     Deadline deadline = Deadline.in(WAIT);
     while (!List.of(members).contains(active())) {

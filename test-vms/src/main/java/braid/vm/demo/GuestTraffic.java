@@ -1,9 +1,9 @@
 package braid.vm.demo;
 
-import braid.vm.Child;
 import braid.vm.Deadline;
 import braid.vm.Guest;
 import braid.vm.GuestFiles;
+import braid.vm.Job;
 import braid.vm.Namespace;
 import braid.vm.ReportLine;
 import braid.vm.TcpReport;
@@ -11,14 +11,18 @@ import braid.vm.Testbed;
 import braid.vm.TestbedException;
 import braid.vm.Traffic;
 import braid.vm.UdpProbe;
+import braid.vm.cluster.ClusterGuest;
+import braid.vm.cluster.LanClient;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /// Traffic between a guest and the peer in a LAN: numbered UDP packets and a TCP stream, each way.
 /// All marks are taken at the peer, so that asking does not disturb the emulated guest.
 final class GuestTraffic {
-  private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final Duration STANDSTILL = Duration.ofMinutes(2);
   private static final Pattern PROGRESS = Pattern.compile("^progress ");
   private static final int UDP_PORT = 5000;
@@ -39,8 +43,8 @@ final class GuestTraffic {
 
   private final Guest vm;
   private final UdpProbe udp;
-  private final Child tcpSend;
-  private final Child tcpReceive;
+  private final Job tcpSend;
+  private final Job tcpReceive;
 
   /// Begins, and returns when both TCP streams carry data.
   ///
@@ -49,42 +53,46 @@ final class GuestTraffic {
   /// @param lan    with [Scene#PEER]
   /// @param rate   UDP packets a second, and kB/s of TCP
   GuestTraffic(Testbed testbed, String prefix, Guest vm, Namespace lan, int rate) {
-    long bytesPerSecond = rate * 1000L;
-    this.vm = vm;
-    String traffic = GuestFiles.here().traffic().toString();
-    tcpReceive =
-        testbed.start(
-            prefix + "peer-tcp-receive", lan, List.of(traffic, "tcp-receive", port(TO_PEER_PORT)));
-    tcpReceive.console().await(Pattern.compile("^listening"), MINUTE);
-    inGuest("tcp-receive %d".formatted(TO_GUEST_PORT), "tcp-receive");
-    vm.check("until grep -q listening /tmp/tcp-receive.log; do sleep 0.1; done");
-    inGuest(
-        "tcp-send %s %d 1000000000000 %d %s"
-            .formatted(Scene.PEER, TO_PEER_PORT, bytesPerSecond, GUEST_SEED),
-        "tcp-send");
-    // Nothing floods the guest before it has connected. A JVM that has just started under emulation
-    // may take a fifth of what is sent, and connect(2) gives up when three ARP answers are lost.
-    tcpReceive.console().await(PROGRESS, MINUTE);
-    tcpSend =
-        testbed.start(
-            prefix + "peer-tcp-send",
-            lan,
-            List.of(
-                traffic,
-                "tcp-send",
-                Scene.GUEST,
-                port(TO_GUEST_PORT),
-                "1000000000000",
-                Long.toString(bytesPerSecond),
-                PEER_SEED));
-    tcpSend.console().await(PROGRESS, MINUTE);
-    udp =
-        UdpProbe.start(
-            testbed, prefix + "peer-udp", vm, lan, Scene.GUEST, Scene.PEER, UDP_PORT, rate);
+    this(
+        vm,
+        rate,
+        (log, arguments) -> testbed.start(prefix + log, lan, withProgram(arguments)),
+        () ->
+            UdpProbe.start(
+                testbed, prefix + "peer-udp", vm, lan, Scene.GUEST, Scene.PEER, UDP_PORT, rate));
   }
 
-  private static String port(int number) {
-    return Integer.toString(number);
+  /// Begins between alpha's guest and the gateway of a test cluster.
+  GuestTraffic(ClusterGuest guest, LanClient gateway, int rate) {
+    this(
+        guest.vm(),
+        rate,
+        (_, arguments) -> gateway.start(("traffic " + arguments).split(" ", -1)),
+        () -> UdpProbe.start(guest.vm(), gateway::start, Scene.GUEST, Scene.PEER, UDP_PORT, rate));
+  }
+
+  /// @param peer starts the traffic program there, given the name of a log and the arguments
+  private GuestTraffic(
+      Guest vm, int rate, BiFunction<String, String, Job> peer, Supplier<UdpProbe> probe) {
+    this.vm = vm;
+    String send = "tcp-send %s %d 1000000000000 " + rate * 1000L + " %s";
+    tcpReceive = peer.apply("peer-tcp-receive", "tcp-receive " + TO_PEER_PORT);
+    tcpReceive.console().await(Pattern.compile("^listening"), STANDSTILL);
+    inGuest("tcp-receive " + TO_GUEST_PORT, "tcp-receive");
+    vm.check("until grep -q listening /tmp/tcp-receive.log; do sleep 0.1; done");
+    inGuest(send.formatted(Scene.PEER, TO_PEER_PORT, GUEST_SEED), "tcp-send");
+    // Nothing floods the guest before it has connected. A JVM that has just started under emulation
+    // may take a fifth of what is sent, and connect(2) gives up when three ARP answers are lost.
+    tcpReceive.console().await(PROGRESS, STANDSTILL);
+    tcpSend = peer.apply("peer-tcp-send", send.formatted(Scene.GUEST, TO_GUEST_PORT, PEER_SEED));
+    tcpSend.console().await(PROGRESS, STANDSTILL);
+    udp = probe.get();
+  }
+
+  private static List<String> withProgram(String arguments) {
+    List<String> command = new ArrayList<>(List.of(GuestFiles.here().traffic().toString()));
+    command.addAll(List.of(arguments.split(" ", -1)));
+    return command;
   }
 
   private void inGuest(String arguments, String name) {
@@ -144,8 +152,8 @@ final class GuestTraffic {
   List<Stream> endTcp() {
     vm.check("kill -TERM $(cat /tmp/tcp-send.pid)");
     tcpSend.signal("TERM");
-    tcpSend.awaitExit(MINUTE);
-    tcpReceive.awaitExit(MINUTE);
+    tcpSend.awaitExit(STANDSTILL);
+    tcpReceive.awaitExit(STANDSTILL);
     return List.of(
         stream("guest to LAN", inGuest("tcp-send"), TcpReport.parse(tcpReceive.console().lines())),
         stream("LAN to guest", TcpReport.parse(tcpSend.console().lines()), inGuest("tcp-receive")));

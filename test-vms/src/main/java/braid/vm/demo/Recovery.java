@@ -37,21 +37,28 @@ record Recovery(List<UdpProbe.Mark> from, List<UdpProbe.Mark> to) {
   static Recovery await(Supplier<List<UdpProbe.Mark>> marks) {
     List<UdpProbe.Mark> from = marks.get();
     Deadline deadline = Deadline.in(PATIENCE);
+    long slowest = 0;
     while (true) {
       Deadline.pause(POLL);
       Recovery recovery = new Recovery(from, marks.get());
-      if (IntStream.range(0, from.size()).allMatch(recovery::complete)) {
+      long packets =
+          IntStream.range(0, from.size()).mapToLong(recovery::packets).min().orElseThrow();
+      if (packets >= PACKETS) {
         return recovery;
       }
-      if (deadline.passed()) {
+      if (packets > slowest) {
+        slowest = packets;
+        deadline = Deadline.in(PATIENCE);
+      } else if (deadline.passed()) {
         throw new TestbedException("the traffic does not go on: " + recovery);
       }
     }
   }
 
-  private boolean complete(int flow) {
-    return to.get(flow).out() - from.get(flow).out() >= PACKETS
-        && to.get(flow).in() - from.get(flow).in() >= PACKETS;
+  /// The packets of a flow's slower direction.
+  private long packets(int flow) {
+    return Math.min(
+        to.get(flow).out() - from.get(flow).out(), to.get(flow).in() - from.get(flow).in());
   }
 
   /// Reads the result from the reports of the flows, in the order of their marks.

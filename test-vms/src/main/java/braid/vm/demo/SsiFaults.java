@@ -1,15 +1,15 @@
 package braid.vm.demo;
 
 import braid.vm.Console;
-import braid.vm.Lan;
 import braid.vm.Traffic;
 import braid.vm.UdpProbe;
-import braid.vm.wiring.DefaultCluster;
-import braid.vm.wiring.Machine;
-import braid.vm.wiring.Topology;
+import braid.vm.cluster.ClusterFault;
+import braid.vm.cluster.ClusterHost;
+import braid.vm.cluster.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// The faults of the demo `ssi`, under a guest on alpha. Each hits the NIC that the guest uses.
 /// The guest must log each move, and its traffic must go on after each fault and each repair.
@@ -31,12 +31,12 @@ final class SsiFaults {
   /// For the LAN to follow a move.
   private static final Duration SETTLE = Duration.ofMillis(500);
 
-  private final DefaultCluster cluster;
+  private final TestCluster cluster;
   private final FailoverLog log;
   private final GuestTraffic traffic;
   private final List<FaultWindow> windows = new ArrayList<>();
 
-  SsiFaults(DefaultCluster cluster, FailoverLog log, GuestTraffic traffic) {
+  SsiFaults(TestCluster cluster, FailoverLog log, GuestTraffic traffic) {
     this.cluster = cluster;
     this.log = log;
     this.traffic = traffic;
@@ -44,55 +44,61 @@ final class SsiFaults {
 
   /// Makes each fault happen once, and repairs it.
   void round() {
-    Machine alpha = cluster.alpha();
-    Lan lan = cluster.lan();
-    String port = Topology.port(alpha);
+    ClusterHost alpha = cluster.host("alpha");
+    log.await(nic(alpha));
     UdpProbe.Mark calm = traffic.mark();
     log.pause(Duration.ofSeconds(1));
     windows.add(new FaultWindow(FLOOR.name, 0, calm, traffic.mark(), traffic.awaitRecovery()));
 
-    Machine _ = fault(SILENT, alpha, "alpha's switch port drops all frames", () -> lan.block(port));
-    repair(SILENT, "the port forwards again", () -> lan.unblock(port), List.of(alpha));
+    // On a busy machine the bond may have left alpha's NIC for a moment.
+    log.await(nic(alpha));
+    ClusterFault silent = fault(SILENT, "alpha's switch port drops all frames", alpha::silencePort);
+    repair(SILENT, "the port forwards again", silent, List.of(alpha));
 
-    Machine lender = fault(CABLE, alpha, "alpha's cable is pulled", () -> lan.unplug(port));
-    Machine _ =
-        fault(DEATH, lender, lender.name() + " loses power too", () -> cluster.powerOff(lender));
-    repair(DEATH, lender.name() + " boots again", () -> cluster.powerOn(lender), cluster.others());
-    repair(CABLE, "alpha's cable is back", () -> lan.plug(port), List.of(alpha));
-    cluster.awaitAllMembers();
+    ClusterFault cable = fault(CABLE, "alpha's cable is pulled", alpha::pullCable);
+    List<ClusterHost> others = healthyHosts();
+    String active = log.await(nics(others));
+    ClusterHost lender = cluster.host(active.substring(0, active.indexOf('/')));
+    ClusterFault death = fault(DEATH, lender + " loses power too", lender::powerOff);
+    repair(DEATH, lender + " boots again", death, others);
+    repair(CABLE, "alpha's cable is back", cable, List.of(alpha));
+    cluster.awaitAllNics();
   }
 
-  /// @return the host whose NIC the guest uses afterwards
-  private Machine fault(Title title, Machine victim, String what, Runnable fault) {
+  private ClusterFault fault(Title title, String what, Supplier<ClusterFault> inject) {
     UdpProbe.Mark before = traffic.mark();
-    Console node = cluster.alpha().node().console();
+    Console node = cluster.host("alpha").node().console();
     int firstLine = node.mark();
     log.say("fault", what);
-    fault.run();
-    List<Machine> others = cluster.hosts().stream().filter(host -> !host.equals(victim)).toList();
-    awaitNicOf(others);
-    // The node's bond detects the fault, so its log has the time that this took.
-    List<String> logged = node.tail(node.mark() - firstLine);
-    close(title.name, before, FailoverLog.silenceMillis(String.join("\n", logged)));
-    String active = log.await(nics(others));
-    return others.stream().filter(host -> nic(host).equals(active)).findFirst().orElseThrow();
+    ClusterFault fault = inject.get();
+    awaitNicOf(healthyHosts());
+    String logged = String.join("\n", node.tail(node.mark() - firstLine));
+    // The guest's bond logs a silence only if it has found the fault itself. Otherwise the node has
+    // told it, and the node's log has the time.
+    double silence = log.silenceMillis();
+    close(title.name, before, silence > 0 ? silence : FailoverLog.silenceMillis(logged));
+    return fault;
+  }
+
+  private List<ClusterHost> healthyHosts() {
+    return cluster.hosts().stream().filter(host -> host.faults().isEmpty()).toList();
   }
 
   /// @param expected the hosts of which the guest must use one afterwards
-  private void repair(Title title, String what, Runnable repair, List<Machine> expected) {
+  private void repair(Title title, String what, ClusterFault fault, List<ClusterHost> expected) {
     UdpProbe.Mark before = traffic.mark();
     log.say("repair", what);
-    repair.run();
+    fault.close();
     awaitNicOf(expected);
     close("fail-back from " + title.name, before, 0);
   }
 
-  private void awaitNicOf(List<Machine> hosts) {
+  private void awaitNicOf(List<ClusterHost> hosts) {
     log.await(nics(hosts));
     log.pause(SETTLE);
   }
 
-  private static String[] nics(List<Machine> hosts) {
+  private static String[] nics(List<ClusterHost> hosts) {
     return hosts.stream().map(SsiFaults::nic).toArray(String[]::new);
   }
 
@@ -101,7 +107,7 @@ final class SsiFaults {
         new FaultWindow(name, detectionMillis, before, traffic.mark(), traffic.awaitRecovery()));
   }
 
-  private static String nic(Machine host) {
+  private static String nic(ClusterHost host) {
     return host.name() + "/lan";
   }
 

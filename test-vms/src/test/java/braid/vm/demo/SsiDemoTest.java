@@ -3,6 +3,7 @@ package braid.vm.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.vm.FaultAssertions;
+import braid.vm.cluster.ClusterWiring;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,10 +13,24 @@ import tools.jackson.databind.JsonNode;
 @Tag("real")
 class SsiDemoTest {
   @Test
-  void theGuestListsThreeNicsAndKeepsItsConnectionsThroughEachFault() {
-    JsonNode result =
-        new SsiDemo(System.out, SsiDemo.Extent.SHORT).run(Path.of("target", "logs", "ssi-demo"));
+  void theGuestPoolsThreeNicsAndKeepsItsConnectionsThroughEachFault() {
+    assertPasses(SsiDemo.Extent.SHORT, ClusterWiring.NAMESPACES);
+  }
 
+  @Test
+  @Tag("long")
+  void withOneDeviceTheHostDecides() {
+    assertPasses(SsiDemo.Extent.ONE_DEVICE, ClusterWiring.NAMESPACES);
+  }
+
+  static void assertPasses(SsiDemo.Extent extent, ClusterWiring wiring) {
+    Path logs = Path.of("target", "logs", "ssi-demo-" + wiring + (extent.perNic() ? "" : "-one"));
+    JsonNode result = new SsiDemo(System.out, extent, wiring).run(logs);
+
+    if (extent.perNic()) {
+      assertThat(result.requiredAt("/pooling/least_share").doubleValue())
+          .isGreaterThanOrEqualTo(0.1);
+    }
     assertThat(result.required("nics_listed").booleanValue()).isTrue();
     assertThat(result.requiredAt("/tcp/sha256_equal").booleanValue()).isTrue();
     assertThat(result.requiredAt("/tcp/bytes").longValue()).isGreaterThan(2_000_000);

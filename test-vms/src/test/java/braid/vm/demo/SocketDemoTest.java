@@ -1,0 +1,21 @@
+package braid.vm.demo;
+
+import braid.vm.cluster.ClusterWiring;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// The default demo without any privilege, with the checks of [SsiDemoTest].
+@Tag("real")
+@Tag("sockets")
+class SocketDemoTest {
+  @Test
+  void theGuestPoolsThreeNicsAndKeepsItsConnectionsThroughEachFault() {
+    SsiDemoTest.assertPasses(SsiDemo.Extent.SHORT, ClusterWiring.SOCKETS);
+  }
+
+  @Test
+  @Tag("long")
+  void withOneDeviceTheHostDecides() {
+    SsiDemoTest.assertPasses(SsiDemo.Extent.ONE_DEVICE, ClusterWiring.SOCKETS);
+  }
+}
