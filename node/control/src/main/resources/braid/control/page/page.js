@@ -106,7 +106,7 @@ function plots() {
         time: Date.parse(each.time),
         says: `${clock(each.time)} ${each.bond}: ${each.from} → ${each.to || "others"}${each.count > 1 ? `, ${each.count} times` : ""}`,
       }));
-    say(svg.nextSibling, `peak ${plot(svg, series, marks, now)}`);
+    say(svg.nextSibling, plot(svg, series, marks, now));
   }
 }
 

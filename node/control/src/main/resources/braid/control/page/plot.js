@@ -1,7 +1,7 @@
-// The last hour of a guest or NIC: out above the line, in below it, failovers across both.
+// The past of a guest or NIC, for as long as there is data: out above the line, in below it, failovers across both.
 
-const SAMPLES = 720;
-const HOUR = 3600e3;
+const SAMPLE_MS = 5000;
+const LEAST_SAMPLES = 12; // one minute
 const LEAST = 10; // kbit/s; less is a flat line
 const SVG = "http://www.w3.org/2000/svg";
 
@@ -21,7 +21,7 @@ export function rate(bits) {
   return `${value.toFixed(digits)} ${["", "kbit/s", "Mbit/s", "Gbit/s"][step]}`;
 }
 
-// Draws it, and returns its peak in words. past: {out, in}, kbit/s every 5 s, the newest last. failovers: [{time, says}], time in ms.
+// Draws it, and returns its peak and its span in words. past: {out, in}, kbit/s every 5 s, the newest last. failovers: [{time, says}], time in ms.
 export function plot(svg, past, failovers, now) {
   const width = Math.max(60, svg.clientWidth);
   const height = 28;
@@ -29,20 +29,20 @@ export function plot(svg, past, failovers, now) {
   const peaks = [past.out, past.in].map((values) => Math.max(LEAST / 2, ...values));
   const scale = (height - 6) / (peaks[0] + peaks[1]);
   const middle = Math.round(3 + peaks[0] * scale);
+  const samples = Math.max(LEAST_SAMPLES, past.out.length);
+  const span = `${Math.round((samples * SAMPLE_MS) / 60e3)} min`;
   const area = (values, side) => {
-    const first = SAMPLES - values.length;
+    const left = (i) => Math.floor(((samples - values.length + i) * width) / samples);
     const tops = new Array(width).fill(0);
+    // A pixel shows the highest of its samples, and a sample may be many pixels wide.
     values.forEach((value, i) => {
-      const x = Math.min(width - 1, Math.floor(((first + i) * width) / SAMPLES));
-      tops[x] = Math.max(tops[x], value);
+      for (let x = left(i); x < Math.max(left(i) + 1, left(i + 1)); x++) tops[x] = Math.max(tops[x], value);
     });
-    // Where a sample is wider than a pixel, it fills those up to the next.
-    const begin = Math.floor((first * width) / SAMPLES);
     const line = tops.map((top, x) => `L${x} ${(middle - side * top * scale).toFixed(1)}`);
-    return `M${begin} ${middle}${line.slice(begin).join("")}L${width} ${middle}Z`;
+    return `M${left(0)} ${middle}${line.slice(left(0)).join("")}L${width} ${middle}Z`;
   };
   const marks = failovers
-    .map((each) => ({ ...each, x: width * (1 - (now - each.time) / HOUR) }))
+    .map((each) => ({ ...each, x: width * (1 - (now - each.time) / (samples * SAMPLE_MS)) }))
     .filter((each) => each.x >= 0)
     .map((each) => {
       const x = Math.min(width - 4, Math.max(4, each.x)).toFixed(1);
@@ -54,7 +54,7 @@ export function plot(svg, past, failovers, now) {
   const peak = (values) => rate(1000 * Math.max(0, ...values));
   svg.setAttribute(
     "aria-label",
-    `last hour: at most ${peak(past.out)} out and ${peak(past.in)} in, ${marks.length} failovers`,
+    `last ${span}: at most ${peak(past.out)} out and ${peak(past.in)} in, ${marks.length} failovers`,
   );
   svg.replaceChildren(
     element("path", { class: "axis", d: `M0 ${middle}H${width}` }),
@@ -62,5 +62,5 @@ export function plot(svg, past, failovers, now) {
     element("path", { class: "in", d: area(past.in, -1) }),
     ...marks,
   );
-  return peak([...past.out, ...past.in]);
+  return `peak ${peak([...past.out, ...past.in])} in ${span}`;
 }

@@ -132,6 +132,43 @@ class PageBrowserTest {
     assertThat(browser.complaints()).isEmpty();
   }
 
+  @Test
+  void aPlotSpansTheTimeThatItHasDataFor() {
+    browser.look(1300, 900, false);
+    browser.open(server.url());
+    String drawTwoMinutes =
+        """
+        import("./plot.js").then(({ plot, element }) => {
+          const svg = document.body.appendChild(element("svg", { class: "plot" }));
+          const flat = new Array(24).fill(1000);
+          const says = plot(svg, { out: flat, in: flat }, [{ time: 0, says: "" }], 60e3);
+          const share = (part) => svg.querySelector(part).getBBox().x / svg.clientWidth;
+          const heights = new Set(svg.querySelector(".out").getAttribute("d").match(/ [0-9]+\\.[0-9]/g));
+          return [says, share(".out").toFixed(1), share(".failover").toFixed(1), heights.size].join();
+        })
+        """;
+    assertThat(browser.value(drawTwoMinutes).stringValue())
+        .isEqualTo("peak 1.00 Mbit/s in 2 min,0.0,0.5,1");
+  }
+
+  @Test
+  void aMembersUsualNameStaysOnOneLine() {
+    browser.look(1300, 900, false);
+    browser.open(server.url());
+    browser.await("document.querySelector('.members tbody th') !== null");
+    String lines =
+        """
+        (() => {
+          const cell = document.querySelector(".members tbody th");
+          cell.textContent = "gamma/lan";
+          const text = document.createRange();
+          text.selectNodeContents(cell);
+          return text.getClientRects().length;
+        })()
+        """;
+    assertThat(browser.value(lines).intValue()).isEqualTo(1);
+  }
+
   private static String quoted() {
     return "'" + HOSTILE + "'";
   }
