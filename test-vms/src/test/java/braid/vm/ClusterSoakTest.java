@@ -7,7 +7,8 @@ import braid.vm.demo.ClusterSoak;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The soak `cluster` in small: enough to keep it working. Only the long one (`./dev soak cluster`)
 /// shows whether memory stays flat.
@@ -15,12 +16,13 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 @Tag("clusters")
 class ClusterSoakTest {
-  @Test
-  void nothingIsLostBetweenTheFaults() throws IOException {
-    Path logs = Path.of("target", "logs", "cluster-soak");
+  @ParameterizedTest
+  @ValueSource(strings = {"balance-alb", "active-backup", "flowlet"})
+  void nothingIsLostBetweenTheFaults(String mode) throws IOException {
+    Path logs = Path.of("target", "logs", "cluster-soak-" + mode);
     ClusterSoak.Result result =
         ClusterSoak.run(
-            logs, System.out, new SoakOptions(20, 4), new ClusterSoak.Setup(true, false));
+            logs, System.out, new SoakOptions(20, 4), new ClusterSoak.Setup(true, false), mode);
     System.out.println(result.summary());
     assertThat(result.faults()).isEmpty();
     assertThat(result.steps()).isGreaterThan(2);

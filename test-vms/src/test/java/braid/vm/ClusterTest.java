@@ -22,13 +22,14 @@ class ClusterTest {
         new ClusterDemo(System.out, ClusterDemo.Extent.SHORT)
             .run(Path.of("target", "logs", "cluster"));
 
+    assertThat(result.required("ok").booleanValue()).isTrue();
     assertThat(result.path("tcp").path("sha256_equal").booleanValue(false)).isTrue();
     assertThat(figure(result, "16 flows over 3, least uplink's share"))
         .as("part of the guest's bytes that each of three uplinks carried at least")
         .isGreaterThan(0.1);
     assertThat(Path.of(result.required("chart").stringValue()))
         .content()
-        .contains("a's NIC", "b's NIC", "c's NIC", "a's cable is pulled");
+        .contains("alpha's NIC", "beta's NIC", "gamma's NIC", "alpha's cable is pulled");
     List<JsonNode> faults = result.path("faults").valueStream().toList();
     assertThat(faults.stream().map(fault -> fault.path("name").stringValue("")))
         .containsExactly(

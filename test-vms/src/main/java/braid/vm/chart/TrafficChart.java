@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 public final class TrafficChart {
   private static final List<String> COLOURS = List.of("#1b6ca8", "#e08e2b", "#7a9e3f", "#8a6fae");
   private static final int LEFT = 80;
-  private static final int RIGHT = 630;
+  private static final int RIGHT = 615;
   private static final int TOP = 62;
   private static final int BOTTOM = 212;
   private static final int TICK_SECONDS = 5;

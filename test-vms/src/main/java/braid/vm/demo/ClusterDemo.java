@@ -2,15 +2,22 @@ package braid.vm.demo;
 
 import braid.vm.Deadline;
 import braid.vm.Environment;
+import braid.vm.Guest;
 import braid.vm.Iperf;
 import braid.vm.ProcessorTime;
 import braid.vm.ResultFile;
 import braid.vm.TcpReport;
 import braid.vm.Testbed;
-import braid.vm.TestbedException;
 import braid.vm.Traffic;
 import braid.vm.UdpProbe;
 import braid.vm.UmlVm;
+import braid.vm.cluster.ClusterFault;
+import braid.vm.cluster.ClusterFault.Kind;
+import braid.vm.cluster.ClusterGuest;
+import braid.vm.cluster.ClusterHost;
+import braid.vm.cluster.ClusterWiring;
+import braid.vm.cluster.LanClient;
+import braid.vm.cluster.TestCluster;
 import braid.vm.wiring.TcpTransfer;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -19,23 +26,27 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.IntStream;
+import java.util.Map;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The demo `cluster`: three nodes with one shaped uplink each, and an unmodified guest on the
-/// first, whose one NIC is all three. It shows how fast that NIC is, and what the guest notices
-/// when uplinks, nodes and networks fail.
+/// The demo `cluster`: three hosts with one slow LAN port each, and an unmodified guest on alpha,
+/// whose bond pools them after the quick start's command. It shows how fast the guest's one NIC is,
+/// and what the guest notices when ports, nodes and networks fail.
 ///
 /// Throughput is measured first, without other traffic. Then four UDP probes and a TCP connection
-/// run during all faults. The probes are different flows, so together they use all uplinks; the
-/// outage is the longest time in which no packet that was sent by one of them arrived, in either
-/// direction.
+/// run during all faults. The outage is the longest time in which no packet that was sent by one of
+/// the probes arrived, in either direction.
 public final class ClusterDemo {
+  /// The arguments of the quick start's command that turns pooling on.
+  static final String POOL = "bond set all mode=balance-alb --save";
+
   private static final int TRIES = 3;
   private static final double SHARE_MIN = 0.1;
   private static final int NODES = 3;
@@ -45,7 +56,6 @@ public final class ClusterDemo {
   private static final int PROBE_RATE = 250;
   private static final int FIRST_PORT = 5400;
   private static final long TCP_BYTES_PER_SECOND = 1_000_000;
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final Duration SETTLE = Duration.ofMillis(1500);
 
   /// The part of the line rate that TCP's payload can be at an MTU of 1500: 1448 of 1514 bytes.
@@ -86,6 +96,12 @@ public final class ClusterDemo {
   private final List<FaultWindow> windows = new ArrayList<>();
   private final List<UdpProbe> probes = new ArrayList<>();
 
+  /// The names that the faults have had in JSON since the first release, by their titles.
+  private final Map<String, String> jsonNames = new LinkedHashMap<>();
+
+  /// Whether each port has carried its part of the guest's flows.
+  private boolean pooled;
+
   /// A demo that has not run.
   ///
   /// @param extent how much of it
@@ -103,33 +119,36 @@ public final class ClusterDemo {
     if (extent.whole) {
       aggregated(logs.resolve("lacp"));
     }
-    try (Testbed testbed = Testbed.open(logs)) {
-      say("start", "three nodes, uplinks of " + RATE_MBIT + " Mbit/s each, a LAN with a peer");
-      ClusterScene scene =
-          ClusterScene.start(
-              testbed, new ClusterScene.Settings("", NODES, RATE_MBIT, bondKeys(), true, false));
-      UmlVm guest = scene.guest();
+    say(
+        "start",
+        "three hosts with the packaged configuration, and ports of " + RATE_MBIT + " Mbit/s");
+    try (TestCluster cluster =
+        TestCluster.builder().wiring(ClusterWiring.NAMESPACES).logs(logs).start()) {
+      cluster.limitPorts(RATE_MBIT);
+      ClusterHost alpha = cluster.host("alpha");
+      ClusterGuest guest = alpha.bootGuest();
       say("guest", "user-mode Linux with its stock driver is up, load " + Environment.load());
-      scene.awaitMembers(NODES);
-      scene.braid(0, "nics").lines().forEach(line -> say("nics", line));
-      throughput(testbed, scene, guest);
+      say("alpha#", "braid " + POOL);
+      String _ = alpha.braid(POOL);
+      alpha.braid("nics").lines().forEach(line -> say("nics", line));
+      throughput(cluster, guest.vm());
       Path chart = logs.resolve("traffic.svg");
-      Files.writeString(chart, new PoolingRun(scene, timeline, NODES, RATE_MBIT).run(guest));
-      TcpTransfer transfer = TcpTransfer.start(testbed, scene.lan(), guest, TCP_BYTES_PER_SECOND);
+      Files.writeString(chart, new PoolingRun(cluster, timeline, RATE_MBIT).run(guest.vm()));
+      LanClient gateway = cluster.gateway();
+      TcpTransfer transfer =
+          TcpTransfer.start(cluster.testbed(), gateway.network(), guest.vm(), TCP_BYTES_PER_SECOND);
       for (int i = 0; i < PROBES; i++) {
         probes.add(
             UdpProbe.start(
-                testbed,
-                "udp-" + i,
-                guest,
-                scene.lan().namespace(),
-                Scene.GUEST,
-                Scene.PEER,
+                guest.vm(),
+                gateway::start,
+                guest.address(),
+                gateway.address(),
                 FIRST_PORT + i,
                 PROBE_RATE));
       }
       Deadline.pause(SETTLE);
-      faults(scene);
+      faults(cluster);
       List<Traffic.Reports> reports = probes.stream().map(UdpProbe::finish).toList();
       ObjectNode result = report(reports, transfer.end());
       out.println("The chart of each host's traffic is in " + chart + ".");
@@ -139,15 +158,10 @@ public final class ClusterDemo {
     }
   }
 
-  /// Slower checks than the defaults: a probe of a saturated uplink waits behind up to 25 ms of
-  /// data, and here five busy programs share two processors.
-  private static String bondKeys() {
-    return "mode: flowlet, ccm: 10ms, hold-max: 1s, arp-interval: 30ms, arp-target: " + Scene.PEER;
-  }
-
   // Throughput
 
   /// On a cluster of its own, because the uplinks end in another kind of switch.
+  @SuppressWarnings("deprecation") // A test cluster has no switch that aggregates links.
   private void aggregated(Path logs) {
     try (Testbed testbed = Testbed.open(logs)) {
       say("start", "three nodes whose uplinks are one aggregated link (LACP) of a Linux bond");
@@ -167,165 +181,148 @@ public final class ClusterDemo {
     }
   }
 
-  private void throughput(Testbed testbed, ClusterScene scene, UmlVm guest) {
-    Iperf.serve(testbed, scene.lan().namespace());
+  private void throughput(TestCluster cluster, Guest guest) {
+    String peer = cluster.gateway().address();
     say(
         "warm up",
-        "16 flows over " + NODES + " for " + extent.warmUp + " s: the nodes' programs run cold");
-    Iperf.run(guest, Scene.PEER, 16, extent.warmUp, false);
+        "16 flows for " + extent.warmUp + " s, because the nodes' code is not compiled yet");
+    Iperf.run(guest, peer, 16, extent.warmUp, false);
     int seconds = extent.seconds;
-    List<String> uplinks = new ArrayList<>();
-    for (int n = 1; n <= NODES; n++) {
-      uplinks.add(ClusterScene.uplink(n - 1));
-      if (n < NODES && !extent.whole) {
-        continue;
-      }
-      scene.members(uplinks);
-      scene.awaitMembers(n);
-      // On a busy machine a member may fall out as the flows begin. Without a pause they stay where
-      // they went, so that in the short demo it would seem unused.
-      int tries = extent.whole ? 1 : TRIES;
-      Iperf.Result result;
-      double least;
-      do {
-        long[] before = sent(scene);
-        result = Iperf.run(guest, Scene.PEER, 16, seconds, false);
-        least = leastShare(before, sent(scene));
-        tries--;
-      } while (tries > 0 && least < SHARE_MIN);
+    for (int n = 1; n < NODES && extent.whole; n++) {
+      List<ClusterFault> drained =
+          cluster.hosts().stream().skip(n).map(host -> host.inject(Kind.NIC_DRAINED)).toList();
+      ExpectedNics.await(cluster);
+      Iperf.Result result = Iperf.run(guest, peer, 16, seconds, false);
       figure("16 flows over " + n + ", of the line rate", result.total() / RATE_MBIT, 0.94 * n);
-      if (n == NODES) {
-        figure("16 flows over " + n + ", Jain's fairness", result.fairness(), 0.95);
-        figure("16 flows over " + n + ", least uplink's share", least, 0.75 / n);
-      }
+      drained.forEach(ClusterFault::close);
     }
+    allPorts(cluster, guest);
     if (!extent.whole) {
       return;
     }
-    Iperf.Result four = Iperf.run(guest, Scene.PEER, 4, seconds, false);
+    Iperf.Result four = Iperf.run(guest, peer, 4, seconds, false);
     figure("4 flows over 3, of the line rate", four.total() / RATE_MBIT, 0.85 * NODES);
-    Iperf.Result one = Iperf.run(guest, Scene.PEER, 1, seconds, false);
+    Iperf.Result one = Iperf.run(guest, peer, 1, seconds, false);
     figure("1 flow over 3, of the line rate", one.total() / RATE_MBIT, 0.94);
-    Iperf.Result back = Iperf.run(guest, Scene.PEER, 16, seconds, true);
+    Iperf.Result back = Iperf.run(guest, peer, 16, seconds, true);
     // One host sends to one MAC.
     figure("16 flows to the guest from 1 host, of the line rate", back.total() / RATE_MBIT, 0);
-    // Only now: then a silent uplink is noticed later, because less data comes by each.
-    scene.braid(0, "bond", "set", "ssi", "receive-balance=on");
-    LanHosts hosts = new LanHosts(testbed, scene.lan(), LAN_HOSTS);
-    Iperf.Result _ = hosts.send(guest, 1); // now the guest has asked for each, and each for it
-    Iperf.Result all = hosts.send(guest, seconds);
+    List<String> clients =
+        Stream.generate(cluster::addClient).limit(LAN_HOSTS).map(LanClient::address).toList();
+    Iperf.Result _ = Iperf.fromAll(guest, clients, 1); // Now they know each other's addresses.
     figure(
         LAN_HOSTS + " flows to the guest from " + LAN_HOSTS + " hosts, of the line rate",
-        all.total() / RATE_MBIT,
+        Iperf.fromAll(guest, clients, seconds).total() / RATE_MBIT,
         0.94 * NODES);
-    scene.braid(0, "bond", "set", "ssi", "receive-balance=off");
   }
 
-  private static long[] sent(ClusterScene scene) {
-    return IntStream.range(0, NODES).mapToLong(scene::sent).toArray();
-  }
-
-  /// The part of all bytes that went through the uplink with the fewest.
-  private static double leastShare(long[] before, long[] after) {
-    long[] bytes = IntStream.range(0, NODES).mapToLong(i -> after[i] - before[i]).toArray();
-    return (double) Arrays.stream(bytes).min().orElseThrow() / Arrays.stream(bytes).sum();
+  /// On a busy machine a member may fall out as the flows begin, so this tries more than once.
+  private void allPorts(TestCluster cluster, Guest guest) {
+    int tries = TRIES;
+    Iperf.Result result;
+    double least;
+    do {
+      cluster.awaitAllNics();
+      PortMeter meter = new PortMeter(cluster.hosts(), Duration.ofDays(1));
+      result = Iperf.run(guest, cluster.gateway().address(), 16, extent.seconds, false);
+      boolean _ = meter.read();
+      least = meter.rates().leastShare();
+      pooled = least >= SHARE_MIN;
+      tries--;
+    } while (tries > 0 && !pooled);
+    figure("16 flows over 3, of the line rate", result.total() / RATE_MBIT, 0.94 * NODES);
+    figure("16 flows over 3, Jain's fairness", result.fairness(), 0.95);
+    figure("16 flows over 3, least uplink's share", least, 0.75 / NODES);
   }
 
   private void figure(String name, double value, double least) {
     // In the short demo the code is not compiled yet.
     Figure figure = new Figure(name, value, extent.whole ? least : 0);
     figures.add(figure);
-    say(
-        "measure",
-        String.format(
-            Locale.ROOT,
-            "%-52s %.3f%s",
-            name,
-            value,
-            figure.least == 0
-                ? ""
-                : String.format(Locale.ROOT, " (goal %.3f: %s)", figure.least, met(figure))));
+    say("measure", line(figure));
   }
 
-  private static String met(Figure figure) {
-    return figure.met() ? "met" : "MISSED";
+  private static String line(Figure figure) {
+    String measured = String.format(Locale.ROOT, "%-52s %6.3f", figure.name, figure.value);
+    return figure.least == 0
+        ? measured
+        : String.format(
+            Locale.ROOT,
+            "%s   goal %.3f: %s",
+            measured,
+            figure.least,
+            figure.met() ? "met" : "MISSED");
   }
 
   // Faults
 
-  private void faults(ClusterScene scene) {
-    window("no fault (floor)", () -> Deadline.pause(Duration.ofSeconds(2)));
-    int hurt = extent.whole ? NODES : 1;
-    for (int i = 0; i < hurt; i++) {
-      int node = i;
-      String nic = ClusterScene.uplink(i);
-      window("carrier off " + nic, () -> hurt(scene, 2, () -> scene.carrier(node, false)));
-      window("carrier back " + nic, () -> hurt(scene, 3, () -> scene.carrier(node, true)));
+  private void faults(TestCluster cluster) {
+    step(cluster, "no fault (floor)", "no fault (floor)", () -> {});
+    List<ClusterHost> hurt = cluster.hosts().subList(0, extent.whole ? NODES : 1);
+    for (ClusterHost host : hurt) {
+      step(cluster, "carrier off " + jsonName(host), host + "'s cable is pulled", host::pullCable);
+      repair(cluster, "carrier back " + jsonName(host), host + "'s cable is back");
     }
-    for (int i = 0; i < hurt; i++) {
-      int node = i;
-      String nic = ClusterScene.uplink(i);
-      window("silence behind " + nic, () -> hurt(scene, 2, () -> scene.silence(node, true)));
-      window("silence ends " + nic, () -> hurt(scene, 3, () -> scene.silence(node, false)));
+    for (ClusterHost host : hurt) {
+      step(
+          cluster,
+          "silence behind " + jsonName(host),
+          host + "'s port is silent",
+          host::silencePort);
+      repair(cluster, "silence ends " + jsonName(host), host + "'s port forwards again");
     }
-    window("kill -9 of node b", () -> hurt(scene, 2, () -> scene.killNode(1)));
-    window("node b joins again", () -> hurt(scene, 3, () -> scene.startNode(1)));
-    window("fabric cut a-c", () -> hurt(scene, 2, () -> scene.cut(0, 2, true)));
-    window("fabric a-c repaired", () -> hurt(scene, 3, () -> scene.cut(0, 2, false)));
-    window(
+    clusterFaults(cluster, cluster.host("beta"), cluster.host("gamma"));
+  }
+
+  private static String jsonName(ClusterHost host) {
+    return switch (host.name()) {
+      case "alpha" -> "a0";
+      case "beta" -> "b/b0";
+      default -> "c/c0";
+    };
+  }
+
+  private void clusterFaults(TestCluster cluster, ClusterHost beta, ClusterHost gamma) {
+    step(
+        cluster,
+        "kill -9 of node b",
+        "kill -9 of beta's node",
+        () -> beta.inject(Kind.NODE_KILLED));
+    repair(cluster, "node b joins again", "beta's node joins again");
+    step(
+        cluster,
+        "fabric cut a-c",
+        "gamma's second link is silent",
+        () -> gamma.inject(Kind.CLUSTER_LINK_SILENT));
+    repair(cluster, "fabric a-c repaired", "gamma's second link is back");
+    step(
+        cluster,
         "directory's majority lost (kill b, c)",
-        () ->
-            hurt(
-                scene,
-                1,
-                () -> {
-                  scene.killNode(1);
-                  scene.killNode(2);
-                }));
-    awaitStale(scene);
-    window(
-        "b and c join again",
-        () ->
-            hurt(
-                scene,
-                3,
-                () -> {
-                  scene.startNode(1);
-                  scene.startNode(2);
-                }));
-    window(
-        "drain of " + ClusterScene.uplink(1),
-        () -> hurt(scene, 2, () -> scene.braid(1, "nic", "drain", "b0")));
-    window(
-        "removal of " + ClusterScene.uplink(1),
-        () -> hurt(scene, 2, () -> scene.braid(1, "nic", "remove", "b0")));
+        "kill -9 of the directory's majority",
+        () -> List.of(beta, gamma).forEach(host -> host.inject(Kind.NODE_KILLED)));
+    ClusterHost alpha = cluster.host("alpha");
+    cluster.await("a stale map of NICs", () -> alpha.ask("nics").path("stale").booleanValue(false));
+    alpha.braid("nics").lines().forEach(line -> say("nics", line));
+    repair(cluster, "b and c join again", "beta and gamma join again");
+    step(cluster, "drain of b/b0", "beta's NIC is drained", () -> beta.inject(Kind.NIC_DRAINED));
+    step(cluster, "removal of b/b0", "beta's NIC is removed", () -> beta.inject(Kind.NIC_REMOVED));
   }
 
-  /// A fault, and then until the bond has as many usable members as it can have.
-  private void hurt(ClusterScene scene, int usable, Runnable fault) {
-    fault.run();
-    scene.awaitMembers(usable);
-    Deadline.pause(SETTLE);
+  private void repair(TestCluster cluster, String jsonName, String title) {
+    step(cluster, jsonName, title, () -> cluster.faults().forEach(ClusterFault::close));
   }
 
-  private void awaitStale(ClusterScene scene) {
-    Deadline deadline = Deadline.in(PATIENCE);
-    while (!scene.ask(0, "nics").path("stale").booleanValue(false)) {
-      if (deadline.passed()) {
-        throw new TestbedException("the map of NICs is not stale:\n" + scene.braid(0, "nics"));
-      }
-      Deadline.pause(Duration.ofMillis(200));
-    }
-    scene.braid(0, "nics").lines().forEach(line -> say("nics", line));
-  }
-
-  private void window(String name, Runnable what) {
-    say("fault", name);
+  /// Makes a change, and waits until alpha's bond has followed it.
+  private void step(TestCluster cluster, String jsonName, String title, Runnable change) {
+    say("fault", title);
+    jsonNames.put(title, jsonName);
     List<UdpProbe.Mark> from = marks();
-    what.run();
+    change.run();
+    ExpectedNics.await(cluster);
+    Deadline.pause(SETTLE);
     windows.add(
         new FaultWindow(
-            name, FaultReport.NO_DETECTION, from, marks(), Recovery.await(this::marks)));
+            title, FaultReport.NO_DETECTION, from, marks(), Recovery.await(this::marks)));
   }
 
   private List<UdpProbe.Mark> marks() {
@@ -343,16 +340,7 @@ public final class ClusterDemo {
     out.print(faults.table());
     out.println(FaultReport.LEGEND);
     out.println();
-    for (Figure figure : figures) {
-      out.printf(
-          Locale.ROOT,
-          "%-52s %6.3f%s%n",
-          figure.name,
-          figure.value,
-          figure.least == 0
-              ? ""
-              : String.format(Locale.ROOT, "   goal %.3f: %s", figure.least, met(figure)));
-    }
+    figures.forEach(figure -> out.println(line(figure)));
     TcpReport received = tcp.received();
     boolean equal = tcp.equal();
     out.printf(
@@ -375,9 +363,30 @@ public final class ClusterDemo {
           .put("goal", ResultFile.number(figure.least))
           .put("met", figure.met());
     }
-    result.set("faults", faults.json());
+    out.println(verdict(equal, pooled, figures.stream().filter(figure -> !figure.met()).count()));
+    for (JsonNode fault : result.putArray("faults").addAll(faults.json())) {
+      String title = fault.required("name").stringValue();
+      ((ObjectNode) fault).put("title", title).put("name", jsonNames.get(title));
+    }
     result.putObject("tcp").put("bytes", received.bytes()).put("sha256_equal", equal);
-    return result.set("environment", Environment.describe()).put("ok", equal);
+    return result.set("environment", Environment.describe()).put("ok", equal && pooled);
+  }
+
+  /// Returns the last line for people.
+  ///
+  /// @param missed how many figures have missed their goals
+  static String verdict(boolean intact, boolean pooled, long missed) {
+    if (!intact || !pooled) {
+      return "FAILED: "
+          + (intact
+              ? "a port carried less than a tenth of the guest's flows."
+              : "TCP was damaged.");
+    }
+    return "Passed: each port carried at least a tenth of the guest's flows, and TCP was intact."
+        + (missed == 0
+            ? ""
+            : " Goals missed: %d. They fail nothing, because rates depend on the machine and its load."
+                .formatted(missed));
   }
 
   private void say(String who, String what) {

@@ -34,6 +34,9 @@ import tools.jackson.databind.node.ObjectNode;
 ///                         └═ fabric ═ node C ─ c0 ─ … ─ to-c ┘
 /// ```
 /// Each uplink carries [Settings#rateMbit] each way (token bucket at both ends).
+///
+/// @deprecated Its nodes have a configuration that no user has. Use [braid.vm.cluster.TestCluster].
+@Deprecated
 public final class ClusterScene extends Scene {
   private static final int FABRIC_PORT = 7440;
   private static final int DIRECTORY_PORT = 7441;

@@ -9,7 +9,13 @@ import braid.vm.Testbed;
 import braid.vm.TestbedException;
 import braid.vm.Traffic;
 import braid.vm.UdpProbe;
-import braid.vm.UmlVm;
+import braid.vm.cluster.ClusterFault;
+import braid.vm.cluster.ClusterFault.Kind;
+import braid.vm.cluster.ClusterGuest;
+import braid.vm.cluster.ClusterHost;
+import braid.vm.cluster.ClusterWiring;
+import braid.vm.cluster.LanClient;
+import braid.vm.cluster.TestCluster;
 import braid.vm.wiring.TcpTransfer;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -19,19 +25,24 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Unmatched;
 
-/// The soak `cluster`: random faults of a cluster of three nodes under a guest's traffic, for a
-/// given time. One of the three ways out of the guest's node always works, up to two are broken.
+/// The soak `cluster`: random faults of a [TestCluster] under a guest's traffic, for a given time.
+/// The guest's host pools by the quick start's command. One of its three ways out always works, and
+/// up to two are broken.
 ///
 /// It passes if nothing is lost between the faults, TCP carries every byte through all of them, and
 /// the memory of the guest's node does not grow ([MemoryTrend]). It also counts false alarms:
 /// members given up while nothing changed. Without faults there must be none.
 ///
-/// A return, a drain and a removal break no path, so they must lose nothing either. That is judged
-/// only without bridges: a kernel's bridge now and then drops a frame before a node sees it
-/// (docs/decisions/0018).
+/// A return, a drain and a removal break no path, so they should lose nothing either. That is
+/// always counted, and judged with `--packet`.
 public final class ClusterSoak {
   private static final int NODES = 3;
   private static final int UDP_PORT = 5400;
@@ -47,14 +58,13 @@ public final class ClusterSoak {
 
   private static final String CALM = "between the faults";
   private static final String STALLED =
-      "TCP stands still, so the rest would prove nothing. See the logs of node a and of vm1";
-  private static final String NO_FAULTS = "--no-faults";
-  private static final String PACKET = "--packet";
+      "TCP stands still, so the rest would prove nothing. See the logs of alpha's node and guest";
+  private static final String DEFAULT_MODE = "balance-alb";
   private static final String ABOUT =
       """
+        --mode MODE                of the bond: balance-alb (the default), active-backup or flowlet
         --no-faults                break nothing: counts members that are given up without a reason
-        --packet                   uplinks by packet sockets instead of bridges: then returns, drains
-                                   and removals must lose nothing either
+        --packet                   returns, drains and removals must lose nothing either
 
       Needs root: the nodes have network namespaces of their own. Ends with 0, with 1 when frames
       were lost or, with --no-faults, members given up without a fault, or the node's memory grew,
@@ -67,10 +77,35 @@ public final class ClusterSoak {
   private static final List<FaultKind> ELSEWHERE =
       List.copyOf(EnumSet.range(FaultKind.CARRIER, FaultKind.REMOVAL));
 
+  /// How each kind of fault is injected.
+  private static final Map<FaultKind, Kind> KINDS =
+      Map.of(
+          FaultKind.CARRIER, Kind.CABLE_PULLED,
+          FaultKind.KILL, Kind.NODE_KILLED,
+          FaultKind.SILENT, Kind.PORT_SILENT,
+          FaultKind.CUT, Kind.CLUSTER_LINK_SILENT,
+          FaultKind.DRAIN, Kind.NIC_DRAINED,
+          FaultKind.REMOVAL, Kind.NIC_REMOVED);
+
+  /// The options that only this soak has.
+  private static final class Arguments {
+    @Option(names = "--no-faults")
+    boolean calm;
+
+    @Option(names = "--packet")
+    boolean packet;
+
+    @Option(names = "--mode")
+    String mode = DEFAULT_MODE;
+
+    @Unmatched List<String> others = new ArrayList<>();
+  }
+
   /// What is tried.
   ///
   /// @param faults whether anything is to break
-  /// @param packet the nodes use their uplinks by packet sockets, not through bridges
+  /// @param packet whether returns, drains and removals must lose nothing, as the packaged
+  ///               configuration's packet sockets allow
   public record Setup(boolean faults, boolean packet) {}
 
   /// Marks around one step.
@@ -111,17 +146,24 @@ public final class ClusterSoak {
 
   /// Runs it from the command line.
   public static void main(String[] args) throws IOException {
-    List<String> others = new ArrayList<>(List.of(args));
-    Setup setup = new Setup(!others.remove(NO_FAULTS), others.remove(PACKET));
+    Arguments arguments = new Arguments();
+    try {
+      new CommandLine(arguments).parseArgs(args);
+    } catch (CommandLine.ParameterException e) {
+      System.err.println("soak: " + e.getMessage());
+      System.exit(2);
+    }
+    Setup setup = new Setup(!arguments.calm, arguments.packet);
     SoakOptions options =
         SoakOptions.parse(
-            others.toArray(String[]::new),
-            "usage: soak cluster [--minutes N | --seconds N] [--seed N] [--no-faults] [--packet]",
+            arguments.others.toArray(String[]::new),
+            "usage: soak cluster [--minutes N | --seconds N] [--seed N] [--mode MODE] [--no-faults] [--packet]",
             ABOUT,
             new Random());
     int status = 1;
     try {
-      Result result = run(Path.of("target", "soak-logs"), System.out, options, setup);
+      Result result =
+          run(Path.of("target", "soak-logs"), System.out, options, setup, arguments.mode);
       System.out.println(result.summary);
       result.faults.forEach(fault -> System.out.println("FAIL " + fault));
       status = result.faults.isEmpty() ? 0 : 1;
@@ -133,47 +175,75 @@ public final class ClusterSoak {
     System.exit(status);
   }
 
-  /// Runs it.
+  /// Runs it in the mode `balance-alb`.
   ///
   /// @param logs where the logs of all programs go
   /// @param out  gets the progress
   public static Result run(Path logs, PrintStream out, SoakOptions options, Setup setup)
       throws IOException {
-    return new ClusterSoak(out, options, setup).run(logs);
+    return run(logs, out, options, setup, DEFAULT_MODE);
   }
 
-  private Result run(Path logs) throws IOException {
-    try (Testbed testbed = Testbed.open(logs)) {
-      timeline.say("start", "three nodes and a guest, seed " + options.seed());
-      String bond = "mode: flowlet, hold-max: 1s, arp-interval: 10ms, arp-target: " + Scene.PEER;
-      ClusterScene scene =
-          ClusterScene.start(testbed, new ClusterScene.Settings("", NODES, 0, bond, true, packet));
-      UmlVm guest = scene.guest();
-      scene.awaitMembers(NODES);
-      TcpTransfer transfer = TcpTransfer.start(testbed, scene.lan(), guest, TCP_BYTES_PER_SECOND);
+  /// Runs it with alpha's bond in another mode, such as `flowlet`.
+  public static Result run(
+      Path logs, PrintStream out, SoakOptions options, Setup setup, String mode)
+      throws IOException {
+    return new ClusterSoak(out, options, setup).run(logs, mode);
+  }
+
+  private Result run(Path logs, String mode) throws IOException {
+    timeline.say("start", "three hosts and a guest, seed " + options.seed());
+    try (TestCluster cluster =
+        TestCluster.builder().wiring(ClusterWiring.NAMESPACES).logs(logs).start()) {
+      ClusterHost alpha = cluster.host("alpha");
+      String command = ClusterDemo.POOL.replace(DEFAULT_MODE, mode);
+      timeline.say("alpha#", "braid " + command);
+      String _ = alpha.braid(command);
+      ClusterGuest guest = alpha.bootGuest();
+      LanClient gateway = cluster.gateway();
+      cluster.awaitAllNics();
+      TcpTransfer transfer =
+          TcpTransfer.start(cluster.testbed(), gateway.network(), guest.vm(), TCP_BYTES_PER_SECOND);
       UdpProbe probe =
           UdpProbe.start(
-              testbed, "udp", guest, scene.lan().namespace(), Scene.GUEST, Scene.PEER, UDP_PORT);
+              guest.vm(),
+              gateway::start,
+              guest.address(),
+              gateway.address(),
+              UDP_PORT,
+              UdpProbe.RATE);
       Deadline.pause(SETTLE);
-      accidents(scene, probe, transfer);
-      boolean alive = scene.node(0).alive();
+      accidents(cluster, probe, transfer);
+      boolean alive = alpha.node().alive();
       Traffic.Reports reports = probe.finish();
       return judge(reports, transfer.end(), alive);
     }
   }
 
-  private void accidents(ClusterScene scene, UdpProbe probe, TcpTransfer transfer)
+  /// How often the present members of alpha's bond have failed.
+  private static long failures(TestCluster cluster) {
+    return cluster
+        .host("alpha")
+        .ask("bonds")
+        .required(0)
+        .required("members")
+        .valueStream()
+        .mapToLong(member -> member.required("failures").longValue())
+        .sum();
+  }
+
+  private void accidents(TestCluster cluster, UdpProbe probe, TcpTransfer transfer)
       throws IOException {
-    ProcessHandle node = ProcessHandle.of(scene.node(0).pid()).orElseThrow();
-    failures = scene.failures();
+    ProcessHandle node = ProcessHandle.of(cluster.host("alpha").node().pid()).orElseThrow();
+    failures = failures(cluster);
     long progress = transfer.progress();
     Deadline end = Deadline.in(Duration.ofSeconds(options.seconds()));
     Deadline sample = Deadline.in(SAMPLE);
     while (!end.passed() || (faults && steps.size() < 2 * LEAST)) {
       if (faults) {
-        step(scene, probe, random.nextInt(NODES));
+        step(cluster, probe, random.nextInt(NODES));
       } else {
-        rest(scene, probe, probe.mark(), LONG_CALM);
+        rest(cluster, probe, probe.mark(), LONG_CALM);
       }
       if (sample.passed()) {
         sample = Deadline.in(SAMPLE);
@@ -198,34 +268,35 @@ public final class ClusterSoak {
   }
 
   /// Breaks a way out, or mends it if it is broken; then nothing happens for a while.
-  private void step(ClusterScene scene, UdpProbe probe, int node) {
+  private void step(TestCluster cluster, UdpProbe probe, int node) {
     FaultKind harm = harms[node];
     if (harm == null && broken() == NODES - 1) {
       return;
     }
+    ClusterHost host = cluster.hosts().get(node);
     UdpProbe.Mark from = probe.mark();
     if (harm == null) {
       harm = any(node);
       harms[node] = harm;
-      harm.set(scene, node, true);
+      host.inject(Objects.requireNonNull(KINDS.get(harm)));
     } else {
       harms[node] = null;
-      harm.set(scene, node, false);
+      host.faults().forEach(ClusterFault::close);
     }
-    scene.awaitMembers(NODES - broken());
+    ExpectedNics.await(cluster);
     Deadline.pause(SETTLE);
     UdpProbe.Mark settled = probe.mark();
     boolean over = harms[node] == null;
     steps.add(new Step(over ? harm.back() : harm.text(), !over && !harm.planned(), from, settled));
-    failures = scene.failures();
-    rest(scene, probe, settled, Duration.ofMillis(random.nextInt(CALM_MILLIS)));
+    failures = failures(cluster);
+    rest(cluster, probe, settled, Duration.ofMillis(random.nextInt(CALM_MILLIS)));
   }
 
-  private void rest(ClusterScene scene, UdpProbe probe, UdpProbe.Mark from, Duration time) {
+  private void rest(TestCluster cluster, UdpProbe probe, UdpProbe.Mark from, Duration time) {
     Deadline.pause(time);
     steps.add(new Step(CALM, false, from, probe.mark()));
     long before = failures;
-    failures = scene.failures();
+    failures = failures(cluster);
     // Fewer when a dead node's NIC has left the bond.
     falseAlarms += Math.max(0, failures - before);
   }

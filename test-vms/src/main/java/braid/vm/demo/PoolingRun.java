@@ -5,10 +5,10 @@ import braid.vm.Deadline;
 import braid.vm.Guest;
 import braid.vm.TestbedException;
 import braid.vm.chart.TrafficChart;
+import braid.vm.cluster.ClusterFault;
+import braid.vm.cluster.ClusterHost;
+import braid.vm.cluster.TestCluster;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.IntStream;
 
 /// The part of the demo `cluster` that it draws: a guest's TCP connections fill all uplinks, and
 /// go on while uplinks fail.
@@ -21,26 +21,24 @@ final class PoolingRun {
   /// The connections begin this long before the chart, and end this long after it.
   private static final Duration MARGIN = Duration.ofSeconds(2);
 
-  private final ClusterScene scene;
+  private final TestCluster cluster;
   private final Timeline timeline;
   private final TrafficChart chart;
-  private final int nodes;
   private Deadline stepEnd = Deadline.in(Duration.ZERO);
 
-  /// @param lineRate of each node's uplink, in Mbit/s
-  PoolingRun(ClusterScene scene, Timeline timeline, int nodes, int lineRate) {
-    this.scene = scene;
+  /// @param lineRate of each host's port, in Mbit/s
+  PoolingRun(TestCluster cluster, Timeline timeline, int lineRate) {
+    this.cluster = cluster;
     this.timeline = timeline;
-    this.nodes = nodes;
     this.chart =
         new TrafficChart(
-            "A guest on host a sends %d TCP streams through %d uplinks of %d Mbit/s"
-                .formatted(FLOWS, nodes, lineRate),
-            IntStream.range(0, nodes).mapToObj(i -> Scene.letter(i) + "'s NIC").toList(),
+            "A guest on alpha sends %d TCP streams through %d ports of %d Mbit/s, in balance-alb"
+                .formatted(FLOWS, cluster.hosts().size(), lineRate),
+            cluster.hosts().stream().map(host -> host + "'s NIC").toList(),
             lineRate);
   }
 
-  /// Runs it against the peer's iperf3, and leaves all uplinks working.
+  /// Runs it against the gateway's iperf3, and leaves all uplinks working.
   ///
   /// @return the chart as SVG
   /// @throws TestbedException if a connection does not outlive the faults
@@ -50,27 +48,31 @@ final class PoolingRun {
         guest
             .agent()
             .start(
-                "iperf3 -i 0 -t %d -P %d -c %s".formatted(length.toSeconds(), FLOWS, Scene.PEER));
+                "iperf3 -i 0 -t %d -P %d -c %s"
+                    .formatted(length.toSeconds(), FLOWS, cluster.gateway().address()));
     Deadline.pause(MARGIN);
     stepEnd = Deadline.in(Duration.ZERO);
     sample();
     watch();
-    step("a's cable is pulled", () -> scene.carrier(0, false));
-    step("it is plugged in", () -> scene.carrier(0, true));
-    step("c's port falls silent", () -> scene.silence(2, true));
-    Agent.Result result = flows.await(Duration.ofMinutes(1));
-    if (result.status() != 0) {
-      throw new TestbedException("iperf3 failed during the faults:\n" + result.text());
+    ClusterHost alpha = cluster.host("alpha");
+    try (ClusterFault _ = alpha.pullCable()) {
+      step("alpha's cable is pulled");
     }
-    scene.silence(2, false);
-    scene.awaitMembers(nodes);
+    step("it is plugged in");
+    try (ClusterFault _ = cluster.host("gamma").silencePort()) {
+      step("gamma's port falls silent");
+      Agent.Result result = flows.await(Duration.ofMinutes(1));
+      if (result.status() != 0) {
+        throw new TestbedException("iperf3 failed during the faults:\n" + result.text());
+      }
+    }
+    cluster.awaitAllNics();
     return chart.svg();
   }
 
-  private void step(String event, Runnable action) {
+  private void step(String event) {
     timeline.say("chart", event);
     chart.mark(event);
-    action.run();
     watch();
   }
 
@@ -83,16 +85,7 @@ final class PoolingRun {
     }
   }
 
-  /// One process reads the clock and the counters of the switch's ports, so that they agree.
   private void sample() {
-    List<String> command = new ArrayList<>(List.of("cat", "/proc/uptime"));
-    for (int i = 0; i < nodes; i++) {
-      command.add("/sys/class/net/" + Scene.port(i) + "/statistics/rx_bytes");
-    }
-    List<String> lines =
-        scene.lan().namespace().run(command.toArray(String[]::new)).lines().toList();
-    chart.sample(
-        Double.parseDouble(lines.getFirst().split(" ", 2)[0]),
-        lines.stream().skip(1).map(Long::valueOf).toList());
+    chart.sample(timeline.seconds(), cluster.hosts().stream().map(ClusterHost::sentBytes).toList());
   }
 }

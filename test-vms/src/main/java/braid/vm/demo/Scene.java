@@ -9,6 +9,7 @@ import java.nio.file.Path;
 
 /// Nodes in namespaces of their own, each with one uplink to a LAN with a peer in it, and the
 /// faults of nodes and uplinks.
+@SuppressWarnings("deprecation") // It permits ClusterScene, which stays for its users.
 public abstract sealed class Scene permits ClusterScene, FailoverScene {
   /// The peer on the LAN.
   public static final String PEER = "10.77.0.1";

@@ -4,6 +4,7 @@ import braid.vm.Child;
 import braid.vm.Guest;
 import braid.vm.GuestFiles;
 import braid.vm.Lan;
+import braid.vm.Namespace;
 import braid.vm.TcpReport;
 import braid.vm.Testbed;
 import braid.vm.UmlVm;
@@ -25,9 +26,14 @@ public record TcpTransfer(Guest guest, Child receive) {
   ///
   /// @param rate bytes a second, if the path carries that
   public static TcpTransfer start(Testbed testbed, Lan lan, Guest guest, long rate) {
+    return start(testbed, lan.namespace(), guest, rate);
+  }
+
+  /// Begins, towards the namespace that has the gateway's address.
+  public static TcpTransfer start(Testbed testbed, Namespace gateway, Guest guest, long rate) {
     String traffic = GuestFiles.here().traffic().toString();
     Child receive =
-        testbed.start("tcp-receive", lan.namespace(), List.of(traffic, "tcp-receive", "" + PORT));
+        testbed.start("tcp-receive", gateway, List.of(traffic, "tcp-receive", "" + PORT));
     receive.console().await(LISTENING, MINUTE);
     guest.check(
         "%s tcp-send %s %d 1000000000000 %d %s >/tmp/tcp.log 2>&1 & echo $! >/tmp/tcp.pid"
