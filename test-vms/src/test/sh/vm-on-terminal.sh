@@ -148,7 +148,8 @@ case_cluster() {
   ./dev vm silence alpha
   ./dev vm repair alpha
   guest_uses alpha
-  press 'poweroff -f\n'
+  grep -aqE 'ssi0: alpha/lan -> (beta|gamma)/lan' "$screen" || fail "no failover has appeared on the console"
+  press 'poweroff\n'
   ends_with 0
 }
 

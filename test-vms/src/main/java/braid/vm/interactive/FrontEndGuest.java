@@ -1,44 +1,44 @@
 package braid.vm.interactive;
 
-import braid.vm.Accelerator;
 import braid.vm.QemuVm;
-import braid.vm.TerminalVm;
+import braid.vm.TestbedException;
+import braid.vm.cluster.ClusterHost;
+import braid.vm.cluster.CommandResult;
 import braid.vm.wiring.FrontEndVm;
-import braid.vm.wiring.Machine;
 import braid.vm.wiring.Topology;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The guest of the default demo, with `ssi0` on Braid's own driver.
-///
-/// @param perNic whether it has a device for each NIC
-record FrontEndGuest(boolean perNic) implements SessionGuest {
+record FrontEndGuest(VmOptions options) implements SessionGuest {
   private static final String ADDRESS = "10.77.0.2";
   private static final String UP =
       "ssi0 is up. Try 'braid status', or 'ping " + Topology.GATEWAY + "'.";
 
   @Override
-  public QemuVm.Builder define(Machine host) {
-    QemuVm.Builder machine =
-        (perNic ? FrontEndVm.define(host, "--per-nic") : FrontEndVm.define(host))
+  public QemuVm.Builder define(ClusterHost host) {
+    String printed = frontEndDefinition(host, options.perNic, options.mebibytes(512));
+    return FrontEndVm.quickBoot(
+        FrontEndVm.define("vm1", printed, host.file("/run"))
             .selfConnecting(ADDRESS, "echo; echo \"" + UP + "\"")
-            .processors(2);
-    return Accelerator.current() == Accelerator.EMULATION ? withQuickStart(machine) : machine;
+            .processors(options.processors(2)));
   }
 
-  /// Saves a third of the processor time of an emulated start, at the cost of throughput.
-  private static QemuVm.Builder withQuickStart(QemuVm.Builder machine) {
-    return machine
-        // QEMU emulates the string and vector instructions of newer processors slowly.
-        .more("-cpu", "Westmere,+rdrand,+x2apic")
-        // With randomised addresses QEMU would translate the libraries again for each process.
-        .kernelWord("norandmaps init_on_alloc=0 cryptomgr.notests rodata=off")
-        // The kernel puts this into the environment of init.
-        .kernelWord(
-            "BRAID_JAVA_OPTIONS=\"-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 -XX:-UsePerfData\"");
+  /// Returns what the host's `braid guest-config vm1 --ssi` prints for QEMU.
+  private static String frontEndDefinition(ClusterHost host, boolean perNic, int mebibytes) {
+    List<String> command = FrontEndVm.configCommand("vm1", mebibytes);
+    if (perNic) {
+      command.add("--per-nic");
+    }
+    CommandResult result = host.run(command.toArray(String[]::new));
+    if (result.status() != 0) {
+      throw new TestbedException("cannot define the guest: " + result.output());
+    }
+    return result.output();
   }
 
   @Override
-  public @Nullable String address(TerminalVm vm, LanDhcp dhcp) {
+  public @Nullable String address(SessionVm vm, LanDhcp dhcp) {
     return vm.recentOutput().contains(UP) ? ADDRESS : null;
   }
 

@@ -2,13 +2,8 @@ package braid.vm.interactive;
 
 import braid.vm.Console;
 import braid.vm.Guest;
-import braid.vm.Lan;
-import braid.vm.Testbed;
-import braid.vm.wiring.Topology;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
+import braid.vm.cluster.ClusterWiring;
+import braid.vm.cluster.TestCluster;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -20,26 +15,10 @@ final class LanDhcp {
 
   private final Console log;
 
-  /// Starts a server that ends with the testbed.
-  LanDhcp(Testbed testbed, Lan lan) throws IOException {
-    Path leases = Files.createFile(testbed.directory().resolve("dhcp.leases"));
-    Path configuration = testbed.directory().resolve("dhcp.conf");
-    Files.writeString(
-        configuration,
-        """
-        interface br0
-        start 10.77.0.100
-        end 10.77.0.199
-        max_leases 100
-        option subnet 255.255.255.0
-        option router %s
-        lease_file %s
-        pidfile %s
-        """
-            .formatted(Topology.GATEWAY, leases, testbed.directory().resolve("dhcp.pid")));
-    // By default it would probe each address for two seconds.
-    List<String> command = List.of("busybox", "udhcpd", "-f", "-a", "50", configuration.toString());
-    log = testbed.start("dhcp", lan.namespace(), command).console();
+  /// Starts a server that ends with the cluster.
+  LanDhcp(TestCluster cluster) {
+    String nic = cluster.wiring() == ClusterWiring.NAMESPACES ? "br0" : "eth0";
+    log = cluster.gateway().start("sh", "-c", script(nic, cluster.gateway().address())).console();
     log.await(STARTED, Guest.BOOT);
   }
 
@@ -47,5 +26,22 @@ final class LanDhcp {
   @Nullable String firstLease() {
     Matcher ack = ACK.matcher(String.join("\n", log.lines()));
     return ack.find() ? ack.group(1) : null;
+  }
+
+  /// By default the server would probe each address for two seconds.
+  private static String script(String nic, String router) {
+    return """
+      cd "$(mktemp -d)" && : >leases && cat >settings <<END && exec busybox udhcpd -f -a 50 settings
+      interface %s
+      start 10.77.0.100
+      end 10.77.0.199
+      max_leases 100
+      option subnet 255.255.255.0
+      option router %s
+      lease_file leases
+      pidfile pid
+      END
+      """
+        .formatted(nic, router);
   }
 }

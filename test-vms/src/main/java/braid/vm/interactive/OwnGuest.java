@@ -5,14 +5,15 @@ import braid.tck.program.StartException;
 import braid.vm.GuestFiles;
 import braid.vm.Nic;
 import braid.vm.QemuVm;
-import braid.vm.TerminalVm;
-import braid.vm.wiring.Machine;
+import braid.vm.cluster.ClusterHost;
+import braid.vm.image.Firmware;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// The user's kernel or disk, with its own driver on plain virtio NICs, and 1 GiB of memory.
+/// The user's kernel or disk, with its own driver on plain virtio NICs.
 final class OwnGuest implements SessionGuest {
+  private static final int USUAL_MEBIBYTES = 1024;
   private static final String DHCP_CLIENT =
       """
       cat >/run/lease <<'END'
@@ -23,14 +24,15 @@ final class OwnGuest implements SessionGuest {
       udhcpc -q -s /run/lease
       """;
 
-  private final QemuVm.Builder machine = QemuVm.builder("vm1").memory(1024);
-  private final boolean perNic;
+  private final QemuVm.Builder machine = QemuVm.builder("vm1");
+  private final VmOptions options;
 
   /// Takes what the image lacks from the small stock guest.
   ///
   /// @throws StartException if a file cannot be read, or the parts do not fit together
-  OwnGuest(GuestImage image, boolean perNic) {
-    this.perNic = perNic;
+  OwnGuest(VmOptions options) {
+    this.options = options;
+    GuestImage image = options.image();
     if (image.kernel() == null && image.initrd() != null) {
       Path kernel = GuestFiles.here().kernel();
       boot(new GuestImage(kernel, image.initrd(), image.append(), image.disk()));
@@ -39,21 +41,23 @@ final class OwnGuest implements SessionGuest {
     } else {
       boot(image);
     }
+    machine.memory(options.mebibytes(USUAL_MEBIBYTES));
+    machine.processors(options.processors(1));
   }
 
   private void boot(GuestImage image) {
     // The boot loaders of many images expect a graphics card.
     machine.boot(image.qemuArguments()).more("-vga", "std", "-device", "virtio-rng-pci");
-    if (image.kernel() == null) {
-      // SeaBIOS then copies its screen to the serial port.
-      machine.more("-machine", "graphics=off");
+    Path disk = image.disk();
+    if (image.kernel() == null && disk != null) {
+      machine.more(Firmware.of(disk).qemuArguments());
     }
   }
 
   @Override
-  public QemuVm.Builder define(Machine host) {
-    if (perNic) {
-      String _ = host.run("braid guests set vm1 per-nic=on");
+  public QemuVm.Builder define(ClusterHost host) {
+    if (options.perNic) {
+      String _ = host.braid("guests set vm1 per-nic=on");
     }
     JsonNode devices = host.ask("status").required("guests");
     for (int i = 0; i < devices.size(); i++) {
@@ -67,12 +71,12 @@ final class OwnGuest implements SessionGuest {
   }
 
   @Override
-  public @Nullable String address(TerminalVm vm, LanDhcp dhcp) {
+  public @Nullable String address(SessionVm vm, LanDhcp dhcp) {
     return dhcp.firstLease();
   }
 
   @Override
   public String advice() {
-    return "A disk alone needs a boot loader for BIOS. Linux needs --initrd, or --disk and root= in --append, and shows its messages with console=ttyS0. An address is noticed only if it comes from DHCP.";
+    return "A disk alone needs a boot loader for BIOS or UEFI. Linux needs --initrd, or --disk and root= in --append, and shows its messages with console=ttyS0. An address is noticed only if it comes from DHCP.";
   }
 }

@@ -1,13 +1,16 @@
 package braid.vm.interactive;
 
 import braid.vm.Testbed;
-import braid.vm.wiring.Machine;
+import braid.vm.cluster.ClusterWiring;
+import braid.vm.cluster.TestCluster;
+import braid.vm.sockets.FreeListeners;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 
 /// Offers a host's live page on this machine's loopback. A JVM cannot enter the host's namespaces,
@@ -24,18 +27,29 @@ final class PageForwarder {
     this.netcat = netcat.redirectError(ProcessBuilder.Redirect.DISCARD);
   }
 
-  /// Turns the page on in the configuration of a host whose node has not started.
-  static void configure(Machine host) {
-    String _ = host.shell("echo 'ui: %s:%d' >>%s".formatted(LOOPBACK, PORT, Machine.CONFIGURATION));
+  /// Returns the address and port at which alpha's node is to serve the page.
+  static String listener(ClusterWiring wiring) throws IOException {
+    return wiring == ClusterWiring.SOCKETS
+        ? FreeListeners.free(1).getFirst()
+        : LOOPBACK + ":" + PORT;
   }
 
-  /// Forwards until the testbed closes, and returns the page's URL. Its port is any free one, so it
+  /// Forwards until the cluster ends, and returns the page's URL. Its port is any free one, so it
   /// is never that of another run or of a node on this machine.
-  static String start(Testbed testbed, Machine host) throws IOException {
+  static String start(TestCluster cluster, String listener) throws IOException {
+    if (cluster.wiring() == ClusterWiring.SOCKETS) {
+      return "http://" + listener + "/";
+    }
+    Testbed testbed = cluster.testbed();
     ServerSocket server =
         testbed.own(new ServerSocket(0, CONNECTIONS, InetAddress.ofLiteral(LOOPBACK)));
     PageForwarder forwarder =
-        new PageForwarder(testbed.process(host.inside("busybox nc " + LOOPBACK + " " + PORT)));
+        new PageForwarder(
+            testbed.process(
+                cluster
+                    .host("alpha")
+                    .network()
+                    .within(List.of("busybox", "nc", LOOPBACK, "" + PORT))));
     Thread.ofPlatform().daemon().name("page").start(() -> forwarder.accept(server));
     return "http://" + LOOPBACK + ":" + server.getLocalPort() + "/";
   }

@@ -1,7 +1,5 @@
 package braid.vm.interactive;
 
-import braid.cli.image.ImageOptions;
-import braid.tck.program.GuestImage;
 import braid.tck.program.StartException;
 import braid.vm.Accelerator;
 import braid.vm.Testbed;
@@ -14,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,22 +21,20 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 
 /// The command line of `./dev vm`. The exit status is 1 after a failure, and 2 for wrong arguments.
+/// With `--run`, `exec` and `braid` it is otherwise that of the program.
 @Command(
     name = "./dev vm",
     sortOptions = false,
+    abbreviateSynopsis = true,
+    usageHelpWidth = 100,
     description = {
       "Boots a guest with its console on this terminal. Ctrl-A X ends it.",
-      "Your own guest always boots on the cluster, whose LAN has DHCP. Without --kernel, --initrd gets Debian's kernel, and --append alone adds to the command line of the small stock guest."
+      "Each option but --guest and --wiring implies --cluster, whose LAN has DHCP. Without --kernel, --initrd gets Debian's kernel, and --append alone adds to the command line of the small stock guest."
     },
-    commandListHeading = "%nFrom a second terminal, where HOST is alpha, beta or gamma:%n")
+    commandListHeading =
+        "%nFrom a second terminal or a script, where HOST is alpha, beta or gamma:%n")
 public final class VmCommand implements Callable<Integer> {
-  @Option(names = "--cluster", description = "Boot on alpha, in a cluster of three hosts.")
-  private boolean cluster;
-
-  @Option(names = "--per-nic", description = "Give the guest a device for each host's NIC.")
-  private boolean perNic;
-
-  @Mixin private final ImageOptions imageOptions = new ImageOptions();
+  @Mixin private final VmOptions options = new VmOptions();
 
   @Option(
       names = "--guest",
@@ -71,6 +68,7 @@ public final class VmCommand implements Callable<Integer> {
     return new CommandLine(new VmCommand(target))
         .setStopAtPositional(true)
         .setExpandAtFiles(false)
+        .setCaseInsensitiveEnumValuesAllowed(true)
         .setExecutionExceptionHandler((e, line, _) -> report(e, line));
   }
 
@@ -87,9 +85,9 @@ public final class VmCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    GuestImage image = imageOptions.image();
-    if (!cluster && !perNic && image.isEmpty()) {
-      List<String> arguments = new ArrayList<>(List.of("vm"));
+    options.check();
+    if (!options.wantCluster()) {
+      List<String> arguments = new ArrayList<>(List.of("vm", "--wiring=" + options.wiring()));
       guestOptions.forEach(option -> arguments.addAll(List.of("--guest", option)));
       Demo.main(arguments.toArray(String[]::new));
       return 0;
@@ -97,32 +95,55 @@ public final class VmCommand implements Callable<Integer> {
     if (!guestOptions.isEmpty()) {
       throw new StartException("the cluster's guest does not run 'braid guest'. Omit --guest");
     }
-    SessionGuest guest = image.isEmpty() ? new FrontEndGuest(perNic) : new OwnGuest(image, perNic);
+    SessionGuest guest =
+        options.image().isEmpty() ? new FrontEndGuest(options) : new OwnGuest(options);
+    socket.checkUnused();
     Accelerator.preferKvm();
-    try (Testbed testbed = Testbed.open(target.resolve("vm-logs"))) {
-      new ClusterSession(testbed, guest, perNic).run(socket);
-    }
-    return 0;
+    return new ClusterSession(options, guest).run(target.resolve("vm-logs"), socket);
+  }
+
+  private void print(String... request) {
+    socket.ask(List.of(request)).forEach(System.out::println);
+  }
+
+  @Command(name = "status", description = "List the computers and the present faults.")
+  void status() {
+    print("status");
   }
 
   @Command(name = "pull", description = "Pull HOST's cable to the LAN.")
   void pull(@Parameters(paramLabel = "HOST") String host) {
-    socket.ask("pull", host).forEach(System.out::println);
+    print("pull", host);
   }
 
   @Command(name = "silence", description = "Let that cable keep its carrier and drop all frames.")
   void silence(@Parameters(paramLabel = "HOST") String host) {
-    socket.ask("silence", host).forEach(System.out::println);
+    print("silence", host);
   }
 
   @Command(name = "power-off", description = "Cut HOST's power.")
   void powerOff(@Parameters(paramLabel = "HOST") String host) {
-    socket.ask("power-off", host).forEach(System.out::println);
+    print("power-off", host);
   }
 
   @Command(name = "repair", description = "End all faults of HOST.")
   void repair(@Parameters(paramLabel = "HOST") String host) {
-    socket.ask("repair", host).forEach(System.out::println);
+    print("repair", host);
+  }
+
+  @Command(
+      name = "exec",
+      description =
+          "Run a command on a HOST, the guest, the gateway, pc1 or pc2: exec guest -- ip a")
+  int exec(
+      @Parameters(index = "0", paramLabel = "NAME") String name,
+      @Parameters(index = "1..*", arity = "1..*", paramLabel = "WORD") List<String> words)
+      throws IOException, InterruptedException {
+    List<String> command = words.getFirst().equals("--") ? words.subList(1, words.size()) : words;
+    if (command.isEmpty()) {
+      throw new StartException("exec needs a command, as in: ./dev vm exec " + name + " -- ip a");
+    }
+    return run(name, command);
   }
 
   @Command(name = "braid", description = "Run braid on HOST, with the arguments after its name.")
@@ -131,27 +152,33 @@ public final class VmCommand implements Callable<Integer> {
       @Parameters(index = "1..*", arity = "0..*", defaultValue = "help", paramLabel = "ARGUMENT")
           List<String> arguments)
       throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(socket.ask("enter", host));
-    // Entering the host's mount namespace changes the working directory.
-    command.addAll(
-        List.of("sh", "-c", "cd \"$0\"; exec braid \"$@\"", System.getProperty("user.dir")));
-    command.addAll(arguments);
-    Process braid = new ProcessBuilder(command).inheritIO().start();
+    return run(host, Stream.concat(Stream.of("braid"), arguments.stream()).toList());
+  }
+
+  /// A program on a host is a child of this process, so it has the terminal.
+  private int run(String name, List<String> command) throws IOException, InterruptedException {
+    List<String> request = new ArrayList<>(List.of("enter", name, System.getProperty("user.dir")));
+    request.addAll(command);
+    List<String> local = socket.ask(request);
+    if (local.isEmpty()) {
+      return socket.exec(name, command, System.in, System.out, System.err);
+    }
+    Process program = new ProcessBuilder(local).inheritIO().start();
     // After Ctrl-C, 'braid top' has to restore the screen before the shell's prompt appears.
     Runtime.getRuntime()
         .addShutdownHook(
             Thread.ofPlatform()
                 .unstarted(
                     () -> {
-                      braid.destroy();
-                      braid.onExit().completeOnTimeout(braid, 5, TimeUnit.SECONDS).join();
+                      program.destroy();
+                      program.onExit().completeOnTimeout(program, 5, TimeUnit.SECONDS).join();
                     }));
-    return braid.waitFor();
+    return program.waitFor();
   }
 
   @Command(name = "page", description = "Open alpha's live page in the browser.")
   void page() {
-    String url = socket.ask("page", "alpha").getFirst();
+    String url = socket.ask(List.of("page")).getFirst();
     System.out.println(url);
     try {
       Process opener = new ProcessBuilder("xdg-open", url).inheritIO().start();

@@ -1,0 +1,2 @@
+/// What a user's disk image needs in order to boot. The image itself is never written.
+package braid.vm.image;
