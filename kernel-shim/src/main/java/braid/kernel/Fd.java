@@ -250,7 +250,7 @@ public final class Fd implements AutoCloseable {
     if (result == -Sys.EAGAIN() || result == -Sys.EACCES()) {
       return false;
     }
-    Linux.check(result, "fcntl Sys.F_OFD_SETLK()", "lock a byte of " + this);
+    Linux.check(result, "fcntl F_OFD_SETLK", "lock a byte of " + this);
     return true;
   }
 
