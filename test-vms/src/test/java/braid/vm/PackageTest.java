@@ -98,8 +98,11 @@ class PackageTest {
       network.address("eth0", HOST + "/24");
       network.ip("route", "add", "default", "via", PEER);
       DebianBox box = testbed.own(new DebianBox(testbed, release, network, deb.getParent()));
-      assertThat(follow(box, section("1. Install the node"))).contains("/etc/braid/braid.yaml").containsPattern("health +ok");
-      assertThat(follow(box, section("2. Connect the virtual machine"))).contains("vhostuser", "-netdev vhost-user");
+      assertThat(follow(box, section("1. Install the node")))
+          .contains("/etc/braid/braid.yaml")
+          .containsPattern("health +ok");
+      assertThat(follow(box, section("2. Connect the virtual machine")))
+          .contains("vhostuser", "-netdev vhost-user");
       return new Host(lan, network, box);
     }
   }
@@ -155,7 +158,8 @@ class PackageTest {
               .until(
                   () -> first.shell("grep '^braid join' /run/token").strip(),
                   line -> !line.isEmpty());
-      List<String> commands = (perHost.getLast() + commands(section("Protect a bridge"))).lines().toList();
+      List<String> commands =
+          (perHost.getLast() + commands(section("Protect a bridge"))).lines().toList();
       assertThat(commands).hasSizeLessThanOrEqualTo(5);
       List<String> untilProtected = commands.subList(0, commands.size() - 1);
 

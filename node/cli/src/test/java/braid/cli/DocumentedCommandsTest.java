@@ -99,7 +99,8 @@ class DocumentedCommandsTest {
   /// new section or a changed heading in its place.
   @Test
   void packageTestFollowsEachSectionOfTheQuickStartThatHasCommands() throws IOException {
-    String test = Files.readString(Checkout.file("test-vms/src/test/java/braid/vm/PackageTest.java"));
+    String test =
+        Files.readString(Checkout.file("test-vms/src/test/java/braid/vm/PackageTest.java"));
 
     assertThat(DocumentedCommand.headingsWithCommands("docs/start.md"))
         .isNotEmpty()
