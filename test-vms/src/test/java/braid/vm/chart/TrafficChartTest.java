@@ -24,9 +24,9 @@ class TrafficChartTest {
     chart.mark("<low> & gone");
     chart.sample(105, List.of(6_000_000L, 5_000_000L));
 
-    // The axis is at 212, one line rate at 137, and two at 62. A second is 110 wide.
-    assertThat(query("//*[@d and @fill][1]/@d")).isEqualTo("M80 212V62H190V137H630V212z");
-    assertThat(query("//*[@d and @fill][2]/@d")).isEqualTo("M80 212V137H190V212H630V212z");
-    assertThat(query("//*[text()='<low> & gone']/@x")).isEqualTo("190");
+    // The axis is at 212, one line rate at 137, and two at 62. A second is 107 wide.
+    assertThat(query("//*[@d and @fill][1]/@d")).isEqualTo("M80 212V62H187V137H615V212z");
+    assertThat(query("//*[@d and @fill][2]/@d")).isEqualTo("M80 212V137H187V212H615V212z");
+    assertThat(query("//*[text()='<low> & gone']/@x")).isEqualTo("187");
   }
 }

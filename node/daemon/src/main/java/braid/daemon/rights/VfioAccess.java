@@ -128,7 +128,8 @@ public final class VfioAccess {
               + VFIO_PCI,
           // Only an administrator's check counts: at boot the host's addresses may still be
           // missing.
-          "Once 'braid config check' has accepted the NIC, add its udev rule" + GUIDE);
+          "Once 'braid config check /etc/braid/braid.yaml' has accepted the NIC, add its udev rule"
+              + GUIDE);
     } else if (!fileAllows) {
       add(
           rights.subject()
