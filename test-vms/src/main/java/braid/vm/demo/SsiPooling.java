@@ -5,6 +5,7 @@ import braid.vm.ResultFile;
 import braid.vm.cluster.ClusterGuest;
 import braid.vm.cluster.TestCluster;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -53,7 +54,7 @@ final class SsiPooling {
         "iperf3 -t 3600 -i 0 -l 8k -w 32k -P " + UPLOADS + " -c " + cluster.gateway().address();
     Job uploads = guest.start(iperf.split(" ", -1));
     PortMeter.Rates _ = await("the uploads to begin", Duration.ofMillis(500), SsiPooling::busy);
-    PortMeter.Rates alone = await("the uploads to go on", SHORT_WINDOW, SsiPooling::busy);
+    PortMeter.Rates alone = await("the uploads on one port", SHORT_WINDOW, SsiPooling::onOnePort);
     log.say("pooling", describe(alone));
 
     log.say("guest#", COMMAND);
@@ -87,6 +88,11 @@ final class SsiPooling {
 
   private static boolean busy(PortMeter.Rates rates) {
     return rates.total() >= BUSY_MEGABITS;
+  }
+
+  /// The sudden limit can cause a brief failover, whose bytes are not one port's rate.
+  private static boolean onOnePort(PortMeter.Rates rates) {
+    return busy(rates) && Collections.max(rates.megabits()) >= (1 - LEAST_SHARE) * rates.total();
   }
 
   private static boolean spread(PortMeter.Rates rates) {
