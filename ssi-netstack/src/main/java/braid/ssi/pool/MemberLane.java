@@ -24,7 +24,8 @@ public final class MemberLane {
 
   private static final int NEEDED_PERIODS = 3;
 
-  /// After this time in use, earlier failures no longer count.
+  /// After this time in use, earlier failures no longer count. Without reports they still do,
+  /// because only ever longer waits keep several bonds from displacing each other for ever.
   private static final long PROVEN_NANOS = 30_000_000_000L;
 
   private final Backoff backoff = new Backoff();
@@ -37,6 +38,7 @@ public final class MemberLane {
   private boolean waits;
   private long bytes;
   private long peak;
+  private boolean peakStale;
   private boolean doubted;
   private long borrowedAt;
   private long ownBefore;
@@ -175,8 +177,15 @@ public final class MemberLane {
   ///
   /// @param pooled some demand is not on the active member; otherwise the estimate begins again
   void trackPeak(boolean pooled) {
-    peak = Math.max(pooled ? peak : 0, rate + port.others());
+    peak = Math.max(pooled && !peakStale ? peak : 0, rate + port.others());
+    peakStale = false;
     doubted = (pooled && doubted) || (waits && !nearlyFull());
+  }
+
+  /// Begins the estimate of an unreported port anew. Other bonds may have taken a part of it since
+  /// its peak, and demands would otherwise keep returning to room that is not there.
+  void doubtPeak() {
+    peakStale = basis == Basis.UNREPORTED;
   }
 
   /// Its speed is known, and no frames have waited below it.
@@ -269,7 +278,7 @@ public final class MemberLane {
   ///
   /// @param load the bond's whole rate in this direction
   void fail(Usage why, long load, long now) {
-    if (now - borrowedAt >= PROVEN_NANOS) {
+    if (basis != Basis.UNREPORTED && now - borrowedAt >= PROVEN_NANOS) {
       backoff.reset();
       borrowedAt = now;
     }

@@ -238,6 +238,7 @@ public final class Placement {
       boolean fills = !fits(next, home) && (home.busy > 0 || next.rate > home.roomAsActive());
       if (fills) {
         from.fail(Usage.NO_GAIN, load, now);
+        home.doubtPeak();
       }
       from.busy--;
       from.rate -= fills ? 0 : next.rate;

@@ -143,8 +143,8 @@ class PlacementTest {
     cluster.run(300);
     int moves = cluster.moves();
     cluster.run(200);
-    // Bonds that get no reports go on disturbing each other with their trials.
-    int most = knowledge == Knowledge.NOTHING ? 96 : 18;
+    // Each of the three bonds may try each lender once, there and back; without reports, twice.
+    int most = knowledge == Knowledge.NOTHING ? 36 : 18;
     assertThat(cluster.moves() - moves).isLessThanOrEqualTo(most);
     assertThat(cluster.rate()).isGreaterThan(2849);
   }
