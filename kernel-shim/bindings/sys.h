@@ -17,6 +17,7 @@
 #include <sys/uio.h>
 #include <sys/un.h>
 #include <linux/bpf.h>
+#include <linux/close_range.h>
 #include <linux/ethtool.h>
 #include <linux/filter.h>
 #include <linux/futex.h>

@@ -4226,6 +4226,15 @@ public class Sys extends Sys$shared {
     public static int S_IFSOCK() {
         return S_IFSOCK;
     }
+    private static final int CLOSE_RANGE_UNSHARE = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * #define CLOSE_RANGE_UNSHARE 2
+     * }
+     */
+    public static int CLOSE_RANGE_UNSHARE() {
+        return CLOSE_RANGE_UNSHARE;
+    }
     private static final int MFD_CLOEXEC = (int)1L;
     /**
      * {@snippet lang=c :

@@ -41,9 +41,6 @@ final class LinuxThread {
   /// The call's number: the C library has no function for it before 2.34.
   private static final int CLOSE_RANGE = Sys.SYS_close_range();
 
-  /// The flag of `close_range` that first copies the table, from `linux/close_range.h`.
-  private static final int CLOSE_RANGE_UNSHARE = 1 << 1;
-
   private static final int NUMBERS_MAX = 4096;
 
   private static final CFunction SETPRIORITY = CFunction.of("setpriority");
@@ -85,7 +82,7 @@ final class LinuxThread {
     }
     // A container's seccomp profile refuses every unshare. No descriptor has this number.
     long none = Integer.MAX_VALUE;
-    return SYSCALL.asInt(CLOSE_RANGE, none, none, CLOSE_RANGE_UNSHARE, 0, 0, 0);
+    return SYSCALL.asInt(CLOSE_RANGE, none, none, Sys.CLOSE_RANGE_UNSHARE(), 0, 0, 0);
   }
 
   /// Closes all descriptors in the calling thread's own table except `kept` and the regular files
