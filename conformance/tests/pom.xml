@@ -17,6 +17,7 @@
     <dependency><groupId>braid</groupId><artifactId>guest-frontend</artifactId><scope>test</scope></dependency>
     <dependency><groupId>braid</groupId><artifactId>cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.openjdk.jcstress</groupId><artifactId>jcstress-core</artifactId><scope>test</scope></dependency>
   </dependencies>
   <properties>

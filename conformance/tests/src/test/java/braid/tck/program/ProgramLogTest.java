@@ -1,6 +1,7 @@
 package braid.tck.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -78,9 +79,7 @@ class ProgramLogTest {
     List<String> words = List.of("sh", "-c", "sleep 600 & seq 100000; exit 3");
     try (ChildProgram program = new ChildProgram(words, folder.resolve("log"))) {
       program.start();
-      while (program.exitCode().isEmpty()) {
-        Thread.sleep(5);
-      }
+      await().until(() -> program.exitCode().isPresent());
       assertThat(program.describeState()).contains("exit code 3", "99999 | 100000");
     }
   }
