@@ -6,6 +6,7 @@ import braid.vm.Testbed;
 enum ContenderKind {
   BRAID_NODE("braid-node", "Braid, bond below the guest"),
   BRAID_DEFAULTS("braid-defaults", "Braid, packaged configuration"),
+  BRAID_POOLED("braid-pooled", "Braid, pooled under load"),
   BRAID_GUEST("braid-guest", "Braid, bond in the guest"),
   BRAID_BELOW_DPDK("braid-dpdk", "Braid, bond below a DPDK process"),
   KERNEL_MIIMON_10("kernel-mii10", "Linux bonding, miimon 10"),
@@ -27,6 +28,7 @@ enum ContenderKind {
     return switch (this) {
       case BRAID_NODE -> Contenders.belowGuest(testbed, text);
       case BRAID_DEFAULTS -> Contenders.defaults(testbed, text);
+      case BRAID_POOLED -> Contenders.pooled(testbed, text);
       case BRAID_GUEST -> Contenders.inGuest(testbed, text);
       case BRAID_BELOW_DPDK -> Contenders.belowDpdk(testbed, text);
       case KERNEL_MIIMON_10 -> Contenders.miimon(testbed, text, 10);

@@ -42,6 +42,16 @@ final class Contenders {
     return new Contender(name, DefaultsRig.FAULTS, new DefaultsRig(cluster), user);
   }
 
+  /// The packaged configuration with pooling, below a guest that fills all ports.
+  static Contender pooled(Testbed shared, String name) {
+    // A testbed has room for one default cluster, because its namespaces have fixed names.
+    Testbed testbed = shared.own(Testbed.open(shared.logs().resolve("pooled")));
+    DefaultCluster cluster = DefaultCluster.start(testbed, Topology.CLUSTER_SWITCH);
+    Guest vm = cluster.boot(cluster.alpha(), Scene.GUEST);
+    End user = GuestEnd.start(testbed, "pooled-", cluster.lan(), vm, 5700);
+    return new Contender(name, PooledRig.FAULTS, new PooledRig(testbed, cluster, vm), user);
+  }
+
   /// Braid's bond below a DPDK application on node A, to compare with net_bonding in such a one.
   static Contender belowDpdk(Testbed testbed, String name) {
     ClusterScene scene = cluster(testbed, "nd-");

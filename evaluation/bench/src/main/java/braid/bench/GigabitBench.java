@@ -11,9 +11,11 @@ import java.util.concurrent.CompletableFuture;
 
 /// A remote NIC beside VXLAN, where the link between the hosts has 1 Gbit/s. The senders use CUBIC,
 /// which fills every queue until it drops.
+///
+/// The fabric has two usual transports, so each gets a cluster of its own.
 final class GigabitBench {
   private static final int MBPS = 1000;
-  private static final int WARM_UP_SECONDS = 10;
+  private static final int WARM_UP_SECONDS = 20;
 
   /// The pings begin after the stream's slow start, and end before the stream does.
   private static final Duration SLOW_START = Duration.ofMillis(900);
@@ -30,16 +32,14 @@ final class GigabitBench {
   }
 
   int run() throws IOException {
-    try (Testbed testbed = Testbed.open(Path.of("target", "bench-gigabit-logs"))) {
-      PathRig rig = new PathRig(testbed, 1);
-      PathClient tap = rig.tapGuest(rig.cluster().alpha());
-      ShapedLink.cable(
-          rig.cluster().alpha().network(), "eth1", rig.cluster().beta().network(), "eth1", MBPS);
-      rig.use(true);
+    Path logs = Path.of("target", "bench-gigabit-logs");
+    try (Testbed first = Testbed.open(logs.resolve("worker"));
+        Testbed second = Testbed.open(logs.resolve("io_uring"))) {
       List<Way> ways =
           List.of(
-              new Way("VXLAN", PathPeers.vxlan(testbed, MBPS)), new Way("tap, remote NIC", tap));
-      PathClient.Transfer _ = tap.transfer(WARM_UP_SECONDS, "--bidir");
+              new Way("VXLAN", PathPeers.vxlan(first, MBPS)),
+              new Way("tap, remote NIC", remoteNic(first, "worker")),
+              new Way("tap, remote NIC, io_uring", remoteNic(second, "io_uring")));
       for (int round = 0; round < options.rounds(); round++) {
         ways.forEach(way -> measure(way, "out", "-C cubic"));
         ways.forEach(way -> measure(way, "in", "-C cubic -R"));
@@ -47,6 +47,18 @@ final class GigabitBench {
     }
     table.report("gigabit", out, options.json());
     return 0;
+  }
+
+  /// Returns a guest that uses the other host's NIC, after a warm-up.
+  private static PathClient remoteNic(Testbed testbed, String transport) {
+    PathRig rig = new PathRig(testbed, 1);
+    rig.useTransport(transport);
+    PathClient tap = rig.tapGuest(rig.cluster().alpha());
+    ShapedLink.cable(
+        rig.cluster().alpha().network(), "eth1", rig.cluster().beta().network(), "eth1", MBPS);
+    rig.use(true);
+    PathClient.Transfer _ = tap.transfer(WARM_UP_SECONDS, "--bidir");
+    return tap;
   }
 
   private void measure(Way way, String direction, String iperfOptions) {

@@ -12,6 +12,9 @@ import java.util.List;
 ///
 /// One thread; failures are [braid.vm.TestbedException].
 final class PathPeers {
+  /// The port of the LAN's switch that leads to the host.
+  static final String PORT = "to-host";
+
   private static final String GUEST = "10.77.0.101/24";
 
   private final Testbed testbed;
@@ -28,7 +31,7 @@ final class PathPeers {
     this.lan = Lan.create(testbed, name + "-lan");
     this.host = testbed.namespace(name + "-host");
     lan.address(Topology.GATEWAY + "/24");
-    lan.attach("to-host", host, "eth0");
+    lan.attach(PORT, host, "eth0");
   }
 
   /// A host with its uplink in a Linux bridge, for [#bridgedGuest].
@@ -48,7 +51,7 @@ final class PathPeers {
 
   /// Sets the rate of the host's cable to the LAN.
   void portRate(int mbps) {
-    ShapedLink.cable(host, "eth0", lan.namespace(), "to-host", mbps);
+    ShapedLink.cable(host, "eth0", lan.namespace(), PORT, mbps);
   }
 
   PathClient bridgedGuest() {

@@ -47,6 +47,19 @@ final class PathRig {
     return cluster;
   }
 
+  /// Restarts the nodes with this `transport` of the fabric.
+  void useTransport(String transport) {
+    for (Machine host : cluster.hosts()) {
+      host.stopNode();
+      String _ =
+          host.shell(
+              "sed -i 's/^fabric: {/&transport: %s, /' %2$s && grep transport: %2$s"
+                  .formatted(transport, Machine.CONFIGURATION));
+      host.startNode();
+    }
+    cluster.hosts().forEach(Machine::awaitNode);
+  }
+
   /// Lets the guests of the first host use its own NIC, or that of the second.
   void use(boolean remote) {
     cluster.awaitAllMembers();

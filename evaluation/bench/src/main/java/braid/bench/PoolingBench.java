@@ -1,5 +1,6 @@
 package braid.bench;
 
+import braid.vm.Deadline;
 import braid.vm.Lan;
 import braid.vm.Namespace;
 import braid.vm.Testbed;
@@ -9,6 +10,7 @@ import braid.vm.wiring.Topology;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,15 +21,53 @@ final class PoolingBench {
   /// A LAN host sends to the guest through one port, so it takes several to fill all ports.
   private static final int LAN_HOSTS = 6;
 
-  private static final int FIRST_SECONDS = 12;
-  private static final String OUT = "-Z -C cubic -P 2";
-  private static final String IN = OUT + " -R";
+  /// For each direction. The nodes compile during their first minute of traffic.
+  private static final int WARM_UP_SECONDS = 30;
+
+  /// The time in which the streams start and the bond borrows. It is not measured.
+  private static final int START_SECONDS = 2;
+
   private static final String POOLED = "three pooled ports";
   private static final String SINGLE = "one port";
 
-  /// Both guests, each with a client for every host of its LAN.
-  private record Rig(
-      DefaultCluster cluster, PathPeers bridge, List<PathClient> pooled, List<PathClient> single) {
+  /// @param counter of the switch's ports
+  private record Direction(String name, String iperfOptions, String counter) {}
+
+  private static final List<Direction> DIRECTIONS =
+      List.of(
+          new Direction("out", "-Z -C cubic -P 2", "rx_bytes"),
+          new Direction("in", "-Z -C cubic -P 2 -R", "tx_bytes"));
+
+  /// A guest with a client for every host of its LAN.
+  ///
+  /// @param ports those of the LAN's switch that lead to the guest
+  private record Way(List<PathClient> clients, Lan lan, List<String> ports) {
+    /// The streams do not start at the same instant, so the sum of their own rates could exceed the
+    /// ports'. The ports' counters are therefore read while all streams run.
+    double gigabitsPerSecond(int seconds, Direction direction) {
+      List<CompletableFuture<PathClient.Transfer>> running =
+          clients.stream()
+              .map(client -> client.start(START_SECONDS + seconds + 1, direction.iperfOptions))
+              .toList();
+      Deadline.pause(Duration.ofSeconds(START_SECONDS));
+      long start = System.nanoTime();
+      long before = bytes(direction);
+      Deadline.pause(Duration.ofSeconds(seconds));
+      double rate = 8.0 * (bytes(direction) - before) / (System.nanoTime() - start);
+      running.forEach(CompletableFuture::join);
+      return rate;
+    }
+
+    private long bytes(Direction direction) {
+      List<String> command = new ArrayList<>(List.of("cat"));
+      ports.forEach(
+          port -> command.add("/sys/class/net/" + port + "/statistics/" + direction.counter));
+      String counters = lan.namespace().run(command.toArray(String[]::new));
+      return counters.lines().mapToLong(Long::parseLong).sum();
+    }
+  }
+
+  private record Rig(DefaultCluster cluster, PathPeers bridge, Way pooled, Way single) {
     void portRate(int mbps) {
       for (Machine host : cluster.hosts()) {
         ShapedLink.cable(
@@ -49,19 +89,15 @@ final class PoolingBench {
   }
 
   int run() throws IOException {
-    for (int round = 1; round <= options.rounds(); round++) {
-      try (Testbed testbed = Testbed.open(Path.of("target", "bench-pooling-logs"))) {
-        Rig rig = start(testbed);
-        rig.portRate(1000);
-        String row = "1 Gbit/s ports, a new cluster's first " + FIRST_SECONDS + " s, out";
-        table.add(row, POOLED, gigabitsPerSecond(rig.pooled, FIRST_SECONDS, OUT));
-        table.add(row, SINGLE, gigabitsPerSecond(rig.single, FIRST_SECONDS, OUT));
-        if (round == options.rounds()) {
-          steady(rig, "1 Gbit/s ports");
-          rig.portRate(2500);
-          steady(rig, "2.5 Gbit/s ports");
-        }
+    try (Testbed testbed = Testbed.open(Path.of("target", "bench-pooling-logs"))) {
+      Rig rig = start(testbed);
+      rig.portRate(1000);
+      for (Direction direction : DIRECTIONS) {
+        double _ = rig.pooled.gigabitsPerSecond(WARM_UP_SECONDS, direction);
       }
+      measure(rig, "1 Gbit/s ports");
+      rig.portRate(2500);
+      measure(rig, "2.5 Gbit/s ports");
     }
     table.report("pooling", out, options.json());
     return 0;
@@ -76,8 +112,14 @@ final class PoolingBench {
     return new Rig(
         cluster,
         bridge,
-        lanHosts(testbed, "pooled", guest, cluster.lan()),
-        lanHosts(testbed, "single", bridge.bridgedGuest().guest(), bridge.lan()));
+        new Way(
+            lanHosts(testbed, "pooled", guest, cluster.lan()),
+            cluster.lan(),
+            cluster.hosts().stream().map(Topology::port).toList()),
+        new Way(
+            lanHosts(testbed, "single", bridge.bridgedGuest().guest(), bridge.lan()),
+            bridge.lan(),
+            List.of(PathPeers.PORT)));
   }
 
   private static List<PathClient> lanHosts(Testbed testbed, String name, Namespace guest, Lan lan) {
@@ -92,24 +134,13 @@ final class PoolingBench {
     return clients;
   }
 
-  private void steady(Rig rig, String ports) {
-    for (String direction : List.of(OUT, IN)) {
-      String row = ports + (direction.equals(OUT) ? ", out" : ", in");
-      double _ = gigabitsPerSecond(rig.pooled, FIRST_SECONDS, direction);
+  private void measure(Rig rig, String ports) {
+    for (Direction direction : DIRECTIONS) {
+      String row = ports + ", " + direction.name;
       for (int round = 0; round < options.rounds(); round++) {
-        table.add(row, POOLED, gigabitsPerSecond(rig.pooled, seconds, direction));
-        table.add(row, SINGLE, gigabitsPerSecond(rig.single, seconds, direction));
+        table.add(row, POOLED, rig.pooled.gigabitsPerSecond(seconds, direction));
+        table.add(row, SINGLE, rig.single.gigabitsPerSecond(seconds, direction));
       }
     }
-  }
-
-  /// The clients do not start at the same instant, so the sum of their own rates could exceed the
-  /// ports'. All bytes are therefore divided by the time from the first start to the last end.
-  private static double gigabitsPerSecond(List<PathClient> clients, int seconds, String direction) {
-    long start = System.nanoTime();
-    List<CompletableFuture<PathClient.Transfer>> running =
-        clients.stream().map(client -> client.start(seconds, direction)).toList();
-    double bytes = running.stream().mapToDouble(each -> each.join().bytes()).sum();
-    return 8 * bytes / (System.nanoTime() - start);
   }
 }

@@ -32,15 +32,18 @@ class PathBenchRunTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"gigabit, 4", "pooling, 5"})
-  void bothSidesOfALimitedLinkHaveEachFigure(String name, int figures, @TempDir Path directory) {
+  @CsvSource({"gigabit, 3", "pooling, 2"})
+  void allSidesOfALimitedLinkHaveEachFigure(String name, int sides, @TempDir Path directory) {
     Path json = directory.resolve("result.json");
     assertThat(
             Bench.run(List.of(name, "--rounds", "1", "--seconds", "1", "--json", json.toString())))
         .isZero();
     assertThat(JsonMapper.shared().readTree(json).required("values"))
-        .hasSize(figures)
+        .hasSize(4)
         .allSatisfy(
-            row -> assertThat(row).hasSize(2).allMatch(cell -> cell.required(0).doubleValue() > 0));
+            row ->
+                assertThat(row)
+                    .hasSize(sides)
+                    .allMatch(cell -> cell.required(0).doubleValue() > 0));
   }
 }

@@ -18,6 +18,7 @@ import tools.jackson.databind.JsonNode;
 /// The tables of `failover`, `bridge` and `restart`. Outages are in milliseconds.
 final class OutageTables {
   static final String DEFAULTS = "Braid, packaged configuration";
+  static final String POOLED = "Braid, pooled under load";
 
   /// The name of the floor among the faults.
   private static final String NO_FAULT = "none";

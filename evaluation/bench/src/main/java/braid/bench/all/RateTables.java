@@ -21,6 +21,7 @@ final class RateTables {
 
   static final Pair POOLED = new Pair("three pooled ports", "one port");
   private static final Pair REMOTE = new Pair("tap, remote NIC", "VXLAN");
+  private static final Pair REMOTE_BY_NETTY = new Pair("tap, remote NIC, io_uring", "VXLAN");
 
   private static final List<Pair> PATHS =
       List.of(
@@ -47,27 +48,31 @@ final class RateTables {
   }
 
   static MarkdownTable pooling(JsonNode result) {
-    return sideBySide("TCP, Gbit/s", result, POOLED);
+    MarkdownTable table =
+        new MarkdownTable("TCP, Gbit/s", List.of(POOLED.ours, POOLED.peer, "ratio", "rounds"));
+    addRows(table, "", result, POOLED);
+    return table;
   }
 
   static MarkdownTable gigabit(JsonNode result) {
-    return sideBySide("", result, REMOTE);
+    MarkdownTable table =
+        new MarkdownTable("transport", List.of(REMOTE.ours, REMOTE.peer, "ratio", "rounds"));
+    addRows(table, "`worker`: ", result, REMOTE);
+    addRows(table, "`io_uring`: ", result, REMOTE_BY_NETTY);
+    return table;
   }
 
-  private static MarkdownTable sideBySide(String heading, JsonNode result, Pair pair) {
-    MarkdownTable table =
-        new MarkdownTable(heading, List.of(pair.ours, pair.peer, "ratio", "rounds"));
+  private static void addRows(MarkdownTable table, String prefix, JsonNode result, Pair pair) {
     for (String row : result.required("values").propertyNames()) {
       JsonNode cells = result.required("values").required(row);
       table.row(
-          row,
+          prefix + row,
           List.of(
               MarkdownTable.figure(Figures.spread(cells.required(pair.ours)).median()),
               MarkdownTable.figure(Figures.spread(cells.required(pair.peer)).median()),
               pair.ratio(result, row).toString(),
               Figures.rounds(result, row)));
     }
-    return table;
   }
 
   /// Of `ssi`, `guest`, `gso`, `uplink`, `latency`, `tail` and `scale`: a row for each peer.

@@ -23,8 +23,8 @@ final class Suite {
               List.of(
                   Table.of("path", Suite::medians),
                   Table.of("path-ratios", RateTables::pathRatios))),
-          entry("pooling", 420, "pooling --rounds 5 --seconds 3", RateTables::pooling),
-          entry("gigabit", 100, "gigabit --rounds 5 --seconds 2", RateTables::gigabit),
+          entry("pooling", 290, "pooling --rounds 5 --seconds 2", RateTables::pooling),
+          entry("gigabit", 170, "gigabit --rounds 5 --seconds 2", RateTables::gigabit),
           turns("ssi", 340, "ssi --part steady", "2"),
           new SuiteEntry(
               "bridge",
@@ -38,6 +38,11 @@ final class Suite {
               290,
               "failover --contenders braid-defaults --faults 10",
               result -> OutageTables.byFault(result, OutageTables.DEFAULTS)),
+          entry(
+              "failover-pooled",
+              200,
+              "failover --contenders braid-pooled --faults 10",
+              result -> OutageTables.byFault(result, OutageTables.POOLED)),
           entry("restart", 100, "restart --fronts qemu --times 10", OutageTables::restart),
           rings(
               "ring",
@@ -60,6 +65,7 @@ final class Suite {
               "failover --contenders braid-guest,kernel-mii10,kernel-arp10 --faults 10",
               OutageTables::byContender),
           turns("ssi-ways", 400, "ssi --part ways --warm-up 45", "1"),
+          turns("guest", 300, "guest", "1"),
           entry("node", 60, "node", NodeTables::footprint),
           turns("scale", 260, "scale", "1"));
 
@@ -71,7 +77,6 @@ final class Suite {
           turns("ssi-uplinks", 240, "ssi --part uplinks", "2"),
           entry("workers", 150, "workers --rounds 5 --seconds 1", Suite::medians),
           entry("fairness", 200, "fairness --rounds 5 --seconds 1", Suite::medians),
-          turns("guest", 300, "guest", "1"),
           turns("gso", 120, "gso", "1"),
           turns("latency", 60, "latency", "1"),
           turns("tail", 60, "tail", "4"),

@@ -13,7 +13,8 @@ final class SampleResults {
   static String of(List<String> args) {
     String json =
         switch (args.getFirst()) {
-          case "path", "gigabit", "workers", "fairness" -> path();
+          case "path", "workers", "fairness" -> path();
+          case "gigabit" -> path().replace("vhost-user, remote NIC", "tap, remote NIC, io_uring");
           case "pooling" -> pooling();
           case "bridge" -> bridge();
           case "failover" -> failover(args.get(args.indexOf("--faults") + 1));
@@ -47,10 +48,9 @@ final class SampleResults {
   private static String pooling() {
     String row = "{'three pooled ports': [%1$s, %1$s, 9, 0, %1$s], 'one port': [2, 2, 2, 2, 2]}";
     return """
-        {'values': {'1 Gbit/s ports, a new cluster\\u0027s first 12 s, out': %s,
-         '1 Gbit/s ports, out': %s, '1 Gbit/s ports, in': %s,
+        {'values': {'1 Gbit/s ports, out': %s, '1 Gbit/s ports, in': %s,
          '2.5 Gbit/s ports, out': %s, '2.5 Gbit/s ports, in': %s}}"""
-        .formatted(Stream.of(4, 6, 5, 3, 2).map(row::formatted).toArray());
+        .formatted(Stream.of(6, 5, 3, 2).map(row::formatted).toArray());
   }
 
   private static String bridge() {
@@ -89,6 +89,7 @@ final class SampleResults {
             "carrier back",
             "carrier off after 750 ms")) {
       rows.add(row.formatted(OutageTables.DEFAULTS, fault));
+      rows.add(row.formatted(OutageTables.POOLED, fault));
       rows.add(row.formatted("Braid, bond below the guest", fault));
     }
     rows.add(row.formatted("DPDK net_bonding, Open vSwitch", "none"));
