@@ -30,6 +30,9 @@ final class SsiPooling {
   /// Less than this is no upload, but beacons and probes.
   private static final double BUSY_MEGABITS = 0.3;
 
+  /// The probes alone give a port about half of this, which must not count as its share.
+  private static final double USED_MEGABITS = 0.2;
+
   private final TestCluster cluster;
   private final ClusterGuest guest;
   private final FailoverLog log;
@@ -96,7 +99,7 @@ final class SsiPooling {
   }
 
   private static boolean spread(PortMeter.Rates rates) {
-    return busy(rates) && rates.leastShare() >= LEAST_SHARE;
+    return Collections.min(rates.megabits()) >= USED_MEGABITS && rates.leastShare() >= LEAST_SHARE;
   }
 
   private PortMeter.Rates await(String what, Duration window, Predicate<PortMeter.Rates> wanted) {
