@@ -23,7 +23,7 @@ part_tests() {
       tags=$(selected_tags) modules=$SELECTED_MODULES
       [ -z "$SELECTED_TEST" ] || options+=(-Dtest="$SELECTED_TEST" -Dsurefire.failIfNoSpecifiedTests=false)
       ;;
-    unprivileged) tags=$(tags_of_part default) ;;
+    unprivileged) tags="$(tags_of_part default) | sockets & !long" ;;
     *)
       tags=$(tags_of_part "$PART") modules=$GUEST_TEST_MODULES
       ! grep -q "^$PART  *others" "$ROOT/dev.d/parts.txt" || modules=$(modules_except "$modules")

@@ -4,8 +4,10 @@ import braid.vm.cluster.ClusterWiring;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The default demo without any privilege, with the checks of [SsiDemoTest].
+/// The default demo without any privilege, with the checks of [SsiDemoTest]. Where that test
+/// cannot run, `./dev test` runs this one.
 @Tag("real")
+@Tag("extended")
 @Tag("sockets")
 class SocketDemoTest {
   @Test

@@ -10,8 +10,6 @@ import org.junit.jupiter.api.Test;
 /// The quick start's pooling on a default cluster: a busy guest borrows, outlasts the loss of its
 /// own host's cable, and gives everything back.
 @Tag("real")
-@Tag("long")
-@Tag("clusters")
 class PooledFailoverTest {
   private static final String GUEST = "10.77.0.101";
 
