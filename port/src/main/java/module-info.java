@@ -19,7 +19,8 @@ module braid.port {
       braid.nic,
       braid.ssi;
   exports braid.port.loopback to
-      braid.daemon;
+      braid.daemon,
+      braid.vm;
   exports braid.port.offload;
   exports braid.port.wake to
       braid.control,

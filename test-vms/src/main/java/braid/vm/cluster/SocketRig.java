@@ -1,5 +1,6 @@
 package braid.vm.cluster;
 
+import braid.port.loopback.LoopbackPorts;
 import braid.vm.BraidProgram;
 import braid.vm.Nic;
 import braid.vm.QemuVm;
@@ -7,7 +8,6 @@ import braid.vm.Testbed;
 import braid.vm.TestbedException;
 import braid.vm.exec.GuestLauncher;
 import braid.vm.exec.StreamPorts;
-import braid.vm.sockets.FreeListeners;
 import braid.vm.sockets.SocketLan;
 import braid.vm.wiring.FrontEndVm;
 import braid.vm.wiring.Topology;
@@ -37,12 +37,11 @@ final class SocketRig implements Rig {
     Path authority = testbed.directory().resolve("ca");
     certs("init", "--out", authority.toString());
     try {
-      List<String> listeners = FreeListeners.free(HOSTS.size());
       for (String name : HOSTS) {
         Path home = testbed.directory().resolve(name);
         certs("issue", "--ca", authority.toString(), "--node", name, "--out", home.toString());
         SocketChassis host = new SocketChassis(testbed, name, home, lan);
-        host.configure(listeners.get(hosts.size()), additions.getOrDefault(name, ""));
+        host.configure("127.0.0.1:" + LoopbackPorts.reserve(), additions.getOrDefault(name, ""));
         host.launchNode();
         hosts.add(host);
       }

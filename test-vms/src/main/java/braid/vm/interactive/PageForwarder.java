@@ -1,9 +1,9 @@
 package braid.vm.interactive;
 
+import braid.port.loopback.LoopbackPorts;
 import braid.vm.Testbed;
 import braid.vm.cluster.ClusterWiring;
 import braid.vm.cluster.TestCluster;
-import braid.vm.sockets.FreeListeners;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -28,10 +28,8 @@ final class PageForwarder {
   }
 
   /// Returns the address and port at which alpha's node is to serve the page.
-  static String listener(ClusterWiring wiring) throws IOException {
-    return wiring == ClusterWiring.SOCKETS
-        ? FreeListeners.free(1).getFirst()
-        : LOOPBACK + ":" + PORT;
+  static String listener(ClusterWiring wiring) {
+    return LOOPBACK + ":" + (wiring == ClusterWiring.SOCKETS ? LoopbackPorts.reserve() : PORT);
   }
 
   /// Forwards until the cluster ends, and returns the page's URL. Its port is any free one, so it
