@@ -131,6 +131,30 @@ class PooledEventsTest {
     vm.check("kill -9 $(cat /tmp/servers); rm /tmp/servers");
   }
 
+  /// On a lender it could meet a slower port, or that host's own traffic.
+  @Test
+  void aLoneTransferStaysOnItsHostsOwnPort() {
+    cluster.awaitAllMembers();
+    cluster.await("alpha on its own NIC", () -> cluster.lender().equals("alpha"));
+    PoolingRig.setMode(cluster.alpha(), POOLED);
+    rig.serve(rig.tapGuest(103));
+    for (int i = 0; i < rig.clients.size(); i++) {
+      long own = carried(List.of(cluster.alpha()));
+      long borrowed = carried(cluster.others());
+      String iperf = "iperf3 -c 10.77.0.103 -n 1M -i 0 -p " + PoolingRig.ports().get(i);
+      rig.clients.get(i).run(iperf.split(" "));
+      assertThat(carried(cluster.others()) - borrowed)
+          .as("the lenders' bytes during the transfer of client %d", i)
+          .isLessThan((carried(List.of(cluster.alpha())) - own) / 2);
+    }
+    rig.endLoad();
+    cluster.alpha().run("braid guests remove ct103");
+  }
+
+  private static long carried(List<Machine> hosts) {
+    return hosts.stream().mapToLong(host -> host.receivedBytes(cluster.topology().lanNic())).sum();
+  }
+
   @Test
   void keepalivedMovesAnAddressBetweenTwoGuestsOfOneHost() throws IOException {
     ignoreGratuitousArp(0);

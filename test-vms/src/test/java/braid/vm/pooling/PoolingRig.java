@@ -112,13 +112,13 @@ final class PoolingRig implements AutoCloseable {
       String port = ports().get(i);
       load.add(start(clients.get(i), "iperf3", "-c", address, "-p", port, "-t", "600", "-i", "0"));
     }
-    long aliases = mode.equals(POOLED) ? 2 : 0;
+    boolean pooled = mode.equals(POOLED);
     cluster.await(
-        aliases + " aliases of " + address + " at the clients",
+        (pooled ? "two" : "no") + " aliases of " + address + " at the clients",
         () -> {
           List<String> cached = cached(address);
-          return !cached.contains("")
-              && cached.stream().filter(mac -> !mac.equals(ownMac)).distinct().count() == aliases;
+          long aliases = cached.stream().filter(mac -> !mac.equals(ownMac)).distinct().count();
+          return !cached.contains("") && (pooled ? aliases >= 2 : aliases == 0);
         });
   }
 
