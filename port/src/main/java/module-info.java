@@ -31,5 +31,6 @@ module braid.port {
   exports braid.port.text to
       braid.cli,
       braid.daemon,
-      braid.pki;
+      braid.pki,
+      braid.vm;
 }

@@ -1,11 +1,11 @@
 package braid.vm.cluster;
 
+import braid.port.text.ShellWord;
 import braid.vm.Child;
 import braid.vm.GuestFiles;
 import braid.vm.Namespace;
 import braid.vm.Testbed;
 import braid.vm.exec.LocalLauncher;
-import braid.vm.exec.Quoting;
 import braid.vm.wiring.DefaultCluster;
 import braid.vm.wiring.Machine;
 import braid.vm.wiring.Topology;
@@ -31,7 +31,7 @@ final class NamespaceRig implements Rig {
     String yaml = additions.get(host.name());
     if (yaml != null) {
       String _ =
-          host.shell(Quoting.line(List.of("printf", "%s", yaml)) + " >>" + Machine.CONFIGURATION);
+          host.shell(ShellWord.line(List.of("printf", "%s", yaml)) + " >>" + Machine.CONFIGURATION);
     }
   }
 

@@ -1,5 +1,6 @@
 package braid.vm.exec;
 
+import braid.port.text.ShellWord;
 import braid.vm.Agent;
 import braid.vm.Child;
 import braid.vm.Console;
@@ -62,7 +63,7 @@ public final class GuestLauncher implements Launcher {
 
   private static String withPidFile(String pidFile, List<String> command, String redirections) {
     return "sh -c 'echo $$ >%s; exec \"$@\"' sh %s %s; status=$?; : >%1$s.ended; (exit $status)"
-        .formatted(pidFile, Quoting.line(command), redirections);
+        .formatted(pidFile, ShellWord.line(command), redirections);
   }
 
   private static String kill(String pidFile, String signal) {
@@ -71,7 +72,7 @@ public final class GuestLauncher implements Launcher {
     read -r pid <%1$s
     [ ! -e %1$s.ended ] && kill -s %2$s $pid
     """
-        .formatted(pidFile, Quoting.line(List.of(signal)));
+        .formatted(pidFile, ShellWord.of(signal));
   }
 
   /// The counterpart of [Child] in a guest.

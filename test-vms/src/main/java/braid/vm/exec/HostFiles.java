@@ -1,5 +1,6 @@
 package braid.vm.exec;
 
+import braid.port.text.ShellWord;
 import braid.vm.Agent;
 import braid.vm.TestbedException;
 import java.io.IOException;
@@ -22,7 +23,7 @@ public record HostFiles(Path directory) implements GuestLauncher.Transport {
     Files.copy(streams.in(), files.resolve("in"));
     Agent.Result result;
     try {
-      result = agent.run(script(Quoting.line(List.of(files.toString())), command), FOR_EVER);
+      result = agent.run(script(ShellWord.of(files), command), FOR_EVER);
     } catch (TestbedException e) {
       kill.run();
       throw e;

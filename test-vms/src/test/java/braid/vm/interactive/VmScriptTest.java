@@ -3,10 +3,10 @@ package braid.vm.interactive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.port.Checkout;
+import braid.port.text.ShellWord;
 import braid.vm.Child;
 import braid.vm.JavaProcess;
 import braid.vm.Testbed;
-import braid.vm.exec.Quoting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ class VmScriptTest {
       List<String> vm = JavaProcess.line(Main.class, options, target.toString());
       Path script = Checkout.ROOT.resolve("test-vms/src/test/sh/vm-script.sh");
       List<String> command =
-          new ArrayList<>(List.of("env", "VM=" + Quoting.line(vm), "WIRING=" + wiring));
+          new ArrayList<>(List.of("env", "VM=" + ShellWord.line(vm), "WIRING=" + wiring));
       command.addAll(vm);
       command.addAll(
           List.of(
