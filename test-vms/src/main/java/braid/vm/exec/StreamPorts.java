@@ -2,6 +2,7 @@ package braid.vm.exec;
 
 import braid.vm.Agent;
 import braid.vm.Testbed;
+import braid.vm.TestbedException;
 import braid.vm.exec.GuestLauncher.Streams;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,6 +36,14 @@ public final class StreamPorts implements GuestLauncher.Transport {
 
   private static final int CHUNK_BYTES = 256 * 1024;
   private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration BETWEEN_CHECKS = Duration.ofSeconds(15);
+
+  /// With a port's number, the file that shows that the port was opened since the guest's boot.
+  private static final String OPENED = "/run/braid-stream";
+
+  private static final String SILENT =
+      "it has not answered for %d s, so it hangs, reboots or is paused. See its console."
+          .formatted(PATIENCE.toSeconds());
 
   private final Path directory;
   private final String name;
@@ -108,10 +117,7 @@ public final class StreamPorts implements GuestLauncher.Transport {
         int _ =
             background(new FutureTask<>(output::read)).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
       } catch (TimeoutException e) {
-        throw new IOException(
-            "it has not answered for %d s. %s"
-                .formatted(PATIENCE.toSeconds(), String.join("\n", call.output().tail(5))),
-            e);
+        throw new IOException(SILENT + " " + String.join("\n", call.output().tail(5)), e);
       }
       ChunkedInput input = new ChunkedInput(Channels.newOutputStream(data));
       Thread.ofPlatform().daemon().start(() -> input.copy(streams.in()));
@@ -119,10 +125,35 @@ public final class StreamPorts implements GuestLauncher.Transport {
           background(
               new FutureTask<>(
                   () -> copy(Channels.newInputStream(errors), marker, streams.err(), kill)));
-      boolean _ = copy(output, marker, streams.out(), kill);
+      awaitWhileGuestRuns(
+          background(new FutureTask<>(() -> copy(output, marker, streams.out(), kill))),
+          agent,
+          2 * pair);
       input.end();
       boolean _ = errorsCopied.get();
       return call.await(PATIENCE).status();
+    }
+  }
+
+  /// A program may take any time. But QEMU keeps a port open when its guest hangs or reboots, and
+  /// then the marker never comes.
+  private static void awaitWhileGuestRuns(FutureTask<?> task, Agent agent, int port)
+      throws IOException, ExecutionException, InterruptedException {
+    while (true) {
+      try {
+        task.get(BETWEEN_CHECKS.toSeconds(), TimeUnit.SECONDS);
+        return;
+      } catch (TimeoutException _) {
+        try {
+          if (agent.run("test -e " + OPENED + port, PATIENCE).status() != 0) {
+            throw new IOException("it has rebooted");
+          }
+        } catch (TestbedException e) {
+          if (!task.isDone()) {
+            throw new IOException(SILENT, e);
+          }
+        }
+      }
     }
   }
 
@@ -201,6 +232,7 @@ public final class StreamPorts implements GuestLauncher.Transport {
         echo /dev/${name##*/}
       }
       exec 3<>$(port %1$d) 4>$(port %2$d)
+      : >%5$s%1$d
       printf . >&3
       result=$(mktemp)
       while read -r n && [ "$n" != 0 ]; do
@@ -214,6 +246,6 @@ public final class StreamPorts implements GuestLauncher.Transport {
       rm $result
       exit $status
       """
-        .formatted(dataPort, errorPort, command, marker);
+        .formatted(dataPort, errorPort, command, marker, OPENED);
   }
 }
