@@ -125,6 +125,77 @@ system_info:
 END
 }
 
+# A disk like Debian's genericcloud image, with nothing of ours. It has the same partitions, boots by BIOS
+# and by UEFI, and has no login and no network settings until cloud-init makes them.
+CLOUD_IMAGE=$DEBIANS/cloud.img
+CLOUD_IMAGE_PACKAGES=systemd-sysv,udev,dbus,kmod,procps,adduser,sudo,iproute2,iputils-ping,openssh-server
+CLOUD_IMAGE_PACKAGES+=,e2fsprogs,zstd,linux-image-cloud-amd64,grub-pc-bin,grub-efi-amd64-bin,netplan.io,cloud-init
+
+need_cloud_image() {
+  need_packages "the cloud image" mmdebstrap debian-archive-keyring e2fsprogs fdisk mtools ovmf openssh-client
+  made "$CLOUD_IMAGE" <(declare -f cloud_image_{root,disk} && echo "$CLOUD_IMAGE_PACKAGES") && return 0
+  say "make a Debian 13 cloud image in $CLOUD_IMAGE (about 500 MB)"
+  local work=$CLOUD_IMAGE.new
+  rm -rf "$work"
+  mkdir -p "$work"
+  cloud_image_root trixie "$work/root"
+  cloud_image_disk "$work/root" "$work/disk"
+  mv "$work/disk" "$CLOUD_IMAGE"
+  rm -rf "$work"
+  done_making "$CLOUD_IMAGE"
+}
+
+# cloud_image_root RELEASE FOLDER
+cloud_image_root() {
+  local root=$2
+  quiet mmdebstrap --variant=minbase --include="$CLOUD_IMAGE_PACKAGES" \
+    --keyring=/usr/share/keyrings/debian-archive-keyring.gpg "$1" "$root" "$DEBIAN_MIRROR/debian"
+  echo localhost >"$root/etc/hostname"
+  echo 'LABEL=root / ext4 defaults 0 1' >"$root/etc/fstab"
+  rm -f "$root"/etc/{resolv.conf,ssh/ssh_host_*}
+  # Debian's image lets cloud-init write /etc/hosts too. This one never asks a metadata service.
+  printf '%s\n' 'manage_etc_hosts: true' 'datasource_list: [NoCloud]' >"$root/etc/cloud/cloud.cfg.d/99-image.cfg"
+  quiet chroot "$root" systemctl enable systemd-networkd
+  mkdir -p "$root/boot/grub"
+  # The second line of kernel words only saves time under emulation.
+  cat >"$root/boot/grub/grub.cfg" <<'END'
+linux /vmlinuz root=LABEL=root ro console=tty0 console=ttyS0,115200 \
+  quiet mitigations=off no_timer_check norandmaps init_on_alloc=0 cryptomgr.notests
+initrd /initrd.img
+boot
+END
+}
+
+# cloud_image_disk FOLDER FILE: grub-install would need a block device, so this puts GRUB in place itself.
+cloud_image_disk() {
+  local root=$1 disk=$2 grub=(grub-mkimage --prefix='(,gpt1)/boot/grub' part_gpt ext2 normal linux)
+  truncate -s 2G "$disk"
+  quiet sfdisk --no-reread --no-tell-kernel "$disk" <<END
+label: gpt
+${disk}1: start=32MiB, size=2000MiB, type=linux
+${disk}14: start=1MiB, size=3MiB, type=21686148-6449-6E6F-744E-656564454649
+${disk}15: start=4MiB, size=28MiB, type=uefi
+END
+  quiet mkfs.ext4 -q -L root -d "$root" -E offset=$((32 << 20)) "$disk" 2000M
+
+  mformat -i "$disk@@4M" -T $((28 << 11)) ::
+  mmd -i "$disk@@4M" ::EFI ::EFI/BOOT
+  quiet chroot "$root" "${grub[@]}" --output=/core.efi --format=x86_64-efi efi_gop
+  mcopy -i "$disk@@4M" "$root/core.efi" ::EFI/BOOT/BOOTX64.EFI
+
+  head -c 440 "$root/usr/lib/grub/i386-pc/boot.img" | write_at "$disk" 0
+  quiet chroot "$root" "${grub[@]}" --output=/core.img --format=i386-pc biosdisk
+  write_at "$disk" $((1 << 20)) <"$root/core.img"
+  # The boot sector loads sector 2048, and that one loads the rest from sector 2049.
+  printf '\x00\x08' | write_at "$disk" $((0x5c))
+  printf '\x01\x08' | write_at "$disk" $(((1 << 20) + 0x1f4))
+}
+
+# write_at FILE OFFSET: writes the standard input there.
+write_at() {
+  dd of="$1" seek="$2" oflag=seek_bytes conv=notrunc status=none
+}
+
 # NetworkManager and what that machine lacks for it, for a test to install.
 need_network_manager() {
   [ ! -d "$DEBIANS/network-manager" ] || return 0

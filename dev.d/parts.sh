@@ -65,6 +65,7 @@ need_all_tests() {
   need_ifupdown2
   need_network_manager
   need_kvm
+  need_cloud_image
 }
 
 part_default() {
@@ -135,7 +136,7 @@ part_package() {
   package_tests need_long_tests need_debians
 }
 
-part_front-end() { package_tests need_debian_vm; }
+part_front-end() { package_tests need_debian_vm need_cloud_image; }
 part_transparent() { package_tests need_debian_vm need_network_manager need_released_package; }
 part_attach() { package_tests need_debian_vm need_libvirt; }
 part_hypervisor() { package_tests need_debian_vm need_ifupdown2; }

@@ -1,6 +1,5 @@
 package braid.vm.interactive;
 
-import braid.vm.Agent;
 import braid.vm.TestbedException;
 import braid.vm.cluster.ClusterFault;
 import braid.vm.cluster.ClusterHost;
@@ -11,7 +10,6 @@ import braid.vm.cluster.TestCluster;
 import braid.vm.exec.Launcher;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -47,6 +45,8 @@ final class ClusterCommands implements SessionSocket.Service {
     guestAddress = address;
     if (vm.hasAgent()) {
       teachNames();
+    } else {
+      vm.whenAgentRuns(this::teachNames);
     }
   }
 
@@ -59,8 +59,9 @@ final class ClusterCommands implements SessionSocket.Service {
             .map(computer -> computer.address() + " " + computer.name() + "\n")
             .collect(Collectors.joining());
     // A guest whose /etc cannot be written still works with addresses.
-    Agent.Result _ =
-        vm.agent().run("cat >>/etc/hosts <<END\n" + lines + "END", Duration.ofMinutes(2));
+    List<String> command = List.of("sh", "-c", "printf %s \"$0\" >>/etc/hosts", lines);
+    OutputStream ignored = OutputStream.nullOutputStream();
+    int _ = vm.launcher().exec(command, InputStream.nullInputStream(), ignored, ignored);
     namesKnown = true;
   }
 

@@ -34,6 +34,7 @@ final class ClusterSession {
   private final VmOptions options;
   private final SessionGuest guest;
   private final long began = System.nanoTime();
+  private volatile boolean ending;
 
   ClusterSession(VmOptions options, SessionGuest guest) {
     this.options = options;
@@ -57,15 +58,18 @@ final class ClusterSession {
       LanDhcp dhcp = new LanDhcp(cluster);
       String page = PageForwarder.start(cluster, listener);
       QemuVm.Builder machine =
-          guest.define(alpha).more(options.qemuArguments.toArray(String[]::new));
+          guest.define(testbed, alpha).more(options.qemuArguments.toArray(String[]::new));
       announceBoot();
       SessionVm vm = SessionVm.start(testbed, machine, options.script == null);
       ClusterCommands commands = new ClusterCommands(cluster, vm, page);
       testbed.own(socket.serve(testbed.directory(), commands));
       commands.addClients(CLIENTS);
+      // Removing the cluster causes failovers, which mean nothing to the user.
+      testbed.own(() -> ending = true);
       String address = watchBoot(vm, dhcp);
       if (address != null) {
         vm.noteAddress();
+        guest.prepare(vm, this::say);
         commands.guestIsAt(address);
         if (!options.perNic) {
           follow(alpha.node().console());
@@ -143,8 +147,9 @@ final class ClusterSession {
         return address;
       }
       checkConsole(vm);
-      if (options.script != null && (vm.lacksAgent() || longest.passed())) {
-        throw bootFailure(vm, "the guest has no address.");
+      if ((options.script != null || options.frontEnd) && (vm.lacksAgent() || longest.passed())) {
+        String cause = vm.hasAgent() ? "" : ", and " + SessionVm.NO_CLOUD_INIT;
+        throw bootFailure(vm, "the guest has no address" + cause + ".");
       }
       if (!advised && usual.passed()) {
         say("The guest has no address yet. " + guest.advice());
@@ -195,7 +200,7 @@ final class ClusterSession {
   /// One write, so that the guest's output cannot tear the line. A script has the standard output
   /// to itself.
   private void say(String sentence) {
-    if (!Testbed.isInterrupted()) {
+    if (!ending && !Testbed.isInterrupted()) {
       double seconds = (System.nanoTime() - began) / 1e9;
       (options.script == null ? System.out : System.err)
           .print(String.format(Locale.ROOT, "[vm %5.1f s] %s%n", seconds, sentence));

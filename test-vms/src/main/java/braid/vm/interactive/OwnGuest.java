@@ -2,18 +2,32 @@ package braid.vm.interactive;
 
 import braid.tck.program.GuestImage;
 import braid.tck.program.StartException;
+import braid.vm.Accelerator;
 import braid.vm.GuestFiles;
 import braid.vm.Nic;
 import braid.vm.QemuVm;
+import braid.vm.Testbed;
 import braid.vm.cluster.ClusterHost;
+import braid.vm.image.CloudSeed;
 import braid.vm.image.Firmware;
+import braid.vm.image.GuestPackage;
+import braid.vm.wiring.FrontEndVm;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// The user's kernel or disk, with its own driver on plain virtio NICs.
+/// The user's kernel or disk. It has its own driver on plain virtio NICs, or Braid's with
+/// `--front-end`. A disk also gets a seed for cloud-init.
 final class OwnGuest implements SessionGuest {
   private static final int USUAL_MEBIBYTES = 1024;
+
+  /// QEMU emulates the string and vector instructions of newer processors slowly. The model number
+  /// is that of an Atom without speculation, for which Linux leaves out its costly mitigations.
+  private static final String QUICK_PROCESSOR = "Westmere,model=28,+rdrand,+x2apic";
+
   private static final String DHCP_CLIENT =
       """
       cat >/run/lease <<'END'
@@ -26,11 +40,14 @@ final class OwnGuest implements SessionGuest {
 
   private final QemuVm.Builder machine = QemuVm.builder("vm1");
   private final VmOptions options;
+  private final @Nullable GuestPackage frontEnd;
+  private @Nullable CloudSeed seed;
 
   /// Takes what the image lacks from the small stock guest.
   ///
+  /// @param target the checkout's build directory, which has the package
   /// @throws StartException if a file cannot be read, or the parts do not fit together
-  OwnGuest(VmOptions options) {
+  OwnGuest(VmOptions options, Path target) throws IOException {
     this.options = options;
     GuestImage image = options.image();
     if (image.kernel() == null && image.initrd() != null) {
@@ -41,8 +58,9 @@ final class OwnGuest implements SessionGuest {
     } else {
       boot(image);
     }
+    frontEnd = options.frontEnd ? GuestPackage.in(target) : null;
     machine.memory(options.mebibytes(USUAL_MEBIBYTES));
-    machine.processors(options.processors(1));
+    machine.processors(options.processors(options.frontEnd ? 2 : 1));
   }
 
   private void boot(GuestImage image) {
@@ -55,7 +73,28 @@ final class OwnGuest implements SessionGuest {
   }
 
   @Override
-  public QemuVm.Builder define(ClusterHost host) {
+  public QemuVm.Builder define(Testbed testbed, ClusterHost host) throws IOException {
+    if (options.image().disk() != null) {
+      seed = new CloudSeed(testbed.directory());
+      if (frontEnd != null) {
+        frontEnd.addTo(seed, testbed);
+      }
+      machine.more(seed.qemuArguments());
+    }
+    if (frontEnd == null) {
+      addPlainNics(host);
+      return machine;
+    }
+    if (Accelerator.current() == Accelerator.EMULATION) {
+      machine.more("-cpu", QUICK_PROCESSOR);
+    }
+    String printed =
+        SessionGuest.frontEndDefinition(host, options.perNic, options.mebibytes(USUAL_MEBIBYTES));
+    List<String> definition = FrontEndVm.qemuArguments(printed, host.file("/run"));
+    return machine.definition(definition);
+  }
+
+  private void addPlainNics(ClusterHost host) {
     if (options.perNic) {
       String _ = host.braid("guests set vm1 per-nic=on");
     }
@@ -67,7 +106,6 @@ final class OwnGuest implements SessionGuest {
       // Many small drivers know only the legacy interface.
       machine.more("-set", "device.nic" + i + ".disable-legacy=off");
     }
-    return machine;
   }
 
   @Override
@@ -76,7 +114,18 @@ final class OwnGuest implements SessionGuest {
   }
 
   @Override
+  public void prepare(SessionVm vm, Consumer<String> say) {
+    if (seed != null) {
+      String login = seed.login();
+      vm.whenAgentRuns(() -> say.accept(login));
+    }
+    if (frontEnd != null) {
+      frontEnd.install(vm.launcher(), say);
+    }
+  }
+
+  @Override
   public String advice() {
-    return "A disk alone needs a boot loader for BIOS or UEFI. Linux needs --initrd, or --disk and root= in --append, and shows its messages with console=ttyS0. An address is noticed only if it comes from DHCP.";
+    return "A disk alone needs a boot loader for BIOS or UEFI. Linux needs --initrd, or --disk and root= in --append, and shows its messages with console=ttyS0. An address is noticed only if it comes from DHCP. An emulated cloud image can take minutes.";
   }
 }

@@ -20,27 +20,37 @@ import org.jspecify.annotations.Nullable;
 /// The running guest of a [ClusterSession], with its console on the terminal or in a log. Programs
 /// reach it through serial ports, so they work while its network is cut off. Thread safe.
 final class SessionVm {
-  private static final Pattern LOGIN = Pattern.compile("login: ?");
+  /// Why a guest has no agent, and the remedy.
+  static final String NO_CLOUD_INIT =
+      "no cloud-init in it has read the NoCloud seed. Give --disk a cloud image, such as Debian's genericcloud";
+
+  /// A log has only whole lines, so it has the banner above a login prompt, but not the prompt.
+  private static final Pattern LOGIN = Pattern.compile("(?m)login:|[ (]ttyS0\\)?$");
+
+  private static final Pattern CLOUD_INIT = Pattern.compile("(?i)cloud-init");
+  private static final Pattern ESCAPE =
+      Pattern.compile("\\e(\\[[0-?]*[ -/]*[@-~]|][^\\a\\e\\n]*\\a?|.)");
   private static final Duration POLL = Duration.ofMillis(100);
 
-  /// An agent starts before a login is offered, and soon after the lease at the latest.
+  /// The agent starts when a login is offered. Without cloud-init it starts before the lease.
   private static final Duration AFTER_LOGIN = Duration.ofSeconds(20);
 
   private static final Duration AFTER_LEASE = Duration.ofMinutes(1);
+  private static final Duration WITH_CLOUD_INIT = Duration.ofMinutes(10);
 
   /// The process of QEMU.
   private record Qemu(BooleanSupplier alive, IntSupplier awaitExit, Supplier<String> output) {}
 
   private final Qemu qemu;
-  private final Agent agent;
   private final Launcher launcher;
   private final Agent.Call greeting;
+  private final long began = System.nanoTime();
   private @Nullable Deadline loginPatience;
   private @Nullable Deadline leasePatience;
+  private boolean hasCloudInit;
 
   private SessionVm(Qemu qemu, Agent agent, StreamPorts ports) {
     this.qemu = qemu;
-    this.agent = agent;
     launcher = new GuestLauncher(agent, ports);
     // QEMU holds the request back until the agent has opened its port.
     try {
@@ -65,9 +75,14 @@ final class SessionVm {
         new Qemu(
             process::alive,
             () -> process.awaitExit(AFTER_LEASE),
-            () -> String.join("\n", process.console().tail(300)) + "\n"),
+            () -> withoutEscapes(String.join("\n", process.console().tail(300))) + "\n"),
         vm.agent(),
         ports);
+  }
+
+  /// An error shows this text on the user's terminal, which the guest must not clear or query.
+  private static String withoutEscapes(String text) {
+    return ESCAPE.matcher(text).replaceAll("");
   }
 
   boolean alive() {
@@ -96,34 +111,44 @@ final class SessionVm {
 
   /// Returns whether the boot has gone so far without an agent that none will come.
   synchronized boolean lacksAgent() {
-    if (loginPatience == null && LOGIN.matcher(recentOutput()).find()) {
+    String output = recentOutput();
+    hasCloudInit |= CLOUD_INIT.matcher(output).find();
+    if (loginPatience == null && LOGIN.matcher(output).find()) {
       loginPatience = Deadline.in(AFTER_LOGIN);
     }
     return !hasAgent()
         && ((loginPatience != null && loginPatience.passed())
-            || (leasePatience != null && leasePatience.passed()));
+            || (!hasCloudInit && leasePatience != null && leasePatience.passed())
+            || System.nanoTime() - began > WITH_CLOUD_INIT.toNanos());
   }
 
-  /// Waits for the agent, and returns it.
+  /// Waits for the agent, and returns what starts programs in the guest.
   ///
   /// @throws TestbedException if the guest has none
-  Agent agent() {
+  Launcher launcher() {
     while (!hasAgent()) {
       if (!alive()) {
         throw new TestbedException("the guest has ended");
       }
       if (lacksAgent()) {
-        throw new TestbedException(
-            "the guest takes no commands, because only Braid's own guests have an agent for that");
+        throw new TestbedException("the guest takes no commands, because " + NO_CLOUD_INIT);
       }
       Deadline.pause(POLL);
     }
-    return agent;
+    return launcher;
   }
 
-  /// Waits for the agent, and returns what starts programs in the guest.
-  Launcher launcher() {
-    Agent _ = agent();
-    return launcher;
+  /// Runs a task on a new thread as soon as the guest has an agent, which may be never.
+  void whenAgentRuns(Runnable task) {
+    Runnable waiter =
+        () -> {
+          try {
+            Launcher _ = launcher();
+            task.run();
+          } catch (TestbedException _) {
+            // Only a command that needs the agent reports that it is missing.
+          }
+        };
+    Thread.ofPlatform().daemon().name("wait for the agent").start(waiter);
   }
 }

@@ -96,7 +96,7 @@ public final class VmCommand implements Callable<Integer> {
       throw new StartException("the cluster's guest does not run 'braid guest'. Omit --guest");
     }
     SessionGuest guest =
-        options.image().isEmpty() ? new FrontEndGuest(options) : new OwnGuest(options);
+        options.image().isEmpty() ? new FrontEndGuest(options) : new OwnGuest(options, target);
     socket.checkUnused();
     Accelerator.preferKvm();
     return new ClusterSession(options, guest).run(target.resolve("vm-logs"), socket);

@@ -35,6 +35,12 @@ final class VmOptions {
   @Mixin private final ImageOptions imageOptions = new ImageOptions();
 
   @Option(
+      names = "--front-end",
+      description =
+          "Install this build's package in a Debian cloud image, and enable ssi0 on Braid's driver.")
+  boolean frontEnd;
+
+  @Option(
       names = "--run",
       paramLabel = "PROGRAM",
       description = "Boot without a console, run this program here, and end with its exit status.")
@@ -88,6 +94,9 @@ final class VmOptions {
                       ? "this is no executable file. Try chmod +x"
                       : "there is no such file"));
     }
+    if (frontEnd && !image().isEmpty() && image().disk() == null) {
+      throw new StartException("--front-end needs a Debian cloud image. Add --disk FILE");
+    }
   }
 
   private static void checkRange(String option, long value, int least, int most, String unit) {
@@ -100,6 +109,7 @@ final class VmOptions {
   boolean wantCluster() {
     return cluster
         || perNic
+        || frontEnd
         || !image().isEmpty()
         || !qemuArguments.isEmpty()
         || Stream.of(script, rate, memory, processors).anyMatch(Objects::nonNull);

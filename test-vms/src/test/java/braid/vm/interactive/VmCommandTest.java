@@ -46,6 +46,8 @@ class VmCommandTest {
     "--processors 0, --processors is 1 to 64",
     "--rate 0, --rate is 1 to",
     "--wiring cables, cables",
+    "--front-end --append quiet, Add --disk",
+    "--front-end --kernel pom.xml --disk pom.xml, ./dev package",
     "exec guest, WORD",
     "exec guest --, a command",
     "pull, HOST",
