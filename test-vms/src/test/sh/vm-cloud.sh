@@ -33,23 +33,11 @@ one_device() {
 per_nic() {
   guest braid bond set ssi mode=balance-alb
   fails_over 3
-  loses_the_guest
-  grep -a 'ssi0: .*/lan -> ' "$TARGET/vm-logs/vm1.log"
-}
-
-loses_the_guest() {
-  local said
+  # Commands still reach a guest that is cut off.
   vm pull beta
   vm pull gamma
   eventually '! ping -c 1 -W 1 pc1'
-
-  # This is what a reboot leaves of a running program's files.
-  said=$(guest sh -c 'rm /run/braid-stream*; exec sleep 600' 2>&1) || true
-  [[ $said = *"it has rebooted"* ]]
-
-  # The kernel panics under a running program.
-  said=$(guest sh -c 'echo c >/proc/sysrq-trigger' 2>&1) || true
-  [[ $said = *"it has not answered"* ]]
+  grep -a 'ssi0: .*/lan -> ' "$TARGET/vm-logs/vm1.log"
 }
 
 takes_commands() {

@@ -1,5 +1,6 @@
 package braid.vm.image;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
@@ -10,10 +11,12 @@ import braid.vm.exec.GuestLauncher;
 import braid.vm.exec.Launcher;
 import braid.vm.exec.StreamPorts;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The check of a guest's kernel, in the small stock guest. `CloudGuestTest` installs the package.
+/// The refusals, in the small stock guest. `CloudGuestTest` installs the package.
 @Tag("real")
 @Tag("extended")
 class GuestPackageTest {
@@ -32,6 +35,21 @@ class GuestPackageTest {
       String _ = vm.check("rmmod vfio_pci && find /lib/modules -name 'vfio-pci.ko*' | xargs rm");
       assertThatThrownBy(() -> frontEnd.install(guest, step -> fail(step)))
           .hasMessageContainingAll("cannot run Braid's driver", "has the module vfio-pci");
+    }
+  }
+
+  @Test
+  void aGuestThatIsNoDebianIsRefusedAfterItsKernelHasPassed() {
+    try (Testbed testbed = Testbed.open(Path.of("target", "logs", "guest-package-iommu"))) {
+      StreamPorts ports = new StreamPorts(testbed, "vm");
+      QemuVm vm = QemuVm.builder("vm").translated(false).more(ports.qemuArguments()).start(testbed);
+      vm.awaitReady(Guest.BOOT);
+      Launcher guest = new GuestLauncher(vm.agent(), ports);
+      List<String> steps = new ArrayList<>();
+
+      assertThatThrownBy(() -> new GuestPackage(Path.of("braid_1.deb")).install(guest, steps::add))
+          .hasMessageContaining("could not be installed");
+      assertThat(steps).containsExactly("The guest installs braid_1.deb.");
     }
   }
 }
