@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A transparent front-end takes the devices that were added for it, and no other.
 ///
-/// A NIC on which no node has answered is probed again only when its carrier comes back.
+/// After three probes without an answer, a NIC is probed again only when its carrier comes back.
 ///
 /// **Thread**: the control thread. Each probe has a thread of its own.
 final class DeviceScan {
@@ -41,8 +42,12 @@ final class DeviceScan {
   /// How long udev and the network manager get to rename and raise a new interface.
   private static final long SETTLE_NANOS = 3_000_000_000L;
 
-  /// The pause before the next attempt on a NIC that had no carrier, or could not be taken.
+  /// The pause before the next attempt on a NIC that had no carrier, gave no answer, or could not
+  /// be taken.
   private static final long RETRY_NANOS = 10_000_000_000L;
+
+  /// One silent probe proves little: on a busy host, the answer can take longer than a probe lasts.
+  private static final int SILENT_PROBES_MAX = 3;
 
   /// A NIC that is to be taken.
   ///
@@ -54,12 +59,14 @@ final class DeviceScan {
     long notBefore;
     boolean settled;
     boolean refused;
+    int silentProbes;
     @Nullable CompletableFuture<Optional<NodeProbe.Result>> probe;
   }
 
   private final FrontEndSpec spec;
   private final Clock clock;
   private final Runnable probed;
+  private final Function<Link, Optional<NodeProbe.Result>> prober;
   private final Map<String, Progress> known = new HashMap<>();
 
   /// By the index of the interface, so that sysfs is read once for each.
@@ -67,6 +74,16 @@ final class DeviceScan {
 
   /// @param probed runs on a probe's thread when it has ended
   DeviceScan(FrontEndSpec spec, Clock clock, Runnable probed) {
+    this(spec, clock, probed, DeviceScan::probe);
+  }
+
+  /// @param prober does what [#probe] does
+  DeviceScan(
+      FrontEndSpec spec,
+      Clock clock,
+      Runnable probed,
+      Function<Link, Optional<NodeProbe.Result>> prober) {
+    this.prober = prober;
     this.spec = spec;
     this.clock = clock;
     this.probed = probed;
@@ -169,7 +186,8 @@ final class DeviceScan {
         .orElseGet(() -> new Candidate("", link, false, "it is not a virtio NIC"));
   }
 
-  private Optional<Found> advance(Candidate nic) {
+  /// Takes the next step for a NIC that is no member, and returns it if it is to be taken now.
+  Optional<Found> advance(Candidate nic) {
     long now = clock.nanos();
     Progress progress = known.computeIfAbsent(nic.key(), _ -> arrived(now));
     Link link = nic.link();
@@ -191,7 +209,7 @@ final class DeviceScan {
     }
     progress.probe =
         CompletableFuture.supplyAsync(
-            () -> probe(link), task -> Threads.daemon("braid-probe", task).start());
+            () -> prober.apply(link), task -> Threads.daemon("braid-probe", task).start());
     var _ = progress.probe.thenRun(probed);
     return Optional.empty();
   }
@@ -210,7 +228,10 @@ final class DeviceScan {
       progress.notBefore = clock.nanos() + RETRY_NANOS;
     } else if (result.get().answered()) {
       return Optional.of(new Found(nic, result.get().list()));
+    } else if (++progress.silentProbes < SILENT_PROBES_MAX) {
+      postpone(nic);
     } else {
+      progress.silentProbes = 0;
       progress.refused = true;
       LOG.info("no node answers on {}, so it is left alone", nic.label());
     }

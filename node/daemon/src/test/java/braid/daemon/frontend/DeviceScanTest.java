@@ -1,0 +1,54 @@
+package braid.daemon.frontend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import braid.daemon.config.FrontEndSpec;
+import braid.kernel.net.Link;
+import braid.port.SimClock;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/// How often a NIC is probed for a node.
+class DeviceScanTest {
+  private static final int UP = 1;
+  private static final Link LINK = new Link(2, "probed0", UP, 0x0200_0000_0001L, 1500, 0, "", true);
+  private static final Candidate NIC = new Candidate("0000:01:00.0", LINK, true, "");
+  private static final FrontEndSpec SPEC =
+      new FrontEndSpec("ssi", FrontEndSpec.Driver.AUTO, List.of(), List.of());
+
+  private final AtomicInteger probes = new AtomicInteger();
+
+  /// Scans once a second for ten minutes, or until the NIC is found.
+  ///
+  /// @param missed how many probes get no answer in time
+  private boolean isFound(int missed) {
+    SimClock clock = new SimClock(0);
+    DeviceScan scan =
+        new DeviceScan(
+            SPEC,
+            clock,
+            () -> {},
+            _ -> Optional.of(new NodeProbe.Result(probes.incrementAndGet() > missed, null)));
+    for (int second = 0; second < 600; second++) {
+      if (scan.advance(NIC).isPresent()) {
+        return true;
+      }
+      scan.awaitProbes();
+      clock.advance(1_000_000_000);
+    }
+    return false;
+  }
+
+  @Test
+  void aNodeWhoseAnswersCameTooLateIsFoundByALaterProbe() {
+    assertThat(isFound(2)).isTrue();
+  }
+
+  @Test
+  void aNicWithoutANodeIsLeftAloneAfterThreeProbes() {
+    assertThat(isFound(Integer.MAX_VALUE)).isFalse();
+    assertThat(probes).hasValue(3);
+  }
+}
