@@ -56,9 +56,15 @@ public record GuestPackage(Path file) {
       """
           .formatted(CloudSeed.LABEL);
 
-  /// Each failover opens the console anew, because a login hangs up on those who have it open.
+  /// An emulated guest on a busy machine needs longer than the packaged units allow. Each failover
+  /// opens the console anew, because a login hangs up on those who have it open.
   private static final String ENABLE =
       """
+      for unit in braid-guest braid-guest-trial; do
+        mkdir -p /run/systemd/system/$unit.service.d
+        printf '[Service]\\nTimeoutStartSec=10min\\n' >/run/systemd/system/$unit.service.d/test-vm.conf
+      done
+      systemctl daemon-reload
       braid guest enable --driver vfio
       cat >/run/braid-test-failovers <<'END'
       journalctl -f -n 0 -o cat -u braid-guest | grep --line-buffered -o 'ssi0: .* -> .*' |
