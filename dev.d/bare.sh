@@ -138,6 +138,7 @@ END
 first_commands_without_root() {
   new_bare_root bookworm
   make_bootable_debian "$BARE/bookworm/srv/debian.img"
+  git -C "$ROOT" show "${RELEASED_COMMITS[-1]}:examples/cable-test/src/test/java/example/CableTest.java" >"$BARE/bookworm/srv/CableTest.java"
   # shellcheck disable=SC2016  # for the inner shell
   in_bare_root bookworm '
     as_user() { runuser -u user -- env PATH=/usr/bin "$@" </dev/null; }
@@ -158,11 +159,11 @@ first_commands_without_root() {
     as_user ./dev conformance
     as_user test-vms/src/test/sh/vm-on-terminal.sh /srv/debian.img
     as_user ./dev install
-    as_user cp -r examples/cable-test /home/user/
-    cd /home/user/cable-test
+    as_user cp -r examples/cable-test test-vms/src/test/sh/cable-example.sh /home/user/
+    cd /home/user
     mv /braid /root/
-    as_user JAVA_HOME=/home/user/.cache/braid/jdk-25/usr/lib/jvm/java-25-openjdk-amd64 mvn -B -ntp test
-    grep -q "Tests run: 1, Failures: 0, Errors: 0, Skipped: 0" target/surefire-reports/example.CableTest.txt'
+    as_user JAVA_HOME=/home/user/.cache/braid/jdk-25/usr/lib/jvm/java-25-openjdk-amd64 \
+      ./cable-example.sh cable-test /srv/CableTest.java'
   rm -rf "$BARE"
 }
 
