@@ -124,6 +124,8 @@ public final class ClusterDemo {
         "three hosts with the packaged configuration, and ports of " + RATE_MBIT + " Mbit/s");
     try (TestCluster cluster =
         TestCluster.builder().wiring(ClusterWiring.NAMESPACES).logs(logs).start()) {
+      // At first alpha is the only voter, so the loss of the others would leave a majority.
+      String _ = cluster.host("beta").braid("cluster voters alpha beta gamma");
       cluster.limitPorts(RATE_MBIT);
       ClusterHost alpha = cluster.host("alpha");
       ClusterGuest guest = alpha.bootGuest();
