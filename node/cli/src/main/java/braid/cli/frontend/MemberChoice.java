@@ -7,11 +7,13 @@ import braid.cli.frontend.KernelNetwork.DefaultRoute;
 import braid.cli.frontend.KernelNetwork.Device;
 import braid.cli.frontend.KernelNetwork.Prefix;
 import braid.control.RefusedException;
+import braid.daemon.frontend.NodeProbe;
 import braid.daemon.frontend.VirtioNic;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Which virtio NICs become members of `ssi0`, and whose settings `ssi0` gets.
@@ -98,14 +100,19 @@ record MemberChoice(
 
   private static boolean probe(GuestMachine machine, Device device) {
     if (device.up()) {
-      return machine.nodeAnswers(device.name());
+      return nodeAnswers(machine, device);
     }
     try {
       return machine.run("ip", "link", "set", "dev", device.name(), "up").succeeded()
-          && machine.nodeAnswers(device.name());
+          && nodeAnswers(machine, device);
     } finally {
       var _ = machine.run("ip", "link", "set", "dev", device.name(), "down");
     }
+  }
+
+  private static boolean nodeAnswers(GuestMachine machine, Device device) {
+    return IntStream.range(0, NodeProbe.SILENT_PROBES_MAX)
+        .anyMatch(_ -> machine.nodeAnswers(device.name()));
   }
 
   /// Lowest for the best IPv4 default route; then come IPv6 default routes, then any address.

@@ -148,6 +148,12 @@ class EnablementTest {
     assertThat(configuration()).contains("ignore: [\"02:00:00:00:00:02\"]");
   }
 
+  @Test
+  void aNodeWhoseFirstAnswersCameTooLateIsFound() {
+    machine.lateAnswers = 2;
+    assertThat(enabledPlan()).contains("interface=enp1s0");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"enp1s0", "02:00:00:00:00:01", "0000:01:00.0", "01:00.0"})
   void aNamedNicNeedsNoNode(String name) {

@@ -25,6 +25,9 @@ final class FakeGuestMachine implements GuestMachine {
   final Set<String> withNode = new HashSet<>();
   final List<VirtioNic> nics = new ArrayList<>();
 
+  /// How many of the next probes get no answer in time.
+  int lateAnswers;
+
   private final Path root;
   private final Map<String, Supplier<Outcome>> programs = new HashMap<>();
   private final Map<String, ObjectNode> devices = new LinkedHashMap<>();
@@ -144,6 +147,6 @@ final class FakeGuestMachine implements GuestMachine {
 
   @Override
   public boolean nodeAnswers(String interfaceName) {
-    return withNode.contains(interfaceName);
+    return withNode.contains(interfaceName) && lateAnswers-- <= 0;
   }
 }

@@ -46,9 +46,6 @@ final class DeviceScan {
   /// be taken.
   private static final long RETRY_NANOS = 10_000_000_000L;
 
-  /// One silent probe proves little: on a busy host, the answer can take longer than a probe lasts.
-  private static final int SILENT_PROBES_MAX = 3;
-
   /// A NIC that is to be taken.
   ///
   /// @param list what its node has said; null when it was not asked, or sends none
@@ -228,7 +225,7 @@ final class DeviceScan {
       progress.notBefore = clock.nanos() + RETRY_NANOS;
     } else if (result.get().answered()) {
       return Optional.of(new Found(nic, result.get().list()));
-    } else if (++progress.silentProbes < SILENT_PROBES_MAX) {
+    } else if (++progress.silentProbes < NodeProbe.SILENT_PROBES_MAX) {
       postpone(nic);
     } else {
       progress.silentProbes = 0;

@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
 /// **Thread**: any that may wait for two seconds. **Errors**: [braid.kernel.LinuxException] when
 /// the interface does not exist, or the process lacks CAP_NET_RAW.
 public final class NodeProbe {
+  /// How many probes must stay unanswered before an interface counts as having no node. On a busy
+  /// host, the answer can take longer than one probe lasts.
+  public static final int SILENT_PROBES_MAX = 3;
+
   private static final int ATTEMPTS = 10;
   private static final long ATTEMPT_NANOS = 200_000_000;
 
