@@ -138,7 +138,7 @@ END
 first_commands_without_root() {
   new_bare_root bookworm
   make_bootable_debian "$BARE/bookworm/srv/debian.img"
-  git -C "$ROOT" show "${RELEASED_COMMITS[-1]}:examples/cable-test/src/test/java/example/CableTest.java" >"$BARE/bookworm/srv/CableTest.java"
+  git -C "$ROOT" show "1f4ec5c8:examples/cable-test/src/test/java/example/CableTest.java" >"$BARE/bookworm/srv/CableTest.java"
   # shellcheck disable=SC2016  # for the inner shell
   in_bare_root bookworm '
     as_user() { runuser -u user -- env PATH=/usr/bin "$@" </dev/null; }

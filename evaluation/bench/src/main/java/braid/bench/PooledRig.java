@@ -5,7 +5,6 @@ import braid.vm.Iperf;
 import braid.vm.Testbed;
 import braid.vm.demo.FaultKind;
 import braid.vm.wiring.DefaultCluster;
-import braid.vm.wiring.Machine;
 import braid.vm.wiring.Topology;
 import java.util.EnumSet;
 import java.util.Set;
@@ -27,10 +26,7 @@ final class PooledRig implements FaultRig {
     this.cluster = cluster;
     this.faults = new DefaultsRig(cluster);
     this.vm = vm;
-    for (Machine host : cluster.hosts()) {
-      ShapedLink.cable(
-          host.network(), "eth0", cluster.lan().namespace(), Topology.port(host), PORT_MBPS);
-    }
+    ShapedLink.lanCables(cluster, PORT_MBPS);
     String _ = cluster.alpha().run("braid bond set all mode=balance-alb --save");
     Iperf.serve(testbed, cluster.lan().namespace());
     String _ =

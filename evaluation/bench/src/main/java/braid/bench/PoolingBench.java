@@ -5,7 +5,6 @@ import braid.vm.Lan;
 import braid.vm.Namespace;
 import braid.vm.Testbed;
 import braid.vm.wiring.DefaultCluster;
-import braid.vm.wiring.Machine;
 import braid.vm.wiring.Topology;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -69,10 +68,7 @@ final class PoolingBench {
 
   private record Rig(DefaultCluster cluster, PathPeers bridge, Way pooled, Way single) {
     void portRate(int mbps) {
-      for (Machine host : cluster.hosts()) {
-        ShapedLink.cable(
-            host.network(), "eth0", cluster.lan().namespace(), Topology.port(host), mbps);
-      }
+      ShapedLink.lanCables(cluster, mbps);
       bridge.portRate(mbps);
     }
   }

@@ -1,6 +1,9 @@
 package braid.bench;
 
 import braid.vm.Namespace;
+import braid.vm.wiring.DefaultCluster;
+import braid.vm.wiring.Machine;
+import braid.vm.wiring.Topology;
 
 /// Gives a veth the rate of a physical link, by a token bucket with a FIFO.
 final class ShapedLink {
@@ -13,6 +16,13 @@ final class ShapedLink {
   static void cable(Namespace one, String oneEnd, Namespace other, String otherEnd, int mbps) {
     sender(one, oneEnd, mbps, QUEUE_MILLIS);
     sender(other, otherEnd, mbps, QUEUE_MILLIS);
+  }
+
+  /// Sets the rate of each host's cable to the LAN.
+  static void lanCables(DefaultCluster cluster, int mbps) {
+    for (Machine host : cluster.hosts()) {
+      cable(host.network(), "eth0", cluster.lan().namespace(), Topology.port(host), mbps);
+    }
   }
 
   /// Sets the rate at which an interface sends, and the length of its queue.

@@ -80,7 +80,7 @@ final class SocketChassis implements Rig.Chassis {
   @Override
   public List<String> enter(List<String> command) {
     if (command.isEmpty() || !command.getFirst().equals("braid")) {
-      throw Rig.needsNamespaces("another program than braid on " + name);
+      throw Rig.needsNamespaces("running a program other than braid on " + name);
     }
     List<String> arguments = command.subList(1, command.size());
     String verb = arguments.stream().filter(word -> !word.startsWith("-")).findFirst().orElse("");

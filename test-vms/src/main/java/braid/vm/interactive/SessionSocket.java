@@ -134,7 +134,7 @@ final class SessionSocket {
   List<String> ask(List<String> request) {
     CompletableFuture<Void> notice =
         CompletableFuture.runAsync(
-            () -> System.err.println("Waiting for a computer that is starting or stopping."),
+            () -> System.err.println("Still waiting for the cluster to finish this command."),
             CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS));
     try {
       ByteArrayOutputStream answer = new ByteArrayOutputStream();
