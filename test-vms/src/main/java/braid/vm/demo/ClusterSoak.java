@@ -38,8 +38,9 @@ import picocli.CommandLine.Unmatched;
 /// up to two are broken.
 ///
 /// It passes if nothing is lost between the faults, TCP carries every byte through all of them, and
-/// the memory of the guest's node does not grow ([MemoryTrend]). It also counts false alarms:
-/// members given up while nothing changed. Without faults there must be none.
+/// the memory of the guest's node does not grow ([MemoryTrend]). That node compiles nothing in the
+/// last third, where its memory must stay level. It also counts false alarms: members given up
+/// while nothing changed. Without faults there must be none.
 ///
 /// A return, a drain and a removal break no path, so they should lose nothing either. That is
 /// always counted, and judged with `--packet`.
@@ -51,6 +52,9 @@ public final class ClusterSoak {
 
   /// Faults and ends that a short soak has, too, however slow the machine is.
   private static final int LEAST = 3;
+
+  /// How much native memory may grow once the compilers have stopped.
+  private static final int LEVEL_KIB = 4 * 1024;
 
   private static final Duration LONG_CALM = Duration.ofSeconds(30);
   private static final Duration SETTLE = Duration.ofMillis(1500);
@@ -129,6 +133,7 @@ public final class ClusterSoak {
   private final MemoryTrend memory = new MemoryTrend("resident");
   private final MemoryTrend nativeMemory = new MemoryTrend("native");
   private final MemoryTrend code = new MemoryTrend("compiled code in native");
+  private final MemoryTrend level = new MemoryTrend("the last third's native", LEVEL_KIB);
   private final boolean faults;
   private final boolean packet;
   private long falseAlarms;
@@ -238,8 +243,15 @@ public final class ClusterSoak {
     failures = failures(cluster);
     long progress = transfer.progress();
     Deadline end = Deadline.in(Duration.ofSeconds(options.seconds()));
+    Deadline lastThird = Deadline.in(Duration.ofSeconds(options.seconds() * 2 / 3));
     Deadline sample = Deadline.in(SAMPLE);
+    boolean compiling = true;
     while (!end.passed() || (faults && steps.size() < 2 * LEAST)) {
+      if (compiling && lastThird.passed()) {
+        Vitals.stopCompilers(node, cluster.testbed().directory());
+        compiling = false;
+        timeline.say("soak", "the guest's node compiles no more");
+      }
       if (faults) {
         step(cluster, probe, random.nextInt(NODES));
       } else {
@@ -253,7 +265,11 @@ public final class ClusterSoak {
         progress = transfer.progress();
         Vitals now = Vitals.settled(node);
         memory.add(now.rssKib());
-        nativeMemory.add(Vitals.nativeKib(node));
+        long nativeKib = Vitals.nativeKib(node);
+        nativeMemory.add(nativeKib);
+        if (!compiling) {
+          level.add(nativeKib);
+        }
         code.add(Vitals.compiledKib(node));
         timeline.say(
             "soak",
@@ -346,7 +362,7 @@ public final class ClusterSoak {
     if (!faults && falseAlarms > 0) {
       wrong.add(falseAlarms + " members given up without a fault");
     }
-    if (memory.grows() || nativeMemory.grows()) {
+    if (memory.grows() || nativeMemory.grows() || level.grows()) {
       wrong.add("the memory of the guest's node grows");
     }
     String summary =
@@ -354,7 +370,7 @@ public final class ClusterSoak {
             Locale.ROOT,
             "%n%s%s%n%n%d packets between the faults, %d lost, %d false alarms;"
                 + " %d lost in returns, drains and removals;"
-                + " TCP: %,d bytes, SHA-256 %s%n%s%n%s%n%s",
+                + " TCP: %,d bytes, SHA-256 %s%n%s%n%s%n%s%n%s",
             table.table(),
             FaultReport.LEGEND,
             packets,
@@ -365,7 +381,8 @@ public final class ClusterSoak {
             tcp.equal() ? "equal" : "DIFFERENT",
             memory.text(),
             nativeMemory.text(),
-            code.text());
+            code.text(),
+            level.text());
     return new Result(summary, steps.size() / 2, packets, wrong);
   }
 }

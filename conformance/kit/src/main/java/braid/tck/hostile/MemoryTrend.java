@@ -7,7 +7,7 @@ import java.util.List;
 /// Memory of a process over a long run, of samples at regular intervals.
 ///
 /// The first quarter is the warm-up. So it grows if the median of the last quarter is above that of
-/// the second one by more than [#GROWTH_KIB].
+/// the second one by more than a limit, which is 16 MiB by default.
 public final class MemoryTrend {
   /// How much it may grow. Absolute, since what the JIT compiler adds does not depend on the rest.
   static final int GROWTH_KIB = 16 * 1024;
@@ -19,13 +19,22 @@ public final class MemoryTrend {
   private static final int COLUMNS = 60;
 
   private final String name;
+  private final int growthKib;
   private final List<Long> samples = new ArrayList<>();
 
   /// No samples yet.
   ///
   /// @param name which memory: "resident"
   public MemoryTrend(String name) {
+    this(name, GROWTH_KIB);
+  }
+
+  /// No samples yet, and another limit.
+  ///
+  /// @param growthKib how much the memory may grow
+  public MemoryTrend(String name, int growthKib) {
     this.name = name;
+    this.growthKib = growthKib;
   }
 
   /// The next sample, taken after a collection of garbage ([Vitals#settled]).
@@ -35,7 +44,7 @@ public final class MemoryTrend {
 
   /// It grew by too much.
   public boolean grows() {
-    return samples.size() >= SAMPLES_MIN && median(3) - median(1) > GROWTH_KIB;
+    return samples.size() >= SAMPLES_MIN && median(3) - median(1) > growthKib;
   }
 
   /// The medians, and a picture of all samples from the least to the most.

@@ -20,16 +20,33 @@ public record Vitals(long rssKib, long descriptors, long threads) {
   ///
   /// @throws IOException when it does not
   public static Vitals settled(ProcessHandle jvm) throws IOException {
-    Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-    Process collection =
-        new ProcessBuilder(jcmd.toString(), Long.toString(jvm.pid()), "GC.run")
-            .redirectErrorStream(true)
-            .start();
-    String said = new String(collection.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String said = jcmd(jvm, "GC.run");
     if (jvm.isAlive() && !said.contains("successfully")) {
       throw new IOException("the JVM did not collect its garbage: " + said.strip());
     }
     return of(jvm.pid());
+  }
+
+  /// Lets a JVM compile no further method, so that new code cannot hide a leak or look like one.
+  ///
+  /// @param directory gets the directive's file; the JVM must see it under the same path
+  /// @throws IOException when the JVM does not take the directive
+  public static void stopCompilers(ProcessHandle jvm, Path directory) throws IOException {
+    Path file = directory.resolve("no-compilation.json").toAbsolutePath();
+    Files.writeString(file, "[{match: \"*.*\", Exclude: true}]");
+    String said = jcmd(jvm, "Compiler.directives_add \"" + file + "\"");
+    if (!said.contains("directives added")) {
+      throw new IOException("the JVM did not stop its compilers: " + said.strip());
+    }
+  }
+
+  private static String jcmd(ProcessHandle jvm, String command) throws IOException {
+    Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+    Process process =
+        new ProcessBuilder(jcmd.toString(), Long.toString(jvm.pid()), command)
+            .redirectErrorStream(true)
+            .start();
+    return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
   /// The present values.
