@@ -26,17 +26,16 @@ public record GuestImage(
   ///
   /// @throws StartException if a file cannot be read, or a part needs a kernel that is not given
   public List<String> qemuArguments() {
-    return qemuArguments("ttyS0", NicTransport.PCI);
+    return qemuArguments(DEFAULT_APPEND, NicTransport.PCI);
   }
 
-  /// @param console   Linux's name for the machine's serial port
-  /// @param transport that of the disk
-  List<String> qemuArguments(String console, NicTransport transport) {
+  /// @param defaultAppend the kernel's command line if none is given
+  /// @param transport     that of the disk
+  List<String> qemuArguments(String defaultAppend, NicTransport transport) {
     List<String> words = new ArrayList<>();
     if (kernel != null) {
       words.addAll(List.of("-kernel", readable("--kernel", kernel), "-no-reboot"));
-      words.addAll(
-          List.of("-append", append == null ? DEFAULT_APPEND.replace("ttyS0", console) : append));
+      words.addAll(List.of("-append", append == null ? defaultAppend : append));
     } else if (initrd != null || append != null) {
       throw new StartException("--initrd and --append need a kernel. Add --kernel FILE");
     }

@@ -115,7 +115,7 @@ public final class QemuCommand {
     words.addAll(List.of("-chardev", chardev("kit", socket)));
     words.addAll(List.of("-netdev", "vhost-user,id=kit,chardev=kit,queues=" + queuePairs()));
     addFeatures(words, features);
-    words.addAll(image.qemuArguments(qemu.architecture().console, transport));
+    words.addAll(image.qemuArguments(defaultAppend(), transport));
     words.addAll(given.words());
     // Devices come last, so that they take no slot that the user has named.
     if (given.nic().isEmpty()) {
@@ -126,6 +126,13 @@ public final class QemuCommand {
       words.addAll(List.of("-device", "virtio-rng-pci"));
     }
     return words;
+  }
+
+  /// An emulated microvm has no timer against which Linux can reliably measure the TSC, and the
+  /// boot then hangs. A wrong frequency only changes the speed of the guest's clock.
+  private String defaultAppend() {
+    return GuestImage.DEFAULT_APPEND.replace("ttyS0", qemu.architecture().console)
+        + (machine().equals("microvm") && !usesKvm() ? " tsc_early_khz=2000000" : "");
   }
 
   private static String chardev(String id, Path socket) {

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import braid.tck.wire.Bits;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +30,16 @@ class QemuCommandTest {
   private static String line(int version, boolean kvm, String arguments) {
     InstalledQemu qemu = new InstalledQemu("qemu", version, kvm, Architecture.X86);
     return line(command(qemu, arguments, null), FEATURES);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"MMIO, false, true", "MMIO, true, false", "PCI, false, false"})
+  void onlyAnEmulatedMicrovmIsToldTheFrequencyOfItsTsc(
+      NicTransport transport, boolean kvm, boolean told, @TempDir Path folder) throws IOException {
+    GuestImage image = new GuestImage(Files.createFile(folder.resolve("kernel")), null, null, null);
+    InstalledQemu qemu = new InstalledQemu("qemu", 10, kvm, Architecture.X86);
+    String line = line(new QemuCommand(qemu, image, List.of(), transport), FEATURES);
+    assertThat(line.contains("panic=-1 tsc_early_khz=")).isEqualTo(told);
   }
 
   @ParameterizedTest
