@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -53,15 +54,35 @@ class PooledEventsTest {
   }
 
   @Test
-  void faultsRestartsAndMigrationsCutOffNoClient() {
+  void faultsAndRestartsCutOffNoClient() {
+    compareModes("vm", this::faultsAndRestarts);
+  }
+
+  @Test
+  void aMigrationCutsOffNoClient() {
+    compareModes("migrant", this::migration);
+  }
+
+  /// @param events gets the mode that alpha has
+  private void compareModes(String guest, Consumer<String> events) {
     ignoreGratuitousArp(1);
-    vm = rig.testbed.own(new MovableVm(rig.testbed, "vm", on(cluster.alpha())));
-    vm.awaitReady(Guest.BOOT);
-    vm.pingUntilAnswered(Topology.GATEWAY);
-    Map<String, List<Integer>> without = events(PLAIN);
-    assertThat(without.values()).containsOnly(ALL);
-    assertThat(events(POOLED)).isEqualTo(without);
-    vm.close();
+    vm = rig.testbed.own(new MovableVm(rig.testbed, guest, on(cluster.alpha())));
+    try {
+      vm.awaitReady(Guest.BOOT);
+      vm.pingUntilAnswered(Topology.GATEWAY);
+      Map<String, List<Integer>> without = reachedAfter(events, PLAIN);
+      assertThat(without.values()).containsOnly(ALL);
+      assertThat(reachedAfter(events, POOLED)).isEqualTo(without);
+    } finally {
+      vm.close();
+    }
+  }
+
+  private Map<String, List<Integer>> reachedAfter(Consumer<String> events, String mode) {
+    reached.clear();
+    PoolingRig.setMode(cluster.alpha(), mode);
+    events.accept(mode);
+    return new LinkedHashMap<>(reached);
   }
 
   private static void ignoreGratuitousArp(int on) {
@@ -75,12 +96,10 @@ class PooledEventsTest {
     return name -> QemuVm.builder(name).nic(nic).address(VM + "/24");
   }
 
-  private Map<String, List<Integer>> events(String mode) {
+  private void faultsAndRestarts(String mode) {
     Machine alpha = cluster.alpha();
     String own = Topology.port(alpha);
     String lenders = Topology.port(cluster.beta());
-    reached.clear();
-    PoolingRig.setMode(alpha, mode);
     event("own cable pulled", mode, () -> cluster.lan().unplug(own));
     cluster.lan().plug(own);
     event("lender's port silent", mode, () -> cluster.lan().block(lenders));
@@ -92,10 +111,11 @@ class PooledEventsTest {
     event("takeover", mode, alpha::upgradeNode);
     event("crash", mode, () -> restart(alpha));
     event("change of mode", mode, () -> PoolingRig.setMode(alpha, PLAIN));
-    PoolingRig.setMode(alpha, mode);
+  }
+
+  private void migration(String mode) {
     event("migration to a host that does not pool", mode, () -> vm.moveTo(on(cluster.beta())));
-    vm.moveTo(on(alpha));
-    return new LinkedHashMap<>(reached);
+    vm.moveTo(on(cluster.alpha()));
   }
 
   private static void loseSecondLink(String mode) {
@@ -113,9 +133,13 @@ class PooledEventsTest {
     host.awaitNode();
   }
 
-  private void event(String name, String mode, Runnable event) {
+  private static void awaitNoFailover() {
     cluster.awaitAllMembers();
-    cluster.await("alpha on its own NIC", () -> cluster.lender().equals("alpha"));
+    cluster.await("no active lender", () -> !List.of("beta", "gamma").contains(cluster.lender()));
+  }
+
+  private void event(String name, String mode, Runnable event) {
+    awaitNoFailover();
     // A new process learns the guest's IP address from its next ARP frame.
     vm.check("ip neigh flush dev eth0");
     vm.pingUntilAnswered(Topology.GATEWAY);
@@ -134,8 +158,7 @@ class PooledEventsTest {
   /// On a lender it could meet a slower port, or that host's own traffic.
   @Test
   void aLoneTransferStaysOnItsHostsOwnPort() {
-    cluster.awaitAllMembers();
-    cluster.await("alpha on its own NIC", () -> cluster.lender().equals("alpha"));
+    awaitNoFailover();
     PoolingRig.setMode(cluster.alpha(), POOLED);
     rig.serve(rig.tapGuest(103));
     for (int i = 0; i < rig.clients.size(); i++) {
