@@ -66,6 +66,9 @@ final class Sockets implements AutoCloseable {
   /// waits behind them.
   private static final long UNSENT_MAX = 128 << 10;
 
+  /// The same with an I/O thread, whose channel holds further bytes that CoDel cannot see.
+  private static final long UNSENT_MAX_WITH_THREAD = 64 << 10;
+
   /// Bytes asked of the socket at a time; Netty adapts between the two.
   private static final int READ_MIN = 2 << 10;
 
@@ -273,9 +276,12 @@ final class Sockets implements AutoCloseable {
     channel.config().setOption(ChannelOption.TCP_NODELAY, true);
     switch (transport.kind()) {
       case IO_URING ->
-          channel.config().setOption(IoUringChannelOption.TCP_NOTSENT_LOWAT, UNSENT_MAX);
-      case EPOLL, WORKER ->
-          channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, UNSENT_MAX);
+          channel
+              .config()
+              .setOption(IoUringChannelOption.TCP_NOTSENT_LOWAT, UNSENT_MAX_WITH_THREAD);
+      case EPOLL ->
+          channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, UNSENT_MAX_WITH_THREAD);
+      case WORKER -> channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, UNSENT_MAX);
       case NIO, AUTO -> {} // the JDK has no such option
     }
     SslHandler handler = side.newHandler(channel.alloc(), judges);
