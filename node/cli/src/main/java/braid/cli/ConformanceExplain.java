@@ -44,7 +44,7 @@ final class ConformanceExplain implements Callable<Integer> {
     List<Rule> rules = Catalogue.all().find(wanted);
     if (rules.isEmpty()) {
       throw new ConfigException(
-          wanted, "no rule or section has this number", "The reports show them: 2.7.7.2-3");
+          wanted, "no rule or section has this number", "Use one from a report, such as 2.7.7.2-3");
     }
     PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
     for (Rule rule : rules) {
