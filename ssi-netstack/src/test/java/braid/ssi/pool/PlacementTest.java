@@ -122,6 +122,21 @@ class PlacementTest {
     assertThat(cluster.rate(one -> one.host == 0)).isGreaterThan(1899);
   }
 
+  @Test
+  void transfersThatHaveEndedDoNotLengthenALaterWait() {
+    FluidCluster cluster = cluster(Knowledge.LOAD, 1000, 1000);
+    for (int start = 0; start < 90; start += 15) {
+      cluster.transfer(0, GREEDY, start, start + 5);
+      cluster.transfer(0, GREEDY, start, start + 5);
+      cluster.transfer(1, 0.01, start + 3, start + 14);
+    }
+    cluster.run(90);
+    cluster.greedy(0, 4);
+    cluster.transfer(1, GREEDY, 95, 100);
+    cluster.run(15);
+    assertThat(cluster.rate()).isGreaterThan(1899);
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"SPEED_AND_LOAD", "LOAD"})
   void busyHostsDoNotBorrowFromEachOther(Knowledge knowledge) {
