@@ -23,6 +23,10 @@ final class PoolingBench {
   /// For each direction. The nodes compile during their first minute of traffic.
   private static final int WARM_UP_SECONDS = 30;
 
+  /// Code that is not yet compiled gains nothing on faster ports, so the bond would not borrow, and
+  /// the lenders would stay cold.
+  private static final int WARM_UP_MBPS = 300;
+
   /// The time in which the streams start and the bond borrows. It is not measured.
   private static final int START_SECONDS = 2;
 
@@ -87,10 +91,11 @@ final class PoolingBench {
   int run() throws IOException {
     try (Testbed testbed = Testbed.open(Path.of("target", "bench-pooling-logs"))) {
       Rig rig = start(testbed);
-      rig.portRate(1000);
+      rig.portRate(WARM_UP_MBPS);
       for (Direction direction : DIRECTIONS) {
         double _ = rig.pooled.gigabitsPerSecond(WARM_UP_SECONDS, direction);
       }
+      rig.portRate(1000);
       measure(rig, "1 Gbit/s ports");
       rig.portRate(2500);
       measure(rig, "2.5 Gbit/s ports");
