@@ -266,9 +266,8 @@ public final class MemberLane {
     needed = 0;
   }
 
-  /// Whether its lender has needed it for some periods; to be called once in each. Without a
-  /// busy demand it has not, because on an idle port of unknown speed any trickle looks like a
-  // need.
+  /// Whether its lender has needed it for some periods; to be called once in each. Without a busy
+  /// demand it has not, because on an idle port of unknown speed any trickle looks like a need.
   boolean reclaimed() {
     long scale = speed > 0 ? speed : port.total();
     boolean grown = port.own() > ownBefore + OWN_GROWTH * scale + OVERHEAD * rate;
