@@ -67,7 +67,7 @@ final class Sockets implements AutoCloseable {
   private static final long UNSENT_MAX = 128 << 10;
 
   /// The same with an I/O thread, whose channel holds further bytes that CoDel cannot see.
-  private static final long UNSENT_MAX_WITH_THREAD = 64 << 10;
+  private static final long UNSENT_MAX_WITH_THREAD = 32 << 10;
 
   /// Bytes asked of the socket at a time; Netty adapts between the two.
   private static final int READ_MIN = 2 << 10;
