@@ -20,8 +20,9 @@ final class ShapedLink {
 
   /// Sets the rate of each host's cable to the LAN.
   static void lanCables(DefaultCluster cluster, int mbps) {
+    String nic = cluster.topology().lanNic();
     for (Machine host : cluster.hosts()) {
-      cable(host.network(), "eth0", cluster.lan().namespace(), Topology.port(host), mbps);
+      cable(host.network(), nic, cluster.lan().namespace(), Topology.port(host), mbps);
     }
   }
 

@@ -290,7 +290,7 @@ public final class MemberLane {
     usage = why;
   }
 
-  /// Notes that it has served a demand to its end.
+  /// Notes that it has served a demand to its end, or until the members changed.
   void served() {
     backoff.reset();
   }

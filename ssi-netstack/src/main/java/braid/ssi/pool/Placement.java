@@ -143,6 +143,9 @@ public final class Placement {
     for (int i = 0; i < count; i++) {
       MemberLane lane = demands[i].lane;
       if (lane != null && (home == null || lane == home || lane.barred())) {
+        if (!demands[i].onTrial) {
+          lane.served();
+        }
         demands[i].moveTo(null, now);
       }
     }
@@ -232,6 +235,7 @@ public final class Placement {
     if (next == null || !confirmed) {
       return next != null;
     }
+    boolean emptied = false;
     for (int moves = 0; next != null && moves < MOVES_MAX; moves++) {
       MemberLane from = laneOf(next, home);
       // A demand that fills the active member again must not leave it again at once.
@@ -241,13 +245,17 @@ public final class Placement {
         home.doubtPeak();
       }
       from.busy--;
+      emptied |= from.busy == 0;
       from.rate -= fills ? 0 : next.rate;
       home.busy++;
       home.rate += next.rate;
       next.moveTo(null, now);
       next = nextToReturn(home);
     }
-    trial.returned(load, now);
+    // While a lane keeps busy demands, a return only evens out the lanes, and the gain remains.
+    if (emptied) {
+      trial.returned(load, now);
+    }
     settling = SETTLING_PERIODS;
     tally(home);
     return true;

@@ -39,7 +39,7 @@ final class Trial {
     return backoff.waits(load, now);
   }
 
-  /// Notes that busy demands have returned to the active member by the bond's own choice.
+  /// Notes that all busy demands of a lane have returned by the bond's own choice.
   void returned(long load, long now) {
     if (now - beganAt >= SOON_NANOS) {
       backoff.reset();

@@ -71,6 +71,7 @@ final class FluidCluster {
   private final Random random;
   private final List<Placement> placements = new ArrayList<>();
   private final PortLoad[][] reports;
+  private int activeOfFirst;
 
   /// @param near a port that is a second NIC of host 0; -1 for none
   FluidCluster(Knowledge knowledge, long seed, int near, int... speeds) {
@@ -105,6 +106,27 @@ final class FluidCluster {
     return made;
   }
 
+  /// Gives or takes the carrier of host 0's own port. Without it, that host's bond uses port 1.
+  void carrier(boolean on) {
+    activeOfFirst = on ? 0 : 1;
+    List<MemberLane> own = lanes.getFirst();
+    own.getFirst().fit(on);
+    Demand[] demands = demands(0);
+    placements.getFirst().evict(own.get(activeOfFirst), demands, demands.length, nanos());
+  }
+
+  private int active(int host) {
+    return host == 0 ? activeOfFirst : host;
+  }
+
+  private Demand[] demands(int host) {
+    return transfers.stream().filter(one -> one.host == host).toArray(Demand[]::new);
+  }
+
+  private long nanos() {
+    return (long) (seconds * 1e9);
+  }
+
   void run(double duration) {
     for (double end = seconds + duration; seconds < end; ) {
       for (int port = 0; port < speeds.length; port++) {
@@ -117,7 +139,7 @@ final class FluidCluster {
         }
       }
       for (Transfer one : transfers) {
-        int port = one.lane() == null ? one.host : one.lane().slot();
+        int port = one.lane() == null ? active(one.host) : one.lane().slot();
         one.moved += port == one.port ? 0 : 1;
         one.port = port;
       }
@@ -150,9 +172,9 @@ final class FluidCluster {
       lanes.get(host).get(port).report(load, load.in(), framesWait && port == host);
       reports[host][port] = report(host, port);
     }
-    Demand[] own = transfers.stream().filter(one -> one.host == host).toArray(Demand[]::new);
-    MemberLane home = lanes.get(host).get(host);
-    placements.get(host).measure(home, own, own.length, PERIOD_NANOS, (long) (seconds * 1e9));
+    Demand[] own = demands(host);
+    MemberLane home = lanes.get(host).get(active(host));
+    placements.get(host).measure(home, own, own.length, PERIOD_NANOS, nanos());
     placements.get(host).decide(home, 0);
   }
 

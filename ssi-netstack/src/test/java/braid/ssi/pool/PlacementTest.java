@@ -138,6 +138,47 @@ class PlacementTest {
   }
 
   @ParameterizedTest
+  @EnumSource
+  void theLenderIsBorrowedAgainAfterEachFailBack(Knowledge knowledge) {
+    FluidCluster cluster = cluster(knowledge, 1000, 1000);
+    cluster.greedy(0, 4);
+    for (int round = 0; round < 10; round++) {
+      cluster.carrier(false);
+      cluster.greedy(0, 2);
+      cluster.run(3);
+      cluster.carrier(true);
+      cluster.run(2);
+      assertThat(cluster.rate()).as("round %d", round).isGreaterThan(1899);
+      endTwoAtHome(cluster);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SPEED_AND_LOAD", "LOAD"})
+  void aReturnThatOnlyEvensOutThePortsDoesNotLengthenALaterWait(Knowledge knowledge) {
+    FluidCluster cluster = cluster(knowledge, 1000, 1000);
+    cluster.greedy(0, 4);
+    for (int round = 0; round < 10; round++) {
+      cluster.run(35);
+      cluster.transfer(1, GREEDY, cluster.seconds, cluster.seconds + 6);
+      cluster.greedy(0, 2);
+      cluster.run(8);
+      assertThat(cluster.rate()).as("round %d", round).isGreaterThan(1899);
+      endTwoAtHome(cluster);
+    }
+  }
+
+  /// Leaves one transfer on host 0's own port and three on the lender's, one of which returns.
+  private static void endTwoAtHome(FluidCluster cluster) {
+    cluster.transfers.stream()
+        .filter(one -> one.port == 0 && one.got > 0)
+        .limit(2)
+        .forEach(one -> one.until = 0);
+    cluster.run(2);
+    assertThat(cluster.transfers).filteredOn(one -> one.got > 0 && one.away()).hasSize(2);
+  }
+
+  @ParameterizedTest
   @EnumSource(names = {"SPEED_AND_LOAD", "LOAD"})
   void busyHostsDoNotBorrowFromEachOther(Knowledge knowledge) {
     FluidCluster cluster = equal(knowledge);
