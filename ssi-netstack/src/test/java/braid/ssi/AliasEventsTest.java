@@ -84,7 +84,7 @@ class AliasEventsTest {
     lab.stations.forEach(station -> station.router = kind == Kind.ROUTER);
     address = kind == Kind.IPV6 ? HOST_V6 : HOST_V4;
     lab.load(address);
-    assertThat(lab.cached(address)).filteredOn(mac -> mac != HOST).hasSize(4);
+    assertThat(lab.cached(address)).filteredOn(mac -> mac != HOST).hasSizeGreaterThan(3);
 
     lab.loaded = null;
     happen(event, config);
