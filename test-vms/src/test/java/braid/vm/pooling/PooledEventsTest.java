@@ -164,7 +164,10 @@ class PooledEventsTest {
     for (int i = 0; i < rig.clients.size(); i++) {
       long own = carried(List.of(cluster.alpha()));
       long borrowed = carried(cluster.others());
-      String iperf = "iperf3 -c 10.77.0.103 -n 1M -i 0 -p " + PoolingRig.ports().get(i);
+      // Unpaced, it would fill the switch's queue of 136 ms in an instant, which beacons can take
+      // for a silent port in any mode. At this rate it still fills the port.
+      String iperf =
+          "iperf3 -c 10.77.0.103 -n 1M -b 7M -l 1400 -i 0 -p " + PoolingRig.ports().get(i);
       rig.clients.get(i).run(iperf.split(" "));
       assertThat(carried(cluster.others()) - borrowed)
           .as("the lenders' bytes during the transfer of client %d", i)
