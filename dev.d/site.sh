@@ -23,8 +23,8 @@ build_site() {
     -e 's#\]\((\.\./|docs/)?(ARCHITECTURE|CHANGELOG|CONTRIBUTING|SECURITY)\.md#](\L\2.md#g' \
     -e 's#\]\((\.\./)?README\.md#](index.md#g' \
     -e 's#\]\(docs/#](#g' \
-    -e 's#\[([^]]*)\]\([^):]*/src/[^)]*\)#\1#g' \
-    -e 's#\[([^]]*)\]\((\.\./)?(packaging|examples|dev)[^)]*\)#`\1`#g' {} +
+    -e 's#\[([^]]*)\]\((\.\./)?(packaging|examples|dev)[^)]*\)#`\1`#g' \
+    -e 's#\[([^]]*)\]\([^):]*/src/[^)]*\)#\1#g' {} +
   quiet mkdocs build --strict --config-file "$ROOT/mkdocs.yml"
   say "done: $ROOT/target/site/index.html"
 }
