@@ -60,6 +60,13 @@ class AttachTest {
     testbed.close();
   }
 
+  /// Otherwise each definition takes up to a minute, and the other tests fail by their deadlines.
+  @Test
+  void libvirtProbesQemuOnlyOnce() {
+    String probed = "virsh domcapabilities >/dev/null; stat -c %y /var/cache/libvirt/qemu/*/*.xml";
+    assertThat(host.shell(probed)).isNotBlank().isEqualTo(host.shell(probed));
+  }
+
   @Test
   void aDomainOfVirtInstallKeepsItsSettingsAndComesBack() {
     host.shell(

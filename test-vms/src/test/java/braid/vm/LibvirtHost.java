@@ -98,6 +98,17 @@ public final class LibvirtHost {
                 # virt-install does not start without this list of names.
                 install -D /dev/null /var/lib/usbutils/usb.ids
                 mount --bind %2$s/run /run
+                # If only root may open /dev/kvm, libvirt's probe finds KVM and its user does not.
+                # libvirt then probes QEMU many times in each command. No domain here needs KVM, and
+                # none would start with a file mounted over the device, so /dev is a copy without it.
+                mkdir /run/dev
+                mount -t tmpfs -o mode=755 dev /run/dev
+                cp -ax /dev/. /run/dev
+                rm -f /run/dev/kvm
+                mount --bind /dev/pts /run/dev/pts
+                mount --bind /dev/shm /run/dev/shm
+                umount --lazy /dev
+                mount --move /run/dev /dev
                 hostname %3$s
                 PATH=/run/bin:$PATH exec libvirtd --listen
                 """

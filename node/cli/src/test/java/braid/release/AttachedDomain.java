@@ -20,6 +20,9 @@ final class AttachedDomain {
       getent passwd libvirt-qemu || echo libvirt-qemu:x:64055:64055::/:/bin/false >>/etc/passwd
       printf '%s\\n' 'security_driver = "none"' 'cgroup_controllers = []' >/etc/libvirt/qemu.conf
       echo 'auth_unix_rw = "none"' >/etc/libvirt/libvirtd.conf
+      # With a /dev/kvm that only root may open, libvirt probes QEMU many times in each command.
+      install -m 0 /dev/null /run/no-kvm
+      [ ! -e /dev/kvm ] || mount --bind /run/no-kvm /dev/kvm
       export PATH=/usr/sbin:/usr/bin
       libvirtd &
       until [ -e /run/libvirt/libvirt-sock ]; do kill -0 $!; sleep 0.1; done
