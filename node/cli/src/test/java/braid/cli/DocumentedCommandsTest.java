@@ -87,6 +87,16 @@ class DocumentedCommandsTest {
     }
   }
 
+  /// The test that runs them is long, so this one notices a diagram without the language `text`, or
+  /// another program's command that [RunElsewhere] lacks.
+  @Test
+  void thoseThatAreRunOnOneHostUseBraid() throws IOException {
+    assertThat(DocumentedCommand.all())
+        .filteredOn(one -> RunElsewhere.of(one).isEmpty())
+        .isNotEmpty()
+        .allMatch(one -> one.text().contains("braid"));
+  }
+
   @Test
   void thoseOfTheReadmeAreAllRun() throws IOException {
     assertThat(DocumentedCommand.all())
