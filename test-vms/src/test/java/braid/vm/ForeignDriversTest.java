@@ -65,7 +65,8 @@ class ForeignDriversTest {
     assertThat(failed).containsExactly("it does not notify when it need not");
   }
 
-  /// It refills its receive queue without a notification.
+  /// It refills its receive queue without a notification, and 2023.01 does not acknowledge the
+  /// device again after its reset.
   @Test
   void uBoot() throws Exception {
     Path script = Files.writeString(folder.resolve("script"), "while true; do dhcp; done\n");
@@ -80,7 +81,7 @@ class ForeignDriversTest {
             script.toString(),
             disk() + "/boot.scr"));
     judgeFirmware("u-boot", "/usr/lib/u-boot/qemu-x86/u-boot.rom");
-    assertThat(failed).isSubsetOf("it notifies when it shall");
+    assertThat(failed).isSubsetOf("it notifies when it shall", "status bits come in their order");
   }
 
   private Path disk() throws IOException {
