@@ -65,7 +65,7 @@ first_commands_on_bare_debian() {
   new_bare_root bookworm
   in_bare_root bookworm "$commands"'
     ./dev package
-    /root/.cache/braid/jdk-25/usr/lib/jvm/*/bin/javac -cp "target/app/lib/*" -d target/example \
+    /root/.cache/braid/jdk-25/usr/lib/jvm/java-25-openjdk-amd64/bin/javac -cp "target/app/lib/*" -d target/example \
       examples/echo-device/src/main/java/example/EchoDevice.java'
   mv "$BARE"/bookworm/braid/target/{braid_*.deb,example} "$BARE/"
   for release in bookworm trixie; do
