@@ -53,6 +53,7 @@ make_guests() {
 }
 
 want_uefi() { WANTED+=(ovmf); }
+need_uefi() { need_packages "disks that boot by UEFI" ovmf; }
 
 want_dpdk() { WANTED+=(dpdk-dev); }
 

@@ -108,6 +108,22 @@ class DevScriptTest {
     assertThat(run("./dev vm --cluster")).contains("built").doesNotContain("ovmf", "packaged");
   }
 
+  @Test
+  void anOrdinaryUserIsNotAskedForUefiBeforeADiskNeedsIt() throws Exception {
+    stub("need_packages() { echo \"$*\"; }; need_packages_of() { echo \"$*\"; }");
+
+    assertThat(run("LACKS=root ./dev vm --cluster --disk a"))
+        .doesNotContain("ovmf", "uefi")
+        .endsWith("ran braid.vm.interactive.VmCommand with namespaces\nexit 0\n");
+  }
+
+  @Test
+  void aContainersImageGetsUefiWhileItIsBuilt() throws Exception {
+    stub("need_packages() { echo \"$*\"; }");
+
+    assertThat(run("LACKS=namespaces ./dev setup")).contains("ovmf").endsWith("exit 0\n");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
