@@ -25,10 +25,13 @@ final class LossRules {
   PlanRule judge(RankedMember member) {
     String name = member.name();
     boolean was = history.was(Topic.LOSSY, name);
-    boolean found = history.lasted(Topic.LOSING, name, losesMore(member), COMPARE_NANOS);
+    // ARP requests are few, so the first one may be lost long after the comparison has ended.
+    boolean found =
+        history.lasted(Topic.LOSING, name, losesMore(member), COMPARE_NANOS) && !cleared(member);
     boolean alternative =
         members.stream()
-            .anyMatch(other -> !other.name().equals(name) && other.proven() && !losesMore(other));
+            .filter(other -> !other.name().equals(name) && other.proven())
+            .anyMatch(other -> !losesMore(other) || cleared(other));
     boolean clean = member.nic().port().loss() == Loss.NONE;
     boolean continues = was && !clean && alternative;
     boolean lossy = history.note(Topic.LOSSY, name, found || continues);
@@ -46,8 +49,8 @@ final class LossRules {
   /// cannot tell two NICs apart, because each of them crosses both ports.
   private boolean losesMore(RankedMember member) {
     PortEvidence own = member.nic().port();
-    boolean beacons = own.peerLoss() == Loss.LASTING && own.hostLoss() != Loss.NONE;
-    boolean arp = own.hostLoss() == Loss.LASTING && own.peerLoss() != Loss.NONE;
+    boolean beacons = own.peerLoss() == Loss.LASTING;
+    boolean arp = own.hostLoss() == Loss.LASTING;
     return (beacons || arp)
         && members.stream()
             .anyMatch(
@@ -55,5 +58,11 @@ final class LossRules {
                     other.proven()
                         && ((beacons && other.nic().port().peerLoss() == Loss.NONE)
                             || (arp && other.nic().port().hostLoss() == Loss.NONE)));
+  }
+
+  /// Whether probes of one kind cross this member's cable without loss.
+  private static boolean cleared(RankedMember member) {
+    PortEvidence own = member.nic().port();
+    return own.peerLoss() == Loss.NONE || own.hostLoss() == Loss.NONE;
   }
 }

@@ -29,6 +29,7 @@ class PlannerTest {
     int mtu = 1500;
     String network = "";
     Loss loss = Loss.NONE;
+    boolean losesArpToo = true;
     List<Long> stations = List.of();
     List<String> former = List.of();
 
@@ -58,7 +59,16 @@ class PlannerTest {
           network,
           gateway,
           new PortEvidence(
-              port, segment, mtu, List.of(), gatewayAnswers, GATEWAY_MAC, List.of(), loss, loss, 0),
+              port,
+              segment,
+              mtu,
+              List.of(),
+              gatewayAnswers,
+              GATEWAY_MAC,
+              List.of(),
+              loss,
+              losesArpToo ? loss : Loss.NONE,
+              0),
           stations,
           former,
           List.of(BOND));
@@ -132,6 +142,16 @@ class PlannerTest {
     loseFramesAndRecover();
 
     assertThat(after(0).member(own.name).rule()).isEqualTo(PlanRule.NO_OBJECTION);
+  }
+
+  @Test
+  void aMemberThatHasLongLostBeaconsIsLeftWithItsFirstLostArpRequest() {
+    own.loss = Loss.LASTING;
+    own.losesArpToo = false;
+    assertThat(after(60).member(own.name).rule()).isEqualTo(PlanRule.NO_OBJECTION);
+
+    own.losesArpToo = true;
+    assertThat(after(0).member(own.name).rule()).isEqualTo(PlanRule.LOSSY);
   }
 
   private static PlanRule port(PlanRule rule) {
