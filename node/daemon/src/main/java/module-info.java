@@ -23,11 +23,11 @@ module braid.daemon {
   exports braid.daemon.frontend to
       braid.cli;
   exports braid.daemon.host;
-  exports braid.daemon.path to
+  exports braid.daemon.host.path to
       braid.cli;
-  exports braid.daemon.uring to
+  exports braid.daemon.host.uring to
       braid.cli;
-  exports braid.daemon.rights to
+  exports braid.daemon.host.rights to
       braid.cli;
   exports braid.daemon.vmm;
 }

@@ -18,7 +18,7 @@ import braid.daemon.host.HostChecks;
 import braid.daemon.host.Speeds;
 import braid.daemon.host.SwitchCheck;
 import braid.daemon.host.UplinkWays;
-import braid.daemon.path.HostNetwork;
+import braid.daemon.host.path.HostNetwork;
 import braid.daemon.vmm.Qemu;
 import braid.directory.NicMap;
 import java.nio.file.Files;

@@ -9,7 +9,7 @@ import braid.daemon.config.NodeConfig;
 import braid.daemon.config.NodeYaml;
 import braid.daemon.config.Written;
 import braid.daemon.host.HostChecks;
-import braid.daemon.uring.Rings;
+import braid.daemon.host.uring.Rings;
 import braid.kernel.process.Supervisor;
 import braid.kernel.process.ThreadPriority;
 import braid.port.Threads;

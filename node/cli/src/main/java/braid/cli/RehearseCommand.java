@@ -2,7 +2,7 @@ package braid.cli;
 
 import braid.daemon.ClusterRehearsal;
 import braid.daemon.Rehearsal;
-import braid.daemon.uring.Rings;
+import braid.daemon.host.uring.Rings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import braid.daemon.config.NicSpec.Kind;
 import braid.daemon.host.UplinkWays.Uplink;
 import braid.daemon.host.UplinkWays.Way;
-import braid.daemon.path.HostNetwork;
+import braid.daemon.host.path.HostNetwork;
 import braid.kernel.net.IpAddress;
 import braid.kernel.net.Link;
 import braid.port.Checkout;

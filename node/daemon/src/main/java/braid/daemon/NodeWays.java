@@ -12,7 +12,7 @@ import braid.daemon.bond.RemoteMember;
 import braid.daemon.cluster.Cluster;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.diagnosis.FrameTrace;
-import braid.daemon.path.NodePaths;
+import braid.daemon.host.path.NodePaths;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.wiring.Bonds;
 import braid.daemon.wiring.Wiring;

@@ -8,7 +8,7 @@ import braid.daemon.config.NodeConfig;
 import braid.daemon.config.Written;
 import braid.daemon.host.Preflight;
 import braid.daemon.host.SocketFiles;
-import braid.daemon.takeover.Predecessor;
+import braid.daemon.wiring.takeover.Predecessor;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;

@@ -8,7 +8,7 @@ import braid.daemon.config.ConfigException;
 import braid.daemon.config.HostPort;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.runtime.ClosingStack;
-import braid.daemon.start.WaitingParts;
+import braid.daemon.wiring.start.WaitingParts;
 import java.net.InetSocketAddress;
 import java.util.function.Function;
 import org.slf4j.Logger;

@@ -150,7 +150,8 @@ class StalledConsumersTest {
     guests.remove(ADDED).close();
   }
 
-  /// Writes a [braid.daemon.claim.ClaimMessage] itself, so that the test runs on older releases.
+  /// Writes a [braid.daemon.guest.claim.ClaimMessage] itself, so that the test runs on older
+  /// releases.
   private void renewClaim() {
     if (claimMillis > 0) {
       ByteBuffer request =

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import braid.control.NodeView;
 import braid.daemon.config.NodeYaml;
-import braid.daemon.takeover.HandOverSocket;
+import braid.daemon.wiring.takeover.HandOverSocket;
 import braid.host.session.VhostUserEndpoint;
 import braid.kernel.Fd;
 import braid.kernel.UnixListener;

@@ -10,7 +10,7 @@ import braid.daemon.config.DirectorySpec;
 import braid.daemon.config.HostPort;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.config.NodeYaml;
-import braid.daemon.path.HostNetwork;
+import braid.daemon.host.path.HostNetwork;
 import braid.directory.Roster;
 import braid.pki.Certificates;
 import braid.pki.Identity;

@@ -3,7 +3,7 @@ package braid.cli.cluster;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.NicSpec;
 import braid.daemon.host.UplinkWays.Uplink;
-import braid.daemon.path.HostNetwork;
+import braid.daemon.host.path.HostNetwork;
 import braid.kernel.net.Link;
 import java.net.InetAddress;
 import java.util.List;

@@ -8,7 +8,7 @@ import braid.daemon.config.HostName;
 import braid.daemon.config.HostPort;
 import braid.daemon.config.NicSpec;
 import braid.daemon.host.UplinkWays;
-import braid.daemon.path.HostNetwork;
+import braid.daemon.host.path.HostNetwork;
 import braid.pki.Certificates;
 import braid.pki.Identity;
 import braid.pki.NodeIdentity;

@@ -1,8 +1,8 @@
 package braid.cli.cluster;
 
 import braid.daemon.config.ConfigException;
-import braid.daemon.path.AddressSelection;
-import braid.daemon.path.HostNetwork;
+import braid.daemon.host.path.AddressSelection;
+import braid.daemon.host.path.HostNetwork;
 import braid.kernel.net.IpAddress;
 import java.net.Inet6Address;
 import java.net.InetAddress;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import braid.daemon.config.NicSpec;
 import braid.daemon.host.UplinkWays.Uplink;
 import braid.daemon.host.UplinkWays.Way;
-import braid.daemon.path.HostNetwork;
+import braid.daemon.host.path.HostNetwork;
 import braid.kernel.net.IpAddress;
 import braid.kernel.net.Link;
 import java.net.InetAddress;

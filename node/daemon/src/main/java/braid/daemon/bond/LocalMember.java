@@ -1,6 +1,6 @@
 package braid.daemon.bond;
 
-import braid.daemon.uplink.NicUnit;
+import braid.daemon.nic.uplink.NicUnit;
 import braid.port.CapturePort;
 import braid.port.Port;
 import braid.ssi.MemberConfig;

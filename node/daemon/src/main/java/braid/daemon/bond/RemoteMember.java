@@ -2,8 +2,8 @@ package braid.daemon.bond;
 
 import braid.daemon.datapath.FabricEndpoints;
 import braid.daemon.datapath.FabricLoopGuard;
-import braid.daemon.load.PathLoad;
-import braid.daemon.path.NodePaths;
+import braid.daemon.host.path.NodePaths;
+import braid.daemon.nic.load.PathLoad;
 import braid.daemon.runtime.NodeThreads;
 import braid.fabric.Fabric;
 import braid.fabric.FabricPath;

@@ -1,8 +1,8 @@
 package braid.daemon.bond;
 
 import braid.daemon.config.MacAddresses;
-import braid.daemon.uplink.AbsentPort;
-import braid.daemon.uplink.NicUnit;
+import braid.daemon.nic.uplink.AbsentPort;
+import braid.daemon.nic.uplink.NicUnit;
 import braid.port.CapturePort;
 import braid.port.LinkState;
 import braid.port.Port;

@@ -1,7 +1,7 @@
 package braid.daemon.bridge;
 
+import braid.daemon.host.snapshot.HostMonitor;
 import braid.daemon.runtime.TimedLoop;
-import braid.daemon.snapshot.HostMonitor;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
 import braid.port.Clock;

@@ -1,7 +1,7 @@
 package braid.daemon.bridge;
 
+import braid.daemon.host.snapshot.HostMonitor;
 import braid.daemon.runtime.ControlFrames;
-import braid.daemon.snapshot.HostMonitor;
 import braid.kernel.LinuxException;
 import braid.kernel.net.BridgeDatabase;
 import braid.kernel.net.FrameSocket;

@@ -1,7 +1,7 @@
 package braid.daemon.bridge;
 
+import braid.daemon.host.snapshot.HostMonitor;
 import braid.daemon.runtime.TimedLoop;
-import braid.daemon.snapshot.HostMonitor;
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
 import braid.kernel.filter.FrameSink;

@@ -2,8 +2,8 @@ package braid.daemon.bridge;
 
 import braid.daemon.config.ConfigException;
 import braid.daemon.host.BridgeCheck;
-import braid.daemon.snapshot.HostMonitor;
-import braid.daemon.snapshot.HostSnapshot;
+import braid.daemon.host.snapshot.HostMonitor;
+import braid.daemon.host.snapshot.HostSnapshot;
 import braid.kernel.LinuxException;
 import braid.kernel.net.BridgeLease;
 import braid.kernel.net.BridgePorts;

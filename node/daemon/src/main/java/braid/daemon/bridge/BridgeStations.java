@@ -1,6 +1,6 @@
 package braid.daemon.bridge;
 
-import braid.daemon.snapshot.HostSnapshot;
+import braid.daemon.host.snapshot.HostSnapshot;
 import braid.kernel.net.BridgeDatabase;
 import braid.kernel.net.BridgePorts;
 import braid.port.Ethernet;

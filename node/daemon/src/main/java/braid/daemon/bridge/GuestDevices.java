@@ -2,7 +2,7 @@ package braid.daemon.bridge;
 
 import braid.daemon.bridge.AddressEvidence.Activity;
 import braid.daemon.bridge.BridgeStack.HostAddress;
-import braid.daemon.snapshot.HostSnapshot;
+import braid.daemon.host.snapshot.HostSnapshot;
 import braid.kernel.link.StackedDevices;
 import braid.kernel.link.StackedDevices.StackedDevice;
 import braid.kernel.net.BridgeDatabase;

@@ -2,7 +2,7 @@ package braid.daemon.bridge;
 
 import braid.daemon.config.BridgeSpec;
 import braid.daemon.host.Uplinks;
-import braid.daemon.snapshot.HostSnapshot;
+import braid.daemon.host.snapshot.HostSnapshot;
 import braid.kernel.net.IpAddress;
 import braid.kernel.net.Link;
 import braid.kernel.net.LinkDetails;

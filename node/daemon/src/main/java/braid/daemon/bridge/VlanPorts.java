@@ -1,6 +1,6 @@
 package braid.daemon.bridge;
 
-import braid.daemon.snapshot.HostSnapshot;
+import braid.daemon.host.snapshot.HostSnapshot;
 import braid.kernel.LinuxException;
 import braid.kernel.link.VlanDevices;
 import braid.kernel.net.Link;

@@ -1,9 +1,9 @@
 package braid.daemon.cluster;
 
 import braid.daemon.bond.RemoteMember;
-import braid.daemon.path.NodePaths;
+import braid.daemon.host.path.NodePaths;
+import braid.daemon.nic.uplink.NicUnit;
 import braid.daemon.runtime.NodeThreads;
-import braid.daemon.uplink.NicUnit;
 import braid.directory.Endpoint;
 import braid.directory.NicMap;
 import braid.directory.NicRecord;

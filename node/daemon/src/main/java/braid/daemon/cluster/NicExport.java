@@ -1,16 +1,16 @@
 package braid.daemon.cluster;
 
-import braid.daemon.bypass.Bypass;
 import braid.daemon.config.MacAddresses;
 import braid.daemon.datapath.FabricEndpoints;
 import braid.daemon.datapath.FabricLoopGuard;
 import braid.daemon.datapath.LagNotice;
 import braid.daemon.datapath.LendingGate;
 import braid.daemon.datapath.OwnerGuard;
-import braid.daemon.load.LoadReporter;
+import braid.daemon.nic.bypass.Bypass;
+import braid.daemon.nic.load.LoadReporter;
+import braid.daemon.nic.uplink.NicUnit;
 import braid.daemon.runtime.ControlFrames;
 import braid.daemon.runtime.NodeThreads;
-import braid.daemon.uplink.NicUnit;
 import braid.directory.NicMap;
 import braid.fabric.FabricPort;
 import braid.fabric.PeerInfo;

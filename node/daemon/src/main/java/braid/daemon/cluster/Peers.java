@@ -4,7 +4,7 @@ import braid.control.ClusterEvent;
 import braid.control.EventHub;
 import braid.control.NodeEvent;
 import braid.control.NodeView;
-import braid.daemon.path.NodePaths;
+import braid.daemon.host.path.NodePaths;
 import braid.directory.table.BoundedMaps;
 import braid.fabric.FabricEvent;
 import braid.fabric.FabricListener;

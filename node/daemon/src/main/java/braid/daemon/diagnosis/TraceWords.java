@@ -7,7 +7,7 @@ import braid.daemon.config.Field;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.config.MacAddresses;
 import braid.daemon.guest.GuestUnit;
-import braid.daemon.uplink.NicUnit;
+import braid.daemon.nic.uplink.NicUnit;
 import braid.directory.NicMap;
 import braid.ssi.BondMode;
 import braid.ssi.BondPassage;

@@ -2,10 +2,10 @@ package braid.daemon.frontend;
 
 import braid.daemon.bond.BondUnit;
 import braid.daemon.bond.DeviceMember;
-import braid.daemon.claim.ClaimClientPort;
-import braid.daemon.claim.PathLease;
+import braid.daemon.bond.offload.Uplink;
 import braid.daemon.config.MacAddresses;
-import braid.daemon.offload.Uplink;
+import braid.daemon.guest.claim.ClaimClientPort;
+import braid.daemon.guest.claim.PathLease;
 import braid.daemon.runtime.NodeThreads;
 import braid.port.CapturePort;
 import braid.port.LinkState;

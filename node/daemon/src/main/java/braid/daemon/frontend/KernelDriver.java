@@ -1,7 +1,7 @@
 package braid.daemon.frontend;
 
 import braid.daemon.host.Speeds;
-import braid.daemon.queues.InterfaceQueues;
+import braid.daemon.nic.queues.InterfaceQueues;
 import braid.daemon.runtime.NodeThreads;
 import braid.guest.Offloads;
 import braid.kernel.LinuxException;

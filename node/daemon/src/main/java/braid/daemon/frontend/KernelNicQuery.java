@@ -1,6 +1,6 @@
 package braid.daemon.frontend;
 
-import braid.daemon.claim.ClaimMessage;
+import braid.daemon.guest.claim.ClaimMessage;
 import braid.kernel.net.FrameSocket;
 import braid.kernel.net.Link;
 import braid.port.Ethernet;

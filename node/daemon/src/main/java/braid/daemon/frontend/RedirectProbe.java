@@ -1,7 +1,7 @@
 package braid.daemon.frontend;
 
-import braid.daemon.claim.ClaimMessage;
 import braid.daemon.guest.KernelAttachment;
+import braid.daemon.guest.claim.ClaimMessage;
 import braid.kernel.bpf.RedirectPrograms;
 import braid.kernel.filter.LeasedRedirect;
 import braid.kernel.net.FrameSocket;

@@ -1,9 +1,9 @@
 package braid.daemon.frontend;
 
 import braid.daemon.bond.BondUnit;
-import braid.daemon.claim.ClaimClientPort;
-import braid.daemon.claim.PathLease;
 import braid.daemon.guest.KernelAttachment;
+import braid.daemon.guest.claim.ClaimClientPort;
+import braid.daemon.guest.claim.PathLease;
 import braid.daemon.runtime.NodeThreads;
 import braid.kernel.LinuxException;
 import braid.kernel.filter.LeasedRedirect;

@@ -1,6 +1,6 @@
 package braid.daemon.guest;
 
-import braid.daemon.claim.TransparentGuest;
+import braid.daemon.guest.claim.TransparentGuest;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,8 +1,8 @@
 package braid.daemon.guest;
 
-import braid.daemon.claim.ClaimPort;
-import braid.daemon.claim.TransparentGuest;
 import braid.daemon.config.GuestSpec;
+import braid.daemon.guest.claim.ClaimPort;
+import braid.daemon.guest.claim.TransparentGuest;
 import braid.daemon.runtime.SwitchUsers;
 import braid.port.Clock;
 import braid.port.Port;

@@ -1,6 +1,6 @@
 package braid.daemon.guest;
 
-import braid.daemon.snapshot.HostSnapshot;
+import braid.daemon.host.snapshot.HostSnapshot;
 import braid.kernel.net.Link;
 import braid.ssi.guard.NodeAddresses;
 import java.util.Collection;

@@ -2,8 +2,8 @@ package braid.daemon.guest;
 
 import braid.daemon.config.GuestSpec;
 import braid.daemon.host.Uplinks;
-import braid.daemon.queues.InterfaceQueues;
-import braid.daemon.queues.QueueDescriptors;
+import braid.daemon.nic.queues.InterfaceQueues;
+import braid.daemon.nic.queues.QueueDescriptors;
 import braid.daemon.runtime.NodeThreads;
 import braid.guest.Offloads;
 import braid.kernel.Fd;

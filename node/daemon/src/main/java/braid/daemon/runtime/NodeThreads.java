@@ -4,7 +4,7 @@ import braid.control.EventHub;
 import braid.control.RefusedException;
 import braid.control.health.Resources;
 import braid.daemon.config.ConfigException;
-import braid.daemon.snapshot.HostMonitor;
+import braid.daemon.host.snapshot.HostMonitor;
 import braid.host.GuestPool;
 import braid.host.SpreadDevice;
 import braid.host.VhostNetDevice;

@@ -1,6 +1,6 @@
 package braid.daemon.runtime;
 
-import braid.daemon.uring.Rings;
+import braid.daemon.host.uring.Rings;
 import braid.host.GuestPool;
 import braid.kernel.uring.IoUring;
 import braid.port.Clock;

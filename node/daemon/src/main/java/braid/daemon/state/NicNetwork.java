@@ -2,7 +2,7 @@ package braid.daemon.state;
 
 import braid.daemon.config.NicSpec;
 import braid.daemon.host.Uplinks;
-import braid.daemon.snapshot.HostSnapshot;
+import braid.daemon.host.snapshot.HostSnapshot;
 import braid.kernel.net.Link;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package braid.daemon.warmup;
 
 import braid.daemon.config.FabricSpec;
+import braid.daemon.nic.uplink.AbsentPort;
 import braid.daemon.runtime.NodeThreads;
-import braid.daemon.uplink.AbsentPort;
 import braid.fabric.Fabric;
 import braid.fabric.FabricEvent;
 import braid.fabric.FabricPort;

@@ -1,10 +1,10 @@
 package braid.daemon.warmup;
 
+import braid.daemon.host.uring.Rings;
 import braid.daemon.runtime.ClosingStack;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.PrivateFolder;
 import braid.daemon.runtime.SwitchUsers;
-import braid.daemon.uring.Rings;
 import braid.guest.DmaMemory;
 import braid.guest.TransportException;
 import braid.guest.VhostUserTransport;

@@ -1,10 +1,10 @@
 package braid.daemon.wiring;
 
 import braid.daemon.guest.VhostAttachment;
+import braid.daemon.nic.uplink.NicUnit;
+import braid.daemon.nic.vtd.Lending;
+import braid.daemon.nic.vtd.VfioUplink;
 import braid.daemon.runtime.NodeThreads;
-import braid.daemon.uplink.NicUnit;
-import braid.daemon.vtd.Lending;
-import braid.daemon.vtd.VfioUplink;
 import braid.host.memory.Region;
 import java.util.ArrayList;
 import java.util.Collection;

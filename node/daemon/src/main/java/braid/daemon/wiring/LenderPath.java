@@ -2,9 +2,9 @@ package braid.daemon.wiring;
 
 import braid.daemon.bond.RemoteMember;
 import braid.daemon.bridge.BridgeUnit;
-import braid.daemon.path.HostNetwork;
+import braid.daemon.host.path.HostNetwork;
+import braid.daemon.host.snapshot.HostSnapshot;
 import braid.daemon.runtime.NodeThreads;
-import braid.daemon.snapshot.HostSnapshot;
 import braid.fabric.FabricPath;
 import braid.port.Clock;
 import java.time.Duration;

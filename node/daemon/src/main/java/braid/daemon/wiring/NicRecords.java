@@ -1,12 +1,12 @@
 package braid.daemon.wiring;
 
-import braid.daemon.beacon.NicEvidence;
 import braid.daemon.config.Field;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.config.MacAddresses;
 import braid.daemon.config.NicSpec;
 import braid.daemon.guest.GuestUnit;
-import braid.daemon.uplink.NicUnit;
+import braid.daemon.nic.beacon.NicEvidence;
+import braid.daemon.nic.uplink.NicUnit;
 import braid.directory.Endpoint;
 import braid.directory.NicLan;
 import braid.directory.NicRecord;

@@ -1,7 +1,5 @@
 package braid.daemon.wiring;
 
-import braid.daemon.beacon.NicEvidence;
-import braid.daemon.beacon.NodeBeacons;
 import braid.daemon.bond.BondUnit;
 import braid.daemon.bond.MemberSelection;
 import braid.daemon.bond.MemberUnit;
@@ -11,9 +9,11 @@ import braid.daemon.cluster.Cluster;
 import braid.daemon.config.BondSpec;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.guest.GuestUnit;
-import braid.daemon.path.NodePaths;
+import braid.daemon.host.path.NodePaths;
+import braid.daemon.nic.beacon.NicEvidence;
+import braid.daemon.nic.beacon.NodeBeacons;
+import braid.daemon.nic.uplink.NicUnit;
 import braid.daemon.runtime.NodeThreads;
-import braid.daemon.uplink.NicUnit;
 import braid.directory.NicMap;
 import braid.directory.NicRecord;
 import braid.ssi.MemberStatus;

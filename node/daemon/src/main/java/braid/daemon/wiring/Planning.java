@@ -1,13 +1,13 @@
 package braid.daemon.wiring;
 
-import braid.daemon.beacon.NodeBeacons;
 import braid.daemon.bond.BondUnit;
 import braid.daemon.cluster.Cluster;
 import braid.daemon.host.Neighbours;
+import braid.daemon.nic.beacon.NodeBeacons;
+import braid.daemon.nic.uplink.NicUnit;
 import braid.daemon.runtime.CoalescedTask;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.TimedLoop;
-import braid.daemon.uplink.NicUnit;
 import braid.port.Clock;
 import braid.ssi.plan.BondPlan;
 import braid.ssi.plan.NodePlan;

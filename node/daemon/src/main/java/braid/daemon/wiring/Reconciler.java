@@ -1,6 +1,6 @@
 package braid.daemon.wiring;
 
-import braid.daemon.snapshot.HostMonitor;
+import braid.daemon.host.snapshot.HostMonitor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

@@ -6,9 +6,9 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verifyNoInteractions;
 import static org.mockito.Mockito.when;
 
-import braid.daemon.snapshot.BridgeEntries;
-import braid.daemon.snapshot.HostMonitor;
-import braid.daemon.snapshot.HostSnapshot;
+import braid.daemon.host.snapshot.BridgeEntries;
+import braid.daemon.host.snapshot.HostMonitor;
+import braid.daemon.host.snapshot.HostSnapshot;
 import braid.kernel.net.Namespace;
 import braid.kernel.net.Netlink;
 import java.io.IOException;

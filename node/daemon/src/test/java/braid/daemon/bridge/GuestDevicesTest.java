@@ -3,8 +3,8 @@ package braid.daemon.bridge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import braid.daemon.snapshot.HostMonitor;
-import braid.daemon.snapshot.HostSnapshot;
+import braid.daemon.host.snapshot.HostMonitor;
+import braid.daemon.host.snapshot.HostSnapshot;
 import braid.kernel.net.Namespace;
 import braid.kernel.net.Netlink;
 import java.io.IOException;

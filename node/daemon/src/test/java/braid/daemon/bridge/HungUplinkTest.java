@@ -2,7 +2,7 @@ package braid.daemon.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.daemon.uplink.AbsentPort;
+import braid.daemon.nic.uplink.AbsentPort;
 import braid.kernel.link.NicBacklog;
 import braid.kernel.net.QdiscCounts;
 import braid.port.Frame;

@@ -2,9 +2,9 @@ package braid.daemon.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.daemon.snapshot.BridgeEntries;
-import braid.daemon.snapshot.DefaultRoutes;
-import braid.daemon.snapshot.HostSnapshot;
+import braid.daemon.host.snapshot.BridgeEntries;
+import braid.daemon.host.snapshot.DefaultRoutes;
+import braid.daemon.host.snapshot.HostSnapshot;
 import braid.kernel.net.IpAddress;
 import braid.kernel.net.Link;
 import braid.kernel.net.LinkDetails;

@@ -7,9 +7,9 @@ import static org.mockito.Mockito.when;
 
 import braid.control.EventHub;
 import braid.daemon.config.GuestSpec;
+import braid.daemon.nic.uplink.AbsentPort;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.SwitchUsers;
-import braid.daemon.uplink.AbsentPort;
 import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.ThroughPort;

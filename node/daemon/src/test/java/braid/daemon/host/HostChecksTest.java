@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.control.health.Finding;
 import braid.control.health.Level;
-import braid.daemon.rights.NodeRights;
+import braid.daemon.host.rights.NodeRights;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package braid.daemon.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.daemon.config.NicSpec;
-import braid.daemon.snapshot.HostSnapshot;
+import braid.daemon.host.snapshot.HostSnapshot;
 import braid.kernel.net.BridgePorts.Vlans;
 import braid.kernel.net.Link;
 import braid.kernel.net.LinkDetails;

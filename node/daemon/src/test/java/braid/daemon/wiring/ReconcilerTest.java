@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import braid.daemon.snapshot.BridgeEntries;
-import braid.daemon.snapshot.DefaultRoutes;
-import braid.daemon.snapshot.HostMonitor;
-import braid.daemon.snapshot.HostSnapshot;
+import braid.daemon.host.snapshot.BridgeEntries;
+import braid.daemon.host.snapshot.DefaultRoutes;
+import braid.daemon.host.snapshot.HostMonitor;
+import braid.daemon.host.snapshot.HostSnapshot;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;

@@ -1,3 +1,0 @@
-/// NICs of a node that run on Braid's own driver, and have no interface in the kernel. The variant
-/// for PCI functions is in `braid.daemon.vtd`.
-package braid.daemon.driver;

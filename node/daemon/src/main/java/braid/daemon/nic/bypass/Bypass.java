@@ -1,0 +1,188 @@
+package braid.daemon.nic.bypass;
+
+import braid.daemon.config.BridgeSpec;
+import braid.daemon.config.NicSpec;
+import braid.daemon.config.NodeConfig;
+import braid.daemon.nic.hostpath.HostPath;
+import braid.daemon.runtime.NodeThreads;
+import braid.kernel.LinuxException;
+import braid.kernel.net.Link;
+import braid.port.Port;
+import braid.ssi.vswitch.PortHooks;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether the borrowed frames of one NIC pass around its bridge. They do if the NIC
+/// watches the uplink of a protected bridge that does not have `filter-borrowed`. While a guest of
+/// this node runs they cannot use the TAP for that, because the guest's frames must pass the host's
+/// filter.
+///
+/// **Thread**: the control thread; [#active] and [#failure] any.
+public final class Bypass {
+  /// The zone of other nodes' ports in the NIC's switch.
+  public static final byte BORROWED_ZONE = PortHooks.FIRST_ZONE + 1;
+
+  static final byte LOCAL_ZONE = PortHooks.FIRST_ZONE;
+
+  /// Marks the interfaces that get filters, so that these are removed if the process dies.
+  public interface Marks {
+    /// Marks an interface before it gets filters.
+    void markFilters(Link link);
+
+    /// Removes the filters and the mark.
+    void unmarkFilters(Link link);
+  }
+
+  private final NodeThreads threads;
+  private final Marks marks;
+  private final BypassPort port;
+  private volatile @Nullable BypassFilters filters;
+  private boolean enabled;
+  private boolean starting = true;
+  private String markFailure = "";
+  private boolean guestsRun = true;
+  private BypassFilters.@Nullable Links marked;
+
+  /// One that passes all frames through the bridge until [#update].
+  ///
+  /// @param tap     the NIC's port
+  /// @param blocked whether the bridge has blocked its uplink; asked on the worker
+  public Bypass(NodeThreads threads, Marks marks, HostPath tap, BooleanSupplier blocked) {
+    this.threads = threads;
+    this.marks = marks;
+    this.port =
+        new BypassPort(
+            new ZonePort(tap, tap::charge), tap.hub(), threads.clock(), blocked, this::changed);
+  }
+
+  private void changed() {
+    BypassFilters open = filters;
+    if (open != null) {
+      open.wake();
+    }
+  }
+
+  /// The port to use in place of the TAP's; the worker's.
+  public Port port() {
+    return port;
+  }
+
+  /// Whether the TAP's frames pass around the bridge.
+  public boolean active() {
+    BypassFilters open = filters;
+    return open != null && open.filtered();
+  }
+
+  /// Why borrowed frames do not reach this host and its guests; empty when nothing is known.
+  public String failure() {
+    BypassFilters open = filters;
+    return open == null ? "" : open.failure();
+  }
+
+  /// Tells whether any guest of this node runs; [#update] is to follow.
+  public void guestsRun(boolean any) {
+    guestsRun = any;
+    starting = false;
+  }
+
+  /// Follows the configuration and the host; after each change, and once a second.
+  ///
+  /// @param watches the NIC watches the uplink of a bridge that is protected now
+  /// @param links   all interfaces of the host
+  public void update(NicSpec nic, NodeConfig config, boolean watches, List<Link> links) {
+    Optional<BridgeSpec> bridge =
+        Optional.ofNullable(nic.bridge())
+            .flatMap(config::bridge)
+            .filter(spec -> (watches || starting) && !spec.filterBorrowed());
+    if (bridge.isEmpty()) {
+      close();
+      return;
+    }
+    enable(true);
+    boolean shared = guestsRun && !nic.name().equals(bridge.get().nic().name());
+    find(nic, links)
+        .filter(_ -> watches)
+        .ifPresentOrElse(found -> open(found, shared), this::restore);
+  }
+
+  private void enable(boolean on) {
+    if (on != enabled) {
+      enabled = on;
+      threads.run(() -> port.enable(on));
+    }
+  }
+
+  private static Optional<BypassFilters.Links> find(NicSpec nic, List<Link> links) {
+    Link bridge = named(links, nic.bridge());
+    Link tap = named(links, nic.made());
+    Link uplink = named(links, nic.uplink());
+    if (bridge == null || tap == null || uplink == null) {
+      return Optional.empty();
+    }
+    return tap.up() && tap.master() == bridge.index() && uplink.master() == bridge.index()
+        ? Optional.of(new BypassFilters.Links(bridge, tap, uplink))
+        : Optional.empty();
+  }
+
+  private static @Nullable Link named(List<Link> links, @Nullable String name) {
+    return links.stream().filter(link -> link.name().equals(name)).findFirst().orElse(null);
+  }
+
+  private void open(BypassFilters.Links links, boolean shared) {
+    if (marked != null && !marked.same(links)) {
+      restore();
+    }
+    BypassFilters open = filters;
+    if (open == null || !markFailure.isEmpty()) {
+      mark(links);
+    }
+    String ruledOut = shared ? "guests of this node share the NIC" : markFailure;
+    if (open == null) {
+      open = new BypassFilters(threads, port, links, ruledOut);
+      filters = open;
+      open.start();
+    } else {
+      open.ruleOut(ruledOut);
+    }
+  }
+
+  private void mark(BypassFilters.Links links) {
+    try {
+      marked = links;
+      marks.markFilters(links.uplink());
+      marks.markFilters(links.tap());
+      markFailure = "";
+    } catch (LinuxException e) {
+      markFailure = String.valueOf(e.getMessage());
+    }
+  }
+
+  /// Returns the TAP to the bridge until the next [#update]. A process that takes this node over
+  /// finds no filters then, so it may be of any release. Borrowed frames are dropped meanwhile.
+  public void suspend() {
+    BypassFilters open = filters;
+    if (open != null) {
+      filters = null;
+      open.close();
+    }
+  }
+
+  /// Restores the interfaces, and passes all frames through the bridge.
+  public void close() {
+    suspend();
+    enable(false);
+    restore();
+  }
+
+  private void restore() {
+    suspend();
+    BypassFilters.Links links = marked;
+    if (links != null) {
+      marked = null;
+      marks.unmarkFilters(links.tap());
+      marks.unmarkFilters(links.uplink());
+    }
+  }
+}

@@ -1,0 +1,804 @@
+package braid.daemon.nic.uplink;
+
+import braid.control.NodeEvent;
+import braid.daemon.config.ConfigException;
+import braid.daemon.config.NicSpec;
+import braid.daemon.config.NodeConfig;
+import braid.daemon.host.AutoUplink;
+import braid.daemon.host.HostView;
+import braid.daemon.host.Preflight;
+import braid.daemon.host.Speeds;
+import braid.daemon.host.snapshot.HostSnapshot;
+import braid.daemon.nic.bypass.Bypass;
+import braid.daemon.nic.driver.DriverUplink;
+import braid.daemon.nic.driver.VhostUserUplink;
+import braid.daemon.nic.hostpath.HostAccess;
+import braid.daemon.nic.queues.InterfaceQueues;
+import braid.daemon.nic.queues.SendLimitControl;
+import braid.daemon.nic.vtd.VfioUplink;
+import braid.daemon.runtime.ControlFrames;
+import braid.daemon.runtime.NodeThreads;
+import braid.daemon.runtime.SwitchUsers;
+import braid.kernel.LinuxException;
+import braid.kernel.net.FrameFile;
+import braid.kernel.net.Link;
+import braid.kernel.net.PacketSocket;
+import braid.kernel.net.Tap;
+import braid.kernel.net.Wire;
+import braid.kernel.net.XdpSocket;
+import braid.nic.UplinkPort;
+import braid.nic.XdpPort;
+import braid.port.Cable;
+import braid.port.CapturePort;
+import braid.port.Clock;
+import braid.port.LinkState;
+import braid.port.Port;
+import braid.port.PortCounters;
+import braid.port.text.ShellWord;
+import braid.ssi.beacon.BeaconFilter;
+import braid.ssi.monitor.ArpLimiter;
+import braid.ssi.monitor.ProbeBudget;
+import braid.ssi.plan.PlanRule;
+import braid.ssi.vswitch.Switch;
+import braid.ssi.vswitch.SwitchConfig;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A NIC of this node in the running wiring: a switch that all its users share, and the way to the
+/// wire, one of six.
+///
+/// ```
+///   bond0, vm1, beta/bond0 ── ends ── Switch ── Cable ─┬─ KernelPort ─┬─ TAP brd-a0 ── br0 ── eth0
+///                                                      │              ├─ packet socket ── eth0
+///                                                      │              └─ macvtap ── eth0
+///                                                      ├─ XdpPort ── AF_XDP socket ── eth0
+///                                                      ├─ VfioUplink ── PCI function
+///                                                      └─ VhostUserUplink ── socket
+/// ```
+/// **A NIC that vanishes** (USB pulled, interface deleted) loses its carrier and stays: bonds use
+/// their other members. When the interface is back it is put into its bridge again; a deleted TAP
+/// is made again, and so is the socket of one that was deleted. **A NIC that cannot be opened**
+/// when the node starts waits in the same way, with an [AbsentPort]. [NicState] lists the states.
+///
+/// **Thread**: the control thread, except [#linkEvent] and methods marked as the worker's.
+public final class NicUnit {
+  private static final Logger LOG = LoggerFactory.getLogger("braid.node");
+
+  private static final int ARP_ANSWERS = 64;
+  private static final int EPERM = 1;
+
+  /// An attempt that fails sets interfaces up and down, so it is not repeated at once.
+  private static final long RETRY_NANOS = 10_000_000_000L;
+
+  /// Offloaded frames are counted twice a second, and the beacons follow once a second.
+  private static final long BUSY_NANOS = 2_000_000_000L;
+
+  private final NodeThreads threads;
+  private final BridgeWiring bridges;
+  private final SwitchUsers users;
+  private final HostAccess host;
+  private final Bypass bypass;
+  private final CapturePort point;
+  private final BeaconFilter beacons;
+  private final ArpLimiter arp;
+  private final Cable cable;
+  private final ControlFrames arpAnswers = ControlFrames.of(ARP_ANSWERS);
+  private final PortCounters borrowed = new PortCounters();
+  private volatile UplinkPort port;
+
+  private InterfaceQueues queues;
+  private SendLimitControl sendLimit;
+
+  private AutoUplink auto = new AutoUplink();
+  private NodeConfig config;
+
+  /// As in [#config].
+  private NicSpec configured;
+
+  /// With the interfaces in use, which differ from the configured ones only for `auto`.
+  private volatile NicSpec spec;
+
+  private final AtomicReference<NicState> phase = new AtomicReference<>(NicState.WAITING);
+  private volatile String obstacle = "";
+  private long retryAt = Clock.SYSTEM.nanos();
+  private volatile boolean held;
+  private volatile LinkState state = LinkState.DOWN;
+  private volatile boolean draining;
+  private volatile @Nullable ProtectedBridge bridge;
+  private volatile String unconnected = "";
+  private volatile PlanRule lending = PlanRule.LENT;
+  private volatile int mtu;
+  private volatile long offloadedAt = Clock.SYSTEM.nanos() - BUSY_NANOS;
+
+  private NicUnit(NodeThreads threads, BridgeWiring bridges, NicSpec spec, NodeConfig config) {
+    this.threads = threads;
+    this.bridges = bridges;
+    this.config = config;
+    this.configured = spec;
+    this.spec = spec;
+    this.mtu = config.mtuOf(spec);
+    this.queues = absent(threads, spec);
+    this.port = queues.port();
+    this.sendLimit = new SendLimitControl(threads, queues);
+    Switch hub = new Switch(spec.name() + "/switch", SwitchConfig.NIC, threads.clock());
+    this.host = new HostAccess(threads, hub, port);
+    this.bypass = new Bypass(threads, bridges, host.path(), this::borrowing);
+    this.point = new CapturePort(bypass.port());
+    this.users = new SwitchUsers(hub, host.path()::local);
+    this.beacons = new BeaconFilter(point);
+    this.arp = new ArpLimiter(beacons, arpAnswers.pool(), threads.clock());
+
+    this.cable = new Cable(hub.uplink(), arp);
+  }
+
+  private static InterfaceQueues absent(NodeThreads threads, NicSpec spec) {
+    return new InterfaceQueues(threads, new AbsentPort(spec.name()), MemorySegment.NULL);
+  }
+
+  /// Connects it with the host's interfaces, and with a switch that has no user yet.
+  ///
+  /// @param spec one of `config`, which [Preflight] has checked
+  /// @throws LinuxException  when the kernel refuses; nothing is left then
+  /// @throws ConfigException when the uplink is not there; nothing is left then
+  public static NicUnit open(
+      NodeThreads threads, BridgeWiring bridges, NicSpec spec, NodeConfig config) {
+    NicUnit unit = new NicUnit(threads, bridges, spec, config);
+    try {
+      unit.resolve();
+      unit.connect(Optional.empty());
+    } catch (RuntimeException e) {
+      unit.arpAnswers.retire(threads);
+      throw e;
+    }
+    threads.run(() -> threads.worker().add(unit.cable));
+    return unit;
+  }
+
+  /// The same for a node that starts: a NIC that cannot be opened waits until it can.
+  ///
+  /// @param inherited from the node that this one replaces; its frames wait until [#hold] ends
+  /// @param former    the interface or bridge on which that node has this NIC
+  /// @throws LinuxException when this process lacks the rights; nothing is left then
+  public static NicUnit openOrWait(
+      NodeThreads threads,
+      BridgeWiring bridges,
+      NicSpec spec,
+      NodeConfig config,
+      Function<NicSpec, Optional<FrameFile>> inherited,
+      Optional<String> former) {
+    NicUnit unit = new NicUnit(threads, bridges, spec, config);
+    former.ifPresent(unit.auto::prefer);
+    try {
+      unit.resolve();
+      Optional<FrameFile> wire = inherited.apply(unit.spec);
+      unit.held = wire.isPresent();
+      if (wire.isEmpty()) {
+        Preflight.checkNic(config, unit.spec);
+      }
+      unit.connect(wire);
+    } catch (LinuxException | ConfigException e) {
+      // With the capability, EPERM is about one device, and the other NICs may work.
+      if (e instanceof LinuxException refusal
+          && refusal.errno() == EPERM
+          && !Preflight.mayMakeInterfaces()) {
+        throw e;
+      }
+      unit.note(e);
+    }
+    threads.run(() -> threads.worker().add(unit.cable));
+    return unit;
+  }
+
+  private NicSpec resolved(NicSpec nic, NodeConfig in) {
+    return nic.auto() ? auto.resolve(nic, in, bridges.links(), nic.toString()) : nic;
+  }
+
+  private void resolve() {
+    spec = resolved(configured, config);
+    mtu = config.mtuOf(spec);
+  }
+
+  /// Ends the waiting; after a failure nothing is left on the host.
+  private void connect(Optional<FrameFile> inherited) {
+    try {
+      Wire wire = inherited.isPresent() ? inherited.get() : wire(spec, mtu);
+      try {
+        bridges.in(spec, mtu);
+      } catch (RuntimeException e) {
+        wire.queues().forEach(Wire::close);
+        throw e;
+      }
+      attach(wire);
+    } catch (RuntimeException e) {
+      retryAt = Clock.SYSTEM.nanos() + RETRY_NANOS;
+      disconnect();
+      throw e;
+    }
+    phase.set(NicState.OPEN);
+    obstacle = "";
+    readLink();
+    look();
+  }
+
+  /// Gives its interfaces back, and waits.
+  private void disconnect() {
+    synchronized (this) {
+      phase.set(NicState.WAITING);
+      state = LinkState.DOWN;
+    }
+    host.close();
+    bypass.close();
+    replace(absent(threads, spec));
+    bridges.out(spec);
+  }
+
+  private void note(RuntimeException why) {
+    String message = String.valueOf(why.getMessage());
+    String text = message.startsWith(spec + ": ") ? message : spec + ": " + message;
+    if (!text.equals(obstacle)) {
+      obstacle = text;
+      LOG.warn("{}", text);
+    }
+  }
+
+  /// Opens what the frames go through. A TAP is there afterwards, and is still to be connected.
+  private Wire wire(NicSpec spec, int mtu) {
+    int count = InterfaceQueues.wanted(threads);
+    if (spec.kind() == NicSpec.Kind.TAP) {
+      return Tap.open(spec.interfaceName(), count);
+    }
+    bridges.in(spec, mtu);
+    try {
+      String uplink = spec.interfaceName();
+      return switch (spec.kind()) {
+        case TAP, MACVTAP -> Tap.of(bridges.require(String.valueOf(spec.made())), count);
+        case PACKET -> PacketSocket.open(bridges.require(uplink), count);
+        case XDP ->
+            XdpPort.open(
+                bridges.require(uplink), () -> NodeThreads.memory(XdpPort.MEMORY_BYTES), count);
+        case VFIO -> VfioUplink.open(threads, spec.name(), uplink, this::deviceChanged);
+        case VHOST_USER ->
+            VhostUserUplink.open(threads, spec.name(), Path.of(uplink), this::deviceChanged);
+      };
+    } catch (RuntimeException e) {
+      bridges.out(spec);
+      throw e;
+    }
+  }
+
+  /// Its present configuration, with the interfaces that `auto` has found.
+  public NicSpec spec() {
+    return spec;
+  }
+
+  /// The switch for its users; the worker's.
+  public SwitchUsers outlet() {
+    return users;
+  }
+
+  /// What keeps beacons from its users; the worker's.
+  public BeaconFilter beacons() {
+    return beacons;
+  }
+
+  /// The ARP probes that its port may still send; the worker's.
+  public ProbeBudget arpBudget() {
+    return arp.budget();
+  }
+
+  /// Where its frames can be captured.
+  public CapturePort point() {
+    return point;
+  }
+
+  /// Carrier and speed as last reported; any thread.
+  public LinkState link() {
+    return state;
+  }
+
+  /// Bytes of payload.
+  public int mtu() {
+    return mtu;
+  }
+
+  /// Its interface, its bridge or its uplink is missing; any thread.
+  public boolean incomplete() {
+    return phase.get() != NicState.OPEN;
+  }
+
+  /// It has no interface open, so there is nothing to hand over; any thread.
+  public boolean waiting() {
+    return phase.get() == NicState.WAITING;
+  }
+
+  /// Why it cannot be used, with the remedy; empty when nothing is known against it. Any thread.
+  public String obstacle() {
+    NicSpec now = spec;
+    return obstacle.isEmpty() && withoutLanPort(now)
+        ? now
+            + ": the bridge of the default route, "
+            + now.bridge()
+            + ", has no port to the LAN. See 'ip link show master "
+            + ShellWord.of(String.valueOf(now.bridge()))
+            + "'"
+        : obstacle;
+  }
+
+  private static boolean withoutLanPort(NicSpec nic) {
+    return nic.auto() && nic.bridge() != null && nic.uplink() == null;
+  }
+
+  /// Why its frames reach no other host, empty when they may; any thread.
+  public String unconnected() {
+    return unconnected;
+  }
+
+  /// Notes why its frames reach no other host.
+  ///
+  /// @param why empty when they may
+  /// @return true when this has changed
+  public boolean unconnected(String why) {
+    boolean changed = unconnected.isEmpty() != why.isEmpty();
+    unconnected = why;
+    return changed;
+  }
+
+  /// The rule by which the plan lends it to other nodes, or does not; any thread.
+  public PlanRule lending() {
+    return lending;
+  }
+
+  /// Sets that rule; any thread, one at a time.
+  ///
+  /// @return whether it is another one
+  public boolean lending(PlanRule next) {
+    boolean changed = lending != next;
+    lending = next;
+    return changed;
+  }
+
+  /// The protected bridge that its frames go through, or null; any thread.
+  public @Nullable ProtectedBridge bridge() {
+    return bridge;
+  }
+
+  /// Sets that bridge.
+  public void bridge(@Nullable ProtectedBridge next) {
+    bridge = next;
+  }
+
+  /// See [ProtectedBridge#borrowing]; any thread.
+  public boolean borrowing() {
+    ProtectedBridge through = bridge;
+    return through != null && through.borrowing();
+  }
+
+  /// No new traffic is to use it; any thread.
+  public boolean draining() {
+    return draining;
+  }
+
+  public void draining(boolean on) {
+    draining = on;
+  }
+
+  /// Notes that the kernel has just forwarded frames of a guest through it; any thread.
+  public void carriedOffloaded() {
+    offloadedAt = Clock.SYSTEM.nanos();
+  }
+
+  /// Whether it has lately done that; any thread.
+  public boolean carriesOffloaded() {
+    return Clock.SYSTEM.nanos() - offloadedAt < BUSY_NANOS;
+  }
+
+  /// Frames that the kernel has not taken yet; the worker.
+  public int inFlight() {
+    return port.pending();
+  }
+
+  /// An interface changed; the link monitor's thread. The worker is notified of the carrier at
+  /// once.
+  public void linkEvent(Link link, boolean present) {
+    NicSpec now = spec;
+    String changed = link.name();
+    boolean news = changed.equals(now.watched()) && carrier(link, present);
+    if (news) {
+      threads.events().publish(new NodeEvent.LinkChanged(now.name(), changed, state.up(), present));
+    }
+    boolean ours =
+        changed.equals(now.interfaceName())
+            || changed.equals(now.made())
+            || changed.equals(now.uplink())
+            || changed.equals(now.bridge());
+    if (ours && !present) {
+      lostInterface();
+    }
+    if (ours && (incomplete() || ((news || detached(now, link)) && now.auto()))) {
+      threads.after(TimeUnit.NANOSECONDS.toMillis(threads.background().delay()), this::restore);
+    }
+  }
+
+  /// Whether this is the NIC's own TAP or macvtap, and another program has set it down or taken it
+  /// out of its bridge. `ifreload` does both, one after the other. A TAP without a bridge or an
+  /// uplink is the operator's to set down, and its NIC then has no carrier.
+  private static boolean detached(NicSpec nic, Link link) {
+    boolean unbridged = nic.bridge() != null && link.master() == 0;
+    boolean down = !link.up() && (nic.bridge() != null || !link.name().equals(nic.watched()));
+    return link.name().equals(nic.made()) && (unbridged || down);
+  }
+
+  /// Tells the worker the state of the watched interface.
+  ///
+  /// @return whether the link went up or down
+  private synchronized boolean carrier(Link link, boolean present) {
+    LinkState next = waiting() ? LinkState.DOWN : stateOf(link, present);
+    boolean news = next.up() != state.up();
+    if (news && !next.up()) {
+      threads.background().defer();
+    }
+    state = next;
+    // Also when nothing changed, so that this code is warm when it matters.
+    threads.worker().submit(() -> tell(next));
+    return news;
+  }
+
+  /// Takes the link of a port that was just opened. The lock keeps a newer report of the link
+  /// monitor from being overwritten.
+  private void readLink() {
+    synchronized (this) {
+      state =
+          spec.kind().ownDriver()
+              ? port.link()
+              : bridges
+                  .find(spec.watched())
+                  .map(link -> stateOf(link, true))
+                  .orElse(LinkState.DOWN);
+    }
+    threads.run(() -> tell(state));
+  }
+
+  /// The link of a device that we drive ourselves changed; the worker.
+  private void deviceChanged(LinkState link) {
+    LinkState next = link.up() ? new LinkState(true, spec.speedMbps()) : link;
+    boolean news = next.up() != state.up();
+    state = next;
+    users.link(next);
+    if (news) {
+      NodeEvent event =
+          new NodeEvent.LinkChanged(spec.name(), spec.interfaceName(), next.up(), true);
+      threads.later(() -> threads.events().publish(event));
+    }
+  }
+
+  private LinkState stateOf(Link link, boolean present) {
+    if (!present
+        || !link.carrier()
+        || withoutLanPort(spec)
+        || bridges.loop(spec).filter(BridgeWiring.Loop::severed).isPresent()) {
+      return LinkState.DOWN;
+    }
+    if (spec.speedMbps() > 0 || spec.watched().equals(spec.made())) {
+      // A TAP's own speed is meaningless.
+      return new LinkState(true, spec.speedMbps());
+    }
+    return new LinkState(true, Speeds.of(link.name()));
+  }
+
+  private void tell(LinkState next) {
+    port.setLink(next);
+    users.link(next);
+  }
+
+  /// Opens a NIC that waits, follows the default route for `auto`, and restores the TAP, the bridge
+  /// and the uplink, as far as they exist. Called when the host has changed, and once a second
+  /// while it is not [NicState#OPEN].
+  public void restore() {
+    try {
+      switch (phase.get()) {
+        case WAITING -> retry();
+        case OPEN, INCOMPLETE -> {
+          if (configured.auto()) {
+            followRoute();
+          }
+          if (threads.host().current().links().stream().anyMatch(link -> detached(spec, link))) {
+            lostInterface();
+          }
+          if (phase.get() == NicState.INCOMPLETE) {
+            repair();
+          }
+        }
+        case CLOSED -> {}
+      }
+    } catch (LinuxException | ConfigException e) {
+      note(e);
+    }
+  }
+
+  /// Any thread.
+  private void lostInterface() {
+    phase.compareAndSet(NicState.OPEN, NicState.INCOMPLETE);
+  }
+
+  private void retry() {
+    if (Clock.SYSTEM.nanos() - retryAt < 0) {
+      return;
+    }
+    resolve();
+    Preflight.checkNic(config, spec);
+    held = false;
+    connect(Optional.empty());
+    LOG.info("{}: uses {} now", spec, spec.watched());
+  }
+
+  private void followRoute() {
+    try {
+      NicSpec next = auto.resolve(configured, config, bridges.links(), spec.toString());
+      if (!next.equals(spec)) {
+        move(next, config.mtuOf(next));
+        LOG.info("{}: uses {} now", spec, spec.watched());
+      }
+    } catch (LinuxException | ConfigException e) {
+      disconnect();
+      throw e;
+    }
+  }
+
+  private void repair() {
+    String made = spec.made();
+    if (!spec.kind().ownDriver()
+        && !spec.watched().equals(made)
+        && !bridges.present(spec.watched())) {
+      return;
+    }
+    if (made == null || !bridges.present(made) || threads.call(port::gone)) {
+      if (spec.kind() == NicSpec.Kind.XDP) {
+        threads.run(port::close); // a queue has one AF_XDP socket
+        port.giveBack();
+      }
+      attach(wire(spec, mtu));
+    }
+    bridges.in(spec, mtu);
+    phase.set(NicState.OPEN);
+    obstacle = "";
+    look();
+    LOG.info("nic {}: {} is in its place again", spec.name(), spec.watched());
+  }
+
+  /// Why its uplink is kept out of the bridge, if it is; any thread.
+  public Optional<BridgeWiring.Loop> loop() {
+    return bridges.loop(spec);
+  }
+
+  /// How often a loop was found behind its uplink; any thread.
+  public long loops() {
+    return bridges.broken(spec);
+  }
+
+  /// Addresses of this host that its uplink has while it is in a bridge; any thread.
+  public String stranded() {
+    return bridges.stranded(spec);
+  }
+
+  private void look() {
+    HostSnapshot now = threads.host().current();
+    look(new HostView(now.links(), now.addresses(), List.of()));
+  }
+
+  /// Retries what a loop prevented, and follows the host; periodically, and after a change.
+  ///
+  /// @param now the host's present interfaces and addresses
+  public void look(HostView now) {
+    try {
+      bridges.look(spec, mtu);
+      if (phase.get().connected()) {
+        followHost(now);
+      }
+      if (phase.get().connected() && !held) {
+        sendLimit.update(spec, now);
+        ProtectedBridge through = bridge;
+        bypass.update(spec, config, through != null && through.beaconMac(this) != 0, now.links());
+      }
+    } catch (LinuxException | ConfigException e) {
+      LOG.warn("{}: {}", this, e.getMessage());
+    }
+  }
+
+  private void followHost(HostView now) {
+    PacketSocket socket =
+        queues.file().orElse(null) instanceof PacketSocket packets ? packets : null;
+    // Linux turns LRO off for the ports of a bridge, so a TAP gets no frames that a NIC has merged.
+    queues.receiveMtu(
+        now.links().stream()
+            .filter(link -> spec.kind() != NicSpec.Kind.TAP && link.name().equals(spec.watched()))
+            .mapToInt(Link::mtu)
+            .findFirst()
+            .orElse(Integer.MAX_VALUE));
+    host.update(spec, config, socket, state.up(), now);
+  }
+
+  /// The way of other nodes' frames around its bridge.
+  public Bypass bypass() {
+    return bypass;
+  }
+
+  /// Its guests' way to the host.
+  public HostAccess host() {
+    return host;
+  }
+
+  private void attach(Wire wire) {
+    sendLimit.lift();
+    if (queues.attach(wire)) {
+      threads.run(() -> tell(state));
+    } else if (wire instanceof DriverUplink device) {
+      replace(new InterfaceQueues(threads, device, device.memory()));
+    } else {
+      if (wire instanceof XdpSocket) {
+        LOG.info("{}: {}", spec, wire); // says whether frames are copied
+      }
+      replace(new InterfaceQueues(threads, spec.name(), wire, true));
+    }
+  }
+
+  private void replace(InterfaceQueues next) {
+    InterfaceQueues before = queues;
+    sendLimit.lift();
+    sendLimit = new SendLimitControl(threads, next);
+    queues = next;
+    port = next.port();
+    hold(held);
+    threads.run(
+        () -> {
+          before.port().close();
+          host.path().attach(sendLimit.port());
+          users.hub().feed(sendLimit.port(), true);
+          tell(state);
+          port.begin();
+        });
+    before.retire();
+  }
+
+  private Wire successor(NicSpec next, int nextMtu) {
+    try {
+      return wire(next, nextMtu);
+    } catch (LinuxException | ConfigException e) {
+      lostInterface(); // its own interfaces may have been taken for the next
+      throw e;
+    }
+  }
+
+  /// Applies the next configuration while its users stay connected.
+  ///
+  /// @param next one of `nextConfig`
+  /// @throws LinuxException  when the kernel refuses
+  /// @throws ConfigException when the new uplink is not there
+  public void change(NicSpec next, NodeConfig nextConfig) {
+    if (!configured.auto()) {
+      auto = new AutoUplink();
+    }
+    if (next.auto() && !next.interfaceName().equals(configured.interfaceName())) {
+      auto.prefer(next.interfaceName());
+    }
+    if (waiting()) {
+      spec = next;
+      retryAt = Clock.SYSTEM.nanos();
+    } else if (!next.auto() || !configured.auto()) {
+      NicSpec found = resolved(next, nextConfig);
+      move(found, nextConfig.mtuOf(found));
+    }
+    configured = next;
+    config = nextConfig;
+    restore();
+  }
+
+  private void move(NicSpec next, int nextMtu) {
+    NicSpec before = spec;
+    boolean other =
+        next.kind() != before.kind() || !next.interfaceName().equals(before.interfaceName());
+    boolean moved =
+        other
+            || !Objects.equals(next.bridge(), before.bridge())
+            || !Objects.equals(next.uplink(), before.uplink())
+            || next.move() != before.move();
+    Wire wire = other ? successor(next, nextMtu) : null;
+    spec = next;
+    mtu = nextMtu;
+    if (wire != null) {
+      attach(wire);
+    }
+    if (moved) {
+      bridges.in(next, nextMtu);
+    } else if (!incomplete()) {
+      bridges.mtu(next, nextMtu);
+    }
+    if (!next.kind().ownDriver()) {
+      bridges.find(next.watched()).ifPresent(link -> linkEvent(link, true));
+    }
+    look();
+  }
+
+  /// The rest of the configuration has changed: other guests may be behind it, with another MTU.
+  public void within(NodeConfig nextConfig) {
+    config = nextConfig;
+    int bytes = nextConfig.mtuOf(spec);
+    if (bytes != mtu) {
+      mtu = bytes;
+      if (!incomplete()) {
+        bridges.mtu(spec, bytes);
+      }
+    }
+  }
+
+  /// Removes it; its users were removed before.
+  public void close() {
+    phase.set(NicState.CLOSED);
+    sendLimit.lift();
+    host.close();
+    bypass.close();
+    threads.run(
+        () -> {
+          threads.worker().remove(cable);
+          // Sends the last frames of its former users.
+          while (cable.pump() > 0 && users.hub().uplink().arm()) {
+            threads.ring().poll();
+          }
+          users.hub().discard();
+          port.close();
+        });
+    queues.retire();
+    arpAnswers.retire(threads);
+  }
+
+  /// The device, if it is one that we drive ourselves; any thread.
+  public Optional<VfioUplink> device() {
+    return port instanceof VfioUplink device ? Optional.of(device) : Optional.empty();
+  }
+
+  /// What its frames go through, if another process can go on with it; stays owned by this.
+  public Optional<FrameFile> wire() {
+    return queues.file();
+  }
+
+  /// Lets frames from the network wait in the kernel, or takes them again.
+  public void hold(boolean on) {
+    held = on;
+    if (on) {
+      sendLimit.lift();
+      bypass.suspend();
+    } else if (bridge != null) {
+      threads.later(this::look);
+    }
+    queues.hold(on);
+  }
+
+  /// None that was read is still to be passed on.
+  public boolean quiet() {
+    return queues.quiet();
+  }
+
+  /// The bytes that pooling bonds of other nodes have received and sent through it, although they
+  /// could have used their own NICs. The worker counts, and any thread may read.
+  public PortCounters borrowed() {
+    return borrowed;
+  }
+
+  /// The port that counts, for the log.
+  public Port counted() {
+    return port;
+  }
+
+  @Override
+  public String toString() {
+    return spec.toString();
+  }
+}

@@ -1,0 +1,3 @@
+/// The NICs of this node ([NicUnit]), and how they are attached to the host's interfaces and
+/// bridges ([BridgeWiring]).
+package braid.daemon.nic.uplink;

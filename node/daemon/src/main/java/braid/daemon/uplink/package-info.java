@@ -1,3 +1,0 @@
-/// The NICs of this node ([NicUnit]), and how they are attached to the host's interfaces and
-/// bridges ([BridgeWiring]).
-package braid.daemon.uplink;
