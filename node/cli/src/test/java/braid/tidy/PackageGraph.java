@@ -39,6 +39,25 @@ final class PackageGraph {
     return cycles;
   }
 
+  /// For each package directly below `root`, the others that it or its own packages import from.
+  Map<String, Set<String>> subjectsOf(String root) {
+    Map<String, Set<String>> subjects = new TreeMap<>();
+    imports.forEach(
+        (from, used) -> {
+          String own = subject(root, from);
+          Set<String> others = subjects.computeIfAbsent(own, _ -> new TreeSet<>());
+          used.stream()
+              .filter(name -> name.startsWith(root + "."))
+              .forEach(name -> others.add(subject(root, name)));
+          others.remove(own);
+        });
+    return subjects;
+  }
+
+  private static String subject(String root, String name) {
+    return name.substring(root.length() + 1).split("\\.", -1)[0];
+  }
+
   private Set<String> reached(String from) {
     Set<String> found = new HashSet<>();
     reach(from, found);

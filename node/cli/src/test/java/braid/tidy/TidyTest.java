@@ -72,6 +72,31 @@ class TidyTest {
   }
 
   @Test
+  void eachSubjectOfTheDaemonUsesOnlyThoseThatTheArchitectureListsBeforeIt() throws IOException {
+    PackageGraph graph = new PackageGraph();
+    for (Map.Entry<String, Path> file : sources().entrySet()) {
+      if (file.getKey().matches("node/daemon/src/main/java/braid/daemon/\\w+/.*")) {
+        graph.add(Files.readString(file.getValue()));
+      }
+    }
+    List<String> listed =
+        Files.readString(Checkout.file("ARCHITECTURE.md"))
+            .lines()
+            .dropWhile(line -> !line.startsWith("| subject |"))
+            .skip(2)
+            .takeWhile(line -> line.startsWith("|"))
+            .map(line -> line.split("`", -1)[1])
+            .toList();
+
+    Map<String, Set<String>> subjects = graph.subjectsOf("braid.daemon");
+
+    assertThat(subjects).containsOnlyKeys(listed);
+    subjects.forEach(
+        (subject, used) ->
+            assertThat(listed.subList(0, listed.indexOf(subject))).as(subject).containsAll(used));
+  }
+
+  @Test
   void packagesThatNeedEachOtherAreFound() {
     PackageGraph graph = new PackageGraph();
     graph.add("package braid.a;\nimport braid.b.B;\n");

@@ -2,9 +2,8 @@
 /// ports. This package holds the entry points: [Node] (start, reload, stop), [Standby], and
 /// [GuestStack] for `braid guest`.
 ///
-/// The parts are in packages that are not exported. Each uses only those before it: `runtime`,
-/// `datapath`, `vtd`, `uplink`, `guest`, `bond`, `cluster`, `takeover`, `wiring`, `diagnosis`; and
-/// beside them `warmup` and `inguest`.
+/// Each package directly below this one is a subject, with its own packages below it. The subjects
+/// form no cycle, and ARCHITECTURE.md lists them in the order of their dependencies.
 ///
 /// **Threads**: one control thread changes the wiring; workers move the frames.
 package braid.daemon;
