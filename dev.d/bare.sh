@@ -138,7 +138,10 @@ END
 first_commands_without_root() {
   new_bare_root bookworm
   make_bootable_debian "$BARE/bookworm/srv/debian.img"
-  git -C "$ROOT" show "1f4ec5c8:examples/cable-test/src/test/java/example/CableTest.java" >"$BARE/bookworm/srv/CableTest.java"
+  local release
+  for release in 1f4ec5c8 fa31d5d3; do
+    git -C "$ROOT" show "$release:examples/cable-test/src/test/java/example/CableTest.java" >"$BARE/bookworm/srv/$release.java"
+  done
   # shellcheck disable=SC2016  # for the inner shell
   in_bare_root bookworm '
     as_user() { runuser -u user -- env PATH=/usr/bin "$@" </dev/null; }
@@ -163,7 +166,7 @@ first_commands_without_root() {
     cd /home/user
     mv /braid /root/
     as_user JAVA_HOME=/home/user/.cache/braid/jdk-25/usr/lib/jvm/java-25-openjdk-amd64 \
-      ./cable-example.sh cable-test /srv/CableTest.java'
+      ./cable-example.sh cable-test /srv/*.java'
   rm -rf "$BARE"
 }
 

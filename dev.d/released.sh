@@ -7,6 +7,7 @@ RELEASED_COMMITS=(
   56e4a02cbdbb2e4a57973f071fff6195f08ee360
   e9c9f9e3326b0fc127d08aa211358b54f18b8809
   1f4ec5c88083abe7f6464f22d11a5508b0e70c4b
+  fa31d5d3e5d12301b941bc662033ec18a8116724
 )
 
 # Builds each into the cache once, and names their launchers in BRAID_RELEASED, separated by colons.

@@ -1,8 +1,8 @@
 #!/bin/bash
-# cable-example.sh FOLDER RELEASED: tests a copy of examples/cable-test after './dev install', and compiles it
-# as a Java module. Then it runs RELEASED, the last release's CableTest.java, in its place.
+# cable-example.sh FOLDER RELEASED...: tests a copy of examples/cable-test after './dev install', and compiles it
+# as a Java module. Then it runs each RELEASED, a release's CableTest.java, in its place.
 set -euo pipefail
-released=$(realpath "$2")
+mapfile -t released < <(realpath "${@:2}")
 cd "$1"
 
 passes() {
@@ -16,5 +16,7 @@ passes dependency:copy-dependencies
 echo 'open module example { requires braid.vm; requires org.assertj.core; requires org.junit.jupiter.api; }' >target/module-info.java
 "$JAVA_HOME/bin/javac" --module-path target/dependency -d target/module target/module-info.java src/test/java/example/CableTest.java
 
-cp "$released" src/test/java/example/CableTest.java
-passes
+for test in "${released[@]:?name a released CableTest.java}"; do
+  cp "$test" src/test/java/example/CableTest.java
+  passes
+done

@@ -3,7 +3,7 @@ package braid.release;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A libvirt domain with two attached interfaces, on a [ScriptedHost] with a real libvirtd.
+/// A libvirt domain with attached interfaces, on a [ScriptedHost] with a real libvirtd.
 final class AttachedDomain {
   /// Starts libvirtd from the packages that `./dev setup` has unpacked, and then the node.
   static final String HOST =
@@ -52,8 +52,8 @@ final class AttachedDomain {
   private AttachedDomain() {}
 
   /// Writes the definition before and after `braid attach`, the copy that the command keeps, and
-  /// the node's saved changes and status.
-  static void record(Path folder) throws Exception {
+  /// the node's saved changes and status. A domain with a single interface is attached differently.
+  static void record(Path folder, int interfaces) throws Exception {
     Files.writeString(
         Files.createDirectories(folder).resolve("node.yaml"),
         """
@@ -63,7 +63,9 @@ final class AttachedDomain {
         control: /run/node.sock
         state: state.json
         """);
-    Files.writeString(folder.resolve("before.xml"), DOMAIN);
+    String second = "<interface type='bridge'>\\s*<mac address='52:54:00:00:00:02'/>.*\\s*.*";
+    Files.writeString(
+        folder.resolve("before.xml"), interfaces == 2 ? DOMAIN : DOMAIN.replaceFirst(second, ""));
     ScriptedHost.run(
         folder,
         HOST
@@ -71,7 +73,9 @@ final class AttachedDomain {
             virsh define before.xml
             definition >before.xml
             braid attach web1 --force --mac 52:54:00:00:00:01 --allow 02:00:00:00:00:09
-            braid attach web1 --force --mac 52:54:00:00:00:02 --ssi
+            if grep -q 52:54:00:00:00:02 before.xml; then
+              braid attach web1 --force --mac 52:54:00:00:00:02 --ssi
+            fi
             definition >attached.xml
             cp -r /var/lib/braid-attach .
             braid status -o json >status.json

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 record Release(String commit) {
   /// The oldest first. The baselines of 995bdbcc cover the first release, 22f9e7f, too.
   static List<Release> all() {
-    return Stream.of("995bdbcc", "66bed8d0", "56e4a02c", "e9c9f9e3", "1f4ec5c8")
+    return Stream.of("995bdbcc", "66bed8d0", "56e4a02c", "e9c9f9e3", "1f4ec5c8", "fa31d5d3")
         .map(Release::new)
         .toList();
   }

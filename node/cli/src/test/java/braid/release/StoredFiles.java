@@ -64,7 +64,8 @@ final class StoredFiles {
     transparentGuests(files.resolve("transparent"));
     savedAddresses(files.resolve("addresses"));
     expectedFailures(files.resolve("kit"));
-    AttachedDomain.record(files.resolve("attached"));
+    AttachedDomain.record(files.resolve("attached"), 2);
+    AttachedDomain.record(files.resolve("attached-single"), 1);
     StoredLogs.record(files, scratch);
     try (FileDirectory directory =
         FileDirectory.open(files.resolve("directory"), "alpha", Clock.sinceEpoch())) {
