@@ -53,8 +53,7 @@ keep_processors_awake() {
     poll) [ -w /dev/cpu_dma_latency ] || return 0 ;;
     *) die "BRAID_IDLE is $BRAID_IDLE" "give poll or halt" ;;
   esac
-  exec {request}>/dev/cpu_dma_latency
-  printf 0 >&"$request"
+  { exec {request}>/dev/cpu_dma_latency && printf 0 >&"$request"; } 2>/dev/null || return 0
   say "idle processors poll while this runs (BRAID_IDLE=halt lets them rest)"
 }
 

@@ -30,11 +30,14 @@ part_tests() {
       ;;
   esac
   if [ -n "$OBSTACLES" ] || [ -z "$TEST_APP" ]; then
-    options+=(-DexcludedGroups= -Dgroups="($tags) & (!real | sockets)")
+    tags="($tags) & (!real | sockets)"
+    options+=(-DexcludedGroups=)
   else
-    options+=(-Preal -Dgroups="$tags")
+    options+=(-Preal)
   fi
-  tests_of "${1:-$modules}" "${options[@]}"
+  modules=${1:-$modules}
+  tests_of "$modules" "${options[@]}" -Dgroups="$tags"
+  [ -n "$SELECTED_TEST" ] || check_reports "$modules" "$tags"
 }
 
 need_default_tests() {
@@ -69,6 +72,7 @@ need_all_tests() {
 }
 
 part_default() {
+  plan_stages lint format
   need_linters
   in_background stage lint lint_scripts
   stage format check_format
@@ -86,6 +90,7 @@ part_extended() {
 # Maven's own parallel build would leave a processor idle, because it tests a module only after those
 # that it depends on. The guests share the processors only with work that has no deadlines.
 in_two_lanes() {
+  plan_stages nodes libraries simulated guests
   need_default_tests
   build_app
   keep_processors_awake
@@ -98,7 +103,8 @@ in_two_lanes() {
 }
 
 without_deadlines() {
-  renice -n 5 -p "$BASHPID" >/dev/null
+  # An ordinary user is refused if the priority is already lower.
+  renice -n 5 -p "$BASHPID" &>/dev/null || true
   stage simulated part_tests "$SIMULATED_MODULES"
 }
 
@@ -132,6 +138,7 @@ package_tests() {
 }
 
 part_package() {
+  plan_stages site tests
   stage site build_site
   package_tests need_long_tests need_debians
 }
@@ -171,7 +178,13 @@ part_fast() {
   stage format check_format
   ! part_has_failed || return 0
   build_jars
-  stage modules maven_tests -T 2 -Pextended -Dgroups='!extended | proof'
+  stage modules fast_tests
+}
+
+fast_tests() {
+  local tags='(!extended | proof) & !real & !long'
+  maven_tests -T 2 -Pextended -Dgroups="$tags"
+  check_reports "$(modules | paste -sd ,)" "$tags"
 }
 
 # With OBSTACLES, part_tests leaves out the tests that need a privilege.

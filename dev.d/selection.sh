@@ -80,8 +80,4 @@ part_selected() {
     stage build maven -pl "$SELECTED_MODULES" -am test-compile
     part_has_failed || stage tests part_tests
   fi
-  if ! part_has_failed && ! grep -qaE 'Tests run: [1-9]' "$TEST_LOGS/tests.log"; then
-    say "no test has run"
-    touch "$TEST_LOGS/tests.failed"
-  fi
 }

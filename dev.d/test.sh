@@ -9,6 +9,10 @@ OBSTACLES=
 # The application from which the tests start nodes, as users do.
 TEST_APP=$APP
 
+# For awk, with fields that end at ': ' or ', ': adds up Surefire's totals of the modules.
+# shellcheck disable=SC2016  # the dollars are awk's
+ADD_TOTALS='/Tests run: .*Skipped: [0-9]+$/ { run += $2; failed += $4 + $6; skipped += $8 }'
+
 # check_format [OPTION OF MAVEN...]
 check_format() {
   maven -T 1C spotless:check "$@" && return
@@ -47,25 +51,65 @@ in_own_session() {
 maven_tests() {
   [[ $OBSTACLES = *io_uring* ]] || set -- -Dbraid.requireIoUring "$@"
   maven test --fail-never -Pbuilt -Dmaven.test.redirectTestOutputToFile "$@" |
-    tee /dev/stderr | grep -ac '^\[INFO\] BUILD SUCCESS' >/dev/null
+    tee /dev/stderr | awk -F '[:,] ' "$ADD_TOTALS"'
+      /^\[INFO\] BUILD / { built = /SUCCESS/ }
+      END {
+        if (built && run == skipped) print "[ERROR] no test has run"
+        exit !(built && run > skipped && !failed)
+      }'
 }
 
-# stage NAME COMMAND...: runs it with its output in a log, and shows the progress. A failure is noted
-# for run_part and ends nothing.
+# has_tests MODULE TAGS: whether the tags of one of its classes satisfy JUnit's tag expression. With 1
+# and 0 for the tags, that is an arithmetic expression of the shell.
+has_tests() {
+  local file text tag
+  while IFS= read -r file; do
+    text=$(<"$file")
+    for tag in ${2//[^a-z]/ }; do
+      if [[ $text = *"@Tag(\"$tag\")"* ]]; then local "$tag=1"; else local "$tag=0"; fi
+    done
+    ! (($2)) || return 0
+  done < <(find "$ROOT/$1" -name target -prune -o -path '*/src/test/java/*Test.java' -print)
+  return 1
+}
+
+# check_reports MODULES TAGS: fails unless each module that has such tests has reported one.
+check_reports() {
+  local module status=0
+  for module in ${1//,/ }; do
+    if ! grep -qs '<testcase ' "$ROOT/$module"/target/surefire-reports/TEST-*.xml && has_tests "$module" "$2"; then
+      echo "[ERROR] the module $module has reported no test"
+      status=1
+    fi
+  done
+  return $status
+}
+
+# plan_stages NAME...: from now on the part fails unless each of them passes, so also if one never
+# starts or is killed. A part with several stages names them before it starts the first.
+plan_stages() {
+  local name
+  for name; do
+    touch "$TEST_LOGS/$name.log"
+  done
+}
+
+# stage NAME COMMAND...: runs it with its output in a log, and shows the progress. A failure ends
+# nothing. Only a success leaves a mark, which is what run_part looks for.
 stage() {
   local name=$1 started=$SECONDS log=$TEST_LOGS/$1.log status
   shift
+  plan_stages "$name"
   say "$name: begins, log ${log#"$ROOT"/}"
-  touch "$TEST_LOGS/$name.failed" # until it has passed
   set +e
   (
     set -e
     "$@"
   ) 2>&1 | tee "$log" | grep -aE --line-buffered '^\[ERROR\] +[^ ]|Tests run:|Running braid\.(vm|bench)\.'
-  status=${PIPESTATUS[0]}
+  status=$((PIPESTATUS[0] | PIPESTATUS[1]))
   set -e
   if [ "$status" = 0 ]; then
-    rm "$TEST_LOGS/$name.failed"
+    touch "$TEST_LOGS/$name.passed"
     say "$name: passed in $((SECONDS - started)) s"
   else
     grep -aq '^\[ERROR\]' "$log" || tail -n 100 "$log" >&2
@@ -73,7 +117,8 @@ stage() {
   fi
 }
 
-# A script's background jobs ignore Ctrl-C, and so would all that they start.
+# A script's background jobs ignore Ctrl-C, and so would all that they start. 'wait' does not say how
+# a job has ended, so the job must be a stage that is planned.
 in_background() {
   (
     trap - INT QUIT
@@ -81,8 +126,20 @@ in_background() {
   ) &
 }
 
+# The names of the planned stages that have not passed. A part without a stage has not passed either.
+failed_stages() {
+  local log
+  for log in "$TEST_LOGS"/*.log; do
+    if [ ! -e "$log" ]; then
+      echo "no stage has run"
+    elif [ ! -e "${log%.log}.passed" ]; then
+      basename "$log" .log
+    fi
+  done
+}
+
 part_has_failed() {
-  [ -n "$(find "$TEST_LOGS" -name '*.failed')" ]
+  [ -n "$(failed_stages)" ]
 }
 
 # Names the state of the tree: its commit, and a digest of all files that a test can read.
@@ -97,7 +154,7 @@ has_passed() {
 
 # run_part NAME ARGUMENT...: runs its stages, then says what was slow, what failed and how long it took.
 run_part() {
-  local PART=$1 started=$SECONDS failed version
+  local PART=$1 started=$SECONDS version
   lock_checkout
   TEST_LOGS=$ROOT/target/test-logs/$PART
   version=$(tree_version)
@@ -108,9 +165,8 @@ run_part() {
   slowest_classes
   failed_tests
   count_tests
-  failed=$(find "$TEST_LOGS" -name '*.failed' -printf '%f ' | sed 's/\.failed//g')
-  if [ -n "$failed" ]; then
-    say "part $PART FAILED after $((SECONDS - started)) s: $failed(logs in ${TEST_LOGS#"$ROOT"/})"
+  if part_has_failed; then
+    say "part $PART FAILED after $((SECONDS - started)) s: $(failed_stages | xargs) (logs in ${TEST_LOGS#"$ROOT"/})"
   else
     say "part $PART passed in $((SECONDS - started)) s"
     # With arguments, only some of its tests have run.
@@ -122,10 +178,11 @@ run_part() {
 count_tests() {
   local log run failed skipped
   for log in "$TEST_LOGS"/*.log; do
-    read -r run failed skipped < <(awk -F '[:,] ' '/Tests run: .*Skipped: [0-9]+$/ { r += $2; f += $4 + $6; s += $8 }
-      END { print r + 0, f + 0, s + 0 }' "$log")
+    run=0 failed=0 skipped=0
+    [ ! -e "$log" ] ||
+      read -r run failed skipped < <(awk -F '[:,] ' "$ADD_TOTALS"' END { print run + 0, failed + 0, skipped + 0 }' "$log")
     TESTS_PASSED=$((TESTS_PASSED + run - failed - skipped))
-    [ "$failed" -gt 0 ] || [ ! -e "${log%.log}.failed" ] || failed=1
+    [ "$failed" -gt 0 ] || [ -e "${log%.log}.passed" ] || failed=1
     TESTS_FAILED=$((TESTS_FAILED + failed))
     TESTS_SKIPPED=$((TESTS_SKIPPED + skipped))
   done
@@ -138,7 +195,7 @@ test_totals() {
 }
 
 slowest_classes() {
-  grep -qa 'Time elapsed' "$TEST_LOGS"/*.log || return 0
+  grep -qsa 'Time elapsed' "$TEST_LOGS"/*.log || return 0
   say "the slowest classes:"
   sed -n 's/.*Time elapsed: \([0-9.,]*\) s.* -- in \(.*\)/\1 \2/p' "$TEST_LOGS"/*.log | tr -d , |
     LC_ALL=C sort -rn | awk 'NR <= 10 { printf "%8d s  %s\n", $1, $2 }' >&2

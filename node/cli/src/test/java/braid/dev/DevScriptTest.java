@@ -40,7 +40,11 @@ class DevScriptTest {
       maven() {
         echo "$*" >>"$ROOT/maven.calls"
         [[ $* != *"${FAILS:-nothing}"* ]] || return 1
-        [ "$1" != test ] || printf '[INFO] %s\\n' "Tests run: ${RUN:-1}, Failures: 0, Errors: 0, Skipped: 0" 'BUILD SUCCESS'
+        [ "$1" = test ] || return 0
+        printf '[INFO] %s\\n' "Tests run: ${RUN:-1}, Failures: 0, Errors: 0, Skipped: ${SKIPPED:-0}" 'BUILD SUCCESS'
+        [ -z "${SILENT:-}" ] || return 0
+        mkdir -p node/cli/target/surefire-reports
+        echo '<testcase name="m"/>' >node/cli/target/surefire-reports/TEST-OneTest.xml
       }
       """;
 
@@ -190,6 +194,53 @@ class DevScriptTest {
     stub("lint_scripts() { false; }");
     assertThat(run("./dev test")).doesNotContain("built").endsWith("exit 1\n");
     assertThat(testRuns()).isEmpty();
+  }
+
+  /// Each fault happens where the tests of `ssi-netstack` would run, which is in the background.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "without_deadlines() { exit 0; }",
+        "renice() { kill -KILL $BASHPID; }",
+        "renice() { SHELL_OF_STAGE=$BASHPID; maven() { kill -KILL $SHELL_OF_STAGE; }; }",
+        "renice() { maven() { kill -KILL $BASHPID; }; }",
+        "renice() { RUN=0; }",
+        "renice() { SKIPPED=1; }",
+        "renice() { maven() { echo 'Tests run: 1, Failures: 0, Errors: 0, Skipped: 0';"
+            + " printf '[INFO] BUILD %s\\n' SUCCESS FAILURE; }; }"
+      })
+  void aStageThatIsLostOrRunsNoTestFailsThePart(String fault) throws Exception {
+    stub(fault);
+
+    assertThat(run("./dev test --part extended"))
+        .containsPattern("part extended FAILED after \\d+ s: simulated \\(")
+        .endsWith("exit 1\n");
+    assertThat(checkout.resolve("target/passed-parts")).isEmptyDirectory();
+  }
+
+  @Test
+  void aPartWithoutAStageFails() throws Exception {
+    stub("part_extended() { :; }");
+
+    assertThat(run("./dev test --part extended")).contains("no stage has run").endsWith("exit 1\n");
+  }
+
+  @Test
+  void aModuleMustReportTestsInThePartsThatItsTagsName() throws Exception {
+    writeTest("@" + "Tag(\"extended\")");
+
+    assertThat(run("SILENT=1 ./dev test --part default")).endsWith("exit 0\n");
+    assertThat(run("./dev test --part extended")).endsWith("exit 0\n");
+    assertThat(run("SILENT=1 ./dev test --part extended"))
+        .contains("the module node/cli has reported no test")
+        .endsWith("exit 1\n");
+  }
+
+  @Test
+  void aPriorityThatCannotBeSetStopsNothing() throws Exception {
+    stub("renice() { false; }");
+
+    assertThat(run("./dev test")).contains("4 passed, 0 failed").endsWith("exit 0\n");
   }
 
   @ParameterizedTest
