@@ -5,6 +5,7 @@ import braid.port.FramePool;
 import braid.ssi.clients.Client;
 import braid.ssi.clients.ClientTable;
 import braid.ssi.clients.Pace;
+import braid.ssi.clients.RequestLimit;
 import braid.ssi.pool.MemberLane;
 import braid.ssi.wire.LocalAddresses;
 
@@ -13,6 +14,8 @@ import braid.ssi.wire.LocalAddresses;
 ///
 /// An IP address is stated only for the host that has stated it last. When a host leaves the bond,
 /// its clients are told its own MAC address, which is right wherever it runs next.
+///
+/// Each port has a [RequestLimit]. Only the corrections of clients that use an alias pass it.
 ///
 /// **Thread**: the bond's. Times are nanoseconds.
 final class ClientRequests {
@@ -62,6 +65,14 @@ final class ClientRequests {
     dueAt = Math.min(dueAt, Math.min(client.askAt(), watchAt(client, now)));
   }
 
+  /// Notes that a client has shown that aliases work at the port through which it is told. Other
+  /// clients may have waited for that.
+  void followed(Client client, long now) {
+    RequestLimit limit = memberOf(client).requestLimit();
+    dueAt = limit.lifted(now) ? dueAt : now;
+    limit.followed(now);
+  }
+
   /// Has the clients' lanes applied in the next turn.
   void placed(long now) {
     dueAt = now;
@@ -84,8 +95,13 @@ final class ClientRequests {
         client.segment(), client.host(), client.hostHigh(), client.hostLow());
   }
 
-  /// Returns the member that a client is to send to, while any is in use.
+  /// Returns the member that a client is told to send to, while any is in use.
   Member memberOf(Client client) {
+    Member member = chosen(client);
+    return client.wanted() == Aliases.of(client.host(), member) ? member : inUse.active();
+  }
+
+  private Member chosen(Client client) {
     MemberLane lane = client.lane();
     Member member = lane == null ? null : inUse.withSlot(lane.slot());
     return member == null ? inUse.active() : member;
@@ -118,6 +134,10 @@ final class ClientRequests {
       } else if (due && !client.orphan() && !current(client)) {
         dueAt = Math.min(dueAt, watchAt(client, now));
         continue;
+      } else if (due && limited(client, now) && now < memberOf(client).requestLimit().freeAt()) {
+        long freeAt = memberOf(client).requestLimit().freeAt();
+        dueAt = Math.min(dueAt, Math.min(freeAt, watchAt(client, now)));
+        continue;
       } else if (due && !ask(client, paced, now)) {
         dueAt = Math.min(dueAt, now + RETRY_NANOS);
         continue;
@@ -136,13 +156,20 @@ final class ClientRequests {
       client.abandon(now);
       return;
     }
-    Member member = memberOf(client);
+    Member member = chosen(client);
     long alias = Aliases.of(host, member);
     if (!inUse.isActive(member) && (hosts.contains(alias) || !current(client))) {
       // Another host uses the alias as its own address, or has taken the IP address.
       client.pin(now + SILENT_NANOS);
     }
-    client.direct(inUse.isActive(memberOf(client)) ? host : alias, now);
+    boolean away =
+        !inUse.isActive(chosen(client))
+            && (client.wanted() == alias || member.requestLimit().admit(now));
+    client.direct(away ? alias : host, now);
+  }
+
+  private boolean limited(Client client, long now) {
+    return !client.urgent() && !memberOf(client).requestLimit().lifted(now);
   }
 
   private static long watchAt(Client client, long now) {
@@ -162,6 +189,11 @@ final class ClientRequests {
     if (frame == null) {
       counters.noControlFrame.add(1);
       return false;
+    }
+    if (limited(client, now)) {
+      member.requestLimit().sent(now);
+    } else if (client.wanted() != client.host()) {
+      client.expectToFollow();
     }
     if (client.wanted() != client.host()) {
       aliases.handOut(client.host(), member, now);

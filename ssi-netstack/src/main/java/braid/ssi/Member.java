@@ -5,6 +5,7 @@ import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.LinkState;
 import braid.port.Port;
+import braid.ssi.clients.RequestLimit;
 import braid.ssi.lacp.LacpPort;
 import braid.ssi.monitor.Mep;
 import braid.ssi.monitor.TargetWatch;
@@ -27,6 +28,7 @@ final class Member {
   private final Checks checks;
   private final MemberLane inward;
   private final MemberLane outward;
+  private final RequestLimit requestLimit = new RequestLimit();
   private LoadSource loadSource = () -> PortLoad.UNREPORTED;
   private BondConfig.Health health;
   private MemberState state = MemberState.DOWN;
@@ -154,6 +156,10 @@ final class Member {
   /// Its part in the pooling of what they send.
   MemberLane outward() {
     return outward;
+  }
+
+  RequestLimit requestLimit() {
+    return requestLimit;
   }
 
   LoadSource loadSource() {

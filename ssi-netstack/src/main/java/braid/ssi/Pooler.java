@@ -123,7 +123,9 @@ final class Pooler implements Pooling {
     }
     collectLanes();
     for (int i = 0; i < members.size(); i++) {
-      report(members.get(i), now - periodBegan);
+      Member member = members.get(i);
+      member.inward().ignored(member.requestLimit().ignored(now));
+      report(member, now - periodBegan);
     }
     ClientTable clients = balance.clients;
     boolean hadClients = receiving.pooled();

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// told the host's alias on one member ([Aliases], [ClientRequests]); [Pooler] chooses which.
 /// Switches need not know of it.
 ///
-/// **Outwards**, ARP and neighbour discovery for a client with an alias state that alias, and leave
-/// through its member. All others pass unchanged.
+/// **Outwards**, ARP and neighbour discovery for a client that uses an alias state that alias, and
+/// leave through its member. All others pass unchanged.
 ///
 /// **Inwards**, a frame for an alias gets the host's own MAC back. It is taken only at the alias's
 /// place, so that a frame that a switch floods arrives once. Sampled packets show each client's
@@ -147,9 +147,7 @@ final class ReceiveBalance {
   }
 
   private Member aliasMember(@Nullable Client client) {
-    return client == null || client.wanted() == client.host()
-        ? inUse.active()
-        : requests.memberOf(client);
+    return client != null && client.follows() ? requests.memberOf(client) : inUse.active();
   }
 
   /// Notes the station of the last statement. Only that shows a router's own IP address.
@@ -262,6 +260,9 @@ final class ReceiveBalance {
     if (client != null) {
       client.count(bytes);
       client.sent(alias.address(host), now);
+      if (client.follows() && alias.address(host) == client.wanted() && inUse.size() > 0) {
+        requests.followed(client, now);
+      }
       requests.changed(client, now);
     }
   }
@@ -295,7 +296,12 @@ final class ReceiveBalance {
     if (client == null || client.host() != host) {
       return false;
     }
+    boolean stranger = client.stranger();
     boolean ours = client.answered(alias.address(host), now);
+    // A stranger that answers is not invented, so it has followed an earlier process.
+    if (ours && (stranger || client.follows()) && inUse.size() > 0) {
+      requests.followed(client, now);
+    }
     requests.changed(client, now);
     return ours;
   }

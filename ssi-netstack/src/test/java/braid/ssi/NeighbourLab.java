@@ -37,6 +37,7 @@ final class NeighbourLab implements BondListener {
   private static final long TURN = MS;
   private static final int DATA_BYTES = 200;
   private static final int DATA = 0x11;
+  private static final int ARP_BYTES = 42;
 
   final SimClock clock = new SimClock(1_000_000_000_000L);
   final Pools pools;
@@ -54,6 +55,15 @@ final class NeighbourLab implements BondListener {
 
   /// Members whose cable is cut behind the switch, without a sign.
   final Set<Integer> cut = new HashSet<>();
+
+  /// Members at whose ports the switch drops ARP and neighbour discovery that state an alias.
+  final Set<Integer> inspected = new HashSet<>();
+
+  /// The requests that the bond has sent, in order.
+  final List<Request> requests = new ArrayList<>();
+
+  /// An ARP request or a neighbour solicitation at a member's port.
+  record Request(int member, long at, long to, long stated) {}
 
   /// MACs that the host has, itself and what is behind a bridge in it.
   final Set<Long> hosts = new HashSet<>(Set.of(HOST));
@@ -264,11 +274,21 @@ final class NeighbourLab implements BondListener {
         byte[] frame = batch[j].toBytes();
         batch[j].release();
         wire.add(frame);
-        if (!cut.contains(i)) {
+        if (inspect(frame, i) && !cut.contains(i)) {
           lan(frame, ports.get(i));
         }
       }
     }
+  }
+
+  /// Notes a request, and returns whether the switch lets the frame pass.
+  private boolean inspect(byte[] frame, int member) {
+    byte[] plain = Packets.type(frame) == 0x8100 ? untagged(frame) : frame;
+    Neighbours said = plain.length < ARP_BYTES ? null : Neighbours.read(plain);
+    if (said != null && said.question()) {
+      requests.add(new Request(member, clock.nanos(), Packets.mac(frame, 0), said.mac()));
+    }
+    return said == null || !inspected.contains(member) || hosts.contains(said.mac());
   }
 
   /// The host behind the bond.

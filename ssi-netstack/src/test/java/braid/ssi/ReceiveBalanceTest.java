@@ -266,7 +266,7 @@ class ReceiveBalanceTest {
       String ip = "00000000000000000000ffff0a01%04x".formatted(i);
       lab.lan(Neighbours.arp(Ethernet.BROADCAST, 1, mac, ip, 0, HOST_V4), lab);
       ByteBuffer packet = Packets.ethernet(alias, mac + 0x1_0000, Ethernet.TYPE_IPV4);
-      lab.lan(Packets.done(packet.putInt(26, i).putInt(30, Neighbours.v4(HOST_V4))), lab);
+      lab.lan(packet.putInt(26, i).putInt(30, Neighbours.v4(HOST_V4)).array(), lab);
       lab.sends(Neighbours.arp(mac, 2, STRANGER, STRANGER_V4, mac, ip));
       lab.pass(MS);
     }

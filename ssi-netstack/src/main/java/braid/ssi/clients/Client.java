@@ -52,6 +52,8 @@ public final class Client extends Demand {
   private long held;
   private boolean moved;
   private boolean orphan;
+  private boolean follows;
+  private boolean urgent;
   private int requests;
   private boolean answerDue;
   private long askedAt;
@@ -141,9 +143,34 @@ public final class Client extends Demand {
     return idle() && !moved;
   }
 
+  /// Whether it uses an alias that this bond has not told it.
+  public boolean stranger() {
+    return held != 0 && !moved;
+  }
+
+  /// Whether it has answered or sent to the alias that it is to use.
+  public boolean follows() {
+    return follows;
+  }
+
+  /// Whether it is to be told the host's own address, and probably sends to an alias until then.
+  /// Such a request does not wait for a [RequestLimit].
+  public boolean urgent() {
+    return urgent && wanted == host;
+  }
+
+  /// Notes that it is told an alias on a port where other clients have followed one.
+  public void expectToFollow() {
+    urgent = true;
+  }
+
   /// Has it told to send to another address, unless that is the wanted one already.
   public void direct(long address, long now) {
     if (address != wanted) {
+      if (address == host && !follows && requests > 1) {
+        pin(now + DEAF_NANOS); // The next trial is to use another client.
+      }
+      follows = false;
       wanted = address;
       held = address == host ? held : address;
       moved = true;
@@ -187,6 +214,8 @@ public final class Client extends Demand {
   private void confirmed() {
     requests = 0;
     askAt = NEVER;
+    follows = wanted != host;
+    urgent = follows;
     if (wanted == host) {
       held = 0;
       moved = false;
@@ -202,6 +231,8 @@ public final class Client extends Demand {
   public void abandon(long now) {
     if (!orphan) {
       orphan = true;
+      follows = false;
+      urgent |= stranger();
       pin(NEVER);
       wanted = host;
       tell(now);
@@ -222,6 +253,7 @@ public final class Client extends Demand {
   /// so one that was told an alias is first told the host's own address.
   public void giveUp(long now) {
     pin(now + DEAF_NANOS);
+    urgent = follows;
     if (wanted == host) {
       deafUntil = now + DEAF_NANOS;
       moved = false;

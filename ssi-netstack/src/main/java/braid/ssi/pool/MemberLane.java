@@ -32,6 +32,7 @@ public final class MemberLane {
   private final int slot;
   private final boolean near;
   private boolean fit;
+  private boolean ignored;
   private Basis basis = Basis.UNREPORTED;
   private long speed;
   private Rates port = Rates.NONE;
@@ -102,6 +103,11 @@ public final class MemberLane {
     fit = on;
   }
 
+  /// Sets whether clients ignore the aliases on this member.
+  public void ignored(boolean on) {
+    ignored = on;
+  }
+
   /// Sets what is known of the port.
   ///
   /// @param rates       those of `load` in this lane's direction
@@ -125,12 +131,12 @@ public final class MemberLane {
     return switch (load.basis()) {
       case THROUGH_OWN_PORT -> Usage.THROUGH_OWN_PORT;
       case ALIASES_REFUSED -> Usage.ALIASES_REFUSED;
-      case UNREPORTED, PENDING, MEASURED -> usage;
+      case UNREPORTED, PENDING, MEASURED -> ignored ? Usage.NOT_FOLLOWED : usage;
     };
   }
 
   boolean barred() {
-    return !fit || basis == Basis.THROUGH_OWN_PORT || basis == Basis.ALIASES_REFUSED;
+    return !fit || ignored || basis == Basis.THROUGH_OWN_PORT || basis == Basis.ALIASES_REFUSED;
   }
 
   /// Ends a period. What exceeds the port's capacity is dropped later, and so does not count.

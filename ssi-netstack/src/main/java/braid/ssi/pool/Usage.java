@@ -18,6 +18,8 @@ public enum Usage {
   NOT_FASTER("not used: no transfer would be faster there"),
   /// Its last trial has failed.
   NO_GAIN("not used: its last trial gained nothing"),
+  /// No client has followed an alias on it.
+  NOT_FOLLOWED("not used: no client has followed an alias there, which ARP inspection can cause"),
   /// See [PortLoad.Basis#THROUGH_OWN_PORT].
   THROUGH_OWN_PORT("not used: the path to it leaves through this host's own LAN port"),
   /// See [PortLoad.Basis#ALIASES_REFUSED].
