@@ -1,5 +1,6 @@
 /// See the package documentation of {@code braid.host}.
 @org.jspecify.annotations.NullMarked
+@SuppressWarnings("module") // the daemon is compiled later
 module braid.host {
   requires static transitive org.jspecify;
   requires transitive braid.port;
@@ -7,6 +8,8 @@ module braid.host {
   requires transitive braid.kernel;
 
   exports braid.host;
+  exports braid.host.dma to
+      braid.daemon;
   exports braid.host.memory;
   exports braid.host.session;
 }

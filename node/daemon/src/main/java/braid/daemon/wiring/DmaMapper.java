@@ -2,9 +2,9 @@ package braid.daemon.wiring;
 
 import braid.daemon.guest.VhostAttachment;
 import braid.daemon.nic.uplink.NicUnit;
-import braid.daemon.nic.vtd.Lending;
 import braid.daemon.nic.vtd.VfioUplink;
 import braid.daemon.runtime.NodeThreads;
+import braid.host.dma.Lending;
 import braid.host.memory.Region;
 import java.util.ArrayList;
 import java.util.Collection;

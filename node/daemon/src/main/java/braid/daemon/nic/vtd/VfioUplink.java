@@ -11,7 +11,10 @@ import braid.guest.DriverPort;
 import braid.guest.Lent;
 import braid.guest.TransportException;
 import braid.guest.VfioNics;
+import braid.host.dma.Lending;
+import braid.host.dma.LentPages;
 import braid.host.memory.Region;
+import braid.kernel.LinuxException;
 import braid.kernel.vfio.PciFunction;
 import braid.port.LinkState;
 import java.lang.foreign.MemorySegment;
@@ -31,12 +34,12 @@ import org.slf4j.LoggerFactory;
 /// The IOMMU stops all else.
 ///
 /// **Thread**: a [Port]'s; [#open], [#giveBack] and [#follow] others, as they say.
-public final class VfioUplink extends DriverUplink {
+public final class VfioUplink extends DriverUplink implements Lending.Nic {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
 
   private final DriverPort driver;
   private final VfioNics owner;
-  private final LentPages lent;
+  private final LentPages<Lent> lent;
   private final NodeThreads threads;
 
   private VfioUplink(
@@ -49,7 +52,7 @@ public final class VfioUplink extends DriverUplink {
     this.threads = threads;
     this.driver = driver;
     this.owner = owner;
-    this.lent = new LentPages("nic " + driver.name(), new Device());
+    this.lent = new LentPages<>("nic " + driver.name(), new Device());
   }
 
   /// Starts the device, which only root takes from its driver; the control thread.
@@ -83,19 +86,20 @@ public final class VfioUplink extends DriverUplink {
     }
   }
 
-  /// The memory that guests have now: it is lent to the device. Any thread but the worker, one at a
-  /// time; may take seconds.
-  ///
-  /// @return false when this is to be called again soon
-  boolean follow(Collection<Region> now) {
+  @Override
+  public boolean follow(Collection<Region> now) {
     return lent.follow(now);
   }
 
   /// The device for [LentPages]: its driver is asked on the worker.
-  private final class Device implements LentPages.Reader {
+  private final class Device implements LentPages.Reader<Lent> {
     @Override
-    public Lent lend(MemorySegment pages) {
-      return owner.lend(pages);
+    public Lent lend(MemorySegment pages) throws LentPages.RefusedException {
+      try {
+        return owner.lend(pages);
+      } catch (LinuxException | TransportException e) {
+        throw new LentPages.RefusedException(e);
+      }
     }
 
     @Override

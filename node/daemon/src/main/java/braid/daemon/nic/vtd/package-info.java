@@ -1,3 +1,3 @@
-/// NICs that the node drives itself through VFIO ([VfioUplink]), and the guest memory that is
-/// mapped in the IOMMU for them ([LentPages]).
+/// NICs that the node drives itself through VFIO ([VfioUplink]). The package `braid.host.dma`
+/// decides which memory of the guests they may read.
 package braid.daemon.nic.vtd;

@@ -1,8 +1,9 @@
-package braid.daemon.nic.vtd;
+package braid.host.dma;
 
 import braid.host.memory.Region;
 import braid.port.Threads;
 import braid.port.Worker;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 
@@ -11,8 +12,16 @@ import java.util.concurrent.Semaphore;
 ///
 /// **Thread**: the control thread.
 public final class Lending {
+  /// A NIC that can read guests' memory.
+  public interface Nic {
+    /// Gets the regions that guests have now, as [LentPages#follow] does. It may take seconds.
+    ///
+    /// @return false when this is to be called again soon
+    boolean follow(Collection<Region> now);
+  }
+
   private final Semaphore idle = new Semaphore(1);
-  private List<VfioUplink> devices = List.of();
+  private List<? extends Nic> devices = List.of();
   private List<Region> memory = List.of();
 
   /// Nothing is left that a NIC may still read although its guest has it no longer.
@@ -22,7 +31,7 @@ public final class Lending {
   ///
   /// @param nics    that we drive ourselves
   /// @param regions that guests have; each has a user for this call, which ends here
-  public void follow(List<VfioUplink> nics, List<Region> regions) {
+  public void follow(List<? extends Nic> nics, List<Region> regions) {
     boolean known = settled && nics.equals(devices) && regions.equals(memory);
     if (known || !idle.tryAcquire()) {
       regions.forEach(Region::unuse);
@@ -34,10 +43,10 @@ public final class Lending {
     Threads.daemon("braid-pages", () -> tell(nics, regions)).start();
   }
 
-  private void tell(List<VfioUplink> nics, List<Region> regions) {
+  private void tell(List<? extends Nic> nics, List<Region> regions) {
     try {
       boolean all = true;
-      for (VfioUplink nic : nics) {
+      for (Nic nic : nics) {
         all &= nic.follow(regions);
       }
       settled = all;

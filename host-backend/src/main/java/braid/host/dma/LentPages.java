@@ -1,9 +1,6 @@
-package braid.daemon.nic.vtd;
+package braid.host.dma;
 
-import braid.guest.Lent;
-import braid.guest.TransportException;
 import braid.host.memory.Region;
-import braid.kernel.LinuxException;
 import java.lang.foreign.MemorySegment;
 import java.util.Collection;
 import java.util.HashSet;
@@ -27,28 +24,40 @@ import org.slf4j.LoggerFactory;
 /// is copied, as all is until it was lent.
 ///
 /// **Thread**: any, one at a time; pinning a guest's memory may take seconds.
-final class LentPages implements AutoCloseable {
+///
+/// @param <M> a mapping, as the NIC's driver describes it
+public final class LentPages<M> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
 
   /// The NIC: its driver, and its mappings in the IOMMU.
-  interface Reader {
-    /// Maps memory for it; see [braid.guest.VfioNics#lend].
-    Lent lend(MemorySegment pages);
+  public interface Reader<M> {
+    /// Pins whole pages, and maps them for reading.
+    M lend(MemorySegment pages) throws RefusedException;
 
     /// Unmaps it.
-    void takeBack(Lent range);
+    void takeBack(M range);
 
     /// From now on its driver points it to these and no others.
-    void use(List<Lent> all);
+    void use(List<M> all);
 
     /// It has a frame that lies there.
-    boolean reads(Lent range);
+    boolean reads(M range);
+  }
+
+  /// The kernel or the IOMMU has no room for a mapping.
+  public static final class RefusedException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    /// Takes the message of its cause.
+    public RefusedException(RuntimeException cause) {
+      super(cause.getMessage(), cause);
+    }
   }
 
   private final String nic;
-  private final Reader reader;
-  private final Map<Region, Lent> lent = new LinkedHashMap<>();
-  private final Map<Region, Lent> leaving = new LinkedHashMap<>();
+  private final Reader<M> reader;
+  private final Map<Region, M> lent = new LinkedHashMap<>();
+  private final Map<Region, M> leaving = new LinkedHashMap<>();
 
   /// Regions that could not be lent: they are not tried again and again.
   private final Set<Region> refused = new HashSet<>();
@@ -56,7 +65,7 @@ final class LentPages implements AutoCloseable {
   private boolean closed;
 
   /// @param nic for the log
-  LentPages(String nic, Reader reader) {
+  public LentPages(String nic, Reader<M> reader) {
     this.nic = nic;
     this.reader = reader;
   }
@@ -65,7 +74,7 @@ final class LentPages implements AutoCloseable {
   ///
   /// @param now all regions that guests have; they stay mapped during the call
   /// @return false when the NIC still has frames in what is gone: to be called again soon
-  synchronized boolean follow(Collection<Region> now) {
+  public synchronized boolean follow(Collection<Region> now) {
     if (closed) {
       return true;
     }
@@ -92,20 +101,20 @@ final class LentPages implements AutoCloseable {
 
   private void lend(Region region) {
     try {
-      Lent range = reader.lend(region.pages());
+      M range = reader.lend(region.pages());
       region.use();
       lent.put(region, range);
-      LOG.info("{} reads {} MiB of a guest in place", nic, range.bytes() >> 20);
-    } catch (LinuxException | TransportException e) {
+      LOG.info("{} reads {} MiB of a guest in place", nic, region.pages().byteSize() >> 20);
+    } catch (RefusedException e) {
       refused.add(region);
       LOG.warn("{} copies what a guest sends: {}", nic, e.getMessage());
     }
   }
 
   private void takeBack() {
-    Iterator<Map.Entry<Region, Lent>> each = leaving.entrySet().iterator();
+    Iterator<Map.Entry<Region, M>> each = leaving.entrySet().iterator();
     while (each.hasNext()) {
-      Map.Entry<Region, Lent> entry = each.next();
+      Map.Entry<Region, M> entry = each.next();
       if (!reader.reads(entry.getValue())) {
         reader.takeBack(entry.getValue());
         entry.getKey().unuse();

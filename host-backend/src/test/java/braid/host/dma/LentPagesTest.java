@@ -1,9 +1,7 @@
-package braid.daemon.nic.vtd;
+package braid.host.dma;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.guest.Lent;
-import braid.guest.TransportException;
 import braid.host.memory.Region;
 import braid.kernel.MemFd;
 import braid.virtio.ProtocolException;
@@ -18,41 +16,41 @@ class LentPagesTest {
   private static final long BYTES = 1 << 20;
 
   /// A NIC that notes what happens to it.
-  private static final class Nic implements LentPages.Reader {
+  private static final class Nic implements LentPages.Reader<MemorySegment> {
     final List<String> said = new ArrayList<>();
-    List<Lent> used = List.of();
+    List<MemorySegment> used = List.of();
     boolean busy;
     boolean full;
 
     @Override
-    public Lent lend(MemorySegment pages) {
+    public MemorySegment lend(MemorySegment pages) throws LentPages.RefusedException {
       if (full) {
-        throw new TransportException("no room");
+        throw new LentPages.RefusedException(new IllegalStateException("no room"));
       }
       said.add("mapped");
-      return new Lent(pages.address(), pages.byteSize(), 1L << 32);
+      return pages;
     }
 
     @Override
-    public void takeBack(Lent range) {
+    public void takeBack(MemorySegment range) {
       assertThat(used).doesNotContain(range);
       said.add("unmapped");
     }
 
     @Override
-    public void use(List<Lent> all) {
+    public void use(List<MemorySegment> all) {
       used = all;
     }
 
     @Override
-    public boolean reads(Lent range) {
+    public boolean reads(MemorySegment range) {
       return busy;
     }
   }
 
   private final MemFd file = MemFd.create("lent", BYTES);
   private final Nic nic = new Nic();
-  private final LentPages pages = new LentPages("nic a0", nic);
+  private final LentPages<MemorySegment> pages = new LentPages<>("nic a0", nic);
 
   @AfterEach
   void close() {

@@ -1,0 +1,6 @@
+/// Decides which regions of the guests' memory are mapped in the host's IOMMU, and when, so that a
+/// NIC can read frames in place. [Lending] follows the regions for all NICs, and [LentPages] keeps
+/// the mappings of one. A driver makes the mappings, and this package knows none.
+///
+/// **Threads**: a control thread, and one of its own for pinning memory.
+package braid.host.dma;
