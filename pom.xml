@@ -21,9 +21,9 @@
     <module>port</module>
     <module>virtio-spec</module>
     <module>kernel-shim</module>
+    <module>ssi-netstack</module>
     <module>host-backend</module>
     <module>guest-frontend</module>
-    <module>ssi-netstack</module>
     <module>cluster/pki</module>
     <module>cluster/fabric</module>
     <module>cluster/directory</module>

@@ -18,11 +18,13 @@ module braid.ssi {
       braid.daemon,
       braid.sim;
   exports braid.ssi.pool to
-      braid.daemon;
+      braid.daemon,
+      braid.guest;
   exports braid.ssi.station to
       braid.daemon;
   exports braid.ssi.view to
-      braid.daemon;
+      braid.daemon,
+      braid.guest;
   exports braid.ssi.vswitch;
   exports braid.ssi.wire;
 }

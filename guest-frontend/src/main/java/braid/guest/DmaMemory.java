@@ -33,6 +33,7 @@ public final class DmaMemory implements AutoCloseable {
   private final long start;
   private final long bytes;
   private final boolean huge;
+  private final long limit;
   private long taken;
 
   private DmaMemory(@Nullable MemFd file, Mapping mapping, boolean huge) {
@@ -42,8 +43,21 @@ public final class DmaMemory implements AutoCloseable {
     this.start = memory.address();
     this.bytes = memory.byteSize();
     this.huge = huge;
+    this.limit = bytes;
     // Touched now, so that a lack of memory shows here and not during a device's access.
     memory.fill((byte) 0);
+  }
+
+  private DmaMemory(DmaMemory whole, MemorySegment part) {
+    this.file = whole.file;
+    this.mapping = whole.mapping;
+    this.memory = whole.memory;
+    this.start = whole.start;
+    this.bytes = whole.bytes;
+    this.huge = whole.huge;
+    this.taken = part.address() - start;
+    this.limit = taken + part.byteSize();
+    part.fill((byte) 0);
   }
 
   /// Memory for VFIO: huge pages from the pool, or those that the kernel finds by itself, or small
@@ -82,23 +96,28 @@ public final class DmaMemory implements AutoCloseable {
       throw new IllegalArgumentException("an alignment of " + alignment + " is not positive");
     }
     long at = (taken + alignment - 1) & -alignment;
-    if (length < 0 || length > bytes - at) {
+    if (length < 0 || length > limit - at) {
       throw new IllegalStateException(
-          "DMA memory of "
-              + bytes
-              + " bytes is full: "
-              + (bytes - taken)
-              + " left, "
-              + length
-              + " wanted");
+          "DMA memory of " + bytes + " bytes is full: " + left() + " left, " + length + " wanted");
     }
     taken = at + length;
     return memory.asSlice(at, length);
   }
 
+  /// Clears a part that was taken, and returns a view of this area whose [#take] cuts from that
+  /// part. So one driver can have the memory of another that is closed. Close only the area itself.
+  ///
+  /// @throws IllegalArgumentException when the part does not lie in this area
+  public DmaMemory within(MemorySegment part) {
+    if (!contains(part.address(), Math.toIntExact(part.byteSize()))) {
+      throw new IllegalArgumentException("this part was not taken from this DMA memory");
+    }
+    return new DmaMemory(this, part);
+  }
+
   /// Bytes not taken yet.
   public long left() {
-    return bytes - taken;
+    return limit - taken;
   }
 
   /// All of `address` to `address + length` lies in this area.

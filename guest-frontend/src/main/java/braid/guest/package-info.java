@@ -17,5 +17,5 @@
 /// write DMA memory; it cannot make this process fail.
 ///
 /// **Never** here: copies of frames that lie in DMA memory, allocation per frame, knowledge of
-/// bonds or TAPs.
+/// bonds or TAPs. [braid.guest.ssi.SsiStack] makes one port of several devices.
 package braid.guest;

@@ -277,6 +277,11 @@ public final class Worker implements AutoCloseable {
     return failure;
   }
 
+  /// [#start] was called; any thread.
+  public boolean started() {
+    return thread.getState() != Thread.State.NEW;
+  }
+
   /// The thread has ended, by [#close] or by a fault: what it owned is anybody's.
   public boolean ended() {
     return thread.getState() == Thread.State.TERMINATED;

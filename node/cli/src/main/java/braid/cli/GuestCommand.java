@@ -6,6 +6,7 @@ import braid.daemon.GuestStack;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.Spelling;
 import braid.ssi.BondConfig;
+import braid.ssi.BondMode;
 import braid.ssi.monitor.ArpTarget;
 import braid.ssi.monitor.Carrier;
 import braid.ssi.monitor.CcmInterval;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -67,6 +69,14 @@ final class GuestCommand implements Callable<Integer> {
       paramLabel = "IFNAME",
       description = "Name of the interface; default ssi0.")
   private String name = "ssi0";
+
+  @Option(
+      names = "--mode",
+      paramLabel = "MODE",
+      description =
+          "active-backup (the default), balance-tlb, or balance-alb, which pools the devices of a"
+              + " per-NIC guest in both directions.")
+  private String mode = BondMode.ACTIVE_BACKUP.text();
 
   @Option(
       names = "--primary",
@@ -164,6 +174,7 @@ final class GuestCommand implements Callable<Integer> {
     long holdNanos = hold * 1_000_000L;
     BondConfig bond =
         BondConfig.DEFAULT
+            .withMode(mode())
             .withMonitors(monitors)
             .withPrimary(Spelling.same(primary, "none") ? "" : primary)
             .withHold(
@@ -178,6 +189,18 @@ final class GuestCommand implements Callable<Integer> {
     }
     return new GuestStack.Options(
         name, List.copyOf(nics), List.copyOf(sockets), bond, spin * 1_000L);
+  }
+
+  private BondMode mode() {
+    return Stream.of(BondMode.ACTIVE_BACKUP, BondMode.BALANCE_ALB, BondMode.BALANCE_TLB)
+        .filter(each -> Spelling.same(mode, each.text()))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new ConfigException(
+                    "--mode " + mode,
+                    "not a mode for a guest's devices",
+                    "Choose active-backup, balance-alb or balance-tlb"));
   }
 
   private CcmInterval interval() {

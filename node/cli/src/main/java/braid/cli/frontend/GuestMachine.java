@@ -1,6 +1,6 @@
 package braid.cli.frontend;
 
-import braid.daemon.frontend.VirtioNic;
+import braid.guest.discovery.VirtioNic;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

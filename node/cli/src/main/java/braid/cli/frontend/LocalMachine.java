@@ -1,7 +1,7 @@
 package braid.cli.frontend;
 
-import braid.daemon.frontend.NodeProbe;
-import braid.daemon.frontend.VirtioNic;
+import braid.guest.discovery.NodeProbe;
+import braid.guest.discovery.VirtioNic;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package braid.cli.frontend;
 
 import braid.control.Json;
-import braid.daemon.frontend.VirtioNic;
+import braid.guest.discovery.VirtioNic;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

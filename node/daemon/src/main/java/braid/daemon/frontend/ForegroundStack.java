@@ -2,7 +2,6 @@ package braid.daemon.frontend;
 
 import braid.control.EventHub;
 import braid.daemon.bond.BondUnit;
-import braid.daemon.bond.DeviceMember;
 import braid.daemon.config.BondSpec;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.DidYouMean;
@@ -13,24 +12,20 @@ import braid.daemon.guest.DeviceGroups;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.guest.KernelAttachment;
 import braid.daemon.runtime.ClosingStack;
+import braid.daemon.runtime.CoalescedTask;
 import braid.daemon.runtime.CounterText;
 import braid.daemon.runtime.NodeThreads;
-import braid.guest.DmaMemory;
-import braid.guest.Offloads;
-import braid.guest.TransportException;
-import braid.guest.VfioNics;
-import braid.guest.VhostUserTransport;
-import braid.guest.VirtioNetPort;
-import braid.guest.VirtioPciTransport;
-import braid.guest.VirtioTransport;
+import braid.guest.member.Device;
+import braid.guest.member.DeviceWorker;
+import braid.guest.member.Members;
+import braid.guest.member.SharedArea;
+import braid.guest.member.VirtioDriver;
 import braid.kernel.vfio.PciFunction;
-import braid.port.CapturePort;
 import braid.port.Port;
 import braid.ssi.BondConfig;
 import braid.ssi.BondListener;
 import braid.ssi.MemberConfig;
-import braid.ssi.wire.LocalAddresses;
-import braid.ssi.wire.Macs;
+import braid.ssi.monitor.Continuity;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -39,6 +34,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,9 +60,15 @@ public final class ForegroundStack implements AutoCloseable {
   private final Options options;
   private final ClosingStack undo = new ClosingStack(LOG);
   private final List<Port> counted = new ArrayList<>();
-  private final List<VirtioNetPort> ports = new ArrayList<>();
+  private final List<VirtioDriver> drivers = new ArrayList<>();
   private final NodeThreads threads;
   private final BondUnit bond;
+  private final DeviceWorker worker;
+  private final Members members;
+  private final CoalescedTask followSoon;
+
+  /// The interface's address; 0 until the devices have joined.
+  private long mac;
 
   private ForegroundStack(Options options, Runnable failed) {
     this.options = options;
@@ -85,6 +88,30 @@ public final class ForegroundStack implements AutoCloseable {
       close();
       throw e;
     }
+    boolean nodes =
+        options.bond.health().monitors().stream().anyMatch(Continuity.class::isInstance);
+    this.worker = new DeviceWorker(threads.worker(), threads.ring());
+    this.members =
+        new Members(worker, nodes ? Members.Backend.NODE : Members.Backend.OTHER, new Hooks());
+    this.followSoon = new CoalescedTask(threads, this::follow);
+  }
+
+  /// Its members are named and ranked by their order, whatever their nodes say.
+  private final class Hooks extends BondUnitHooks {
+    @Override
+    BondUnit unit() {
+      return bond;
+    }
+
+    @Override
+    public void changed() {
+      followSoon.run();
+    }
+
+    @Override
+    public MemberConfig adjust(Device device, MemberConfig member) {
+      return new MemberConfig(Device.nameOf(device.number()), member.mac(), -device.number(), 0);
+    }
   }
 
   /// Takes the NICs and brings the interface up.
@@ -103,43 +130,55 @@ public final class ForegroundStack implements AutoCloseable {
   }
 
   private ForegroundStack open() {
-    boolean sockets = !options.sockets.isEmpty();
-    long bytes = DmaMemory.BYTES_DEFAULT;
-    DmaMemory memory = undo.own(sockets ? DmaMemory.shared(bytes) : DmaMemory.pinned(bytes));
-    List<? extends VirtioTransport> transports = sockets ? connected(memory) : taken(memory);
-    for (VirtioTransport transport : transports) {
-      String name = Device.nameOf(ports.size());
-      VirtioNetPort port =
-          new VirtioNetPort(
-              name, transport, memory, threads.clock(), VirtioNetPort.Options.DEFAULT);
-      ports.add(undo.own(port));
-      port.open();
+    List<Path> sockets = options.sockets;
+    List<PciFunction> functions = sockets.isEmpty() ? functions() : List.of();
+    int count = sockets.size() + functions.size();
+    SharedArea area = new SharedArea(worker, !sockets.isEmpty(), InterfaceMemory.BYTES, count, 0);
+    undo.own(area::close);
+    for (Path socket : sockets) {
+      add(
+          area,
+          socket.toString(),
+          it -> VirtioDriver.connect(worker, it, socket, CONNECT, () -> {}));
     }
-    long mac = ports.getFirst().config().mac();
-    threads.tapMemory(_ -> memory.take(InterfaceMemory.BYTES, 4096));
-    GuestUnit guest = present(mac);
-    threads.run(() -> ports.forEach(port -> port.watch(threads.ring())));
-    for (VirtioNetPort port : ports) {
-      long own = Macs.probe(port.config().mac(), LocalAddresses.of(mac));
-      MemberConfig member = new MemberConfig(port.name(), own, -ports.indexOf(port), 0);
-      bond.add(new DeviceMember(member, new CapturePort(port)));
+    for (PciFunction function : functions) {
+      add(
+          area,
+          function.address(),
+          it -> VirtioDriver.take(worker, it, function, () -> {}, () -> {}));
     }
-    counted.addAll(ports);
+    List<Device> devices = members.devices();
+    members.awaitLists(devices);
+    mac = devices.getFirst().mac();
+    threads.tapMemory(_ -> area.frames());
+    GuestUnit guest = present();
+    follow();
+    drivers.forEach(driver -> counted.add(driver.port()));
     counted.add(bond.bond());
     counted.add(guest.point());
-    LOG.info(
-        "{}: ready, MAC {}, members {}", options.name, MacAddresses.text(mac), names(transports));
+    String names =
+        devices.stream().map(it -> it.name() + " = " + it.key()).collect(Collectors.joining(", "));
+    LOG.info("{}: ready, MAC {}, members {}", options.name, MacAddresses.text(mac), names);
     return this;
   }
 
+  private void add(SharedArea area, String key, Function<VirtioDriver.Setup, VirtioDriver> opener) {
+    VirtioDriver driver = area.open(Device.nameOf(members.freeNumber()), opener);
+    undo.own(driver::close);
+    drivers.add(driver);
+    Device _ = members.add(key, driver);
+  }
+
+  private void follow() {
+    if (mac != 0) {
+      members.join(mac);
+    }
+  }
+
   /// Makes the interface.
-  private GuestUnit present(long mac) {
+  private GuestUnit present() {
     int mtu =
-        ports.stream()
-            .mapToInt(port -> port.config().mtu())
-            .filter(bytes -> bytes > 0)
-            .min()
-            .orElse(1500);
+        drivers.stream().mapToInt(VirtioDriver::mtu).filter(bytes -> bytes > 0).min().orElse(1500);
     GuestSpec spec =
         new GuestSpec(
             options.name,
@@ -170,30 +209,11 @@ public final class ForegroundStack implements AutoCloseable {
     undo.own(guest::close);
     KernelAttachment tap = guest.tap().orElseThrow();
     tap.abandon();
-    tap.offload(ports.stream().map(VirtioNetPort::offloads).reduce(Offloads.ALL, Offloads::and));
+    tap.offload(members.offloads());
     tap.hold(false);
     tap.follow(List.of(), Set.of());
     guest.start();
     return guest;
-  }
-
-  private List<VirtioPciTransport> taken(DmaMemory memory) {
-    return undo.own(VfioNics.open(functions(), memory)).devices().stream()
-        .map(device -> new VirtioPciTransport(device, memory))
-        .toList();
-  }
-
-  private List<VhostUserTransport> connected(DmaMemory memory) {
-    List<VhostUserTransport> all = new ArrayList<>();
-    try {
-      for (Path socket : options.sockets) {
-        all.add(VhostUserTransport.connect(socket, memory, 0, threads.worker()::submit, CONNECT));
-      }
-      return all;
-    } catch (TransportException e) {
-      all.forEach(VhostUserTransport::close);
-      throw e;
-    }
   }
 
   private List<PciFunction> functions() {
@@ -217,18 +237,6 @@ public final class ForegroundStack implements AutoCloseable {
     return all.stream().filter(function -> options.nics.contains(function.address())).toList();
   }
 
-  private static String names(List<? extends VirtioTransport> transports) {
-    StringBuilder text = new StringBuilder();
-    for (int i = 0; i < transports.size(); i++) {
-      text.append(i == 0 ? "" : ", ")
-          .append('n')
-          .append(i)
-          .append(" = ")
-          .append(transports.get(i).name());
-    }
-    return text.toString();
-  }
-
   /// The worker stopped by itself.
   public boolean failed() {
     return !threads.failure().isEmpty();
@@ -242,6 +250,9 @@ public final class ForegroundStack implements AutoCloseable {
   /// Takes everything down in reverse order; the NICs go back to the kernel's driver.
   @Override
   public void close() {
+    if (!counted.isEmpty()) {
+      bond.suspendPooling();
+    }
     // The worker ends first, because it must not access anything that is closed after it.
     threads.close();
     undo.close();

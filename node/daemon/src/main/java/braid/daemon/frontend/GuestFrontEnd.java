@@ -13,20 +13,29 @@ import braid.daemon.config.FrontEndSpec.Driver;
 import braid.daemon.config.MacAddresses;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.guest.KernelAttachment;
-import braid.daemon.guest.claim.PathLease;
+import braid.daemon.guest.claim.ClaimClientPort;
 import braid.daemon.runtime.CoalescedTask;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.wiring.Wiring;
-import braid.guest.Offloads;
+import braid.guest.DmaMemory;
 import braid.guest.TransportException;
+import braid.guest.discovery.Candidate;
+import braid.guest.discovery.DeviceScan;
+import braid.guest.member.ClusterNics;
+import braid.guest.member.Device;
+import braid.guest.member.DeviceDriver;
+import braid.guest.member.DeviceWorker;
+import braid.guest.member.Members;
+import braid.guest.member.VirtioDriver;
 import braid.kernel.LinuxException;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
 import braid.kernel.paging.ProgramPages;
 import braid.kernel.vfio.PciFunction;
 import braid.port.Clock;
+import braid.port.Port;
 import braid.ssi.BondMode;
-import braid.ssi.MemberStatus;
+import braid.ssi.MemberConfig;
 import braid.ssi.view.NicList;
 import braid.ssi.view.NicList.State;
 import java.time.Duration;
@@ -40,7 +49,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,11 +60,18 @@ import org.slf4j.LoggerFactory;
 public final class GuestFrontEnd {
   private static final Logger LOG = LoggerFactory.getLogger("braid.guest");
 
-  /// As many as a bond can have members.
-  private static final int DEVICES_MAX = 64;
+  /// Pairs of queues that our driver uses if the device has them.
+  private static final int PAIRS_MAX = 4;
 
   /// How long the redirects of the previous process stay if the bond gets no link.
   private static final long REDIRECTS_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /// How a device was opened.
+  ///
+  /// @param note   why the kernel's driver has it; empty when ours has, or that was configured
+  /// @param memory of our driver; null for the kernel's
+  private record Opened(
+      Candidate nic, DeviceDriver driver, String note, @Nullable DmaMemory memory) {}
 
   private final NodeThreads threads;
   private final Wiring wiring;
@@ -65,7 +80,10 @@ public final class GuestFrontEnd {
   private final StoredTap stored;
   private final CoalescedTask soon;
   private final DeviceScan scan;
-  private final List<Device> devices = new ArrayList<>();
+  private final DeviceWorker worker;
+  private final Hooks hooks = new Hooks();
+  private final Members members;
+  private final Map<Device, Opened> opened = new HashMap<>();
 
   /// Why a NIC could not be taken or adapted, by its key.
   private final Map<String, String> failures = new TreeMap<>();
@@ -98,24 +116,57 @@ public final class GuestFrontEnd {
     this.node = node;
     this.spec = spec;
     this.soon = new CoalescedTask(threads, this::follow);
-    this.scan = new DeviceScan(spec, Clock.SYSTEM, soon);
+    var selection = new DeviceScan.Selection(spec.devices(), spec.ignore(), spec.transparent());
+    this.scan = new DeviceScan(selection, Clock.SYSTEM, soon);
+    this.worker = new DeviceWorker(threads.worker(), threads.ring());
+    this.members = new Members(worker, Members.Backend.NODE, hooks);
     threads.tapMemory(_ -> InterfaceMemory.allocate());
+  }
+
+  private final class Hooks extends BondUnitHooks {
+    @Override
+    BondUnit unit() {
+      return GuestFrontEnd.this.bond();
+    }
+
+    @Override
+    public void changed() {
+      soon.run();
+    }
+
+    @Override
+    public Port wrap(Port driver, long mac) {
+      return transparent
+          .<Port>map(path -> new ClaimClientPort(driver, mac, threads.clock(), path.lease()))
+          .orElse(driver);
+    }
+
+    @Override
+    public MemberConfig adjust(Device device, MemberConfig member) {
+      int priority = unit().spec().priorities().getOrDefault(member.name(), member.priority());
+      return new MemberConfig(member.name(), member.mac(), priority, 0);
+    }
+  }
+
+  /// What claims a device for a transparent front-end.
+  private static Optional<ClaimClientPort> claim(Device device) {
+    return device.wrapped() instanceof ClaimClientPort port ? Optional.of(port) : Optional.empty();
   }
 
   /// Takes the devices that are there, after the wiring has opened the bond and the interface.
   ///
   /// @throws ConfigException when there are devices and none can be taken
   public void start() {
-    Netlink opened = new Netlink();
-    netlink = opened;
+    Netlink open = new Netlink();
+    netlink = open;
     startedAt = Clock.SYSTEM.nanos();
     bond().onChange(soon);
     if (spec.transparent()) {
-      transparent = Optional.of(new TransparentPath(threads, opened, bond(), soon));
+      transparent = Optional.of(new TransparentPath(threads, open, bond(), soon));
     }
     guest().flatMap(GuestUnit::tap).ifPresent(tap -> tap.onLink(soon));
-    scan.first(opened.links()).forEach(found -> take(opened, found));
-    if (devices.isEmpty() && !failures.isEmpty() && !spec.transparent()) {
+    scan.first(open.links()).forEach(found -> take(open, found));
+    if (opened.isEmpty() && !failures.isEmpty() && !spec.transparent()) {
       throw new ConfigException("front-end", failures.values().iterator().next());
     }
     if (!ProgramPages.lock()) {
@@ -137,12 +188,12 @@ public final class GuestFrontEnd {
       return;
     }
     List<Link> links = open.links();
-    for (Device device : List.copyOf(devices)) {
+    for (Device device : members.devices()) {
       if (!device.driver().present(links)) {
         remove(device);
       }
     }
-    scan.next(links, devices.stream().map(it -> it.origin().key()).collect(Collectors.toSet()))
+    scan.next(links, members.devices().stream().map(Device::key).collect(Collectors.toSet()))
         .forEach(found -> take(open, found));
     failures.keySet().removeIf(key -> !scan.sees(key));
     guest().ifPresent(guest -> adapt(guest, links));
@@ -162,15 +213,16 @@ public final class GuestFrontEnd {
 
   private void take(Netlink open, DeviceScan.Found found) {
     Candidate nic = found.nic();
-    if (onOtherVlan(found.list())) {
+    if (members.onOtherVlan(found.list())) {
       scan.refuse(nic);
       LOG.info(
           "{} is in another VLAN than the front-end's devices, so it is left alone", nic.label());
       return;
     }
     try {
-      Device device = open(open, nic, freeNumber());
-      devices.add(device);
+      Opened how = open(open, nic, Device.nameOf(members.freeNumber()));
+      Device device = members.add(nic.key(), how.driver);
+      opened.put(device, how);
       failures.remove(nic.key());
       threads.events().publish(new NodeEvent.NicChanged(device.name(), NodeEvent.NicChange.ADDED));
       soon.run();
@@ -180,35 +232,14 @@ public final class GuestFrontEnd {
     }
   }
 
-  private boolean onOtherVlan(@Nullable NicList list) {
-    return list != null
-        && devices.stream()
-            .map(Device::list)
-            .filter(Objects::nonNull)
-            .anyMatch(other -> other.vlan() != list.vlan());
-  }
-
-  private int freeNumber() {
-    return IntStream.range(0, DEVICES_MAX)
-        .filter(number -> devices.stream().noneMatch(device -> device.number() == number))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new ConfigException(
-                    "front-end", "it has " + DEVICES_MAX + " devices already", "Unplug one"));
-  }
-
-  private Device open(Netlink open, Candidate nic, int number) {
-    String name = Device.nameOf(number);
+  private Opened open(Netlink open, Candidate nic, String name) {
     String obstacle = nic.vfioObstacle();
     Link link = nic.link();
-    Optional<PathLease> lease = transparent.map(TransparentPath::lease);
     if (obstacle.isEmpty()) {
       PciFunction function = PciFunction.at(PciFunction.SYSFS_PCI, nic.address());
       try {
         if (spec.driver() != Driver.KERNEL) {
-          DeviceDriver driver = VfioDriver.open(threads, name, function, soon, this::announce);
-          return new Device(threads, number, nic, driver, "", lease, this::follow);
+          return openVfio(nic, name, function);
         }
       } catch (LinuxException | TransportException e) {
         obstacle = String.valueOf(e.getMessage());
@@ -227,14 +258,20 @@ public final class GuestFrontEnd {
           obstacle.isEmpty() ? "the kernel has no driver for it" : obstacle);
     }
     String note = spec.driver() == Driver.KERNEL ? "" : obstacle;
-    return new Device(
-        threads,
-        number,
-        nic,
-        new KernelDriver(threads, open, name, link),
-        note,
-        lease,
-        this::follow);
+    return new Opened(nic, new KernelDriver(threads, open, name, link), note, null);
+  }
+
+  /// The device writes only its own buffers, and can only read the interface's frames.
+  private Opened openVfio(Candidate nic, String name, PciFunction function) {
+    DmaMemory memory = DmaMemory.pinned(VirtioDriver.Setup.memoryBytes(PAIRS_MAX));
+    try {
+      var setup = new VirtioDriver.Setup(name, memory, PAIRS_MAX);
+      return new Opened(
+          nic, VirtioDriver.take(worker, setup, function, soon, this::announce), "", memory);
+    } catch (RuntimeException e) {
+      memory.close();
+      throw e;
+    }
   }
 
   /// On the worker: a device asks for announcements, as after a live migration.
@@ -244,17 +281,20 @@ public final class GuestFrontEnd {
 
   private void remove(Device device) {
     String name = device.name();
-    devices.remove(device);
-    if (devices.isEmpty()) {
+    Opened how = Objects.requireNonNull(opened.remove(device));
+    if (opened.isEmpty()) {
       transparent.ifPresent(TransparentPath::detach);
     }
-    device.leave(bond());
+    members.remove(device);
     followOffload();
     try {
       device.driver().close();
     } catch (LinuxException e) {
       // Expected of a device that is being unplugged.
       LOG.debug("{} does not go back to the kernel: {}", name, e.getMessage());
+    }
+    if (how.memory != null && how.driver instanceof VirtioDriver ours) {
+      threads.retire(how.memory.memory(), ours::memoryUnused, how.memory::close);
     }
     threads.events().publish(new NodeEvent.NicChanged(name, NodeEvent.NicChange.REMOVED));
   }
@@ -272,7 +312,7 @@ public final class GuestFrontEnd {
                 tap,
                 links,
                 scan.kernelNics(links),
-                devices.stream().flatMap(device -> device.claim().stream()).toList(),
+                members.devices().stream().flatMap(device -> claim(device).stream()).toList(),
                 failures.values()));
     Optional<Link> shown =
         transparent
@@ -282,17 +322,16 @@ public final class GuestFrontEnd {
                     links.stream().filter(link -> link.name().equals(tap.location())).findFirst());
     int mtu = shown.map(Link::mtu).orElse(guest.spec().mtu());
     long mac = shown.map(Link::mac).orElse(guest.spec().deviceMac(node));
-    tap.offload(
-        devices.stream().map(it -> it.driver().offloads()).reduce(Offloads.ALL, Offloads::and));
+    tap.offload(members.offloads());
     tap.joinSegments(shown.filter(Link::groEnabled).isPresent());
-    for (Device device : devices) {
+    for (Device device : members.devices()) {
       try {
         device.driver().follow(mtu, tap.frames());
       } catch (LinuxException | TransportException e) {
-        failures.put(device.origin().key(), "device " + device.name() + ": " + e.getMessage());
+        failures.put(device.key(), "device " + device.name() + ": " + e.getMessage());
       }
-      device.join(bond(), mac, devices);
     }
+    members.join(mac);
     followOffload();
     show(shown.map(Link::name).orElse(tap.location()), mac, mtu);
   }
@@ -314,7 +353,12 @@ public final class GuestFrontEnd {
 
   private void followOffload() {
     Map<String, Uplink> uplinks = new HashMap<>();
-    devices.forEach(device -> device.uplink().ifPresent(it -> uplinks.put(device.name(), it)));
+    for (Device device : members.devices()) {
+      if (device.driver() instanceof KernelDriver kernel) {
+        uplinks.put(
+            device.name(), Uplink.device(kernel.link(), kernel.socket(), hooks.point(device)));
+      }
+    }
     if (wiring.offload().devices(uplinks)) {
       wiring.followOffload();
     }
@@ -322,16 +366,15 @@ public final class GuestFrontEnd {
 
   private void show(String interfaceName, long mac, int mtu) {
     BondUnit bond = bond();
-    Map<String, State> states =
-        threads.call(bond.bond()::members).stream()
-            .collect(Collectors.toMap(MemberStatus::name, GuestFrontEnd::stateOf));
+    Map<Device, State> states = members.states();
     List<ClusterNics.Source> sources = new ArrayList<>();
     List<NodeView.Device> shown = new ArrayList<>();
     Set<String> others = new HashSet<>();
-    for (Device device : devices) {
-      State state = states.getOrDefault(device.name(), State.DOWN);
+    for (Device device : members.devices()) {
+      State state = states.getOrDefault(device, State.DOWN);
+      Opened how = Objects.requireNonNull(opened.get(device));
       NicList list = device.list();
-      if (device.claim().filter(claim -> claim.unpaired(Clock.SYSTEM.nanos())).isPresent()) {
+      if (claim(device).filter(claim -> claim.unpaired(Clock.SYSTEM.nanos())).isPresent()) {
         others.add(spec.bond() + " " + device.name());
       } else if (list != null) {
         sources.add(new ClusterNics.Source(list, state));
@@ -339,12 +382,12 @@ public final class GuestFrontEnd {
       shown.add(
           new NodeView.Device(
               device.name(),
-              device.origin().label(),
+              how.nic.label(),
               MacAddresses.text(device.driver().mac()),
-              Field.word(device.driver() instanceof VfioDriver ? Driver.VFIO : Driver.KERNEL),
+              Field.word(device.driver() instanceof VirtioDriver ? Driver.VFIO : Driver.KERNEL),
               Field.word(state),
               list == null ? "" : list.node(),
-              device.note()));
+              how.note));
     }
     ClusterNics next =
         ClusterNics.of(
@@ -353,7 +396,9 @@ public final class GuestFrontEnd {
                 .flatMap(TransparentPath::kernelList)
                 .map(list -> List.of(new ClusterNics.Source(list, State.ACTIVE)))
                 .orElse(sources));
-    next.changeFrom(nics, interfaceName).ifPresent(threads.events()::publish);
+    next.changeFrom(nics)
+        .map(it -> new NodeEvent.UplinkChanged(interfaceName, it.from(), it.to(), it.reason()))
+        .ifPresent(threads.events()::publish);
     nics = next;
     Optional<String> reason = transparent.map(TransparentPath::reason);
 
@@ -364,7 +409,7 @@ public final class GuestFrontEnd {
             MacAddresses.text(mac),
             mtu,
             shown,
-            next.all(),
+            viewOf(next),
             reason.map(why -> why.isEmpty() ? "front-end" : "kernel").orElse(""),
             reason.orElse(""));
     unpaired = others;
@@ -373,7 +418,8 @@ public final class GuestFrontEnd {
 
   private List<Condition> conditions(BondMode mode) {
     List<Condition> found = new ArrayList<>(FrontEndConditions.of(view, mode, failures));
-    if (mode == BondMode.BALANCE_ALB && devices.stream().anyMatch(Device::refusesAliases)) {
+    if (mode == BondMode.BALANCE_ALB
+        && members.devices().stream().anyMatch(Device::refusesAliases)) {
       found.add(FrontEndConditions.aliasesRefused(view));
     }
     if (transparent.filter(TransparentPath::devicesUnused).isPresent()) {
@@ -385,13 +431,14 @@ public final class GuestFrontEnd {
     return found;
   }
 
-  private static State stateOf(MemberStatus member) {
-    return switch (member.fitness()) {
-      case UP, HOLDING, LAST, DRAINING -> member.inUse() ? State.ACTIVE : State.STANDBY;
-      // The bond tries such a member when it has no better one.
-      case DOUBTFUL, DRAINING_DOUBTFUL, SILENT -> member.inUse() ? State.ACTIVE : State.DOWN;
-      case DEAD -> State.DOWN;
-    };
+  /// The NICs as the control protocol has them.
+  static List<NodeView.ClusterNic> viewOf(ClusterNics nics) {
+    return nics.all().stream()
+        .map(
+            it ->
+                new NodeView.ClusterNic(
+                    it.name(), Field.word(it.state()), it.speedMbps(), it.mtu(), it.reason()))
+        .toList();
   }
 
   /// Its devices and the cluster's NICs, as of the last [#follow].
@@ -419,7 +466,7 @@ public final class GuestFrontEnd {
       wiring.bonds().forEach(BondUnit::suspendPooling);
       transparent.ifPresent(TransparentPath::close);
       scan.awaitProbes();
-      List.copyOf(devices).reversed().forEach(this::remove);
+      members.devices().reversed().forEach(this::remove);
       open.close();
     }
   }

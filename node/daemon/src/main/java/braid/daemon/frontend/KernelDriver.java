@@ -4,6 +4,7 @@ import braid.daemon.host.Speeds;
 import braid.daemon.nic.queues.InterfaceQueues;
 import braid.daemon.runtime.NodeThreads;
 import braid.guest.Offloads;
+import braid.guest.member.DeviceDriver;
 import braid.kernel.LinuxException;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;

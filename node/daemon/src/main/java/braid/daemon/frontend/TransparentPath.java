@@ -5,6 +5,7 @@ import braid.daemon.guest.KernelAttachment;
 import braid.daemon.guest.claim.ClaimClientPort;
 import braid.daemon.guest.claim.PathLease;
 import braid.daemon.runtime.NodeThreads;
+import braid.guest.discovery.KernelInterfaces;
 import braid.kernel.LinuxException;
 import braid.kernel.filter.LeasedRedirect;
 import braid.kernel.filter.RedirectObstacles;
@@ -141,7 +142,7 @@ final class TransparentPath {
   }
 
   private void prepare(KernelAttachment tap, Link link) {
-    MemberInterface.disableIpv6(link, true);
+    KernelInterfaces.disableIpv6(link, true);
     if (link.index() != tapIndex) {
       tapIndex = link.index();
       tap.abandon();

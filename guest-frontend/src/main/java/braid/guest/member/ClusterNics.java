@@ -1,8 +1,5 @@
-package braid.daemon.frontend;
+package braid.guest.member;
 
-import braid.control.NodeEvent;
-import braid.control.NodeView.ClusterNic;
-import braid.daemon.config.Field;
 import braid.ssi.view.NicList;
 import braid.ssi.view.NicList.Cause;
 import braid.ssi.view.NicList.State;
@@ -14,8 +11,9 @@ import java.util.stream.Collectors;
 
 /// The cluster's NICs as a guest uses them: the lists of its devices, merged with what its own bond
 /// does with each device. Immutable.
-final class ClusterNics {
-  static final ClusterNics NONE = of(List.of());
+public final class ClusterNics {
+  /// Before any list has come.
+  public static final ClusterNics NONE = of(List.of());
 
   /// The largest speed that is believed: 10 Tbit/s. Sums of it fit an `int`.
   private static final int SPEED_MAX = 10_000_000;
@@ -25,9 +23,18 @@ final class ClusterNics {
   /// The list of one device.
   ///
   /// @param device the use of the device in the guest's own bond
-  record Source(NicList list, State device) {}
+  public record Source(NicList list, State device) {}
 
-  private record Row(String name, State state, String reason, int speedMbps, int mtu) {}
+  /// One NIC.
+  ///
+  /// @param reason why it is in its state; may be empty
+  public record Row(String name, State state, String reason, int speedMbps, int mtu) {}
+
+  /// Other NICs carry the traffic.
+  ///
+  /// @param from the names of the NICs that were active, joined by `+`, or `none`
+  /// @param to   the same for those that are active now
+  public record Change(String from, String to, String reason) {}
 
   private final Map<String, Row> rows;
 
@@ -36,7 +43,7 @@ final class ClusterNics {
   }
 
   /// Merges lists. A NIC that several devices lead to is shown once, in its best state.
-  static ClusterNics of(List<Source> sources) {
+  public static ClusterNics of(List<Source> sources) {
     Map<String, Row> rows = new TreeMap<>();
     for (Source source : sources) {
       for (NicList.Nic nic : source.list.nics()) {
@@ -81,19 +88,13 @@ final class ClusterNics {
   }
 
   /// All NICs, by name.
-  List<ClusterNic> all() {
-    return rows.values().stream()
-        .map(
-            row ->
-                new ClusterNic(row.name, Field.word(row.state), row.speedMbps, row.mtu, row.reason))
-        .toList();
+  public List<Row> all() {
+    return List.copyOf(rows.values());
   }
 
-  /// The event for the step from `before` to this, if other NICs carry the traffic now. The loss of
+  /// The step from `before` to this, if other NICs carry the traffic now. The loss of
   /// all lists is none: it says nothing about the traffic.
-  ///
-  /// @param interfaceName the front-end's interface
-  Optional<NodeEvent> changeFrom(ClusterNics before, String interfaceName) {
+  public Optional<Change> changeFrom(ClusterNics before) {
     if (rows.isEmpty() || active().equals(before.active())) {
       return Optional.empty();
     }
@@ -104,8 +105,7 @@ final class ClusterNics {
             .filter(text -> !text.isEmpty())
             .findFirst()
             .orElse(before.rows.isEmpty() ? "first list" : "preferred");
-    return Optional.of(
-        new NodeEvent.UplinkChanged(interfaceName, before.active(), active(), reason));
+    return Optional.of(new Change(before.active(), active(), reason));
   }
 
   private String whyLeft(String name) {

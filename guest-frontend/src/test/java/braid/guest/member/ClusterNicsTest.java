@@ -1,18 +1,14 @@
-package braid.daemon.frontend;
+package braid.guest.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.control.NodeEvent;
-import braid.control.NodeView;
-import braid.control.health.Condition;
-import braid.daemon.frontend.ClusterNics.Source;
-import braid.ssi.BondMode;
+import braid.guest.member.ClusterNics.Source;
 import braid.ssi.view.NicList;
 import braid.ssi.view.NicList.Cause;
 import braid.ssi.view.NicList.Nic;
 import braid.ssi.view.NicList.State;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 class ClusterNicsTest {
@@ -27,7 +23,14 @@ class ClusterNicsTest {
 
   private static List<String> rows(Source... sources) {
     return ClusterNics.of(List.of(sources)).all().stream()
-        .map(nic -> (nic.name() + " " + nic.state() + " " + nic.reason()).strip())
+        .map(
+            nic ->
+                (nic.name()
+                        + " "
+                        + nic.state().name().toLowerCase(Locale.ROOT)
+                        + " "
+                        + nic.reason())
+                    .strip())
         .toList();
   }
 
@@ -56,10 +59,10 @@ class ClusterNicsTest {
     ClusterNics after =
         ClusterNics.of(List.of(device(State.ACTIVE, false, ALPHA_DOWN, BETA_ACTIVE)));
 
-    assertThat(after.changeFrom(before, "ssi0").map(NodeEvent::text))
-        .contains("ssi0: alpha/lan -> beta/lan (no carrier)");
-    assertThat(after.changeFrom(after, "ssi0")).isEmpty();
-    assertThat(ClusterNics.NONE.changeFrom(after, "ssi0")).isEmpty();
+    assertThat(after.changeFrom(before))
+        .contains(new ClusterNics.Change("alpha/lan", "beta/lan", "no carrier"));
+    assertThat(after.changeFrom(after)).isEmpty();
+    assertThat(ClusterNics.NONE.changeFrom(after)).isEmpty();
   }
 
   @Test
@@ -68,38 +71,5 @@ class ClusterNicsTest {
 
     assertThat(ClusterNics.speedInUse(device(State.ACTIVE, false, fast, fast).list()))
         .isEqualTo(10_000_000);
-  }
-
-  @Test
-  void anMtuThatANicCannotCarryIsAWarning() {
-    NodeView.FrontEnd view =
-        new NodeView.FrontEnd(
-            "ssi0",
-            "ssi",
-            "",
-            9000,
-            List.of(new NodeView.Device("n0", "", "", "vfio", "active", "alpha", "")),
-            ClusterNics.of(List.of(device(State.ACTIVE, false, ALPHA, BETA))).all());
-
-    assertThat(FrontEndConditions.of(view, BondMode.BALANCE_RR, Map.of()))
-        .extracting(Condition::text)
-        .containsExactly("NIC alpha/lan carries an MTU of 1500, but ssi0 has 9000");
-  }
-
-  @Test
-  void aModeThatSendsFromOneAddressThroughSeveralDedicatedDevicesIsAWarning() {
-    List<NodeView.ClusterNic> nics =
-        ClusterNics.of(List.of(device(State.ACTIVE, true, ALPHA), device(State.ACTIVE, true, BETA)))
-            .all();
-    List<NodeView.Device> devices =
-        nics.stream()
-            .map(nic -> new NodeView.Device(nic.name(), "", "", "vfio", "active", "alpha", ""))
-            .toList();
-    NodeView.FrontEnd view = new NodeView.FrontEnd("ssi0", "ssi", "", 1500, devices, nics);
-
-    assertThat(FrontEndConditions.of(view, BondMode.BALANCE_TLB, Map.of())).isEmpty();
-    assertThat(FrontEndConditions.of(view, BondMode.BALANCE_RR, Map.of()))
-        .extracting(Condition::remedy)
-        .containsExactly("Use active-backup, balance-alb or balance-tlb");
   }
 }

@@ -1,11 +1,9 @@
-package braid.daemon.frontend;
+package braid.guest.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.daemon.config.FrontEndSpec;
 import braid.kernel.net.Link;
 import braid.port.SimClock;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -15,8 +13,6 @@ class DeviceScanTest {
   private static final int UP = 1;
   private static final Link LINK = new Link(2, "probed0", UP, 0x0200_0000_0001L, 1500, 0, "", true);
   private static final Candidate NIC = new Candidate("0000:01:00.0", LINK, true, "");
-  private static final FrontEndSpec SPEC =
-      new FrontEndSpec("ssi", FrontEndSpec.Driver.AUTO, List.of(), List.of());
 
   private final AtomicInteger probes = new AtomicInteger();
 
@@ -27,7 +23,7 @@ class DeviceScanTest {
     SimClock clock = new SimClock(0);
     DeviceScan scan =
         new DeviceScan(
-            SPEC,
+            DeviceScan.Selection.ALL,
             clock,
             () -> {},
             _ -> Optional.of(new NodeProbe.Result(probes.incrementAndGet() > missed, null)));

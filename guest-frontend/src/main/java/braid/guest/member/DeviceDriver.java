@@ -1,4 +1,4 @@
-package braid.daemon.frontend;
+package braid.guest.member;
 
 import braid.guest.Offloads;
 import braid.kernel.net.Link;
@@ -9,8 +9,8 @@ import java.util.List;
 /// What moves the frames of one [Device].
 ///
 /// **Thread**: the control thread. **Errors**: [braid.kernel.LinuxException].
-sealed interface DeviceDriver permits VfioDriver, KernelDriver {
-  /// The device as a port of the first worker.
+public interface DeviceDriver {
+  /// The device as a port of the bond's worker.
   Port port();
 
   /// The device's own address, 48 bits.

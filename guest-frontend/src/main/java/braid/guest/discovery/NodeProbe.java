@@ -1,4 +1,4 @@
-package braid.daemon.frontend;
+package braid.guest.discovery;
 
 import braid.kernel.net.FrameSocket;
 import braid.kernel.net.Link;

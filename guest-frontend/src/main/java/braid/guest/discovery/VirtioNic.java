@@ -1,8 +1,7 @@
-package braid.daemon.frontend;
+package braid.guest.discovery;
 
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
-import braid.kernel.vfio.PciFunction;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,12 +81,5 @@ public record VirtioNic(String address, String interfaceName, long mac, String v
       }
     }
     return count;
-  }
-
-  /// Its PCI function.
-  ///
-  /// @throws braid.kernel.LinuxException when it has none, or is gone
-  PciFunction function() {
-    return PciFunction.at(PciFunction.SYSFS_PCI, address);
   }
 }

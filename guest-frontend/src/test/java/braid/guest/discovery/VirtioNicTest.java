@@ -1,4 +1,4 @@
-package braid.daemon.frontend;
+package braid.guest.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

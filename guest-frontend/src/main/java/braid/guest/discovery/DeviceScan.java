@@ -1,7 +1,6 @@
-package braid.daemon.frontend;
+package braid.guest.discovery;
 
-import braid.daemon.config.FrontEndSpec;
-import braid.daemon.config.MacAddresses;
+import braid.guest.member.MemberAddresses;
 import braid.kernel.LinuxException;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
@@ -36,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /// After three probes without an answer, a NIC is probed again only when its carrier comes back.
 ///
 /// **Thread**: the control thread. Each probe has a thread of its own.
-final class DeviceScan {
+public final class DeviceScan {
   private static final Logger LOG = LoggerFactory.getLogger("braid.guest");
 
   /// How long udev and the network manager get to rename and raise a new interface.
@@ -46,10 +45,20 @@ final class DeviceScan {
   /// be taken.
   private static final long RETRY_NANOS = 10_000_000_000L;
 
+  /// Which NICs are wanted. A NIC is named by its interface, its PCI address or its MAC address.
+  ///
+  /// @param devices     are taken even if no node answers on them
+  /// @param ignore      are never touched
+  /// @param transparent only the devices that were added for a transparent front-end are taken
+  public record Selection(List<String> devices, List<String> ignore, boolean transparent) {
+    /// Every virtio NIC on which a node answers.
+    public static final Selection ALL = new Selection(List.of(), List.of(), false);
+  }
+
   /// A NIC that is to be taken.
   ///
   /// @param list what its node has said; null when it was not asked, or sends none
-  record Found(Candidate nic, @Nullable NicList list) {}
+  public record Found(Candidate nic, @Nullable NicList list) {}
 
   /// What is known of a NIC that is no member.
   private static final class Progress {
@@ -60,7 +69,7 @@ final class DeviceScan {
     @Nullable CompletableFuture<Optional<NodeProbe.Result>> probe;
   }
 
-  private final FrontEndSpec spec;
+  private final Selection spec;
   private final Clock clock;
   private final Runnable probed;
   private final Function<Link, Optional<NodeProbe.Result>> prober;
@@ -70,13 +79,13 @@ final class DeviceScan {
   private final Map<Integer, Optional<VirtioNic>> virtio = new HashMap<>();
 
   /// @param probed runs on a probe's thread when it has ended
-  DeviceScan(FrontEndSpec spec, Clock clock, Runnable probed) {
+  public DeviceScan(Selection spec, Clock clock, Runnable probed) {
     this(spec, clock, probed, DeviceScan::probe);
   }
 
   /// @param prober does what [#probe] does
   DeviceScan(
-      FrontEndSpec spec,
+      Selection spec,
       Clock clock,
       Runnable probed,
       Function<Link, Optional<NodeProbe.Result>> prober) {
@@ -87,7 +96,7 @@ final class DeviceScan {
   }
 
   /// The NICs to take when the front-end starts. It waits for their probes, two seconds at most.
-  List<Found> first(List<Link> links) {
+  public List<Found> first(List<Link> links) {
     List<Candidate> all = new ArrayList<>(candidates(links, Set.of()));
     for (PciFunction function : PciFunction.lent(PciFunction.SYSFS_PCI)) {
       if (function.interfaces().isEmpty()
@@ -109,7 +118,7 @@ final class DeviceScan {
   }
 
   /// Waits until no probe runs, so that none leaves an interface changed.
-  void awaitProbes() {
+  public void awaitProbes() {
     for (Progress progress : known.values()) {
       if (progress.probe != null) {
         Optional<NodeProbe.Result> _ = progress.probe.join();
@@ -120,26 +129,26 @@ final class DeviceScan {
   /// The NICs to take now. It does not wait.
   ///
   /// @param members the keys of those that were taken
-  List<Found> next(List<Link> links, Set<String> members) {
+  public List<Found> next(List<Link> links, Set<String> members) {
     List<Candidate> all = candidates(links, members);
     known.keySet().retainAll(all.stream().map(Candidate::key).collect(Collectors.toSet()));
     return all.stream().flatMap(nic -> advance(nic).stream()).toList();
   }
 
   /// Notes that a NIC could not be taken, or was given back. It is tried again after a pause.
-  void postpone(Candidate nic) {
+  public void postpone(Candidate nic) {
     Progress progress = known.computeIfAbsent(nic.key(), _ -> new Progress());
     progress.settled = true;
     progress.notBefore = clock.nanos() + RETRY_NANOS;
   }
 
   /// Notes that a NIC is not to join, until its carrier comes back.
-  void refuse(Candidate nic) {
+  public void refuse(Candidate nic) {
     known.computeIfAbsent(nic.key(), _ -> new Progress()).refused = true;
   }
 
   /// Whether the NIC of this key was there at the last scan, and is no member.
-  boolean sees(String key) {
+  public boolean sees(String key) {
     return known.containsKey(key);
   }
 
@@ -150,7 +159,7 @@ final class DeviceScan {
       Candidate nic = candidate(link);
       if ((nic.virtio() || nic.in(spec.devices()))
           && link.master() == 0
-          && MacAddresses.isAddedDevice(link.mac()) == spec.transparent()
+          && MemberAddresses.isAddedDevice(link.mac()) == spec.transparent()
           && !nic.in(spec.ignore())
           && !members.contains(nic.key())) {
         all.add(nic);
@@ -160,14 +169,14 @@ final class DeviceScan {
   }
 
   /// The interfaces that a transparent front-end may serve.
-  List<Link> kernelNics(List<Link> links) {
+  public List<Link> kernelNics(List<Link> links) {
     return links.stream()
         .filter(
             link -> {
               Candidate nic = candidate(link);
               return (nic.virtio() || nic.in(spec.devices()))
                   && !nic.in(spec.ignore())
-                  && !MacAddresses.isAddedDevice(link.mac());
+                  && !MemberAddresses.isAddedDevice(link.mac());
             })
         .toList();
   }
@@ -240,10 +249,10 @@ final class DeviceScan {
   /// @return empty when there is no verdict, because it had no carrier or has gone
   private static Optional<NodeProbe.Result> probe(Link link) {
     try (Netlink netlink = new Netlink()) {
-      boolean ipv6Disabled = MemberInterface.ipv6Disabled(link.name());
+      boolean ipv6Disabled = KernelInterfaces.ipv6Disabled(link.name());
       try {
         if (!link.up()) {
-          MemberInterface.disableIpv6(link, true);
+          KernelInterfaces.disableIpv6(link, true);
           netlink.setUp(link.index(), true);
         }
         NodeProbe.Result result = NodeProbe.ask(link);
@@ -255,7 +264,7 @@ final class DeviceScan {
           if (netlink.addresses().stream().noneMatch(address -> address.link() == link.index())) {
             netlink.setUp(link.index(), false);
           }
-          MemberInterface.disableIpv6(link, ipv6Disabled);
+          KernelInterfaces.disableIpv6(link, ipv6Disabled);
         }
       }
     } catch (LinuxException e) {

@@ -1,0 +1,209 @@
+package braid.guest.member;
+
+import braid.guest.DmaMemory;
+import braid.guest.Lent;
+import braid.guest.Offloads;
+import braid.guest.TransportException;
+import braid.guest.VfioNics;
+import braid.guest.VhostUserTransport;
+import braid.guest.VirtioNetPort;
+import braid.guest.VirtioPciTransport;
+import braid.guest.VirtioTransport;
+import braid.kernel.net.Link;
+import braid.kernel.uring.IoUring;
+import braid.kernel.vfio.PciFunction;
+import braid.port.Port;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// A device that our own virtio driver has, through VFIO or a vhost-user socket.
+///
+/// Each PCI function has an I/O address space of its own, so that it can come and go alone. It can
+/// access the memory that it was opened with, and read the frames that [#follow] names.
+public final class VirtioDriver implements DeviceDriver {
+  /// What a device is opened with.
+  ///
+  /// @param name     of its port
+  /// @param memory   with [#memoryBytes] left; the caller frees it once [#memoryUnused]
+  /// @param pairsMax the most queue pairs to use, each of which takes 1.25 MiB; 0 for one pair and
+  ///     no control queue
+  public record Setup(String name, DmaMemory memory, int pairsMax) {
+    /// The memory that a device with this `pairsMax` needs.
+    public static long memoryBytes(int pairsMax) {
+      return VirtioNetPort.memoryBytes(VirtioNetPort.Options.DEFAULT, Math.max(1, pairsMax));
+    }
+  }
+
+  private final DeviceWorker worker;
+  private final VirtioTransport transport;
+  private final VirtioNetPort port;
+
+  /// Null for a socket.
+  private final @Nullable VfioNics owner;
+
+  /// The keys keep the memory mapped while the device may read it.
+  private final Map<MemorySegment, Lent> lent = new HashMap<>();
+
+  /// The kernel waits for the device, because it is being unplugged.
+  private volatile boolean requested;
+
+  /// Of the kernel's request for the device; the worker's.
+  private IoUring.@Nullable Watch request;
+
+  /// The worker's.
+  private boolean stopped;
+
+  private VirtioDriver(
+      DeviceWorker worker, Setup setup, VirtioTransport transport, @Nullable VfioNics owner) {
+    this.worker = worker;
+    this.transport = transport;
+    this.owner = owner;
+    var options = VirtioNetPort.Options.DEFAULT;
+    var clock = worker.worker().clock();
+    this.port =
+        setup.pairsMax == 0
+            ? new VirtioNetPort(setup.name, transport, setup.memory, clock, options)
+            : new VirtioNetPort(
+                setup.name, transport, setup.memory, clock, options, setup.pairsMax);
+  }
+
+  /// Takes a function from its driver and starts it. After a failure that driver has it again.
+  ///
+  /// @param unplugged runs on the worker when the kernel asks for the device
+  /// @param announce  runs on the worker when the device asks for announcements
+  /// @throws TransportException when the device lacks what the driver needs
+  /// @throws braid.kernel.LinuxException when the kernel refuses
+  public static VirtioDriver take(
+      DeviceWorker worker,
+      Setup setup,
+      PciFunction function,
+      Runnable unplugged,
+      Runnable announce) {
+    VfioNics owner = VfioNics.open(List.of(function), setup.memory);
+    try {
+      var transport = new VirtioPciTransport(owner.devices().getFirst(), setup.memory);
+      return new VirtioDriver(worker, setup, transport, owner).start(unplugged, announce);
+    } catch (RuntimeException e) {
+      owner.close();
+      throw e;
+    }
+  }
+
+  /// Connects to a back-end and starts its device. One without an address gets a random one.
+  ///
+  /// @param timeout  for the first connection
+  /// @param announce runs on the worker when the device asks for announcements
+  /// @throws TransportException when nobody serves the socket, or the device lacks what is needed
+  public static VirtioDriver connect(
+      DeviceWorker worker, Setup setup, Path socket, Duration timeout, Runnable announce) {
+    long mac = MemberAddresses.of(UUID.randomUUID().toString());
+    var transport =
+        VhostUserTransport.connect(socket, setup.memory, mac, worker.worker()::submit, timeout);
+    return new VirtioDriver(worker, setup, transport, null).start(() -> {}, announce);
+  }
+
+  private VirtioDriver start(Runnable unplugged, Runnable announce) {
+    try {
+      port.open();
+      port.onAnnounce(announce);
+      worker.worker().run(() -> watch(unplugged));
+      return this;
+    } catch (RuntimeException e) {
+      worker.run(this::stop);
+      throw e;
+    }
+  }
+
+  private void watch(Runnable unplugged) {
+    port.watch(worker.ring());
+    if (owner != null) {
+      request =
+          owner.watchRequest(
+              0,
+              worker.ring(),
+              () -> {
+                requested = true;
+                unplugged.run();
+              });
+    }
+  }
+
+  private void stop() {
+    if (request != null) {
+      request.close();
+    }
+    port.close();
+    stopped = true;
+  }
+
+  @Override
+  public Port port() {
+    return port;
+  }
+
+  @Override
+  public long mac() {
+    return port.config().mac();
+  }
+
+  /// The device's MTU in bytes; 0 if it states none.
+  public int mtu() {
+    return port.config().mtu();
+  }
+
+  @Override
+  public Offloads offloads() {
+    return port.offloads();
+  }
+
+  @Override
+  public boolean present(List<Link> links) {
+    return !requested;
+  }
+
+  @Override
+  public void follow(int mtu, List<MemorySegment> frames) {
+    if (owner == null || (lent.size() == frames.size() && lent.keySet().containsAll(frames))) {
+      return;
+    }
+    List<Lent> current =
+        frames.stream().map(memory -> lent.computeIfAbsent(memory, owner::lend)).toList();
+    worker.run(() -> port.lend(current));
+    for (Map.Entry<MemorySegment, Lent> old : Map.copyOf(lent).entrySet()) {
+      if (!frames.contains(old.getKey()) && !worker.call(() -> port.reads(old.getValue()))) {
+        owner.takeBack(old.getValue());
+        lent.remove(old.getKey());
+      }
+    }
+  }
+
+  /// Whether it is closed, and no received frame lies in its memory any more; on the worker.
+  public boolean memoryUnused() {
+    return stopped && port.heldBuffers() == 0;
+  }
+
+  @Override
+  public void close() {
+    if (owner == null) {
+      try {
+        // A back-end that hangs keeps this thread waiting for its answer, and not the worker.
+        transport.reset();
+      } catch (TransportException _) {
+        // The connection has ended with that.
+      }
+    }
+    try {
+      worker.run(this::stop);
+    } finally {
+      if (owner != null) {
+        owner.close();
+      }
+    }
+  }
+}

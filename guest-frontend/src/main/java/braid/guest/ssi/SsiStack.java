@@ -1,0 +1,530 @@
+package braid.guest.ssi;
+
+import braid.guest.Offloads;
+import braid.guest.TransportException;
+import braid.guest.discovery.DeviceScan;
+import braid.guest.member.ClusterNics;
+import braid.guest.member.Device;
+import braid.guest.member.DeviceWorker;
+import braid.guest.member.DiscardingPump;
+import braid.guest.member.Members;
+import braid.guest.member.SharedArea;
+import braid.kernel.uring.IoUring;
+import braid.kernel.vfio.PciFunction;
+import braid.port.FramePool;
+import braid.port.Port;
+import braid.port.Threads;
+import braid.port.Worker;
+import braid.ssi.BondMode;
+import braid.ssi.view.NicList;
+import braid.ssi.wire.Macs;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A guest's virtio-net devices as one [Port], and the cluster's NICs behind them.
+///
+/// ```java
+/// try (SsiStack ssi = SsiStack.builder().sockets(paths).open(worker)) {
+///   ssi.onChange(System.out::println);  // [alpha/lan active, beta/lan standby]
+///   worker.run(() -> worker.add(new MyPump(ssi.port(), ssi.pool())));
+///   ...
+/// }
+/// ```
+/// The port is a bond. It fails over when a device loses its link or its socket, and when a node
+/// that has answered its continuity check falls silent. It does so inside [Port#receive], so a pump
+/// must call that in every turn, with a `max` of 0 if it has no room.
+///
+/// **Memory.** All devices share one area with [#pool]. So no frame of that pool is copied, nor one
+/// that the port has received and is given back to send.
+///
+/// **Threads.** Only the worker may use the port and the pool. The methods that change the stack
+/// wait for the worker, so they refuse to run on it. Those that only return a value run anywhere.
+///
+/// **Errors.** Wrong arguments throw [IllegalArgumentException], and a wrong thread or a closed
+/// stack [IllegalStateException]. A device that cannot be opened throws [TransportException] or
+/// [braid.kernel.LinuxException]. Each message has the remedy. One that fails later is only down.
+public final class SsiStack implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("braid.guest");
+
+  /// No event tells of a plugged NIC, or of a member that a pooling bond begins to use.
+  private static final long POLL_MILLIS = 250;
+
+  /// How long opening waits for the members' first checks.
+  private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(1);
+
+  private record Status(List<ClusterNic> nics, List<SsiDevice> devices) {}
+
+  private final DeviceWorker worker;
+  private final boolean sockets;
+  private final Semaphore changes = new Semaphore(0);
+  private final StackBond bond;
+  private final Members members;
+  private final SharedArea area;
+  private final StackDevices devices;
+  private final FramePool pool;
+  private final Port port;
+
+  /// Null if the program names its devices.
+  private final @Nullable PciScan scan;
+
+  private volatile Status status = new Status(List.of(), List.of());
+  private volatile Offloads offloads = Offloads.ALL;
+  private volatile @Nullable Consumer<List<ClusterNic>> listener;
+  private volatile boolean closed;
+
+  private SsiStack(Builder settings, DeviceWorker worker) {
+    this.worker = worker;
+    this.sockets = !settings.sockets.isEmpty();
+    this.bond = new StackBond(worker, settings.mode, changes::release);
+    this.members = new Members(worker, Members.Backend.UNKNOWN, bond);
+    this.scan = settings.allPci ? new PciScan(changes::release) : null;
+    int found = settings.allPci ? PciFunction.virtioNet().size() : settings.locations.size();
+    int slots = Math.min(found + settings.spareDevices, Members.DEVICES_MAX);
+    long poolBytes = FramePool.bytesFor(settings.frames, settings.frameBytes);
+    this.area = new SharedArea(worker, sockets, poolBytes, slots, 1);
+    this.devices = new StackDevices(worker, bond, members, area, settings.connectTimeout);
+    this.pool = new FramePool(area.frames(), settings.frameBytes, 0);
+    this.port = new WorkerOnlyPort(bond.bond(), worker.worker());
+  }
+
+  /// Settings without a device yet.
+  public static Builder builder() {
+    return new Builder();
+  }
+
+  /// The settings of a stack. Its devices are either sockets or PCI functions, 64 at most. One
+  /// thread at a time may use it.
+  public static final class Builder {
+    private static final int FRAME_BYTES_MIN = 128;
+    private static final long POOL_BYTES_MAX = 512L << 20;
+
+    private final List<Path> sockets = new ArrayList<>();
+    private final List<String> locations = new ArrayList<>();
+    private boolean allPci;
+    private BondMode mode = BondMode.ACTIVE_BACKUP;
+    private long mac;
+    private int frames = 1024;
+    private int frameBytes = 2048;
+    private int spareDevices = 4;
+    private Duration connectTimeout = Duration.ofSeconds(10);
+
+    private Builder() {}
+
+    /// Adds the devices behind vhost-user sockets, at which their back-ends listen.
+    public Builder sockets(Collection<Path> paths) {
+      for (Path path : paths) {
+        name(StackDevices.location(path));
+        sockets.add(path);
+      }
+      return this;
+    }
+
+    /// Adds virtio NICs of this machine by their PCI addresses, such as `0000:01:00.0`. They are
+    /// taken from the kernel, which needs root, the module vfio-pci, and an IOMMU group for each.
+    public Builder pciFunctions(Collection<String> addresses) {
+      addresses.forEach(address -> name(StackDevices.location(address)));
+      return this;
+    }
+
+    private void name(String location) {
+      if (locations.contains(location)) {
+        throw StackDevices.twice(location);
+      }
+      locations.add(location);
+    }
+
+    /// Takes each virtio NIC of this machine on which a node answers, also one that is plugged in
+    /// later. It needs what [#pciFunctions] does, and leaves other NICs alone.
+    public Builder allPciDevices() {
+      allPci = true;
+      return this;
+    }
+
+    /// Sets the mode, as [SsiStack#mode] does; the default is active-backup.
+    public Builder mode(BondMode chosen) {
+      mode = checked(chosen);
+      return this;
+    }
+
+    /// Sets [SsiStack#mac], as the low 48 bits; the default is the first device's address.
+    public Builder mac(long address) {
+      Macs.check(address);
+      mac = address;
+      return this;
+    }
+
+    /// Sets the size of [SsiStack#pool], which has 512 MiB at most.
+    ///
+    /// @param count of frames; the default is 1,024
+    /// @param bytes of each with its 12-byte virtio header, 128 at least; the default is 2,048
+    public Builder frames(int count, int bytes) {
+      if (count < 1 || bytes < FRAME_BYTES_MIN || (long) count * (bytes + 128L) > POOL_BYTES_MAX) {
+        throw new IllegalArgumentException(
+            "there can be no pool of %d frames of %d bytes. Give at least 1 frame of 128 bytes, and 512 MiB at most"
+                .formatted(count, bytes));
+      }
+      frames = count;
+      frameBytes = bytes;
+      return this;
+    }
+
+    /// Sets for how many further devices memory is reserved, 0 to 64; the default is 4.
+    public Builder spareDevices(int count) {
+      if (count < 0 || count > Members.DEVICES_MAX) {
+        throw new IllegalArgumentException("spareDevices is 0 to 64, not " + count);
+      }
+      spareDevices = count;
+      return this;
+    }
+
+    /// Sets how long to wait for a socket's back-end, an hour at most; the default is 10 s.
+    public Builder connectTimeout(Duration timeout) {
+      if (!timeout.isPositive() || timeout.toHours() > 0) {
+        throw new IllegalArgumentException(
+            "connectTimeout is above 0 and below 1 h, not " + timeout);
+      }
+      connectTimeout = timeout;
+      return this;
+    }
+
+    /// Opens the devices, and waits 1.5 s at most for their lists and checks. After a failure
+    /// every NIC is with its former driver again.
+    ///
+    /// @param worker is started, sleeps in an [IoUring] or its fallback, and stays the caller's
+    public SsiStack open(Worker worker) {
+      checkDevices();
+      if (!(worker.waiter() instanceof IoUring ring)) {
+        throw new IllegalArgumentException(
+            "the devices cannot wake this worker. Make it with IoUring.withFallback as its waiter");
+      }
+      checkWorker(worker);
+      SsiStack stack = new SsiStack(this, new DeviceWorker(worker, ring));
+      try {
+        stack.start(this);
+        return stack;
+      } catch (RuntimeException e) {
+        stack.close();
+        throw e;
+      }
+    }
+
+    private void checkDevices() {
+      if (locations.isEmpty() && !allPci) {
+        throw new IllegalArgumentException(
+            "the stack has no device. Call sockets, pciFunctions or allPciDevices");
+      }
+      if (allPci ? !locations.isEmpty() : !sockets.isEmpty() && sockets.size() < locations.size()) {
+        throw new IllegalArgumentException(
+            "the stack has devices of two kinds. Call only one of sockets, pciFunctions and allPciDevices");
+      }
+      if (locations.size() > Members.DEVICES_MAX) {
+        throw new IllegalArgumentException(
+            "a stack has 64 devices at most, not " + locations.size());
+      }
+    }
+  }
+
+  private static BondMode checked(BondMode mode) {
+    return switch (mode) {
+      case ACTIVE_BACKUP, BALANCE_ALB, BALANCE_TLB -> mode;
+      case BALANCE_RR, BALANCE_XOR, BROADCAST, LACP, FLOWLET ->
+          throw new IllegalArgumentException(
+              mode
+                  + " would send from one address through several NICs. Use active-backup, balance-alb or balance-tlb");
+    };
+  }
+
+  private static void checkWorker(Worker worker) {
+    checkNotOn(worker);
+    if (!worker.started() || worker.ended()) {
+      throw new IllegalStateException(
+          "the stack's worker does not run. Start it first, and close it after the stack",
+          worker.failure());
+    }
+  }
+
+  private static void checkNotOn(Worker worker) {
+    if (worker.owns()) {
+      throw new IllegalStateException(
+          "this call waits for the stack's worker, so it cannot run on it. Make it on another thread");
+    }
+  }
+
+  private synchronized void start(Builder settings) {
+    if (scan != null) {
+      takeFirst(scan);
+    } else if (sockets) {
+      settings.sockets.forEach(devices::connect);
+    } else {
+      settings.locations.forEach(devices::take);
+    }
+    bond.mac(settings.mac != 0 ? settings.mac : members.devices().getFirst().mac());
+    members.awaitLists(members.devices());
+    members.join(mac());
+    DiscardingPump.runUntil(worker, List.of(port), bond::checked, CHECK_TIMEOUT);
+    follow();
+    Threads.restarting("braid-ssi", this::monitor).start();
+  }
+
+  private void takeFirst(PciScan from) {
+    List<DeviceScan.Found> all = from.first();
+    List<Integer> vlans =
+        all.stream()
+            .map(DeviceScan.Found::list)
+            .filter(Objects::nonNull)
+            .map(NicList::vlan)
+            .toList();
+    List<String> obstacles = new ArrayList<>();
+    for (DeviceScan.Found found : all) {
+      NicList list = found.list();
+      devices
+          .take(from, found, list != null && list.vlan() != vlans.getFirst())
+          .ifPresent(obstacles::add);
+    }
+    if (members.devices().isEmpty()) {
+      throw new TransportException(
+          obstacles.isEmpty()
+              ? "no node answers on a virtio NIC of this machine. Check 'braid status' on the host, or name the NICs with pciFunctions"
+              : obstacles.getFirst());
+    }
+  }
+
+  /// The stack's own thread. It calls the listener without the lock, so that may change the stack.
+  private void monitor() {
+    Status reported = null;
+    Consumer<List<ClusterNic>> told = null;
+    while (awaitChange()) {
+      Status now = status;
+      Consumer<List<ClusterNic>> current = listener;
+      if (current != null && !(current.equals(told) && now.equals(reported))) {
+        told = current;
+        reported = now;
+        try {
+          current.accept(now.nics);
+        } catch (RuntimeException e) {
+          LOG.error("the listener of the stack has failed", e);
+        }
+      }
+    }
+  }
+
+  /// Follows the next change, and returns false when the stack is closed.
+  private boolean awaitChange() {
+    try {
+      boolean _ = changes.tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException _) {
+      // Only a listener can have interrupted this thread, which ends with the stack.
+    }
+    int _ = changes.drainPermits();
+    synchronized (this) {
+      if (!closed) {
+        followPlugs();
+        follow();
+      }
+      return !closed;
+    }
+  }
+
+  private void followPlugs() {
+    for (Device device : members.devices()) {
+      if (!device.driver().present(List.of())) {
+        devices.close(device);
+        if (scan != null) {
+          scan.unplugged(device.key());
+        }
+      }
+    }
+    if (scan != null) {
+      for (DeviceScan.Found found : scan.next()) {
+        Optional<String> _ = devices.take(scan, found, members.onOtherVlan(found.list()));
+      }
+    }
+  }
+
+  /// Makes the bond and the status agree with the devices and their lists.
+  private void follow() {
+    members.join(mac());
+    Map<Device, NicList.State> states = members.states();
+    List<ClusterNics.Source> sources = new ArrayList<>();
+    List<SsiDevice> shown = new ArrayList<>();
+    for (Device device : members.devices()) {
+      NicList.State state = states.getOrDefault(device, NicList.State.DOWN);
+      NicList list = device.list();
+      if (list != null) {
+        sources.add(new ClusterNics.Source(list, state));
+      }
+      String node = list == null ? "" : list.node();
+      shown.add(new SsiDevice(device.name(), device.key(), NicState.of(state), node));
+    }
+    List<ClusterNic> nics =
+        ClusterNics.of(sources).all().stream()
+            .map(
+                it ->
+                    new ClusterNic(
+                        it.name(), NicState.of(it.state()), it.reason(), it.speedMbps(), it.mtu()))
+            .toList();
+    offloads = members.offloads();
+    status = new Status(nics, List.copyOf(shown));
+  }
+
+  /// The one port of all devices. Its link is up while a device can be used; without one, and
+  /// after [#close], it drops what is sent. Received frames may use the offloads of virtio-net.
+  public Port port() {
+    return port;
+  }
+
+  /// Frames that the devices read in place. After [#close] it is empty.
+  public FramePool pool() {
+    return pool;
+  }
+
+  /// The source address for the program's frames, as the low 48 bits. The stack announces this one
+  /// after a failover, and pools only its traffic.
+  public long mac() {
+    return bond.first();
+  }
+
+  /// The work that frames may leave to the devices, because all of them can do it.
+  public Offloads offloads() {
+    return offloads;
+  }
+
+  /// The cluster's NICs by name. It is empty unless a node sends a list, which needs `view: on` in
+  /// the settings of its guest.
+  public List<ClusterNic> nics() {
+    return status.nics;
+  }
+
+  /// The devices, the oldest first.
+  public List<SsiDevice> devices() {
+    return status.devices;
+  }
+
+  /// Sets who gets [#nics] now, and after each change of them or of [#devices]. It replaces the
+  /// former listener. Changes that follow each other quickly may come as one.
+  ///
+  /// @param next runs on the stack's own thread, and may change the stack. While it blocks, the
+  ///     port still fails over, but the lists are not updated
+  public void onChange(Consumer<List<ClusterNic>> next) {
+    listener = next;
+    changes.release();
+  }
+
+  /// Adds the device behind a socket to a stack of sockets. After a failure nothing has changed.
+  public void addSocket(Path socket) {
+    change(
+        () -> {
+          checkKind(true);
+          members.awaitLists(List.of(devices.connect(socket)));
+        });
+  }
+
+  /// Adds a virtio NIC to a stack of PCI functions. After a failure nothing has changed.
+  public void addPciFunction(String address) {
+    change(
+        () -> {
+          checkKind(false);
+          Device device = devices.take(address);
+          if (scan != null) {
+            scan.taken(device.key());
+          }
+          members.awaitLists(List.of(device));
+        });
+  }
+
+  private void checkKind(boolean socket) {
+    if (socket != sockets) {
+      throw new IllegalArgumentException(
+          "a stack has either sockets or PCI functions. Open another one for this device");
+    }
+  }
+
+  /// Removes a device, also the last one. Frames that it has not completed go through the others,
+  /// and a PCI function returns to its former driver.
+  ///
+  /// @param location as [SsiDevice#location] has it, or as it was given
+  public void remove(String location) {
+    change(
+        () -> {
+          String key =
+              sockets ? StackDevices.location(Path.of(location)) : StackDevices.location(location);
+          devices.close(
+              devices
+                  .find(location)
+                  .or(() -> devices.find(key))
+                  .orElseThrow(
+                      () ->
+                          new IllegalArgumentException(
+                              "the stack has no device "
+                                  + location
+                                  + ". It has "
+                                  + devices().stream().map(SsiDevice::location).toList())));
+        });
+  }
+
+  /// Changes the mode: active-backup uses one device, balance-tlb sends through all, and
+  /// balance-alb [pools][BondMode#BALANCE_ALB] in both directions. Other modes are refused.
+  public void mode(BondMode mode) {
+    change(() -> bond.mode(checked(mode)));
+  }
+
+  private void change(Runnable action) {
+    checkWorker(worker.worker());
+    synchronized (this) {
+      if (closed) {
+        throw new IllegalStateException("the stack is closed. Open a new one");
+      }
+      action.run();
+      follow();
+    }
+    changes.release();
+  }
+
+  /// Closes the devices, and returns each NIC to its former driver, also if the worker has ended.
+  /// The memory is freed unless the program still holds frames. A second call does nothing.
+  @Override
+  public void close() {
+    checkNotOn(worker.worker());
+    synchronized (this) {
+      if (closed) {
+        return;
+      }
+      closed = true;
+      changes.release();
+      if (scan != null) {
+        scan.close();
+      }
+      worker.run(bond.bond()::close);
+      members.devices().reversed().forEach(devices::close);
+      if (worker.call(this::emptyPool) && area.unused()) {
+        area.close();
+      } else {
+        LOG.warn("the program still holds frames of the stack, so its memory stays mapped");
+      }
+    }
+  }
+
+  /// Takes all free frames for good, because a pump that outlives the stack would otherwise write
+  /// to unmapped memory.
+  ///
+  /// @return whether the program holds none
+  private boolean emptyPool() {
+    boolean balanced = pool.balanced();
+    while (pool.available() > 0) {
+      var _ = pool.take();
+    }
+    return balanced;
+  }
+}

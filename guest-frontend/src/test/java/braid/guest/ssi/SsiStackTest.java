@@ -1,0 +1,291 @@
+package braid.guest.ssi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import braid.guest.TransportException;
+import braid.kernel.uring.IoUring;
+import braid.port.Clock;
+import braid.port.Ethernet;
+import braid.port.Frame;
+import braid.port.ParkWaiter;
+import braid.port.Pump;
+import braid.port.Worker;
+import braid.ssi.BondMode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A program's stack over real sockets. It needs neither root nor io_uring.
+class SsiStackTest {
+  private static final long MAC = 0x0200_0000_0001L;
+
+  @TempDir Path folder;
+  private final Worker worker =
+      new Worker("program", Clock.SYSTEM, IoUring.withFallback(64), 0).start();
+  private final List<EchoBackend> backends = new ArrayList<>();
+  private final AtomicInteger answers = new AtomicInteger();
+  private SsiStack stack;
+
+  @AfterEach
+  void close() {
+    if (stack != null) {
+      stack.close();
+    }
+    worker.close();
+    backends.forEach(EchoBackend::close);
+    assertThat(worker.failure()).isNull();
+  }
+
+  private EchoBackend backend(String name, boolean node, byte[] list) {
+    backends.add(new EchoBackend(folder.resolve(name), MAC + backends.size(), node, list));
+    return backends.getLast();
+  }
+
+  private EchoBackend nodeFor(String host) {
+    return backend(host, true, EchoBackend.dedicatedTo(host + "/lan"));
+  }
+
+  private static SsiStack.Builder over(EchoBackend... all) {
+    return SsiStack.builder().sockets(Stream.of(all).map(each -> each.socket).toList());
+  }
+
+  private void open(SsiStack.Builder settings) {
+    stack = settings.open(worker);
+    worker.run(() -> worker.add(new Receiver()));
+  }
+
+  private final class Receiver implements Pump {
+    private final Frame[] batch = new Frame[32];
+
+    @Override
+    public int pump() {
+      int count = stack.port().receive(batch, batch.length);
+      Frame.release(batch, 0, count);
+      answers.addAndGet(count);
+      stack.port().flush();
+      return count;
+    }
+
+    @Override
+    public boolean arm() {
+      return stack.port().arm();
+    }
+
+    @Override
+    public long deadline() {
+      return stack.port().deadline();
+    }
+  }
+
+  private void send() {
+    worker.run(
+        () -> {
+          Frame frame = stack.pool().take();
+          if (frame != null) {
+            Ethernet.write(frame, 1000, EchoBackend.PEER, stack.mac(), EchoBackend.TYPE);
+            stack.port().send(new Frame[] {frame}, 1);
+            stack.port().flush();
+          }
+        });
+  }
+
+  /// Sends frames until that back-end has answered one, and the program has got an answer.
+  private void awaitTrafficThrough(EchoBackend backend) {
+    int echoed = backend.echoed.get();
+    int received = answers.get();
+    await()
+        .pollInterval(Duration.ofMillis(10))
+        .until(
+            () -> {
+              send();
+              return backend.echoed.get() > echoed && answers.get() > received;
+            });
+  }
+
+  private void awaitNics(String expected) {
+    await().untilAsserted(() -> assertThat(stack.nics()).hasToString(expected));
+  }
+
+  @Test
+  void onOtherBackEndsItFailsOverWhenASocketEndsAndReturns() {
+    EchoBackend first = backend("a", false, null);
+    EchoBackend second = backend("b", false, null);
+    open(over(first, second));
+    awaitTrafficThrough(first);
+    assertThat(second.echoed).hasValue(0);
+    assertThat(stack.mac()).isEqualTo(MAC);
+    assertThat(stack.nics()).isEmpty();
+
+    first.close();
+    awaitTrafficThrough(second);
+    await().untilAsserted(() -> assertThat(stack.devices()).hasToString("[n0 down, n1 active]"));
+
+    awaitTrafficThrough(backend("a", false, null));
+  }
+
+  @Test
+  void itListsTheNicsPrefersItsOwnHostAndLeavesANodeThatHangs() {
+    EchoBackend beta = nodeFor("beta");
+    EchoBackend alpha = nodeFor("alpha");
+    open(over(beta, alpha));
+    List<String> reported = new CopyOnWriteArrayList<>();
+    stack.onChange(nics -> reported.add(nics.toString()));
+    await().until(() -> reported.contains("[alpha/lan active, beta/lan standby]"));
+    awaitTrafficThrough(alpha);
+
+    alpha.hangs = true;
+
+    awaitTrafficThrough(beta);
+    await().until(() -> reported.getLast().matches("\\[alpha/lan down.*, beta/lan active]"));
+  }
+
+  @Test
+  void aNodeWithoutAListIsStillChecked() {
+    EchoBackend first = backend("a", true, null);
+    EchoBackend second = backend("b", true, null);
+    open(over(first, second));
+    awaitTrafficThrough(first);
+
+    first.hangs = true;
+
+    awaitTrafficThrough(second);
+  }
+
+  @Test
+  void aMalformedListHidesOnlyItsOwnNic() {
+    EchoBackend alpha = nodeFor("alpha");
+    EchoBackend beta = backend("beta", true, new byte[] {1, 0, 0, 99});
+    open(over(alpha, beta));
+    awaitNics("[alpha/lan active]");
+    awaitTrafficThrough(alpha);
+
+    beta.list(EchoBackend.dedicatedTo("beta/lan"));
+
+    awaitNics("[alpha/lan active, beta/lan standby]");
+  }
+
+  @Test
+  void devicesComeAndGoInTheSameMemoryAndTheModeChanges() {
+    EchoBackend alpha = nodeFor("alpha");
+    EchoBackend beta = nodeFor("beta");
+    open(over(beta).spareDevices(1));
+    for (int round = 0; round < 3; round++) {
+      stack.addSocket(alpha.socket);
+      stack.remove(beta.socket.toString());
+      awaitTrafficThrough(alpha);
+      stack.addSocket(beta.socket);
+      stack.remove(alpha.socket.toString());
+      awaitTrafficThrough(beta);
+    }
+    stack.addSocket(alpha.socket);
+    assertThatThrownBy(() -> stack.addSocket(nodeFor("gamma").socket))
+        .hasMessageContaining("more spareDevices");
+
+    stack.mode(BondMode.BALANCE_TLB);
+
+    awaitNics("[alpha/lan active, beta/lan active]");
+  }
+
+  @Test
+  void aSocketThatNobodyServesChangesNothingAndAFailedStartReleasesTheOthers() {
+    EchoBackend alpha = nodeFor("alpha");
+    Path nobody = folder.resolve("nobody");
+    Duration second = Duration.ofSeconds(1);
+    assertThatThrownBy(
+            () -> over(alpha).sockets(List.of(nobody)).connectTimeout(second).open(worker))
+        .isInstanceOf(TransportException.class)
+        .hasMessageContainingAll(nobody.toString(), "start it first");
+
+    // A back-end serves one driver at a time.
+    open(over(alpha).connectTimeout(second));
+    assertThatThrownBy(() -> stack.addSocket(nobody)).isInstanceOf(TransportException.class);
+
+    assertThat(stack.devices()).hasSize(1);
+    awaitTrafficThrough(alpha);
+  }
+
+  @Test
+  void wrongSettingsGetTheRemedy() throws IOException {
+    EchoBackend alpha = nodeFor("alpha");
+    await().until(() -> Files.exists(alpha.socket));
+    Path link = Files.createSymbolicLink(folder.resolve("link"), alpha.socket);
+
+    refused(() -> SsiStack.builder().open(worker), "Call sockets, pciFunctions or allPciDevices");
+    refused(() -> over(alpha).sockets(List.of(link)), "Name each device once");
+    refused(() -> SsiStack.builder().pciFunctions(List.of("01:0A.0", "0000:01:0a.0")), "once");
+    refused(() -> SsiStack.builder().pciFunctions(List.of("../eth0")), "Write it as");
+    refused(() -> over(alpha).allPciDevices().open(worker), "Call only one");
+    refused(() -> over(alpha).mode(BondMode.BALANCE_RR), "Use active-backup");
+    refused(() -> over(alpha).frames(Integer.MAX_VALUE, 2048), "512 MiB at most");
+    try (Worker parking = new Worker("parking", Clock.SYSTEM, new ParkWaiter(), 0).start()) {
+      refused(() -> over(alpha).open(parking), "IoUring.withFallback");
+    }
+    open(over(alpha));
+    refused(() -> stack.addSocket(link), "Name each device once");
+    refused(() -> stack.addPciFunction("0000:01:00.0"), "either sockets or PCI functions");
+    refused(() -> stack.remove("other"), alpha.socket.toRealPath().toString());
+  }
+
+  private static void refused(Runnable call, String remedy) {
+    assertThatIllegalArgumentException().isThrownBy(call::run).withMessageContaining(remedy);
+  }
+
+  @Test
+  void aCallFromTheWrongThreadGetsTheRemedyAndDoesNoHarm() {
+    EchoBackend alpha = nodeFor("alpha");
+    try (Worker idle = new Worker("idle", Clock.SYSTEM, IoUring.withFallback(64), 0)) {
+      assertThatIllegalStateException()
+          .isThrownBy(() -> over(alpha).open(idle))
+          .withMessageContaining("Start it first");
+    }
+    open(over(alpha));
+
+    assertThatIllegalStateException()
+        .isThrownBy(() -> stack.port().receive(new Frame[1], 1))
+        .withMessageContaining("Worker.run");
+    assertThatIllegalStateException()
+        .isThrownBy(() -> worker.run(stack::close))
+        .withMessageContaining("another thread");
+    awaitTrafficThrough(alpha);
+  }
+
+  @Test
+  void aPumpThatOutlivesTheStackGetsNoFrame() {
+    open(over(nodeFor("alpha")));
+
+    stack.close();
+
+    assertThat(worker.call(() -> stack.pool().available())).isZero();
+    assertThat(worker.call(() -> stack.port().link().up())).isFalse();
+    assertThatIllegalStateException()
+        .isThrownBy(() -> stack.mode(BondMode.BALANCE_ALB))
+        .withMessageContaining("closed");
+  }
+
+  @Test
+  void closingAfterTheWorkerHasEndedReleasesTheDevice() {
+    EchoBackend alpha = nodeFor("alpha");
+    open(over(alpha));
+    worker.close();
+
+    stack.close();
+
+    try (Worker next = new Worker("next", Clock.SYSTEM, IoUring.withFallback(64), 0).start();
+        SsiStack again = over(alpha).open(next)) {
+      assertThat(again.devices()).hasSize(1);
+    }
+  }
+}
