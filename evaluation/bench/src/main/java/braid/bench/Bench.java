@@ -37,9 +37,10 @@ public final class Bench {
         two net_vhost that only forward. KIND is ipv4 (default), ipv6, vlan, or uplink (one of the two
         is the switch's uplink). With ipv6 and vlan our driver is the guest, with packed rings.
 
-             bench frontend [the same, without --ring, --self-check, --jvm-arg]
+             bench frontend [--bond] [the same, without --ring, --self-check, --jvm-arg]
 
-        Our driver with DPDK's net_vhost, beside DPDK's virtio-user: frames in a loop.
+        Our driver with DPDK's net_vhost, beside DPDK's virtio-user: frames in a loop. With
+        --bond, the SSI stack's port over two devices, beside DPDK's net_bonding.
 
              bench node [--json FILE]
 
@@ -122,7 +123,7 @@ public final class Bench {
     return switch (name) {
       case "ring" -> args -> rates(args, Bench::loop);
       case "switch" -> args -> rates(args, Bench::switching);
-      case "frontend" -> args -> rates(args, Bench::driving);
+      case "frontend" -> Bench::frontEnd;
       case "latency" -> args -> new LatencyBench(TurnOptions.parse(args), System.out)::run;
       case "tail" -> args -> new LatencyBench(TurnOptions.parse(args, 1, 60), System.out)::tail;
       case "scale" -> args -> new ScaleBench(TurnOptions.parse(args), System.out)::run;
@@ -296,12 +297,18 @@ public final class Bench {
     return new Contest.Switch(options.ring(), options.traffic(), options.selfCheck());
   }
 
-  private static Contest driving(Options options) {
+  private static Run frontEnd(List<String> args) {
+    Contest contest = args.contains("--bond") ? new Contest.Bond() : new Contest.Driver();
+    List<String> others = args.stream().filter(word -> !word.equals("--bond")).toList();
+    return rates(others, options -> driving(options, contest));
+  }
+
+  private static Contest driving(Options options, Contest contest) {
     if (options.ring() != RingKind.SPLIT || options.selfCheck() || !options.jvmArgs().isEmpty()) {
       throw new IllegalArgumentException(
           "--ring, --self-check and --jvm-arg are for 'ring'; here both drivers use packed rings");
     }
-    return new Contest.Driver();
+    return contest;
   }
 
   private static Run node(List<String> args) {

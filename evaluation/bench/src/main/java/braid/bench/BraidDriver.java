@@ -21,12 +21,13 @@ final class BraidDriver implements Side.Driver {
   ///
   /// @param spinNanos how long it looks for frames before it sleeps; [Long#MAX_VALUE]: never sleeps
   BraidDriver(Path socket, int cpu, long spinNanos) {
-    this(cpu, socket.toString(), Long.toString(spinNanos));
+    this(LoopDriver.class, cpu, socket.toString(), Long.toString(spinNanos));
   }
 
   /// Connects it to two devices, which send each other that traffic. It never sleeps.
   BraidDriver(List<Path> sockets, int cpu, SwitchTraffic traffic) {
     this(
+        LoopDriver.class,
         cpu,
         sockets.getFirst().toString(),
         Long.toString(Long.MAX_VALUE),
@@ -34,9 +35,14 @@ final class BraidDriver implements Side.Driver {
         traffic.word());
   }
 
-  private BraidDriver(int cpu, String... args) {
-    child =
-        PeerProcess.start("braid's driver", JavaProcess.line(LoopDriver.class, List.of(), args));
+  /// Bonds the devices into one port ([BondedLoopDriver]). It never sleeps.
+  static BraidDriver bonded(List<Path> sockets, int cpu) {
+    String[] args = sockets.stream().map(Path::toString).toArray(String[]::new);
+    return new BraidDriver(BondedLoopDriver.class, cpu, args);
+  }
+
+  private BraidDriver(Class<?> main, int cpu, String... args) {
+    child = PeerProcess.start("braid's driver", JavaProcess.line(main, List.of(), args));
     child.await(Pattern.compile("ready\n"), SECONDS);
     poller = child.pin(LoopDriver.WORKER, cpu);
   }

@@ -110,6 +110,43 @@ interface Contest {
     }
   }
 
+  /// The port of our SSI stack beside DPDK's net_bonding, each in active-backup over two net_vhosts
+  /// of its own that return its frames.
+  record Bond() implements Contest {
+    @Override
+    public String path() {
+      return RingKind.PACKED.path + "-driver, bonded";
+    }
+
+    @Override
+    public String subject() {
+      return "our SSI stack over two devices, beside DPDK's net_bonding over two virtio-users";
+    }
+
+    @Override
+    public int warmMillis() {
+      return 4_000;
+    }
+
+    @Override
+    public Side ours(Path directory) {
+      List<Path> sockets = List.of(directory.resolve("ours0"), directory.resolve("ours1"));
+      return new Side(devices(sockets), () -> BraidDriver.bonded(sockets, FRONT_CPU));
+    }
+
+    @Override
+    public Side peer(Path directory) {
+      Path first = directory.resolve("peer0");
+      Path second = directory.resolve("peer1");
+      return new Side(
+          devices(List.of(first, second)), () -> Testpmd.bonding(first, second, FRONT_CPU));
+    }
+
+    private static Side.Device devices(List<Path> sockets) {
+      return new Side.NetVhost(Testpmd.swappingNetVhost(sockets, DEVICE_CPU));
+    }
+  }
+
   /// Two guests that send to each other: through the switch of a `braid node`, with its counters
   /// and its check of addresses, and through a testpmd that only forwards.
   ///

@@ -35,7 +35,7 @@ final class LoopDriver {
   private final List<Circulation> circulations;
   private final Brake brake;
 
-  private LoopDriver(Worker worker, List<Circulation> circulations) {
+  LoopDriver(Worker worker, List<Circulation> circulations) {
     this.worker = worker;
     this.circulations = circulations;
     this.brake = new Brake(worker);
@@ -71,7 +71,7 @@ final class LoopDriver {
     }
   }
 
-  private void serve() throws IOException {
+  void serve() throws IOException {
     System.out.println("ready");
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

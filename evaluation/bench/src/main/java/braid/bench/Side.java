@@ -58,7 +58,11 @@ final class Side implements AutoCloseable {
     private final Testpmd testpmd;
 
     NetVhost(List<Path> sockets, int cpu) {
-      testpmd = Testpmd.netVhost(sockets, cpu);
+      this(Testpmd.netVhost(sockets, cpu));
+    }
+
+    NetVhost(Testpmd testpmd) {
+      this.testpmd = testpmd;
     }
 
     @Override

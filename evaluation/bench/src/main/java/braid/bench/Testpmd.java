@@ -25,6 +25,7 @@ final class Testpmd implements Side.Driver {
   private final PeerProcess child;
   private final long poller;
   private final int ports;
+  private int firstPort;
   private int size;
 
   private Testpmd(PeerProcess child, int ports, int cpu) {
@@ -70,6 +71,34 @@ final class Testpmd implements Side.Driver {
     for (int i = 0; sockets.size() > 1 && i < sockets.size(); i++) {
       testpmd.command("set eth-peer %d %s".formatted(i, mac(sockets.size() - 1 - i)));
     }
+    return testpmd;
+  }
+
+  /// The device side for a bond: each net_vhost returns its own frames, with the addresses swapped.
+  static Testpmd swappingNetVhost(List<Path> sockets, int cpu) {
+    List<String> devices = new ArrayList<>();
+    sockets.forEach(socket -> devices.add(vhost(socket, devices.size())));
+    List<String> line = line(cpu, devices, List.of(), List.of("--port-topology=loop"));
+    Testpmd testpmd =
+        new Testpmd(PeerProcess.start("net_vhost testpmd", line), sockets.size(), cpu);
+    testpmd.command("set fwd macswap");
+    return testpmd;
+  }
+
+  /// The driver side as net_bonding in active-backup over two virtio-users with packed rings. It
+  /// swaps the addresses too.
+  static Testpmd bonding(Path first, Path second, int cpu) {
+    List<String> devices =
+        List.of(
+            user(first, 0, RingKind.PACKED),
+            user(second, 1, RingKind.PACKED),
+            DpdkApplication.Setup.BOND);
+    List<String> options = new ArrayList<>(RINGS);
+    options.addAll(List.of("--portmask=0x4", "--port-topology=loop"));
+    List<String> line = line(cpu, devices, List.of("--force-max-simd-bitwidth=512"), options);
+    Testpmd testpmd = new Testpmd(PeerProcess.start("net_bonding testpmd", line), 3, cpu);
+    testpmd.firstPort = 2;
+    testpmd.command("set fwd macswap");
     return testpmd;
   }
 
@@ -145,7 +174,7 @@ final class Testpmd implements Side.Driver {
   @Override
   public double rxPps() {
     double sum = 0;
-    for (int i = 0; i < ports; i++) {
+    for (int i = firstPort; i < ports; i++) {
       child.say("show port stats " + i);
       Matcher matcher = child.await(RX_PPS, 10);
       child.await(PROMPT, 10);

@@ -51,7 +51,7 @@ final class Suite {
               "ring --ring packed --sizes 64,256",
               "ring --ring packed-in-order",
               "ring --ring packed-vectorized --sizes 64,256"),
-          rings("frontend", 40, "frontend"),
+          rings("frontend", 80, "frontend", "frontend --bond --sizes 64,1500"),
           rings(
               "switch",
               150,
