@@ -79,6 +79,19 @@ class LibraryExamplesTest {
     copy(CHECKOUT.resolve("examples"), user.resolve("examples"));
     run(user, "mvn -f examples/echo-device package");
     run(user, "mvn -f examples/ping-driver package");
+    run(user, "mvn -f examples/bonded-guest package");
+    // BondedGuestTest runs it with just these jars.
+    assertThat(user.resolve("examples/bonded-guest/target/lib").toFile().list())
+        .extracting(jar -> jar.replaceFirst("-\\d.*", ""))
+        .containsExactlyInAnyOrder(
+            "port",
+            "virtio-spec",
+            "kernel-shim",
+            "ssi-netstack",
+            "guest-frontend",
+            "slf4j-api",
+            "slf4j-jdk14",
+            "jspecify");
     runExamples(user);
     runExamples(user, CHECKOUT.resolve("dev.d/without-io-uring").toString());
   }
