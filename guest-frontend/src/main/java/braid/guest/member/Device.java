@@ -26,7 +26,7 @@ public final class Device {
   private final String key;
   private final DeviceDriver driver;
   private final Port wrapped;
-  private final MemberPort port;
+  private final NamedPort port;
 
   /// Written by the worker.
   private volatile @Nullable NicList list;
@@ -54,7 +54,7 @@ public final class Device {
         backend == Members.Backend.OTHER
             ? wrapped
             : new ViewClientPort(wrapped, mac(), clock, this::told);
-    this.port = new MemberPort(asking);
+    this.port = new NamedPort(asking);
     this.answers = backend != Members.Backend.UNKNOWN;
     if (!answers) {
       port.inner(new NodeDetector(asking, mac(), clock, () -> nodeAnswered(asking)));

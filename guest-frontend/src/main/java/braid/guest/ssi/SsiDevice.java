@@ -6,7 +6,7 @@ package braid.guest.ssi;
 ///     `n1` and so on
 /// @param location the absolute path of its socket, or its PCI address
 /// @param node     the node that serves it; empty if it sends no list of NICs
-public record SsiDevice(String name, String location, NicState state, String node) {
+public record SsiDevice(String name, String location, NicUse state, String node) {
   /// Such as `n0 active`.
   @Override
   public String toString() {

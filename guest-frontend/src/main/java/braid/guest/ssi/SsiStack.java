@@ -366,14 +366,14 @@ public final class SsiStack implements AutoCloseable {
         sources.add(new ClusterNics.Source(list, state));
       }
       String node = list == null ? "" : list.node();
-      shown.add(new SsiDevice(device.name(), device.key(), NicState.of(state), node));
+      shown.add(new SsiDevice(device.name(), device.key(), NicUse.of(state), node));
     }
     List<ClusterNic> nics =
         ClusterNics.of(sources).all().stream()
             .map(
                 it ->
                     new ClusterNic(
-                        it.name(), NicState.of(it.state()), it.reason(), it.speedMbps(), it.mtu()))
+                        it.name(), NicUse.of(it.state()), it.reason(), it.speedMbps(), it.mtu()))
             .toList();
     offloads = members.offloads();
     status = new Status(nics, List.copyOf(shown));

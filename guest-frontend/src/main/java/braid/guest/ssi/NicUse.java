@@ -4,7 +4,7 @@ import braid.ssi.view.NicList;
 import java.util.Locale;
 
 /// How a stack uses a NIC of the cluster, or one of its own devices.
-public enum NicState {
+public enum NicUse {
   /// It carries the stack's traffic.
   ACTIVE,
   /// It can take over.
@@ -12,7 +12,7 @@ public enum NicState {
   /// It cannot be used.
   DOWN;
 
-  static NicState of(NicList.State state) {
+  static NicUse of(NicList.State state) {
     return switch (state) {
       case ACTIVE -> ACTIVE;
       case STANDBY -> STANDBY;

@@ -7,11 +7,11 @@ import braid.port.ThroughPort;
 /// Gives a device's port its name in the bond, and the speed of the NICs behind it.
 ///
 /// **Thread**: the worker's, except for the setters.
-final class MemberPort extends ThroughPort {
+final class NamedPort extends ThroughPort {
   private volatile String name;
   private volatile LinkState up = LinkState.UP;
 
-  MemberPort(Port inner) {
+  NamedPort(Port inner) {
     super(inner);
     this.name = inner.name();
   }
