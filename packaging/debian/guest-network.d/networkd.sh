@@ -137,9 +137,12 @@ follow_network_file() {
   done
 }
 
+# systemd-run waits for the path unit in spite of --no-block. With its default dependencies that unit would
+# wait for sysinit.target, and so for cloud-init, which waits for the network and therefore for this script.
 watch_network_files() {
   systemctl --quiet is-active "$FOLLOW.path" ||
     systemd-run --quiet --no-block --collect --unit="$FOLLOW" --description="Braid: networkd's file for ssi0" \
+      --{path-,}property={DefaultDependencies=no,{Conflicts,Before}=shutdown.target} \
       --path-property=PathChanged={/run,/etc}/systemd/network --property=StartLimitIntervalSec=0 "$0" follow
 }
 

@@ -132,8 +132,10 @@ disable() {
     network_state "${names[@]}" >"$RUN/expected"
     save_routes "${names[@]}"
     rm -f "$RUN/not-restored"
-    # In a unit of its own, it goes on when the caller's SSH connection ends.
-    systemd-run --quiet --collect --unit=braid-guest-disable --service-type=oneshot "$0" undo || return
+    # In a unit of its own, it goes on when the caller's SSH connection ends. It must not wait for
+    # sysinit.target, which may be waiting for the caller.
+    systemd-run --quiet --collect --unit=braid-guest-disable --service-type=oneshot \
+      --property={DefaultDependencies=no,{Conflicts,Before}=shutdown.target} "$0" undo || return
     [ ! -e "$RUN/not-restored" ] || cat "$RUN/not-restored"
   else
     undo

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// A Debian that systemd has booted in a container, with the network of a namespace. What is
-/// written there is forgotten at its end.
+/// written there is forgotten at its end, unless it has a disk.
 final class DebianBox implements AutoCloseable {
   private static final Duration BOOT = Duration.ofMinutes(1);
   private static final Duration END = Duration.ofSeconds(10);
@@ -25,33 +25,59 @@ final class DebianBox implements AutoCloseable {
   /// @param release `bookworm` or `trixie`
   /// @param shared  a directory of this machine, to be read at `/mnt`
   DebianBox(Testbed testbed, String release, Namespace network, Path shared) {
+    this(
+        testbed,
+        release,
+        List.of(
+            "systemd-nspawn",
+            "--directory=" + GuestFiles.here().debian(release),
+            "--volatile=overlay"),
+        network,
+        shared);
+    run("systemctl", "is-system-running", "--wait");
+  }
+
+  /// Starts the boot of a file system's image, which keeps what is written, and does not wait for
+  /// its end.
+  static DebianBox startFrom(Path disk, Testbed testbed, Namespace network, Path shared) {
+    // The option --image would need udev on this machine. The variable gives the container a /sys
+    // with its own interfaces, and lets it write their sysctls.
+    String script =
+        """
+        mount -o loop "$0" /mnt
+        SYSTEMD_NSPAWN_API_VFS_WRITABLE=network exec systemd-nspawn --directory=/mnt "$@"
+        """;
+    List<String> start = List.of("unshare", "-m", "sh", "-ec", script, disk.toString());
+    return new DebianBox(testbed, "disk", start, network, shared);
+  }
+
+  /// @param start a command that takes further options of systemd-nspawn
+  private DebianBox(
+      Testbed testbed, String name, List<String> start, Namespace network, Path shared) {
+    List<String> command = new ArrayList<>(start);
+    command.addAll(
+        List.of(
+            "--register=no",
+            "--keep-unit",
+            "--quiet",
+            "--machine=" + network.name(),
+            "--network-namespace-path=/run/netns/" + network.name(),
+            "--capability=CAP_NET_ADMIN,CAP_NET_RAW",
+            "--bind=/dev/net/tun",
+            "--bind-ro=" + shared.toAbsolutePath().normalize() + ":/mnt",
+            "--console=pipe",
+            "--boot",
+            // Debian 13's systemd refuses the cgroups of older hosts otherwise.
+            "SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1"));
     container =
         testbed.start(
-            release + network.name().substring(network.name().lastIndexOf('-')),
-            null,
-            List.of(
-                "systemd-nspawn",
-                "--register=no",
-                "--keep-unit",
-                "--quiet",
-                "--machine=" + network.name(),
-                "--directory=" + GuestFiles.here().debian(release),
-                "--volatile=overlay",
-                "--network-namespace-path=/run/netns/" + network.name(),
-                "--capability=CAP_NET_ADMIN,CAP_NET_RAW",
-                "--bind=/dev/net/tun",
-                "--bind-ro=" + shared.toAbsolutePath().normalize() + ":/mnt",
-                "--console=pipe",
-                "--boot",
-                // Debian 13's systemd refuses the cgroups of older hosts otherwise.
-                "SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1"));
+            name + network.name().substring(network.name().lastIndexOf('-')), null, command);
     init =
         await()
             .atMost(BOOT)
             .until(
                 this::child,
                 pid -> pid != 0 && Files.exists(root(pid).resolve("run/systemd/private")));
-    run("systemctl", "is-system-running", "--wait");
   }
 
   private long child() {

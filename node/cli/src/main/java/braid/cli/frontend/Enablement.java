@@ -77,6 +77,7 @@ final class Enablement {
             reportEnabled(request);
             return;
           }
+          requireInitialized(machine);
           SwitchPlan plan = plan(request);
           describe(plan);
           out.accept(
@@ -143,6 +144,18 @@ final class Enablement {
     } catch (IOException e) {
       throw new RefusedException(
           CONFLICT, "cannot lock " + LOCK + ": " + Failures.words(e), "Run this command as root");
+    }
+  }
+
+  /// The units that `enable` starts wait for `basic.target`. If the boot is waiting for this
+  /// command, as it does for cloud-init's `bootcmd`, neither would ever go on.
+  static void requireInitialized(GuestMachine machine) {
+    String state = machine.run("systemctl", "show", "--value", "-p", "SystemState").text();
+    if (state.contains("initializing")) {
+      throw new RefusedException(
+          CONFLICT,
+          "this machine has not finished the early part of its boot",
+          "Run this command later. With cloud-init, put it into runcmd instead of bootcmd");
     }
   }
 

@@ -63,6 +63,7 @@ final class TransparentEnablement {
       out.accept("All checks passed. Nothing was changed.");
       return;
     }
+    Enablement.requireInitialized(machine);
     try {
       store(text);
       require("systemctl", "enable", "--now", SERVICE);

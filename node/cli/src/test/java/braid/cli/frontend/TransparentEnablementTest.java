@@ -67,6 +67,20 @@ class TransparentEnablementTest {
   }
 
   @Test
+  void neitherModeIsEnabledWhileTheBootMayBeWaitingForTheCommand() {
+    machine.answer("systemctl show --value -p SystemState", "initializing\n");
+    assertThatThrownBy(this::enable).hasMessageContaining("early part of its boot");
+    assertThatThrownBy(() -> steps.enable(Enablement.Request.DEFAULT))
+        .hasMessageContaining("early part of its boot");
+    assertThat(machine.file(Enablement.CONFIGURATION)).doesNotExist();
+
+    // This is the state during cloud-init's runcmd.
+    machine.answer("systemctl show --value -p SystemState", "starting\n");
+    enable();
+    assertThat(machine.commands).contains(START);
+  }
+
+  @Test
   void aServiceThatDoesNotStartIsUndone() {
     machine.uninstall(START);
     assertThatThrownBy(this::enable).hasMessageContaining("service failed");
