@@ -14,6 +14,11 @@ eventually() { guest timeout 300 sh -c "until $1; do sleep 1; done"; }
 # fails_over DEVICES: pulls the cable of the guest's host, while Braid's driver has that many devices.
 fails_over() {
   vm pull alpha
+  borrows "$1"
+}
+
+# borrows DEVICES: the guest is online through another host, and Braid's driver has that many devices.
+borrows() {
   eventually 'braid status | grep -E "^alpha/lan +down"'
   eventually 'braid status | grep -E "^(beta|gamma)/lan +active"'
   eventually 'ping -c 1 -W 1 pc1'
@@ -21,6 +26,17 @@ fails_over() {
   guest braid status
   [ "$(guest ls /sys/bus/pci/drivers/vfio-pci | grep -c :)" = "$1" ]
   [[ $(guest ip route get 10.77.0.1) = *"dev ssi0"* ]]
+}
+
+# Commands fail while the guest boots.
+reboots() {
+  local id=/proc/sys/kernel/random/boot_id before now end=$((SECONDS + 900))
+  before=$(guest cat $id)
+  guest reboot
+  until now=$(guest cat $id || true) && [[ -n $now && $now != "$before" ]]; do
+    [ $SECONDS -lt $end ]
+    sleep 5
+  done
 }
 
 one_device() {
@@ -31,13 +47,27 @@ one_device() {
 }
 
 per_nic() {
-  guest braid bond set ssi mode=balance-alb
+  local console=$TARGET/vm-logs/vm1.log printed
+  guest braid bond set ssi mode=balance-alb --save
   fails_over 3
-  # Commands still reach a guest that is cut off.
+  grep -a 'ssi0: .*/lan -> ' "$console"
+
+  # cloud-init waits for the network in each boot, and the cable is still out.
+  reboots
+  borrows 3
+  guest braid status | grep '^ssi0 .*balance-alb'
+  [ "$(guest systemctl show -P TimeoutStartUSec braid-guest)" = 10min ]
+
+  printed=$(wc -l <"$console")
+  vm repair alpha
+  eventually 'braid status | grep -E "^alpha/lan +(active|standby)"'
   vm pull beta
   vm pull gamma
+  eventually 'braid status | grep -E "^alpha/lan +active"'
+  # Commands still reach a guest that is cut off.
+  vm pull alpha
   eventually '! ping -c 1 -W 1 pc1'
-  grep -a 'ssi0: .*/lan -> ' "$TARGET/vm-logs/vm1.log"
+  tail -n "+$printed" "$console" | grep -a 'ssi0: .*/lan -> '
 }
 
 takes_commands() {

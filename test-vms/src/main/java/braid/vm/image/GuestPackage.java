@@ -57,20 +57,28 @@ public record GuestPackage(Path file) {
           .formatted(CloudSeed.LABEL);
 
   /// An emulated guest on a busy machine needs longer than the packaged units allow. Each failover
-  /// opens the console anew, because a login hangs up on those who have it open.
+  /// opens the console anew, because a login hangs up on those who have it open. These settings
+  /// are in `/etc`, so that they outlast a reboot.
   private static final String ENABLE =
       """
+      cd /etc/systemd/system
       for unit in braid-guest braid-guest-trial; do
-        mkdir -p /run/systemd/system/$unit.service.d
-        printf '[Service]\\nTimeoutStartSec=10min\\n' >/run/systemd/system/$unit.service.d/test-vm.conf
+        mkdir -p $unit.service.d
+        printf '[Service]\\nTimeoutStartSec=10min\\n' >$unit.service.d/test-vm.conf
       done
-      systemctl daemon-reload
-      braid guest enable --driver vfio
-      cat >/run/braid-test-failovers <<'END'
+      cat >/etc/braid-test-failovers <<'END'
       journalctl -f -n 0 -o cat -u braid-guest | grep --line-buffered -o 'ssi0: .* -> .*' |
         while read -r line; do echo "$line" >/dev/ttyS0; done
       END
-      systemd-run --unit=braid-test-failovers sh /run/braid-test-failovers
+      cat >braid-test-failovers.service <<'END'
+      [Service]
+      ExecStart=/bin/sh /etc/braid-test-failovers
+      [Install]
+      WantedBy=multi-user.target
+      END
+      systemctl --quiet enable braid-test-failovers
+      braid guest enable --driver vfio
+      systemctl start braid-test-failovers
       """;
 
   /// Returns the package in a checkout's build directory.

@@ -86,7 +86,7 @@ class CloudGuestTest {
   }
 
   @Test
-  void theFrontEndGetsADeviceForEachNicAndAFailingScriptFailsTheCommand() {
+  void theFrontEndHasADeviceForEachNicAfterARebootAndAFailingScriptFailsTheCommand() {
     Run run = run("per_nic", "--front-end", "--per-nic");
 
     assertThat(run.output).contains("all checks hold");
