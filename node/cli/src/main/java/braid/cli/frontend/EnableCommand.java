@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  braid guest enable --transparent",
       "  braid guest enable",
-      "  braid guest enable --mode balance-tlb",
+      "  braid guest enable --mode balance-alb",
       "",
       "Exit codes: 0 enabled, 1 refused or undone, 2 wrong input."
     })
@@ -61,7 +61,7 @@ public final class EnableCommand implements Runnable {
       names = "--mode",
       paramLabel = "MODE",
       description =
-          "Mode of the bond of the NICs: active-backup (default), or balance-tlb to use all devices of the per-NIC layout.")
+          "Mode of the bond of the NICs: active-backup (default), or balance-alb to use all devices of the per-NIC layout.")
   private String mode = BondMode.ACTIVE_BACKUP.text();
 
   @Option(
