@@ -263,16 +263,40 @@ class AttachTest {
   void thePackageIsNotRemovedWhileADomainIsAttached() throws IOException {
     define("kept $(id)", "pc", "", BRIDGED);
     host.braid("attach", "kept $(id)");
-    // This copy ends where the script would make its first change.
-    String prerm =
-        "sed 's|/usr/lib/braid/bin/guest-network.*|echo goes on; exit|' '%s' >/run/prerm\n"
-            .formatted(BraidProgram.source("packaging/debian/prerm").toAbsolutePath());
-    assertThatThrownBy(() -> host.shell(prerm + "sh /run/prerm remove"))
-        .hasMessageContainingAll("  kept $(id)\n", "braid detach", "BRAID_FORCE_REMOVE=1 dpkg");
-    assertThat(host.shell("BRAID_FORCE_REMOVE=1 sh /run/prerm remove")).isEqualTo("goes on\n");
-    assertThat(host.shell("sh /run/prerm upgrade 1.0")).isEmpty();
+    assertRemovalRefused("  kept $(id)\nRun 'braid detach");
     host.braid("detach", "kept $(id)");
-    assertThat(host.shell("sh /run/prerm remove")).isEqualTo("goes on\n");
+    assertThat(prerm("sh /run/prerm remove")).isEqualTo("goes on\n");
+  }
+
+  @Test
+  void thePackageIsNotRemovedWhileADetachedOrTransientDomainRunsOnTheNode() throws IOException {
+    define("running", "pc", "", BRIDGED);
+    host.braid("attach", "running");
+    host.run("virsh", "start", "running", "--paused");
+    try {
+      host.braid("detach", "running");
+      assertRemovalRefused("  running\nShut each down");
+      host.run("virsh", "undefine", "running");
+      assertRemovalRefused("  running\nShut each down");
+    } finally {
+      host.run("virsh", "destroy", "running");
+    }
+    assertThat(prerm("sh /run/prerm remove")).isEqualTo("goes on\n");
+    host.braid("guests", "remove", "running");
+  }
+
+  private static void assertRemovalRefused(String advice) {
+    assertThatThrownBy(() -> prerm("sh /run/prerm remove"))
+        .hasMessageContainingAll(advice, "BRAID_FORCE_REMOVE=1 dpkg");
+    assertThat(prerm("BRAID_FORCE_REMOVE=1 sh /run/prerm remove")).isEqualTo("goes on\n");
+    assertThat(prerm("sh /run/prerm upgrade 1.0")).isEmpty();
+  }
+
+  /// Runs a command with a copy of the script, which ends where it would make its first change.
+  private static String prerm(String command) {
+    return host.shell(
+        "sed 's|/usr/lib/braid/bin/guest-network.*|echo goes on; exit|' '%s' >/run/prerm\n%s"
+            .formatted(BraidProgram.source("packaging/debian/prerm").toAbsolutePath(), command));
   }
 
   private static void define(String name, String machine, String elements, String devices)
