@@ -84,6 +84,10 @@ final class FramePhases {
     conduct.dataValid = true;
     traffic.require(() -> prober.ping(ProbeTraffic.SMALL), "pings with DATA_VALID");
     traffic.pings();
+    if (!resets()) {
+      throw new LeftOut(
+          "the guest resets no TCP segment, and a ping cannot show that NEEDS_CSUM is ignored");
+    }
   }
 
   /// A frame of each negotiated gso_type. The guest need not answer them.
@@ -155,7 +159,8 @@ final class FramePhases {
             .sorted()
             .distinct()
             .toArray();
-    boolean byTcp = sizes.length > 0 && link.has(Bits.GUEST_TSO4) && resets();
+    boolean byTcp =
+        sizes.length > 0 && link.has(Bits.GUEST_TSO4) && resets() && prober.resetsAcknowledge();
     for (int bytes : sizes) {
       link.burst(largeFrames(bytes));
       traffic.ping(ProbeTraffic.SMALL);
@@ -166,14 +171,15 @@ final class FramePhases {
       }
     }
     if (!largePings(sizes, one) && !byTcp) {
-      throw new LeftOut("the guest answers neither TCP nor a ping above its MTU");
+      throw new LeftOut(
+          "the guest neither acknowledges TCP segments in its resets nor answers a ping above its MTU");
     }
   }
 
   /// A driver that relies on hdr_len is likely to read it only in a frame with a gso_type.
   void largeFramesWithWrongHeaderLength() {
     int bytes = Math.min(4000, link.frameRoom());
-    if (link.has(Bits.GUEST_TSO4) && bytes > ORDINARY && resets()) {
+    if (link.has(Bits.GUEST_TSO4) && bytes > ORDINARY && resets() && prober.resetsAcknowledge()) {
       conduct.wrongHeaderLength = true;
       traffic.require(
           () -> prober.segment(bytes - TestFrames.TCP_HEADERS, true),

@@ -140,7 +140,7 @@ final class JudgedBoot {
   /// @param told gets a line for each
   void judge(Consumer<String> told) {
     for (Phase phase : schedule.remaining(phases)) {
-      Optional<String> skipped = schedule.whySkipped(phase, phases);
+      Optional<String> skipped = schedule.whySkipped(phase, phases, link.has(Bits.MRG_RXBUF));
       if (skipped.isPresent()) {
         watch.leaveOut(phase.rule(), skipped.get());
         schedule.done(phase);
@@ -148,6 +148,7 @@ final class JudgedBoot {
         activity = "%d/%d %s".formatted(phases.indexOf(phase) + 1, phases.size(), phase.title());
         told.accept(phase.title());
         begin(phase.action());
+        traffic.smallFrames = schedule.needsSmallFrames();
         run(phase);
         schedule.done(phase);
       }

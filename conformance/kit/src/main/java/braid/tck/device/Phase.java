@@ -22,7 +22,6 @@ import static braid.tck.device.DriverRule.WHAT_LIES_BEHIND_THE_USED_LENGTH_IS_IG
 import static braid.tck.device.DriverRule.WITH_IN_ORDER_ONE_ENTRY_COMPLETES_A_BATCH;
 
 import java.util.List;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -32,8 +31,6 @@ import java.util.stream.Stream;
 /// @param action what the device does, as a sentence for the evidence
 /// @param rule   the test that passes if `body` returns, and fails if it throws
 record Phase(String title, String action, DriverRule rule, Runnable body) {
-  private static final Set<String> BASIC =
-      Set.of("ordinary traffic", "single frames", "frames of all sizes");
 
   /// All phases, in their order.
   ///
@@ -188,13 +185,19 @@ record Phase(String title, String action, DriverRule rule, Runnable body) {
 
   /// Whether every later phase relies on this one.
   boolean isBasic() {
-    return BASIC.contains(title);
+    return title.equals("ordinary traffic");
   }
 
-  /// Whether this phase would only repeat the failure of an earlier test that is not basic.
-  boolean reliesOn(DriverRule earlier) {
-    return (rule == LARGE_FRAMES_STAY_INTACT || rule == A_WRONG_LENGTH_OF_HEADERS_IS_BORNE)
-        && (earlier == MERGED_BUFFERS_MAKE_ONE_FRAME
+  /// Whether this phase cannot run after the failure of an earlier test that is not basic.
+  ///
+  /// @param merges whether MRG_RXBUF is negotiated
+  boolean reliesOn(DriverRule earlier, boolean merges) {
+    if (rule == MERGED_BUFFERS_MAKE_ONE_FRAME) {
+      return earlier == FRAMES_OF_EVERY_SIZE_STAY_INTACT;
+    }
+    return title.endsWith("large frames")
+        && (earlier == FRAMES_OF_EVERY_SIZE_STAY_INTACT
+            || (earlier == MERGED_BUFFERS_MAKE_ONE_FRAME && merges)
             || earlier == OFFLOADED_CHECKSUMS_ARE_ACCEPTED
             || earlier == LARGE_FRAMES_STAY_INTACT);
   }

@@ -63,7 +63,7 @@ final class PhaseSchedule {
   }
 
   /// Returns why a phase does not run, or nothing if it does.
-  Optional<String> whySkipped(Phase phase, List<Phase> phases) {
+  Optional<String> whySkipped(Phase phase, List<Phase> phases, boolean merges) {
     if (!isWanted(phase, phases)) {
       return Optional.of(NOT_SELECTED);
     }
@@ -72,7 +72,7 @@ final class PhaseSchedule {
             findings.entrySet().stream()
                 .filter(
                     each ->
-                        phase.reliesOn(each.getKey())
+                        phase.reliesOn(each.getKey(), merges)
                             || (failed.contains(phase.title()) && each.getKey() == phase.rule()))
                 .map(Map.Entry::getValue))
         .findFirst()
@@ -98,6 +98,11 @@ final class PhaseSchedule {
       failed.add(phase.title());
       findings.put(phase.rule(), finding);
     }
+  }
+
+  /// Whether frames of some size have failed, so that the other phases keep to small ones.
+  boolean needsSmallFrames() {
+    return findings.containsKey(DriverRule.FRAMES_OF_EVERY_SIZE_STAY_INTACT);
   }
 
   /// Notes that a phase of the first offer cannot run, since the run has ended.

@@ -33,6 +33,9 @@ final class ProbeTraffic {
   /// Whether wrong replies are tolerated.
   boolean lenient;
 
+  /// Whether [#mostData] is that of a small frame, because longer ones are known to fail.
+  boolean smallFrames;
+
   private final JudgedLink link;
 
   /// Gives the reason why the guest cannot answer any more, or null.
@@ -163,7 +166,7 @@ final class ProbeTraffic {
   /// The most data in a ping that every guest must answer.
   int mostData() {
     int mtu = Math.min(1500, link.locked(_ -> link.card.mtu(), 1500));
-    return Math.min(mtu + 14, link.frameRoom()) - Prober.PING_HEADERS;
+    return smallFrames ? SMALL : Math.min(mtu + 14, link.frameRoom()) - Prober.PING_HEADERS;
   }
 
   /// Requires replies to some pings of several sizes, one at a time.

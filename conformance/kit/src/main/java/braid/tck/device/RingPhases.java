@@ -5,7 +5,10 @@ import braid.tck.report.Broken;
 import braid.tck.report.LeftOut;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Packet;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
@@ -19,10 +22,11 @@ final class RingPhases {
   /// A pace below the limits that network stacks put on ICMP replies.
   private static final long PACE_MILLIS = 10;
 
-  /// A single buffer is not kept longer, because drivers reset a device that seems to hang.
+  /// Buffers are not kept longer across a wrap, because a driver may wait for each.
   static final long KEEP_MILLIS = 500;
 
-  private static final long SETTLE_MAX_MILLIS = 3_000;
+  /// A guest that needs longer to fill its ring or to go round it is not judged on that.
+  private static final long LAP_MAX_MILLIS = 60_000;
   private static final long SETTLE_MILLIS = 50;
   private static final long WRAP_MILLIS = 300_000;
   private static final long SAMPLE_MILLIS = 15_000;
@@ -30,6 +34,9 @@ final class RingPhases {
   private final JudgedLink link;
   private final ProbeTraffic traffic;
   private final Conduct conduct;
+
+  /// The driver has reset the device after a buffer was kept for long, as a watchdog does.
+  private boolean watchdog;
 
   RingPhases(JudgedLink link, ProbeTraffic traffic) {
     this.link = link;
@@ -112,8 +119,9 @@ final class RingPhases {
   /// Uses every receive buffer before the driver sees the first of them.
   void fullReceiveRing() {
     int fewestStuck = Integer.MAX_VALUE;
+    long quietMillis = quietMillis();
     for (int round = 0; round < ROUNDS; round++) {
-      settle(() -> link.receive(queue -> queue.backlog));
+      settle(() -> link.receive(queue -> queue.backlog), quietMillis);
       List<Probe> pings =
           IntStream.range(0, Math.max(1, link.receive(queue -> queue.mostBuffers)))
               .mapToObj(i -> traffic.prober.ping(18 + i % 64))
@@ -148,6 +156,7 @@ final class RingPhases {
 
   /// Stops serving the transmit queues, and waits until the replies to `count` requests pile up.
   private void stall(int count) {
+    long quietMillis = quietMillis();
     conduct.stalls = true;
     link.burst(requests(count));
     IntSupplier backlog = () -> link.transmit(queue -> queue.backlog);
@@ -156,17 +165,36 @@ final class RingPhases {
       traffic.ping(ProbeTraffic.SMALL);
       throw new LeftOut("the guest dropped a whole burst of requests");
     }
-    settle(() -> backlog.getAsInt() + link.receive(queue -> queue.completed));
+    settle(() -> backlog.getAsInt() + link.receive(queue -> queue.completed), quietMillis);
     link.toGuest.clear();
   }
 
+  /// Returns the time without progress after which this guest has nothing left to do.
+  private long quietMillis() {
+    long slowest = 0;
+    for (int i = 0; i < ROUNDS; i++) {
+      long start = ProbeTraffic.millis();
+      traffic.ping(ProbeTraffic.SMALL);
+      slowest = Math.max(slowest, ProbeTraffic.millis() - start);
+    }
+    return Math.max(SETTLE_MILLIS, 4 * slowest);
+  }
+
   /// Waits until a count stops changing.
-  private void settle(IntSupplier count) {
+  private void settle(IntSupplier count, long quietMillis) {
     long start = ProbeTraffic.millis();
     boolean changed = true;
-    while (changed && ProbeTraffic.millis() - start < SETTLE_MAX_MILLIS) {
+    while (changed) {
+      requirePace(start);
       int before = count.getAsInt();
-      changed = traffic.await(() -> count.getAsInt() != before, SETTLE_MILLIS);
+      changed = traffic.await(() -> count.getAsInt() != before, quietMillis);
+    }
+  }
+
+  private void requirePace(long startMillis) {
+    if (ProbeTraffic.millis() - startMillis > LAP_MAX_MILLIS) {
+      link.toGuest.clear();
+      throw new LeftOut("the guest needs over a minute for one lap of its ring");
     }
   }
 
@@ -191,22 +219,49 @@ final class RingPhases {
 
   /// Keeps one buffer of the receive (0) or transmit (1) queues while later ones are used.
   private void overtake(int parity) {
-    int before = conduct.unusualCompletions.get();
+    if (watchdog) {
+      throw new LeftOut("the driver resets a device that keeps a buffer for a whole lap");
+    }
+    Set<Integer> stops = new HashSet<>();
     for (int round = 0; round < ROUNDS; round++) {
-      conduct.keepsOneOf = parity;
-      traffic.send(traffic.prober.ping(ProbeTraffic.SMALL));
-      long start = ProbeTraffic.millis();
-      for (int left = traffic.lap();
-          left > 0 && ProbeTraffic.millis() - start < KEEP_MILLIS;
-          left--) {
-        traffic.await(traffic.send(traffic.prober.ping(18 + left % 64))::answered, SETTLE_MILLIS);
-      }
-      conduct.keepsOneOf = -1;
+      int overtaken = keepOne(parity);
       traffic.pings();
+      if (overtaken == 0) {
+        throw new LeftOut("the driver offered no second buffer while the device kept the first");
+      }
+      stops.add(Math.min(overtaken, traffic.lap()));
     }
-    if (conduct.unusualCompletions.get() == before) {
-      throw new LeftOut("the driver offered no second buffer while the device kept the first");
+    // A driver may wait for the kept buffer when it comes round to it. It then stops at the same
+    // place.
+    if (!stops.contains(traffic.lap()) && Collections.max(stops) - Collections.min(stops) > 2) {
+      throw new LeftOut("the guest paused before it had gone round its ring");
     }
+  }
+
+  /// Keeps the buffer until the driver has gone round its ring or makes no more progress.
+  ///
+  /// @return how many buffers have overtaken it
+  private int keepOne(int parity) {
+    int before = conduct.unusualCompletions.get();
+    int starts = conduct.starts.get();
+    long start = ProbeTraffic.millis();
+    long progress = start;
+    int overtaken = 0;
+    conduct.keepsOneOf = parity;
+    traffic.send(traffic.prober.ping(ProbeTraffic.SMALL));
+    while (overtaken < traffic.lap()
+        && starts == conduct.starts.get()
+        && ProbeTraffic.millis() - progress < traffic.patienceMillis) {
+      requirePace(start);
+      traffic.await(
+          traffic.send(traffic.prober.ping(18 + overtaken % 64))::answered, SETTLE_MILLIS);
+      int now = conduct.unusualCompletions.get() - before;
+      progress = now == overtaken ? progress : ProbeTraffic.millis();
+      overtaken = now;
+    }
+    conduct.keepsOneOf = -1;
+    watchdog = starts != conduct.starts.get() && ProbeTraffic.millis() - start > KEEP_MILLIS;
+    return overtaken;
   }
 
   void batches() {
@@ -281,8 +336,9 @@ final class RingPhases {
 
   /// The guest is idle at first, so that no real notification coincides with the spurious ones.
   void spuriousNotifications() {
+    long quietMillis = quietMillis();
     conduct.callsForNothing = true;
-    traffic.await(() -> false, SETTLE_MILLIS);
+    traffic.await(() -> false, quietMillis);
     traffic.pings();
   }
 

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// other end's address.
 public final class Ends implements AutoCloseable {
   private static final int PROBE = 64;
+  private static final int PROBES_BEFORE_LEARNING = 6;
   private static final long AGAIN_NANOS = 5_000_000;
   private static final int UDP_HEADERS = TestFrames.TRANSPORT + 8;
 
@@ -48,6 +49,20 @@ public final class Ends implements AutoCloseable {
 
   /// As above, with a far end that can do more.
   public static Ends join(Subject subject, Setup setup, Setup farSetup) {
+    return attach(subject, setup, farSetup, Ends::open);
+  }
+
+  /// As [#join], but waits only until the driver's frames reach the far end.
+  public static Ends forSending(Subject subject, Setup setup, Setup farSetup) {
+    return attach(subject, setup, farSetup, Ends::flushOutward);
+  }
+
+  /// As [#join], but waits only until the far end's frames reach the driver.
+  public static Ends forReceiving(Subject subject, Setup setup, Setup farSetup) {
+    return attach(subject, setup, farSetup, Ends::flushInward);
+  }
+
+  private static Ends attach(Subject subject, Setup setup, Setup farSetup, Consumer<Ends> await) {
     if (!possible(subject)) {
       throw new LeftOut("no far end");
     }
@@ -66,7 +81,8 @@ public final class Ends implements AutoCloseable {
     }
     Ends ends = new Ends(near, far);
     try {
-      ends.open();
+      await.accept(ends);
+      near.forgetReactions();
       return ends;
     } catch (RuntimeException e) {
       ends.close();
@@ -86,8 +102,13 @@ public final class Ends implements AutoCloseable {
 
   /// Waits until frames go both ways.
   public void open() {
+    flushOutward();
+    flushInward();
+  }
+
+  /// Waits until the driver's frames reach the far end again.
+  public void flushOutward() {
     probe(near, far, _ -> {});
-    probe(far, near, _ -> {});
   }
 
   /// Waits until frames reach the driver again.
@@ -122,6 +143,10 @@ public final class Ends implements AutoCloseable {
             probes.add(frame(to, from, PROBE, PROBES.decrementAndGet()));
             from.send(Packet.of(probes.getLast()));
             due[0] = System.nanoTime() + (AGAIN_NANOS << probes.size());
+            if (probes.size() == PROBES_BEFORE_LEARNING && to != from) {
+              // A switch that does not flood has to learn the receiver's address first.
+              to.send(Packet.of(TestFrames.plain(to.mac(), to.mac(), PROBE, 0)));
+            }
           }
           return false;
         };
@@ -139,7 +164,9 @@ public final class Ends implements AutoCloseable {
     // The limit lets a wait end although the device floods its driver.
     for (int i = 0; i < NetDriver.RECEIVE_BUFFERS_MAX; i++) {
       Arrival arrival = to.receive();
-      if (arrival == null || arrival.packet().source() == from.mac()) {
+      if (arrival == null
+          || (arrival.packet().source() == from.mac()
+              && (to == from || arrival.packet().destination() != from.mac()))) {
         return arrival;
       }
     }

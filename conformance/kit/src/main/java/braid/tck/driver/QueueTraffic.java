@@ -7,6 +7,7 @@ import braid.tck.report.Subject;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// Makes a device use the buffers of one queue, so that one test serves every kind of queue.
 ///
@@ -22,15 +23,15 @@ public abstract sealed class QueueTraffic implements AutoCloseable
 
   /// Gives a far socket as many pairs as the driver has, if it can have them. Some devices forward
   /// each queue only to the queue of the same number.
-  static Ends join(Subject subject, Setup setup) {
+  static Ends join(Subject subject, Setup setup, Function<Setup, Ends> withFarSetup) {
     if (subject.far() != null && setup.pairs() > 1) {
       try {
-        return Ends.join(subject, setup, FAR.pairs(setup.pairs()));
+        return withFarSetup.apply(FAR.pairs(setup.pairs()));
       } catch (LeftOut _) {
         // If it is the near socket that lacks something, the next attempt says so.
       }
     }
-    return Ends.join(subject, setup, FAR);
+    return withFarSetup.apply(FAR);
   }
 
   /// A buffer that came back.
@@ -151,6 +152,13 @@ public abstract sealed class QueueTraffic implements AutoCloseable
   public final void run(int count) {
     start(count);
     complete();
+  }
+
+  /// Shows that the queue works, and how long the device takes, which [Session#settle] needs. The
+  /// second buffer comes just after the device has looked, and so waits longest.
+  public final void measure() {
+    run(1);
+    run(1);
   }
 
   /// As [#run], but looks at the ring only after a notification, as an interrupt handler does.

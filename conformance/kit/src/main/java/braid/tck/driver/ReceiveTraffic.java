@@ -21,7 +21,7 @@ public final class ReceiveTraffic extends QueueTraffic {
   }
 
   static ReceiveTraffic open(Subject subject, Setup setup, int pair) {
-    Ends ends = join(subject, setup);
+    Ends ends = join(subject, setup, far -> Ends.forReceiving(subject, setup, far));
     try {
       if (pair > 0) {
         chooseFlow(ends, pair);

@@ -29,6 +29,7 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
   private static final long PAUSE_NANOS = 20_000;
   private static final long MILLION = 1_000_000;
   private static final int SETTLE_ROUNDS = 10;
+  private static final int SETTLE_FACTOR = 3;
   private static final long LINK_CHECK_NANOS = 100 * MILLION;
 
   final Setup setup;
@@ -41,6 +42,9 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
   private long protocolOffered;
   private long protocol;
   private long mac;
+
+  /// The longest wait for the device since [#forgetReactions].
+  private long slowestNanos;
 
   Session(Subject subject, Setup setup) {
     this.subject = subject;
@@ -153,17 +157,26 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
     }
   }
 
-  /// Gives the device the chance to do what it should not: pauses between round trips, which take
-  /// longer when the device is slow. A single pause could pass while the whole machine stands
-  /// still, and the device would then be judged before it has run.
+  /// Gives the device the chance to do what it should not. The wait has ten round trips, which take
+  /// longer when the whole machine is slow. Another thread may serve the rings, so it also lasts
+  /// three times as long as their slowest reaction so far; a test must have caused some reactions
+  /// before.
   ///
   /// @throws Broken when the device does not answer
   public void settle() {
+    long start = System.nanoTime();
     answers();
-    for (int i = 0; i < SETTLE_ROUNDS; i++) {
+    for (int i = 0;
+        i < SETTLE_ROUNDS || System.nanoTime() - start < SETTLE_FACTOR * slowestNanos;
+        i++) {
       LockSupport.parkNanos(MILLION);
       answers();
     }
+  }
+
+  /// Keeps the time that a device needs to start out of [#settle].
+  void forgetReactions() {
+    slowestNanos = 0;
   }
 
   /// Sends a request that it may refuse.
@@ -209,6 +222,7 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
       }
       LockSupport.parkNanos(PAUSE_NANOS);
     }
+    slowestNanos = Math.max(slowestNanos, System.nanoTime() - start);
     return true;
   }
 

@@ -29,7 +29,18 @@ final class TransmitTraffic extends QueueTraffic {
   }
 
   static TransmitTraffic open(Subject subject, Setup setup, int pair) {
-    Ends ends = Ends.possible(subject) ? join(subject, setup) : null;
+    Ends ends = null;
+    try {
+      if (Ends.possible(subject)) {
+        ends = join(subject, setup, far -> Ends.forSending(subject, setup, far));
+      }
+    } catch (Broken e) {
+      // An echo also fails if only receiving is at fault. The ring can be judged without its
+      // frames.
+      if (!subject.echo()) {
+        throw e;
+      }
+    }
     NetDriver driver = ends == null ? NetDriver.attach(subject, setup) : ends.near();
     return new TransmitTraffic(driver, ends, subject.peer(), pair);
   }
@@ -80,7 +91,7 @@ final class TransmitTraffic extends QueueTraffic {
     lossy = queue().free() / entries() > BURST;
     super.fullRing();
     if (lossy && ends != null) {
-      ends.open();
+      ends.flushOutward();
     }
     lossy = false;
   }
@@ -95,7 +106,7 @@ final class TransmitTraffic extends QueueTraffic {
   public void conclude() {
     super.conclude();
     if (contentMatters && ends == null) {
-      throw new LeftOut("the buffers came back, but there is no far end to show their frames");
+      throw new LeftOut("the buffers came back, but no far end shows their frames");
     }
   }
 

@@ -33,6 +33,7 @@ public final class Prober {
   private int guest;
   private final @Nullable Probe[] recent = new Probe[REMEMBERED];
   private long guestMac = -1;
+  private boolean acknowledges;
   private int made;
   private int answers;
   private int newestAnswered;
@@ -161,7 +162,7 @@ public final class Prober {
     return summed ? "" : "has a wrong ICMP checksum";
   }
 
-  /// Takes a TCP segment with a whole header. A reset acknowledges all data that has arrived.
+  /// Takes a TCP segment with a whole header. Most resets acknowledge the data that has arrived.
   synchronized void tcpReply(byte[] frame) {
     ByteBuffer in = ByteBuffer.wrap(frame);
     Probe probe = recent[in.getChar(36) % REMEMBERED];
@@ -171,7 +172,9 @@ public final class Prober {
         && in.getChar(34) == CLOSED_PORT
         && (frame[47] & RST) != 0) {
       int data = probe.packet.frame().length - TestFrames.TCP_HEADERS;
-      if ((frame[47] & ACK) != 0 && in.getInt(42) == data) {
+      boolean whole = (frame[47] & ACK) != 0 && in.getInt(42) == data;
+      acknowledges |= whole;
+      if (whole || data <= MSS) {
         note(probe, "", frame);
       }
     }
@@ -187,6 +190,11 @@ public final class Prober {
       damage = "the reply to %s %s: %s".formatted(probe, what, Hex.of(reply, 48));
     }
     notifyAll();
+  }
+
+  /// Whether the guest's resets say how much data has arrived, as those for a large segment must.
+  public synchronized boolean resetsAcknowledge() {
+    return acknowledges;
   }
 
   /// How many requests have got the right reply.

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// @param disk   an image in any format that QEMU reads; it is never written
 public record GuestImage(
     @Nullable Path kernel, @Nullable Path initrd, @Nullable String append, @Nullable Path disk) {
-  /// Makes Linux use the serial console, ask for an address, and end QEMU after a panic.
-  public static final String DEFAULT_APPEND = "console=ttyS0 ip=dhcp panic=-1";
+  /// Makes Linux use the serial console, ask for an address, and end QEMU after a panic. Under
+  /// emulation its check of the timer can fail by chance, which would be such a panic.
+  public static final String DEFAULT_APPEND = "console=ttyS0 ip=dhcp no_timer_check panic=-1";
 
   /// Returns whether no part is given.
   public boolean isEmpty() {

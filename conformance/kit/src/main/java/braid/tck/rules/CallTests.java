@@ -29,6 +29,8 @@ final class CallTests {
   static void staysSilent(QueueTraffic traffic, Runnable suppress) {
     // A device may notify without a reason when a ring starts.
     traffic.run(1);
+    // This also measures how late a notification may come.
+    requireNotification(traffic);
     long calls = 1;
     for (int i = 0; i < ATTEMPTS && calls > 0; i++) {
       suppress.run();
@@ -40,6 +42,10 @@ final class CallTests {
       calls = traffic.ring().call().drain();
     }
     Broken.unless(calls == 0, "no notification", calls + ", and some in each attempt");
+    requireNotification(traffic);
+  }
+
+  private static void requireNotification(QueueTraffic traffic) {
     try {
       traffic.runNotified(1);
     } catch (Broken e) {
@@ -159,6 +165,7 @@ final class CallTests {
   static void notificationsWithoutBuffersDoNoHarm(QueueUnderTest queue) {
     queue.test(
         traffic -> {
+          traffic.measure();
           for (int i = 0; i < 1000; i++) {
             traffic.ring().signal();
           }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /// What a driver gets from a device (VIRTIO 5.1.6.3 and 5.1.6.4).
+@NeedsQueue(QueueKind.RECEIVE)
 final class ReceiveTests {
   /// A far end that can send anything.
   private static final Setup SENDER =
@@ -57,7 +58,7 @@ final class ReceiveTests {
   ///
   /// @throws LeftOut when the network loses large frames, as it may
   private static List<Packet> receives(Subject subject, Setup setup, LargeFrame.Kind kind) {
-    try (Ends ends = Ends.join(subject, setup, SENDER.must(kind.toSend))) {
+    try (Ends ends = Ends.forReceiving(subject, setup, SENDER.must(kind.toSend))) {
       List<Packet> all = new ArrayList<>();
       for (int data : LargeFrame.SIZES) {
         List<Packet> parts = parts(ends, kind, data, ends.near()::has);
@@ -103,7 +104,7 @@ final class ReceiveTests {
   @Clause({"5.1.6.3.2-1", "5.1.6.3.2-2", "5.1.6.4.1-1", "5.1.6.4.1-17"})
   @AlsoPacked
   static void withoutMergingAFrameLiesInOneBuffer(Subject subject, Setup setup) {
-    try (Ends ends = Ends.join(subject, setup)) {
+    try (Ends ends = Ends.forReceiving(subject, setup, Setup.SPLIT)) {
       for (int bytes : new int[] {60, 900, 1514}) {
         Arrival arrival = ends.delivers(ends.inward(bytes));
         int buffers = arrival.packet().buffers();
@@ -117,7 +118,7 @@ final class ReceiveTests {
   @AlsoPacked
   static void withMergingAFrameFillsAllBuffersButTheLast(Subject subject, Setup setup) {
     Setup small = setup.must(Bits.MRG_RXBUF).buffers(200);
-    try (Ends ends = Ends.join(subject, small)) {
+    try (Ends ends = Ends.forReceiving(subject, small, Setup.SPLIT)) {
       for (int bytes : new int[] {60, 188, 189, 388, 1000, 1514}) {
         Arrival arrival = ends.delivers(ends.inward(bytes));
         List<Used> parts = arrival.parts();
@@ -133,7 +134,7 @@ final class ReceiveTests {
 
   @Clause({"5.1.6.4.1-5", "5.1.6.4.1-6"})
   static void withoutGuestCsumChecksumsAreComplete(Subject subject, Setup setup) {
-    try (Ends ends = Ends.join(subject, setup, SENDER)) {
+    try (Ends ends = Ends.forReceiving(subject, setup, SENDER)) {
       for (byte[] whole : TransmitTests.checksummed(ends.near(), ends.far())) {
         Packet sent =
             ends.far().has(Bits.CSUM) ? TransmitTests.unfinished(whole) : Packet.of(whole);
@@ -146,7 +147,8 @@ final class ReceiveTests {
 
   @Clause({"5.1.6.4.1-12", "5.1.6.4.1-13"})
   static void withGuestCsumAChecksumIsCompleteOrMarkedAndPrepared(Subject subject, Setup setup) {
-    try (Ends ends = Ends.join(subject, setup.must(Bits.GUEST_CSUM), SENDER.must(Bits.CSUM))) {
+    try (Ends ends =
+        Ends.forReceiving(subject, setup.must(Bits.GUEST_CSUM), SENDER.must(Bits.CSUM))) {
       int flags = 0;
       for (byte[] whole : TransmitTests.checksummed(ends.near(), ends.far())) {
         Packet came = ends.deliver(TransmitTests.unfinished(whole)).packet();
@@ -161,7 +163,7 @@ final class ReceiveTests {
 
   @Clause("5.1.6.4.1-19")
   static void aWrongChecksumIsNotMarkedAsValid(Subject subject, Setup setup) {
-    try (Ends ends = Ends.join(subject, setup.must(Bits.GUEST_CSUM), SENDER)) {
+    try (Ends ends = Ends.forReceiving(subject, setup.must(Bits.GUEST_CSUM), SENDER)) {
       byte[] wrong = tcp(ends, 300);
       wrong[100] ^= 0x55;
       byte[] next = ends.inward(60);
@@ -242,7 +244,7 @@ final class ReceiveTests {
             .must(kind.toReceive | Bits.CTRL_VQ | Bits.CTRL_GUEST_OFFLOADS)
             .protocol(Bits.P_CONFIG)
             .buffers(LARGE_BUFFER);
-    try (Ends ends = Ends.join(subject, switchable, SENDER.must(kind.toSend))) {
+    try (Ends ends = Ends.forReceiving(subject, switchable, SENDER.must(kind.toSend))) {
       int data = LargeFrame.SIZES.getFirst();
       if (parts(ends, kind, data, ends.near()::has).size() != 1) {
         throw new LeftOut("no large frame comes while the offloads are on");
@@ -261,7 +263,7 @@ final class ReceiveTests {
   @Clause("5.1.6.3.2-2")
   @AlsoPacked
   static void framesOfAllLengthsArriveUnchanged(Subject subject, Setup setup) {
-    try (Ends ends = Ends.join(subject, setup.buffers(Packet.HEADER + 1514))) {
+    try (Ends ends = Ends.forReceiving(subject, setup.buffers(Packet.HEADER + 1514), Setup.SPLIT)) {
       for (int bytes = 60; bytes <= 1514; bytes += bytes < 300 || bytes > 1400 ? 1 : 97) {
         ends.delivers(ends.inward(bytes));
       }

@@ -54,6 +54,7 @@ final class RingStateTests {
     queue.test(
         traffic -> {
           traffic.run(BATCH);
+          traffic.measure();
           traffic.stop();
           staysUnused(traffic, "a stopped ring left alone");
           traffic.resume();
@@ -147,6 +148,7 @@ final class RingStateTests {
         .must(Bits.PROTOCOL)
         .test(
             traffic -> {
+              traffic.measure();
               traffic.driver().enable(traffic.ring(), false);
               staysUnused(traffic, "nothing for a disabled ring");
               traffic.driver().enable(traffic.ring(), true);
@@ -161,6 +163,7 @@ final class RingStateTests {
         .must(Bits.PROTOCOL)
         .test(
             traffic -> {
+              traffic.measure();
               traffic.stop();
               traffic.driver().enable(traffic.ring(), false);
               traffic.driver().tell(traffic.ring());
@@ -178,7 +181,7 @@ final class RingStateTests {
           try (EventFd kick = EventFd.create();
               EventFd call = EventFd.create()) {
             NetDriver driver = traffic.driver();
-            traffic.run(1);
+            traffic.measure();
             driver.must(Request.SET_VRING_CALL, index(traffic, 0), call.fd());
             driver.must(Request.SET_VRING_KICK, index(traffic, 0), kick.fd());
             kick.signal();

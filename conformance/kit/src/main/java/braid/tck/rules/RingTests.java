@@ -59,6 +59,19 @@ final class RingTests {
     queue.test(traffic -> CHAINS.forEach(layout -> inLayout(traffic, layout)));
   }
 
+  /// The layout of most drivers has a test of its own, which a fault with unusual ones cannot hide.
+  @Clause(split = "2.7.4.1-1", packed = "2.8.5-1")
+  static void theHeaderMayHaveADescriptorOfItsOwn(QueueUnderTest queue) {
+    queue.test(traffic -> inLayout(traffic, BufferLayout.chain(12)));
+  }
+
+  @Clause(split = "2.7.5.3-1", packed = "2.8.7-2")
+  static void aTableMayHoldAWholeFrameInOneDescriptor(QueueUnderTest queue) {
+    queue
+        .must(Bits.INDIRECT)
+        .test(traffic -> inLayout(traffic, BufferLayout.WHOLE.indirectAfter(0)));
+  }
+
   @Clause(
       split = {"2.7.5.1-1"},
       packed = {"2.8.15-1"})
@@ -127,6 +140,7 @@ final class RingTests {
     queue.test(
         traffic -> {
           NetDriver driver = traffic.driver();
+          traffic.measure();
           long first = traffic.queue().where() + 16 * (traffic.queue().base() & 0x7fff);
           traffic.layout(BufferLayout.chain(12));
           traffic.offer();
@@ -154,13 +168,7 @@ final class RingTests {
       split = {"2.7.5.3-1"},
       packed = {"2.8.7-2"})
   static void aFrameMayLieInATable(QueueUnderTest queue) {
-    queue
-        .must(Bits.INDIRECT)
-        .test(
-            traffic -> {
-              inLayout(traffic, TABLE);
-              inLayout(traffic, BufferLayout.WHOLE.indirectAfter(0));
-            });
+    queue.must(Bits.INDIRECT).test(traffic -> inLayout(traffic, TABLE));
   }
 
   @Clause(

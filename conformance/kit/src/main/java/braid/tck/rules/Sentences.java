@@ -1,6 +1,7 @@
 package braid.tck.rules;
 
 import braid.tck.clause.Clause;
+import braid.tck.driver.QueueDependent;
 import braid.tck.driver.QueueKind;
 import braid.tck.driver.Setup;
 import braid.tck.report.Case;
@@ -53,8 +54,15 @@ final class Sentences {
   }
 
   private static List<Case> make(String name, List<String> clauses, Method method, Setup setup) {
+    boolean packed = setup.equals(Setup.PACKED);
     if (method.getParameterCount() == 2) {
-      return List.of(Case.keeps(name, clauses, subject -> run(method, subject, setup)));
+      Case.Body body = subject -> run(method, subject, setup);
+      NeedsQueue needed = method.getDeclaringClass().getAnnotation(NeedsQueue.class);
+      return List.of(
+          Case.keeps(
+              name,
+              clauses,
+              needed == null ? body : new QueueDependent(needed.value(), packed, body)));
     }
     if (method.getParameterTypes()[0] == Subject.class) {
       return List.of(Case.keeps(name, clauses, subject -> run(method, subject)));
@@ -62,7 +70,9 @@ final class Sentences {
     OnQueues only = method.getAnnotation(OnQueues.class);
     List<Case> cases = new ArrayList<>();
     for (QueueKind kind : only == null ? QueueKind.values() : only.value()) {
-      Case.Body body = subject -> run(method, new QueueUnderTest(subject, setup, kind));
+      Case.Body body =
+          new QueueDependent(
+              kind, packed, subject -> run(method, new QueueUnderTest(subject, setup, kind)));
       cases.add(Case.keeps(cases.isEmpty() ? name : name + kind.suffix(), clauses, body));
     }
     return cases;

@@ -73,15 +73,23 @@ final class StateTests {
     }
   }
 
+  /// A back-end that accepts an impossible size has not failed the request, and the hostile cases
+  /// report it. One that ends the session when it cannot answer shows that the request does fail.
   @Clause("REPLY_ACK-3")
   static void aRequestThatFailsIsNotAcknowledgedAsDone(Subject subject, Setup setup) {
+    byte[] payload = new PayloadBytes().u32(0).u32(0x10_0000).done();
     try (NetDriver driver = NetDriver.attach(subject, setup.protocol(Bits.P_REPLY_ACK))) {
-      byte[] payload = new PayloadBytes().u32(0).u32(0x10_0000).done();
       Outcome outcome = driver.ask(Request.SET_VRING_NUM, payload);
+      Broken.unless(outcome != Outcome.WRONG, "an answer to a queue of 2^20 entries", "none");
+      if (outcome != Outcome.BORNE) {
+        return;
+      }
+      driver.link().send(Request.SET_VRING_NUM, payload);
       Broken.unless(
-          outcome == Outcome.REFUSED || outcome == Outcome.ENDED,
-          "no queue of 2^20 entries",
-          outcome);
+          driver.link().roundTrip() == Outcome.BORNE,
+          "an error for a queue of 2^20 entries, which ends the session without NEED_REPLY",
+          "the answer 0");
+      throw new LeftOut("the back-end accepts a queue of 2^20 entries, so no request has failed");
     }
   }
 
@@ -113,15 +121,20 @@ final class StateTests {
     }
   }
 
-  /// cloud-hypervisor refuses a back-end that counts pairs.
+  /// The specification speaks of queues, but QEMU and DPDK count pairs, so both readings stand.
   @Clause("GET_QUEUE_NUM-1")
   static void theNumberOfQueuesCountsBothOfEachPair(Subject subject) {
     try (NetDriver driver = NetDriver.connect(subject, Setup.SPLIT.protocol(Bits.P_MQ))) {
       driver.agree();
       boolean several = (driver.offered() & Bits.MQ) != 0 && driver.hasProtocol(Bits.P_CONFIG);
-      int least = 2 * (several ? driver.maxPairs() : 1);
+      int pairs = several ? driver.maxPairs() : 1;
       long queues = driver.link().get(Request.GET_QUEUE_NUM);
-      Broken.unless(queues >= least, "at least " + least + " queues", queues);
+      Broken.unless(queues >= pairs, "at least the number of pairs, " + pairs, queues);
+      if (queues < 2L * pairs) {
+        throw new LeftOut(
+            "remark: GET_QUEUE_NUM counts pairs. QEMU accepts that, but cloud-hypervisor needs the number of queues, "
+                + 2 * pairs);
+      }
     }
   }
 
@@ -151,6 +164,7 @@ final class StateTests {
   static void aDeviceWhoseRingsAreStoppedIsSilentButAnswers(Subject subject, Setup setup) {
     try (Ends ends = Ends.join(subject, setup)) {
       NetDriver near = ends.near();
+      ends.alive();
       near.rings().forEach(near::stop);
       near.answers();
       near.rings().forEach(ring -> ring.call().drain());
@@ -197,6 +211,7 @@ final class StateTests {
   static void aDeviceThatWasResetIsSilentAndCanBeSetUpAgain(Subject subject, Setup setup) {
     try (Ends ends = Ends.join(subject, setup.protocol(Bits.P_RESET_DEVICE))) {
       NetDriver near = ends.near();
+      ends.alive();
       near.must(Request.RESET_DEVICE, new byte[0]);
       Ring tx = near.tx(0);
       near.send(Packet.of(ends.outward(100)));
@@ -227,6 +242,7 @@ final class StateTests {
     }
     try (Ends ends = Ends.join(subject, setup)) {
       NetDriver near = ends.near();
+      ends.alive();
       near.rings().forEach(near::stop);
       near.status(0);
       for (int i = 0; i < 8; i++) {

@@ -2,6 +2,7 @@ package braid.tck.rules;
 
 import braid.tck.clause.Clause;
 import braid.tck.driver.Ends;
+import braid.tck.driver.QueueKind;
 import braid.tck.driver.Setup;
 import braid.tck.driver.TrafficEndpoint;
 import braid.tck.report.Broken;
@@ -15,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /// What a device does with packets that a driver sends (VIRTIO 5.1.6.2).
+@NeedsQueue(QueueKind.TRANSMIT)
 final class TransmitTests {
   private static final Setup ANY = Setup.SPLIT.may(Bits.GUEST_CSUM);
 
@@ -27,7 +29,7 @@ final class TransmitTests {
   @Clause("5.1.6.2-1")
   @AlsoPacked
   static void framesOfAllLengthsLeaveUnchanged(Subject subject, Setup setup) {
-    try (Ends ends = Ends.join(subject, setup)) {
+    try (Ends ends = Ends.forSending(subject, setup, Setup.SPLIT)) {
       for (int bytes = 60; bytes <= 1514; bytes += bytes < 300 || bytes > 1400 ? 1 : 97) {
         byte[] frame = ends.outward(bytes);
         ends.near().send(Packet.of(frame));
@@ -39,7 +41,7 @@ final class TransmitTests {
   @Clause("5.1.6.2-2")
   @AlsoPacked
   static void anUnfinishedChecksumIsFinishedOrMarked(Subject subject, Setup setup) {
-    try (Ends ends = Ends.join(subject, setup.must(Bits.CSUM))) {
+    try (Ends ends = Ends.forSending(subject, setup.must(Bits.CSUM), Setup.SPLIT)) {
       for (byte[] whole : checksummed(ends.far(), ends.near())) {
         ends.near().send(unfinished(whole));
         LargeFrame.sameOrPrepared(whole, ends.leaves(), ends.far().has(Bits.GUEST_CSUM));
@@ -96,7 +98,7 @@ final class TransmitTests {
   }
 
   private static void leaves(Subject subject, Setup setup, LargeFrame.Kind kind) {
-    try (Ends ends = Ends.join(subject, setup.must(kind.toSend))) {
+    try (Ends ends = Ends.forSending(subject, setup.must(kind.toSend), Setup.SPLIT)) {
       for (int data : LargeFrame.SIZES) {
         LargeFrame large = new LargeFrame(kind, ends.far(), ends.near(), data);
         ends.near().send(large.packet());
@@ -104,13 +106,15 @@ final class TransmitTests {
           large.accept(ends.leaves(), ends.far()::has);
         }
       }
-      ends.alive();
+      byte[] last = ends.outward(200);
+      ends.near().send(Packet.of(last));
+      ends.passes(last);
     }
   }
 
   @Clause("5.1.6.2-1")
   static void aTaggedFrameOfFullLengthLeavesUnchanged(Subject subject, Setup setup) {
-    try (Ends ends = Ends.join(subject, setup)) {
+    try (Ends ends = Ends.forSending(subject, setup, Setup.SPLIT)) {
       byte[] frame = TestFrames.tagged(ends.far().mac(), ends.near().mac(), 1518, ends.seed(), 7);
       ends.near().send(Packet.of(frame));
       ends.passes(frame);
@@ -136,7 +140,7 @@ final class TransmitTests {
 
   private static void passes(
       Subject subject, Setup setup, int flags, int headers, int start, int offset) {
-    try (Ends ends = Ends.join(subject, setup)) {
+    try (Ends ends = Ends.forSending(subject, setup, Setup.SPLIT)) {
       byte[] frame = tcp(ends, 300);
       ends.near().send(Packet.of(frame).set(flags, 0, headers, 0, start, offset));
       ends.passes(frame);
@@ -147,7 +151,7 @@ final class TransmitTests {
   /// hides the damage, and DATA_VALID would be a lie.
   @Clause("5.1.6.2.2-4")
   static void aWrongChecksumIsNotTakenForARightOne(Subject subject, Setup setup) {
-    try (Ends ends = Ends.join(subject, setup.may(Bits.CSUM), ANY)) {
+    try (Ends ends = Ends.forSending(subject, setup.may(Bits.CSUM), ANY)) {
       byte[] wrong = tcp(ends, 300);
       wrong[100] ^= 0x55;
       ends.near().send(Packet.of(wrong));

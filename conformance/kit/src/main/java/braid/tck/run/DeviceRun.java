@@ -99,9 +99,13 @@ public final class DeviceRun {
     if (test.hostile() && !goodGuest.passed()) {
       // Every hostile case ends with that guest, so all would fail for the same fault.
       String why = "not even a well-behaved guest is served: " + goodGuest.detail();
-      return verdicts.stream().allMatch(Verdict::passed)
-          ? Verdict.failed(test, why)
-          : Verdict.skipped(test, why);
+      return verdicts.stream()
+          .filter(
+              each ->
+                  !each.passed() && (each.shape().hostile() || Prerequisites.isBasic(each.shape())))
+          .findFirst()
+          .map(cause -> Verdict.skipped(test, why + "; " + Prerequisites.after(cause)))
+          .orElse(Verdict.failed(test, why));
     }
     Verdict verdict = SingleCase.run(test, subject);
     boolean last = verdicts.size() == tests.size() - 1;
@@ -182,9 +186,16 @@ public final class DeviceRun {
     if (why != null) {
       return List.of(why);
     }
-    return deaths.get() == 0
-        ? List.of()
-        : List.of("the back-end ended or hung in " + deaths + " of the tests");
+    Stream<String> remarks =
+        verdicts.stream()
+            .filter(Verdict::leftOut)
+            .map(Verdict::detail)
+            .filter(detail -> detail.startsWith("remark: "));
+    return Stream.concat(
+            remarks,
+            Stream.of("the back-end ended or hung in " + deaths + " of the tests")
+                .filter(_ -> deaths.get() > 0))
+        .toList();
   }
 
   /// Returns one line that says how far the run is.

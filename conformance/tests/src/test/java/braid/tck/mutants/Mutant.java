@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -41,6 +43,19 @@ record Mutant(
       }
       return mutants;
     }
+  }
+
+  /// As [#read], but only those that the property `braid.faults`, a regular expression, finds. It
+  /// is applied to the name of each, and to its number in the file, such as `#007`.
+  static Stream<Mutant> chosen(String file) throws IOException {
+    Pattern only = Pattern.compile(System.getProperty("braid.faults", ""));
+    List<Mutant> all = read(file);
+    return IntStream.range(0, all.size())
+        .filter(
+            i ->
+                only.matcher("#%03d".formatted(i)).find()
+                    || only.matcher(all.get(i).toString()).find())
+        .mapToObj(all::get);
   }
 
   private static Mutant one(Map<?, ?> all, Map<?, ?> own) {

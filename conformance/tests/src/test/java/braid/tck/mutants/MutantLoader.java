@@ -8,6 +8,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.StringWriter;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,13 @@ import javax.tools.ToolProvider;
 final class MutantLoader extends ClassLoader {
   private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
 
+  /// With the property `braid.slow`, the reference device looks at its rings only every 25 ms.
+  static final boolean SLOW = Boolean.getBoolean("braid.slow");
+
+  private static final String PUMP = "braid.tck.device.RingPump";
+  private static final Path PUMP_SOURCE =
+      Path.of("../kit/src/main/java/braid/tck/device/RingPump.java");
+
   private final Predicate<String> own;
   private final Map<String, ByteArrayOutputStream> compiled;
 
@@ -30,7 +39,14 @@ final class MutantLoader extends ClassLoader {
   MutantLoader(Mutant mutant, Predicate<String> own) throws IOException {
     super(MutantLoader.class.getClassLoader());
     this.own = own;
-    this.compiled = compile(mutant.name(), mutant.mutated());
+    this.compiled = compile(mutant.name(), slowed(mutant.mutated()));
+    if (SLOW && own.test(PUMP) && !mutant.name().equals(PUMP)) {
+      compiled.putAll(compile(PUMP, slowed(Files.readString(PUMP_SOURCE))));
+    }
+  }
+
+  private static String slowed(String source) {
+    return SLOW ? source.replace("PAUSE_NANOS = 30_000;", "PAUSE_NANOS = 25_000_000;") : source;
   }
 
   private static Map<String, ByteArrayOutputStream> compile(String name, String text) {

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class OurDriver implements BiFunction<Path, Path, AutoCloseable> {
   private static final int GUEST = 0x0a09_0902;
   private static final int BATCH = 32;
+
+  /// With the property `braid.slow`, the guest needs 5 ms for each frame.
+  private static final boolean SLOW = Boolean.getBoolean("braid.slow");
   private static final RxFilter FILTER =
       new RxFilter(false, true, Set.of(0x0200_0000_0c01L, 0x0100_5e00_0001L), Set.of(300));
 
@@ -79,6 +83,9 @@ public final class OurDriver implements BiFunction<Path, Path, AutoCloseable> {
       int answers = 0;
       for (int i = 0; i < count; i++) {
         byte[] answer = answer(batch[i].toBytes());
+        if (SLOW) {
+          LockSupport.parkNanos(5_000_000);
+        }
         batch[i].release();
         if (answer != null) {
           Frame frame = pool.take();

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Pattern;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -78,7 +78,7 @@ class OurFaultsTest {
   @TestFactory
   @Tag("long")
   Stream<DynamicTest> faultsOfOurDeviceAreFound() throws IOException {
-    return Mutant.read("our-device.yaml").stream()
+    return Mutant.chosen("our-device.yaml")
         .map(mutant -> DynamicTest.dynamicTest(mutant.toString(), () -> isFound(mutant)));
   }
 
@@ -123,7 +123,7 @@ class OurFaultsTest {
   @TestFactory
   @Tag("long")
   Stream<DynamicTest> faultsOfOurDriverAreFound() throws IOException {
-    return Mutant.read("our-driver.yaml").stream()
+    return Mutant.chosen("our-driver.yaml")
         .map(mutant -> DynamicTest.dynamicTest(mutant.toString(), () -> shows(mutant)));
   }
 
@@ -131,13 +131,36 @@ class OurFaultsTest {
   @TestFactory
   @Tag("long")
   Stream<DynamicTest> eachFaultUnderTrafficGivesOneFinding() throws IOException {
-    Pattern only = Pattern.compile(System.getProperty("braid.faults", ""));
-    return Mutant.read("driver-traffic.yaml").stream()
-        .filter(mutant -> only.matcher(mutant.toString()).find())
+    return Mutant.chosen("driver-traffic.yaml")
         .map(mutant -> DynamicTest.dynamicTest(mutant.toString(), () -> givesOneFinding(mutant)));
   }
 
+  /// Runs only the fault's own test, which a slow guest may have skipped but must not pass.
+  private void doesNotPass(Mutant mutant) throws Exception {
+    Predicate<Case> own = test -> test.clauses().containsAll(mutant.breaks());
+    try (DriverJudge judge = judge(mutant.packed(), SHORT_MILLIS)) {
+      // A second phase keeps the wrap within its limit of time.
+      judge.select(
+          own.or(
+              test ->
+                  mutant.breaks().contains("2.6-8")
+                      && test.name().equals("unknown flags are ignored")));
+      judge(
+          mutant.in(OurDriver.class, "braid.guest", "braid.virtio"),
+          judge,
+          () -> brokenRules(judge).containsAll(mutant.breaks()));
+      assertThat(judge.findings().verdicts())
+          .filteredOn(verdict -> own.test(verdict.shape()))
+          .isNotEmpty()
+          .allMatch(verdict -> verdict.leftOut() || !verdict.passed());
+    }
+  }
+
   private void givesOneFinding(Mutant mutant) throws Exception {
+    if (MutantLoader.SLOW) {
+      doesNotPass(mutant);
+      return;
+    }
     try (DriverJudge judge = judge(mutant.packed(), SHORT_MILLIS)) {
       judge.select(
           test -> !ON_DEMAND.containsAll(test.clauses()) || test.clauses().equals(mutant.breaks()));

@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -60,18 +59,16 @@ class ReferenceDeviceTest {
   @TestFactory
   @Tag("long")
   Stream<DynamicTest> itsFaultsAreFound() throws IOException {
-    List<Mutant> mutants = Mutant.read("reference-device.yaml");
-    Pattern only = Pattern.compile(System.getProperty("braid.faults", ""));
-    complete = only.pattern().isEmpty();
-    return mutants.stream()
-        .filter(mutant -> only.matcher(mutant.toString()).find())
+    complete = System.getProperty("braid.faults", "").isEmpty() && !MutantLoader.SLOW;
+    return Mutant.chosen("reference-device.yaml")
         .map(mutant -> DynamicTest.dynamicTest(mutant.toString(), () -> isFound(mutant)));
   }
 
   private void isFound(Mutant mutant) throws Exception {
     var target = mutant.in(ReferenceTarget.class, "braid.tck.device");
     try (AutoCloseable _ = target.apply(folder.resolve("near"), folder.resolve("far"))) {
-      SEEN_RED.addAll(assertFound(DeviceRules.all(), mutant, subject(SHORT_MILLIS), true));
+      SEEN_RED.addAll(
+          assertFound(DeviceRules.all(), mutant, subject(SHORT_MILLIS), !MutantLoader.SLOW));
     }
   }
 

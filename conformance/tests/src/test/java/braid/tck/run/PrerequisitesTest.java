@@ -8,7 +8,7 @@ import braid.tck.report.Verdict;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A failure leaves out the tests that would repeat it, and no others.
+/// A failure leaves out the tests that cannot run without it, and no others.
 class PrerequisitesTest {
   private static final List<Case> ALL = Conformance.cases();
   private static final List<String> NAMES = ALL.stream().map(Case::name).toList();
@@ -24,13 +24,8 @@ class PrerequisitesTest {
   }
 
   @Test
-  void namesAreUniqueAndEachDependentFollowsItsPrerequisite() {
+  void namesAreUnique() {
     assertThat(NAMES).doesNotHaveDuplicates();
-    List<String> sentences =
-        NAMES.stream().map(name -> name.split(", ", -1)[0]).distinct().toList();
-    Prerequisites.DEPENDENTS.forEach(
-        (first, later) ->
-            later.forEach(each -> assertThat(sentences).containsSubsequence(first, each)));
   }
 
   @Test
@@ -39,12 +34,23 @@ class PrerequisitesTest {
         .hasSizeGreaterThan(20)
         .allMatch(name -> name.endsWith(", packed ring, control queue"));
     assertThat(skippedAfter(Prerequisites.BASIC))
-        .isEqualTo(NAMES.subList(NAMES.indexOf(Prerequisites.BASIC) + 1, NAMES.size()));
+        .contains("frames of all lengths leave unchanged")
+        .noneMatch(name -> name.contains("packed") || name.matches(".*(receive|control) queue"));
   }
 
   @Test
-  void aFailureOnSplitRingsCoversItsOtherQueuesButNotPackedRings() {
-    String wrap = "traffic goes on beyond 65536 buffers, split ring";
-    assertThat(skippedAfter(wrap)).hasSize(4).allMatch(name -> name.startsWith(wrap));
+  void sendingDoesNotDependOnReceiving() {
+    assertThat(skippedAfter("a buffer is used, receive queue"))
+        .contains(
+            "a receive buffer may lie in any pieces, split ring",
+            "frames of all lengths arrive unchanged")
+        .noneMatch(name -> name.contains("leave") || name.contains("transmit"));
+  }
+
+  @Test
+  void noOtherFailureSkipsATest() {
+    assertThat(ALL)
+        .filteredOn(test -> !Prerequisites.isBasic(test))
+        .allMatch(test -> skippedAfter(test.name()).isEmpty());
   }
 }

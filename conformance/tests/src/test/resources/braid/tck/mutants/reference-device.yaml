@@ -24,7 +24,7 @@ mutants:
   - {in: BackEnd, change: [["new Reply(new PayloadBytes().u64(1).done()", "new Reply(new PayloadBytes().u64(0).done()"]], breaks: [REPLY_ACK-3]}
   - {in: ReferenceDevice, change: [["session = null;", "session = null; if (socketsServed++ > 0) { return; }"], ["private volatile @Nullable BackEnd session;", "private volatile @Nullable BackEnd session; private int socketsServed;"]], breaks: [Communication-1, Communication-2]}
   - {in: BackEnd, change: [["Bits.P_MQ", "0L"]], breaks: [Multiple queue support-1]}
-  - {in: BackEnd, change: [["number(message, 2 * NetCard.PAIRS)", "number(message, NetCard.PAIRS)"]], breaks: [GET_QUEUE_NUM-1]}
+  - {in: BackEnd, change: [["number(message, 2 * NetCard.PAIRS)", "number(message, NetCard.PAIRS - 1)"]], breaks: [GET_QUEUE_NUM-1]}
   - {in: BackEnd, change: [["number(message, 2 * NetCard.PAIRS)", "number(message, 0)"]], breaks: [GET_QUEUE_NUM-1]}
   - {in: QueueSide, change: [["now && addressed", "now && addressed && index > 1"]], breaks: [Multiple queue support-2, Ring states-4, Ring states-5, Memory access-1]}
   - {in: BackEnd, change: [["long base = queue.stop();", "long base = queue.ring == null ? queue.base : queue.ring.base(); queue.polled = true;"]], breaks: [Ring states-1, Ring states-6, GET_VRING_BASE-3]}
@@ -170,3 +170,6 @@ mutants:
   - {in: RingPump, change: [["private boolean control(int index) {", "private boolean control(int index) { if ((session.features & Bits.MQ) != 0) { return index == 2 * session.card.receivingPairs().length; }"]], tests: [frames come by the queues that were ordered]}
   # au-ts/libvmm, pull request 206: a frame that comes before the ring is set up stops reception.
   - {in: RingPump, change: [["private volatile boolean stop;", "private volatile boolean stop; private boolean deaf;"], ["if (!queue.started || !queue.enabled) {", "deaf |= !queue.addressed; if (deaf || !queue.started || !queue.enabled) {"]], tests: [frames before the start do no harm]}
+  - {in: DeviceRing, change: [["boolean writes = false;", "Breach.unless(chain.parts.getFirst().length() != 12, \"a header alone\"); boolean writes = false;"]], tests: [the header may have a descriptor of its own]}
+  - {in: SplitDeviceRing, change: [["count > 0 &&", "count > 2 &&"]], tests: [a table may hold a whole frame in one descriptor]}
+  - {in: PackedDeviceRing, change: [["count > 0 &&", "count > 2 &&"]], tests: [a table may hold a whole frame in one descriptor]}

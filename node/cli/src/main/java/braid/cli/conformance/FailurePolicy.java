@@ -72,4 +72,21 @@ final class FailurePolicy {
         .map(each -> "'%s' now passes: remove it from %s".formatted(each.shape().name(), file))
         .toList();
   }
+
+  /// Returns a sentence that counts the tests which tolerated failures have kept from running, if
+  /// any failure is tolerated. The reason of such a test quotes the name of the failed one.
+  List<String> hiddenTests(List<Verdict> verdicts) {
+    List<String> tolerated =
+        verdicts.stream()
+            .filter(each -> !each.passed() && !whyTolerated(each.shape()).isEmpty())
+            .map(each -> "'" + each.shape().name() + "'")
+            .toList();
+    long hidden =
+        verdicts.stream()
+            .filter(each -> each.leftOut() && tolerated.stream().anyMatch(each.detail()::contains))
+            .count();
+    return tolerated.isEmpty()
+        ? List.of()
+        : List.of("tests hidden by tolerated failures: " + hidden);
+  }
 }

@@ -5,9 +5,7 @@ import braid.tck.report.Column;
 import braid.tck.report.Findings;
 import braid.tck.report.Remark;
 import braid.tck.report.Verdict;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -55,12 +53,13 @@ public final class RunOptions {
     }
     policy.load(all);
     files.check();
-    TerminalReport terminal = new TerminalReport(out);
+    NetworkIsolation isolation = isolation();
+    TerminalReport terminal = new TerminalReport(out, isolation);
     return ReportedRun.run(
         prepare.apply(chosen),
         terminal,
         found -> {
-          Column column = apply(all, found);
+          Column column = apply(all, found, isolation);
           terminal.results(column);
           files.write(column, policy.expected());
           return column.findings().gone()
@@ -75,8 +74,7 @@ public final class RunOptions {
     return files.newLog();
   }
 
-  private Column apply(List<Case> all, Column found) {
-    List<String> isolation = isolation();
+  private Column apply(List<Case> all, Column found, NetworkIsolation isolation) {
     boolean incomplete = found.findings().gone();
     Map<String, Verdict> byName = new HashMap<>();
     found.findings().verdicts().forEach(verdict -> byName.put(verdict.shape().name(), verdict));
@@ -95,10 +93,14 @@ public final class RunOptions {
           new Remark(
               found.remark(verdict).frontEnd(),
               policy.whyTolerated(test),
-              repeat(isolation, test)));
+              repeat(isolation.prefix(), test)));
     }
     List<String> notes = new ArrayList<>(found.notes());
     notes.addAll(policy.unexpectedPasses(verdicts));
+    notes.addAll(policy.hiddenTests(verdicts));
+    if (!isolation.complete() && !verdicts.stream().allMatch(Verdict::passed)) {
+      notes.add(NetworkIsolation.WARNING);
+    }
     if (incomplete) {
       notes.addAll(files.notesIfIncomplete());
     }
@@ -106,23 +108,11 @@ public final class RunOptions {
         found.name(), found.device(), new Findings(verdicts, 0, incomplete), notes, remarks);
   }
 
-  /// Returns the `unshare` command in which the kit seems to run, so that a repeated back-end stays
-  /// away from the real network too. Unlike a container, `unshare` maps a single user.
-  private List<String> isolation() {
-    if (!Objects.requireNonNull(command)
-        .commandLine()
-        .getParseResult()
-        .hasMatchedOption("--start")) {
-      return List.of();
-    }
-    try {
-      String map = Files.readString(Path.of("/proc/self/uid_map")).strip();
-      return map.matches("\\d+ +\\d+ +1")
-          ? List.of("unshare", map.startsWith("0") ? "-Urn" : "-Ucn")
-          : List.of();
-    } catch (IOException _) {
-      return List.of(); // The kernel has no user namespaces.
-    }
+  private NetworkIsolation isolation() {
+    CommandSpec whole = Objects.requireNonNull(command);
+    return whole.findOption("--start") == null
+        ? NetworkIsolation.UNNEEDED
+        : NetworkIsolation.find(whole.commandLine().getParseResult().hasMatchedOption("--start"));
   }
 
   /// Returns the user's command with `--only` in place of the options of this class.

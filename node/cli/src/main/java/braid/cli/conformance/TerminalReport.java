@@ -22,12 +22,14 @@ final class TerminalReport {
   private static final String ERASE_LINE = "\r\033[K";
 
   private final PrintWriter out;
+  private final NetworkIsolation isolation;
   private final boolean interactive;
   private boolean running = true;
 
   @SuppressWarnings("SystemConsoleNull") // JDK 25 returns null again without a terminal.
-  TerminalReport(PrintWriter out) {
+  TerminalReport(PrintWriter out, NetworkIsolation isolation) {
     this.out = out;
+    this.isolation = isolation;
     Console console = System.console();
     interactive = console != null && console.isTerminal();
   }
@@ -104,7 +106,10 @@ final class TerminalReport {
     for (List<Verdict> alike :
         group(failed.stream(), each -> each.outcome() + each.detail()).values()) {
       out.println(alike.getFirst().toString().replace("\n", "\n     "));
-      out.println("     repeat: " + column.remark(alike.getFirst()).repeat());
+      out.println(
+          "     repeat"
+              + (isolation.complete() ? ": " : ", only in an isolated network: ")
+              + column.remark(alike.getFirst()).repeat());
       alike.stream().skip(1).forEach(each -> out.println("     also in: " + each.shape()));
     }
   }

@@ -123,20 +123,35 @@ class ConformanceCommandTest {
   @Test
   void aFailureIsRepeatedByItsCommandAndCanBeExpected() throws Exception {
     run(1, "braid" + FAILING + " --write-expected-failures known");
-    assertThat(count("failure")).isOne();
+    assertThat(count("failure")).as("with split and with packed rings").isEqualTo(2);
     String out =
-        run(0, tests("failed").getFirst().get("repeat").asString() + " --expected-failures known");
-    assertThat(out).contains("[expected failure]", "failures tolerated: 1");
-    assertThat(tests("failed")).hasSize(1);
+        run(
+            0,
+            repeat().replaceFirst("^.*?braid conformance", "braid conformance")
+                + " --expected-failures known");
+    assertThat(out).contains("[expected failure]", "failures tolerated: 2");
+    assertThat(tests("failed")).hasSize(2);
     assertThat(count("failure")).isZero();
+  }
+
+  private String repeat() throws IOException {
+    return tests("failed").getFirst().get("repeat").asString();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"unshare -Urn ", "unshare -n "})
+  @Tag("real")
+  void aRepeatCommandKeepsItsNamespace(String unshare) throws Exception {
+    run(1, unshare + ShellWords.join(BraidJvm.command(List.of())) + FAILING);
+    assertThat(repeat()).startsWith(unshare + "braid ");
   }
 
   @Test
   @Tag("real")
-  void aRepeatCommandKeepsTheUserNamespace() throws Exception {
-    run(1, "unshare -Urn " + ShellWords.join(BraidJvm.command(List.of())) + FAILING);
-    assertThat(tests("failed").getFirst().get("repeat").asString())
-        .startsWith("unshare -Urn braid ");
+  void aNamespaceThatCannotBeMadeAgainIsAskedFor() throws Exception {
+    String prepared = "unshare -n sh -c 'ip tuntap add t0 mode tap && exec \"$@\"' sh ";
+    assertThat(run(1, prepared + ShellWords.join(BraidJvm.command(List.of())) + FAILING))
+        .contains("repeat, only in an isolated network: ", NetworkIsolation.WARNING);
   }
 
   @Test

@@ -102,4 +102,22 @@ class FailurePolicyTest {
       assertThat(ExpectedFailures.read(file, side).names()).hasSameSizeAs(side);
     }
   }
+
+  @Test
+  void theTestsThatToleratedFailuresHideAreCounted() {
+    FailurePolicy policy = new FailurePolicy();
+    new CommandLine(policy)
+        .setCaseInsensitiveEnumValuesAllowed(true)
+        .parseArgs("--tolerate", "should");
+    assertThat(
+            policy.hiddenTests(
+                List.of(
+                    Verdict.failed(SHOULD, ""),
+                    Verdict.failed(MUST, ""),
+                    Verdict.skipped(
+                        BOTH, "it depends on the test '" + SHOULD.name() + "', which failed"),
+                    Verdict.skipped(
+                        HOSTILE, "it depends on the test '" + MUST.name() + "', which failed"))))
+        .containsExactly("tests hidden by tolerated failures: 1");
+  }
 }
