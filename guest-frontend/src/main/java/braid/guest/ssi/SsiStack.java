@@ -497,22 +497,32 @@ public final class SsiStack implements AutoCloseable {
   @Override
   public void close() {
     checkNotOn(worker.worker());
-    synchronized (this) {
-      if (closed) {
-        return;
+    // An interrupt would end the waits for the worker, and leave the NICs with VFIO.
+    boolean interrupted = Thread.interrupted();
+    try {
+      closeOnce();
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
       }
-      closed = true;
-      changes.release();
-      if (scan != null) {
-        scan.close();
-      }
-      worker.run(bond.bond()::close);
-      members.devices().reversed().forEach(devices::close);
-      if (worker.call(this::emptyPool) && area.unused()) {
-        area.close();
-      } else {
-        LOG.warn("the program still holds frames of the stack, so its memory stays mapped");
-      }
+    }
+  }
+
+  private synchronized void closeOnce() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    changes.release();
+    if (scan != null) {
+      scan.close();
+    }
+    worker.run(bond.bond()::close);
+    members.devices().reversed().forEach(devices::close);
+    if (worker.call(this::emptyPool) && area.unused()) {
+      area.close();
+    } else {
+      LOG.warn("the program still holds frames of the stack, so its memory stays mapped");
     }
   }
 

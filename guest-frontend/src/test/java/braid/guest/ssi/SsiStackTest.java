@@ -276,6 +276,17 @@ class SsiStackTest {
   }
 
   @Test
+  void anInterruptedThreadClosesItCompletely() {
+    open(over(nodeFor("alpha")));
+    Thread.currentThread().interrupt();
+
+    stack.close();
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(worker.call(() -> stack.pool().available())).isZero();
+  }
+
+  @Test
   void closingAfterTheWorkerHasEndedReleasesTheDevice() {
     EchoBackend alpha = nodeFor("alpha");
     open(over(alpha));

@@ -14,7 +14,9 @@ import braid.ssi.monitor.Continuity;
 import braid.ssi.monitor.Monitor;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
@@ -187,8 +189,19 @@ final class GuestCommand implements Callable<Integer> {
           "there is --nic " + nics.getFirst() + " too",
           "Members are NICs or sockets, not both");
     }
+    requireDistinctSockets();
     return new GuestStack.Options(
         name, List.copyOf(nics), List.copyOf(sockets), bond, spin * 1_000L);
+  }
+
+  private void requireDistinctSockets() {
+    Set<Path> seen = new HashSet<>();
+    for (Path socket : sockets) {
+      if (!seen.add(socket.toAbsolutePath().normalize())) {
+        throw new ConfigException(
+            "--socket " + socket, "it is given twice", "Name each device once");
+      }
+    }
   }
 
   private BondMode mode() {

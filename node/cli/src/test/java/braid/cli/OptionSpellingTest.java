@@ -21,6 +21,7 @@ class OptionSpellingTest {
       value = {
         "--hold=700 ms;--hold-max=1min | --hold=700;--hold-max=60000",
         "--spin=1ms | --spin=1000",
+        "--mode=Balance-ALB | --mode=balance-alb",
         "--ccm=100 MS | --ccm=100ms",
         "--ccm=1000 | --ccm=1s",
         "--ccm=3.33 ms | --ccm=3.33ms",
@@ -41,6 +42,8 @@ class OptionSpellingTest {
         "--hold=2h | out of range",
         "--hold=500\u00a0ms | no-break space",
         "--ccm=20ms | Choose 3.33ms",
+        "--mode=balance-rr | Choose active-backup",
+        "--socket=a.sock;--socket=./a.sock | Name each device once",
       })
   void whatBraidGuestCannotMean(String typed, String message) {
     assertThatThrownBy(() -> guest(typed)).hasMessageContaining(message);
