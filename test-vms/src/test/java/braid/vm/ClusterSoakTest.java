@@ -20,9 +20,9 @@ class ClusterSoakTest {
   @ValueSource(strings = {"balance-alb", "active-backup", "flowlet"})
   void nothingIsLostBetweenTheFaults(String mode) throws IOException {
     Path logs = Path.of("target", "logs", "cluster-soak-" + mode);
+    var setup = new ClusterSoak.Setup(true, false, mode.equals("balance-alb"));
     ClusterSoak.Result result =
-        ClusterSoak.run(
-            logs, System.out, new SoakOptions(20, 4), new ClusterSoak.Setup(true, false), mode);
+        ClusterSoak.run(logs, System.out, new SoakOptions(20, 4), setup, mode);
     System.out.println(result.summary());
     assertThat(result.faults()).isEmpty();
     assertThat(result.steps()).isGreaterThan(2);

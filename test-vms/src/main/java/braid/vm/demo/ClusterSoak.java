@@ -69,6 +69,7 @@ public final class ClusterSoak {
         --mode MODE                of the bond: balance-alb (the default), active-backup or flowlet
         --no-faults                break nothing: counts members that are given up without a reason
         --packet                   returns, drains and removals must lose nothing either
+        --per-nic                  adds a guest with a device for each NIC, whose own bond pools
 
       Needs root: the nodes have network namespaces of their own. Ends with 0, with 1 when frames
       were lost or, with --no-faults, members given up without a fault, or the node's memory grew,
@@ -99,6 +100,9 @@ public final class ClusterSoak {
     @Option(names = "--packet")
     boolean packet;
 
+    @Option(names = "--per-nic")
+    boolean perNic;
+
     @Option(names = "--mode")
     String mode = DEFAULT_MODE;
 
@@ -110,7 +114,13 @@ public final class ClusterSoak {
   /// @param faults whether anything is to break
   /// @param packet whether returns, drains and removals must lose nothing, as the packaged
   ///               configuration's packet sockets allow
-  public record Setup(boolean faults, boolean packet) {}
+  /// @param perNic whether alpha also has a per-NIC guest, whose own bond pools
+  public record Setup(boolean faults, boolean packet, boolean perNic) {
+    /// Without a per-NIC guest.
+    public Setup(boolean faults, boolean packet) {
+      this(faults, packet, false);
+    }
+  }
 
   /// Marks around one step.
   ///
@@ -136,6 +146,8 @@ public final class ClusterSoak {
   private final MemoryTrend level = new MemoryTrend("the last third's native", LEVEL_KIB);
   private final boolean faults;
   private final boolean packet;
+  private final boolean withPerNic;
+  private @Nullable PerNicSoak perNic;
   private long falseAlarms;
 
   /// Failures of members that are accounted for.
@@ -146,6 +158,7 @@ public final class ClusterSoak {
     this.options = options;
     this.faults = setup.faults;
     this.packet = setup.packet;
+    this.withPerNic = setup.perNic;
     this.random = new Random(options.seed());
   }
 
@@ -158,11 +171,11 @@ public final class ClusterSoak {
       System.err.println("soak: " + e.getMessage());
       System.exit(2);
     }
-    Setup setup = new Setup(!arguments.calm, arguments.packet);
+    Setup setup = new Setup(!arguments.calm, arguments.packet, arguments.perNic);
     SoakOptions options =
         SoakOptions.parse(
             arguments.others.toArray(String[]::new),
-            "usage: soak cluster [--minutes N | --seconds N] [--seed N] [--mode MODE] [--no-faults] [--packet]",
+            "usage: soak cluster [--minutes N | --seconds N] [--seed N] [--mode MODE] [--no-faults] [--packet] [--per-nic]",
             ABOUT,
             new Random());
     int status = 1;
@@ -207,6 +220,7 @@ public final class ClusterSoak {
       ClusterGuest guest = alpha.bootGuest();
       LanClient gateway = cluster.gateway();
       cluster.awaitAllNics();
+      perNic = withPerNic ? new PerNicSoak(cluster) : null;
       TcpTransfer transfer =
           TcpTransfer.start(cluster.testbed(), gateway.network(), guest.vm(), TCP_BYTES_PER_SECOND);
       UdpProbe probe =
@@ -221,7 +235,8 @@ public final class ClusterSoak {
       accidents(cluster, probe, transfer);
       boolean alive = alpha.node().alive();
       Traffic.Reports reports = probe.finish();
-      return judge(reports, transfer.end(), alive);
+      Result result = judge(reports, transfer.end(), alive);
+      return perNic == null ? result : perNic.finish(result);
     }
   }
 
@@ -309,7 +324,11 @@ public final class ClusterSoak {
   }
 
   private void rest(TestCluster cluster, UdpProbe probe, UdpProbe.Mark from, Duration time) {
-    Deadline.pause(time);
+    if (perNic == null) {
+      Deadline.pause(time);
+    } else {
+      perNic.rest(time);
+    }
     steps.add(new Step(CALM, false, from, probe.mark()));
     long before = failures;
     failures = failures(cluster);
