@@ -251,6 +251,12 @@ public final class VhostUserEndpoint implements AutoCloseable {
     }
   }
 
+  /// Whether a front-end that was hung up when the link went still runs; any thread.
+  public boolean awaitsLink() {
+    OtherProcess waiting = dropped;
+    return waiting != null && !waiting.ended();
+  }
+
   /// A session may be open, unless a front-end would take it for the link's return.
   private boolean wantsSession() {
     OtherProcess waiting = dropped;

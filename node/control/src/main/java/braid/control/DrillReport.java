@@ -2,20 +2,42 @@ package braid.control;
 
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The result of a failover on purpose, of one bridge or bond.
 ///
 /// @param target the host that was asked by ARP
 /// @param passed there is a standby member, and all steps succeeded
 /// @param steps  one for each standby member, then the return
-public record DrillReport(String name, String target, boolean passed, List<Step> steps) {
+/// @param untested the running guests whose traffic the drill does not move
+public record DrillReport(
+    String name, String target, boolean passed, List<Step> steps, List<Untested> untested) {
   /// How long a request for drills may take.
   public static final Duration PATIENCE = Duration.ofMinutes(10);
 
-  /// Copies the list.
-  public DrillReport {
-    steps = List.copyOf(steps);
+  /// Copies the lists. An older node sends no `untested`.
+  public DrillReport(
+      String name,
+      String target,
+      boolean passed,
+      List<Step> steps,
+      @Nullable List<Untested> untested) {
+    this.name = name;
+    this.target = target;
+    this.passed = passed;
+    this.steps = List.copyOf(steps);
+    this.untested = untested == null ? List.of() : List.copyOf(untested);
   }
+
+  /// A report that names no untested guest.
+  public DrillReport(String name, String target, boolean passed, List<Step> steps) {
+    this(name, target, passed, steps, List.of());
+  }
+
+  /// A guest about which the result says nothing.
+  ///
+  /// @param reason why, and how to test it if there is a way
+  public record Untested(String guest, String reason) {}
 
   /// One change of the active member.
   ///

@@ -171,6 +171,7 @@ public final class Node implements NodeControl, AutoCloseable {
     }
     this.wiring = new Wiring(threads, bridges, cluster);
     this.lists = new NicListPublisher(threads, wiring, cluster);
+    wiring.onDevicesFollowed(lists::publishSoon);
     this.frontEnd =
         Optional.ofNullable(config.frontEnd())
             .map(spec -> new GuestFrontEnd(threads, wiring, config.node(), spec, storedTap));

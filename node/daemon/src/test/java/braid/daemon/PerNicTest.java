@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import braid.control.DrillReport;
 import braid.control.NodeView;
 import braid.control.RefusedException;
 import braid.daemon.config.MacAddresses;
@@ -157,6 +158,62 @@ class PerNicTest {
     awaitLink("vm1", true);
     node.undrainNic("a1");
     awaitLink("vm1", false);
+  }
+
+  @Test
+  void aDeviceIsLedToANicThatHasNoneUntilThatOneConnects() {
+    try (TestGuest first = connect("vm1.sock");
+        TestGuest peer = connect("peer.sock")) {
+      awaitFrame(first, peer, GUEST);
+      await().until(() -> !node.status().notes().isEmpty());
+      assertThat(node.status().notes())
+          .anyMatch(note -> note.startsWith("guest vm1 has no device for alpha/a1"))
+          .anyMatch(note -> note.contains("'braid guest-config vm1 --hot-plug alpha/a1"));
+
+      node.drainNic("a0", Duration.ofSeconds(10));
+      await().until(() -> unit("vm1").leadsTo().equals("alpha/a1") && first.up());
+      assertThat(unit("vm1").saveGuard().addresses().learned()).containsExactly(GUEST);
+      awaitFrame(first, peer, GUEST);
+      awaitFrame(peer, first, PEER);
+
+      try (TestGuest second = connect("vm1@2.sock")) {
+        await().until(() -> unit("vm1").leadsTo().equals("alpha/a0") && !first.up());
+        awaitFrame(second, peer, GUEST);
+        await().until(() -> node.status().notes().stream().noneMatch(it -> it.contains("vm1")));
+      }
+    }
+  }
+
+  @Test
+  void aLedDeviceOutlastsAChangeOfItsGuestAndReturnsWithItsNic() throws IOException {
+    try (TestGuest first = connect("vm1.sock");
+        TestGuest peer = connect("peer.sock")) {
+      write(FILE.replace("[a0, a1]", "[p0]"));
+      node.reload();
+      await().until(() -> unit("vm1").leadsTo().equals("alpha/p0") && devices().size() == 3);
+      assertThat(node.provisioning().setGuest("vm1", Map.of("view", "on"))).isTrue();
+      awaitFrame(first, peer, GUEST);
+
+      write(FILE);
+      node.reload();
+      await().until(() -> unit("vm1").leadsTo().equals("alpha/a0"));
+      awaitFrame(peer, first, PEER);
+    }
+  }
+
+  @Test
+  void aDrillNamesTheRunningGuestsThatItDoesNotMove() {
+    assertThat(node.drill("all", "").getFirst().untested()).isEmpty();
+    try (TestGuest first = connect("vm1.sock");
+        TestGuest peer = connect("peer.sock")) {
+      awaitFrame(first, peer, GUEST);
+      assertThat(node.drill("all", "").getFirst().untested())
+          .singleElement()
+          .matches(it -> it.guest().equals("vm1") && it.reason().contains("braid nic drain"));
+      assertThat(node.drill("", "").getFirst().untested())
+          .extracting(DrillReport.Untested::guest)
+          .containsExactly("peer", "vm1");
+    }
   }
 
   @Test

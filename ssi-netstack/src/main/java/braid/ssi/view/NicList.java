@@ -14,17 +14,27 @@ import java.util.regex.Pattern;
 ///
 /// | part | fields |
 /// |---|---|
-/// | head | flags (1; dedicated 1, aliases 2), VLAN (2), the node's name, number of NICs (1) |
+/// | head | flags (1), VLAN (2), the node's name, number of NICs (1) |
 /// | each NIC | length of the rest (1), state (1), cause (1), Mbit/s (4), MTU (2), name |
+/// | tail, with its flag | number of NICs without a device (1), and each of those as above |
 ///
-/// A reader skips further bytes of a NIC and of the list, so that later releases can add fields.
+/// The flags are dedicated (1), aliases (2) and tail (4). A reader skips further bytes of a NIC and
+/// of the list, so that later releases can add fields.
 ///
 /// @param node      the node that serves the device
 /// @param dedicated the device stands for exactly one NIC, as in the per-NIC layout
 /// @param vlan      the guest's VLAN, 0 for none
 /// @param nics      at most [#NICS_MAX]
 /// @param aliases   the node permits the aliases of a guest that pools its dedicated devices
-public record NicList(String node, boolean dedicated, int vlan, List<Nic> nics, boolean aliases) {
+/// @param withoutDevice on a dedicated device, the NICs of the node's bond for which the guest has
+///                  no device; at most [#NICS_MAX] together with `nics`
+public record NicList(
+    String node,
+    boolean dedicated,
+    int vlan,
+    List<Nic> nics,
+    boolean aliases,
+    List<Nic> withoutDevice) {
   /// As many as a bond can have members.
   public static final int NICS_MAX = 64;
 
@@ -39,6 +49,7 @@ public record NicList(String node, boolean dedicated, int vlan, List<Nic> nics, 
   private static final int NIC_FIXED_BYTES = 9;
   private static final int DEDICATED = 1;
   private static final int ALIASES = 2;
+  private static final int TAIL = 4;
   private static final int VLAN_MAX = 4094;
   private static final int MTU_MAX = 65_535;
 
@@ -67,7 +78,13 @@ public record NicList(String node, boolean dedicated, int vlan, List<Nic> nics, 
     /// The NIC works again, and waits for its hold time.
     RECOVERING("recovering"),
     /// The NIC may lead to another LAN, or lacks an MTU or a VLAN.
-    LIMITED("used last");
+    LIMITED("used last"),
+    /// The node's bond no longer has a NIC of this name, although no host has failed.
+    REMOVED("removed or renamed"),
+    /// The node that has the NIC was stopped in order.
+    STOPPED("its node is stopped"),
+    /// The NIC loses frames, and another does not.
+    LOSSY("it loses frames");
 
     private final String text;
 
@@ -98,9 +115,16 @@ public record NicList(String node, boolean dedicated, int vlan, List<Nic> nics, 
   /// @throws IllegalArgumentException for a name or number that the format does not allow
   public NicList {
     nics = List.copyOf(nics);
-    if (!NODE.matcher(node).matches() || vlan < 0 || vlan > VLAN_MAX || nics.size() > NICS_MAX) {
+    withoutDevice = List.copyOf(withoutDevice);
+    int count = nics.size() + withoutDevice.size();
+    if (!NODE.matcher(node).matches() || vlan < 0 || vlan > VLAN_MAX || count > NICS_MAX) {
       throw new IllegalArgumentException("a list has an invalid node, VLAN or length");
     }
+  }
+
+  /// A list that names no NIC without a device.
+  public NicList(String node, boolean dedicated, int vlan, List<Nic> nics, boolean aliases) {
+    this(node, dedicated, vlan, nics, aliases, List.of());
   }
 
   /// The list of a node of this release, which permits aliases on every dedicated device.
@@ -111,8 +135,22 @@ public record NicList(String node, boolean dedicated, int vlan, List<Nic> nics, 
   /// The list in format 1.
   public byte[] encode() {
     ByteBuffer out = ByteBuffer.allocate(BYTES_MAX);
-    out.put((byte) ((dedicated ? DEDICATED : 0) | (aliases ? ALIASES : 0))).putShort((short) vlan);
+    int flags =
+        (dedicated ? DEDICATED : 0)
+            | (aliases ? ALIASES : 0)
+            | (withoutDevice.isEmpty() ? 0 : TAIL);
+    out.put((byte) flags).putShort((short) vlan);
     putName(out, node);
+    putNics(out, nics);
+    if (!withoutDevice.isEmpty()) {
+      putNics(out, withoutDevice);
+    }
+    byte[] bytes = new byte[out.position()];
+    out.get(0, bytes);
+    return bytes;
+  }
+
+  private static void putNics(ByteBuffer out, List<Nic> nics) {
     out.put((byte) nics.size());
     for (Nic nic : nics) {
       out.put((byte) (NIC_FIXED_BYTES + nic.name.length()));
@@ -120,9 +158,6 @@ public record NicList(String node, boolean dedicated, int vlan, List<Nic> nics, 
       out.putInt(nic.speedMbps).putShort((short) nic.mtu);
       putName(out, nic.name);
     }
-    byte[] bytes = new byte[out.position()];
-    out.get(0, bytes);
-    return bytes;
   }
 
   @SuppressWarnings("EnumOrdinal") // the format is defined by the order of the constants
@@ -143,15 +178,21 @@ public record NicList(String node, boolean dedicated, int vlan, List<Nic> nics, 
       int flags = in.get();
       int vlan = Short.toUnsignedInt(in.getShort());
       String node = name(in);
-      List<Nic> nics = new ArrayList<>();
-      for (int left = Byte.toUnsignedInt(in.get()); left > 0; left--) {
-        nics.add(nic(ByteBuffer.wrap(counted(in))));
-      }
+      List<Nic> nics = nics(in);
+      List<Nic> tail = (flags & TAIL) == 0 ? List.of() : nics(in);
       return Optional.of(
-          new NicList(node, (flags & DEDICATED) != 0, vlan, nics, (flags & ALIASES) != 0));
+          new NicList(node, (flags & DEDICATED) != 0, vlan, nics, (flags & ALIASES) != 0, tail));
     } catch (BufferUnderflowException | IllegalArgumentException _) {
       return Optional.empty();
     }
+  }
+
+  private static List<Nic> nics(ByteBuffer in) {
+    List<Nic> nics = new ArrayList<>();
+    for (int left = Byte.toUnsignedInt(in.get()); left > 0; left--) {
+      nics.add(nic(ByteBuffer.wrap(counted(in))));
+    }
+    return nics;
   }
 
   private static Nic nic(ByteBuffer in) {

@@ -232,6 +232,17 @@ class ViewTest {
   }
 
   @Test
+  void theNicsWithoutADeviceFollowAListThatOlderGuestsCanRead() {
+    var own = new NicList.Nic("a/lan", NicList.State.ACTIVE, NicList.Cause.NONE, 1000, 1500);
+    var other = new NicList.Nic("d/lan", NicList.State.STANDBY, NicList.Cause.NONE, 1000, 1500);
+    NicList list = new NicList("a", true, 0, List.of(own), true, List.of(other));
+    byte[] bytes = list.encode();
+    assertThat(NicList.decode(bytes)).contains(list);
+    bytes[0] &= 3; // the flags that the release fa31d5d3 reads
+    assertThat(NicList.decode(bytes)).contains(new NicList("a", true, 0, List.of(own)));
+  }
+
+  @Test
   void aListThatIsCutShortIsInvalidAndOneWithFurtherBytesIsRead() {
     byte[] whole = FIRST.encode();
     for (int length = 0; length < whole.length; length++) {

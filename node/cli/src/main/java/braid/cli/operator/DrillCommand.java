@@ -75,6 +75,9 @@ public final class DrillCommand implements Callable<Integer> {
       }
     }
     return table
+        + report.untested().stream()
+            .map(it -> Table.clean("not tested: guest " + it.guest() + ": " + it.reason()) + "\n")
+            .collect(Collectors.joining())
         + "drill of "
         + Table.clean(report.name())
         + (report.passed() ? ": passed\n" : ": FAILED\n");

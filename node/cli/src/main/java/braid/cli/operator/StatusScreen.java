@@ -210,6 +210,7 @@ final class StatusScreen {
             .toList();
     if (causes.isEmpty()) {
       return bonds.stream().allMatch(NodeView.Bond::redundant)
+              && guests.stream().filter(NodeView.Guest::attached).allMatch(this::onBond)
           ? "No single link or node can cut the traffic off.\n"
           : "";
     }
@@ -221,6 +222,11 @@ final class StatusScreen {
     Table table = new Table("").within(COLUMNS);
     String text = "Single points of failure for %s: %s.".formatted(few(exposed), few(causes));
     return table.row().cell(text, Mood.BAD).toString();
+  }
+
+  /// Otherwise it is on one NIC, and does not fail over.
+  private boolean onBond(NodeView.Guest guest) {
+    return bonds.stream().anyMatch(bond -> bond.name().equals(guest.uplink()));
   }
 
   private String guests(int rows) {

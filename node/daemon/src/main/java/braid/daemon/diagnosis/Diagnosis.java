@@ -88,6 +88,13 @@ public final class Diagnosis {
     wiring.nics().forEach(nic -> nic(nic, bonds, found));
     threads.call(cluster::flooded).forEach(nic -> found.add(flooded(nic)));
     bonds.forEach((bond, members) -> bond(bond, members, found));
+    for (Condition limited : PerNicFindings.conditions(wiring, cluster.node())) {
+      if (found.stream()
+          .noneMatch(
+              it -> it.kind().equals(limited.kind()) && it.subject().equals(limited.subject()))) {
+        found.add(limited);
+      }
+    }
     for (BondUnit bond : bonds.keySet()) {
       LacpConditions.noPartner(bond.spec().name(), threads.call(bond.bond()::aggregation))
           .ifPresent(found::add);
@@ -221,7 +228,7 @@ public final class Diagnosis {
   /// On the worker: the guests with more stations than their bond keeps.
   private List<String> overflowing() {
     Set<String> ports = new HashSet<>();
-    for (BondUnit bond : wiring.bonds()) {
+    for (BondUnit bond : wiring.allBonds()) {
       Switch hub = bond.outlet().hub();
       hub.ports().stream().map(Port::name).filter(hub::overflows).forEach(ports::add);
     }

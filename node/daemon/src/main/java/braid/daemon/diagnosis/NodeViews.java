@@ -17,7 +17,6 @@ import braid.daemon.config.Field;
 import braid.daemon.config.MacAddresses;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.guest.GuestUnit;
-import braid.daemon.host.path.SingleFailures;
 import braid.daemon.host.uring.Rings;
 import braid.daemon.nic.uplink.NicUnit;
 import braid.daemon.runtime.NodeThreads;
@@ -107,7 +106,9 @@ public final class NodeViews {
         wiring.protection().all().stream().map(BridgeViews::of).toList(),
         about.unsaved,
         about.frontEnd,
-        Stream.concat(notes().stream(), wiring.advice().stream()).toList());
+        Stream.of(notes(), wiring.advice(), PerNicFindings.notes(wiring))
+            .flatMap(List::stream)
+            .toList());
   }
 
   private static List<String> notes() {
@@ -171,7 +172,7 @@ public final class NodeViews {
     boolean pools = unit.spec().settings().mode() == BondMode.BALANCE_ALB;
     List<MemberStatus> active =
         members.stream().filter(pools ? MemberStatus::active : MemberStatus::inUse).toList();
-    SingleFailures failures = BondPaths.singleFailures(unit, wiring.nics(), cluster.host());
+    BondPaths.Risks risks = BondPaths.risks(unit, wiring, cluster.node(), cluster.host());
     return new NodeView.Bond(
         unit.spec().name(),
         mode,
@@ -186,8 +187,8 @@ public final class NodeViews {
                     .thenComparingInt(NodeView.Member::distance)
                     .thenComparing(NodeView.Member::name))
             .toList(),
-        failures.found(),
-        failures.none() && unit.plan().findings().isEmpty() && hasStandbyIfBridge(unit),
+        risks.failures(),
+        risks.none() && unit.plan().findings().isEmpty() && hasStandbyIfBridge(unit),
         BondPaths.of(unit));
   }
 

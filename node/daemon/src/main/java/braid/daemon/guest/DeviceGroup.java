@@ -25,7 +25,12 @@ import org.jspecify.annotations.Nullable;
 /// way, but the kernel's NIC takes only those that were in use. A switch port has room for a
 /// limited number of addresses, so a device's least recently used alias makes way for a new one.
 ///
-/// **Thread**: the worker's. Only [#configure] allocates.
+/// An alias is *abandoned* when its device loses its driver or its link. Clients may still send to
+/// it, and a guest that has restarted does not know of them. So it follows the address that it
+/// stands for from device to device, until the guest uses it again. The guest's bond thus gets the
+/// frames of those clients, and corrects them.
+///
+/// **Thread**: the worker's. Allocates only in [#configure], and when an address moves.
 final class DeviceGroup {
   private static final long HOLD_NANOS = 100_000_000;
 
@@ -40,6 +45,10 @@ final class DeviceGroup {
     final long host;
 
     @Nullable DevicePort holder;
+
+    /// Of an abandoned alias, the stations of its last device; otherwise null.
+    byte @Nullable [] abandoned;
+
     long sentAt;
     private long heldUntil;
 
@@ -60,7 +69,7 @@ final class DeviceGroup {
       if (!device.link().up()) {
         return false;
       }
-      if (!holder.isKernelNic() && holder.link().up() && now - heldUntil < 0) {
+      if (abandoned == null && !holder.isKernelNic() && holder.link().up() && now - heldUntil < 0) {
         heldUntil = sentAt + HOLD_NANOS;
         return false;
       }
@@ -82,6 +91,8 @@ final class DeviceGroup {
 
   /// The devices that are connected to a switch.
   final List<DevicePort> devices = new ArrayList<>();
+
+  final RecentVlans vlans = new RecentVlans();
 
   /// The time up to which all that the devices have sent is paid for at the guest's rate.
   long paidUntil = Long.MIN_VALUE;
@@ -137,11 +148,38 @@ final class DeviceGroup {
       trimAliases(device, aliasesPerDevice - 1);
     }
     address.moveTo(device, now);
+    if (!address.alias()) {
+      gatherAliases(now);
+    }
+  }
+
+  /// Marks the aliases that a device holds as abandoned.
+  ///
+  /// @param stations of that device's switch port, which tell the VLANs to announce them in
+  void abandonAliases(DevicePort device, byte[] stations) {
+    heldBy(device).filter(Address::alias).forEach(alias -> alias.abandoned = stations);
+  }
+
+  /// Moves each abandoned alias to the device that holds its guest's address, and announces it.
+  void gatherAliases(long now) {
+    for (Address alias : shared) {
+      byte[] stations = alias.abandoned;
+      Address host = stations == null ? null : find(alias.host);
+      DevicePort device = host == null ? null : host.holder;
+      if (stations != null
+          && device != null
+          && device != alias.holder
+          && hasRoom(device, alias, now)) {
+        move(alias, device, now);
+        device.announce(stations);
+      }
+    }
   }
 
   private void trimAliases(DevicePort device, int most) {
     for (Address old = surplusAlias(device, most); old != null; old = surplusAlias(device, most)) {
       old.holder = null;
+      old.abandoned = null;
     }
   }
 

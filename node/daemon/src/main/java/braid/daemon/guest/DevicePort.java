@@ -8,6 +8,7 @@ import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Port;
 import braid.port.ThroughPort;
+import braid.port.VlanTag;
 import braid.ssi.guard.SourceAddresses;
 import braid.ssi.vswitch.PortHooks;
 import braid.ssi.vswitch.Switch;
@@ -128,11 +129,32 @@ final class DevicePort extends ThroughPort {
       return;
     }
     byte[] stations = hub.saveStations(name());
+    if (!spec.perNic().transparent()) {
+      group.abandonAliases(this, stations);
+    }
     group.heldBy(this).forEach(address -> address.holder = null);
     applyAddresses();
-    group
-        .fallBack(released, clock.nanos())
-        .ifPresent(nic -> nic.hub.restoreStations(nic.name(), stations));
+    group.fallBack(released, clock.nanos()).ifPresent(nic -> nic.announce(stations));
+    group.gatherAliases(clock.nanos());
+  }
+
+  /// Lets its aliases follow their guest. A front-end that has started since it last used them
+  /// would leave them on a NIC that has failed.
+  void abandonAliases() {
+    if (group.heldBy(this).anyMatch(DeviceGroup.Address::alias)) {
+      group.abandonAliases(this, hub.saveStations(name()));
+      group.gatherAliases(clock.nanos());
+    }
+  }
+
+  /// Adds those of another device's stations whose addresses it holds, and has them announced.
+  void announce(byte[] stations) {
+    hub.restoreStations(name(), stations);
+  }
+
+  /// The VLANs in which the guest has lately sent.
+  List<Integer> vlans() {
+    return group.vlans.ids(clock.nanos());
   }
 
   /// Leaves the group; before the port is removed from its switch.
@@ -147,6 +169,7 @@ final class DevicePort extends ThroughPort {
     int kept = 0;
     for (int i = 0; i < count; i++) {
       Frame frame = frames[i];
+      group.vlans.note(VlanTag.id(frame), now);
       DevicePort holder = isKernelNic() ? otherHolder(source(frame)) : null;
       if (holder != null) {
         // The kernel's NIC may always send, but the LAN must see an address at one port only.
@@ -185,11 +208,13 @@ final class DevicePort extends ThroughPort {
     }
     if (address.holder == this) {
       address.sentAt = now;
+      address.abandoned = null;
       return true;
     }
     if (!address.yieldsTo(this, now) || !group.hasRoom(this, address, now)) {
       return false;
     }
+    address.abandoned = null;
     group.move(address, this, now);
     return true;
   }

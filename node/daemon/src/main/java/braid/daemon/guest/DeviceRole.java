@@ -107,6 +107,11 @@ sealed interface DeviceRole {
   /// The bond or NIC behind it has lost its link.
   default void linkLost() {}
 
+  /// The VLANs in which a per-NIC guest has lately sent; none for another guest.
+  default List<Integer> vlans() {
+    return List.of();
+  }
+
   Saved save();
 
   void restore(Saved saved);
@@ -210,6 +215,18 @@ sealed interface DeviceRole {
       releaseAddresses();
     }
 
+    @Override
+    public void linkLost() {
+      if (port != null) {
+        port.abandonAliases();
+      }
+    }
+
+    @Override
+    public List<Integer> vlans() {
+      return port == null ? List.of() : port.vlans();
+    }
+
     private void releaseAddresses() {
       if (port != null) {
         port.release();
@@ -259,6 +276,11 @@ sealed interface DeviceRole {
     @Override
     public void configure(GuestSpec spec) {
       plain.configure(spec);
+    }
+
+    @Override
+    public List<Integer> vlans() {
+      return plain.vlans();
     }
 
     @Override

@@ -98,6 +98,11 @@ public final class GuestUnit {
   /// The connection for which [#keepsCarrier] was read.
   private long markReadIn;
 
+  /// See [#leadsTo()]; empty while it leads to its own NIC.
+  private volatile String substitute = "";
+
+  private volatile boolean withheld;
+  private volatile boolean showsLink;
   private boolean keepsCarrier;
   private boolean closed;
   private SwitchUsers users;
@@ -220,7 +225,7 @@ public final class GuestUnit {
 
   /// From now on front-ends can connect.
   public void start() {
-    attachment.link(linkToShow(threads.call(users::link)));
+    attachment.link(linkToShow(threads.call(this::linkBehind)));
     attachment.start();
   }
 
@@ -341,7 +346,9 @@ public final class GuestUnit {
   }
 
   /// On the worker: the link behind changed.
-  private void linkChanged(LinkState state) {
+  private void linkChanged(LinkState behind) {
+    LinkState state = withheld ? LinkState.DOWN : behind;
+    showsLink = state.up();
     // The guest's own continuity check first, because it is the fastest way.
     mep.uplink(state);
     pump.wake();
@@ -349,6 +356,29 @@ public final class GuestUnit {
       role.linkLost();
     }
     threads.later(() -> attachment.link(linkToShow(state)));
+  }
+
+  /// On the worker.
+  private LinkState linkBehind() {
+    return withheld ? LinkState.DOWN : users.link();
+  }
+
+  /// Whether the guest is told that this device has a link; any thread.
+  public boolean showsLink() {
+    return showsLink;
+  }
+
+  /// While this is on, the guest sees no link on this device, whatever is behind it.
+  public void withholdLink(boolean on) {
+    if (on != withheld) {
+      threads.run(
+          () -> {
+            withheld = on;
+            if (pump.connected()) {
+              linkChanged(users.link());
+            }
+          });
+    }
   }
 
   private LinkState linkToShow(LinkState state) {
@@ -455,6 +485,10 @@ public final class GuestUnit {
   /// Applies the next configuration while the guest goes on; only if [#canRewire].
   public void rewire(GuestSpec next, SwitchUsers other) {
     attachment.reconfigure(next);
+    if (!keepsNic(next)) {
+      substitute = "";
+      withheld = false;
+    }
     Optional<byte[]> stations = Optional.empty();
     boolean sameRole = DeviceRole.same(spec, next);
     if (other != users || !sameRole) {
@@ -473,6 +507,57 @@ public final class GuestUnit {
       stations.ifPresent(this::restoreStations);
     }
     settleSoon.run();
+  }
+
+  /// Connects a device of a per-NIC guest to another NIC. It keeps the addresses that it holds.
+  ///
+  /// @param nic   its name in the cluster
+  /// @param other the switch before that NIC
+  public void leadTo(String nic, SwitchUsers other) {
+    substitute = nic.equals(dedicatedNic()) ? "" : nic;
+    users = other;
+    // In one turn of the worker, so that no frame finds the device without its addresses.
+    changeSwitch(
+        () -> {
+          if (pump.connected()) {
+            Optional<byte[]> stations = connection.saveStations();
+            DeviceRole.Saved held = role.save();
+            pump.disconnect();
+            role.disconnect();
+            role.configure(spec);
+            pump.connect(point, role.connect(spec, other), false);
+            role.restore(held);
+            stations.ifPresent(connection::restoreStations);
+          }
+        });
+  }
+
+  /// The NIC that a device of a per-NIC guest leads to now: [#dedicatedNic], or a substitute. Empty
+  /// for a device that uses a whole bond. Any thread.
+  public String leadsTo() {
+    String other = substitute;
+    return other.isEmpty() ? dedicatedNic() : other;
+  }
+
+  /// The same after a [#rewire] to `next`.
+  public String leadsTo(GuestSpec next) {
+    return keepsNic(next) ? leadsTo() : next.perNic().nic(node);
+  }
+
+  private boolean keepsNic(GuestSpec next) {
+    return next.behind().equals(spec.behind())
+        && next.perNic().nic(node).equals(dedicatedNic())
+        && DeviceRole.same(spec, next);
+  }
+
+  /// How its machine uses it; the worker.
+  public DeviceUse use() {
+    return new DeviceUse(
+        attachment.connection() != 0,
+        vhost().filter(vhost -> vhost.server().awaitsLink()).isPresent(),
+        ready(),
+        mep.speaking() || view.subscribed(),
+        role.vlans());
   }
 
   /// What its switch knows of the stations behind it; empty while it is kept off the network.
@@ -551,7 +636,7 @@ public final class GuestUnit {
     } else {
       attachment.discard();
       plugIn();
-      LinkState behind = threads.call(users::link);
+      LinkState behind = threads.call(this::linkBehind);
       if (!behind.up()) {
         // A refused guest was not notified of link changes, so the server must see this as a
         // change.

@@ -148,7 +148,7 @@ final class PlanFacts {
         // A bridge that waits for its uplink has no LAN to compare others with.
         bridge != null && uplink == null ? List.of() : preferred,
         uplink != null ? uplink.mtu() : guests.stream().mapToInt(GuestSpec::mtu).max().orElse(0),
-        bond.vlans(guests),
+        vlans(bond),
         members.all,
         members.active);
   }
@@ -166,9 +166,19 @@ final class PlanFacts {
         .toList();
   }
 
-  /// The VLANs that the node's guests use; any thread.
+  /// The VLANs that rank a bond's members. Those of a per-NIC guest concern only its own devices.
+  private List<Integer> vlans(BondUnit bond) {
+    return bond.vlans(
+        guests(bond).stream()
+            .filter(guest -> guest.perNic().nic(cluster.node()).isEmpty())
+            .toList());
+  }
+
+  /// The VLANs that the node's guests use, those of per-NIC guests last; any thread.
   Stream<Integer> vlans() {
-    return wiring.allBonds().stream().flatMap(bond -> bond.vlans(guests(bond)).stream());
+    return Stream.concat(
+        wiring.bonds().stream().flatMap(bond -> vlans(bond).stream()),
+        wiring.perNic().vlans().stream());
   }
 
   /// Whether a guest of this node has this MAC address and a bond with this NIC; the worker.

@@ -10,12 +10,18 @@ import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.TimedLoop;
 import braid.port.Clock;
 import braid.ssi.plan.BondPlan;
+import braid.ssi.plan.NicFacts;
+import braid.ssi.plan.NodeFacts;
 import braid.ssi.plan.NodePlan;
+import braid.ssi.plan.OwnNic;
 import braid.ssi.plan.PlanRule;
 import braid.ssi.plan.Planner;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Makes the node's [NodePlan] whenever a fact changes, and applies it: the ranks of the members,
 /// the lending of the NICs, what the monitors are told, and what the node publishes.
@@ -41,6 +47,7 @@ public final class Planning {
   private final TimedLoop loop = TimedLoop.background("braid-plan", this::turn);
 
   private volatile NodePlan plan = NodePlan.NONE;
+  private volatile NodeFacts known = new NodeFacts(List.of(), List.of(), List.of());
   private volatile Runnable publisher = () -> {};
   private volatile long plannedAt;
   private volatile boolean stale;
@@ -64,6 +71,16 @@ public final class Planning {
   /// The plan in force.
   NodePlan plan() {
     return plan;
+  }
+
+  /// The checked VLANs that each NIC does not carry, by its name in the cluster.
+  Map<String, List<Integer>> missingVlans() {
+    NodeFacts now = known;
+    return Stream.concat(now.own().stream().map(OwnNic::nic), now.others().stream())
+        .filter(nic -> !nic.port().missingVlans().isEmpty())
+        .collect(
+            Collectors.toMap(
+                NicFacts::clusterName, nic -> nic.port().missingVlans(), (one, _) -> one));
   }
 
   NodeBeacons beacons() {
@@ -115,7 +132,8 @@ public final class Planning {
     List<NicUnit> nics = List.copyOf(wiring.nics());
     Collection<BondUnit> bonds = wiring.bonds();
     plannedAt = Clock.SYSTEM.nanos();
-    NodePlan next = Planner.plan(facts.gather(nics, bonds), before, plannedAt);
+    known = facts.gather(nics, bonds);
+    NodePlan next = Planner.plan(known, before, plannedAt);
     plan = next;
 
     boolean membersMayChange = false;
@@ -144,7 +162,7 @@ public final class Planning {
   /// The configuration, the host or the directory may have changed: reads what the plan needs of
   /// the host, and makes the plan.
   void follow() {
-    List<BondUnit> bonds = List.copyOf(wiring.allBonds());
+    List<BondUnit> bonds = List.copyOf(wiring.bonds());
     if (!bonds.isEmpty()) {
       threads.run(() -> bonds.forEach(BondUnit::readVlans));
     }

@@ -24,9 +24,12 @@ import braid.daemon.host.Neighbours;
 import braid.daemon.host.snapshot.HostSnapshot;
 import braid.daemon.nic.uplink.BridgeWiring;
 import braid.daemon.nic.uplink.NicUnit;
+import braid.daemon.runtime.CoalescedTask;
 import braid.daemon.runtime.CounterText;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.SwitchUsers;
+import braid.daemon.wiring.pernic.DedicatedBonds;
+import braid.daemon.wiring.pernic.PerNicGuests;
 import braid.daemon.wiring.takeover.Predecessor;
 import braid.directory.NicMap;
 import braid.directory.NicRecord;
@@ -72,6 +75,8 @@ public final class Wiring {
   private final Map<String, BondUnit> bonds = new ConcurrentHashMap<>();
   private final Map<String, GuestUnit> guests = new ConcurrentHashMap<>();
   private final DedicatedBonds dedicated;
+  private final PerNicGuests perNic;
+  private final CoalescedTask devicesSoon;
   private final DeviceGroups groups = new DeviceGroups();
   private final PairPlacement placement;
   private final DmaMapper dma;
@@ -85,6 +90,11 @@ public final class Wiring {
 
   /// The node ends, or hands over to a process that may be of a release without offload.
   private boolean offloadSuspended;
+
+  /// The node ends, or has handed its guests over.
+  private boolean ended;
+
+  private Runnable devicesFollowed = () -> {};
 
   private Function<GuestSpec, Optional<Fd>> storedTaps = _ -> Optional.empty();
 
@@ -100,7 +110,9 @@ public final class Wiring {
     this.bridges = bridges;
     this.cluster = cluster;
     this.planning = new Planning(threads, this, cluster, neighbours);
-    this.dedicated = new DedicatedBonds(threads, cluster);
+    this.devicesSoon = new CoalescedTask(threads, this::followDevices);
+    this.dedicated = new DedicatedBonds(threads, cluster, devicesSoon);
+    this.perNic = new PerNicGuests(threads, cluster.node(), dedicated, name -> unit(bonds, name));
     this.protection = new Protection(threads, this, cluster);
     this.offload = new KernelOffload(threads, bridges);
     this.placement = new PairPlacement(threads, guests);
@@ -188,8 +200,33 @@ public final class Wiring {
 
   /// The bond that carries the frames of a guest that uses a bond; any thread.
   public BondUnit bondOf(GuestUnit guest) {
-    BondUnit configured = unit(bonds, guest.spec().behind().name());
-    return dedicated.find(configured, guest.dedicatedNic()).orElse(configured);
+    BondUnit configured = configuredBondOf(guest);
+    return dedicated.find(configured, guest.leadsTo()).orElse(configured);
+  }
+
+  /// The bond that the configuration names for such a guest; any thread.
+  public BondUnit configuredBondOf(GuestUnit guest) {
+    return unit(bonds, guest.spec().behind().name());
+  }
+
+  /// Its per-NIC guests; any thread.
+  public PerNicGuests perNic() {
+    return perNic;
+  }
+
+  /// Sets what runs when the devices of per-NIC guests may have other links or NICs.
+  public void onDevicesFollowed(Runnable action) {
+    devicesFollowed = action;
+  }
+
+  /// While another process has the guests' queues, their devices stay where they are.
+  private void followDevices() {
+    if (before == null && !ended) {
+      perNic.follow(guests.values(), planning.missingVlans());
+      if (!perNic.states().isEmpty()) {
+        devicesFollowed.run();
+      }
+    }
   }
 
   DedicatedBonds dedicated() {
@@ -259,6 +296,7 @@ public final class Wiring {
     taps().forEach(tap -> tap.hold(false));
     protection.start();
     planning.replan();
+    devicesSoon.run();
   }
 
   /// A descriptor of the node that this one replaces, see [Predecessor#descriptor].
@@ -305,7 +343,7 @@ public final class Wiring {
     }
     ready(problems, diff);
     diff.guests().changed().forEach(change -> move(problems, change.after()));
-    dedicated.retain(next.guests());
+    retainDedicated(problems, next.guests());
     diff.bonds().removed().forEach(bond -> closeBond(bond.name()));
     List<String> unprotected = protection.apply(next);
     // At the start a bridge waits for the host instead.
@@ -328,17 +366,11 @@ public final class Wiring {
     }
     next.nics().forEach(nic -> attempt(problems, nic, () -> mtu(nic, next)));
     reserveAddresses();
-    for (GuestUnit guest : fresh) {
-      guest.tap().ifPresent(tap -> tap.hold(tapsHeld()));
-      if (before != null) {
-        threads.run(() -> guest.hold(true));
-        before.resume(guest);
-      }
-      attempt(problems, guest, guest::start);
-    }
+    fresh.forEach(guest -> start(problems, guest));
     if (!taps().isEmpty()) {
       followTaps(host());
     }
+    followDevices();
     planning.follow();
     followOffload();
     return problems;
@@ -437,13 +469,13 @@ public final class Wiring {
 
   // Guests
 
-  private SwitchUsers outlet(GuestSpec guest) {
+  /// @param nic the one that a device of a per-NIC guest leads to; otherwise empty
+  private SwitchUsers outlet(GuestSpec guest, String nic) {
     GuestSpec.Behind behind = guest.behind();
     if (!behind.bond()) {
       return unit(nics, behind.name()).outlet();
     }
     BondUnit bond = unit(bonds, behind.name());
-    String nic = guest.perNic().nic(cluster.node());
     return (nic.isEmpty() ? bond : dedicated.open(bond, nic)).outlet();
   }
 
@@ -454,15 +486,31 @@ public final class Wiring {
             placement.workerForNewGuest(),
             cluster.node(),
             guest,
-            outlet(guest),
+            outlet(guest, guest.perNic().nic(cluster.node())),
             groups,
-            cluster::attached,
+            this::attached,
             key ->
                 key.equals(KernelAttachment.storedKey(guest))
                     ? storedTaps.apply(guest)
                     : inherited(key));
     guests.put(guest.name(), unit);
     return unit;
+  }
+
+  private void start(List<String> problems, GuestUnit guest) {
+    guest.tap().ifPresent(tap -> tap.hold(tapsHeld()));
+    if (before != null) {
+      threads.run(() -> guest.hold(true));
+      before.resume(guest);
+    }
+    attempt(problems, guest, guest::start);
+  }
+
+  private void attached(GuestUnit guest, boolean up) {
+    cluster.attached(guest, up);
+    if (!guest.dedicatedNic().isEmpty()) {
+      devicesSoon.run();
+    }
   }
 
   /// New bonds that guests move to get their members first: otherwise these guests would see their
@@ -484,17 +532,16 @@ public final class Wiring {
   private void move(List<String> problems, GuestSpec guest) {
     GuestUnit unit = guests.get(guest.name());
     if (unit != null) {
-      attempt(problems, guest, () -> unit.rewire(guest, readyOutlet(guest)));
+      attempt(problems, guest, () -> unit.rewire(guest, readyOutlet(guest, unit.leadsTo(guest))));
     }
   }
 
   /// The outlet for a guest that runs. It must not see the link of a new dedicated bond go down.
-  private SwitchUsers readyOutlet(GuestSpec guest) {
-    String nic = guest.perNic().nic(cluster.node());
+  private SwitchUsers readyOutlet(GuestSpec guest, String nic) {
     if (!nic.isEmpty()) {
       dedicated.prepare(unit(bonds, guest.behind().name()), nic);
     }
-    return outlet(guest);
+    return outlet(guest, nic);
   }
 
   private void close(String guest) {
@@ -508,6 +555,13 @@ public final class Wiring {
   }
 
   // Bonds
+
+  /// @param wanted the guests that are about to be opened or changed
+  private void retainDedicated(List<String> problems, List<GuestSpec> wanted) {
+    if (!ended) {
+      attempt(problems, "per-NIC guests", () -> dedicated.retain(wanted, guests.values(), bonds));
+    }
+  }
 
   private void closeBond(String name) {
     BondUnit unit = bonds.remove(name);
@@ -524,6 +578,8 @@ public final class Wiring {
     planning.follow();
     List<String> problems = new ArrayList<>();
     reseatByPlan(problems, bonds(), List.of());
+    retainDedicated(problems, List.of());
+    followDevices();
     problems.forEach(LOG::warn);
     reserveAddresses();
   }
@@ -688,6 +744,7 @@ public final class Wiring {
 
   /// Leaves the host and the other nodes to the process that has taken over.
   public void handedOver() {
+    ended = true;
     reconciler.stop();
     endSessions(true);
   }
@@ -699,6 +756,7 @@ public final class Wiring {
 
   /// Moves the borrowers to other NICs, says goodbye, and removes everything, guests first.
   public void close() {
+    ended = true;
     if (threads.failure().isEmpty()) {
       cluster.moveAllBorrowers();
       endSessions(false);
@@ -707,7 +765,7 @@ public final class Wiring {
     planning.close();
     protection.close();
     List.copyOf(guests.keySet()).forEach(this::close);
-    dedicated.retain(List.of());
+    dedicated.retain(List.of(), List.of(), bonds);
     List.copyOf(bonds.keySet()).forEach(this::closeBond);
     List.copyOf(nics.keySet()).forEach(this::closeNic);
   }

@@ -159,6 +159,37 @@ class DevicePortTest {
   }
 
   @Test
+  void anAliasOutlastsAResetAndFollowsItsGuestUntilThatUsesItAgain() {
+    List<Device> all = devices("");
+    long alias = alias(GUEST, all.getLast().spec);
+    assertThat(all.getFirst().sends(GUEST)).isTrue();
+    assertThat(all.getLast().sends(alias)).isTrue();
+
+    all.forEach(device -> device.inner.release());
+    assertThat(all).as("it may run on another host now").noneMatch(it -> it.hub.contains(alias));
+
+    for (Device active : List.of(all.getFirst(), all.get(1))) {
+      assertThat(active.sends(GUEST)).isTrue();
+      assertThat(all.stream().filter(it -> it.hub.contains(alias))).containsExactly(active);
+      clock.advance(200 * MS);
+    }
+    assertThat(all.getLast().sends(alias)).isTrue();
+    assertThat(all.getFirst().sends(GUEST)).isTrue();
+    assertThat(all.stream().filter(it -> it.hub.contains(alias))).containsExactly(all.getLast());
+  }
+
+  @Test
+  void anAliasLeavesADeviceThatLosesItsLink() {
+    List<Device> all = devices("");
+    long alias = alias(GUEST, all.getLast().spec);
+    assertThat(all.getFirst().sends(GUEST)).isTrue();
+    assertThat(all.getLast().sends(alias)).isTrue();
+    all.getLast().inner.abandonAliases();
+    assertThat(all.stream().filter(it -> it.hub.contains(alias))).containsExactly(all.getFirst());
+    assertThat(all.get(1).sends(alias)).as("the guest may move it at once").isTrue();
+  }
+
+  @Test
   void aGuestThatUsesAllItsAliasesOnOneDeviceKeepsItsOwnAddresses() {
     String nics = IntStream.range(0, 13).mapToObj(i -> "+n" + i + "/lan").collect(joining());
     Device device = devices(nics).getFirst();

@@ -85,7 +85,8 @@ public final class Drill {
       throw new RefusedException(Kind.CONFLICT, "another drill is running", "Wait for its end.");
     }
     try {
-      return bonds.stream().map(bond -> run(bond, address)).toList();
+      List<DrillReport> reports = bonds.stream().map(bond -> run(bond, address)).toList();
+      return threads.call(() -> UntestedGuests.addTo(reports, wiring.guests(), name.isEmpty()));
     } finally {
       running.set(false);
     }

@@ -33,6 +33,22 @@ final class MemberEntries {
         name, state, cause, state == State.DOWN ? 0 : member.link().speedMbps(), mtu(record));
   }
 
+  /// The entry of a NIC that does not work for a guest.
+  static NicList.Nic down(NicList.Nic nic, Cause cause) {
+    return new NicList.Nic(nic.name(), State.DOWN, cause, 0, nic.mtu());
+  }
+
+  /// The entry of a device that stands for one NIC. The bond of that NIC alone does not rank it,
+  /// so it knows only some of the reasons for which the device has no link.
+  ///
+  /// @param own    the entry in that bond
+  /// @param ranked the entry in the configured bond
+  /// @param link   the device has a link
+  static NicList.Nic ofDevice(NicList.Nic own, NicList.Nic ranked, boolean link) {
+    boolean explains = ranked.cause() != Cause.NONE && ranked.cause() != Cause.RECOVERING;
+    return link ? own : down(own, explains ? ranked.cause() : own.cause());
+  }
+
   /// Returns a bond's entries by name, with those of dead hosts. The bond drops such members, but a
   /// guest should see why it has fewer NICs.
   ///

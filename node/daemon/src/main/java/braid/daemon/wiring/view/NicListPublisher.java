@@ -9,8 +9,11 @@ import braid.daemon.runtime.CoalescedTask;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.wiring.NicRecords;
 import braid.daemon.wiring.Wiring;
+import braid.daemon.wiring.pernic.PerNicState;
+import braid.directory.NicMap;
 import braid.directory.NicRecord;
 import braid.ssi.MemberStatus;
+import braid.ssi.Standing;
 import braid.ssi.view.NicList;
 import braid.ssi.view.NicList.Cause;
 import braid.ssi.view.NicList.State;
@@ -19,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +47,11 @@ public final class NicListPublisher {
     this.soon = new CoalescedTask(threads, this::publish);
   }
 
+  /// Requests a call of [#publish]; any thread.
+  public void publishSoon() {
+    soon.run();
+  }
+
   /// Brings the lists up to date. Called once a second; a change in a bond and a guest's first
   /// request call it too.
   public void publish() {
@@ -52,7 +61,7 @@ public final class NicListPublisher {
       ViewPort port = guest.viewPort();
       port.onSubscription(soon);
       if (port.subscribed()) {
-        byte[] list = guest.spec().view() ? list(guest, known).encode() : null;
+        byte[] list = guest.spec().view() ? list(guest, known).encode() : withoutNames(guest);
         if (!port.publishes(list)) {
           changes.add(() -> port.publish(list));
         }
@@ -67,16 +76,73 @@ public final class NicListPublisher {
 
   /// @param known the entries of the bonds that were read in this pass
   private NicList list(GuestUnit guest, Map<BondUnit, List<NicList.Nic>> known) {
+    if (!guest.dedicatedNic().isEmpty()) {
+      return dedicatedList(guest, known);
+    }
     GuestSpec.Behind behind = guest.spec().behind();
     List<NicList.Nic> nics =
         behind.bond()
             ? known.computeIfAbsent(wiring.bondOf(guest), this::entries)
             : ownNic(behind.name());
-    String only = guest.dedicatedNic();
-    if (!only.isEmpty() && nics.isEmpty()) {
-      nics = List.of(new NicList.Nic(only, State.DOWN, Cause.HOST_UNREACHABLE, 0, 0));
+    return new NicList(cluster.node(), false, guest.spec().vlan(), nics);
+  }
+
+  /// What a guest without `view` gets. Its front-end must know that a device stands for one NIC, or
+  /// it would pool from addresses that anti-spoofing refuses.
+  private byte @Nullable [] withoutNames(GuestUnit device) {
+    if (device.dedicatedNic().isEmpty()) {
+      return null;
     }
-    return new NicList(cluster.node(), !only.isEmpty(), guest.spec().vlan(), nics);
+    boolean own = device.dedicatedNic().startsWith(cluster.node() + "/");
+    String name = (own ? "host" : "lender") + "/device" + device.spec().perNic().device();
+    State state = device.showsLink() ? State.ACTIVE : State.DOWN;
+    return new NicList("host", true, 0, List.of(new NicList.Nic(name, state, Cause.NONE, 0, 0)))
+        .encode();
+  }
+
+  /// The list of a per-NIC guest's device.
+  private NicList dedicatedList(GuestUnit device, Map<BondUnit, List<NicList.Nic>> known) {
+    String name = device.leadsTo();
+    Optional<PerNicState> guest = wiring.perNic().state(device);
+    BondUnit parent = wiring.configuredBondOf(device);
+    List<NicList.Nic> ranked = known.computeIfAbsent(parent, this::entries);
+    Optional<NicList.Nic> inParent = find(ranked, name);
+    Optional<NicList.Nic> own =
+        find(known.computeIfAbsent(wiring.bondOf(device), this::entries), name);
+    NicList.Nic nic =
+        own.isPresent() && inParent.isPresent()
+            ? MemberEntries.ofDevice(own.get(), inParent.get(), device.showsLink())
+            : new NicList.Nic(name, State.DOWN, whyNoMember(name), 0, 0);
+    if (guest.filter(it -> it.usedLast().containsKey(name)).isPresent()
+        && nic.cause() == Cause.NONE) {
+      nic = MemberEntries.down(nic, Cause.LIMITED);
+    }
+    List<NicList.Nic> withoutDevice =
+        guest.map(PerNicState::withoutDevice).orElse(List.of()).stream()
+            .flatMap(other -> find(ranked, other).stream())
+            .limit(NicList.NICS_MAX - 1)
+            .toList();
+    return new NicList(
+        cluster.node(), true, device.spec().vlan(), List.of(nic), true, withoutDevice);
+  }
+
+  private static Optional<NicList.Nic> find(List<NicList.Nic> nics, String name) {
+    return nics.stream().filter(nic -> nic.name().equals(name)).findAny();
+  }
+
+  /// Why a bond has no member for this NIC. Only a current map can show that no host has failed.
+  private Cause whyNoMember(String nic) {
+    String node = nic.substring(0, nic.indexOf('/'));
+    NicMap map = cluster.map();
+    if (node.equals(cluster.node())) {
+      return Cause.REMOVED;
+    }
+    if (cluster.stopped().contains(node)) {
+      return Cause.STOPPED;
+    }
+    boolean missing =
+        !map.members().contains(node) && (cluster.lost(node) || cluster.expects(node));
+    return missing || map.stale() || map.version() == 0 ? Cause.HOST_UNREACHABLE : Cause.REMOVED;
   }
 
   private Map<String, NicRecord> ownRecords() {
@@ -130,7 +196,14 @@ public final class NicListPublisher {
                           .find(seen.remote.nic().node(), seen.remote.nic().nic())
                           .orElse(null);
               String full = name.contains("/") ? name : cluster.node() + "/" + name;
-              return MemberEntries.of(full, seen.status, seen.reachable, record);
+              NicList.Nic nic = MemberEntries.of(full, seen.status, seen.reachable, record);
+              if (record == null && nic.cause() == Cause.HOST_UNREACHABLE) {
+                return MemberEntries.down(nic, whyNoMember(full));
+              }
+              boolean lossy = bond.plan().member(name).standing() == Standing.LOSSY;
+              return lossy && nic.state() == State.DOWN && nic.cause() == Cause.SILENT
+                  ? MemberEntries.down(nic, Cause.LOSSY)
+                  : nic;
             })
         .toList();
   }

@@ -1,4 +1,4 @@
-package braid.daemon.wiring;
+package braid.daemon.wiring.pernic;
 
 import braid.daemon.bond.BondUnit;
 import braid.daemon.bond.LocalMember;
@@ -49,8 +49,10 @@ final class DedicatedBond implements Pump, BondListener {
 
   /// Opens it without a member; [#follow] adds that.
   ///
-  /// @param nic its name in the cluster
-  DedicatedBond(NodeThreads threads, Cluster cluster, BondUnit parent, String nic) {
+  /// @param nic         its name in the cluster
+  /// @param linkChanged runs on the worker when the devices' link has changed
+  DedicatedBond(
+      NodeThreads threads, Cluster cluster, BondUnit parent, String nic, Runnable linkChanged) {
     this.threads = threads;
     this.cluster = cluster;
     this.parent = parent;
@@ -58,7 +60,11 @@ final class DedicatedBond implements Pump, BondListener {
     this.followed = parent.spec();
     this.unit = BondUnit.open(threads, cluster.node(), derived(followed, nic));
     unit.follower(this);
-    threads.run(() -> threads.worker().add(this));
+    threads.run(
+        () -> {
+          threads.worker().add(this);
+          unit.outlet().listen(unit.spec().name(), _ -> linkChanged.run());
+        });
   }
 
   private static BondSpec derived(BondSpec parent, String nic) {
@@ -75,6 +81,14 @@ final class DedicatedBond implements Pump, BondListener {
 
   BondUnit unit() {
     return unit;
+  }
+
+  /// Whether its devices have a link; the worker.
+  boolean usable() {
+    if (changed) {
+      judge();
+    }
+    return unit.outlet().link().up();
   }
 
   /// Follows the parent's settings, its member, and how it ranks that member.
