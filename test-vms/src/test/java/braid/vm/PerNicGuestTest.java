@@ -108,7 +108,7 @@ class PerNicGuestTest {
     guest.vm().pingUntilAnswered(Topology.GATEWAY);
   }
 
-  /// Waits until the guest lists all three NICs, and only these as down.
+  /// Waits until the guest has devices for all three NICs, and only these as down.
   private void awaitDown(String... nics) {
     cluster.await(
         "in the guest three NICs, of which these are down: " + List.of(nics),
@@ -117,6 +117,7 @@ class PerNicGuestTest {
               Json.parse(guest.vm().agent().run("braid status -o json", Guest.BOOT).text())
                   .at("/front_end/nics");
           return listed.size() == 3
+              && !listed.toString().contains("no device")
               && listed
                   .valueStream()
                   .filter(nic -> nic.required("state").stringValue().equals("down"))

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /// The cluster's NICs as a guest uses them: the lists of its devices, merged with what its own bond
 /// does with each device. Immutable.
@@ -18,7 +17,11 @@ public final class ClusterNics {
   /// The largest speed that is believed: 10 Tbit/s. Sums of it fit an `int`.
   private static final int SPEED_MAX = 10_000_000;
 
-  private static final String NO_NIC = "none";
+  /// The reason of a NIC whose device has no link, while its node names no cause.
+  static final String DEVICE_DOWN = "its device is down";
+
+  /// The reason of a working NIC for which a per-NIC guest has no device.
+  static final String NO_DEVICE = "no device";
 
   /// The list of one device.
   ///
@@ -28,13 +31,12 @@ public final class ClusterNics {
   /// One NIC.
   ///
   /// @param reason why it is in its state; may be empty
-  public record Row(String name, State state, String reason, int speedMbps, int mtu) {}
-
-  /// Other NICs carry the traffic.
-  ///
-  /// @param from the names of the NICs that were active, joined by `+`, or `none`
-  /// @param to   the same for those that are active now
-  public record Change(String from, String to, String reason) {}
+  public record Row(String name, State state, String reason, int speedMbps, int mtu) {
+    /// Whether it is down because an operator has removed it or stopped its node.
+    public boolean retired() {
+      return reason.equals(Cause.REMOVED.text()) || reason.equals(Cause.STOPPED.text());
+    }
+  }
 
   private final Map<String, Row> rows;
 
@@ -53,7 +55,18 @@ public final class ClusterNics {
             (one, other) -> one.state.compareTo(other.state) <= 0 ? one : other);
       }
     }
+    for (Source source : sources) {
+      source.list.withoutDevice().forEach(nic -> rows.putIfAbsent(nic.name(), withoutDevice(nic)));
+    }
     return new ClusterNics(rows);
+  }
+
+  /// Such a NIC stands by, because the node leads a device there when no other NIC is left.
+  private static Row withoutDevice(NicList.Nic nic) {
+    return nic.state() == State.DOWN
+        ? new Row(nic.name(), State.DOWN, nic.cause().text(), 0, nic.mtu())
+        : new Row(
+            nic.name(), State.STANDBY, NO_DEVICE, Math.min(nic.speedMbps(), SPEED_MAX), nic.mtu());
   }
 
   private static Row row(Source source, NicList.Nic nic) {
@@ -61,8 +74,9 @@ public final class ClusterNics {
     boolean byDevice = source.list.dedicated() || source.device.compareTo(nic.state()) > 0;
     State state = byDevice ? source.device : nic.state();
     String reason = nic.cause().text();
-    if (state == State.DOWN && nic.state() != State.DOWN && nic.cause() != Cause.SILENT) {
-      reason = "its device is down";
+    boolean explained = nic.state() == State.DOWN ? !reason.isEmpty() : nic.cause() == Cause.SILENT;
+    if (state == State.DOWN && !explained) {
+      reason = DEVICE_DOWN;
     } else if (state != State.DOWN && nic.state() == State.DOWN) {
       reason = "";
     }
@@ -92,33 +106,8 @@ public final class ClusterNics {
     return List.copyOf(rows.values());
   }
 
-  /// The step from `before` to this, if other NICs carry the traffic now. The loss of
-  /// all lists is none: it says nothing about the traffic.
-  public Optional<Change> changeFrom(ClusterNics before) {
-    if (rows.isEmpty() || active().equals(before.active())) {
-      return Optional.empty();
-    }
-    String reason =
-        before.rows.values().stream()
-            .filter(old -> old.state == State.ACTIVE)
-            .map(old -> whyLeft(old.name))
-            .filter(text -> !text.isEmpty())
-            .findFirst()
-            .orElse(before.rows.isEmpty() ? "first list" : "preferred");
-    return Optional.of(new Change(before.active(), active(), reason));
-  }
-
-  private String whyLeft(String name) {
-    Row now = rows.get(name);
-    return now == null ? "removed" : now.state == State.ACTIVE ? "" : now.reason;
-  }
-
-  private String active() {
-    String names =
-        rows.values().stream()
-            .filter(row -> row.state == State.ACTIVE)
-            .map(Row::name)
-            .collect(Collectors.joining("+"));
-    return names.isEmpty() ? NO_NIC : names;
+  /// The NIC of this name.
+  public Optional<Row> find(String name) {
+    return Optional.ofNullable(rows.get(name));
   }
 }

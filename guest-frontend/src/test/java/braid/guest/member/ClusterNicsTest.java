@@ -55,14 +55,26 @@ class ClusterNicsTest {
 
   @Test
   void aFailoverIsAnEventWithTheReasonOfTheNicThatWasLeft() {
-    ClusterNics before = ClusterNics.of(List.of(device(State.ACTIVE, false, ALPHA, BETA)));
+    UplinkChanges changes = new UplinkChanges();
+    changes.follow(ClusterNics.of(List.of(device(State.ACTIVE, false, ALPHA, BETA))), 0);
     ClusterNics after =
         ClusterNics.of(List.of(device(State.ACTIVE, false, ALPHA_DOWN, BETA_ACTIVE)));
 
-    assertThat(after.changeFrom(before))
-        .contains(new ClusterNics.Change("alpha/lan", "beta/lan", "no carrier"));
-    assertThat(after.changeFrom(after)).isEmpty();
-    assertThat(ClusterNics.NONE.changeFrom(after)).isEmpty();
+    assertThat(changes.follow(after, 0))
+        .containsExactly(
+            new UplinkChanges.Change("alpha/lan", "beta/lan", "no carrier", "no carrier"));
+  }
+
+  @Test
+  void aNicWithoutADeviceStandsByUntilOneLeadsToIt() {
+    List<Nic> lacking = List.of(BETA_ACTIVE);
+    var own =
+        new Source(new NicList("alpha", true, 0, List.of(ALPHA), true, lacking), State.ACTIVE);
+    var led = new Source(new NicList("alpha", true, 0, lacking, true, lacking), State.ACTIVE);
+
+    assertThat(rows(own))
+        .containsExactly("alpha/lan active", "beta/lan standby " + ClusterNics.NO_DEVICE);
+    assertThat(rows(led)).containsExactly("beta/lan active");
   }
 
   @Test

@@ -178,9 +178,15 @@ public sealed interface NodeEvent
   /// @param interfaceName the front-end's interface
   /// @param from          the NICs before, joined by `+`; `none` when there was none
   /// @param to            the NICs now, in the same form
-  /// @param reason        why
-  record UplinkChanged(String interfaceName, String from, String to, String reason)
+  /// @param reason        why a NIC was left; `first list` or `preferred` if none has a fault
+  /// @param cause         why, also in those two cases, such as `start` or `pooling`
+  record UplinkChanged(String interfaceName, String from, String to, String reason, String cause)
       implements NodeEvent {
+    /// One whose cause is its reason.
+    public UplinkChanged(String interfaceName, String from, String to, String reason) {
+      this(interfaceName, from, to, reason, reason);
+    }
+
     @Override
     public String repeats() {
       return "uplink " + interfaceName;
@@ -188,7 +194,7 @@ public sealed interface NodeEvent
 
     @Override
     public String text() {
-      return "%s: %s -> %s (%s)".formatted(interfaceName, from, to, reason);
+      return "%s: %s -> %s (%s)".formatted(interfaceName, from, to, cause);
     }
 
     @Override

@@ -275,7 +275,7 @@ public final class NodeView {
   /// @param state     `active`, `standby` or `down`
   /// @param speedMbps its line rate, 0 when unknown
   /// @param mtu       bytes of payload, 0 when unknown
-  /// @param reason    why it is down, or used last; otherwise empty
+  /// @param reason    why it is down, is used last or has no device; otherwise empty
   public record ClusterNic(String name, String state, long speedMbps, int mtu, String reason) {}
 
   /// How a protected bridge forwards.

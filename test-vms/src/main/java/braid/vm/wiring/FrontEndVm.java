@@ -29,7 +29,7 @@ public final class FrontEndVm {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final Pattern STARTS = Pattern.compile("^the engine starts");
   private static final Pattern READY = Pattern.compile("node is ready|^the engine ended");
-  private static final Pattern LISTS = Pattern.compile("first list");
+  private static final Pattern LISTS = Pattern.compile(": none -> .* \\((start|first list)\\)");
   private static final Pattern MAC = Pattern.compile("mac=([0-9a-f:]{17})");
   private static final Pattern WORD_GAP = Pattern.compile("[\\s\\\\]+");
   private static final Pattern OFFLOADED = Pattern.compile("\"offloaded\" ?: ?true");

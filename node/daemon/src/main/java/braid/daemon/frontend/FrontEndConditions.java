@@ -4,7 +4,9 @@ import braid.control.NodeView;
 import braid.control.health.Condition;
 import braid.control.health.Kind;
 import braid.control.health.Level;
+import braid.guest.member.ClusterNics;
 import braid.ssi.BondMode;
+import braid.ssi.view.NicList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,16 +51,7 @@ final class FrontEndConditions {
       boolean member = isMember(view, nic);
       boolean down = nic.state().equals("down");
       if (down && !member) {
-        found.add(
-            Condition.of(
-                Kind.MEMBER_DOWN,
-                view.bond() + " " + nic.name(),
-                Level.WARNING,
-                "NIC "
-                    + nic.name()
-                    + " is down"
-                    + (nic.reason().isEmpty() ? "" : ": " + nic.reason()),
-                "'braid status' on the host says more"));
+        found.add(down(view.bond() + " " + nic.name(), nic.name(), nic.reason()));
       } else if (!down && nic.mtu() > 0 && nic.mtu() < view.mtu()) {
         found.add(
             Condition.of(
@@ -71,6 +64,29 @@ final class FrontEndConditions {
       }
     }
     return List.copyOf(found);
+  }
+
+  /// Gives each condition about a NIC that is down the node's reason, which the guest's bond does
+  /// not know. It removes those about NICs that an operator has taken away.
+  static void explain(List<Condition> found, String bond, ClusterNics nics) {
+    for (ClusterNics.Row nic : nics.all()) {
+      String subject = bond + " " + nic.name();
+      if (nic.state() == NicList.State.DOWN
+          && found.removeIf(
+              it -> it.kind().equals(Kind.MEMBER_DOWN.text()) && it.subject().equals(subject))
+          && !nic.retired()) {
+        found.add(down(subject, nic.name(), nic.reason()));
+      }
+    }
+  }
+
+  private static Condition down(String subject, String nic, String reason) {
+    return Condition.of(
+        Kind.MEMBER_DOWN,
+        subject,
+        Level.WARNING,
+        "NIC " + nic + " is down" + (reason.isEmpty() ? "" : ": " + reason),
+        "'braid status' on the host says more");
   }
 
   /// For a bond in mode balance-alb whose node refuses its aliases.

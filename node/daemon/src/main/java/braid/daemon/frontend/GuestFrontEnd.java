@@ -26,6 +26,7 @@ import braid.guest.member.Device;
 import braid.guest.member.DeviceDriver;
 import braid.guest.member.DeviceWorker;
 import braid.guest.member.Members;
+import braid.guest.member.UplinkChanges;
 import braid.guest.member.VirtioDriver;
 import braid.kernel.LinuxException;
 import braid.kernel.net.Link;
@@ -73,6 +74,11 @@ public final class GuestFrontEnd {
   private record Opened(
       Candidate nic, DeviceDriver driver, String note, @Nullable DmaMemory memory) {}
 
+  /// A takeover of the node, or a device's move to another NIC, leaves the bond without a link for
+  /// a moment. If the interface lost its carrier then, Linux would forget its neighbours, and the
+  /// first ARP request could come before the carrier is back, which costs a second.
+  private static final Duration CARRIER_DELAY = Duration.ofSeconds(2);
+
   private final NodeThreads threads;
   private final Wiring wiring;
   private final String node;
@@ -96,7 +102,8 @@ public final class GuestFrontEnd {
 
   private Optional<TransparentPath> transparent = Optional.empty();
   private long startedAt;
-  private ClusterNics nics = ClusterNics.NONE;
+  private final UplinkChanges changes = new UplinkChanges();
+  private volatile ClusterNics nics = ClusterNics.NONE;
   private volatile NodeView.FrontEnd view = NodeView.FrontEnd.NONE;
   private volatile List<Condition> conditions = List.of();
 
@@ -305,6 +312,7 @@ public final class GuestFrontEnd {
     if (!guest.equals(adapted)) {
       adapted = guest;
       BurstPort.insert(threads, guest.viewPort());
+      tap.delayCarrierLoss(CARRIER_DELAY);
     }
     transparent.ifPresent(
         path ->
@@ -396,9 +404,12 @@ public final class GuestFrontEnd {
                 .flatMap(TransparentPath::kernelList)
                 .map(list -> List.of(new ClusterNics.Source(list, State.ACTIVE)))
                 .orElse(sources));
-    next.changeFrom(nics)
-        .map(it -> new NodeEvent.UplinkChanged(interfaceName, it.from(), it.to(), it.reason()))
-        .ifPresent(threads.events()::publish);
+    changes.follow(next, Clock.SYSTEM.nanos()).stream()
+        .map(
+            it ->
+                new NodeEvent.UplinkChanged(
+                    interfaceName, it.from(), it.to(), it.reason(), it.cause()))
+        .forEach(threads.events()::publish);
     nics = next;
     Optional<String> reason = transparent.map(TransparentPath::reason);
 
@@ -456,6 +467,7 @@ public final class GuestFrontEnd {
           condition -> kinds.contains(condition.kind()) || unpaired.contains(condition.subject()));
     }
     found.addAll(conditions);
+    FrontEndConditions.explain(found, spec.bond(), nics);
   }
 
   /// Gives all devices back to the kernel, before the wiring closes.

@@ -12,10 +12,12 @@ import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
 import braid.kernel.net.Tap;
 import braid.nic.UplinkPort;
+import braid.port.Clock;
 import braid.port.Counter;
 import braid.port.LinkState;
 import braid.port.Port;
 import java.lang.foreign.MemorySegment;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -54,6 +56,11 @@ public final class KernelAttachment implements Attachment {
   private boolean held = true;
   private boolean checked;
   private boolean keepsCarrier;
+  private Duration carrierDelay = Duration.ZERO;
+
+  /// Until when the carrier outlasts the link, on the system's clock.
+  private long carrierUntil = Clock.SYSTEM.nanos();
+
   private volatile String obstacle = "";
 
   /// Opens the TAP. It has no carrier until [#follow], and is not read until [#hold] ends.
@@ -233,7 +240,8 @@ public final class KernelAttachment implements Attachment {
   private void showCarrier() {
     try {
       if (checked && !held && tap.fd().isOpen()) {
-        tap.carrier((link.up() || keepsCarrier) && obstacle.isEmpty());
+        boolean delayed = Clock.SYSTEM.nanos() - carrierUntil < 0;
+        tap.carrier((link.up() || keepsCarrier || delayed) && obstacle.isEmpty());
         if (link.up() && link.speedMbps() != shownSpeed) {
           shownSpeed = link.speedMbps();
           tap.speed(shownSpeed);
@@ -248,6 +256,11 @@ public final class KernelAttachment implements Attachment {
   public void keepCarrier() {
     keepsCarrier = true;
     showCarrier();
+  }
+
+  /// From now on the TAP loses its carrier only after the link has been down for so long.
+  public void delayCarrierLoss(Duration delay) {
+    carrierDelay = delay;
   }
 
   /// Leaves frames and carrier to another process, or takes them.
@@ -298,6 +311,10 @@ public final class KernelAttachment implements Attachment {
 
   @Override
   public void link(LinkState state) {
+    if (link.up() && !state.up() && carrierDelay.isPositive()) {
+      carrierUntil = Clock.SYSTEM.nanos() + carrierDelay.toNanos();
+      threads.after(carrierDelay.toMillis(), this::showCarrier);
+    }
     link = state;
     showCarrier();
     linkListener.run();

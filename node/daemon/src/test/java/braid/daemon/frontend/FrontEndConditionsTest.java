@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.control.NodeView;
 import braid.control.health.Condition;
+import braid.control.health.Kind;
+import braid.control.health.Level;
 import braid.guest.member.ClusterNics;
 import braid.guest.member.ClusterNics.Source;
 import braid.ssi.BondMode;
@@ -11,6 +13,7 @@ import braid.ssi.view.NicList;
 import braid.ssi.view.NicList.Cause;
 import braid.ssi.view.NicList.Nic;
 import braid.ssi.view.NicList.State;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -38,6 +41,24 @@ class FrontEndConditionsTest {
     assertThat(FrontEndConditions.of(view, BondMode.BALANCE_RR, Map.of()))
         .extracting(Condition::text)
         .containsExactly("NIC alpha/lan carries an MTU of 1500, but ssi0 has 9000");
+  }
+
+  @Test
+  void aNicThatWasRemovedRaisesNoWarningAndAFailedOneHasItsNodesReason() {
+    List<Condition> found = new ArrayList<>();
+    List<Source> devices = new ArrayList<>();
+    Map.of("a/lan", Cause.REMOVED, "b/lan", Cause.SILENT, "c/lan", Cause.STOPPED)
+        .forEach(
+            (nic, cause) -> {
+              found.add(Condition.of(Kind.MEMBER_DOWN, "ssi " + nic, Level.WARNING, "no answer"));
+              devices.add(device(State.DOWN, true, new Nic(nic, State.DOWN, cause, 0, 0)));
+            });
+
+    FrontEndConditions.explain(found, "ssi", ClusterNics.of(devices));
+
+    assertThat(found)
+        .extracting(Condition::text)
+        .containsExactly("NIC b/lan is down: the LAN does not answer");
   }
 
   @Test

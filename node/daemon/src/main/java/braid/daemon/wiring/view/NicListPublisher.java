@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Gives each guest that asks, and has `view: on`, the list of the NICs behind it. Guests that do
@@ -112,14 +113,17 @@ public final class NicListPublisher {
     NicList.Nic nic =
         own.isPresent() && inParent.isPresent()
             ? MemberEntries.ofDevice(own.get(), inParent.get(), device.showsLink())
-            : new NicList.Nic(name, State.DOWN, whyNoMember(name), 0, 0);
+            : noMember(name);
     if (guest.filter(it -> it.usedLast().containsKey(name)).isPresent()
         && nic.cause() == Cause.NONE) {
       nic = MemberEntries.down(nic, Cause.LIMITED);
     }
+    // While it has a substitute, no device leads to its own NIC.
+    Stream<String> left = Stream.of(device.dedicatedNic()).filter(its -> !its.equals(name));
     List<NicList.Nic> withoutDevice =
-        guest.map(PerNicState::withoutDevice).orElse(List.of()).stream()
-            .flatMap(other -> find(ranked, other).stream())
+        Stream.concat(left, guest.stream().flatMap(it -> it.withoutDevice().stream()))
+            .distinct()
+            .map(other -> find(ranked, other).orElseGet(() -> noMember(other)))
             .limit(NicList.NICS_MAX - 1)
             .toList();
     return new NicList(
@@ -128,6 +132,10 @@ public final class NicListPublisher {
 
   private static Optional<NicList.Nic> find(List<NicList.Nic> nics, String name) {
     return nics.stream().filter(nic -> nic.name().equals(name)).findAny();
+  }
+
+  private NicList.Nic noMember(String name) {
+    return new NicList.Nic(name, State.DOWN, whyNoMember(name), 0, 0);
   }
 
   /// Why a bond has no member for this NIC. Only a current map can show that no host has failed.
