@@ -19,8 +19,11 @@ import java.util.stream.Stream;
 final class BondedLoopDriver {
   private static final long MAC = 0x0200_0000_0001L;
 
-  /// As a frame arrives: for us, from the device, of IEEE 802's type for local experiments.
-  private static final String HEADER = "02000000000102000000000288b5";
+  /// As a frame arrives, for us and from the device. It has UDP over IPv4, as testpmd's frames do.
+  private static final String HEADER =
+      "0200000000010200000000020800"
+          + "450000320000000040110000c6120001c6120002"
+          + "00090009001e0000";
 
   private BondedLoopDriver() {}
 

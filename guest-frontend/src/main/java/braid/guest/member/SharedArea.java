@@ -22,20 +22,23 @@ public final class SharedArea {
   private final DmaMemory memory;
   private final MemorySegment frames;
   private final MemorySegment[] slots;
-  private final int pairsMax;
+  private final VirtioDriver.Limits limits;
 
   /// The last user of each slot.
   private final @Nullable VirtioDriver[] users;
 
   /// @param sockets    whether the devices are behind sockets, and not PCI functions
   /// @param frameBytes the memory for the interface's own frames
-  /// @param pairsMax   as [VirtioDriver.Setup] has it
   public SharedArea(
-      DeviceWorker worker, boolean sockets, long frameBytes, int devicesMax, int pairsMax) {
-    long slotBytes = VirtioDriver.Setup.memoryBytes(pairsMax);
+      DeviceWorker worker,
+      boolean sockets,
+      long frameBytes,
+      int devicesMax,
+      VirtioDriver.Limits limits) {
+    long slotBytes = limits.memoryBytes();
     long bytes = frameBytes + devicesMax * (slotBytes + PAGE);
     this.worker = worker;
-    this.pairsMax = pairsMax;
+    this.limits = limits;
     this.memory = sockets ? DmaMemory.shared(bytes) : DmaMemory.pinned(bytes);
     this.frames = memory.take(frameBytes, PAGE);
     this.slots = new MemorySegment[devicesMax];
@@ -56,7 +59,7 @@ public final class SharedArea {
     for (int i = 0; i < slots.length; i++) {
       if (isFree(i)) {
         VirtioDriver driver =
-            opener.apply(new VirtioDriver.Setup(name, memory.within(slots[i]), pairsMax));
+            opener.apply(new VirtioDriver.Setup(name, memory.within(slots[i]), limits));
         users[i] = driver;
         return driver;
       }

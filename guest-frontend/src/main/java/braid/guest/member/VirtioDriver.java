@@ -27,18 +27,28 @@ import org.jspecify.annotations.Nullable;
 /// Each PCI function has an I/O address space of its own, so that it can come and go alone. It can
 /// access the memory that it was opened with, and read the frames that [#follow] names.
 public final class VirtioDriver implements DeviceDriver {
-  /// What a device is opened with.
+  /// The limits within which a device is used.
   ///
-  /// @param name     of its port
-  /// @param memory   with [#memoryBytes] left; the caller frees it once [#memoryUnused]
-  /// @param pairsMax the most queue pairs to use, each of which takes 1.25 MiB; 0 for one pair and
+  /// @param pairsMax       the most queue pairs, each of which takes 1.25 MiB; 0 for one pair and
   ///     no control queue
-  public record Setup(String name, DmaMemory memory, int pairsMax) {
-    /// The memory that a device with this `pairsMax` needs.
-    public static long memoryBytes(int pairsMax) {
-      return VirtioNetPort.memoryBytes(VirtioNetPort.Options.DEFAULT, Math.max(1, pairsMax));
+  /// @param framesInFlight the most transmitted frames that it holds, and keeps when it hangs
+  public record Limits(int pairsMax, int framesInFlight) {
+    /// The memory that such a device needs.
+    public long memoryBytes() {
+      return VirtioNetPort.memoryBytes(options(), Math.max(1, pairsMax));
+    }
+
+    private VirtioNetPort.Options options() {
+      var usual = VirtioNetPort.Options.DEFAULT;
+      return new VirtioNetPort.Options(usual.queueSize(), framesInFlight, usual.mendNanos());
     }
   }
+
+  /// What a device is opened with.
+  ///
+  /// @param name   of its port
+  /// @param memory with [Limits#memoryBytes] left; the caller frees it once [#memoryUnused]
+  public record Setup(String name, DmaMemory memory, Limits limits) {}
 
   private final DeviceWorker worker;
   private final VirtioTransport transport;
@@ -64,13 +74,13 @@ public final class VirtioDriver implements DeviceDriver {
     this.worker = worker;
     this.transport = transport;
     this.owner = owner;
-    var options = VirtioNetPort.Options.DEFAULT;
+    var options = setup.limits.options();
+    int pairsMax = setup.limits.pairsMax;
     var clock = worker.worker().clock();
     this.port =
-        setup.pairsMax == 0
+        pairsMax == 0
             ? new VirtioNetPort(setup.name, transport, setup.memory, clock, options)
-            : new VirtioNetPort(
-                setup.name, transport, setup.memory, clock, options, setup.pairsMax);
+            : new VirtioNetPort(setup.name, transport, setup.memory, clock, options, pairsMax);
   }
 
   /// Takes a function from its driver and starts it. After a failure that driver has it again.

@@ -9,6 +9,7 @@ import braid.guest.member.DeviceWorker;
 import braid.guest.member.DiscardingPump;
 import braid.guest.member.Members;
 import braid.guest.member.SharedArea;
+import braid.guest.member.VirtioDriver;
 import braid.kernel.uring.IoUring;
 import braid.kernel.vfio.PciFunction;
 import braid.port.FramePool;
@@ -64,6 +65,9 @@ public final class SsiStack implements AutoCloseable {
   /// How long opening waits for the members' first checks.
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(1);
 
+  /// A device that hangs can keep frames that another has received, but only half of its buffers.
+  private static final VirtioDriver.Limits LIMITS = new VirtioDriver.Limits(1, 128);
+
   private record Status(List<ClusterNic> nics, List<SsiDevice> devices) {}
 
   private final DeviceWorker worker;
@@ -93,7 +97,7 @@ public final class SsiStack implements AutoCloseable {
     int found = settings.allPci ? PciFunction.virtioNet().size() : settings.locations.size();
     int slots = Math.min(found + settings.spareDevices, Members.DEVICES_MAX);
     long poolBytes = FramePool.bytesFor(settings.frames, settings.frameBytes);
-    this.area = new SharedArea(worker, sockets, poolBytes, slots, 1);
+    this.area = new SharedArea(worker, sockets, poolBytes, slots, LIMITS);
     this.devices = new StackDevices(worker, bond, members, area, settings.connectTimeout);
     this.pool = new FramePool(area.frames(), settings.frameBytes, 0);
     this.port = new WorkerOnlyPort(bond.bond(), worker.worker());

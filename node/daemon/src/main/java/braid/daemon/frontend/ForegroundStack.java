@@ -133,7 +133,9 @@ public final class ForegroundStack implements AutoCloseable {
     List<Path> sockets = options.sockets;
     List<PciFunction> functions = sockets.isEmpty() ? functions() : List.of();
     int count = sockets.size() + functions.size();
-    SharedArea area = new SharedArea(worker, !sockets.isEmpty(), InterfaceMemory.BYTES, count, 0);
+    var limits = new VirtioDriver.Limits(0, InterfaceMemory.DEVICE_FRAMES);
+    SharedArea area =
+        new SharedArea(worker, !sockets.isEmpty(), InterfaceMemory.BYTES, count, limits);
     undo.own(area::close);
     for (Path socket : sockets) {
       add(

@@ -61,8 +61,9 @@ import org.slf4j.LoggerFactory;
 public final class GuestFrontEnd {
   private static final Logger LOG = LoggerFactory.getLogger("braid.guest");
 
-  /// Pairs of queues that our driver uses if the device has them.
-  private static final int PAIRS_MAX = 4;
+  /// Our driver uses four pairs of queues if the device has them.
+  private static final VirtioDriver.Limits LIMITS =
+      new VirtioDriver.Limits(4, InterfaceMemory.DEVICE_FRAMES);
 
   /// How long the redirects of the previous process stay if the bond gets no link.
   private static final long REDIRECTS_NANOS = Duration.ofSeconds(10).toNanos();
@@ -270,9 +271,9 @@ public final class GuestFrontEnd {
 
   /// The device writes only its own buffers, and can only read the interface's frames.
   private Opened openVfio(Candidate nic, String name, PciFunction function) {
-    DmaMemory memory = DmaMemory.pinned(VirtioDriver.Setup.memoryBytes(PAIRS_MAX));
+    DmaMemory memory = DmaMemory.pinned(LIMITS.memoryBytes());
     try {
-      var setup = new VirtioDriver.Setup(name, memory, PAIRS_MAX);
+      var setup = new VirtioDriver.Setup(name, memory, LIMITS);
       return new Opened(
           nic, VirtioDriver.take(worker, setup, function, soon, this::announce), "", memory);
     } catch (RuntimeException e) {

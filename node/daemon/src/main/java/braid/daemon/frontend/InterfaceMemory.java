@@ -8,8 +8,11 @@ import java.lang.foreign.MemorySegment;
 /// The memory into which the front-end reads the frames of its interface. Devices send them from
 /// there, without a copy.
 final class InterfaceMemory {
-  /// A device that hangs keeps up to 64 frames, and the others must still get some.
-  static final long BYTES = KernelPort.memoryFor(192);
+  /// The most frames that one device holds.
+  static final int DEVICE_FRAMES = 64;
+
+  /// A device that hangs keeps its frames, and the others must still get some.
+  static final long BYTES = KernelPort.memoryFor(3 * DEVICE_FRAMES);
 
   private static final long HUGE_PAGE = 2 << 20;
 
