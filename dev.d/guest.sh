@@ -6,6 +6,9 @@
 #   jre.squashfs     a Java runtime, read-only, for the guest that runs braid
 #   jre/             the same as a directory that runs on the host, where it prepares class archives
 #   traffic          the traffic program, static: the same one on both ends
+#   vmexecd          runs the programs of a test cluster's user in a guest, static
+#   lan-hosts        the names of a test cluster's computers, for a guest's /etc/hosts
+#   no-power/        a reboot and a poweroff that refuse, for computers that are not QEMU guests
 #   bond-choices     what the kernel's bonding driver does with each frame, static
 #   uml-xstate.so    lets user-mode Linux run on processors with a large register state
 #   uml-timer.so     keeps its timers going on a busy host
@@ -44,12 +47,32 @@ make_guests() {
   guest_kernel
   guest_program traffic sha256.h
   guest_program bond-choices
+  guest_program vmexecd
+  guest_lan_hosts
   guest_library uml-xstate
   guest_library uml-timer
   guest_library uml-idle
   guest_initramfs
   guest_jre
   install -C -m 755 "$GUEST_SOURCE"/{agent,uml-init,in-guest-root} "$GUEST/"
+  local name
+  for name in reboot poweroff halt shutdown; do
+    install -C -D -m 755 "$GUEST_SOURCE/no-power" "$GUEST/no-power/$name"
+  done
+}
+
+# The addresses are those that braid.vm.cluster.TestCluster gives out.
+guest_lan_hosts() {
+  local i hosts=(alpha beta gamma)
+  {
+    echo "10.77.0.1 gateway"
+    for i in 0 1 2; do
+      echo "10.77.0.$((2 + i)) ${hosts[i]}-guest"
+      echo "10.77.0.$((11 + i)) ${hosts[i]}"
+    done
+    for i in {1..64}; do echo "10.77.0.$((20 + i)) pc$i"; done
+  } >"$GUEST/lan-hosts.new"
+  mv "$GUEST/lan-hosts.new" "$GUEST/lan-hosts"
 }
 
 want_uefi() { WANTED+=(ovmf); }
@@ -165,7 +188,7 @@ guest_libc() {
 }
 
 guest_initramfs() {
-  made "$GUEST/initramfs.cpio" "$GUEST/vmlinux" "$GUEST/traffic" "$GUEST_SOURCE/init" \
+  made "$GUEST/initramfs.cpio" "$GUEST"/{vmlinux,traffic,vmexecd} "$GUEST_SOURCE/init" \
     "$GUEST_SOURCE/agent" "$JAVA_HOME/release" "$ROOT/dev.d/guest.sh" && return 0
   say "make the guests' initramfs"
   local root=$GUEST/initramfs.new version
@@ -178,7 +201,8 @@ guest_initramfs() {
     [ "$applet" = busybox ] || ln -sf busybox "$root/bin/$applet"
   done
   install -m 755 "$GUEST_SOURCE/init" "$root/init"
-  install -m 755 "$GUEST_SOURCE/agent" "$GUEST/traffic" "$root/bin/"
+  install -m 755 "$GUEST_SOURCE/agent" "$GUEST"/{traffic,vmexecd} "$root/bin/"
+  echo "127.0.0.1 localhost" | cat - "$GUEST/lan-hosts" >"$root/etc/hosts"
   guest_copy_modules "$root" "$version"
   guest_copy_programs "$root"
   (cd "$root" && find . | cpio -o -H newc --owner 0:0 --quiet) >"$GUEST/initramfs.cpio.new"

@@ -19,6 +19,11 @@ vm pull alpha
 vm exec guest -- sh -c 'until ping -c 1 -W 1 pc1; do sleep 0.1; done; iperf3 -c pc2 -t 1'
 [[ $(vm exec beta -- braid nics) = *alpha* ]]
 
+echo hello | vm exec guest -- sh -c 'cat >/run/old'
+vm exec guest -- reboot
+until vm exec guest -- test ! -e /run/old; do sleep 1; done
+vm exec guest -- timeout 300 sh -c 'until ping -c 1 -W 1 pc1; do sleep 1; done; braid status'
+
 said=$(vm exec alpha -- hostname 2>&1) || true
 case $WIRING in
   sockets) [[ $said = *"needs the wiring 'namespaces'"* ]] ;;

@@ -46,7 +46,7 @@ public final class Agent {
   private void read(SocketChannel channel) {
     try (BufferedReader in =
         new BufferedReader(
-            new InputStreamReader(Channels.newInputStream(channel), StandardCharsets.ISO_8859_1))) {
+            new InputStreamReader(Channels.newInputStream(channel), StandardCharsets.UTF_8))) {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         take(line);
       }

@@ -43,9 +43,8 @@ public final class Child implements Job {
   private void read(Predicate<String> divert) {
     try (BufferedReader in =
             new BufferedReader(
-                new java.io.InputStreamReader(
-                    process.getInputStream(), StandardCharsets.ISO_8859_1));
-        BufferedWriter out = Files.newBufferedWriter(log, StandardCharsets.ISO_8859_1)) {
+                new java.io.InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
+        BufferedWriter out = Files.newBufferedWriter(log, StandardCharsets.UTF_8)) {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         out.write(line);
         out.newLine();

@@ -1,5 +1,8 @@
 package braid.vm;
 
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +39,38 @@ public final class Console {
   synchronized void end() {
     ended = true;
     notifyAll();
+  }
+
+  /// Returns a stream that fills this console with its UTF-8 text, and ends it when it is closed.
+  /// As for [java.io.BufferedReader], a line ends with LF, CR, or both. One thread may write to it.
+  public OutputStream sink() {
+    return new OutputStream() {
+      private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+      private int previous;
+
+      @Override
+      public void write(int value) {
+        if (value != '\n' && value != '\r') {
+          line.write(value);
+        } else if (value == '\r' || previous != '\r') {
+          endLine();
+        }
+        previous = value;
+      }
+
+      private void endLine() {
+        add(line.toString(StandardCharsets.UTF_8));
+        line.reset();
+      }
+
+      @Override
+      public void close() {
+        if (line.size() > 0) {
+          endLine();
+        }
+        end();
+      }
+    };
   }
 
   /// The number of lines so far: a mark for [#awaitAfter].

@@ -43,6 +43,21 @@ public record GuestFiles(Path cache) {
     return present("guest/bond-choices");
   }
 
+  /// The program that runs the commands of a test cluster in a guest, static.
+  public Path vmexecd() {
+    return present("guest/vmexecd");
+  }
+
+  /// The lines of `/etc/hosts` for the computers of a test cluster.
+  public Path lanHosts() {
+    return present("guest/lan-hosts");
+  }
+
+  /// A directory for the PATH, whose `reboot`, `poweroff`, `halt` and `shutdown` refuse.
+  public Path noPower() {
+    return present("guest/no-power");
+  }
+
   /// The first program of a user-mode Linux guest.
   public Path umlInit() {
     return present("guest/uml-init");

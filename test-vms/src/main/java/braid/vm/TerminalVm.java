@@ -63,6 +63,11 @@ public final class TerminalVm {
     return agent;
   }
 
+  /// Returns the id of QEMU's process.
+  public long pid() {
+    return qemu.pid();
+  }
+
   /// Returns whether QEMU still runs.
   public boolean alive() {
     return qemu.isAlive();

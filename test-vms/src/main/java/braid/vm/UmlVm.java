@@ -72,7 +72,25 @@ public final class UmlVm implements Guest {
   /// @param options its settings
   /// @return stopped with the testbed
   public static UmlVm start(Testbed testbed, Options options) {
-    List<String> command = new ArrayList<>();
+    return start(testbed, options, List.of(), List.of());
+  }
+
+  /// Starts a machine as a test cluster does, with `vmexecd` on a second console.
+  ///
+  /// @param in  a named pipe, which is that console's input
+  /// @param out a named pipe for its output
+  public static UmlVm start(Testbed testbed, Options options, Path in, Path out) {
+    String redirect = "exec 3<>\"$0\" 4<>\"$1\"; shift; exec \"$@\"";
+    return start(
+        testbed,
+        options,
+        List.of("sh", "-c", redirect, in.toString(), out.toString()),
+        List.of("con1=fd:3,fd:4", "braid.exec=/dev/tty1"));
+  }
+
+  private static UmlVm start(
+      Testbed testbed, Options options, List<String> prefix, List<String> kernelWords) {
+    List<String> command = new ArrayList<>(prefix);
     command.addAll(
         List.of(
             "/usr/bin/env",
@@ -88,6 +106,7 @@ public final class UmlVm implements Guest {
             "con=null",
             "con0=fd:0,fd:1",
             "quiet"));
+    command.addAll(kernelWords);
     for (Path socket : options.sockets()) {
       command.add("virtio_uml.device=" + socket + ":1");
     }

@@ -26,6 +26,7 @@ record RunElsewhere(String begin, String page, String test, String why) {
           new RunElsewhere("./dev test", "README.md", ".ci/run", "runs these tests"),
           new RunElsewhere("./dev build", "README.md", ".ci/run", "builds for these tests"),
           by("./dev vm ", "interactive/VmScriptTest", "boots a guest"),
+          by("until ./dev vm ", "interactive/VmScriptTest", "needs a test cluster"),
           by("echo hello | ./dev vm ", "interactive/VmScriptTest", "needs a test cluster"),
           by("./dev conformance", "JudgementTest", "takes minutes"),
           by("target/app/bin/braid conformance ", "ForeignDriversTest", "needs a guest"),

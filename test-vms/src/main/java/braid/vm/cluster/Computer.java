@@ -11,6 +11,10 @@ import java.util.List;
 /// A host, guest or LAN client of a [TestCluster], on which programs run as root. Arguments arrive
 /// unchanged, and no fault of the network keeps a program from being started.
 ///
+/// A guest runs 256 programs at once, and further ones wait for their turn. Its programs fail with
+/// a [TestbedException] if it reboots or panics, is paused for 20 s, or hangs for a minute. Hosts
+/// and clients that are namespaces share the files and processes of this machine.
+///
 /// The methods of this class may be called by any thread.
 public abstract sealed class Computer permits ClusterHost, ClusterGuest, LanClient {
   static final Duration PATIENCE = Duration.ofMinutes(3);
@@ -33,16 +37,19 @@ public abstract sealed class Computer permits ClusterHost, ClusterGuest, LanClie
 
   /// Starts a program without waiting for it.
   public final Job start(String... command) {
-    return launcher.start(List.of(command));
+    return launcher.start(words(List.of(command)));
   }
 
-  /// Runs a program to its end.
+  /// Runs a program to its end. The result has the last [braid.vm.Console#LINES_MAX] lines at
+  /// least.
   ///
-  /// @throws TestbedException if it takes longer than three minutes
+  /// @param command the program and its arguments, which no shell reads; [#check] takes a script
+  /// @throws TestbedException if it takes longer than three minutes, which ends its processes
   public final CommandResult run(String... command) {
-    Job job = start(command);
-    int status = job.awaitExit(PATIENCE);
-    return new CommandResult(status, String.join("\n", job.console().lines()).stripTrailing());
+    try (Job job = start(command)) {
+      int status = job.awaitExit(PATIENCE);
+      return new CommandResult(status, String.join("\n", job.console().lines()).stripTrailing());
+    }
   }
 
   /// Runs a shell script, and returns its output.
@@ -61,12 +68,18 @@ public abstract sealed class Computer permits ClusterHost, ClusterGuest, LanClie
   }
 
   /// Runs a program with these standard streams, which carry any bytes and stay open. There is no
-  /// time limit, but interrupting the thread ends the program. A guest runs eight of these at once.
-  /// User-mode Linux first reads all input, and gives the output when the program has ended.
+  /// time limit, but interrupting the thread ends the program and all that it has started.
   ///
   /// @return the program's exit status
   public final int exec(List<String> command, InputStream in, OutputStream out, OutputStream err) {
-    return launcher.exec(List.copyOf(command), in, out, err);
+    return launcher.exec(words(command), in, out, err);
+  }
+
+  private List<String> words(List<String> command) {
+    if (command.isEmpty()) {
+      throw new TestbedException(name + ": a command needs at least the name of a program");
+    }
+    return List.copyOf(command);
   }
 
   /// Pings another computer until one request is answered.

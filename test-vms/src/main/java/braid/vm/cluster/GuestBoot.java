@@ -5,9 +5,9 @@ import braid.vm.Nic;
 import braid.vm.QemuVm;
 import braid.vm.Testbed;
 import braid.vm.UmlVm;
-import braid.vm.exec.GuestLauncher;
-import braid.vm.exec.HostFiles;
-import braid.vm.exec.StreamPorts;
+import braid.vm.exec.Launcher;
+import braid.vm.exec.QemuLink;
+import braid.vm.exec.UmlLink;
 import braid.vm.wiring.FrontEndVm;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,23 +25,22 @@ record GuestBoot(Testbed testbed, ClusterHost host, String address) {
     JsonNode device = host.ask("status").required("guests").required(0);
     Path socket = host.file(device.required("socket").stringValue());
     if (wiring == ClusterWiring.NAMESPACES) {
-      UmlVm vm =
-          UmlVm.start(testbed, new UmlVm.Options(name(), 256, List.of(socket), address + "/24"));
-      vm.awaitReady(Guest.BOOT);
-      return new ClusterGuest(
-          name(), address, vm, new GuestLauncher(vm.agent(), new HostFiles(testbed.directory())));
+      UmlLink link =
+          UmlLink.start(testbed, new UmlVm.Options(name(), 256, List.of(socket), address + "/24"));
+      link.vm().awaitReady(Guest.BOOT);
+      return new ClusterGuest(name(), address, link.vm(), link.launcher());
     }
     // User-mode Linux needs ptrace and executable shared memory, which a container may forbid.
-    StreamPorts ports = new StreamPorts(testbed, name());
+    QemuLink link = new QemuLink(testbed, name());
     QemuVm vm =
         FrontEndVm.quickBoot(QemuVm.builder(name()))
             .memory(SocketRig.STOCK_MEBIBYTES)
             .nic(new Nic.VhostUser(socket, device.required("mac").stringValue()))
             .address(address + "/24")
-            .more(ports.qemuArguments())
+            .more(link.qemuArguments())
             .start(testbed);
     vm.awaitReady(Computer.PATIENCE);
-    return new ClusterGuest(name(), address, vm, new GuestLauncher(vm.agent(), ports));
+    return booted(vm, link);
   }
 
   /// @param options of `braid guest-config --ssi`
@@ -51,11 +50,16 @@ record GuestBoot(Testbed testbed, ClusterHost host, String address) {
     String printed =
         host.checked(String.join(" ", command), host.run(command.toArray(String[]::new)));
     FrontEndVm.Definition definition = FrontEndVm.define(name(), printed, host.file("/run"));
-    StreamPorts ports = new StreamPorts(testbed, name());
-    FrontEndVm.quickBoot(definition.machine()).processors(2).more(ports.qemuArguments());
-    FrontEndVm frontEnd = definition.start(testbed);
+    QemuLink link = new QemuLink(testbed, name());
+    FrontEndVm.quickBoot(definition.machine()).processors(2).more(link.qemuArguments());
+    FrontEndVm frontEnd = definition.start(testbed, address);
     frontEnd.connect(address);
-    QemuVm vm = frontEnd.vm();
-    return new ClusterGuest(name(), address, vm, new GuestLauncher(vm.agent(), ports));
+    return booted(frontEnd.vm(), link);
+  }
+
+  private ClusterGuest booted(QemuVm vm, QemuLink link) {
+    Launcher launcher = link.connect(name(), vm.process().pid());
+    link.allowReboots();
+    return new ClusterGuest(name(), address, vm, launcher);
   }
 }

@@ -5,6 +5,7 @@ import braid.vm.Child;
 import braid.vm.GuestFiles;
 import braid.vm.Namespace;
 import braid.vm.Testbed;
+import braid.vm.exec.Launcher;
 import braid.vm.exec.LocalLauncher;
 import braid.vm.wiring.DefaultCluster;
 import braid.vm.wiring.Machine;
@@ -53,12 +54,19 @@ final class NamespaceRig implements Rig {
     return client(name, address, network);
   }
 
-  /// The traffic program is on the PATH, as in a guest.
   private LanClient client(String name, String address, Namespace network) {
-    String path = System.getenv("PATH") + ":/usr/sbin:/sbin:" + GuestFiles.here().guest();
-    List<String> enter = network.within(List.of("env", "PATH=" + path));
-    return new LanClient(
-        name, address, new LocalLauncher(testbed, name, words -> concat(enter, words)), network);
+    List<String> enter = network.within(withPath());
+    Launcher launcher = new LocalLauncher(testbed, name, words -> concat(enter, words));
+    launcher.start(IPERF_SERVER).console().await(IPERF_LISTENS, Computer.PATIENCE);
+    return new LanClient(name, address, launcher, network);
+  }
+
+  /// Returns the words before a command that put the traffic program on its PATH, as in a guest.
+  /// They also hide `reboot` and its kin, which would act on the user's own machine.
+  private static List<String> withPath() {
+    GuestFiles files = GuestFiles.here();
+    String script = "PATH=$1:$PATH:$2; shift 2; exec \"$@\"";
+    return List.of("sh", "-c", script, "sh", "" + files.noPower(), "" + files.guest());
   }
 
   private static List<String> concat(List<String> first, List<String> second) {
@@ -77,7 +85,7 @@ final class NamespaceRig implements Rig {
 
     @Override
     public List<String> enter(List<String> command) {
-      return concat(machine.inside("env"), command);
+      return concat(concat(machine.inside("env"), withPath()), command);
     }
 
     @Override

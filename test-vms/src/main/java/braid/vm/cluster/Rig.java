@@ -5,6 +5,7 @@ import braid.vm.Namespace;
 import braid.vm.TestbedException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// What differs between the [ClusterWiring]s. The nodes serve when a rig has been made.
 interface Rig {
@@ -12,6 +13,11 @@ interface Rig {
 
   /// The first three bytes of each address on the LAN.
   String NETWORK = "10.77.0.";
+
+  /// What each [LanClient] runs, and the line with which that is ready.
+  List<String> IPERF_SERVER = List.of("iperf3", "-s", "-i", "0", "--forceflush");
+
+  Pattern IPERF_LISTENS = Pattern.compile("Server listening");
 
   /// Returns the hosts, in the order of [#HOSTS].
   List<Chassis> hosts();

@@ -6,8 +6,8 @@ import braid.vm.Nic;
 import braid.vm.QemuVm;
 import braid.vm.Testbed;
 import braid.vm.TestbedException;
-import braid.vm.exec.GuestLauncher;
-import braid.vm.exec.StreamPorts;
+import braid.vm.exec.Launcher;
+import braid.vm.exec.QemuLink;
 import braid.vm.sockets.SocketLan;
 import braid.vm.wiring.FrontEndVm;
 import braid.vm.wiring.Topology;
@@ -80,17 +80,21 @@ final class SocketRig implements Rig {
   private Supplier<LanClient> boot(String name, String address) {
     Path socket = testbed.directory().resolve(name + ".lan");
     SocketLan.Jack jack = lan.addPort(name, socket);
-    StreamPorts ports = new StreamPorts(testbed, name);
+    QemuLink link = new QemuLink(testbed, name);
     QemuVm vm =
         FrontEndVm.quickBoot(QemuVm.builder(name))
             .memory(STOCK_MEBIBYTES)
             .nic(new Nic.VhostUser(socket, jack.mac()))
             .address(address + "/24")
-            .more(ports.qemuArguments())
+            .script("exec " + String.join(" ", IPERF_SERVER))
+            .more(link.qemuArguments())
             .start(testbed);
     return () -> {
       vm.awaitReady(Computer.PATIENCE);
-      return new LanClient(name, address, new GuestLauncher(vm.agent(), ports), null);
+      vm.process().console().await(IPERF_LISTENS, Computer.PATIENCE);
+      Launcher launcher = link.connect(name, vm.process().pid());
+      link.allowReboots();
+      return new LanClient(name, address, launcher, null);
     };
   }
 }

@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Three hosts with real nodes, named alpha, beta and gamma. Each has one cable to a LAN with a
@@ -30,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 public final class TestCluster implements AutoCloseable {
   private static final int CLIENTS_MAX = 64;
   private static final Duration POLL = Duration.ofMillis(100);
-  private static final Pattern LISTENING = Pattern.compile("Server listening");
 
   private final Testbed testbed;
   private final ClusterWiring wiring;
@@ -50,7 +48,7 @@ public final class TestCluster implements AutoCloseable {
     for (Rig.Chassis chassis : rig.hosts()) {
       hosts.add(new ClusterHost(testbed, wiring, chassis, hosts.size()));
     }
-    gateway = serveIperf(rig.gateway());
+    gateway = rig.gateway();
     awaitAllNics();
   }
 
@@ -153,21 +151,13 @@ public final class TestCluster implements AutoCloseable {
     if (number > CLIENTS_MAX) {
       throw new TestbedException("the LAN has room for " + CLIENTS_MAX + " clients");
     }
-    clients.add(serveIperf(rig.addClient("pc" + number, Rig.NETWORK + (20 + number))));
+    clients.add(rig.addClient("pc" + number, Rig.NETWORK + (20 + number)));
     return clients.getLast();
   }
 
   /// Returns the clients that were added, without the gateway.
   public List<LanClient> clients() {
     return List.copyOf(clients);
-  }
-
-  private static LanClient serveIperf(LanClient client) {
-    client
-        .start("iperf3", "-s", "-i", "0", "--forceflush")
-        .console()
-        .await(LISTENING, Computer.PATIENCE);
-    return client;
   }
 
   /// Limits each host's LAN port, as [ClusterHost#limitPort] does.

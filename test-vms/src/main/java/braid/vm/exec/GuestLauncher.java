@@ -1,8 +1,5 @@
 package braid.vm.exec;
 
-import braid.port.text.ShellWord;
-import braid.vm.Agent;
-import braid.vm.Child;
 import braid.vm.Console;
 import braid.vm.Job;
 import braid.vm.TestbedException;
@@ -11,91 +8,139 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
-/// Starts programs in a guest through its agent, so it works without the guest's network.
-public final class GuestLauncher implements Launcher {
+/// Starts programs in a guest through its `vmexecd`, so it works without the guest's network.
+/// [QemuLink] and [UmlLink] make one.
+final class GuestLauncher implements Launcher {
+  /// How many programs run at once. Further ones wait for their turn.
+  private static final int PROGRAMS_MAX = 256;
+
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  /// Carries a program's standard streams between this machine and a guest.
-  public sealed interface Transport permits StreamPorts, HostFiles {
-    /// Runs a shell command to its end, and returns its exit status.
-    ///
-    /// @param kill ends the command, when nobody takes its output or this thread is interrupted
-    int exec(Agent agent, String command, Runnable kill, Streams streams) throws IOException;
-  }
+  /// Linux's signals on x86, from the number 1 on.
+  private static final List<String> SIGNALS =
+      List.of(
+          ("HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT"
+                  + " STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS")
+              .split(" ", -1));
 
-  /// The standard streams of one program.
-  public record Streams(InputStream in, OutputStream out, OutputStream err) {}
+  private final String name;
+  private final GuestChannel channel;
+  private final Semaphore turns = new Semaphore(PROGRAMS_MAX, true);
 
-  private final Agent agent;
-  private final Transport transport;
-
-  /// Makes a launcher for the guest that has this agent.
-  public GuestLauncher(Agent agent, Transport transport) {
-    this.agent = agent;
-    this.transport = transport;
-  }
-
-  @Override
-  public Job start(List<String> command) {
-    String pidFile = newPidFile();
-    return new GuestJob(agent, agent.start(withPidFile(pidFile, command, "")), pidFile);
+  /// @param name of the guest, for messages
+  GuestLauncher(String name, GuestChannel channel) {
+    this.name = name;
+    this.channel = channel;
   }
 
   @Override
   public int exec(List<String> command, InputStream in, OutputStream out, OutputStream err) {
+    return finish(command, begin(command, in, out, err));
+  }
+
+  @Override
+  public Job start(List<String> command) {
+    Console console = new Console(name + ": " + command);
+    OutputStream lines = console.sink();
+    GuestProgram program = begin(command, InputStream.nullInputStream(), lines, lines);
+    FutureTask<Integer> status =
+        new FutureTask<>(
+            () -> {
+              try (lines) {
+                return finish(command, program);
+              }
+            });
+    Thread.ofPlatform().daemon().name("job of " + name).start(status);
+    return new GuestJob(name + ": " + command, program, console, status);
+  }
+
+  /// Takes a turn, which [#finish] gives back.
+  private GuestProgram begin(
+      List<String> command, InputStream in, OutputStream out, OutputStream err) {
     try {
-      String pidFile = newPidFile();
-      return transport.exec(
-          agent,
-          withPidFile(pidFile, command, "3>&- 4>&-"),
-          () -> agent.start(kill(pidFile, "TERM")),
-          new Streams(in, out, err));
-    } catch (IOException e) {
-      throw new TestbedException("cannot run " + command + " in the guest: " + e.getMessage(), e);
+      turns.acquire();
+    } catch (InterruptedException e) {
+      throw failure(command, "has not started", e);
+    }
+    GuestProgram program = new GuestProgram(channel, out, err);
+    try {
+      program.start(command, in);
+      return program;
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      program.close();
+      turns.release();
+      throw failure(command, "has not started", e);
     }
   }
 
-  private static String newPidFile() {
-    return "/tmp/job-" + UUID.randomUUID();
-  }
-
-  private static String withPidFile(String pidFile, List<String> command, String redirections) {
-    return "sh -c 'echo $$ >%s; exec \"$@\"' sh %s %s; status=$?; : >%1$s.ended; (exit $status)"
-        .formatted(pidFile, ShellWord.line(command), redirections);
-  }
-
-  private static String kill(String pidFile, String signal) {
-    return """
-    until [ -s %1$s ]; do sleep 0.1; done
-    read -r pid <%1$s
-    [ ! -e %1$s.ended ] && kill -s %2$s $pid
-    """
-        .formatted(pidFile, ShellWord.of(signal));
-  }
-
-  /// The counterpart of [Child] in a guest.
-  private record GuestJob(Agent agent, Agent.Call call, String pidFile) implements Job {
-    @Override
-    public Console console() {
-      return call.output();
+  private int finish(List<String> command, GuestProgram program) {
+    try (program) {
+      return program.await();
+    } catch (IOException | InterruptedException e) {
+      throw failure(command, "has no result", e);
+    } finally {
+      turns.release();
     }
+  }
 
+  private TestbedException failure(List<String> command, String outcome, Exception e) {
+    String cause = e.getMessage();
+    if (e instanceof InterruptedException) {
+      Thread.currentThread().interrupt();
+      cause = "the caller was interrupted";
+    }
+    return new TestbedException(
+        "'%s' %s in %s: %s".formatted(command.getFirst(), outcome, name, cause), e);
+  }
+
+  /// The counterpart of [braid.vm.Child] in a guest.
+  private record GuestJob(
+      String name, GuestProgram program, Console console, FutureTask<Integer> status)
+      implements Job {
     @Override
     public void signal(String signal) {
-      String _ = agent.check(kill(pidFile, signal), PATIENCE);
+      int number =
+          signal.matches("[0-9]{1,2}") ? Integer.parseInt(signal) : SIGNALS.indexOf(signal) + 1;
+      if (number == 0 && !signal.equals("0")) {
+        throw new TestbedException("there is no signal '" + signal + "'. Name one such as TERM");
+      }
+      if (status.isDone()) {
+        throw new TestbedException(name + " has ended, so it takes no signal");
+      }
+      program.signal(number);
     }
 
     @Override
     public int awaitExit(Duration timeout) {
-      return call.await(timeout).status();
+      try {
+        return status.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      } catch (ExecutionException e) {
+        throw new TestbedException(e.getCause() == null ? name : "" + e.getCause().getMessage(), e);
+      } catch (TimeoutException e) {
+        throw new TestbedException(
+            "%s did not end within %d s; so far it said:%n%s"
+                .formatted(name, timeout.toSeconds(), String.join("\n", console.tail(20))),
+            e);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new TestbedException("interrupted while waiting for " + name, e);
+      }
     }
 
     @Override
     public void close() {
-      // The program may have ended, so the status means nothing.
-      Agent.Result _ = agent.run(kill(pidFile, "TERM"), PATIENCE);
+      program.cancel();
+      try {
+        int _ = awaitExit(PATIENCE);
+      } catch (TestbedException _) {
+        // A guest that is lost ends the program as soon as it runs again.
+      }
     }
   }
 }

@@ -6,6 +6,9 @@ import java.io.OutputStream;
 import java.util.List;
 
 /// Starts programs in one place. Arguments arrive unchanged. Thread safe.
+///
+/// A program that is ended early, by an interrupt or by closing its job, takes all its processes
+/// with it. After a normal exit they stay.
 public interface Launcher {
   /// Starts a program without input, and does not wait.
   Job start(List<String> command);

@@ -1,5 +1,8 @@
 package braid.vm.exec;
 
+import braid.port.text.ShellWord;
+import braid.vm.Child;
+import braid.vm.Console;
 import braid.vm.Job;
 import braid.vm.Testbed;
 import braid.vm.TestbedException;
@@ -7,6 +10,8 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
@@ -28,14 +33,64 @@ public final class LocalLauncher implements Launcher {
 
   @Override
   public Job start(List<String> command) {
-    return testbed.start(name + "-job-" + jobs.incrementAndGet(), null, enter.apply(command));
+    ProcessFamily family = ProcessFamily.create();
+    Child child =
+        testbed.start(name + "-job-" + jobs.incrementAndGet(), null, line(family, command));
+    try {
+      child.input().close();
+    } catch (IOException _) {
+      // It has ended already.
+    }
+    return new LocalJob(child, family);
+  }
+
+  private record LocalJob(Child child, ProcessFamily family) implements Job {
+    @Override
+    public Console console() {
+      return child.console();
+    }
+
+    @Override
+    public void signal(String signal) {
+      child.signal(signal);
+    }
+
+    @Override
+    public int awaitExit(Duration timeout) {
+      return child.awaitExit(timeout);
+    }
+
+    @Override
+    public void close() {
+      if (child.alive()) {
+        ProcessHandle.of(child.pid()).ifPresent(family::end);
+        child.close();
+      }
+    }
+  }
+
+  /// In the C locale Java would pass a question mark for each character beyond ASCII.
+  private List<String> line(ProcessFamily family, List<String> command) {
+    List<String> line = family.enter(enter.apply(command));
+    String text = ShellWord.line(line);
+    if (text.chars().allMatch(c -> c < 0x80)
+        || "UTF-8".equals(System.getProperty("sun.jnu.encoding"))) {
+      return line;
+    }
+    StringBuilder escaped = new StringBuilder();
+    for (byte value : text.getBytes(StandardCharsets.UTF_8)) {
+      escaped.append(value < 0 || value == '\\' ? "\\0%03o".formatted(value & 0xff) : (char) value);
+    }
+    return List.of("sh", "-c", "eval \"exec $(printf %b \"$0\")\"", escaped.toString());
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality")
   public int exec(List<String> command, InputStream in, OutputStream out, OutputStream err) {
+    ProcessFamily family = ProcessFamily.create();
     Process process;
     try {
-      process = testbed.process(enter.apply(command)).start();
+      process = testbed.process(line(family, command)).redirectErrorStream(out == err).start();
     } catch (IOException e) {
       throw new TestbedException(name + ": cannot start " + command, e);
     }
@@ -48,8 +103,7 @@ public final class LocalLauncher implements Launcher {
       errors.join();
       return status;
     } catch (InterruptedException e) {
-      process.descendants().forEach(ProcessHandle::destroy);
-      process.destroy();
+      family.end(process.toHandle());
       Thread.currentThread().interrupt();
       throw new TestbedException(name + ": interrupted in " + command, e);
     }

@@ -19,8 +19,9 @@ import java.util.UUID;
 import tools.jackson.databind.node.ObjectNode;
 
 /// A seed for cloud-init's data source NoCloud: a directory that QEMU shows as a read-only FAT
-/// disk. It makes a login with a password and a key that are new for each seed, and starts the
-/// agent of our own guests. An image without cloud-init sees only one more disk.
+/// disk. It makes a login with a password and a key that are new for each seed, adds the
+/// LAN's names, and starts `vmexecd` as our own guests do. An image without cloud-init sees only
+/// one more disk.
 public final class CloudSeed {
   /// The label by which cloud-init finds the disk.
   static final String LABEL = "CIDATA";
@@ -28,27 +29,30 @@ public final class CloudSeed {
   private static final String USER = "tester";
 
   /// cloud-init runs this early in each boot, and would wait for a child that holds its output.
-  /// The agent starts when logins are permitted. It outlasts the other services in a shutdown, so
-  /// that `reboot` can return its status.
-  private static final String START_AGENT =
+  /// `vmexecd` starts when logins are permitted. It outlasts the other services in a shutdown, so
+  /// that `reboot` can return its status. It is not kept in `/run`, which may forbid programs.
+  /// With `Delegate`, systemd does not stop the unit when one of its programs runs out of memory.
+  private static final String EACH_BOOT =
       """
-      echo "$1" | base64 -d >/run/braid-test-agent
+      seed=$(mktemp -d /run/seed.XXXXXX) program=/usr/local/sbin/vmexecd
+      mount -t vfat -o ro LABEL=%s $seed
+      mkdir -p /usr/local/sbin
+      cp $seed/vmexecd $program
+      chmod 755 $program
+      grep -qxF "$(tail -n 1 $seed/hosts)" /etc/hosts || cat $seed/hosts >>/etc/hosts
+      umount $seed
+      rmdir $seed
       modprobe virtio_console
-      cat >/run/braid-test-port <<'END'
-      while sleep 0.2; do
-        name=$(grep -lx braid.agent /sys/class/virtio-ports/*/name) || continue
-        port=${name%/name}
-        sh /run/braid-test-agent <>/dev/${port##*/} >&0
-      done
-      END
       if [ -d /run/systemd/system ]; then
-        systemd-run --no-block --unit=braid-test-agent -p DefaultDependencies=no \\
+        systemd-run --no-block --unit=vmexecd -p DefaultDependencies=no \\
           -p 'After=basic.target systemd-user-sessions.service' -p Restart=always \\
-          -p IgnoreSIGPIPE=no -E HOME=/root /bin/sh /run/braid-test-port
+          -p StartLimitIntervalSec=0 -p KillMode=process -p Delegate=yes -E HOME=/root $program
       else
-        setsid sh /run/braid-test-port </dev/null >/dev/null 2>&1 &
+        cd /
+        HOME=/root setsid sh -c "while :; do $program; sleep 1; done" </dev/null >/dev/null 2>&1 &
       fi
-      """;
+      """
+          .formatted(LABEL);
 
   private final Path directory;
   private final Path key;
@@ -67,6 +71,8 @@ public final class CloudSeed {
     Files.writeString(
         directory.resolve("meta-data"),
         "instance-id: braid-" + UUID.randomUUID() + "\nlocal-hostname: guest\n");
+    Files.copy(GuestFiles.here().vmexecd(), directory.resolve("vmexecd"));
+    Files.copy(GuestFiles.here().lanHosts(), directory.resolve("hosts"));
     // JSON is YAML.
     Files.writeString(
         directory.resolve("user-data"), "#cloud-config\n" + Json.line(settings(pair)) + "\n");
@@ -87,10 +93,7 @@ public final class CloudSeed {
         .add(authorizedKey((RSAPublicKey) pair.getPublic()));
     // Under emulation an RSA host key can take a minute.
     settings.putArray("ssh_genkeytypes").add("ed25519");
-    byte[] agent = Files.readAllBytes(GuestFiles.here().guest().resolve("agent"));
-    List<String> command =
-        List.of("sh", "-c", START_AGENT, "sh", Base64.getEncoder().encodeToString(agent));
-    settings.putArray("bootcmd").add(Json.of(command));
+    settings.putArray("bootcmd").add(Json.of(List.of("sh", "-c", EACH_BOOT)));
     return settings;
   }
 

@@ -7,11 +7,11 @@ import braid.vm.cluster.ClusterWiring;
 import braid.vm.cluster.Computer;
 import braid.vm.cluster.LanClient;
 import braid.vm.cluster.TestCluster;
-import braid.vm.exec.Launcher;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,57 +24,34 @@ final class ClusterCommands implements SessionSocket.Service {
   private final TestCluster cluster;
   private final SessionVm vm;
   private final String pageUrl;
+  private final List<LanClient> lan = new CopyOnWriteArrayList<>();
   private volatile String guestAddress = "";
-  private volatile boolean namesKnown;
 
   /// @param pageUrl the live page's address on this machine
   ClusterCommands(TestCluster cluster, SessionVm vm, String pageUrl) {
     this.cluster = cluster;
     this.vm = vm;
     this.pageUrl = pageUrl;
+    lan.add(cluster.gateway());
   }
 
   synchronized void addClients(int count) {
     while (cluster.clients().size() < count) {
-      LanClient _ = cluster.addClient();
+      lan.add(cluster.addClient());
     }
   }
 
-  /// Notes that the guest is ready, and gives it the names of the LAN if it takes commands.
+  /// Notes that the guest is ready.
   void guestIsAt(String address) {
     guestAddress = address;
-    if (vm.hasAgent()) {
-      teachNames();
-    } else {
-      vm.whenAgentRuns(this::teachNames);
-    }
-  }
-
-  private void teachNames() {
-    if (namesKnown) {
-      return;
-    }
-    String lines =
-        withAddress().stream()
-            .map(computer -> computer.address() + " " + computer.name() + "\n")
-            .collect(Collectors.joining());
-    // A guest whose /etc cannot be written still works with addresses.
-    List<String> command = List.of("sh", "-c", "printf %s \"$0\" >>/etc/hosts", lines);
-    OutputStream ignored = OutputStream.nullOutputStream();
-    int _ = vm.launcher().exec(command, InputStream.nullInputStream(), ignored, ignored);
-    namesKnown = true;
   }
 
   private synchronized List<Computer> withAddress() {
-    List<Computer> all = new ArrayList<>(lan());
+    List<Computer> all = new ArrayList<>(lan);
     if (cluster.wiring() == ClusterWiring.NAMESPACES) {
       all.addAll(cluster.hosts());
     }
     return all;
-  }
-
-  private synchronized List<LanClient> lan() {
-    return Stream.concat(Stream.of(cluster.gateway()), cluster.clients().stream()).toList();
   }
 
   /// {@inheritDoc}
@@ -82,7 +59,7 @@ final class ClusterCommands implements SessionSocket.Service {
   /// `enter NAME DIRECTORY WORD...` gives the command line that runs those words on a host, and
   /// nothing for another computer, which takes [#exec].
   @Override
-  public synchronized List<String> answer(List<String> request) {
+  public List<String> answer(List<String> request) {
     String verb = request.getFirst();
     return switch (verb) {
       case "status" -> status();
@@ -92,7 +69,7 @@ final class ClusterCommands implements SessionSocket.Service {
     };
   }
 
-  private String change(String verb, ClusterHost host) {
+  private synchronized String change(String verb, ClusterHost host) {
     return switch (verb) {
       case "pull" -> {
         host.pullCable();
@@ -122,7 +99,7 @@ final class ClusterCommands implements SessionSocket.Service {
     };
   }
 
-  private List<String> status() {
+  private synchronized List<String> status() {
     List<String> lines = new ArrayList<>(List.of(ROW.formatted("NAME", "ADDRESS", "STATE")));
     for (ClusterHost host : cluster.hosts()) {
       String faults =
@@ -137,13 +114,20 @@ final class ClusterCommands implements SessionSocket.Service {
         guestAddress.isEmpty()
             ? ROW.formatted(GUEST, "-", "starts on alpha")
             : ROW.formatted(GUEST, guestAddress, "runs on alpha"));
-    lan().forEach(client -> lines.add(ROW.formatted(client, client.address(), "serves iperf3")));
+    lan.forEach(client -> lines.add(ROW.formatted(client, client.address(), "serves iperf3")));
     return lines;
   }
 
+  /// A fault or repair that takes long does not hold up programs elsewhere.
   private List<String> enter(String name, String directory, List<String> command) {
+    return name.equals(GUEST) || lan.stream().anyMatch(client -> client.name().equals(name))
+        ? List.of()
+        : enterHost(name, directory, command);
+  }
+
+  private synchronized List<String> enterHost(String name, String directory, List<String> command) {
     List<String> others =
-        Stream.concat(Stream.of(GUEST), lan().stream().map(Computer::name)).toList();
+        Stream.concat(Stream.of(GUEST), lan.stream().map(Computer::name)).toList();
     if (others.contains(name)) {
       return List.of();
     }
@@ -169,11 +153,9 @@ final class ClusterCommands implements SessionSocket.Service {
   public int exec(
       String name, List<String> command, InputStream in, OutputStream out, OutputStream err) {
     if (name.equals(GUEST)) {
-      Launcher guest = vm.launcher();
-      teachNames();
-      return guest.exec(command, in, out, err);
+      return vm.launcher().exec(command, in, out, err);
     }
-    return lan().stream()
+    return lan.stream()
         .filter(client -> client.name().equals(name))
         .findFirst()
         .orElseThrow(() -> new TestbedException("there is no LAN client '" + name + "'"))

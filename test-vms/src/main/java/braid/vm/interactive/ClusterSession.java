@@ -60,7 +60,7 @@ final class ClusterSession {
       QemuVm.Builder machine =
           guest.define(testbed, alpha).more(options.qemuArguments.toArray(String[]::new));
       announceBoot();
-      SessionVm vm = SessionVm.start(testbed, machine, options.script == null);
+      SessionVm vm = SessionVm.start(testbed, machine, options);
       ClusterCommands commands = new ClusterCommands(cluster, vm, page);
       testbed.own(socket.serve(testbed.directory(), commands));
       commands.addClients(CLIENTS);
@@ -147,8 +147,9 @@ final class ClusterSession {
         return address;
       }
       checkConsole(vm);
-      if ((options.script != null || options.frontEnd) && (vm.lacksAgent() || longest.passed())) {
-        String cause = vm.hasAgent() ? "" : ", and " + SessionVm.NO_CLOUD_INIT;
+      if ((vm.lacksAgent() || longest.passed()) && (options.script != null || options.frontEnd)) {
+        String cause =
+            vm.hasAgent() || options.image().disk() == null ? "" : ", and " + vm.whyNoAgent();
         throw bootFailure(vm, "the guest has no address" + cause + ".");
       }
       if (!advised && usual.passed()) {

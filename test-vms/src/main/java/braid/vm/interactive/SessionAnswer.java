@@ -49,6 +49,12 @@ final class SessionAnswer implements AutoCloseable {
       public void write(byte[] bytes, int offset, int length) throws IOException {
         send(kind, ByteBuffer.wrap(bytes, offset, length));
       }
+
+      // This fails if the client has gone.
+      @Override
+      public void flush() throws IOException {
+        send(kind, ByteBuffer.allocate(0));
+      }
     };
   }
 
@@ -70,7 +76,7 @@ final class SessionAnswer implements AutoCloseable {
     Runnable probe =
         () -> {
           try {
-            for (; !closed; Deadline.pause(Duration.ofMillis(500))) {
+            for (; !closed; Deadline.pause(Duration.ofMillis(100))) {
               send(OUTPUT, ByteBuffer.allocate(0));
             }
           } catch (IOException _) {

@@ -2,6 +2,7 @@ package braid.vm.interactive;
 
 import braid.control.Json;
 import braid.vm.TestbedException;
+import braid.vm.exec.ProcessFamily;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,9 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /// The way from a second terminal to the checkout's running cluster. The socket is in the testbed's
@@ -31,6 +29,7 @@ import tools.jackson.databind.JsonNode;
 final class SessionSocket {
   private static final String NAME = "session.sock";
   private static final String EXEC = "exec";
+  private static final String GUARD = "guard";
   private static final int REQUEST_BYTES = 1024 * 1024;
 
   /// The cluster's side. Each request has a thread of its own, and the client gets the message of
@@ -97,6 +96,10 @@ final class SessionSocket {
           answer.interruptWhenClientGoes(Thread.currentThread());
           List<String> command = request.subList(2, request.size());
           answer.end(service.exec(request.get(1), command, in, answer.output(), answer.errors()));
+        } else if (request.getFirst().equals(GUARD)) {
+          if (in.read() < 0) {
+            new ProcessFamily(request.get(1)).end();
+          }
         } else {
           answer.output().write(line(service.answer(request)));
           answer.end(0);
@@ -104,8 +107,8 @@ final class SessionSocket {
       } catch (RuntimeException e) {
         answer.fail(String.valueOf(e.getMessage()));
       }
-    } catch (IOException e) {
-      LoggerFactory.getLogger(SessionSocket.class).debug("a command got no answer", e);
+    } catch (IOException _) {
+      // The client has gone, as it does when a time limit ends it.
     }
   }
 
@@ -132,17 +135,34 @@ final class SessionSocket {
   ///
   /// @throws TestbedException if no cluster of this user runs, or it refuses
   List<String> ask(List<String> request) {
-    CompletableFuture<Void> notice =
-        CompletableFuture.runAsync(
-            () -> System.err.println("Still waiting for the cluster to finish this command."),
-            CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS));
-    try {
-      ByteArrayOutputStream answer = new ByteArrayOutputStream();
-      PrintStream out = new PrintStream(answer, false, StandardCharsets.UTF_8);
-      int _ = send(request, InputStream.nullInputStream(), out, System.err);
-      return words(answer.toString(StandardCharsets.UTF_8));
-    } finally {
-      notice.cancel(false);
+    ByteArrayOutputStream answer = new ByteArrayOutputStream();
+    PrintStream out = new PrintStream(answer, false, StandardCharsets.UTF_8);
+    int _ = send(request, InputStream.nullInputStream(), out, System.err);
+    return words(answer.toString(StandardCharsets.UTF_8));
+  }
+
+  /// Runs a child of this process, and returns its exit status. If this process is ended first,
+  /// even by SIGKILL, the cluster's side ends the child and all that it has started.
+  int runGuarded(List<String> command) throws IOException, InterruptedException {
+    ProcessFamily family = ProcessFamily.create();
+    try (SocketChannel server = connect()) {
+      OutputStream toServer = Channels.newOutputStream(server);
+      toServer.write(line(List.of(GUARD, family.variable())));
+      ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+      builder.environment().put(family.variable(), "1");
+      Process program = builder.start();
+      // After Ctrl-C, 'braid top' has to restore the screen before the shell's prompt appears.
+      Runnable end = () -> family.end(program.toHandle());
+      Thread hook = Thread.ofPlatform().unstarted(end);
+      Runtime.getRuntime().addShutdownHook(hook);
+      int status = program.waitFor();
+      try {
+        Runtime.getRuntime().removeShutdownHook(hook);
+        toServer.write(0);
+      } catch (IllegalStateException | IOException _) {
+        // This process is being ended, or the cluster has ended.
+      }
+      return status;
     }
   }
 

@@ -7,29 +7,27 @@ import braid.vm.QemuVm;
 import braid.vm.TerminalVm;
 import braid.vm.Testbed;
 import braid.vm.TestbedException;
-import braid.vm.exec.GuestLauncher;
+import braid.vm.exec.ConsoleLog;
 import braid.vm.exec.Launcher;
-import braid.vm.exec.StreamPorts;
+import braid.vm.exec.QemuLink;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The running guest of a [ClusterSession], with its console on the terminal or in a log. Programs
 /// reach it through serial ports, so they work while its network is cut off. Thread safe.
 final class SessionVm {
-  /// Why a guest has no agent, and the remedy.
-  static final String NO_CLOUD_INIT =
+  private static final String NO_CLOUD_INIT =
       "no cloud-init in it has read the NoCloud seed. Give --disk a cloud image, such as Debian's genericcloud";
+  private static final String NO_SEED =
+      "only the built-in guests and cloud images take commands. Give --disk a cloud image, such as Debian's genericcloud";
 
   /// A log has only whole lines, so it has the banner above a login prompt, but not the prompt.
   private static final Pattern LOGIN = Pattern.compile("(?m)login:|[ (]ttyS0\\)?$");
 
   private static final Pattern CLOUD_INIT = Pattern.compile("(?i)cloud-init");
-  private static final Pattern ESCAPE =
-      Pattern.compile("\\e(\\[[0-?]*[ -/]*[@-~]|][^\\a\\e\\n]*\\a?|.)");
   private static final Duration POLL = Duration.ofMillis(100);
 
   /// The agent starts when a login is offered. Without cloud-init it starts before the lease.
@@ -39,50 +37,44 @@ final class SessionVm {
   private static final Duration WITH_CLOUD_INIT = Duration.ofMinutes(10);
 
   /// The process of QEMU.
-  private record Qemu(BooleanSupplier alive, IntSupplier awaitExit, Supplier<String> output) {}
+  private record Qemu(long pid, BooleanSupplier alive, IntSupplier awaitExit) {}
 
   private final Qemu qemu;
+  private final QemuLink link;
   private final Launcher launcher;
-  private final Agent.Call greeting;
+  private final ConsoleLog console;
+  private final boolean hasSeed;
   private final long began = System.nanoTime();
   private @Nullable Deadline loginPatience;
   private @Nullable Deadline leasePatience;
   private boolean hasCloudInit;
+  private boolean hadAgent;
+  private boolean mayReboot;
 
-  private SessionVm(Qemu qemu, Agent agent, StreamPorts ports) {
+  private SessionVm(Qemu qemu, QemuLink link, ConsoleLog console, boolean hasSeed) {
     this.qemu = qemu;
-    launcher = new GuestLauncher(agent, ports);
-    // QEMU holds the request back until the agent has opened its port.
-    try {
-      greeting = agent.start("true");
-    } catch (TestbedException e) {
-      throw new TestbedException(
-          "QEMU could not run the guest. See its message above, or its log", e);
-    }
+    this.link = link;
+    this.console = console;
+    this.hasSeed = hasSeed;
+    launcher = link.connect("the guest", qemu.pid);
   }
 
   /// @throws TestbedException if QEMU refuses to start
-  static SessionVm start(Testbed testbed, QemuVm.Builder machine, boolean onTerminal) {
-    StreamPorts ports = new StreamPorts(testbed, "vm1");
-    machine.more(ports.qemuArguments());
-    if (onTerminal) {
+  static SessionVm start(Testbed testbed, QemuVm.Builder machine, VmOptions options) {
+    QemuLink link = new QemuLink(testbed, "vm1");
+    machine.more(link.qemuArguments());
+    Qemu qemu;
+    if (options.script == null) {
       TerminalVm vm = machine.startOnTerminal(testbed);
-      return new SessionVm(new Qemu(vm::alive, vm::awaitExit, vm::recentOutput), vm.agent(), ports);
+      // This waits until QEMU has opened its sockets.
+      Agent _ = vm.agent();
+      qemu = new Qemu(vm.pid(), vm::alive, vm::awaitExit);
+    } else {
+      Child process = machine.start(testbed).process();
+      qemu = new Qemu(process.pid(), process::alive, () -> process.awaitExit(AFTER_LEASE));
     }
-    QemuVm vm = machine.start(testbed);
-    Child process = vm.process();
-    return new SessionVm(
-        new Qemu(
-            process::alive,
-            () -> process.awaitExit(AFTER_LEASE),
-            () -> withoutEscapes(String.join("\n", process.console().tail(300))) + "\n"),
-        vm.agent(),
-        ports);
-  }
-
-  /// An error shows this text on the user's terminal, which the guest must not clear or query.
-  private static String withoutEscapes(String text) {
-    return ESCAPE.matcher(text).replaceAll("");
+    ConsoleLog console = new ConsoleLog(testbed.logs().resolve("vm1.log"));
+    return new SessionVm(qemu, link, console, options.image().disk() != null);
   }
 
   boolean alive() {
@@ -96,17 +88,34 @@ final class SessionVm {
 
   /// Returns the last part of the console.
   String recentOutput() {
-    return qemu.output.get();
+    return console.recent();
   }
 
-  /// Returns whether the guest runs programs for us.
-  boolean hasAgent() {
-    return greeting.output().mark() > 0;
+  /// Returns whether the guest runs programs for us, or did before a reboot.
+  synchronized boolean hasAgent() {
+    if (link.isUp()) {
+      hadAgent = true;
+      allowReboots();
+    }
+    return hadAgent;
+  }
+
+  /// Returns why a guest has no agent, and the remedy.
+  String whyNoAgent() {
+    return hasSeed ? NO_CLOUD_INIT : NO_SEED;
   }
 
   /// Notes that the guest has its network, so its boot is nearly over.
   synchronized void noteAddress() {
     leasePatience = Deadline.in(AFTER_LEASE);
+    allowReboots();
+  }
+
+  private void allowReboots() {
+    if (!mayReboot) {
+      mayReboot = true;
+      link.allowReboots();
+    }
   }
 
   /// Returns whether the boot has gone so far without an agent that none will come.
@@ -115,6 +124,7 @@ final class SessionVm {
     hasCloudInit |= CLOUD_INIT.matcher(output).find();
     if (loginPatience == null && LOGIN.matcher(output).find()) {
       loginPatience = Deadline.in(AFTER_LOGIN);
+      allowReboots();
     }
     return !hasAgent()
         && ((loginPatience != null && loginPatience.passed())
@@ -131,7 +141,7 @@ final class SessionVm {
         throw new TestbedException("the guest has ended");
       }
       if (lacksAgent()) {
-        throw new TestbedException("the guest takes no commands, because " + NO_CLOUD_INIT);
+        throw new TestbedException("the guest takes no commands, because " + whyNoAgent());
       }
       Deadline.pause(POLL);
     }

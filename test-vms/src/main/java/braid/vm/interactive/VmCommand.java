@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -30,6 +31,10 @@ import picocli.CommandLine.ScopeType;
     description = {
       "Boots a guest with its console on this terminal. Ctrl-A X ends it.",
       "Each option but --guest and --wiring implies --cluster, whose LAN has DHCP. Without --kernel, --initrd gets Debian's kernel, and --append alone adds to the command line of the small stock guest."
+    },
+    footer = {
+      "%nWith namespaces, hosts and clients share this machine's files, so rm there deletes yours.",
+      "Only on a host does exec give a program the terminal; elsewhere its streams are pipes."
     },
     commandListHeading =
         "%nFrom a second terminal or a script, where HOST is alpha, beta or gamma:%n")
@@ -103,7 +108,15 @@ public final class VmCommand implements Callable<Integer> {
   }
 
   private void print(String... request) {
-    socket.ask(List.of(request)).forEach(System.out::println);
+    CompletableFuture<Void> notice =
+        CompletableFuture.runAsync(
+            () -> System.err.println("Still waiting for the cluster to finish this command."),
+            CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS));
+    try {
+      socket.ask(List.of(request)).forEach(System.out::println);
+    } finally {
+      notice.cancel(false);
+    }
   }
 
   @Command(name = "status", description = "List the computers and the present faults.")
@@ -160,20 +173,9 @@ public final class VmCommand implements Callable<Integer> {
     List<String> request = new ArrayList<>(List.of("enter", name, System.getProperty("user.dir")));
     request.addAll(command);
     List<String> local = socket.ask(request);
-    if (local.isEmpty()) {
-      return socket.exec(name, command, System.in, System.out, System.err);
-    }
-    Process program = new ProcessBuilder(local).inheritIO().start();
-    // After Ctrl-C, 'braid top' has to restore the screen before the shell's prompt appears.
-    Runtime.getRuntime()
-        .addShutdownHook(
-            Thread.ofPlatform()
-                .unstarted(
-                    () -> {
-                      program.destroy();
-                      program.onExit().completeOnTimeout(program, 5, TimeUnit.SECONDS).join();
-                    }));
-    return program.waitFor();
+    return local.isEmpty()
+        ? socket.exec(name, command, new TerminalInput(), System.out, System.err)
+        : socket.runGuarded(local);
   }
 
   @Command(name = "page", description = "Open alpha's live page in the browser.")

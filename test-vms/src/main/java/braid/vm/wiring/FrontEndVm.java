@@ -169,6 +169,24 @@ public final class FrontEndVm {
           machine.script(setUp() + "sh /run/engine\n").start(testbed), mac, iommu, transparent);
     }
 
+    /// The same for a guest that gives `ssi0` an address by itself, so also after a reboot.
+    ///
+    /// @param address on the LAN, without a prefix length
+    public FrontEndVm start(Testbed testbed, String address) {
+      String script =
+          """
+          sh /run/engine 2>&1 | tee /dev/console | {
+            grep -qE '%s'
+            ip address add %s/24 dev ssi0
+            ip link set ssi0 up
+            cat
+          } >/dev/null
+          """
+              .formatted(READY, address);
+      return new FrontEndVm(
+          machine.script(setUp() + script).start(testbed), mac, iommu, transparent);
+    }
+
     /// Returns the machine for use without an agent. It starts the engine, which logs to
     /// `/tmp/braid.log`, and gives `ssi0` an address. It prints each failover, and that log if
     /// the engine ends first.
@@ -280,7 +298,7 @@ public final class FrontEndVm {
             .check(
                 """
         name=%s
-        ip address show dev $name | grep -q %s/ || ip address add %2$s/24 dev $name
+        ip address add %s/24 dev $name 2>/dev/null || ip address show dev $name | grep -q %2$s/
         ip link set $name up
         """
                     .formatted(name, address),

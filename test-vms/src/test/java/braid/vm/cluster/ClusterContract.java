@@ -124,6 +124,43 @@ abstract class ClusterContract {
   }
 
   @Test
+  void eachCommandOfASeededMixtureHasItsOwnResult() throws Exception {
+    long seed = Long.getLong("seed", 1);
+    new CommandMixture(guest, guest.vm().process(), seed).run(40);
+    new CommandMixture(cluster.gateway(), null, seed).run(20);
+  }
+
+  @Test
+  void aLargeFileGoesThroughAGuest() {
+    byte[] file = new byte[3_000_000];
+    new Random(2).nextBytes(file);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+    assertThat(guest.exec(List.of("cat"), new ByteArrayInputStream(file), out, out)).isZero();
+    assertThat(out.toByteArray()).isEqualTo(file);
+  }
+
+  @Test
+  void textAndTheNamesOfTheStreamsWorkAndBackgroundChildrenStay() {
+    for (Computer computer : List.of(guest, cluster.gateway())) {
+      assertThat(computer.run("echo", "gr\u00fc\u00dfe").output()).isEqualTo("gr\u00fc\u00dfe");
+      assertThat(computer.check("cat /dev/stdin; echo a >/dev/stdout; echo b >/dev/stderr"))
+          .isEqualTo("a\nb");
+      String pid = computer.check("sleep 600 >/dev/null 2>&1 & echo $!");
+      assertThat(computer.run("sh", "-c", "kill " + pid).status()).isZero();
+    }
+  }
+
+  @Test
+  void theGuestKnowsTheOthersByName() {
+    for (Computer other : List.of(cluster.gateway(), guest)) {
+      assertThat(guest.run("/bin/ping", "-c", "1", "-w", "1", other.name()).output())
+          .contains("(" + other.address() + ")");
+    }
+    assertThat(guest.check("cat /etc/hosts")).contains("10.77.0.21 pc1", "10.77.0.13 gamma");
+  }
+
+  @Test
   void aJobTakesSignals() {
     for (Computer computer : List.of(guest, cluster.gateway())) {
       Job job =

@@ -2,6 +2,7 @@ package braid.vm.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import braid.vm.GuestFiles;
 import braid.vm.cluster.ClusterFault.Kind;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +31,17 @@ class NamespaceClusterTest extends ClusterContract {
 
     assertThat(gamma.check(list)).isEqualTo(before);
     gamma.pingUntilAnswered(cluster.gateway());
+  }
+
+  @Test
+  void whatCannotRebootSaysSo() {
+    assertThat(guest.run("reboot").output()).contains("only a QEMU guest");
+    // These two share this machine's kernel, so only a file that is known to be ours is run.
+    String ours = GuestFiles.here().noPower().resolve("reboot").toString();
+    for (Computer computer : List.of(alpha, cluster.gateway())) {
+      assertThat(computer.check("command -v reboot")).isEqualTo(ours);
+      assertThat(computer.run(ours).status()).isEqualTo(1);
+    }
   }
 
   @Test

@@ -3,14 +3,13 @@ package braid.vm.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import braid.vm.Job;
 import braid.vm.Testbed;
 import braid.vm.cluster.ClusterFault.Kind;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.List;
-import java.util.Random;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,13 +47,16 @@ class SocketClusterTest extends ClusterContract {
   }
 
   @Test
-  void aLargeFileGoesThroughAGuest() {
-    byte[] file = new byte[3_000_000];
-    new Random(2).nextBytes(file);
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
+  void aClientServesAgainAfterAReboot() {
+    LanClient gateway = cluster.gateway();
+    Job running = gateway.start("sleep", "600");
 
-    assertThat(guest.exec(List.of("cat"), new ByteArrayInputStream(file), out, out)).isZero();
-    assertThat(out.toByteArray()).isEqualTo(file);
+    assertThat(gateway.run("reboot").status()).isZero();
+
+    assertThatThrownBy(() -> running.awaitExit(Duration.ofMinutes(1)))
+        .hasMessageContaining("it has rebooted");
+    gateway.pingUntilAnswered(guest);
+    guest.check("until iperf3 -c gateway -n 1000; do sleep 0.1; done");
   }
 
   @Test

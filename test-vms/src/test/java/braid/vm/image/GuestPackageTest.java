@@ -7,9 +7,8 @@ import static org.assertj.core.api.Assertions.fail;
 import braid.vm.Guest;
 import braid.vm.QemuVm;
 import braid.vm.Testbed;
-import braid.vm.exec.GuestLauncher;
 import braid.vm.exec.Launcher;
-import braid.vm.exec.StreamPorts;
+import braid.vm.exec.QemuLink;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,10 +22,10 @@ class GuestPackageTest {
   @Test
   void aKernelThatCannotRunTheDriverIsRefusedBeforeTheInstallation() {
     try (Testbed testbed = Testbed.open(Path.of("target", "logs", "guest-package"))) {
-      StreamPorts ports = new StreamPorts(testbed, "vm");
-      QemuVm vm = QemuVm.builder("vm").more(ports.qemuArguments()).start(testbed);
+      QemuLink link = new QemuLink(testbed, "vm");
+      QemuVm vm = QemuVm.builder("vm").more(link.qemuArguments()).start(testbed);
       vm.awaitReady(Guest.BOOT);
-      Launcher guest = new GuestLauncher(vm.agent(), ports);
+      Launcher guest = link.connect("vm", vm.process().pid());
       GuestPackage frontEnd = new GuestPackage(Path.of("braid_1.deb"));
 
       assertThatThrownBy(() -> frontEnd.install(guest, step -> fail(step)))
@@ -41,10 +40,10 @@ class GuestPackageTest {
   @Test
   void aGuestThatIsNoDebianIsRefusedAfterItsKernelHasPassed() {
     try (Testbed testbed = Testbed.open(Path.of("target", "logs", "guest-package-iommu"))) {
-      StreamPorts ports = new StreamPorts(testbed, "vm");
-      QemuVm vm = QemuVm.builder("vm").translated(false).more(ports.qemuArguments()).start(testbed);
+      QemuLink link = new QemuLink(testbed, "vm");
+      QemuVm vm = QemuVm.builder("vm").translated(false).more(link.qemuArguments()).start(testbed);
       vm.awaitReady(Guest.BOOT);
-      Launcher guest = new GuestLauncher(vm.agent(), ports);
+      Launcher guest = link.connect("vm", vm.process().pid());
       List<String> steps = new ArrayList<>();
 
       assertThatThrownBy(() -> new GuestPackage(Path.of("braid_1.deb")).install(guest, steps::add))
