@@ -157,10 +157,10 @@ cloud_image_root() {
   printf '%s\n' 'manage_etc_hosts: true' 'datasource_list: [NoCloud]' >"$root/etc/cloud/cloud.cfg.d/99-image.cfg"
   quiet chroot "$root" systemctl enable systemd-networkd
   mkdir -p "$root/boot/grub"
-  # The second line of kernel words only saves time under emulation.
+  # The first line of kernel words is Debian's, so Linux checks its timer. The second saves time under emulation.
   cat >"$root/boot/grub/grub.cfg" <<'END'
-linux /vmlinuz root=LABEL=root ro console=tty0 console=ttyS0,115200 \
-  quiet mitigations=off no_timer_check norandmaps init_on_alloc=0 cryptomgr.notests
+linux /vmlinuz root=LABEL=root ro console=tty0 console=ttyS0,115200 earlyprintk=ttyS0,115200 consoleblank=0 \
+  mitigations=off norandmaps init_on_alloc=0 cryptomgr.notests
 initrd /initrd.img
 boot
 END

@@ -111,10 +111,11 @@ public final class Iperf {
     return parse(client.run(command.toArray(String[]::new)));
   }
 
-  /// Checks the report too, because iperf3 can exit with 0 after an error.
+  /// Reads what `iperf3 -J` has printed. It checks the report too, because iperf3 can exit with 0
+  /// after an error.
   ///
   /// @throws TestbedException when the run failed
-  static Result parse(String report) {
+  public static Result parse(String report) {
     JsonNode root = JsonMapper.shared().readTree(report);
     if (root.has("error")) {
       throw new TestbedException("iperf3 failed: " + root.get("error").asString());

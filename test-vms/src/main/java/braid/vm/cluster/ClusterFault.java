@@ -48,7 +48,7 @@ public final class ClusterFault implements AutoCloseable {
   }
 
   /// Repairs it, unless it is over. This does not wait until the bonds use the NIC again;
-  /// [TestCluster#awaitAllNics] does.
+  /// [TestCluster#awaitAllNics] does. If it fails, the fault stays, and can be closed again.
   @Override
   public void close() {
     host.repair(this);

@@ -4,7 +4,7 @@ import braid.vm.Guest;
 import braid.vm.exec.Launcher;
 
 /// A virtual machine on a [ClusterHost], named after it as in `alpha-guest`. It ends with the
-/// cluster; no fault of its host ends it.
+/// cluster; no fault of its host ends it. It knows the other computers by their names.
 public final class ClusterGuest extends Computer {
   private final String address;
   private final Guest vm;

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -130,26 +130,27 @@ public final class ClusterHost extends Computer {
   /// is user-mode Linux, which does not connect again to a node that has ended; with
   /// [ClusterWiring#SOCKETS] it runs in QEMU.
   public ClusterGuest bootGuest() {
-    return guestBoot().stock(wiring);
+    return boot(guest -> guest.stock(wiring));
   }
 
   /// Boots a QEMU guest with Braid's front-end and one device as `vm1`, and waits until the gateway
   /// answers through `ssi0`. The host's bond chooses the NIC.
   public ClusterGuest bootFrontEnd() {
-    return guestBoot().frontEnd();
+    return boot(GuestBoot::frontEnd);
   }
 
   /// As [#bootFrontEnd], with a device for each host's NIC. The guest's bond `ssi` chooses the NIC.
   public ClusterGuest bootFrontEndPerNic() {
-    return guestBoot().frontEnd("--per-nic");
+    return boot(guest -> guest.frontEnd("--per-nic"));
   }
 
-  private GuestBoot guestBoot() {
+  private ClusterGuest boot(Function<GuestBoot, ClusterGuest> kind) {
     if (hasGuest) {
       throw new TestbedException(name() + " has a guest already. Boot this one on another host");
     }
+    ClusterGuest guest = kind.apply(new GuestBoot(testbed, this, Rig.NETWORK + (2 + index)));
     hasGuest = true;
-    return new GuestBoot(testbed, this, Rig.NETWORK + (2 + index));
+    return guest;
   }
 
   /// Limits the host's LAN port in each direction. The NIC does not report this as its speed.
@@ -189,9 +190,9 @@ public final class ClusterHost extends Computer {
   }
 
   /// Makes a fault happen, and does not wait for a failover. If the host has a fault of that kind,
-  /// this returns it.
+  /// this returns it. A fault of the NIC of a node that is down takes effect when that has started.
   ///
-  /// @throws TestbedException if the wiring lacks that fault, or it needs a node and none runs
+  /// @throws TestbedException if the wiring lacks that fault, or the node has ended by itself
   public ClusterFault inject(Kind kind) {
     ClusterFault fault = faults.get(kind);
     if (fault == null) {
@@ -209,7 +210,12 @@ public final class ClusterHost extends Computer {
 
   void repair(ClusterFault fault) {
     if (faults.remove(fault.kind(), fault) && !Testbed.isInterrupted()) {
-      set(fault.kind(), false);
+      try {
+        set(fault.kind(), false);
+      } catch (RuntimeException e) {
+        faults.put(fault.kind(), fault);
+        throw e;
+      }
     }
   }
 
@@ -229,26 +235,41 @@ public final class ClusterHost extends Computer {
         setNodeDown(broken);
       }
       case NIC_DRAINED -> {
-        if (broken || !faults.containsKey(Kind.NIC_REMOVED)) {
+        if (!isNodeDown() && !faults.containsKey(Kind.NIC_REMOVED)) {
           changeNic(broken ? "nic.drain" : "nic.resume");
         }
       }
       case NIC_REMOVED -> {
-        changeNic(broken ? "nic.remove" : "reload");
-        if (!broken && faults.containsKey(Kind.NIC_DRAINED)) {
-          changeNic("nic.drain");
+        if (!isNodeDown()) {
+          changeNic(broken ? "nic.remove" : "reload");
+          if (!broken && faults.containsKey(Kind.NIC_DRAINED)) {
+            changeNic("nic.drain");
+          }
         }
       }
     }
   }
 
+  private boolean isNodeDown() {
+    return faults.containsKey(Kind.NODE_KILLED) || faults.containsKey(Kind.POWER_OFF);
+  }
+
   private void setNodeDown(boolean down) {
+    if (isNodeDown()) {
+      return;
+    }
+    // Before a start this ends what a failed repair has left.
+    node().kill();
     if (down) {
-      node().kill();
       faults.remove(Kind.NIC_DRAINED);
       faults.remove(Kind.NIC_REMOVED);
-    } else if (Stream.of(Kind.NODE_KILLED, Kind.POWER_OFF).noneMatch(faults::containsKey)) {
-      chassis.startNode();
+      return;
+    }
+    chassis.startNode();
+    if (faults.containsKey(Kind.NIC_REMOVED)) {
+      changeNic("nic.remove");
+    } else if (faults.containsKey(Kind.NIC_DRAINED)) {
+      changeNic("nic.drain");
     }
   }
 

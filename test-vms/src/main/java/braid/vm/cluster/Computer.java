@@ -1,5 +1,6 @@
 package braid.vm.cluster;
 
+import braid.vm.Iperf;
 import braid.vm.Job;
 import braid.vm.TestbedException;
 import braid.vm.exec.Launcher;
@@ -7,6 +8,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// A host, guest or LAN client of a [TestCluster], on which programs run as root. Arguments arrive
 /// unchanged, and no fault of the network keeps a program from being started.
@@ -18,6 +20,7 @@ import java.util.List;
 /// The methods of this class may be called by any thread.
 public abstract sealed class Computer permits ClusterHost, ClusterGuest, LanClient {
   static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final AtomicInteger MEASUREMENTS = new AtomicInteger();
 
   private final String name;
   private final Launcher launcher;
@@ -88,6 +91,44 @@ public abstract sealed class Computer permits ClusterHost, ClusterGuest, LanClie
   public final void pingUntilAnswered(Computer other) {
     // With its path, because the shell of the QEMU guests would take BusyBox's.
     String _ = check("until /bin/ping -c 1 -w 1 " + other.address() + "; do sleep 0.1; done");
+  }
+
+  /// Sends TCP to another computer with iperf3, and returns the rate at which that received it.
+  ///
+  /// @param flows   connections at the same time, 1 to 128
+  /// @param seconds that are measured, 1 to 120, after two more at the start
+  /// @return Mbit/s of payload, of all flows together
+  /// @throws TestbedException if the other cannot be reached
+  public final double measureRate(Computer to, int flows, int seconds) {
+    if (flows < 1 || flows > 128 || seconds < 1 || seconds > 120) {
+      throw new IllegalArgumentException(
+          "a rate is measured with 1 to 128 flows for 1 to 120 s, not with %d for %d s"
+              .formatted(flows, seconds));
+    }
+    String port = "" + freshPort(to);
+    String client =
+        "iperf3 -J -O 2 --connect-timeout 60000 -t %d -P %d -p %s -c %s"
+            .formatted(seconds, flows, port, to.address());
+    try (Job server = to.start("iperf3", "-s", "-i", "0", "--forceflush", "-p", port)) {
+      server.console().await(Rig.IPERF_LISTENS, PATIENCE);
+      return Iperf.parse(checked(client, run(client.split(" ", -1)))).total();
+    }
+  }
+
+  /// Starts traffic in both directions between this computer and another, and returns when it runs.
+  ///
+  /// @return to be stopped after the fault, and closed
+  public final OutageMeter measureOutage(Computer other) {
+    return new OutageMeter(this, other, freshPort(other));
+  }
+
+  /// Each measurement has its own port, below those that Linux hands out.
+  private int freshPort(Computer other) {
+    if (other.equals(this)) {
+      throw new IllegalArgumentException(
+          "a measurement needs two computers, not " + name + " twice");
+    }
+    return 20_000 + Math.floorMod(MEASUREMENTS.getAndIncrement(), 10_000);
   }
 
   @Override

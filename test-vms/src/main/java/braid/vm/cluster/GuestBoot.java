@@ -27,7 +27,7 @@ record GuestBoot(Testbed testbed, ClusterHost host, String address) {
     if (wiring == ClusterWiring.NAMESPACES) {
       UmlLink link =
           UmlLink.start(testbed, new UmlVm.Options(name(), 256, List.of(socket), address + "/24"));
-      link.vm().awaitReady(Guest.BOOT);
+      await(link.vm(), () -> link.vm().awaitReady(Guest.BOOT));
       return new ClusterGuest(name(), address, link.vm(), link.launcher());
     }
     // User-mode Linux needs ptrace and executable shared memory, which a container may forbid.
@@ -39,7 +39,7 @@ record GuestBoot(Testbed testbed, ClusterHost host, String address) {
             .address(address + "/24")
             .more(link.qemuArguments())
             .start(testbed);
-    vm.awaitReady(Computer.PATIENCE);
+    await(vm, () -> vm.awaitReady(Computer.PATIENCE));
     return booted(vm, link);
   }
 
@@ -53,8 +53,18 @@ record GuestBoot(Testbed testbed, ClusterHost host, String address) {
     QemuLink link = new QemuLink(testbed, name());
     FrontEndVm.quickBoot(definition.machine()).processors(2).more(link.qemuArguments());
     FrontEndVm frontEnd = definition.start(testbed, address);
-    frontEnd.connect(address);
+    await(frontEnd.vm(), () -> frontEnd.connect(address));
     return booted(frontEnd.vm(), link);
+  }
+
+  /// A machine whose boot has failed would keep the socket that the next attempt needs.
+  private static void await(Guest vm, Runnable boot) {
+    try {
+      boot.run();
+    } catch (RuntimeException e) {
+      vm.process().close();
+      throw e;
+    }
   }
 
   private ClusterGuest booted(QemuVm vm, QemuLink link) {

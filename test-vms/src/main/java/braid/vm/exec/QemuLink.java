@@ -118,8 +118,9 @@ public final class QemuLink {
     send("{\"execute\": \"set-action\", \"arguments\": {\"reboot\": \"reset\"}}");
   }
 
-  /// Resets the machine, and does not wait.
+  /// Allows reboots, resets the machine, and does not wait.
   public void reset() {
+    allowReboots();
     send("{\"execute\": \"system_reset\"}");
   }
 

@@ -73,6 +73,7 @@ public final class CloudSeed {
         "instance-id: braid-" + UUID.randomUUID() + "\nlocal-hostname: guest\n");
     Files.copy(GuestFiles.here().vmexecd(), directory.resolve("vmexecd"));
     Files.copy(GuestFiles.here().lanHosts(), directory.resolve("hosts"));
+    Files.writeString(directory.resolve("startup.nsh"), Firmware.SEARCH_FOR_LOADER);
     // JSON is YAML.
     Files.writeString(
         directory.resolve("user-data"), "#cloud-config\n" + Json.line(settings(pair)) + "\n");
@@ -81,11 +82,14 @@ public final class CloudSeed {
   private ObjectNode settings(KeyPair pair) throws IOException {
     // Debian's image would write all of /etc/hosts at each boot, and so forget the LAN's names.
     ObjectNode settings = Json.object().put("manage_etc_hosts", "localhost");
+    ObjectNode user = settings.putArray("users").addObject();
+    // Alpine has doas in place of sudo, and no bash.
+    user.putArray("doas").add("permit nopass " + USER);
     settings
-        .putArray("users")
-        .addObject()
-        .put("name", USER)
-        .put("shell", "/bin/bash")
+        .putArray("runcmd")
+        .add("[ ! -x /bin/bash ] || usermod -s /bin/bash " + USER + " || true");
+    user.put("name", USER)
+        .put("shell", "/bin/sh")
         .put("sudo", "ALL=(ALL) NOPASSWD:ALL")
         .put("lock_passwd", false)
         .put("plain_text_passwd", password)

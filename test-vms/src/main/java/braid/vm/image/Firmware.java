@@ -21,6 +21,30 @@ public enum Firmware {
   /// OVMF, without Secure Boot.
   UEFI;
 
+  /// What the console shows when [#SEARCH_FOR_LOADER] has found none.
+  public static final String NO_LOADER = "No UEFI loader on the disk has started";
+
+  /// An installer records its loader in the firmware's variables, which are not part of the disk.
+  /// Without them OVMF tries only the fallback loader. Then it starts its shell, which runs this
+  /// script if a disk has it as `startup.nsh`.
+  static final String SEARCH_FOR_LOADER =
+      """
+      @echo -off
+      for %n in shimx64.efi grubx64.efi systemd-bootx64.efi
+        for %d run (0 7)
+          for %f in fs%d:\\EFI\\*\\%n
+            if exist %f then
+              %f
+            endif
+          endfor
+        endfor
+      endfor
+      """
+              .replace("\n", "\r\n")
+          + "echo \""
+          + NO_LOADER
+          + "\"\r\n";
+
   private static final Path OVMF = Path.of("/usr/share/ovmf/OVMF.fd");
   private static final int SECTOR = 512;
   private static final int BOOT_CODE_BYTES = 440;
@@ -80,6 +104,13 @@ public enum Firmware {
         "the disk has neither boot code nor an EFI partition. Add --kernel FILE, and root= in --append");
   }
 
+  /// Returns sentences for a disk from which it has started no kernel.
+  public String advice() {
+    return this == BIOS
+        ? "A disk alone needs a boot loader for BIOS or UEFI."
+        : "The firmware has no boot entries, so the disk needs the fallback boot loader \\EFI\\BOOT\\BOOTX64.EFI, or shim, GRUB or systemd-boot in another folder of \\EFI. Run 'grub-install --removable' in that system.";
+  }
+
   /// Returns QEMU's arguments for it, with which its screen also goes to the serial port.
   ///
   /// @throws StartException if it is not installed
@@ -91,9 +122,11 @@ public enum Firmware {
       throw new StartException(
           "the disk boots only by UEFI, and there is no " + OVMF + ". Install the package ovmf");
     }
-    // Without a disk that boots, OVMF would try the network for minutes.
+    // Without a disk that boots, OVMF would try PXE and HTTP for minutes.
     return new String[] {
       "-bios", OVMF.toString(),
+      "-fw_cfg", "name=opt/org.tianocore/IPv4Support,string=n",
+      "-fw_cfg", "name=opt/org.tianocore/IPv6Support,string=n",
       "-fw_cfg", "name=opt/org.tianocore/IPv4PXESupport,string=n",
       "-fw_cfg", "name=opt/org.tianocore/IPv6PXESupport,string=n"
     };

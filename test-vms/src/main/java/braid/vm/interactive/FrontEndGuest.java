@@ -5,7 +5,6 @@ import braid.vm.Testbed;
 import braid.vm.cluster.ClusterHost;
 import braid.vm.wiring.FrontEndVm;
 import braid.vm.wiring.Topology;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The guest of the default demo, with `ssi0` on Braid's own driver.
@@ -15,7 +14,7 @@ record FrontEndGuest(VmOptions options) implements SessionGuest {
       "ssi0 is up. Try 'braid status', or 'ping " + Topology.GATEWAY + "'.";
 
   @Override
-  public QemuVm.Builder define(Testbed testbed, ClusterHost host) {
+  public QemuVm.Builder define(Testbed testbed, ClusterHost host, Progress progress) {
     String printed = SessionGuest.frontEndDefinition(host, options.perNic, options.mebibytes(512));
     return FrontEndVm.quickBoot(
         FrontEndVm.define("vm1", printed, host.file("/run"))
@@ -29,12 +28,12 @@ record FrontEndGuest(VmOptions options) implements SessionGuest {
   }
 
   @Override
-  public void prepare(SessionVm vm, Consumer<String> say) {
+  public void prepare(SessionVm vm, Progress progress) {
     // The guest has set itself up.
   }
 
   @Override
-  public String advice() {
+  public String advice(BootSigns signs) {
     return "The front-end logs to /tmp/braid.log in the guest.";
   }
 }

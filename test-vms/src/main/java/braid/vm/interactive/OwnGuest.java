@@ -15,7 +15,6 @@ import braid.vm.wiring.FrontEndVm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -27,6 +26,8 @@ final class OwnGuest implements SessionGuest {
   /// QEMU emulates the string and vector instructions of newer processors slowly. The model number
   /// is that of an Atom without speculation, for which Linux leaves out its costly mitigations.
   private static final String QUICK_PROCESSOR = "Westmere,model=28,+rdrand,+x2apic";
+
+  private static final String DHCP = "An address is noticed only if it comes from DHCP.";
 
   private static final String DHCP_CLIENT =
       """
@@ -42,6 +43,9 @@ final class OwnGuest implements SessionGuest {
   private final VmOptions options;
   private final @Nullable GuestPackage frontEnd;
   private @Nullable CloudSeed seed;
+
+  /// Null if QEMU loads the kernel.
+  private @Nullable Firmware firmware;
 
   /// Takes what the image lacks from the small stock guest.
   ///
@@ -68,15 +72,18 @@ final class OwnGuest implements SessionGuest {
     machine.boot(image.qemuArguments()).more("-vga", "std", "-device", "virtio-rng-pci");
     Path disk = image.disk();
     if (image.kernel() == null && disk != null) {
-      machine.more(Firmware.of(disk).qemuArguments());
+      firmware = Firmware.of(disk);
+      machine.more(firmware.qemuArguments());
     }
   }
 
   @Override
-  public QemuVm.Builder define(Testbed testbed, ClusterHost host) throws IOException {
+  public QemuVm.Builder define(Testbed testbed, ClusterHost host, Progress progress)
+      throws IOException {
     if (options.image().disk() != null) {
       seed = new CloudSeed(testbed.directory());
       if (frontEnd != null) {
+        progress.step("This machine trains the class archives for the guest's package.");
         frontEnd.addTo(seed, testbed);
       }
       machine.more(seed.qemuArguments());
@@ -114,18 +121,32 @@ final class OwnGuest implements SessionGuest {
   }
 
   @Override
-  public void prepare(SessionVm vm, Consumer<String> say) {
+  public void prepare(SessionVm vm, Progress progress) {
     if (seed != null) {
       String login = seed.login();
-      vm.whenAgentRuns(() -> say.accept(login));
+      vm.whenAgentRuns(() -> progress.say(login));
     }
     if (frontEnd != null) {
-      frontEnd.install(vm.launcher(), say);
+      frontEnd.install(vm.launcher(), progress::step);
     }
   }
 
   @Override
-  public String advice() {
-    return "A disk alone needs a boot loader for BIOS or UEFI. Linux needs --initrd, or --disk and root= in --append, and shows its messages with console=ttyS0. An address is noticed only if it comes from DHCP. An emulated cloud image can take minutes.";
+  public String advice(BootSigns signs) {
+    if (signs.missedTimer()) {
+      return "Add no_timer_check to the kernel's command line.";
+    }
+    if (signs.stage() == BootSigns.Stage.FIRMWARE) {
+      return firmware == null
+          ? "Linux shows its messages with console=ttyS0. " + DHCP
+          : firmware.advice() + (signs.failure() == null ? " " + DHCP : "");
+    }
+    if (signs.failure() == null) {
+      return DHCP
+          + " The guest needs a driver for virtio-net, and can take minutes if it is emulated.";
+    }
+    return firmware == null
+        ? "Linux needs --initrd, or --disk and root= in --append."
+        : "The disk's kernel needs a driver for virtio-blk.";
   }
 }

@@ -8,24 +8,21 @@ import braid.vm.cluster.CommandResult;
 import braid.vm.wiring.FrontEndVm;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// What differs between the guests of a [ClusterSession].
 sealed interface SessionGuest permits FrontEndGuest, OwnGuest {
   /// Defines the machine for the guest `vm1` of a host.
-  QemuVm.Builder define(Testbed testbed, ClusterHost host) throws IOException;
+  QemuVm.Builder define(Testbed testbed, ClusterHost host, Progress progress) throws IOException;
 
   /// Returns the guest's address once it is known to have its network, and null before.
   @Nullable String address(SessionVm vm, LanDhcp dhcp);
 
   /// Does what is left to do in a guest that has its network.
-  ///
-  /// @param say prints a sentence for the user
-  void prepare(SessionVm vm, Consumer<String> say);
+  void prepare(SessionVm vm, Progress progress);
 
   /// Returns sentences that say what to check if it gets no network.
-  String advice();
+  String advice(BootSigns signs);
 
   /// Returns what the host's `braid guest-config vm1 --ssi` prints for QEMU.
   static String frontEndDefinition(ClusterHost host, boolean perNic, int mebibytes) {

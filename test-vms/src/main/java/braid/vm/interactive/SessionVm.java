@@ -101,14 +101,35 @@ final class SessionVm {
   }
 
   /// Returns why a guest has no agent, and the remedy.
-  String whyNoAgent() {
-    return hasSeed ? NO_CLOUD_INIT : NO_SEED;
+  synchronized String whyNoAgent() {
+    if (!hasSeed) {
+      return NO_SEED;
+    }
+    return hasCloudInit
+        ? "its cloud-init has not started the program for commands from the NoCloud seed. See its console"
+        : NO_CLOUD_INIT;
   }
 
   /// Notes that the guest has its network, so its boot is nearly over.
   synchronized void noteAddress() {
     leasePatience = Deadline.in(AFTER_LEASE);
     allowReboots();
+  }
+
+  /// Resets the machine, and forgets what its console has shown.
+  ///
+  /// @return false if QEMU has ended, as it does when a kernel that it has loaded reboots
+  boolean bootAgain() {
+    int before = link.resets();
+    link.reset();
+    while (link.resets() == before && alive()) {
+      Deadline.pause(POLL);
+    }
+    if (link.resets() == before) {
+      return false;
+    }
+    console.skip();
+    return true;
   }
 
   private void allowReboots() {

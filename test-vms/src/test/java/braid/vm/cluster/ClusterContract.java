@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import braid.vm.Iperf;
 import braid.vm.Job;
+import braid.vm.TestbedException;
 import braid.vm.cluster.ClusterFault.Kind;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -83,6 +86,62 @@ abstract class ClusterContract {
         cluster.await("no NIC of gamma", () -> !alpha.usableNics().contains("gamma"));
       }
       cluster.awaitAllNics();
+    }
+  }
+
+  @Test
+  void anOperatorsFaultsOverlapWithEachOtherAndWithANodeThatIsDown() {
+    ClusterHost gamma = cluster.host("gamma");
+    ClusterFault removed = gamma.inject(Kind.NIC_REMOVED);
+    ClusterFault drained = gamma.inject(Kind.NIC_DRAINED);
+    removed.close();
+    assertThat(gamma.braid("nics")).containsPattern("gamma +lan .* down");
+    drained.close();
+
+    ClusterFault off = gamma.powerOff();
+    drained = gamma.inject(Kind.NIC_DRAINED);
+    off.close();
+    assertThat(gamma.faults()).containsExactly(drained);
+    assertThat(gamma.braid("nics")).containsPattern("gamma +lan .* down");
+    drained.close();
+  }
+
+  @Test
+  void aFailedRepairOrBootCanBeRepeated() throws IOException {
+    ClusterHost beta = cluster.host("beta");
+    Path configuration =
+        wiring() == ClusterWiring.SOCKETS
+            ? cluster.testbed().directory().resolve("beta/braid.yaml")
+            : beta.file("/etc/braid/braid.yaml");
+    String good = Files.readString(configuration);
+    ClusterFault killed = beta.inject(Kind.NODE_KILLED);
+    Files.writeString(configuration, "no such key: 1");
+
+    assertThatThrownBy(beta::bootGuest).isInstanceOf(RuntimeException.class);
+    assertThatThrownBy(killed::close).isInstanceOf(TestbedException.class);
+    assertThat(beta.faults()).containsExactly(killed);
+
+    Files.writeString(configuration, good);
+    killed.close();
+    beta.bootGuest().pingUntilAnswered(cluster.gateway());
+  }
+
+  @Test
+  void aRateAndAnOutageAreMeasuredBetweenTwoComputers() {
+    guest.pingUntilAnswered(cluster.gateway());
+    alpha.limitPort(2);
+    try {
+      assertThat(guest.measureRate(cluster.gateway(), 2, 3)).isStrictlyBetween(0.0, 4.0);
+    } finally {
+      alpha.limitPort(0);
+    }
+
+    try (OutageMeter outage = cluster.gateway().measureOutage(guest)) {
+      // No failover ends this outage.
+      guest.check("ip link set eth0 down; sleep 2");
+      assertThat(outage.stop()).isGreaterThan(Duration.ofSeconds(1));
+    } finally {
+      guest.check("ip link set eth0 up");
     }
   }
 
