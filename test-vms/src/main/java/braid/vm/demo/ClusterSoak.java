@@ -1,6 +1,5 @@
 package braid.vm.demo;
 
-import braid.tck.hostile.MemoryTrend;
 import braid.tck.hostile.SoakOptions;
 import braid.tck.hostile.Vitals;
 import braid.vm.Deadline;
@@ -16,6 +15,7 @@ import braid.vm.cluster.ClusterHost;
 import braid.vm.cluster.ClusterWiring;
 import braid.vm.cluster.LanClient;
 import braid.vm.cluster.TestCluster;
+import braid.vm.memory.SoakMemory;
 import braid.vm.wiring.TcpTransfer;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Unmatched;
 /// up to two are broken.
 ///
 /// It passes if nothing is lost between the faults, TCP carries every byte through all of them, and
-/// the memory of the guest's node does not grow ([MemoryTrend]). That node compiles nothing in the
+/// the memory of the guest's node does not grow ([SoakMemory]). That node compiles nothing in the
 /// last third, where its memory must stay level. It also counts false alarms: members given up
 /// while nothing changed. Without faults there must be none.
 ///
@@ -52,9 +52,6 @@ public final class ClusterSoak {
 
   /// Faults and ends that a short soak has, too, however slow the machine is.
   private static final int LEAST = 3;
-
-  /// How much native memory may grow once the compilers have stopped.
-  private static final int LEVEL_KIB = 4 * 1024;
 
   private static final Duration LONG_CALM = Duration.ofSeconds(30);
   private static final Duration SETTLE = Duration.ofMillis(1500);
@@ -140,14 +137,11 @@ public final class ClusterSoak {
   private final Random random;
   private final @Nullable FaultKind[] harms = new @Nullable FaultKind[NODES];
   private final List<Step> steps = new ArrayList<>();
-  private final MemoryTrend memory = new MemoryTrend("resident");
-  private final MemoryTrend nativeMemory = new MemoryTrend("native");
-  private final MemoryTrend code = new MemoryTrend("compiled code in native");
-  private final MemoryTrend level = new MemoryTrend("the last third's native", LEVEL_KIB);
   private final boolean faults;
   private final boolean packet;
   private final boolean withPerNic;
   private @Nullable PerNicSoak perNic;
+  private int injected;
   private long falseAlarms;
 
   /// Failures of members that are accounted for.
@@ -232,10 +226,11 @@ public final class ClusterSoak {
               UDP_PORT,
               UdpProbe.RATE);
       Deadline.pause(SETTLE);
-      accidents(cluster, probe, transfer);
+      SoakMemory memory = new SoakMemory(ProcessHandle.of(alpha.node().pid()).orElseThrow());
+      accidents(cluster, probe, transfer, memory);
       boolean alive = alpha.node().alive();
       Traffic.Reports reports = probe.finish();
-      Result result = judge(reports, transfer.end(), alive);
+      Result result = judge(reports, transfer.end(), alive, memory);
       return perNic == null ? result : perNic.finish(result);
     }
   }
@@ -252,19 +247,17 @@ public final class ClusterSoak {
         .sum();
   }
 
-  private void accidents(TestCluster cluster, UdpProbe probe, TcpTransfer transfer)
+  private void accidents(
+      TestCluster cluster, UdpProbe probe, TcpTransfer transfer, SoakMemory memory)
       throws IOException {
-    ProcessHandle node = ProcessHandle.of(cluster.host("alpha").node().pid()).orElseThrow();
     failures = failures(cluster);
     long progress = transfer.progress();
     Deadline end = Deadline.in(Duration.ofSeconds(options.seconds()));
     Deadline lastThird = Deadline.in(Duration.ofSeconds(options.seconds() * 2 / 3));
     Deadline sample = Deadline.in(SAMPLE);
-    boolean compiling = true;
     while (!end.passed() || (faults && steps.size() < 2 * LEAST)) {
-      if (compiling && lastThird.passed()) {
-        Vitals.stopCompilers(node, cluster.testbed().directory());
-        compiling = false;
+      if (memory.compiling() && lastThird.passed()) {
+        memory.stopCompilers(cluster.testbed().directory());
         timeline.say("soak", "the guest's node compiles no more");
       }
       if (faults) {
@@ -278,14 +271,7 @@ public final class ClusterSoak {
           throw new TestbedException(STALLED);
         }
         progress = transfer.progress();
-        Vitals now = Vitals.settled(node);
-        memory.add(now.rssKib());
-        long nativeKib = Vitals.nativeKib(node);
-        nativeMemory.add(nativeKib);
-        if (!compiling) {
-          level.add(nativeKib);
-        }
-        code.add(Vitals.compiledKib(node));
+        Vitals now = memory.sample(injected);
         timeline.say(
             "soak",
             "%d %s, load %s; the guest's node: %s"
@@ -309,6 +295,7 @@ public final class ClusterSoak {
     if (harm == null) {
       harm = any(node);
       harms[node] = harm;
+      injected++;
       host.inject(Objects.requireNonNull(KINDS.get(harm)));
     } else {
       harms[node] = null;
@@ -349,7 +336,8 @@ public final class ClusterSoak {
     return count;
   }
 
-  private Result judge(Traffic.Reports reports, TcpTransfer.Reports tcp, boolean alive) {
+  private Result judge(
+      Traffic.Reports reports, TcpTransfer.Reports tcp, boolean alive, SoakMemory memory) {
     FaultReport table = new FaultReport();
     long lost = 0;
     long lostInChanges = 0;
@@ -381,15 +369,13 @@ public final class ClusterSoak {
     if (!faults && falseAlarms > 0) {
       wrong.add(falseAlarms + " members given up without a fault");
     }
-    if (memory.grows() || nativeMemory.grows() || level.grows()) {
-      wrong.add("the memory of the guest's node grows");
-    }
+    wrong.addAll(memory.findings());
     String summary =
         String.format(
             Locale.ROOT,
             "%n%s%s%n%n%d packets between the faults, %d lost, %d false alarms;"
                 + " %d lost in returns, drains and removals;"
-                + " TCP: %,d bytes, SHA-256 %s%n%s%n%s%n%s%n%s",
+                + " TCP: %,d bytes, SHA-256 %s%n%s",
             table.table(),
             FaultReport.LEGEND,
             packets,
@@ -398,10 +384,7 @@ public final class ClusterSoak {
             lostInChanges,
             tcp.received().bytes(),
             tcp.equal() ? "equal" : "DIFFERENT",
-            memory.text(),
-            nativeMemory.text(),
-            code.text(),
-            level.text());
+            memory.text());
     return new Result(summary, steps.size() / 2, packets, wrong);
   }
 }
