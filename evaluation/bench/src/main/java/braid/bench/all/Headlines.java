@@ -46,7 +46,7 @@ final class Headlines {
   private static String attachedGuest(JsonNode path) {
     JsonNode stream = path.required("values").required(RatioChart.STREAM_OUT);
     return """
-    - An attached VM's path is slower: it carries **%s Gbit/s** where a Linux bridge carries %s Gbit/s, measured without an emulator.
+    - Passing the node is slower: a network namespace behind Braid's driver and device sends **%s Gbit/s**, and one on a Linux bridge %s Gbit/s. No VM took part.
     """
         .formatted(
             figure(Figures.spread(stream.required("vhost-user, own NIC")).median()),

@@ -132,7 +132,7 @@ class SuiteRunTest {
         .contains(
             "pauses for **9.0 ms**, and one with RSTP for 4,029 ms.",
             "send **3.00 times** as much",
-            "carries **8.00 Gbit/s** where a Linux bridge carries 20 Gbit/s",
+            "sends **8.00 Gbit/s**, and one on a Linux bridge 20 Gbit/s",
             "receives at **0.75** of",
             "took up to **1,184 ms**.",
             "takes **139 MiB** and 7.70 % of a core",
