@@ -96,6 +96,7 @@ package_program() {
   if dpkg --compare-versions "$(glibc_needed "$app/runtime")" gt "$PACKAGE_GLIBC"; then
     say "this JDK needs glibc $(glibc_needed "$app/runtime"), so the package gets its own copy"
     bundle_glibc "$app/runtime"
+    prefer_own_jvm "$app/runtime"
   fi
   ln -s ../lib/braid/bin/braid "$1/usr/bin/braid"
 }
@@ -124,6 +125,19 @@ bundle_glibc() {
 exec "\${0%/*}/../glibc/$name" --library-path "\${0%/*}/../glibc" "\$0.elf" "\$@"
 SCRIPT
     chmod 755 "$program"
+  done
+}
+
+# prefer_own_jvm RUNTIME: if LD_LIBRARY_PATH names another JVM, Java's launcher puts its own first and starts
+# its program again. After bundle_glibc that is the loader, which fails. So the scripts put it first themselves.
+prefer_own_jvm() {
+  local program
+  for program in "$1"/bin/*.elf; do
+    sed -i '1r /dev/stdin' "${program%.elf}" <<'SCRIPT'
+case ${LD_LIBRARY_PATH:-} in
+  *lib/server* | *lib/client*) LD_LIBRARY_PATH=$(readlink -f "${0%/*}/../lib/server"):$LD_LIBRARY_PATH ;;
+esac
+SCRIPT
   done
 }
 

@@ -103,6 +103,25 @@ class PackageRuntimeTest {
   }
 
   @Test
+  void aRuntimeWithItsOwnCLibraryStartsAlthoughThePathNamesAnotherJvm() {
+    String script =
+        """
+        other='%s'
+        "$other/bin/jlink" --add-modules java.base --output runtime
+        guest_libc() { echo /usr/lib/x86_64-linux-gnu; }
+        bundle_glibc runtime
+        start() { LD_LIBRARY_PATH=$other/lib/server runtime/bin/java -XshowSettings:properties -version; }
+        if start >/dev/null 2>&1; then echo "it starts without the remedy"; fi
+        prefer_own_jvm runtime
+        start
+        """;
+
+    assertThat(dev(script.formatted(System.getProperty("java.home"))))
+        .doesNotContain("without the remedy")
+        .contains("java.home = " + cache.resolve("runtime"));
+  }
+
+  @Test
   void theSbomListsABundledCLibrary() {
     assertThat(
             dev("echo '{\"dependencies\": []}' | sbom_with_runtime | jq -r '.components[].purl'")
