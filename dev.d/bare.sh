@@ -4,20 +4,31 @@
 # shellcheck disable=SC2153  # ROOT comes from dev
 BARE=$ROOT/target/bare
 
-# new_bare_root RELEASE: a copy of that Debian with a clone of the current commit in /braid. It downloads
-# with this machine's settings, and starts with its Maven repository.
-new_bare_root() {
-  local root=$BARE/$1 file
+need_clone() {
   [ -e "$ROOT/.git" ] || die "this part clones the checkout, which has no .git" "run it in a clone"
+}
+
+# copy_download_settings FOLDER: a system there downloads with this machine's settings, and starts with its
+# Maven repository. Maven takes the home from the password file, whatever HOME says.
+copy_download_settings() {
+  local file
+  for file in /etc/{hosts,resolv.conf} /usr/local/share/ca-certificates; do
+    [ ! -e "$file" ] || cp -rL --remove-destination --parents "$file" "$1"
+  done
+  mkdir -p "$1"/{etc/apt/apt.conf.d,root/.m2}
+  apt-config dump Acquire >"$1/etc/apt/apt.conf.d/90machine"
+  [ ! -d ~root/.m2 ] || cp -a ~root/.m2/. "$1/root/.m2"
+}
+
+# new_bare_root RELEASE: a copy of that Debian with a clone of the current commit in /braid.
+new_bare_root() {
+  local root=$BARE/$1
+  need_clone
   rm -rf "$root"
   mkdir -p "$BARE"
   cp -a "$DEBIANS/$1" "$root"
   git clone --quiet --no-hardlinks "$ROOT" "$root/braid"
-  for file in /etc/{hosts,resolv.conf} /usr/local/share/ca-certificates; do
-    [ ! -e "$file" ] || cp -rL --remove-destination --parents "$file" "$root"
-  done
-  apt-config dump Acquire >"$root/etc/apt/apt.conf.d/90machine"
-  [ ! -d "$HOME/.m2" ] || cp -a "$HOME/.m2" "$root/root/"
+  copy_download_settings "$root"
 }
 
 # in_bare_root RELEASE SCRIPT [OPTION OF UNSHARE...]: its processes and mounts end with the script.
@@ -146,7 +157,7 @@ first_commands_without_root() {
   in_bare_root bookworm '
     as_user() { runuser -u user -- env PATH=/usr/bin "$@" </dev/null; }
     useradd --create-home user
-    [ ! -d /root/.m2 ] || mv /root/.m2 /home/user/
+    mv /root/.m2 /home/user/
     rm -rf /home/user/.m2/repository/braid
     chown -R user /home/user /braid /srv/debian.img
     # A device of its own, with the mode that udev gives it.

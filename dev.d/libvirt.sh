@@ -3,7 +3,10 @@
 # shellcheck shell=bash
 
 need_libvirt() {
-  unpack_privately "$CACHE/libvirt" libvirt-daemon libvirt-daemon-driver-qemu libvirt-clients
+  local drivers=(libvirt-daemon-driver-qemu)
+  # In Debian 12 these are part of libvirt-daemon.
+  [ "$DEBIAN_RELEASE" -lt 13 ] || drivers+=(libvirt-daemon-driver-{interface,network,nodedev,nwfilter,secret,storage})
+  unpack_privately "$CACHE/libvirt" libvirt-daemon "${drivers[@]}" libvirt-clients
   unpack_privately "$CACHE/virtinst" virtinst
 }
 

@@ -173,6 +173,15 @@ part_rootless() {
   stage rootless first_commands_without_root
 }
 
+part_workflow() {
+  plan_stages first-commands push modules guests
+  need_container_image
+  stage first-commands first_commands_in_container
+  stage push run_job ci
+  stage modules run_job long modules
+  stage guests run_job long guests
+}
+
 # These two are subsets of 'default', so parts.txt does not list them.
 part_fast() {
   stage format check_format

@@ -10,7 +10,9 @@ need_prometheus() {
   say "download and unpack Prometheus under $PROMETHEUS (about 20 MB)"
   rm -rf "$PROMETHEUS"
   mkdir -p "$PROMETHEUS"
-  (cd "$PROMETHEUS" && quiet apt-get download -q prometheus)
+  local packages=(prometheus)
+  ! has_candidate promtool || packages+=(promtool) # a package of its own since Debian 13
+  (cd "$PROMETHEUS" && quiet apt-get download -q "${packages[@]}")
   unpack_debs "$PROMETHEUS/root" "$PROMETHEUS"/*.deb
   # Its pages and services are not wanted.
   mv "$PROMETHEUS/root/usr/bin/prometheus" "$PROMETHEUS/root/usr/bin/promtool" "$PROMETHEUS"

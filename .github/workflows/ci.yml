@@ -10,6 +10,7 @@ on:
 permissions:
   contents: read
 
+# './dev test --part workflow' runs these steps in a container of its own (dev.d/workflow.sh).
 jobs:
   ci:
     if: github.event_name == 'push' || github.event_name == 'pull_request'
@@ -19,6 +20,10 @@ jobs:
       image: debian:13
       options: --privileged --init
     steps:
+      # Ubuntu 24.04 lets no process without privileges use a user namespace, and some tests drop theirs.
+      - if: runner.environment == 'github-hosted'
+        run: echo 0 >/proc/sys/kernel/apparmor_restrict_unprivileged_userns
+      - run: apt-get update && apt-get install -y ca-certificates git && git config --system safe.directory '*'
       - uses: actions/checkout@v4
       - run: .ci/run
 
@@ -35,8 +40,10 @@ jobs:
       matrix:
         part: [modules, library, guests, clusters, package, front-end, transparent, attach, hypervisor, kvm, fuzz, maven, bare, rootless]
     steps:
-      # Some parts build earlier releases from the history, which needs git.
+      - if: runner.environment == 'github-hosted'
+        run: echo 0 >/proc/sys/kernel/apparmor_restrict_unprivileged_userns
       - run: apt-get update && apt-get install -y ca-certificates git && git config --system safe.directory '*'
+      # Some parts build earlier releases from the history.
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0

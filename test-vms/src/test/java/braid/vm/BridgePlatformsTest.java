@@ -35,9 +35,12 @@ class BridgePlatformsTest {
       ifreload -a
       """;
 
+  /// Debian 12's Podman 4 joins a bridge by CNI, and Debian 13's Podman 5 only by netavark. Its
+  /// `network create` refuses a subnet that the host is in, so the script writes the file.
   private static final String PODMAN =
       """
-      mkdir -p /etc/cni/net.d /run/image/bin
+      case $(podman --version) in *"version "[34].*) backend=cni ;; *) backend=netavark ;; esac
+      mkdir -p /etc/cni/net.d /etc/containers/networks /run/image/bin
       cp /bin/busybox /run/image/bin/sleep
       cat >/etc/containers/containers.conf <<END
       [containers]
@@ -48,11 +51,16 @@ class BridgePlatformsTest {
       events_logger = "none"
       lock_type = "file"
       [network]
-      network_backend = "cni"
+      network_backend = "$backend"
       END
       cat >/etc/cni/net.d/lan.conflist <<END
       {"cniVersion": "0.4.0", "name": "lan", "plugins": [{"type": "bridge", "bridge": "vmbr0", "capabilities": {"ips": true},
         "ipam": {"type": "host-local", "ranges": [[{"subnet": "10.77.0.0/24"}]]}}]}
+      END
+      cat >/etc/containers/networks/lan.json <<END
+      {"name": "lan", "id": "$(echo lan | sha256sum | cut -c -64)", "driver": "bridge", "network_interface": "vmbr0",
+        "options": {"mode": "unmanaged"}, "ipam_options": {"driver": "host-local"},
+        "subnets": [{"subnet": "10.77.0.0/24", "gateway": "10.77.0.1"}]}
       END
       podman --storage-driver vfs run -d --cgroups disabled --ulimit nofile=1024:1024 --ulimit nproc=1024:1024 \\
         --network lan --ip %s --rootfs /run/image /bin/sleep 600

@@ -40,7 +40,7 @@ public final class LibvirtHost {
     this.space = space;
     this.root = testbed.directory().resolve(space.name());
     for (String each :
-        List.of("etc/libvirt/hooks/qemu.d", "run/bin", "var/lib/boot", "var/log", "work")) {
+        List.of("etc/libvirt/hooks/qemu.d", "run/bin", "var/lib/boot", "var/log", "layer")) {
       Files.createDirectories(root.resolve(each));
     }
     Files.createSymbolicLink(root.resolve("var/run"), Path.of("/run"));
@@ -93,7 +93,11 @@ public final class LibvirtHost {
                 "-ec",
                 """
                 mount -t overlay overlay -o lowerdir=%1$s/usr:%4$s/usr:/usr /usr
-                mount -t overlay overlay -o lowerdir=%1$s/etc:/etc,upperdir=%2$s/etc,workdir=%2$s/work /etc
+                # In a container /tmp is an overlay, which cannot be the upper layer of another.
+                mount -t tmpfs tmpfs %2$s/layer
+                cp -a %2$s/etc %2$s/layer/
+                mkdir %2$s/layer/work
+                mount -t overlay overlay -o lowerdir=%1$s/etc:/etc,upperdir=%2$s/layer/etc,workdir=%2$s/layer/work /etc
                 mount --bind %2$s/var /var
                 # virt-install does not start without this list of names.
                 install -D /dev/null /var/lib/usbutils/usb.ids

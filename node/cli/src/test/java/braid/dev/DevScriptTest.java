@@ -237,6 +237,23 @@ class DevScriptTest {
   }
 
   @Test
+  void thePartWorkflowRunsItsStepsExceptTheOneThatChangesTheKernel() throws Exception {
+    run("cp -r '%s/.github' .".formatted(Checkout.ROOT));
+    stub(
+        """
+        for step in need_container_image new_container git; do eval "$step() { :; }"; done
+        in_container() { echo "$1"; }
+        """);
+
+    assertThat(run("./dev test --part workflow && cat target/test-logs/workflow/*.log"))
+        .contains("./dev setup", "sh -ec '.ci/run'", "sh -ec './dev test --part guests'")
+        .doesNotContain("/proc/sys")
+        .endsWith("exit 0\n");
+    run("echo '      - uses: another/action@v1' >>.github/workflows/ci.yml");
+    assertThat(run("./dev test --part workflow")).contains("cannot be run").endsWith("exit 1\n");
+  }
+
+  @Test
   void aPriorityThatCannotBeSetStopsNothing() throws Exception {
     stub("renice() { false; }");
 

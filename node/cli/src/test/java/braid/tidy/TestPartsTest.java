@@ -117,6 +117,8 @@ class TestPartsTest {
     List<String> run = new ArrayList<>(find("test --part (\\w+)", read(".ci/run")));
     String scheduled = find("part: \\[(.*)]", read(".github/workflows/ci.yml")).getFirst();
     run.addAll(List.of(scheduled.split(", ")));
+    // This part imitates the workflow.
+    run.add("workflow");
 
     assertThat(run).containsExactlyElementsOf(PARTS.stream().map(Part::name).toList());
   }
