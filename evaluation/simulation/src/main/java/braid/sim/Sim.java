@@ -1,5 +1,6 @@
 package braid.sim;
 
+import braid.sim.segment.FullSites;
 import braid.sim.segment.Sites;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -19,13 +20,16 @@ public final class Sim {
       usage: sim [--seed N | --seeds N [--from N]]
              sim --nodes N [--seed N]
              sim --sites N [--from N]
+             sim --full-sites N [--from N]
         --seed N    replays one seed, and tells its story when it fails
         --seeds N   runs so many (500)
         --from N    begins at this seed (1)
         --nodes N   one large cluster instead, 10 to 4096 nodes with 4 NICs each: a rack
                     loses power, a switch cuts a part off, a tenth of the NICs flap
         --sites N   checks the failover plan on so many generated sites instead, and
-                    fails too if the oracle excuses too many of them
+                    fails too if the oracle excuses too many of them. A tenth as many
+                    sites with full ports follow
+        --full-sites N  checks only so many sites with full ports
       Ends with 0, with 1 when a seed failed, with 2 when the arguments are wrong.\
       """;
 
@@ -43,6 +47,7 @@ public final class Sim {
     long count = 500;
     long nodes = 0;
     long sites = 0;
+    long fullSites = 0;
     for (int i = 0; i < args.length; i += 2) {
       long value = i + 1 < args.length ? number(args[i + 1]) : -1;
       switch (args[i]) {
@@ -54,6 +59,7 @@ public final class Sim {
         case "--from" -> from = value;
         case "--nodes" -> nodes = value;
         case "--sites" -> sites = value;
+        case "--full-sites" -> fullSites = value;
         default -> usage("unknown option " + args[i]);
       }
       if (value < 0) {
@@ -63,8 +69,11 @@ public final class Sim {
     if (nodes != 0 && (nodes < NODES_LEAST || nodes > NODES_MOST)) {
       usage("--nodes needs a number from " + NODES_LEAST + " to " + NODES_MOST);
     }
-    if (sites > 0) {
-      System.exit(Sites.run(from, sites, System.out) == 0 ? 0 : 1);
+    if (sites > 0 || fullSites > 0) {
+      int failed = sites > 0 ? Sites.run(from, sites, System.out) : 0;
+      failed +=
+          FullSites.run(from, fullSites > 0 ? fullSites : Math.ceilDiv(sites, 10), System.out);
+      System.exit(failed == 0 ? 0 : 1);
     }
     System.exit((nodes == 0 ? run(from, count) : large((int) nodes, from)) ? 0 : 1);
   }

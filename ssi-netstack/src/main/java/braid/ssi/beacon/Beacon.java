@@ -23,7 +23,7 @@ import java.util.UUID;
 /// | 24 | 4 | [#gateway] |
 /// | 28 | 4 | [#neighbour] |
 /// | 32 | 4 | [#size] |
-/// | 36 | 4 | [#vlan] |
+/// | 36 | 4 | [#vlan], and [#full] in the top bit, which older nodes ignore |
 /// | 40 | 16 | SHA-256 of the sender's key, the receiver's key and the bytes above, truncated |
 ///
 /// The hashed message has one fixed length, so it needs no HMAC against length extension.
@@ -60,6 +60,9 @@ final class Beacon {
 
   /// The tag of probe and reply, 0 for none.
   int vlan;
+
+  /// The sender's port is full, so its queues may have dropped probes.
+  boolean full;
 
   private final MessageDigest sha;
   private final ByteBuffer scratch = ByteBuffer.allocate(4 * Long.BYTES + SIGNED);
@@ -99,7 +102,7 @@ final class Beacon {
     frame.put32(at + 24, gateway);
     frame.put32(at + 28, neighbour);
     frame.put32(at + 32, size);
-    frame.put32(at + 36, vlan);
+    frame.put32(at + 36, full ? vlan | Integer.MIN_VALUE : vlan);
     hash(frame, at, from, to.key());
     frame.put64(at + SIGNED, scratch.getLong(0));
     frame.put64(at + SIGNED + Long.BYTES, scratch.getLong(Long.BYTES));
@@ -127,6 +130,7 @@ final class Beacon {
     neighbour = frame.i32(at + 28);
     size = Math.clamp(frame.i32(at + 32), 0, PathChecks.SIZE_MAX);
     vlan = frame.i32(at + 36) & Ethernet.VLAN_MASK;
+    full = frame.i32(at + 36) < 0;
     return true;
   }
 

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 public final class BeaconFilter extends ThroughPort {
   private final Counter refused;
   private @Nullable BeaconMonitor monitor;
-  private long bytes;
   private long unicasts;
 
   public BeaconFilter(Port nic) {
@@ -25,11 +24,6 @@ public final class BeaconFilter extends ThroughPort {
   /// Sets the NIC's monitor, null for none.
   public void monitor(@Nullable BeaconMonitor next) {
     monitor = next;
-  }
-
-  /// Bytes of data so far, both ways.
-  long bytes() {
-    return bytes;
   }
 
   /// Unicast frames of data so far, both ways. ARP is left out: it is mostly probes.
@@ -76,7 +70,6 @@ public final class BeaconFilter extends ThroughPort {
   }
 
   private void count(Frame frame, int type) {
-    bytes += frame.length();
     if (type != 0
         && type != Ethernet.TYPE_ARP
         && !Ethernet.group(frame.mac(Ethernet.DESTINATION))) {

@@ -42,14 +42,13 @@ public final class BeaconMonitor implements Pump {
   /// How long after its last unicast frame a NIC counts as busy.
   private static final long BUSY_NANOS = 100 * MS;
 
-  /// The delay of a reply shows the state of the port's queue for this time.
+  /// The delay of a reply shows the state of a queue for this time.
   private static final long WATCHED_NANOS = 100 * MS;
 
   /// An older reply is ignored.
   private static final long STALE_NANOS = SECOND;
 
-  // The time between two probes to any peer.
-  private static final long BUSY_PACE_NANOS = 10 * MS;
+  /// The time between two probes to any peer.
   private static final long IDLE_PACE_NANOS = 250 * MS;
 
   /// While loss is measured, each peer is probed so often, and the first host at the idle pace.
@@ -63,14 +62,11 @@ public final class BeaconMonitor implements Pump {
 
   private static final long HOST_NANOS = 5 * SECOND;
 
-  /// Data before a probe is given the time that it needs at a tenth of the line rate, but at least
-  /// at this rate.
-  private static final int SLOWEST_MBPS = 100;
-
   /// The parts that a monitor works with.
   ///
   /// @param nic    the NIC, for its carrier, traffic and counters
-  /// @param wire   sends on the NIC's interface, and receives its beacons and ARP replies
+  /// @param wire   receives the beacons and ARP replies of the NIC's interface
+  /// @param host   sends on that interface, and counts its traffic
   /// @param pool   frames of [#FRAME_BYTES]
   /// @param budget of the ARP probes on this port
   /// @param key    the NIC's secret
@@ -80,6 +76,7 @@ public final class BeaconMonitor implements Pump {
   public record Parts(
       BeaconFilter nic,
       Port wire,
+      HostInterface host,
       FramePool pool,
       ProbeBudget budget,
       UUID key,
@@ -94,10 +91,12 @@ public final class BeaconMonitor implements Pump {
   private final BeaconSender sender;
   private final PeerTable peers;
   private final HostWitnesses hosts;
-  private final Congestion congestion = new Congestion();
+  private final Congestion congestion;
+  private final TrafficMeter traffic;
   private final Judge judge;
   private final Segment segment;
   private final PathChecks checks = new PathChecks(this::probe);
+  private final Callers callers = new Callers(this::probe, this::reply);
   private final Schedule turn = new Schedule();
   private final StallMeter stalls;
   private final Beacon in = new Beacon();
@@ -113,7 +112,6 @@ public final class BeaconMonitor implements Pump {
   private long probedAt = NEVER;
   private long busyUntil = NEVER;
   private long unicasts;
-  private long bytesAtReply;
 
   // As last reported.
   private PlanRule reportedRule = PlanRule.NO_WITNESS;
@@ -137,8 +135,10 @@ public final class BeaconMonitor implements Pump {
     Counter sent = parts.nic.counters().shared("beacon_tx");
     this.received = parts.nic.counters().shared("beacon_rx");
     this.ignored = parts.nic.counters().shared("beacon_ignored");
-    this.sender = new BeaconSender(parts.wire, parts.pool, parts.key, sent);
-    this.peers = new PeerTable(this::probe, random);
+    this.sender = new BeaconSender(parts.host, parts.pool, parts.key, sent);
+    this.traffic = new TrafficMeter(parts.host, sender);
+    this.congestion = new Congestion(traffic, sender);
+    this.peers = new PeerTable(this::probe, random, congestion);
     this.hosts = new HostWitnesses(this::askHost, parts.budget, this::inCluster, congestion);
     this.segment = new Segment(random);
     this.judge = new Judge(peers, hosts, segment, congestion);
@@ -198,7 +198,7 @@ public final class BeaconMonitor implements Pump {
     return settings.host().mac() != 0 && !parts.borrowing.getAsBoolean();
   }
 
-  private void askHost(int address, long mac) {
+  private long askHost(int address, long mac) {
     BeaconSettings.Host host = settings.host();
     boolean asHost = asHost();
     if (asHost && !askedAsHost) {
@@ -208,6 +208,7 @@ public final class BeaconMonitor implements Pump {
     askedAsHost = asHost;
     int from = asHost && host.inSubnet(address) ? host.address() : 0;
     sender.arp(address, mac, asHost ? host.mac() : settings.mac(), from);
+    return sender.ticket();
   }
 
   @Override
@@ -232,6 +233,7 @@ public final class BeaconMonitor implements Pump {
       if (carrier && !peers.none()) {
         judge(now);
         probe(now);
+        callers.serve(turn);
       } else if (!carrier) {
         judge.decide(turn);
       }
@@ -265,22 +267,30 @@ public final class BeaconMonitor implements Pump {
   private void judge(long now) {
     List<Peer> witnesses = peers.witnesses();
     Witness host = hosts.firstWitness();
-    long delay = witnesses.isEmpty() && host != null ? host.delay() : Long.MAX_VALUE;
+    long delay = witnesses.isEmpty() && host != null ? host.unexplainedDelay() : Long.MAX_VALUE;
+    long missingSince = host == null ? Long.MAX_VALUE : host.missingSince();
     boolean newLoss = hosts.loss().advance(now);
     for (int i = 0; i < witnesses.size(); i++) {
-      delay = Math.min(delay, witnesses.get(i).witness.delay());
+      delay = Math.min(delay, witnesses.get(i).witness.unexplainedDelay());
+      missingSince = Math.min(missingSince, witnesses.get(i).witness.missingSince());
       newLoss |= witnesses.get(i).loss.advance(now);
     }
     measuringUntil = newLoss ? now + MEASURING_NANOS : measuringUntil;
 
-    int mbps = Math.max(SLOWEST_MBPS, parts.nic.link().speedMbps() / 10);
-    long behindData = (parts.nic.bytes() - bytesAtReply) / mbps * 8_000;
-    // A queue may have filled unseen while no probe was answered.
-    boolean watched = host == null || host.overdueSince() - judge.confirmedAt() < WATCHED_NANOS;
-    long patience =
+    congestion.follow(missingSince, !witnesses.isEmpty(), now);
+    busyUntil = traffic.bulk() ? now + BUSY_NANOS : busyUntil;
+    // A queue beyond the port may have filled unseen while no probe was answered.
+    boolean watched =
+        host == null
+            || congestion.full(now)
+            || host.overdueSince() - judge.confirmedAt() < WATCHED_NANOS;
+    long transit =
         congestion.patience(
-            delay == Long.MAX_VALUE ? 0 : delay, busy(now) && watched, losing(), now);
-    long transit = Math.clamp(behindData, patience, Congestion.PATIENCE_NANOS);
+            delay == Long.MAX_VALUE ? 0 : delay,
+            busy(now) && watched,
+            losing(),
+            hosts.vetted(now),
+            now);
     long earliest = resumedAt + Witness.RETRY_NANOS;
     boolean read = reading == ReceiveState.EMPTY && !parts.nic.blocked();
     for (int i = 0; i < witnesses.size(); i++) {
@@ -300,7 +310,7 @@ public final class BeaconMonitor implements Pump {
     boolean confirmed = judge.reach() == Reach.CONFIRMED;
     boolean measuring = confirmed && (losing() || now < measuringUntil);
     long quiet = measuring ? MEASURING_PACE_NANOS / Math.max(1, witnesses.size()) : IDLE_PACE_NANOS;
-    peers.probe(turn, busy(now) ? BUSY_PACE_NANOS : quiet, judge.suspectedAt());
+    peers.probe(turn, busy(now) ? PeerTable.BUSY_NANOS : quiet, judge.suspectedAt());
     peers.search(turn, segment.id(), judge.seeksGateway(), judge.rule());
 
     boolean needed = judge.reach() == Reach.SILENT || (witnesses.isEmpty() && segment.id() != 0);
@@ -310,7 +320,11 @@ public final class BeaconMonitor implements Pump {
     if (measuring && (losing() || witnesses.isEmpty())) {
       pace = IDLE_PACE_NANOS * peers.scale();
     }
-    hosts.probe(turn, pace, interval, judge.hostSuspectedAt(), judge.confirmedAt());
+    if (witnesses.isEmpty() && !confirmed && traffic.flowing()) {
+      pace = Witness.HOST_DROPPED_NANOS; // a full queue may drop most replies
+    }
+    long suspectedAt = Math.max(judge.hostSuspectedAt(), congestion.doubtedSince(now));
+    hosts.probe(turn, pace, interval, suspectedAt, judge.confirmedAt());
     // A port that has lost its gateway may have been moved to another LAN, whose hosts must not
     // make it look healthy. Its host's contacts count only while no other NIC reaches that gateway.
     if (confirmed || !hosts.gatewayKnown()) {
@@ -355,9 +369,15 @@ public final class BeaconMonitor implements Pump {
     }
   }
 
-  private void probe(Peer peer, int size, int vlan) {
+  private long probe(Peer peer, int size, int vlan) {
     probedAt = Math.max(probedAt + 1, clock.nanos());
     send(peer, false, probedAt, size, vlan);
+    return sender.ticket();
+  }
+
+  private long reply(Peer peer) {
+    send(peer, true, peer.probedAt, 0, 0);
+    return sender.ticket();
   }
 
   private void send(Peer peer, boolean reply, long time, int size, int vlan) {
@@ -365,6 +385,7 @@ public final class BeaconMonitor implements Pump {
     out.time = time;
     out.size = size;
     out.vlan = vlan;
+    out.full = congestion.full(clock.nanos());
     out.mtu = settings.mtu();
     out.segment = segment.id();
     out.rank = segment.rank(judge.reach(), peer.record, clock.nanos());
@@ -375,12 +396,13 @@ public final class BeaconMonitor implements Pump {
   /// Reads a frame from the LAN, which stays the caller's.
   void heard(Frame frame) {
     long now = clock.nanos();
+    traffic.heard(frame.length());
     if (Ethernet.type(frame) == Ethernet.TYPE_ARP) {
       arp(frame, now);
     } else if (Beacon.matches(frame, Ethernet.innerType(frame))
         && frame.mac(Ethernet.DESTINATION) == settings.mac()) {
       Peer peer = peers.sender(frame, frame.mac(Ethernet.SOURCE), parts.key, in);
-      boolean fresh = peer != null && (in.reply ? replied(peer, now) : probed(peer));
+      boolean fresh = peer != null && (in.reply ? replied(peer, now) : probed(peer, now));
       (fresh ? received : ignored).add(1);
       turn.wake();
     }
@@ -395,7 +417,7 @@ public final class BeaconMonitor implements Pump {
       if (judge.reach() == Reach.SILENT && hosts.stranger()) {
         segment.forget(); // the cable may lead to another LAN now
       }
-      confirmed(host.confirmedAt(), now);
+      judge.confirmed(host.confirmedAt(), now);
     }
     if (host != null || hosts.takeOffer()) {
       turn.wake();
@@ -408,17 +430,17 @@ public final class BeaconMonitor implements Pump {
     return judge.rule() == PlanRule.AWAITING_REPLY;
   }
 
-  private void confirmed(long sentAt, long now) {
-    judge.confirmed(sentAt, now);
-    bytesAtReply = parts.nic.bytes();
-  }
-
-  private boolean probed(Peer peer) {
+  private boolean probed(Peer peer, long now) {
     if (in.time <= peer.probedAt) {
       return false;
     }
     peer.probedAt = in.time;
-    send(peer, true, in.time, in.size, in.vlan);
+    traffic.probed();
+    if (in.check()) {
+      send(peer, true, in.time, in.size, in.vlan);
+    } else if (callers.answer(peer, now)) {
+      congestion.promptProbe(now);
+    }
     peers.called(peer, in.segment != segment.id());
     return true;
   }
@@ -433,7 +455,8 @@ public final class BeaconMonitor implements Pump {
     }
     int missed = startsToForward() ? 0 : peer.witness.missedBefore(in.time, now);
     peer.witness.answered(in.time, now);
-    if (congestion.measures(missed, peer.witness.delay(), now)) {
+    peer.full = in.full;
+    if (congestion.replied(peer.witness, missed, now) && !(peer.full && missed > 0)) {
       peer.loss.answered(missed, now);
     }
     peer.mtu = in.mtu;
@@ -446,7 +469,7 @@ public final class BeaconMonitor implements Pump {
       }
       peers.enlist(peer, other || (judge.seeksGateway() && peer.record.gateway()), now);
       hosts.learn(in, now);
-      confirmed(in.time, now);
+      judge.confirmed(in.time, now);
       if (judge.reach() != Reach.CONFIRMED) {
         turn.begin(now);
         judge.decide(turn); // the next reply of this batch needs the new rank

@@ -3,7 +3,6 @@ package braid.ssi.beacon;
 import braid.port.Counter;
 import braid.port.Frame;
 import braid.port.FramePool;
-import braid.port.Port;
 import braid.ssi.monitor.ArpProbe;
 import braid.ssi.plan.BeaconPeer;
 import java.util.UUID;
@@ -11,13 +10,25 @@ import java.util.UUID;
 /// Puts a monitor's frames on the wire. Without a free frame nothing is sent, which the monitor
 /// sees as a missing reply.
 final class BeaconSender {
-  private final Port wire;
+  /// The [#ticket] of a frame that has not had to wait.
+  static final long LEFT = 0;
+
+  /// The [#ticket] of a frame that the send queue has dropped.
+  static final long DROPPED = Long.MAX_VALUE;
+
+  private final HostInterface wire;
   private final FramePool pool;
   private final UUID key;
   private final Counter sent;
-  private final Frame[] one = new Frame[1];
 
-  BeaconSender(Port wire, FramePool pool, UUID key, Counter sent) {
+  /// The size of all frames that have had to wait, in the unit of [HostInterface#queued].
+  private long enqueued;
+
+  private long ticket = LEFT;
+  private long accepted;
+  private long acceptedBytes;
+
+  BeaconSender(HostInterface wire, FramePool pool, UUID key, Counter sent) {
     this.wire = wire;
     this.pool = pool;
     this.key = key;
@@ -47,8 +58,34 @@ final class BeaconSender {
   }
 
   private void send(Frame frame) {
-    one[0] = frame;
-    wire.send(one, 1);
+    long before = wire.queued();
+    boolean taken = wire.send(frame);
+    long size = Math.max(0, wire.queued() - before);
+    acceptedBytes += taken ? frame.length() : 0;
+    frame.release();
+    enqueued += size;
+    accepted += taken ? 1 : 0;
+    ticket = !taken ? DROPPED : size == 0 ? LEFT : enqueued;
     sent.add(1);
+  }
+
+  /// How many frames the send queue has accepted so far.
+  long accepted() {
+    return accepted;
+  }
+
+  /// The size of the [#accepted] frames.
+  long acceptedBytes() {
+    return acceptedBytes;
+  }
+
+  /// The place of the last frame in the host's send queue, for [#hasLeft].
+  long ticket() {
+    return ticket;
+  }
+
+  /// Whether a frame has left the host. The queue is assumed to keep the monitor's frames in order.
+  boolean hasLeft(long frame) {
+    return frame == LEFT || (frame != DROPPED && enqueued - wire.queued() >= frame);
   }
 }

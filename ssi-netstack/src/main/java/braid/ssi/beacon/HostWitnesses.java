@@ -45,11 +45,12 @@ final class HostWitnesses {
     /// Asks for `address`.
     ///
     /// @param mac of the host, 0 to broadcast
-    void probe(int address, long mac);
+    /// @return its [BeaconSender#ticket]
+    long probe(int address, long mac);
   }
 
   private static final class Host {
-    final Witness witness = new Witness(true);
+    final Witness witness;
     int address;
     long mac;
     long knownSince;
@@ -60,6 +61,10 @@ final class HostWitnesses {
 
     /// How often it has been lost together with the port since its last reply.
     int outages;
+
+    Host(Congestion congestion) {
+      this.witness = new Witness(true, congestion);
+    }
 
     void set(int nextAddress, long nextMac) {
       address = nextAddress;
@@ -81,8 +86,8 @@ final class HostWitnesses {
   private final ProbeBudget budget;
   private final LongPredicate inCluster;
   private final Congestion congestion;
-  private final Host gateway = new Host();
-  private final Host[] hosts = {gateway, new Host(), new Host()};
+  private final Host gateway;
+  private final Host[] hosts;
   private final Candidates candidates = new Candidates();
   private final Contacts contacts = new Contacts();
   private final LossMeter loss = new LossMeter(30, 2);
@@ -101,6 +106,8 @@ final class HostWitnesses {
     this.budget = budget;
     this.inCluster = inCluster;
     this.congestion = congestion;
+    this.gateway = new Host(congestion);
+    this.hosts = new Host[] {gateway, new Host(congestion), new Host(congestion)};
   }
 
   /// Follows new settings, and gives up the hosts that have been found in the cluster.
@@ -301,9 +308,6 @@ final class HostWitnesses {
     if (!host.witness.open()) {
       if (mac == host.mac) {
         loss.late();
-        if (host.equals(first())) {
-          congestion.lateArp(now);
-        }
       }
       return null;
     }
@@ -317,7 +321,7 @@ final class HostWitnesses {
     if (reply && contacts.awaits(address, now)) {
       Host slot = Objects.requireNonNullElse(freeSlot(), hosts[2].answers() ? hosts[1] : hosts[2]);
       slot.set(address, mac);
-      slot.witness.asked(contacts.askedAt());
+      slot.witness.asked(contacts.askedAt(), BeaconSender.LEFT);
       Witness witness = replied(slot, mac, now);
       stranger = false;
       return witness;
@@ -355,11 +359,11 @@ final class HostWitnesses {
       loss.restart(now);
     }
     int missed =
-        witness.overdueSince() >= lossCountsFrom ? witness.missedBefore(witness.askedAt(), now) : 0;
+        witness.missingSince() >= lossCountsFrom ? witness.missedBefore(witness.askedAt(), now) : 0;
     host.dismissedAt = NEVER;
     host.outages = 0;
     witness.answered(witness.askedAt(), now);
-    if (host.equals(first()) && congestion.measuresArp(missed, witness.delay(), now)) {
+    if (host.equals(first()) && congestion.replied(witness, missed, now)) {
       loss.answered(missed, now);
       // One short outage must not count again for the next host that becomes the first.
       lossCountsFrom = missed > 0 ? now : lossCountsFrom;
@@ -477,9 +481,10 @@ final class HostWitnesses {
     Witness witness = host.witness;
     long at =
         witness.open()
-            ? witness.retryAt(interval)
+            ? witness.retryAt(interval, PeerTable.BUSY_NANOS)
             : witness.confirmedAt() < suspectedAt ? NEVER : witness.askedAt() + interval;
-    int most = witness.open() && !witness.lost() ? RETRY_BUDGET : firstBudget;
+    boolean urgent = !witness.lost() || interval <= Witness.HOST_DROPPED_NANOS;
+    int most = witness.open() && urgent ? RETRY_BUDGET : firstBudget;
     if (turn.due(Math.max(at, budget.freeAt(most)))) {
       // The last try is broadcast, for a host that has a new MAC.
       boolean unicast = witness.known() && witness.overdueSince() == NEVER;
@@ -488,8 +493,11 @@ final class HostWitnesses {
   }
 
   private void ask(Host host, long mac, long now) {
-    prober.probe(host.address, mac);
-    host.witness.asked(now);
-    budget.sent(now);
+    long ticket = prober.probe(host.address, mac);
+    host.witness.asked(now, ticket);
+    // A request that the host's own queue has dropped has not reached the switch.
+    if (ticket != BeaconSender.DROPPED) {
+      budget.sent(now);
+    }
   }
 }

@@ -100,7 +100,11 @@ final class PathChecks {
     for (int i = 0; i < witnesses.size(); i++) {
       Peer peer = witnesses.get(i);
       if (peer.mtu >= size) {
-        plainPassed |= peer.witness.confirmedAt() >= check.sentAt;
+        // A full queue drops a large frame sooner than a small one, so its replies show nothing.
+        plainPassed |=
+            peer.witness.confirmedAt() >= check.sentAt
+                && !peer.full
+                && peer.witness.delay() <= Congestion.QUEUED_NANOS;
         prober.probe(peer, size, check.vlan);
         prober.probe(peer, 0, 0);
       }

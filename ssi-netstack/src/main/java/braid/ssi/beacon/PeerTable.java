@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class PeerTable {
   static final int WITNESSES = 4;
 
+  /// The time between two probes to any witness while the NIC carries traffic.
+  static final long BUSY_NANOS = 10 * MS;
+
   private static final long LOST_NANOS = 250 * MS;
   private static final long SEEK_NANOS = 50 * MS;
 
@@ -41,28 +44,35 @@ final class PeerTable {
     ///
     /// @param size see [Beacon#size]
     /// @param vlan see [Beacon#vlan]
-    void probe(Peer peer, int size, int vlan);
+    /// @return its [BeaconSender#ticket]
+    long probe(Peer peer, int size, int vlan);
   }
 
   /// One other NIC.
   static final class Peer {
-    final Witness witness = new Witness(false);
+    final Witness witness;
     final LossMeter loss = new LossMeter(15, 3);
+    final Callers.Calls calls = new Callers.Calls();
     BeaconPeer record;
 
     /// Of its interface, 0 until it has replied.
     int mtu;
 
+    /// Its last reply said that its port is full.
+    boolean full;
+
     /// The time in its last probe.
     long probedAt = Long.MIN_VALUE;
 
-    Peer(BeaconPeer record) {
+    Peer(BeaconPeer record, Congestion congestion) {
+      this.witness = new Witness(false, congestion);
       this.record = record;
     }
   }
 
   private final Prober prober;
   private final RandomGenerator random;
+  private final Congestion congestion;
   private final List<Peer> witnesses = new ArrayList<>(WITNESSES);
 
   /// Sorted by address, which NICs on one bridge or on VLANs of one interface share.
@@ -85,7 +95,8 @@ final class PeerTable {
   private long gatewayMac;
   private boolean gatewayPeers;
 
-  PeerTable(Prober prober, RandomGenerator random) {
+  PeerTable(Prober prober, RandomGenerator random, Congestion congestion) {
+    this.congestion = congestion;
     this.prober = prober;
     this.random = random;
   }
@@ -98,7 +109,7 @@ final class PeerTable {
     boolean news = false;
     for (BeaconPeer record : records) {
       Peer old = before.remove(record.key());
-      Peer peer = old == null ? new Peer(record) : old;
+      Peer peer = old == null ? new Peer(record, congestion) : old;
       news |= record.up() && (old == null || !old.record.up());
       news |= record.confirmed() && !peer.record.confirmed();
       // In a large cluster, all NICs at once would overwhelm the gateway.
@@ -253,7 +264,8 @@ final class PeerTable {
 
   /// A peer has sent a probe; it is the next to be tried if it is of interest.
   void called(Peer peer, boolean otherSegment) {
-    if (otherSegment || (wantsWitness() && !witnesses.contains(peer))) {
+    // A lost peer that still sends may be behind a queue that drops most probes.
+    if (otherSegment || (witnesses.contains(peer) ? peer.witness.lost() : wantsWitness())) {
       caller = peer;
     }
   }
@@ -267,7 +279,7 @@ final class PeerTable {
     for (int i = 0; i < count; i++) {
       Witness witness = witnesses.get(i).witness;
       if (witness.open()
-          ? turn.due(witness.retryAt(LOST_NANOS))
+          ? turn.due(witness.retryAt(LOST_NANOS, count * BUSY_NANOS))
           : witness.confirmedAt() < suspectedAt && turn.due(NEVER)) {
         ask(witnesses.get(i), turn.now());
       }
@@ -321,8 +333,7 @@ final class PeerTable {
   }
 
   private void ask(Peer peer, long now) {
-    peer.witness.asked(now);
-    prober.probe(peer, 0, 0);
+    peer.witness.asked(now, prober.probe(peer, 0, 0));
   }
 
   /// The next that could become a witness, or join two segments.

@@ -6,13 +6,20 @@ import static braid.ssi.beacon.Schedule.NEVER;
 import braid.ssi.silence.Silence;
 
 /// The replies of one peer or LAN host. Its own time is over after three probes without a reply,
-/// each of which gets twice the recent response time; then [Silence] decides.
+/// each of which gets twice the recent response time; then [Silence] decides. A probe does not
+/// count as one of the three while [Congestion] explains why its reply is missing.
 final class Witness {
   /// The shortest time between two probes without a reply.
   static final long RETRY_NANOS = 4 * MS;
 
   private static final long RETRY_MAX_NANOS = 100 * MS;
   private static final int TRIES = 3;
+
+  /// A request to a host whose reply may be behind data is repeated after this time, and from then
+  /// on as often as the limit for ARP allows.
+  private static final long HOST_QUEUED_NANOS = 400 * MS;
+
+  static final long HOST_DROPPED_NANOS = 150 * MS;
 
   /// How long a peer's process may wait for a processor.
   private static final long PEER_LATE_NANOS = 150 * MS;
@@ -24,8 +31,35 @@ final class Witness {
   /// apart.
   private final boolean host;
 
+  private final Congestion congestion;
+
   private Silence silence = Silence.WAITING;
+
+  /// The probes without a reply, up to [#TRIES], and those of them that count towards silence.
   private int misses;
+
+  private int tries;
+
+  /// When the first of the [#tries] was sent.
+  private long triedSince;
+
+  /// The [BeaconSender#ticket] of the last try.
+  private long ticket = BeaconSender.LEFT;
+
+  /// The last try that has waited in the host's send queue has not left it before this time.
+  private long leavesAt = NEVER;
+
+  /// A queue explains the missing reply, so further probes are no tries for now.
+  private boolean queued;
+
+  /// A queue of this port has explained a wait for the next reply, and for the last one.
+  private boolean waited;
+
+  private boolean waitedForLast;
+  private boolean delayExplained;
+
+  /// The host's send queue has dropped the last probe for lack of room.
+  private boolean dropped;
   private long askedSince = NEVER;
   private long askedAt = NEVER;
   private long repeatedAt;
@@ -37,14 +71,20 @@ final class Witness {
   private long delay;
   private long transit;
 
-  Witness(boolean host) {
+  Witness(boolean host, Congestion congestion) {
     this.host = host;
+    this.congestion = congestion;
   }
 
   /// Forgets the probes without a reply.
   void reset() {
     silence = Silence.WAITING;
     misses = 0;
+    tries = 0;
+    ticket = BeaconSender.LEFT;
+    queued = false;
+    waited = false;
+    dropped = false;
   }
 
   /// Forgets the replies, too.
@@ -54,24 +94,40 @@ final class Witness {
     confirmedAt = NEVER;
   }
 
-  void asked(long now) {
+  /// A probe has been sent.
+  ///
+  /// @param place its [BeaconSender#ticket]
+  void asked(long now, long place) {
     askedSince = misses == 0 ? now : askedSince;
-    repeatedAt = misses == 1 ? now : repeatedAt;
+    boolean repeatsDropped = dropped;
+    dropped = place == BeaconSender.DROPPED && congestion.inSendQueue(place, askedSince, now);
+    waited |= dropped;
     askedAt = now;
-    if (misses < TRIES) {
-      misses++;
+    if (!repeatsDropped) {
+      repeatedAt = misses == 1 ? now : repeatedAt;
+      misses = Math.min(TRIES, misses + 1);
+    }
+    if (tries < TRIES && !queued && !dropped) {
+      ticket = place;
       dueAt = now + patience();
+      triedSince = tries == 0 ? now : triedSince;
+      tries++;
     }
   }
 
   /// The probe of time `sentAt` was answered. A slow reply is forgotten by a quarter with each
-  /// further one.
+  /// further one, and one that has waited in a queue of this port is not slow.
   void answered(long sentAt, long now) {
-    fastest = known() ? Math.min(fastest, now - sentAt) : now - sentAt;
+    waitedForLast = waited;
+    delayExplained = congestion.explains(waited);
+    // A port may be full from the start, so that no reply shows the time without a queue.
+    long first = delayExplained ? Congestion.QUEUED_NANOS : Long.MAX_VALUE;
+    fastest = Math.min(known() ? fastest : first, now - sentAt);
     delay = now - sentAt - fastest;
     if (!lost()) {
       long took = now - (misses > 0 ? askedSince : sentAt);
-      slowest = known() ? Math.max(took, slowest - slowest / 4) : now - sentAt;
+      took = delayExplained ? Math.min(took, fastest) : took;
+      slowest = known() ? Math.max(took, slowest - slowest / 4) : fastest;
     }
     confirmedAt = sentAt;
     reset();
@@ -90,9 +146,20 @@ final class Witness {
     return delay;
   }
 
+  /// Whether a queue of this port has explained the wait for its last reply.
+  boolean waited() {
+    return waitedForLast;
+  }
+
+  /// Its [#delay], or 0 if a queue of this port has caused that.
+  long unexplainedDelay() {
+    return delayExplained ? 0 : delay;
+  }
+
   /// Whether its first open probe has had its time, or `longest` if that is shorter.
   boolean missedFirst(Schedule turn, long longest) {
-    return open() && turn.passed(askedSince + Math.max(transit, Math.min(patience(), longest)));
+    long waitedFor = Math.max(triedSince, leavesAt) + Math.min(patience(), longest);
+    return tries > 0 && !queued && turn.passed(Math.max(askedSince + transit, waitedFor));
   }
 
   /// After which time another witness is to answer, to show that the fault is at this one's end;
@@ -109,25 +176,68 @@ final class Witness {
   ///
   /// @param earliest no silence counts before, because our worker stood still
   /// @param read     everything that arrived was read
-  /// @param transit  how long a probe or its reply may wait behind data
+  /// @param transit  how long a probe or its reply may wait in a queue that the host cannot see
   void judge(Schedule turn, long earliest, boolean read, long transit) {
     this.transit = transit;
-    if (misses == TRIES && !lost() && turn.due(Math.max(dueAt, earliest))) {
-      long lateUntil = host ? Silence.NONE : askedSince + PEER_LATE_NANOS;
-      Silence next = Silence.of(turn.now(), dueAt, read, askedSince + transit, lateUntil);
+    if (!open() || lost()) {
+      return;
+    }
+    followQueues(turn);
+    if (tries == TRIES && !queued && turn.due(Math.max(dueAt, earliest))) {
+      long lateUntil = host ? Silence.NONE : triedSince + PEER_LATE_NANOS;
+      long transitUntil = Math.max(askedSince + transit, congestion.pausedUntil(turn.now()));
+      Silence next = Silence.of(turn.now(), dueAt, read, transitUntil, lateUntil);
       silence = next.compareTo(silence) > 0 ? next : silence;
       lostAt = turn.now();
     }
   }
 
+  private void followQueues(Schedule turn) {
+    long now = turn.now();
+    queued = false;
+    if (congestion.behindArrivals(askedSince, now)) {
+      // The queue may have dropped every reply so far, so all tries come after it has emptied.
+      queued = true;
+      tries = 0;
+      silence = Silence.WAITING;
+      dueAt = now;
+    } else if (tries > 0 && congestion.inSendQueue(ticket, askedSince, now)) {
+      // The time of a try begins when it leaves. On a suspicion, the next does not wait for that.
+      leavesAt = now + RETRY_NANOS;
+      queued = tries == TRIES || (tries == 1 && congestion.routine(askedSince));
+      if (queued) {
+        triedSince = tries == 1 ? leavesAt : triedSince;
+        dueAt = leavesAt + patience();
+      }
+      waited = true;
+    }
+    waited |= queued;
+    if (queued || now < leavesAt) {
+      boolean _ = turn.passed(now + RETRY_NANOS);
+    }
+  }
+
   /// When a probe without a reply is to be repeated.
   ///
-  /// @param whileLost the interval once it is lost
-  long retryAt(long whileLost) {
+  /// @param whileLost   the interval once it is lost
+  /// @param whileQueued the interval for a peer while a queue explains its missing replies
+  long retryAt(long whileLost, long whileQueued) {
+    if (dropped) {
+      return askedAt + RETRY_NANOS; // it has not been on the wire
+    }
     if (lost()) {
       return askedAt + whileLost;
     }
-    return misses < TRIES ? dueAt : askedAt + (host ? RETRY_MAX_NANOS : 3 * RETRY_NANOS);
+    if (queued && host) {
+      return Math.max(askedSince + HOST_QUEUED_NANOS, askedAt + HOST_DROPPED_NANOS);
+    }
+    if (queued) {
+      return askedAt + whileQueued;
+    }
+    if (tries < TRIES) {
+      return dueAt;
+    }
+    return askedAt + (host ? RETRY_MAX_NANOS : 3 * RETRY_NANOS);
   }
 
   /// A probe has no reply yet.
@@ -135,10 +245,14 @@ final class Witness {
     return misses > 0;
   }
 
-  /// When the first probe without a reply was sent, once it had to be repeated; otherwise
-  /// [Schedule#NEVER].
+  /// When the first try was sent, once it had to be repeated; otherwise [Schedule#NEVER].
   long overdueSince() {
-    return misses > 1 ? askedSince : NEVER;
+    return tries > 1 ? triedSince : NEVER;
+  }
+
+  /// When the first probe without a reply was sent; [Long#MAX_VALUE] if there is none.
+  long missingSince() {
+    return open() ? askedSince : Long.MAX_VALUE;
   }
 
   /// Its replies are missing, if only because its process is late.

@@ -3,8 +3,8 @@
 ///
 /// Each NIC has a [BeaconMonitor], which probes a few other NICs ([PeerTable]) and a few hosts of
 /// the LAN ([HostWitnesses]), its *witnesses*. It finds its [Segment] from their replies, and
-/// counts the lost ones ([LossMeter]). A [BeaconFilter] keeps beacons away from the NIC's users,
-/// and tells the monitor when it is busy.
+/// counts the lost ones ([LossMeter]). [Congestion] tells a full port from a dead one. A
+/// [BeaconFilter] keeps beacons away from the NIC's users, and tells the monitor when it is busy.
 ///
 /// A monitor only gathers evidence. The rules that judge it are in `braid.ssi.plan`.
 ///

@@ -29,6 +29,7 @@ final class BeaconNic {
   final BeaconNode node;
   final Jack jack;
   final BeaconFilter filter;
+  final JackInterface host;
 
   /// Of its interface.
   int mtu = 1500;
@@ -74,7 +75,8 @@ final class BeaconNic {
     this.name = name;
     this.jack = jack;
     this.data = new JackPort(name, jack, world.frames, _ -> {});
-    this.wire = new JackPort(name, jack, world.frames, frame -> send(frame.toBytes()));
+    this.wire = new JackPort(name, jack, world.frames, _ -> {});
+    this.host = new JackInterface(jack, world.clock, this::send);
     this.filter = new BeaconFilter(data);
     jack.station = this::arrived;
     jack.behind = this::carries;
@@ -91,7 +93,7 @@ final class BeaconNic {
     stations = List.of();
     var parts =
         new BeaconMonitor.Parts(
-            filter, wire, world.frames, new ProbeBudget(), key, _ -> false, this::borrowing);
+            filter, wire, host, world.frames, new ProbeBudget(), key, _ -> false, this::borrowing);
     settings = settings(BeaconSettings.Cluster.NONE);
     monitor = new BeaconMonitor(parts, settings, world.clock, world.random, node::replanSoon);
     filter.monitor(monitor);
@@ -134,7 +136,7 @@ final class BeaconNic {
 
   /// Sends a frame of a host or guest.
   void forward(byte[] frame) {
-    world.lans.send(jack, frame);
+    boolean _ = world.lans.offer(jack, frame);
   }
 
   /// Lets the monitor see a broadcast of a guest on the same bridge.
@@ -144,19 +146,21 @@ final class BeaconNic {
   }
 
   private BeaconSettings settings(BeaconSettings.Cluster cluster) {
-    var host =
+    var own =
         new BeaconSettings.Host(
             hostMac, address, ArpResponder.PREFIX, gateway, node.gatewayMac, contacts);
-    return new BeaconSettings(jack.mac, mtu, host, cluster, world.vlans, load);
+    return new BeaconSettings(jack.mac, mtu, own, cluster, world.vlans, load);
   }
 
-  private void send(byte[] frame) {
+  private boolean send(byte[] frame) {
     long source = SwitchedLans.mac(frame, Ethernet.SOURCE);
     boolean arp = SwitchedLans.isArp(frame);
     boolean asHost = arp && hostMac != 0 && !borrowing();
     SegmentWorld.require(
         source == (asHost ? hostMac : jack.mac), () -> name + " uses the wrong source MAC");
-    if (arp) {
+    sniffer.accept(frame);
+    boolean accepted = world.lans.offer(jack, frame);
+    if (arp && accepted) {
       SegmentWorld.require(
           asHost || ArpResponder.sender(frame) != address,
           () -> name + " uses the host's IP address");
@@ -165,8 +169,7 @@ final class BeaconNic {
       arpAt.add(now);
       SegmentWorld.require(arpAt.size() <= ARP_PER_SECOND, () -> name + " sends too much ARP");
     }
-    sniffer.accept(frame);
-    world.lans.send(jack, frame);
+    return accepted;
   }
 
   /// Passes a plan on to the monitor.

@@ -68,6 +68,9 @@ final class BeaconNode implements BondListener {
   /// How often its traffic has moved to another NIC.
   int changes;
 
+  /// How often its bond has taken a member out of use.
+  int givenUp;
+
   private final SegmentWorld world;
   private final Map<String, BeaconNic> members = new LinkedHashMap<>();
   private final Map<String, MemberPlan> applied = new HashMap<>();
@@ -334,6 +337,7 @@ final class BeaconNode implements BondListener {
 
   @Override
   public void memberChanged(String member, MemberState from, MemberState to) {
+    givenUp += from == MemberState.UP ? 1 : 0;
     replanSoon();
   }
 

@@ -90,7 +90,9 @@ final class SiteFaults {
   private void deriveLoad(BeaconNode node) {
     BeaconNic uplink = node.nics.getFirst();
     boolean carries = uplink.equals(node.via()) && (traffic > 0 || uplink.jack.queueNanos > 0);
-    uplink.load = carries ? Load.BUSY : Load.IDLE;
+    if (uplink.jack.inbound == null && uplink.jack.outbound == null) {
+      uplink.load = carries ? Load.BUSY : Load.IDLE; // otherwise PortTraffic reports it
+    }
   }
 
   private void repeat(SiteFault fault, long first, long period, Runnable action) {

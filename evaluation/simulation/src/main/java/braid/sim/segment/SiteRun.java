@@ -58,6 +58,11 @@ final class SiteRun implements AutoCloseable {
     }
   }
 
+  /// Schedules an overload, whose time counts as that of a fault does.
+  void schedule(Overload load) {
+    PortTraffic.schedule(world, load, startAt - world.clock.nanos());
+  }
+
   /// Tells `lines` each change of the nodes' views from now on.
   void trace(Consumer<String> lines) {
     trace = lines;

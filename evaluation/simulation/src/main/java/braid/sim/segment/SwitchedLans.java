@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// Separate LANs, each of two switches and a link between them, with ports that fail in several
 /// ways. The switches always know where a station is.
@@ -44,17 +45,35 @@ final class SwitchedLans {
     /// It alternates between working and silence.
     boolean flaps;
 
-    /// How long the frames that it sends wait in a queue.
+    /// How long the frames that it sends wait in a queue that its host cannot see.
     long queueNanos;
 
     /// The share of the frames that it sends which that queue drops, 0 to 100.
     int overflowPercent;
+
+    /// The switch's queue for it and its host's send queue, while data fills them.
+    @Nullable PortQueue inbound;
+
+    @Nullable PortQueue outbound;
+
+    /// The frames of [SwitchedLans#offer] that wait in [#outbound].
+    int queued;
+
+    // The counters of its host's interface.
+    long receivedBytes;
+    long receivedFrames;
+    long sentBytes;
 
     private long lastSentAt;
 
     private Jack(long mac, int lan) {
       this.mac = mac;
       this.lan = lan;
+    }
+
+    void countReceived(long frames, int bytesEach) {
+      receivedFrames += frames;
+      receivedBytes += frames * bytesEach;
     }
 
     /// Drops everything, or nothing, while the carrier stays.
@@ -156,7 +175,29 @@ final class SwitchedLans {
         && !(one.isolated && other.isolated);
   }
 
+  /// Sends a frame through its host's send queue, and returns whether that has accepted it.
+  boolean offer(Jack from, byte[] frame) {
+    PortQueue queue = from.outbound;
+    if (queue != null && queue.drops(frame.length, random)) {
+      return false;
+    }
+    long leavesAt = queue == null ? clock.nanos() : queue.add(clock.nanos());
+    if (leavesAt == clock.nanos() && from.queued == 0) {
+      send(from, frame);
+    } else {
+      from.queued++;
+      at(
+          leavesAt,
+          () -> {
+            from.queued--;
+            send(from, frame);
+          });
+    }
+    return true;
+  }
+
   void send(Jack from, byte[] frame) {
+    from.sentBytes += frame.length;
     long destination = mac(frame, Ethernet.DESTINATION);
     if (from.dropsOut
         || !from.carries(frame)
@@ -175,10 +216,33 @@ final class SwitchedLans {
           && !to.dropsIn
           && to.carries(frame)
           && !loses(to.lossPercent)) {
-        underWay.add(
-            new Delivery(from.lastSentAt + LATENCY_NANOS, sent++, () -> to.station.accept(frame)));
+        at(from.lastSentAt + LATENCY_NANOS, () -> enqueue(to, frame));
       }
     }
+  }
+
+  private void enqueue(Jack to, byte[] frame) {
+    PortQueue queue = to.inbound;
+    if (queue == null) {
+      arrive(to, frame);
+    } else if (!queue.drops(frame.length, random)) {
+      at(
+          queue.add(clock.nanos()),
+          () -> {
+            if (!to.dropsIn) {
+              arrive(to, frame);
+            }
+          });
+    }
+  }
+
+  private static void arrive(Jack to, byte[] frame) {
+    to.countReceived(1, frame.length);
+    to.station.accept(frame);
+  }
+
+  private void at(long time, Runnable action) {
+    underWay.add(new Delivery(time, sent++, action));
   }
 
   private boolean loses(int percent) {

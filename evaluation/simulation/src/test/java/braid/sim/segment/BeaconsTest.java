@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -180,27 +179,6 @@ class BeaconsTest {
     a0.jack.silent(true);
     // Each of three requests still gets twice the recent response time.
     movesTo(b0, (30 + 6 * millis) * MS);
-  }
-
-  @Test
-  void anArpRequestThatAFullQueueDropsGivesThePortMoreTime() {
-    remote(LAN);
-    Jack gateway = gateway();
-    world.busy = true;
-    world.run(3 * SECOND);
-    gateway.queueNanos = 3 * MS;
-    Consumer<byte[]> answers = gateway.station;
-    gateway.station =
-        frame -> {
-          if (SwitchedLans.mac(frame, Ethernet.SOURCE) == a0.jack.mac) {
-            gateway.station = answers;
-          } else {
-            answers.accept(frame);
-          }
-        };
-    world.run(6 * SECOND);
-    a0.jack.silent(true);
-    staysOn(a0, 400 * MS);
   }
 
   @ParameterizedTest

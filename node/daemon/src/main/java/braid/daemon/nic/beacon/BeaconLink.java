@@ -18,7 +18,7 @@ import java.util.function.LongPredicate;
 ///
 /// **Thread**: the control thread; [#report] any; [#settings] and [#configure] one at a time.
 final class BeaconLink {
-  private static final int SEND_FRAMES = 64;
+  private static final int SEND_FRAMES = 1;
   private static final int RECEIVE_FRAMES = 8;
 
   private final NodeThreads threads;
@@ -30,6 +30,7 @@ final class BeaconLink {
   private final FramePool pool = new FramePool(sent, BeaconMonitor.FRAME_BYTES, 0);
   private final PacketSocket socket;
   private final KernelPort wire;
+  private final KernelInterface host;
   private final BeaconMonitor monitor;
   private volatile BeaconSettings settings;
   private long hostMac;
@@ -56,11 +57,13 @@ final class BeaconLink {
     this.wire =
         new KernelPort(
             nic.spec().name() + "/beacons", socket, threads.ring(), threads.clock(), received);
+    this.host = new KernelInterface(link, socket, nic.counted().counters());
     boolean onUplink = settings.mac() != link.mac();
     var parts =
         new BeaconMonitor.Parts(
             nic.beacons(),
             wire,
+            host,
             pool,
             nic.arpBudget(),
             key,
@@ -119,6 +122,7 @@ final class BeaconLink {
           nic.beacons().monitor(null);
           threads.worker().remove(monitor);
           wire.close();
+          host.close();
         });
     threads.retire(sent, pool::balanced);
     threads.retire(received, () -> wire.outstanding() == 0);

@@ -1,0 +1,65 @@
+package braid.sim.segment;
+
+import braid.port.Clock;
+import braid.port.Frame;
+import braid.sim.segment.SwitchedLans.Jack;
+import braid.ssi.beacon.HostInterface;
+import java.util.function.Predicate;
+
+/// The interface on a switch port, with that port's queue and counters.
+final class JackInterface implements HostInterface {
+  /// Its driver updates the counters only so often; 0 for at once.
+  long updateNanos;
+
+  private final Jack jack;
+  private final Clock clock;
+  private final Predicate<byte[]> output;
+  private long updatedAt = SiteOracle.NEVER;
+  private long receivedBytes;
+  private long receivedFrames;
+  private long sentBytes;
+
+  /// @param output sends a frame, and tells whether the port's queue has accepted it
+  JackInterface(Jack jack, Clock clock, Predicate<byte[]> output) {
+    this.jack = jack;
+    this.clock = clock;
+    this.output = output;
+  }
+
+  @Override
+  public boolean send(Frame frame) {
+    return output.test(frame.toBytes());
+  }
+
+  @Override
+  public long queued() {
+    return jack.queued;
+  }
+
+  @Override
+  public long receivedBytes() {
+    update();
+    return receivedBytes;
+  }
+
+  @Override
+  public long receivedFrames() {
+    update();
+    return receivedFrames;
+  }
+
+  @Override
+  public long sentBytes() {
+    update();
+    return sentBytes;
+  }
+
+  private void update() {
+    if (clock.nanos() - updatedAt >= updateNanos) {
+      updatedAt = clock.nanos();
+      receivedBytes = jack.receivedBytes;
+      receivedFrames = jack.receivedFrames;
+      sentBytes = jack.sentBytes;
+    }
+  }
+}
