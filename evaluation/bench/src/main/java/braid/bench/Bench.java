@@ -98,6 +98,8 @@ public final class Bench {
           + "\n"
           + FailoverOptions.USAGE
           + "\n"
+          + PerNicBench.USAGE
+          + "\n"
           + PathBench.USAGE
           + "\n"
           + BridgeBench.USAGE
@@ -139,6 +141,7 @@ public final class Bench {
       case "pooling" -> args -> new PoolingBench(TurnOptions.parse(args, 3, 2), System.out)::run;
       case "workers" -> args -> new WorkersBench(TurnOptions.parse(args, 3, 2), System.out)::run;
       case "fairness" -> args -> new FairnessBench(TurnOptions.parse(args, 3, 2), System.out)::run;
+      case "per-nic" -> args -> new PerNicBench(TurnOptions.parse(args, 3, 1.5), System.out)::run;
       case "node" -> Bench::node;
       case "fabric" -> args -> new FabricBench(FabricBench.Options.parse(args), System.out)::run;
       case "restart" -> args -> new RestartBench(RestartBench.Options.parse(args), System.out)::run;

@@ -26,11 +26,25 @@ final class ShapedLink {
     }
   }
 
+  /// The same for a rate so low that the bucket of [#sender] would add a long queue. This FIFO
+  /// holds 20 ms and one bucket of 32 kB.
+  static void slowLanCables(DefaultCluster cluster, int mbps) {
+    for (Machine host : cluster.hosts()) {
+      shape(host.network(), cluster.topology().lanNic(), mbps, 32, 20);
+      shape(cluster.lan().namespace(), Topology.port(host), mbps, 32, 20);
+    }
+  }
+
   /// Sets the rate at which an interface sends, and the length of its queue.
   static void sender(Namespace space, String link, int mbps, int queueMillis) {
+    shape(space, link, mbps, 256, queueMillis);
+  }
+
+  private static void shape(
+      Namespace space, String link, int mbps, int kilobytes, int queueMillis) {
     space.run(
-        "tc qdisc replace dev %s root tbf rate %dmbit burst 256kb latency %dms"
-            .formatted(link, mbps, queueMillis)
+        "tc qdisc replace dev %s root tbf rate %dmbit burst %dkb latency %dms"
+            .formatted(link, mbps, kilobytes, queueMillis)
             .split(" ", -1));
   }
 }

@@ -12,14 +12,16 @@ import tools.jackson.databind.JsonNode;
 /// alternative. All values come from the results behind docs/numbers.md.
 final class Headlines {
   /// The benchmarks that it needs.
-  static final List<String> SOURCES = List.of("path", "pooling", "bridge", "ssi", "restart");
+  static final List<String> SOURCES =
+      List.of("per-nic", "path", "pooling", "bridge", "ssi", "restart");
 
   private Headlines() {}
 
   /// Returns the figures as a Markdown list.
   static String list(Map<String, List<JsonNode>> results) {
     JsonNode bridge = Figures.of(results, "bridge").getFirst();
-    return silentPort(bridge)
+    return perNicGuest(Figures.of(results, "per-nic").getFirst())
+        + silentPort(bridge)
         + pooling(Figures.of(results, "pooling").getFirst())
         + attachedGuest(Figures.of(results, "path").getFirst())
         + driver(Figures.of(results, "ssi"))
@@ -27,9 +29,19 @@ final class Headlines {
         + footprint(bridge);
   }
 
+  private static String perNicGuest(JsonNode result) {
+    return """
+    - When a switch port silently drops all traffic, a guest with its own bond pauses for **%s ms**. If uploads fill the port it is %s ms, and with downloads %s ms.
+    """
+        .formatted(
+            millis(OutageTables.perNicSilent(result, "light traffic")),
+            millis(OutageTables.perNicSilent(result, "uploads")),
+            millis(OutageTables.perNicSilent(result, "downloads")));
+  }
+
   private static String silentPort(JsonNode bridge) {
     return """
-    - When a switch port silently drops all traffic, a busy protected bridge pauses for **%s ms**, and one with RSTP for %s ms.
+    - A busy protected bridge then pauses for **%s ms**, and one with RSTP for %s ms.
     """
         .formatted(
             millis(OutageTables.bridgeOutage(bridge, "Braid", "silent").median()),

@@ -15,10 +15,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
-/// The tables of `failover`, `bridge` and `restart`. Outages are in milliseconds.
+/// The tables of `failover`, `per-nic`, `bridge` and `restart`. Outages are in milliseconds.
 final class OutageTables {
   static final String DEFAULTS = "Braid, packaged configuration";
   static final String POOLED = "Braid, pooled under load";
+
+  static final String GUESTS_BOND = "the guest's bond";
+  static final String HOSTS_BOND = "the host's bond";
 
   /// The name of the floor among the faults.
   private static final String NO_FAULT = "none";
@@ -109,6 +112,24 @@ final class OutageTables {
       table.row(contender, cells);
     }
     return table;
+  }
+
+  /// A guest with a device for each NIC, beside one with the host's bond.
+  static MarkdownTable perNic(JsonNode result) {
+    MarkdownTable table = new MarkdownTable(HEADING, List.of(GUESTS_BOND, HOSTS_BOND, "samples"));
+    for (String fault : List.of("floor", "pulled cable", "silent port", "lender's loss")) {
+      for (String load : List.of("light traffic", "uploads", "downloads")) {
+        String event = fault + ", " + load;
+        JsonNode own = row(result, GUESTS_BOND, event);
+        table.row(event, List.of(outage(own), outage(row(result, HOSTS_BOND, event)), faults(own)));
+      }
+    }
+    return table;
+  }
+
+  /// The median outage of a guest with a device for each NIC, when its port falls silent.
+  static double perNicSilent(JsonNode result, String load) {
+    return number(row(result, GUESTS_BOND, "silent port, " + load), "p50_ms");
   }
 
   /// A protected bridge beside RSTP.

@@ -26,6 +26,7 @@ final class Suite {
           entry("pooling", 290, "pooling --rounds 5 --seconds 2", RateTables::pooling),
           entry("gigabit", 170, "gigabit --rounds 5 --seconds 2", RateTables::gigabit),
           turns("ssi", 340, "ssi --part steady", "2"),
+          entry("per-nic", 1100, "per-nic --rounds 10", OutageTables::perNic),
           new SuiteEntry(
               "bridge",
               1300,

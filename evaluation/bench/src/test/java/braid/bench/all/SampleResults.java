@@ -18,6 +18,7 @@ final class SampleResults {
           case "pooling" -> pooling();
           case "bridge" -> bridge();
           case "failover" -> failover(args.get(args.indexOf("--faults") + 1));
+          case "per-nic" -> perNic(args.get(args.indexOf("--rounds") + 1));
           case "restart" -> restart();
           case "ring" ->
               rings(args.contains("packed-in-order") ? "packed-in-order-loop" : "split-mrg-loop");
@@ -72,6 +73,22 @@ final class SampleResults {
     fields.add("'node_protected_idle_percent_of_a_core': [9, 7.7, 7, 8, 7]");
     fields.add("'node_protected_idle_mib': [139, 139, 139, 139, 139]");
     return "{" + String.join(",", fields) + "}";
+  }
+
+  private static String perNic(String rounds) {
+    // An apostrophe in a name is escaped, because all others become quotation marks.
+    String row =
+        "{'contender': 'the %s\\u0027s bond', 'fault': '%s, %s', 'p50_ms': %d, 'max_ms': 99,"
+            + " 'faults': %s}";
+    List<String> loads = List.of("light traffic", "uploads", "downloads");
+    List<String> rows = new ArrayList<>();
+    for (String fault : List.of("floor", "pulled cable", "silent port", "lender\\u0027s loss")) {
+      for (String load : loads) {
+        rows.add(row.formatted("guest", fault, load, 40 + loads.indexOf(load), rounds));
+        rows.add(row.formatted("host", fault, load, 30, rounds));
+      }
+    }
+    return results(rows);
   }
 
   private static String failover(String faults) {

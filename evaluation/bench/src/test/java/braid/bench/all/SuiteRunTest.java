@@ -112,6 +112,7 @@ class SuiteRunTest {
             "| 1 Gbit/s ports, in | 5.00 | 2.00 | 2.50 (0.00..4.50) | 5 |",
             "| idle, % of a core | 7.70 (7.00..9.00) | 5 |\n",
             "| carrier back | 3.4 / 5.9 | 2 / 7 | 1 | 10 |\n",
+            "| silent port, uploads | 41.0 / 99.0 | 30.0 / 99.0 | 10 |\n",
             "| event | median / longest outage, ms |",
             "| median / longest outage, ms | floor |",
             "below the guest | 3.4 / 5.9 | 3.4 / 5.9 | not detected | 3.4 / 5.9 | 3.4 / 5.9 | 6 | 3 | 10 |\n",
@@ -130,6 +131,7 @@ class SuiteRunTest {
     assertThat(root.resolve(APPENDIX)).content().contains("`./dev bench frontend ");
     assertThat(readme())
         .contains(
+            "pauses for **40.0 ms**. If uploads fill the port it is 41.0 ms, and with downloads 42.0",
             "pauses for **9.0 ms**, and one with RSTP for 4,029 ms.",
             "send **3.00 times** as much",
             "sends **8.00 Gbit/s**, and one on a Linux bridge 20 Gbit/s",
