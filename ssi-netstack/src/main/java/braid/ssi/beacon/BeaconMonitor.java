@@ -269,10 +269,12 @@ public final class BeaconMonitor implements Pump {
     Witness host = hosts.firstWitness();
     long delay = witnesses.isEmpty() && host != null ? host.unexplainedDelay() : Long.MAX_VALUE;
     long missingSince = host == null ? Long.MAX_VALUE : host.missingSince();
+    boolean onlyPeers = witnesses.size() > 1 && !hosts.vetted(now);
     boolean newLoss = hosts.loss().advance(now);
     for (int i = 0; i < witnesses.size(); i++) {
       delay = Math.min(delay, witnesses.get(i).witness.unexplainedDelay());
       missingSince = Math.min(missingSince, witnesses.get(i).witness.missingSince());
+      onlyPeers &= witnesses.get(i).witness.open();
       newLoss |= witnesses.get(i).loss.advance(now);
     }
     measuringUntil = newLoss ? now + MEASURING_NANOS : measuringUntil;
@@ -286,11 +288,7 @@ public final class BeaconMonitor implements Pump {
             || host.overdueSince() - judge.confirmedAt() < WATCHED_NANOS;
     long transit =
         congestion.patience(
-            delay == Long.MAX_VALUE ? 0 : delay,
-            busy(now) && watched,
-            losing(),
-            hosts.vetted(now),
-            now);
+            delay == Long.MAX_VALUE ? 0 : delay, busy(now) && watched, losing(), onlyPeers, now);
     long earliest = resumedAt + Witness.RETRY_NANOS;
     boolean read = reading == ReceiveState.EMPTY && !parts.nic.blocked();
     for (int i = 0; i < witnesses.size(); i++) {
@@ -435,6 +433,7 @@ public final class BeaconMonitor implements Pump {
       return false;
     }
     peer.probedAt = in.time;
+    peer.full = in.full;
     traffic.probed();
     if (in.check()) {
       send(peer, true, in.time, in.size, in.vlan);

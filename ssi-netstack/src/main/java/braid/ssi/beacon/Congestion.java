@@ -204,13 +204,13 @@ final class Congestion {
   ///
   /// @param delay the least [Witness#unexplainedDelay] of the witnesses
   /// @param lossy the port has lately lost probes
-  /// @param lanHost a LAN host is among the witnesses
-  long patience(long delay, boolean busy, boolean lossy, boolean lanHost, long now) {
+  /// @param onlyPeers all peers owe a reply, and no LAN host could vouch for the port
+  long patience(long delay, boolean busy, boolean lossy, boolean onlyPeers, long now) {
     if (lossy || now < patientUntil || (now < droppingUntil && delay > QUEUED_NANOS)) {
       return PATIENCE_NANOS;
     }
     boolean light = busy && !traffic.bulk();
-    long least = !lanHost && !light ? PEERS_QUEUED_NANOS : busy ? 0 : IDLE_NANOS;
+    long least = onlyPeers && !light ? PEERS_QUEUED_NANOS : busy ? 0 : IDLE_NANOS;
     return Math.clamp(8 * delay, least, PATIENCE_NANOS);
   }
 }

@@ -58,7 +58,7 @@ final class PeerTable {
     /// Of its interface, 0 until it has replied.
     int mtu;
 
-    /// Its last reply said that its port is full.
+    /// Its last beacon said that its port is full.
     boolean full;
 
     /// The time in its last probe.
@@ -264,8 +264,9 @@ final class PeerTable {
 
   /// A peer has sent a probe; it is the next to be tried if it is of interest.
   void called(Peer peer, boolean otherSegment) {
-    // A lost peer that still sends may be behind a queue that drops most probes.
-    if (otherSegment || (witnesses.contains(peer) ? peer.witness.lost() : wantsWitness())) {
+    // A lost witness whose port is full may only have dropped the few probes that it still gets.
+    boolean wanted = witnesses.contains(peer) ? peer.full && peer.witness.lost() : wantsWitness();
+    if (otherSegment || wanted) {
       caller = peer;
     }
   }
