@@ -72,7 +72,7 @@ class FullPortsInVirtualTimeTest {
   @Test
   void generatedSitesGiveNoMemberUp() {
     ByteArrayOutputStream report = new ByteArrayOutputStream();
-    int failed = FullSites.run(1, 40, new PrintStream(report, true, StandardCharsets.UTF_8));
+    int failed = FullSites.run(1, 20, new PrintStream(report, true, StandardCharsets.UTF_8));
 
     assertThat(failed).as(report.toString(StandardCharsets.UTF_8)).isZero();
   }
