@@ -105,7 +105,8 @@ class ForeignDriversTest {
       Path report = testbed.logs().resolve("report.xml");
       List<String> command = new ArrayList<>(BraidProgram.command("conformance", "driver"));
       command.addAll(
-          List.of("--junit", report.toString(), "--log", testbed.logs() + "/console.log"));
+          List.of(
+              "--verbose", "--junit", report.toString(), "--log", testbed.logs() + "/console.log"));
       command.addAll(List.of(arguments));
       Child kit = testbed.start("kit", null, command);
       int exit = kit.awaitExit(Duration.ofMinutes(10));

@@ -20,7 +20,9 @@ public final class Conformance {
 
   /// All cases.
   public static List<Case> cases() {
-    return Stream.of(DeviceRules.all(), HostileCases.all()).flatMap(List::stream).toList();
+    return Stream.of(DeviceRules.all(), DeviceRules.ofGateways(), HostileCases.all())
+        .flatMap(List::stream)
+        .toList();
   }
 
   /// Runs cases until all are through or the back-end is gone.

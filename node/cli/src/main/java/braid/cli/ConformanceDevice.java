@@ -3,11 +3,16 @@ package braid.cli;
 import braid.cli.conformance.JudgedDevice;
 import braid.cli.conformance.RunOptions;
 import braid.daemon.config.ConfigException;
+import braid.ssi.monitor.ArpTarget;
 import braid.tck.Conformance;
+import braid.tck.program.IsolatedNetwork;
+import braid.tck.report.Case;
 import braid.tck.report.Subject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -26,7 +31,7 @@ import picocli.CommandLine.Option;
           + " which the device has to survive. Needs no virtual machine and no root. Do not point it"
           + " at a back-end that others need.",
       "",
-      "Its frames are judged only if the kit has their far end: --far, --far-tap or --echo.",
+      "Its frames are judged only if the kit has their far end: --far, --far-tap, --echo or --gateway.",
       "",
       "Exit code 0 when all is well, 1 when a test failed or the run ended early, 2 for wrong input."
     },
@@ -37,6 +42,7 @@ import picocli.CommandLine.Option;
       "  braid conformance device --socket /run/braid/vm1.sock --far /run/braid/vm2.sock",
       "  braid conformance device --socket /tmp/s --echo --only SET_MEM_TABLE --html report.html",
       "  braid conformance device --socket /tmp/s --server       # it connects",
+      "  braid conformance device --socket p.sock --gateway --start 'passt --vhost-user -f -s p.sock'",
       "  braid conformance device --list"
     })
 final class ConformanceDevice implements Callable<Integer> {
@@ -82,6 +88,21 @@ final class ConformanceDevice implements Callable<Integer> {
   private @Nullable String farTap;
 
   @Option(
+      names = "--gateway",
+      arity = "0..1",
+      fallbackValue = "dhcp",
+      paramLabel = "IPV4",
+      description =
+          "The back-end is its guest's gateway, as passt is, and answers ARP, ping and TCP at this address; default: ask by DHCP. --start then runs it in a network namespace with no way out.")
+  private @Nullable String gateway;
+
+  @Option(
+      names = "--isolated",
+      description =
+          "You have isolated the gateway from this machine's services and from all real networks, so the kit makes no namespace.")
+  private boolean isolated;
+
+  @Option(
       names = "--patience",
       paramLabel = "SECONDS",
       description = "How long to wait for a reaction, 1 to 600; default ${DEFAULT-VALUE}.")
@@ -95,14 +116,51 @@ final class ConformanceDevice implements Callable<Integer> {
   @Override
   public Integer call() {
     GuestCommand.range("--wait", wait, 1, 3600);
-    return options.run(
-        Conformance.cases(), tests -> new JudgedDevice(subject(), tests, server, start()));
+    return options.run(Conformance.cases(), this::prepare);
+  }
+
+  private JudgedDevice prepare(List<Case> tests) {
+    OptionalInt address = gatewayAddress();
+    JudgedDevice device = new JudgedDevice(subject(), tests, server, start());
+    address.ifPresent(device::judgeAsGateway);
+    return device;
+  }
+
+  /// Returns nothing without `--gateway`, and 0 for DHCP.
+  private OptionalInt gatewayAddress() {
+    if (gateway == null) {
+      if (isolated) {
+        throw new ConfigException(
+            "--isolated", "there is no --gateway", "Add that, or omit this option");
+      }
+      return OptionalInt.empty();
+    }
+    if (far != null || farTap != null || echo) {
+      throw new ConfigException(
+          "--gateway", "there is --far, --far-tap or --echo, too", "Choose one of them");
+    }
+    if (start == null && !isolated) {
+      throw new ConfigException(
+          "--gateway",
+          "a gateway passes the kit's traffic on to this machine and its LAN",
+          "Give its command with --start, which isolates it, or add --isolated if you have done that");
+    }
+    try {
+      return OptionalInt.of(gateway.equals("dhcp") ? 0 : ArpTarget.parse(gateway));
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException(
+          "--gateway " + gateway,
+          "not an IPv4 address",
+          "Write it as 10.0.2.2, or omit it for DHCP");
+    }
   }
 
   private JudgedDevice.@Nullable Start start() {
-    return start == null
-        ? null
-        : new JudgedDevice.Start(start, Duration.ofSeconds(wait), options.newLog());
+    if (start == null) {
+      return null;
+    }
+    List<String> prefix = gateway == null || isolated ? List.of() : IsolatedNetwork.prefix();
+    return new JudgedDevice.Start(prefix, start, Duration.ofSeconds(wait), options.newLog());
   }
 
   private Subject subject() {

@@ -59,7 +59,7 @@ public enum DeviceTarget {
       return new Running(process, subject(near).withFar(made.directory().resolve("vh1")));
     }
   },
-  /// passt, which is a network by itself: there is no far end.
+  /// passt, which is its guest's gateway. Both ends of its one link are in its namespace.
   PASST("passt") {
     @Override
     Running start(Testbed testbed, Namespace space, String name) {
@@ -68,7 +68,9 @@ public enum DeviceTarget {
         space.address("out0", "10.7.0.2/24");
         space.ip("link", "set", "out0", "up");
         space.ip("link", "set", "out1", "up");
+        space.ip("link", "set", "lo", "up");
         space.ip("route", "add", "default", "via", "10.7.0.1");
+        space.run("sh", "-c", "echo 0 2147483647 >/proc/sys/net/ipv4/ping_group_range");
       }
       Path socket = testbed.directory().resolve(name);
       String program = GuestFiles.here().passt().toString();

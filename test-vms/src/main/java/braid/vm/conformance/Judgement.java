@@ -231,6 +231,9 @@ public final class Judgement {
   private static Column device(
       DeviceTarget target, Subject subject, Restartable program, List<Case> cases) {
     DeviceRun run = new DeviceRun(subject, cases, program, Guest.BOOT);
+    if (target == DeviceTarget.PASST) {
+      run.judgeAsGateway(0);
+    }
     run.run(_ -> {});
     return new Column(target.toString(), true, run.findings(), run.notes());
   }

@@ -28,6 +28,9 @@ final class GuestRun implements AutoCloseable {
   private static final String TOO_MANY_BOOTS =
       "the run ended at its limit of " + BootPlan.BOOTS_MAX + " boots";
 
+  private static final String NO_TRACE =
+      "QEMU printed no trace: its -D diverts that, and builds without the trace back-end 'log', such as Fedora's and RHEL's, have none";
+
   final PhaseSchedule schedule = new PhaseSchedule();
 
   private final DriverJudge.Options options;
@@ -99,6 +102,12 @@ final class GuestRun implements AutoCloseable {
         retired = true;
         throw new StartException(String.valueOf(machine.end()));
       }
+      if (machine != null && machine.end() != null && !boot.link.ran()) {
+        // Nothing shows that the driver has run at all.
+        boot.link.watch.forget(DriverRule.THE_GUEST_ANSWERS);
+        obstacle = "the machine ended before the guest had started a queue";
+        notes.add(obstacle + ": " + machine.end());
+      }
       return;
     }
     firstBootMillis = ProbeTraffic.millis() - start;
@@ -111,6 +120,9 @@ final class GuestRun implements AutoCloseable {
       if (obstacle.isEmpty() && !cancelled && isNew(offer)) {
         judgeFurther(offer, told);
       }
+    }
+    if (machine != null && machine.hasLargerQueues() && obstacle.isEmpty() && !cancelled) {
+      judgeFurther(offers.getFirst().withLargestQueues(), told);
     }
     retire(true);
   }
@@ -127,7 +139,9 @@ final class GuestRun implements AutoCloseable {
     if (obstacle.isEmpty() && !finishPhases(told) && obstacle.isEmpty()) {
       obstacle = cancelled ? ProbeTraffic.CANCELLED : stoppedAfter;
     }
-    schedule.remaining(boot.phases).forEach(phase -> schedule.missed(phase, obstacle));
+    schedule
+        .remaining(boot.phases)
+        .forEach(phase -> schedule.leaveUndecided(phase.rule(), obstacle));
   }
 
   /// Returns false if the guest has stopped, and cannot be booted again for the remaining phases.
@@ -216,7 +230,11 @@ final class GuestRun implements AutoCloseable {
     }
     socket.attach(next.link);
     if (machine != null) {
-      machine.start(offer.features());
+      if (offer.largestQueues()) {
+        machine.startWithLargestQueues(offer.features());
+      } else {
+        machine.start(offer.features());
+      }
       machine.mark();
     }
     return true;
@@ -277,7 +295,13 @@ final class GuestRun implements AutoCloseable {
     } else if (reached) {
       schedule.nextOffer();
       skipKnownWrap();
-      if (noteAccepted() && !finishPhases(told) && obstacle.isEmpty() && !cancelled) {
+      if (offer.largestQueues()) {
+        boot.phases.stream().filter(phase -> !phase.fillsRings()).forEach(schedule::done);
+      }
+      if ((noteAccepted() || offer.largestQueues())
+          && !finishPhases(told)
+          && obstacle.isEmpty()
+          && !cancelled) {
         notes.add(
             "the rest of the offer '"
                 + offer.name()
@@ -350,10 +374,13 @@ final class GuestRun implements AutoCloseable {
     Circumstances circumstances = boot.link.circumstances;
     circumstances.action = "the driver initialized the device, as QEMU's trace shows";
     Watch watch = new Watch(rule -> circumstances.of(rule.expectation(), false));
-    InitializationRules.look(
-        watch,
-        stopped.initialization(boot.traffic.startsAtReply),
-        (boot.traffic.featuresAtReply & Bits.VERSION_1) == 0);
+    List<JudgedMachine.Step> steps = stopped.initialization(boot.traffic.startsAtReply);
+    InitializationRules.look(watch, steps, (boot.traffic.featuresAtReply & Bits.VERSION_1) == 0);
+    if (steps.isEmpty() && boots == 1 && boot.traffic.prober.answers() > 0) {
+      // The status that QEMU tells a back-end is its own, and shows nothing of the driver.
+      InitializationRules.RULES.forEach(rule -> schedule.leaveUndecided(rule, NO_TRACE));
+    }
+
     return watch;
   }
 

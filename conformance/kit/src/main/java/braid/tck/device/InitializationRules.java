@@ -12,6 +12,13 @@ final class InitializationRules {
   private static final int DRIVER_OK = 4;
   private static final int FEATURES_OK = 8;
 
+  /// The tests that only a trace decides.
+  static final List<DriverRule> RULES =
+      List.of(
+          DriverRule.STATUS_BITS_COME_IN_THEIR_ORDER,
+          DriverRule.STATUS_BITS_ARE_NOT_CLEARED,
+          DriverRule.NO_NOTIFICATION_COMES_BEFORE_DRIVER_OK);
+
   private InitializationRules() {}
 
   /// @param steps  from one reset to the next

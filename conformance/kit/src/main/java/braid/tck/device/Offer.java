@@ -7,7 +7,15 @@ import java.util.List;
 /// The features that the device offers during one boot of the guest.
 ///
 /// @param name for the reports
-record Offer(String name, long features) {
+record Offer(String name, long features, boolean largestQueues) {
+  Offer(String name, long features) {
+    this(name, features, false);
+  }
+
+  Offer withLargestQueues() {
+    return new Offer(name + ", with the largest queues", features, true);
+  }
+
   /// No version of the specification up to 1.4 defines it, so nobody may accept it.
   static final long UNDEFINED = 1L << 45;
 

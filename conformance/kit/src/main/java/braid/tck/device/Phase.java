@@ -188,6 +188,13 @@ record Phase(String title, String action, DriverRule rule, Runnable body) {
     return title.equals("ordinary traffic");
   }
 
+  /// Whether it goes round the rings or fills them, so that their size matters.
+  boolean fillsRings() {
+    return isBasic()
+        || rule == A_FULL_RECEIVE_RING_RECOVERS
+        || rule == A_FULL_TRANSMIT_RING_RECOVERS;
+  }
+
   /// Whether this phase cannot run after the failure of an earlier test that is not basic.
   ///
   /// @param merges whether MRG_RXBUF is negotiated

@@ -105,9 +105,9 @@ final class PhaseSchedule {
     return findings.containsKey(DriverRule.FRAMES_OF_EVERY_SIZE_STAY_INTACT);
   }
 
-  /// Notes that a phase of the first offer cannot run, since the run has ended.
-  void missed(Phase phase, String reason) {
-    undecided.putIfAbsent(phase.rule(), reason);
+  /// Notes that a test cannot pass, as when the run has ended before one of its phases.
+  void leaveUndecided(DriverRule rule, String reason) {
+    undecided.putIfAbsent(rule, reason);
   }
 
   /// Returns why a test cannot pass although another of its phases did, or null.

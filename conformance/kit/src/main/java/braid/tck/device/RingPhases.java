@@ -19,6 +19,9 @@ final class RingPhases {
   private static final int ROUNDS = 3;
   private static final int STREAM = 512;
 
+  /// The frames that a driver usually takes in one turn.
+  private static final int BATCH = 64;
+
   /// A pace below the limits that network stacks put on ICMP replies.
   private static final long PACE_MILLIS = 10;
 
@@ -158,6 +161,7 @@ final class RingPhases {
   private void stall(int count) {
     long quietMillis = quietMillis();
     conduct.stalls = true;
+    long start = ProbeTraffic.millis();
     link.burst(requests(count));
     IntSupplier backlog = () -> link.transmit(queue -> queue.backlog);
     if (!traffic.await(() -> backlog.getAsInt() > 0, traffic.stallMillis)) {
@@ -165,19 +169,19 @@ final class RingPhases {
       traffic.ping(ProbeTraffic.SMALL);
       throw new LeftOut("the guest dropped a whole burst of requests");
     }
-    settle(() -> backlog.getAsInt() + link.receive(queue -> queue.completed), quietMillis);
+    // The first replies show how long the guest's turns are now.
+    settle(
+        () -> backlog.getAsInt() + link.receive(queue -> queue.completed),
+        Math.max(quietMillis, 2 * (ProbeTraffic.millis() - start)));
     link.toGuest.clear();
   }
 
-  /// Returns the time without progress after which this guest has nothing left to do.
+  /// Returns the time without progress after which this guest has nothing left to do. A guest may
+  /// work through a whole batch of frames before the device sees anything of it.
   private long quietMillis() {
-    long slowest = 0;
-    for (int i = 0; i < ROUNDS; i++) {
-      long start = ProbeTraffic.millis();
-      traffic.ping(ProbeTraffic.SMALL);
-      slowest = Math.max(slowest, ProbeTraffic.millis() - start);
-    }
-    return Math.max(SETTLE_MILLIS, 4 * slowest);
+    long start = ProbeTraffic.millis();
+    traffic.stream(BATCH, _ -> ProbeTraffic.SMALL);
+    return Math.max(SETTLE_MILLIS, 2 * (ProbeTraffic.millis() - start));
   }
 
   /// Waits until a count stops changing.
@@ -260,7 +264,13 @@ final class RingPhases {
       overtaken = now;
     }
     conduct.keepsOneOf = -1;
-    watchdog = starts != conduct.starts.get() && ProbeTraffic.millis() - start > KEEP_MILLIS;
+    // Only transmit queues have watchdogs. A reset after the first buffers that overtook is a
+    // fault.
+    watchdog =
+        parity == 1
+            && starts != conduct.starts.get()
+            && ProbeTraffic.millis() - start > KEEP_MILLIS
+            && (overtaken == 0 || overtaken > 8);
     return overtaken;
   }
 

@@ -63,14 +63,17 @@ public final class Ends implements AutoCloseable {
   }
 
   private static Ends attach(Subject subject, Setup setup, Setup farSetup, Consumer<Ends> await) {
-    if (!possible(subject)) {
-      throw new LeftOut("no far end");
-    }
-    NetDriver near = NetDriver.attach(subject, subject.echo() ? both(setup, farSetup) : setup);
+    require(subject);
+    Gateway gateway = Gateway.of(subject);
+    NetDriver near = NetDriver.attach(subject, echoes(subject) ? both(setup, farSetup) : setup);
     TrafficEndpoint far;
     try {
       String tap = subject.farTap();
-      if (tap != null) {
+      if (gateway != null) {
+        // A gateway that has started again must not have to ask for the guest's address.
+        near.send(Packet.of(gateway.frames().arpRequest()));
+        far = new GatewayEndpoint(near, gateway.frames());
+      } else if (tap != null) {
         far = TapEndpoint.open(tap, near);
       } else {
         far = subject.echo() ? near : NetDriver.attach(subject.farEnd(), farSetup);
@@ -92,7 +95,28 @@ public final class Ends implements AutoCloseable {
 
   /// Whether the frames that pass through the subject can be seen.
   public static boolean possible(Subject subject) {
-    return subject.echo() || subject.far() != null || subject.farTap() != null;
+    Gateway gateway = Gateway.of(subject);
+    return gateway != null
+        ? gateway.obstacle().isEmpty()
+        : subject.echo() || subject.far() != null || subject.farTap() != null;
+  }
+
+  /// Skips a test unless it is [#possible].
+  ///
+  /// @throws LeftOut with the reason
+  public static void require(Subject subject) {
+    Gateway gateway = Gateway.of(subject);
+    if (!possible(subject)) {
+      throw new LeftOut(
+          gateway == null
+              ? "no far end (--far, --far-tap, --echo or --gateway)"
+              : gateway.obstacle());
+    }
+  }
+
+  /// Whether the driver has to send the frames that it receives, as with an echo or a gateway.
+  public static boolean echoes(Subject subject) {
+    return subject.echo() || Gateway.of(subject) != null;
   }
 
   /// The one driver of a device that echoes also needs the features that the far end would use.
@@ -128,7 +152,7 @@ public final class Ends implements AutoCloseable {
     List<Packet> unknown = new ArrayList<>();
     BooleanSupplier arrived =
         () -> {
-          for (Arrival next = poll(to, from); next != null; next = poll(to, from)) {
+          for (Arrival next = poll(to); next != null; next = poll(to)) {
             byte[] frame = next.packet().frame();
             if (probes.stream().noneMatch(probe -> Arrays.equals(probe, frame))) {
               unknown.clear();
@@ -143,7 +167,9 @@ public final class Ends implements AutoCloseable {
             probes.add(frame(to, from, PROBE, PROBES.decrementAndGet()));
             from.send(Packet.of(probes.getLast()));
             due[0] = System.nanoTime() + (AGAIN_NANOS << probes.size());
-            if (probes.size() == PROBES_BEFORE_LEARNING && to != from) {
+            if (probes.size() == PROBES_BEFORE_LEARNING
+                && !to.equals(from)
+                && !(far instanceof GatewayEndpoint)) {
               // A switch that does not flood has to learn the receiver's address first.
               to.send(Packet.of(TestFrames.plain(to.mac(), to.mac(), PROBE, 0)));
             }
@@ -152,21 +178,24 @@ public final class Ends implements AutoCloseable {
         };
     try {
       near.until(
-          "a frame of " + PROBE + " bytes at the " + (to == near ? "driver" : "far end"), arrived);
+          "a frame of " + PROBE + " bytes at the " + (to.equals(near) ? "driver" : "far end"),
+          arrived);
     } catch (Broken e) {
       throw unknown.isEmpty() ? e : new Broken(e.getMessage() + "; came: " + unknown.getLast());
     }
     from.sent();
   }
 
-  /// Takes the next packet that `to` has got from `from`, or returns null.
-  static @Nullable Arrival poll(TrafficEndpoint to, TrafficEndpoint from) {
+  /// Takes the next packet that `to` has got from the other end, or returns null.
+  @Nullable Arrival poll(TrafficEndpoint to) {
+    boolean alone = far.equals(near) || far instanceof GatewayEndpoint;
+    long sender = alone || to.equals(far) ? near.mac() : far.mac();
     // The limit lets a wait end although the device floods its driver.
     for (int i = 0; i < NetDriver.RECEIVE_BUFFERS_MAX; i++) {
-      Arrival arrival = to.receive();
+      Arrival arrival = (alone ? far : to).receive();
       if (arrival == null
-          || (arrival.packet().source() == from.mac()
-              && (to == from || arrival.packet().destination() != from.mac()))) {
+          || (arrival.packet().source() == sender
+              && (alone || arrival.packet().destination() != sender))) {
         return arrival;
       }
     }
@@ -179,6 +208,9 @@ public final class Ends implements AutoCloseable {
   }
 
   private byte[] frame(TrafficEndpoint to, TrafficEndpoint from, int bytes, int number) {
+    if (flow < 0 && far instanceof GatewayEndpoint gateway) {
+      return gateway.frames().ping(bytes, number);
+    }
     return flow < 0
         ? TestFrames.plain(to.mac(), from.mac(), bytes, number)
         : TestFrames.udp(to.mac(), from.mac(), bytes - UDP_HEADERS, number, flow);
@@ -211,12 +243,12 @@ public final class Ends implements AutoCloseable {
 
   /// Waits for the next packet from the far end.
   public Arrival arrives() {
-    return near.await("a frame at the driver", () -> poll(near, far));
+    return near.await("a frame at the driver", () -> poll(near));
   }
 
   /// Waits for the next packet at the far end.
   public Packet leaves() {
-    return near.await("the frame at the far end", () -> poll(far, near)).packet();
+    return near.await("the frame at the far end", () -> poll(far)).packet();
   }
 
   /// Sends a frame to the driver and waits for it.
@@ -275,7 +307,7 @@ public final class Ends implements AutoCloseable {
   @Override
   public void close() {
     near.close();
-    if (far != near) {
+    if (!far.equals(near)) {
       far.close();
     }
   }

@@ -366,13 +366,20 @@ public final class NetDriver extends Session implements TrafficEndpoint {
   /// Queues a packet in one piece and notifies the device.
   @Override
   public void send(Packet packet) {
+    sendTogether(List.of(packet));
+  }
+
+  @Override
+  public void sendTogether(List<Packet> packets) {
     Ring ring = tx(sendingPair);
-    while (ring.queue.free() == 0) {
+    while (ring.queue.free() < packets.size()) {
       await("a used transmit buffer", ring.queue::take);
     }
-    byte[] bytes = Arrays.copyOf(packet.header(), headerBytes() + packet.frame().length);
-    System.arraycopy(packet.frame(), 0, bytes, headerBytes(), packet.frame().length);
-    ring.queue.offer(BufferLayout.WHOLE.readable(memory, bytes), BufferLayout.WHOLE);
+    for (Packet packet : packets) {
+      byte[] bytes = Arrays.copyOf(packet.header(), headerBytes() + packet.frame().length);
+      System.arraycopy(packet.frame(), 0, bytes, headerBytes(), packet.frame().length);
+      ring.queue.offer(BufferLayout.WHOLE.readable(memory, bytes), BufferLayout.WHOLE);
+    }
     ring.queue.publish();
     kick(ring);
   }
@@ -412,6 +419,12 @@ public final class NetDriver extends Session implements TrafficEndpoint {
     Broken.unless(
         head.length >= headerBytes(), "a used length that covers the header", head.length);
     int count = has(Bits.MRG_RXBUF) ? Packet.read(head).buffers() : 1;
+    if (count == 0) {
+      throw new Broken(
+          "with MRG_RXBUF, num_buffers is 0 in a frame of "
+              + (head.length - headerBytes())
+              + " bytes");
+    }
     ByteArrayOutputStream frame = new ByteArrayOutputStream(head.length);
     frame.write(head, headerBytes(), head.length - headerBytes());
     while (parts.size() < count) {

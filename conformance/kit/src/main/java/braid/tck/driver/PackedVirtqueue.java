@@ -1,5 +1,6 @@
 package braid.tck.driver;
 
+import braid.tck.driver.Virtqueue.Piece;
 import braid.tck.report.Broken;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
@@ -43,6 +44,23 @@ public final class PackedVirtqueue extends Virtqueue {
   PackedVirtqueue(DriverMemory memory, long at, int size, boolean eventIndex, boolean inOrder) {
     super(memory, at, size, eventIndex, inOrder);
     free = size;
+  }
+
+  @Override
+  int passed() {
+    return used + (usedWrap ? 0 : size);
+  }
+
+  @Override
+  void startAt(int buffers) {
+    available = Math.floorMod(buffers, size);
+    availableWrap = Math.floorMod(buffers, 2 * size) < size;
+    used = available;
+    usedWrap = availableWrap;
+    // Each descriptor was used, in this lap or in the last one.
+    for (int i = 0; i < size; i++) {
+      u16(at + 16L * i + 14, (i < used) == usedWrap ? AVAIL | USED : 0);
+    }
   }
 
   @Override

@@ -154,6 +154,11 @@ public abstract sealed class QueueTraffic implements AutoCloseable
     complete();
   }
 
+  /// As [#run], but the device finds all frames at once, as its fast path for batches needs.
+  public void burst(int count) {
+    run(count);
+  }
+
   /// Shows that the queue works, and how long the device takes, which [Session#settle] needs. The
   /// second buffer comes just after the device has looked, and so waits longest.
   public final void measure() {
@@ -225,6 +230,28 @@ public abstract sealed class QueueTraffic implements AutoCloseable
   /// Replaces the stopped ring by one of `size` entries at another address.
   public final void remake(int size) {
     ring = driver.remake(ring, size);
+  }
+
+  /// Replaces the stopped ring by one at another address, whose position is `distance` buffers on.
+  public final void remakeAt(int distance) {
+    int position = queue().passed() + distance;
+    remake(queue().size);
+    queue().startAt(position);
+  }
+
+  /// Resets the device as a new driver in the guest does, and waits until traffic flows again.
+  public final void reset() {
+    int index = driver.rings().indexOf(ring);
+    driver.rings().forEach(driver::stop);
+    driver.status(0);
+    driver.again();
+    ring = driver.rings().get(index);
+    awaitLink();
+  }
+
+  /// Waits until a device that was set up anew no longer drops frames.
+  void awaitLink() {
+    recover();
   }
 
   /// The session.

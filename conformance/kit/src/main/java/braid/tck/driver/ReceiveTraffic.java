@@ -4,15 +4,20 @@ import braid.tck.driver.NetDriver.Ring;
 import braid.tck.report.Broken;
 import braid.tck.report.LeftOut;
 import braid.tck.report.Subject;
+import braid.tck.wire.Bits;
 import braid.tck.wire.Packet;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Frames from the far end in a receive queue. Frames of others may take buffers at any time.
 public final class ReceiveTraffic extends QueueTraffic {
   private static final int FLOWS = 32;
 
   private final Ends ends;
+  private Consumer<Packet> packetObserver = _ -> {};
   private final ArrayDeque<byte[]> expected = new ArrayDeque<>();
 
   private ReceiveTraffic(Ends ends, int pair) {
@@ -58,6 +63,19 @@ public final class ReceiveTraffic extends QueueTraffic {
   }
 
   @Override
+  public void burst(int count) {
+    List<byte[]> frames = Stream.generate(() -> ends.inward(frameBytes())).limit(count).toList();
+    expected.addAll(frames);
+    ends.far().sendTogether(frames.stream().map(Packet::of).toList());
+    complete();
+  }
+
+  /// Shows each packet that arrives from now on to `check`.
+  public void observePackets(Consumer<Packet> check) {
+    packetObserver = check;
+  }
+
+  @Override
   void submit() {
     // The buffers are there already.
   }
@@ -69,7 +87,7 @@ public final class ReceiveTraffic extends QueueTraffic {
 
   @Override
   boolean reap() {
-    Arrival arrival = Ends.poll(driver, ends.far());
+    Arrival arrival = ends.poll(driver);
     if (arrival == null) {
       return false;
     }
@@ -84,6 +102,7 @@ public final class ReceiveTraffic extends QueueTraffic {
         layout.fill() != 0
             && (packet.header()[0] == layout.fill() || packet.header()[1] == layout.fill());
     Broken.unless(!unwritten, "a header whose flags and gso_type were written", packet);
+    packetObserver.accept(packet);
     returned(arrival.parts().getFirst(), Packet.HEADER + frame.length);
     return true;
   }
@@ -108,7 +127,8 @@ public final class ReceiveTraffic extends QueueTraffic {
   public void exhaust() {
     driver.refills(false);
     while (queue().outstanding() > 0) {
-      offer();
+      // A frame that needs several buffers would leave the last ones unused.
+      offer(driver.has(Bits.MRG_RXBUF) ? 60 : frameBytes());
       driver.until(
           "a frame in one of the last " + queue().outstanding() + " buffers",
           () -> reap() || queue().outstanding() == 0);

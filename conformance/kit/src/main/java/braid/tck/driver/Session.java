@@ -12,6 +12,7 @@ import braid.tck.wire.PayloadBytes;
 import braid.tck.wire.Request;
 import braid.tck.wire.WireMessage;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -30,6 +31,7 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
   private static final long MILLION = 1_000_000;
   private static final int SETTLE_ROUNDS = 10;
   private static final int SETTLE_FACTOR = 3;
+  private static final long REPEAT_NANOS = 100 * MILLION;
   private static final long LINK_CHECK_NANOS = 100 * MILLION;
 
   final Setup setup;
@@ -224,6 +226,20 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
     }
     slowestNanos = Math.max(slowestNanos, System.nanoTime() - start);
     return true;
+  }
+
+  /// As [#happens], and makes a request at once and then at growing intervals.
+  boolean happensAfter(Runnable request, BooleanSupplier condition) {
+    long start = System.nanoTime();
+    AtomicInteger made = new AtomicInteger();
+    return happens(
+        () -> {
+          if (System.nanoTime() - start >= ((1L << made.get()) - 1) * REPEAT_NANOS) {
+            made.incrementAndGet();
+            request.run();
+          }
+          return condition.getAsBoolean();
+        });
   }
 
   /// Waits for something, and serves the device's own requests meanwhile.

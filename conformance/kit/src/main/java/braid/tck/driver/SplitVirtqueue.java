@@ -1,5 +1,6 @@
 package braid.tck.driver;
 
+import braid.tck.driver.Virtqueue.Piece;
 import braid.tck.report.Broken;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
@@ -33,8 +34,14 @@ public final class SplitVirtqueue extends Virtqueue {
     free = size;
   }
 
-  /// Sets both indices of an empty ring, as they are in a guest that was migrated.
-  void startAt(int index) {
+  @Override
+  int passed() {
+    return used;
+  }
+
+  @Override
+  void startAt(int buffers) {
+    int index = buffers & 0xffff;
     available = index;
     shown = index;
     used = index;

@@ -10,7 +10,7 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /// Frames in a transmit queue, which are compared at the far end if there is one.
-final class TransmitTraffic extends QueueTraffic {
+public final class TransmitTraffic extends QueueTraffic {
   private final @Nullable Ends ends;
   private final long peer;
   private final ArrayDeque<byte[]> expected = new ArrayDeque<>();
@@ -37,7 +37,7 @@ final class TransmitTraffic extends QueueTraffic {
     } catch (Broken e) {
       // An echo also fails if only receiving is at fault. The ring can be judged without its
       // frames.
-      if (!subject.echo()) {
+      if (!Ends.echoes(subject)) {
         throw e;
       }
     }
@@ -48,13 +48,17 @@ final class TransmitTraffic extends QueueTraffic {
   @Override
   public void offer() {
     int length = frameBytes();
-    byte[] frame =
-        ends == null ? TestFrames.plain(peer, driver.mac(), length, length) : ends.outward(length);
+    byte[] frame = frame(length);
     byte[] bytes = Packet.of(frame).bytes();
     offered.put(queue().offer(layout.readable(driver.memory, bytes), layout), bytes);
     if (ends != null && !lossy) {
       expected.add(frame);
     }
+  }
+
+  /// A frame that would reach the far end, if there is one.
+  public byte[] frame(int bytes) {
+    return ends == null ? TestFrames.plain(peer, driver.mac(), bytes, bytes) : ends.outward(bytes);
   }
 
   @Override
@@ -74,7 +78,7 @@ final class TransmitTraffic extends QueueTraffic {
       return 0;
     }
     for (int i = 0; i < BURST; i++) {
-      Arrival arrival = Ends.poll(ends.far(), driver);
+      Arrival arrival = ends.poll(ends.far());
       if (arrival == null) {
         break;
       }
@@ -94,6 +98,13 @@ final class TransmitTraffic extends QueueTraffic {
       ends.flushOutward();
     }
     lossy = false;
+  }
+
+  @Override
+  void awaitLink() {
+    if (ends != null) {
+      ends.flushOutward();
+    }
   }
 
   @Override

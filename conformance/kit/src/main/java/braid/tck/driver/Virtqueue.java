@@ -113,6 +113,14 @@ public abstract sealed class Virtqueue permits SplitVirtqueue, PackedVirtqueue {
     return id;
   }
 
+  /// Moves an empty ring to a position, as it is in a guest that was migrated.
+  ///
+  /// @param buffers how many buffers of one descriptor have passed through the ring
+  abstract void startAt(int buffers);
+
+  /// The inverse of [#startAt], as far as the ring's position tells.
+  abstract int passed();
+
   /// Writes an indirect table.
   abstract void table(long table, List<Piece> pieces);
 
@@ -163,6 +171,11 @@ public abstract sealed class Virtqueue permits SplitVirtqueue, PackedVirtqueue {
   /// area, available ring or driver area.
   final long[] parts() {
     return new long[] {at, deviceArea, driverArea};
+  }
+
+  /// A copy of all three parts.
+  public final byte[] snapshot() {
+    return memory.read(at, (int) (deviceArea + 6 + 8L * size - at));
   }
 
   /// Offset of the first descriptor in memory.

@@ -8,6 +8,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 
 /// A back-end that a shell command starts. Its stale sockets are removed before each start, because
 /// many programs refuse to bind a path that exists. Any thread may close it.
@@ -20,18 +21,21 @@ public final class BackEndCommand implements Restartable, AutoCloseable {
 
   /// Prepares the command without starting it.
   ///
+  /// @param prefix  the words that run the shell, such as those of [IsolatedNetwork]
   /// @param command for `sh -c`
   /// @param sockets where it will listen
   /// @param log     the file to which its output is appended
   /// @throws StartException if a path is taken by another program or by a file
-  public BackEndCommand(String command, List<Path> sockets, Path log) {
+  public BackEndCommand(List<String> prefix, String command, List<Path> sockets, Path log) {
     for (Path socket : sockets) {
       if (Files.exists(socket) && (!isSocket(socket) || listens(socket))) {
         throw new StartException(
             socket + " is taken by a file or a running program. Choose another path for --start");
       }
     }
-    this.program = new ChildProgram(List.of("sh", "-c", command), log);
+    this.program =
+        new ChildProgram(
+            Stream.concat(prefix.stream(), Stream.of("sh", "-c", command)).toList(), log);
     this.sockets = List.copyOf(sockets);
   }
 

@@ -43,6 +43,16 @@ public interface JudgedMachine {
   /// @throws StartException if the machine cannot be started
   void start(long features);
 
+  /// Returns whether [#startWithLargestQueues] gives other sizes than [#start].
+  default boolean hasLargerQueues() {
+    return false;
+  }
+
+  /// As [#start], with the largest queues that the machine allows.
+  default void startWithLargestQueues(long features) {
+    start(features);
+  }
+
   /// Ends the machine if it runs, and waits for that and for its last output.
   void stop();
 

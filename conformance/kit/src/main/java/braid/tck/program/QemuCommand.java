@@ -22,6 +22,14 @@ public final class QemuCommand {
           | Bits.CTRL_MAC_ADDR
           | Bits.CTRL_GUEST_OFFLOADS;
 
+  /// The arguments for queues of 1,024 entries. QEMU allows 256 to that, and has 256 by default.
+  static final List<String> LARGEST_QUEUES =
+      List.of(
+          "-global",
+          "virtio-net-device.rx_queue_size=1024",
+          "-global",
+          "virtio-net-device.tx_queue_size=1024");
+
   private final InstalledQemu qemu;
   private final GuestImage image;
   private final QemuArguments given;
@@ -87,6 +95,10 @@ public final class QemuCommand {
 
   private boolean hasVtd() {
     return machine().contains("q35") && transport == NicTransport.PCI;
+  }
+
+  boolean choosesQueueSize() {
+    return given.mentions("x_queue_size");
   }
 
   /// Returns whether the user has asked for a trace, which then belongs in the log.

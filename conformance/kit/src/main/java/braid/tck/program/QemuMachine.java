@@ -1,12 +1,18 @@
 package braid.tck.program;
 
+import braid.tck.program.JudgedMachine.Step;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A guest that the kit boots in QEMU. Each boot is a new process. Any thread may close it.
 public final class QemuMachine implements JudgedMachine, AutoCloseable {
+  /// QEMU says this of every back-end that offers its configuration space. It is no evidence.
+  private static final String HARMLESS_WARNING =
+      "supports VHOST_USER_PROTOCOL_F_CONFIG but QEMU does not";
+
   private final QemuCommand command;
   private final Path socket;
   private final ProgramLog log;
@@ -31,11 +37,25 @@ public final class QemuMachine implements JudgedMachine, AutoCloseable {
   }
 
   @Override
-  public synchronized void start(long features) {
+  public void start(long features) {
+    start(command.words(socket, monitor.socket(), features));
+  }
+
+  @Override
+  public boolean hasLargerQueues() {
+    return !command.choosesQueueSize();
+  }
+
+  @Override
+  public void startWithLargestQueues(long features) {
+    List<String> words = command.words(socket, monitor.socket(), features);
+    start(Stream.concat(words.stream(), QemuCommand.LARGEST_QUEUES.stream()).toList());
+  }
+
+  private synchronized void start(List<String> words) {
     if (closed) {
       throw new StartException("the run has ended");
     }
-    List<String> words = command.words(socket, monitor.socket(), features);
     if (++boots == 1) {
       firstStart.accept(words);
     } else {
@@ -43,7 +63,9 @@ public final class QemuMachine implements JudgedMachine, AutoCloseable {
     }
     QemuTrace next = new QemuTrace();
     boolean hidden = !command.traces();
-    ChildProgram program = new ChildProgram(words, log, line -> next.accept(line) && hidden);
+    ChildProgram program =
+        new ChildProgram(
+            words, log, line -> (next.accept(line) && hidden) || line.contains(HARMLESS_WARNING));
     monitor.mark();
     program.start();
     trace = next;

@@ -21,10 +21,17 @@ public final class DeviceRules {
             TransmitTests.class,
             ReceiveTests.class,
             LimitTests.class,
+            BurstTests.class,
+            RestartTests.class,
             FeatureTests.class,
             ControlTests.class,
             HashTests.class)
         .flatMap(tests -> Sentences.of(tests).stream())
         .toList();
+  }
+
+  /// The further tests of a device that is its guest's gateway.
+  public static List<Case> ofGateways() {
+    return Sentences.of(GatewayTests.class);
   }
 }

@@ -265,7 +265,7 @@ final class MemoryTests {
   static void anAnnouncementLeavesAsABroadcast(Subject subject, Setup setup) {
     try (Ends ends = Ends.join(subject, setup.protocol(Bits.P_RARP))) {
       NetDriver near = ends.near();
-      if (ends.far() == near) {
+      if (Ends.echoes(subject)) {
         throw new LeftOut("an echo takes no announcements");
       }
       byte[] mac = new byte[8];

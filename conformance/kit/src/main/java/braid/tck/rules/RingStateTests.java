@@ -2,18 +2,18 @@ package braid.tck.rules;
 
 import braid.kernel.EventFd;
 import braid.tck.clause.Clause;
+import braid.tck.driver.BufferLayout;
 import braid.tck.driver.Ends;
 import braid.tck.driver.NetDriver;
 import braid.tck.driver.QueueKind;
 import braid.tck.driver.QueueTraffic;
 import braid.tck.driver.ReceiveTraffic;
+import braid.tck.driver.TransmitTraffic;
 import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Packet;
 import braid.tck.wire.PayloadBytes;
 import braid.tck.wire.Request;
-import braid.tck.wire.TestFrames;
 
 /// Stopping, starting, disabling and reconfiguring one ring while the session goes on.
 final class RingStateTests {
@@ -118,9 +118,7 @@ final class RingStateTests {
   @AlsoPacked
   @OnQueues({QueueKind.TRANSMIT, QueueKind.SECOND_TRANSMIT})
   static void aDisabledTransmitRingIsEmptiedForNobody(QueueUnderTest queue) {
-    if (!Ends.possible(queue.subject())) {
-      throw new LeftOut("no far end");
-    }
+    Ends.require(queue.subject());
     queue
         .must(Bits.PROTOCOL)
         .test(
@@ -128,7 +126,7 @@ final class RingStateTests {
               NetDriver driver = traffic.driver();
               traffic.run(1);
               driver.enable(traffic.ring(), false);
-              driver.send(Packet.of(TestFrames.plain(TestFrames.BROADCAST, driver.mac(), 1000, 0)));
+              driver.send(Packet.of(((TransmitTraffic) traffic).frame(1000)));
               driver.sent();
               driver.enable(traffic.ring(), true);
               try {
@@ -137,6 +135,8 @@ final class RingStateTests {
                 throw new Broken(
                     "after a frame of 1000 bytes in the disabled ring: " + e.getMessage());
               }
+              // The test has seen nothing unless the far end shows the frames.
+              traffic.layout(BufferLayout.WHOLE);
             });
   }
 

@@ -170,7 +170,7 @@ final class StateTests {
       near.rings().forEach(ring -> ring.call().drain());
       long before = near.memory().checksum();
       int requests = near.channel().requests();
-      if (ends.far() != near) {
+      if (!Ends.echoes(subject)) {
         ends.far().send(Packet.of(ends.inward(100)));
       }
       WireMessage message = near.link().next();
@@ -237,7 +237,7 @@ final class StateTests {
   /// The network does not wait for a guest to load its driver.
   @Clause("Ring states-5")
   static void framesBeforeTheStartDoNoHarm(Subject subject, Setup setup) {
-    if (subject.echo()) {
+    if (Ends.echoes(subject)) {
       throw new LeftOut("an echo has no frames before its rings run");
     }
     try (Ends ends = Ends.join(subject, setup)) {

@@ -1,5 +1,6 @@
 package braid.tck.run;
 
+import braid.tck.driver.Gateway;
 import braid.tck.driver.TapEndpoint;
 import braid.tck.program.Restartable;
 import braid.tck.program.StartException;
@@ -10,6 +11,7 @@ import braid.tck.report.Verdict;
 import braid.tck.run.BackEndConnector.Death;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -30,7 +32,9 @@ public final class DeviceRun {
 
   private final List<Case> tests;
   private final BackEndConnector connector;
-  private final Subject subject;
+  private Subject subject;
+  private OptionalInt gatewayAddress = OptionalInt.empty();
+
   private final boolean restarts;
   private final List<Verdict> verdicts = new CopyOnWriteArrayList<>();
   private volatile @Nullable String stopped;
@@ -51,6 +55,14 @@ public final class DeviceRun {
     this.restarts = program != null;
   }
 
+  /// Before [#run], has it judge the device as its guest's gateway. The caller must have isolated
+  /// the device, which passes the kit's traffic on.
+  ///
+  /// @param address the gateway's IPv4 address, or 0 to ask by DHCP
+  public void judgeAsGateway(int address) {
+    gatewayAddress = OptionalInt.of(address);
+  }
+
   /// Runs the tests until all are done or the back-end is gone for good.
   ///
   /// @param progress gets each verdict at once; a later death may still turn it into a failure
@@ -60,6 +72,7 @@ public final class DeviceRun {
       Death atDisconnect = connector.begin();
       boolean answered = connector.probe() == null;
       checkTap();
+      gatewayAddress.ifPresent(this::findGateway);
       Verdict goodGuest = SingleCase.goodGuest(subject);
       if (connector.probe() != null && answered && !restarts) {
         stopped = "the back-end served one connection, and no other" + USE_START;
@@ -88,6 +101,10 @@ public final class DeviceRun {
     }
   }
 
+  private void findGateway(int address) {
+    subject = subject.by(Gateway.find(subject, address));
+  }
+
   private Verdict judge(Case test, Verdict goodGuest) {
     String covered = Prerequisites.reasonToSkip(test, verdicts);
     if (covered != null) {
@@ -107,7 +124,7 @@ public final class DeviceRun {
           .map(cause -> Verdict.skipped(test, why + "; " + Prerequisites.after(cause)))
           .orElse(Verdict.failed(test, why));
     }
-    Verdict verdict = SingleCase.run(test, subject);
+    Verdict verdict = Prerequisites.withHint(SingleCase.run(test, subject));
     boolean last = verdicts.size() == tests.size() - 1;
     Death death = connector.probeAfter(last && restarts ? LATE_DEATH : Duration.ZERO);
     if (death == null || (death.endsSession() && test.hostile())) {

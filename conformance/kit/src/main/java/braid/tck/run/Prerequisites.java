@@ -40,6 +40,17 @@ final class Prerequisites {
     return "it depends on the test '" + failed.shape().name() + "', which failed";
   }
 
+  /// Adds the usual cause to the failure of a second queue pair that does not work at all.
+  static Verdict withHint(Verdict verdict) {
+    Case test = verdict.shape();
+    return verdict.passed() || !isBasic(test) || !test.name().contains(", second ")
+        ? verdict
+        : Verdict.failed(
+            test,
+            verdict.detail()
+                + "\nhint: the device offers MQ. Start it with two queue pairs (testpmd: queues=2, --rxq=2 and --txq=2), or use --skip ', second '");
+  }
+
   static boolean isBasic(Case test) {
     return test.name().equals(BASIC) || test.name().startsWith(BASIC + ", ");
   }

@@ -54,7 +54,7 @@ public final class TestFrames {
     return frame.array();
   }
 
-  private static void fill(ByteBuffer frame, int seed) {
+  static void fill(ByteBuffer frame, int seed) {
     int value = seed * 0x9e37_79b9 | 1;
     while (frame.hasRemaining()) {
       value = value * 1_664_525 + 1_013_904_223;

@@ -224,4 +224,30 @@ class GuestRunTest {
     assertThat(findings.gone()).isTrue();
     assertThat(guest.offers).hasSize(1);
   }
+
+  @Test
+  void aFaultThatNeedsTheLargestQueuesIsFoundWithThem() {
+    guest.setup = Setup.SPLIT;
+    guest.largeSetup = Setup.SPLIT.size(1024).buffers(1000);
+    run(ANSWERS);
+    assertThat(failed()).containsExactly("buffers take ordinary frames");
+    assertThat(verdict(failed().getFirst()).detail())
+        .contains("offer: the first, with the largest queues");
+  }
+
+  @Test
+  void aMachineThatEndsBeforeItUsesTheNicBreaksNoRule() {
+    guest.endsAtBoot = true;
+    run(ANSWERS);
+    assertThat(failed()).isEmpty();
+    assertThat(findings.gone()).isTrue();
+    assertThat(notes).anyMatch(note -> note.contains("before the guest had started a queue"));
+  }
+
+  @Test
+  void aMachineWithoutATraceIsNamedAsTheReason() {
+    run(ANSWERS);
+    assertThat(verdict("no notification comes before driver ok").detail()).contains("Fedora");
+    assertThat(verdict("status bits come in their order").leftOut()).isTrue();
+  }
 }

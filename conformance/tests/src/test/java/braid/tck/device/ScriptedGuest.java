@@ -4,6 +4,7 @@ import braid.tck.driver.Arrival;
 import braid.tck.driver.NetDriver;
 import braid.tck.driver.Setup;
 import braid.tck.program.JudgedMachine;
+import braid.tck.program.JudgedMachine.Step;
 import braid.tck.report.Broken;
 import braid.tck.report.LeftOut;
 import braid.tck.report.Subject;
@@ -27,11 +28,16 @@ final class ScriptedGuest implements JudgedMachine {
   Setup setup = Setup.SPLIT.may(Bits.MRG_RXBUF);
   int address = 0x0a09_0902;
 
+  /// What the driver does with the largest queues, or null if the machine has only one size.
+  Setup largeSetup;
+
   /// The machine ends when it receives such a packet.
   Predicate<Packet> endsAt = _ -> false;
 
   /// In every boot, the machine ends when the kit begins its second step.
   boolean endsInSecondStep;
+
+  boolean endsAtBoot;
 
   /// Changes each packet that is sent.
   UnaryOperator<Packet> sends = packet -> packet;
@@ -62,7 +68,22 @@ final class ScriptedGuest implements JudgedMachine {
     thread = Thread.ofPlatform().start(this::run);
   }
 
+  @Override
+  public boolean hasLargerQueues() {
+    return largeSetup != null;
+  }
+
+  @Override
+  public void startWithLargestQueues(long features) {
+    setup = largeSetup;
+    start(features);
+  }
+
   private void run() {
+    if (endsAtBoot) {
+      end = "the machine has ended";
+      return;
+    }
     try (NetDriver driver = NetDriver.connect(new Subject(socket, 60_000, false), setup)) {
       try {
         driver.agree();

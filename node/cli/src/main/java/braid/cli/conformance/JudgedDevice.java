@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
 public final class JudgedDevice implements JudgedSide {
   /// How the kit starts the back-end.
   ///
+  /// @param prefix  the words that run the shell
   /// @param command for `sh -c`
   /// @param limit   the time from a start to the first answer
   /// @param log     the file for its output
-  public record Start(String command, Duration limit, Path log) {}
+  public record Start(List<String> prefix, String command, Duration limit, Path log) {}
 
   private final Path socket;
   private final @Nullable Start start;
@@ -40,7 +41,8 @@ public final class JudgedDevice implements JudgedSide {
     program =
         start == null
             ? null
-            : new BackEndCommand(start.command(), server ? List.of() : sockets, start.log());
+            : new BackEndCommand(
+                start.prefix(), start.command(), server ? List.of() : sockets, start.log());
     reception = server ? new Reception(sockets) : null;
     run =
         new DeviceRun(
@@ -50,8 +52,13 @@ public final class JudgedDevice implements JudgedSide {
             start == null ? Duration.ZERO : start.limit());
   }
 
+  /// See [DeviceRun#judgeAsGateway].
+  public void judgeAsGateway(int address) {
+    run.judgeAsGateway(address);
+  }
+
   @Override
-  public void run(Consumer<String> say) {
+  public void run(Consumer<String> say, Consumer<String> steps) {
     say.accept("waiting for the back-end at " + socket);
     run.run(_ -> {});
   }

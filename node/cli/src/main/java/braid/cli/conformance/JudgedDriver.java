@@ -58,12 +58,12 @@ public final class JudgedDriver implements JudgedSide {
   }
 
   @Override
-  public void run(Consumer<String> say) {
+  public void run(Consumer<String> say, Consumer<String> steps) {
     this.say = say;
     if (qemu == null) {
       say.accept("waiting for a front-end at " + socket + ", and for the guest behind it");
     }
-    endNotes = judge.run(say);
+    endNotes = judge.run(line -> (line.startsWith("next offer") ? say : steps).accept(line));
   }
 
   @Override

@@ -7,9 +7,10 @@ import java.util.function.Consumer;
 public sealed interface JudgedSide permits JudgedDevice, JudgedDriver {
   /// Runs the tests.
   ///
-  /// @param say gets lines for the user
+  /// @param say   gets the lines that every user needs
+  /// @param steps gets a line for each step of the run
   /// @throws braid.tck.program.StartException if the user's program does not start
-  void run(Consumer<String> say);
+  void run(Consumer<String> say, Consumer<String> steps);
 
   /// Returns one line that says how far the run is.
   String progress();

@@ -8,10 +8,16 @@ import braid.tck.program.NicTransport;
 import braid.tck.program.QemuCommand;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /// The options with which the kit boots the user's guest.
 public final class QemuOptions {
@@ -26,6 +32,7 @@ public final class QemuOptions {
 
   @Option(
       names = "--transport",
+      converter = TransportName.class,
       paramLabel = "KIND",
       description =
           "How the driver reaches the NIC: ${COMPLETION-CANDIDATES}. Default: pci on x86, mmio on Arm and RISC-V, ccw on s390x.")
@@ -37,6 +44,19 @@ public final class QemuOptions {
           "After '--': further arguments of QEMU. The kit adds the shared memory and the NIC.")
   private List<String> arguments = new ArrayList<>();
 
+  @Spec private @Nullable CommandSpec spec;
+
+  /// Gives null for an unknown name, which [#command] reports. picocli would print the whole help.
+  static final class TransportName implements ITypeConverter<@Nullable NicTransport> {
+    @Override
+    public @Nullable NicTransport convert(String name) {
+      return Stream.of(NicTransport.values())
+          .filter(each -> each.toString().equalsIgnoreCase(name.replace('_', '-')))
+          .findFirst()
+          .orElse(null);
+    }
+  }
+
   /// Made by picocli.
   public QemuOptions() {}
 
@@ -44,6 +64,16 @@ public final class QemuOptions {
   ///
   /// @throws braid.tck.program.StartException if QEMU is missing
   public @Nullable QemuCommand command() {
+    List<String> named =
+        Objects.requireNonNull(spec).findOption("--transport").originalStringValues();
+    if (transport == null && !named.isEmpty()) {
+      throw new ConfigException(
+          "--transport " + named.getLast(),
+          "there is no such transport",
+          Stream.of(NicTransport.values())
+              .map(String::valueOf)
+              .collect(Collectors.joining(", ", "Choose from ", "")));
+    }
     GuestImage image = imageOptions.image();
     if (image.isEmpty() && arguments.isEmpty()) {
       if (transport != null) {

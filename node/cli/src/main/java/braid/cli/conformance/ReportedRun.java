@@ -42,7 +42,7 @@ final class ReportedRun {
               PROGRESS_MILLIS,
               PROGRESS_MILLIS,
               TimeUnit.MILLISECONDS);
-      side.run(terminal::say);
+      side.run(terminal::say, terminal::step);
     } catch (RuntimeException e) {
       run.fail(e);
     }

@@ -26,6 +26,12 @@ public final class RunOptions {
   @Option(names = "--list", description = "Show the tests, and run none.")
   private boolean list;
 
+  @Option(
+      names = "--verbose",
+      description =
+          "Also show each step, the results by section, why tests were skipped, and the evidence of tolerated failures.")
+  private boolean verbose;
+
   @Mixin private final TestSelection selection = new TestSelection();
   @Mixin private final FailurePolicy policy = new FailurePolicy();
   @Mixin private final ReportFiles files = new ReportFiles();
@@ -54,7 +60,7 @@ public final class RunOptions {
     policy.load(all);
     files.check();
     NetworkIsolation isolation = isolation();
-    TerminalReport terminal = new TerminalReport(out, isolation);
+    TerminalReport terminal = new TerminalReport(out, isolation, verbose);
     return ReportedRun.run(
         prepare.apply(chosen),
         terminal,
@@ -110,9 +116,14 @@ public final class RunOptions {
 
   private NetworkIsolation isolation() {
     CommandSpec whole = Objects.requireNonNull(command);
-    return whole.findOption("--start") == null
+    ParseResult given = whole.commandLine().getParseResult();
+    // The kit isolates a gateway itself, and a driver's frames end in the kit.
+    boolean unneeded =
+        whole.findOption("--start") == null
+            || (given.hasMatchedOption("--gateway") && !given.hasMatchedOption("--isolated"));
+    return unneeded
         ? NetworkIsolation.UNNEEDED
-        : NetworkIsolation.find(whole.commandLine().getParseResult().hasMatchedOption("--start"));
+        : NetworkIsolation.find(given.hasMatchedOption("--start"));
   }
 
   /// Returns the user's command with `--only` in place of the options of this class.
@@ -124,7 +135,7 @@ public final class RunOptions {
     for (OptionSpec option : given.matchedOptionsSet()) {
       if (Objects.requireNonNull(shared).findOption(option.longestName()) == null) {
         words.add(option.longestName());
-        if (option.arity().max() > 0) {
+        if (option.arity().max() > 0 && !option.originalStringValues().isEmpty()) {
           // The only option with several values splits them at commas.
           words.add(String.join(",", option.originalStringValues()));
         }

@@ -23,12 +23,14 @@ final class TerminalReport {
 
   private final PrintWriter out;
   private final NetworkIsolation isolation;
+  private final boolean verbose;
   private final boolean interactive;
   private boolean running = true;
 
   @SuppressWarnings("SystemConsoleNull") // JDK 25 returns null again without a terminal.
-  TerminalReport(PrintWriter out, NetworkIsolation isolation) {
+  TerminalReport(PrintWriter out, NetworkIsolation isolation, boolean verbose) {
     this.out = out;
+    this.verbose = verbose;
     this.isolation = isolation;
     Console console = System.console();
     interactive = console != null && console.isTerminal();
@@ -51,6 +53,13 @@ final class TerminalReport {
     }
   }
 
+  /// Prints a line that only `--verbose` shows.
+  void step(String line) {
+    if (verbose) {
+      say(line);
+    }
+  }
+
   /// Ignores all further lines of the run, which after a signal may go on for a moment.
   synchronized void endProgress() {
     progress("");
@@ -59,20 +68,24 @@ final class TerminalReport {
 
   synchronized void results(Column column) {
     List<Verdict> verdicts = column.findings().verdicts();
-    out.printf("%nPassed checks by section:%n");
-    sections(verdicts);
-    group(verdicts.stream().filter(Verdict::leftOut), Verdict::detail)
-        .forEach((reason, tests) -> out.printf("%3d skipped: %s%n", tests.size(), reason));
-    // Rules come before hostile cases, and within each the tolerated failures come first.
     Stream<Verdict> failures =
         verdicts.stream()
             .filter(each -> !each.passed())
             .sorted(
-                Comparator.comparing((Verdict each) -> each.shape().hostile())
-                    .thenComparing(column::failsRun));
+                Comparator.comparing((Verdict each) -> !column.failsRun(each))
+                    .thenComparing(each -> each.shape().hostile())
+                    .thenComparing(each -> FailurePolicy.isShould(each.shape())));
     group(failures, each -> heading(column, each))
         .forEach((heading, failed) -> failures(column, heading, failed));
+    if (verbose) {
+      out.printf("%nPassed checks by section:%n");
+      sections(verdicts);
+      group(verdicts.stream().filter(Verdict::leftOut), Verdict::detail)
+          .forEach((reason, tests) -> out.printf("%3d skipped: %s%n", tests.size(), reason));
+    }
     out.println();
+    UnjudgedAreas.lines(column).forEach(out::println);
+
     column.notes().forEach(out::println);
     long failed = column.findings().failed();
     long tolerated = failed - verdicts.stream().filter(column::failsRun).count();
@@ -103,6 +116,10 @@ final class TerminalReport {
   /// Tests that fail with the same evidence are shown as one finding.
   private void failures(Column column, String heading, List<Verdict> failed) {
     out.printf("%n%s%n", heading);
+    if (!verbose && !column.failsRun(failed.getFirst())) {
+      failed.forEach(each -> out.println("     " + each.shape()));
+      return;
+    }
     for (List<Verdict> alike :
         group(failed.stream(), each -> each.outcome() + each.detail()).values()) {
       out.println(alike.getFirst().toString().replace("\n", "\n     "));

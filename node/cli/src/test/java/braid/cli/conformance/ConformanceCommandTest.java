@@ -156,6 +156,19 @@ class ConformanceCommandTest {
 
   @Test
   @Tag("real")
+  void aGatewayIsStartedInANamespaceWithNoWayOut() throws Exception {
+    run(
+        2,
+        "braid conformance device --socket s --gateway --start 'readlink /proc/self/ns/net >ns; ip -o link >links'");
+    assertThat(read("ns").strip())
+        .isNotEqualTo(Files.readSymbolicLink(Path.of("/proc/self/ns/net")).toString());
+    assertThat(read("links").lines().filter(line -> line.contains("UP")))
+        .isNotEmpty()
+        .allMatch(line -> line.matches("\\d+: (lo|kit0@kit1|kit1@kit0):.*"));
+  }
+
+  @Test
+  @Tag("real")
   void aWrongArgumentOfQemuIsNoFaultOfTheDriver() throws Exception {
     assertThat(run(2, "braid conformance driver -- -bogus")).contains("-bogus: invalid option");
     assertThat(tests("failed")).isEmpty();
@@ -195,6 +208,10 @@ class ConformanceCommandTest {
         "driver --socket s --write-expected-failures no/such|cannot be written",
         "driver --kernel out --qemu no-qemu|no-qemu is missing",
         "driver --socket s --without NONSENSE|no such optional feature",
+        "device --socket out --gateway|passes the kit's traffic on",
+        "device --socket out --gateway 10.0.2 --isolated|not an IPv4 address",
+        "device --socket out --gateway --isolated --echo|Choose one of them",
+        "driver --transport usb -- -m 1G|Choose from pci, mmio, mmio-legacy, ccw",
         "driver|there is no guest"
       })
   void wrongInputEndsWithItsCause(String arguments, String cause) throws Exception {

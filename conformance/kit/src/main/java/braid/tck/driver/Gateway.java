@@ -1,0 +1,129 @@
+package braid.tck.driver;
+
+import braid.kernel.LinuxException;
+import braid.kernel.UnixSocket;
+import braid.tck.report.Broken;
+import braid.tck.report.Connector;
+import braid.tck.report.LeftOut;
+import braid.tck.report.Subject;
+import braid.tck.wire.GatewayFrames;
+import braid.tck.wire.Packet;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The connector of a device that is its guest's gateway, with what the kit has found out about it.
+/// Such a device has no far end, so its replies to pings stand in for the frames of one.
+public final class Gateway implements Connector {
+  private static final int ROUTER = 3;
+  private static final int SERVER = 54;
+
+  private final Connector connector;
+
+  /// Null if the gateway has not answered ARP.
+  private @Nullable GatewayFrames frames;
+
+  /// Why no frames can be received; empty if the gateway answers pings.
+  private String obstacle = "";
+
+  private Gateway(Connector connector) {
+    this.connector = connector;
+  }
+
+  /// Asks a device for its addresses, and whether it answers pings, in a session of its own.
+  ///
+  /// @param address its IPv4 address, or 0 to ask by DHCP
+  public static Gateway find(Subject subject, int address) {
+    Gateway found = new Gateway(subject.connector());
+    try (NetDriver driver = NetDriver.attach(subject, Setup.SPLIT)) {
+      GatewayFrames to =
+          address == 0
+              ? lease(driver)
+              : new GatewayFrames(driver.mac(), beside(address), 0, address);
+      long mac = ask(driver, to::arpRequest, to::isArpReply, "ARP").source();
+      GatewayFrames known = new GatewayFrames(to.guestMac(), to.guest(), mac, to.gateway());
+      found.frames = known;
+      ask(driver, () -> known.ping(64, 0), known::isPingReply, "ping");
+    } catch (LeftOut e) {
+      found.obstacle = String.valueOf(e.getMessage());
+    } catch (Broken | IllegalStateException | LinuxException e) {
+      found.obstacle = "the gateway could not be asked: " + e.getMessage();
+    }
+    return found;
+  }
+
+  /// User-mode networks keep the lowest addresses for themselves, and give their guest the 15th.
+  private static int beside(int gateway) {
+    return (gateway & ~0xff) | ((gateway & 0xff) == 15 ? 16 : 15);
+  }
+
+  private static GatewayFrames lease(NetDriver driver) {
+    GatewayFrames nobody = new GatewayFrames(driver.mac(), 0, 0, 0);
+    byte[] offer =
+        ask(
+                driver,
+                () -> nobody.dhcp(GatewayFrames.DISCOVER, 0),
+                GatewayFrames::isDhcpReply,
+                "DHCP; give its address with --gateway")
+            .frame();
+    GatewayFrames leased =
+        new GatewayFrames(
+            driver.mac(),
+            GatewayFrames.offeredAddress(offer),
+            0,
+            GatewayFrames.optionAddress(offer, ROUTER));
+    driver.send(
+        Packet.of(leased.dhcp(GatewayFrames.REQUEST, GatewayFrames.optionAddress(offer, SERVER))));
+    return leased;
+  }
+
+  /// Repeats a request until it is answered, and passes over all other frames.
+  ///
+  /// @param protocol names the request in the reason
+  /// @throws LeftOut if no answer comes, which no rule of a device demands
+  public static Packet ask(
+      NetDriver driver, Supplier<byte[]> request, Predicate<byte[]> isReply, String protocol) {
+    List<Packet> replies = new ArrayList<>();
+    driver.happensAfter(
+        () -> driver.send(Packet.of(request.get())),
+        () -> {
+          Arrival arrival = driver.receive();
+          return arrival != null
+              && isReply.test(arrival.packet().frame())
+              && replies.add(arrival.packet());
+        });
+    if (replies.isEmpty()) {
+      driver.answers();
+      throw new LeftOut("the gateway does not answer " + protocol);
+    }
+    return replies.getFirst();
+  }
+
+  /// Returns the subject's gateway, or null if it is none.
+  public static @Nullable Gateway of(Subject subject) {
+    return subject.connector() instanceof Gateway gateway ? gateway : null;
+  }
+
+  /// Returns the requests for this gateway.
+  ///
+  /// @throws LeftOut if it has never answered
+  public GatewayFrames frames() {
+    if (frames == null) {
+      throw new LeftOut(obstacle);
+    }
+    return frames;
+  }
+
+  /// Returns why the gateway cannot stand in for a far end, or nothing if it can.
+  public String obstacle() {
+    return obstacle;
+  }
+
+  @Override
+  public UnixSocket open(Path socket, int patienceMillis) {
+    return connector.open(socket, patienceMillis);
+  }
+}
