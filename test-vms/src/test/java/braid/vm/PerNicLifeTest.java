@@ -392,8 +392,13 @@ class PerNicLifeTest {
 
   private void awaitNic(String nic) {
     for (NamespaceGuest guest : perNic) {
-      eventually(guest + " on " + nic, () -> guest.activeNics().equals(List.of(nic)));
+      eventually(guest + " on " + nic, () -> activeMember(guest).equals(nic));
     }
+  }
+
+  /// In `balance-alb` the guest lists all NICs that it may borrow as active.
+  private static String activeMember(NamespaceGuest guest) {
+    return DefaultCluster.bond(guest.machine()).path("active").stringValue("");
   }
 
   private void awaitReason(String nic, String reason) {

@@ -249,7 +249,7 @@ public final class NamespaceGuest {
     return machine.ask("status").required("front_end");
   }
 
-  /// The NICs that carry its traffic, as `NODE/NIC`, by its front-end's status.
+  /// The NICs that its front-end lists as active, as `NODE/NIC`: in `balance-alb` all usable ones.
   public List<String> activeNics() {
     return frontEnd()
         .required("nics")
