@@ -122,6 +122,7 @@ class PerNicLifeTest {
     awaitNic("gamma/lan");
     awaitReason("beta/lan", "the LAN does not answer");
     online("a lender's port is silent too");
+    assertThat(alpha.ask("status").path("notes").toString()).doesNotContain("no device");
     unplug(gamma);
     repair();
     online("all ports have failed, and are back");

@@ -206,14 +206,13 @@ public final class PerNicGuests {
   /// @param frontEnd the guest's front-end runs, so only the devices that it has taken count
   private static DeviceChoice.Device device(GuestUnit unit, DeviceUse use, boolean frontEnd) {
     Use how;
-    if (use.ready()) {
-      how = frontEnd && !use.frontEnd() ? Use.ABSENT : Use.READY;
-    } else if (frontEnd) {
-      how = Use.ABSENT;
+    if (use.ready() && (use.frontEnd() || !frontEnd)) {
+      how = Use.READY;
     } else if (use.hungUp()) {
       how = Use.HUNG_UP;
     } else {
-      how = use.connected() ? Use.WAITING : Use.ABSENT;
+      // A front-end may be silent on a device that has no link.
+      how = use.connected() && !(frontEnd && unit.showsLink()) ? Use.WAITING : Use.ABSENT;
     }
     return new DeviceChoice.Device(unit.spec().name(), unit.dedicatedNic(), unit.leadsTo(), how);
   }

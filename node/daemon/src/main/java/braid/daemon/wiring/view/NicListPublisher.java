@@ -118,10 +118,8 @@ public final class NicListPublisher {
         && nic.cause() == Cause.NONE) {
       nic = MemberEntries.down(nic, Cause.LIMITED);
     }
-    // While it has a substitute, no device leads to its own NIC.
-    Stream<String> left = Stream.of(device.dedicatedNic()).filter(its -> !its.equals(name));
     List<NicList.Nic> withoutDevice =
-        Stream.concat(left, guest.stream().flatMap(it -> it.withoutDevice().stream()))
+        Stream.concat(unlisted(device), guest.stream().flatMap(it -> it.withoutDevice().stream()))
             .distinct()
             .map(other -> find(ranked, other).orElseGet(() -> noMember(other)))
             .limit(NicList.NICS_MAX - 1)
@@ -132,6 +130,20 @@ public final class NicListPublisher {
 
   private static Optional<NicList.Nic> find(List<NicList.Nic> nics, String name) {
     return nics.stream().filter(nic -> nic.name().equals(name)).findAny();
+  }
+
+  /// The own NICs of a guest's devices that their own lists do not name: a device has a substitute,
+  /// or cannot ask because its VMM shows that it has no link.
+  private Stream<String> unlisted(GuestUnit device) {
+    long guest = device.spec().perNic().guestMac();
+    return wiring.guests().stream()
+        .filter(it -> it.spec().perNic().guestMac() == guest && !it.dedicatedNic().isEmpty())
+        .filter(
+            it ->
+                !it.leadsTo().equals(it.dedicatedNic())
+                    || !(it.showsLink() || it.viewPort().subscribed()))
+        .map(GuestUnit::dedicatedNic)
+        .sorted();
   }
 
   private NicList.Nic noMember(String name) {
