@@ -155,8 +155,10 @@ class PerNicLifeTest {
     online("a lender is stopped");
     beta.upgradeNode();
     online("the last lender is upgraded");
+    List<String> losses = carrierLosses();
     alpha.upgradeNode();
     online("their node is upgraded");
+    assertThat(carrierLosses()).as("Linux would forget its neighbours").isEqualTo(losses);
     gamma.startNode();
     gamma.awaitNode();
     beta.node().kill();
@@ -165,6 +167,12 @@ class PerNicLifeTest {
     alpha.node().kill();
     alpha.powerOn();
     online("their node is killed and started");
+  }
+
+  private List<String> carrierLosses() {
+    return perNic.stream()
+        .map(guest -> guest.network().run("cat", "/sys/class/net/ssi0/carrier_down_count"))
+        .toList();
   }
 
   @Test

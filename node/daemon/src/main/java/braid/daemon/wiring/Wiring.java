@@ -222,7 +222,12 @@ public final class Wiring {
   /// While another process has the guests' queues, their devices stay where they are.
   private void followDevices() {
     if (before == null && !ended) {
-      perNic.follow(guests.values(), planning.missingVlans());
+      List<String> problems = new ArrayList<>();
+      attempt(
+          problems,
+          "per-NIC guests",
+          () -> perNic.follow(guests.values(), planning.missingVlans()));
+      problems.forEach(LOG::warn);
       if (!perNic.states().isEmpty()) {
         devicesFollowed.run();
       }
