@@ -73,7 +73,7 @@ public final class CloudSeed {
         "instance-id: braid-" + UUID.randomUUID() + "\nlocal-hostname: guest\n");
     Files.copy(GuestFiles.here().vmexecd(), directory.resolve("vmexecd"));
     Files.copy(GuestFiles.here().lanHosts(), directory.resolve("hosts"));
-    Files.writeString(directory.resolve("startup.nsh"), Firmware.SEARCH_FOR_LOADER);
+    Files.writeString(directory.resolve("startup.nsh"), Firmware.searchForLoader());
     // JSON is YAML.
     Files.writeString(
         directory.resolve("user-data"), "#cloud-config\n" + Json.line(settings(pair)) + "\n");

@@ -21,29 +21,17 @@ public enum Firmware {
   /// OVMF, without Secure Boot.
   UEFI;
 
-  /// What the console shows when [#SEARCH_FOR_LOADER] has found none.
+  /// What the console shows when [#searchForLoader] has found none.
   public static final String NO_LOADER = "No UEFI loader on the disk has started";
 
-  /// An installer records its loader in the firmware's variables, which are not part of the disk.
-  /// Without them OVMF tries only the fallback loader. Then it starts its shell, which runs this
-  /// script if a disk has it as `startup.nsh`.
-  static final String SEARCH_FOR_LOADER =
-      """
-      @echo -off
-      for %n in shimx64.efi grubx64.efi systemd-bootx64.efi
-        for %d run (0 7)
-          for %f in fs%d:\\EFI\\*\\%n
-            if exist %f then
-              %f
-            endif
-          endfor
-        endfor
-      endfor
-      """
-              .replace("\n", "\r\n")
-          + "echo \""
-          + NO_LOADER
-          + "\"\r\n";
+  /// The folders below `\EFI` that distributions install into.
+  private static final List<String> FOLDERS =
+      List.of(
+          "debian ubuntu proxmox fedora redhat centos rocky almalinux opensuse alpine arch grub systemd"
+              .split(" ", -1));
+
+  private static final List<String> LOADERS =
+      List.of("shimx64.efi", "grubx64.efi", "systemd-bootx64.efi");
 
   private static final Path OVMF = Path.of("/usr/share/ovmf/OVMF.fd");
   private static final int SECTOR = 512;
@@ -104,11 +92,29 @@ public enum Firmware {
         "the disk has neither boot code nor an EFI partition. Add --kernel FILE, and root= in --append");
   }
 
+  /// Returns a script for the UEFI shell that starts an installed boot loader.
+  ///
+  /// An installer records its loader in the firmware's variables, which are not part of the disk.
+  /// Without them OVMF tries only the fallback loader. Then it starts its shell, which runs the
+  /// `startup.nsh` of any disk.
+  static String searchForLoader() {
+    StringBuilder script = new StringBuilder("@echo -off\r\n");
+    for (String fileSystem : List.of("fs0", "fs1")) {
+      for (String folder : FOLDERS) {
+        for (String loader : LOADERS) {
+          String path = fileSystem + ":\\EFI\\" + folder + "\\" + loader;
+          script.append("if exist " + path + " then\r\n" + path + "\r\nendif\r\n");
+        }
+      }
+    }
+    return script + "echo \"" + NO_LOADER + "\"\r\n";
+  }
+
   /// Returns sentences for a disk from which it has started no kernel.
   public String advice() {
     return this == BIOS
         ? "A disk alone needs a boot loader for BIOS or UEFI."
-        : "The firmware has no boot entries, so the disk needs the fallback boot loader \\EFI\\BOOT\\BOOTX64.EFI, or shim, GRUB or systemd-boot in another folder of \\EFI. Run 'grub-install --removable' in that system.";
+        : "The firmware has no boot entries, so the disk needs the fallback boot loader \\EFI\\BOOT\\BOOTX64.EFI, or shim, GRUB or systemd-boot in a well-known distribution's folder beside it. Run 'grub-install --removable' in that system.";
   }
 
   /// Returns QEMU's arguments for it, with which its screen also goes to the serial port.
