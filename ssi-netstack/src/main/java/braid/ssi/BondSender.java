@@ -67,7 +67,7 @@ final class BondSender {
       case BALANCE_RR -> new RoundRobin(config.framesPerMember());
       case BALANCE_XOR, LACP -> new HashSteering(config.hashPolicy());
       case BALANCE_TLB -> new TransmitBalance(config);
-      case BALANCE_ALB -> new AdaptiveBalance(new PooledFlows(pooler), balance, stations);
+      case BALANCE_ALB -> new AdaptiveBalance(pooler.newSteering(), balance, stations);
       case FLOWLET ->
           balance.on()
               ? new AdaptiveBalance(new Flowlets(config, true), balance, stations)

@@ -6,7 +6,6 @@ import braid.ssi.clients.Client;
 import braid.ssi.clients.ClientTable;
 import braid.ssi.clients.Pace;
 import braid.ssi.clients.RequestLimit;
-import braid.ssi.pool.MemberLane;
 import braid.ssi.wire.LocalAddresses;
 
 /// Tells clients the MAC address that they are to send to, and watches the hosts of those that hold
@@ -73,7 +72,7 @@ final class ClientRequests {
     limit.followed(now);
   }
 
-  /// Has the clients' lanes applied in the next turn.
+  /// Has the clients' ports applied in the next turn.
   void placed(long now) {
     dueAt = now;
   }
@@ -102,9 +101,7 @@ final class ClientRequests {
   }
 
   private Member chosen(Client client) {
-    MemberLane lane = client.lane();
-    Member member = lane == null ? null : inUse.withSlot(lane.slot());
-    return member == null ? inUse.active() : member;
+    return inUse.memberOf(client.port());
   }
 
   /// Returns when [#turn] has something to do.
@@ -146,10 +143,10 @@ final class ClientRequests {
     }
   }
 
-  /// Gives a client the address that its lane and its host require.
+  /// Gives a client the address that its port and its host require.
   private void follow(Client client, long now) {
     long host = client.host();
-    if (client.held() == 0 && client.lane() == null) {
+    if (client.held() == 0 && client.port() == null) {
       return;
     }
     if (!hosts.contains(host) && client.held() != 0) {

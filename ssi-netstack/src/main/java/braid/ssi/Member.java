@@ -9,8 +9,8 @@ import braid.ssi.clients.RequestLimit;
 import braid.ssi.lacp.LacpPort;
 import braid.ssi.monitor.Mep;
 import braid.ssi.monitor.TargetWatch;
+import braid.ssi.placement.PooledPort;
 import braid.ssi.pool.LoadSource;
-import braid.ssi.pool.MemberLane;
 import braid.ssi.pool.PortLoad;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +26,8 @@ final class Member {
   private final Port port;
   private final long probeMac;
   private final Checks checks;
-  private final MemberLane inward;
-  private final MemberLane outward;
+  private final PooledPort inward;
+  private final PooledPort outward;
   private final RequestLimit requestLimit = new RequestLimit();
   private LoadSource loadSource = () -> PortLoad.UNREPORTED;
   private BondConfig.Health health;
@@ -65,8 +65,8 @@ final class Member {
     this.port = port;
     this.out = new MemberQueue(port, counters.dropFull);
     this.config = config;
-    this.inward = new MemberLane(slot, config.distance() == 0);
-    this.outward = new MemberLane(slot, config.distance() == 0);
+    this.inward = new PooledPort(slot, config.distance() == 0);
+    this.outward = new PooledPort(slot, config.distance() == 0);
     this.probeMac = probeMac;
     this.health = health;
     this.hold = HoldDown.none(health);
@@ -149,12 +149,12 @@ final class Member {
   }
 
   /// Its part in the pooling of what the hosts receive.
-  MemberLane inward() {
+  PooledPort inward() {
     return inward;
   }
 
   /// Its part in the pooling of what they send.
-  MemberLane outward() {
+  PooledPort outward() {
     return outward;
   }
 

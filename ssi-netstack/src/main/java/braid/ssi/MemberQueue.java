@@ -4,7 +4,7 @@ import braid.port.Counter;
 import braid.port.Frame;
 import braid.port.Port;
 import braid.ssi.monitor.ProbeFrames;
-import braid.ssi.pool.Placement;
+import braid.ssi.placement.Placement;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,7 @@
 package braid.ssi;
 
 import braid.port.LinkState;
+import braid.ssi.placement.PooledPort;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -35,17 +36,17 @@ final class MembersInUse {
     return active;
   }
 
-  /// The member with this number, null when it is not in use.
-  @Nullable Member withSlot(int slot) {
-    for (int i = 0; i < size; i++) {
-      if (members[i].slot() == slot) {
+  /// The member of a pooled port; the active one for null, or if that member is not in use.
+  Member memberOf(@Nullable PooledPort port) {
+    for (int i = 0; port != null && i < size; i++) {
+      if (members[i].slot() == port.slot()) {
         return members[i];
       }
     }
-    return null;
+    return active();
   }
 
-  /// Sets whether a member other than the active one sends only the flows that were moved to it.
+  /// Sets whether a member other than the active one sends only the flows that were placed on it.
   /// Without such flows its room must not count, or the hosts would lose their back-pressure.
   void pooled(boolean on) {
     pooled = on;

@@ -2,17 +2,15 @@ package braid.ssi;
 
 import braid.port.Frame;
 import braid.port.flow.FlowKey;
-import braid.ssi.pool.Demand;
-import braid.ssi.pool.MemberLane;
+import braid.ssi.placement.FlowGroups;
 
-/// Counts each flow's bytes for the [Pooler], and sends it on the member that this has chosen: the
-/// active one, unless the flow is busy and gains elsewhere.
+/// Sends each flow on the member that pooling has chosen for it, and counts its bytes.
 final class PooledFlows implements Steering {
   private final FlowKey key = new FlowKey();
-  private final Pooler pooler;
+  private final FlowGroups flows;
 
-  PooledFlows(Pooler pooler) {
-    this.pooler = pooler;
+  PooledFlows(FlowGroups flows) {
+    this.flows = flows;
   }
 
   @Override
@@ -22,20 +20,14 @@ final class PooledFlows implements Steering {
 
   @Override
   public Member pick(Frame frame, MembersInUse inUse, long now) {
-    Demand flow = pooler.flow(key.of(frame));
-    flow.count(frame.length());
-    return memberOf(flow, inUse);
+    long flow = key.of(frame);
+    return inUse.memberOf(
+        flows.send(flow, key.tcpFlags(), frame.length(), inUse.active().outward()));
   }
 
   @Override
   public Pick ask(Frame frame, MembersInUse inUse, long now) {
-    Member member = memberOf(pooler.flow(key.of(frame)), inUse);
+    Member member = inUse.memberOf(flows.ask(key.of(frame), inUse.active().outward()));
     return new Pick(member, inUse.isActive(member) ? SendingRule.ACTIVE : SendingRule.FLOW_POOLED);
-  }
-
-  private static Member memberOf(Demand flow, MembersInUse inUse) {
-    MemberLane lane = flow.lane();
-    Member member = lane == null ? null : inUse.withSlot(lane.slot());
-    return member == null ? inUse.active() : member;
   }
 }

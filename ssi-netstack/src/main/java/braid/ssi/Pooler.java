@@ -2,15 +2,15 @@ package braid.ssi;
 
 import braid.port.Clock;
 import braid.ssi.clients.ClientTable;
-import braid.ssi.pool.Demand;
+import braid.ssi.placement.Flow;
+import braid.ssi.placement.FlowGroups;
+import braid.ssi.placement.Placement;
+import braid.ssi.placement.PooledPort;
+import braid.ssi.placement.Usage;
 import braid.ssi.pool.LoadSource;
-import braid.ssi.pool.MemberLane;
-import braid.ssi.pool.Placement;
 import braid.ssi.pool.Pooling;
 import braid.ssi.pool.PortLoad;
-import braid.ssi.pool.Usage;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /// Runs the two [Placement]s of a bond: that of the clients with receive balancing, and that of the
@@ -19,9 +19,6 @@ import java.util.List;
 ///
 /// **Thread**: the bond's. Times are nanoseconds.
 final class Pooler implements Pooling {
-  /// Flows are counted and moved in so many groups, by a hash; a power of two.
-  private static final int FLOW_GROUPS = 1024;
-
   private static final long NEVER = Long.MAX_VALUE;
   private static final long SUSPEND_NANOS = 10_000_000_000L;
 
@@ -29,13 +26,13 @@ final class Pooler implements Pooling {
   private final MembersInUse inUse;
   private final ReceiveBalance balance;
   private final Clock clock;
-  private final List<MemberLane> inward = new ArrayList<>();
-  private final List<MemberLane> outward = new ArrayList<>();
+  private final List<PooledPort> inward = new ArrayList<>();
+  private final List<PooledPort> outward = new ArrayList<>();
   private final Placement receiving = new Placement(inward);
   private final Placement sending = new Placement(outward);
 
   /// Empty unless the mode is balance-alb.
-  private Demand[] flows = {};
+  private Flow[] flows = {};
 
   private long periodBegan;
   private long dueAt = NEVER;
@@ -51,9 +48,9 @@ final class Pooler implements Pooling {
   /// Follows the mode, after `balance` has.
   void configure(BondConfig config, long now) {
     boolean sends = config.mode() == BondMode.BALANCE_ALB;
-    if (sends != (flows.length > 0)) {
-      flows = new Demand[sends ? FLOW_GROUPS : 0];
-      Arrays.setAll(flows, _ -> new Demand());
+    if (!sends) {
+      flows = new Flow[0];
+      sending.evict(null, flows, 0);
     }
     inUse.pooled(sends);
     evict(!balance.on(), now);
@@ -71,17 +68,17 @@ final class Pooler implements Pooling {
       inward.get(i).fit(false);
       outward.get(i).fit(false);
     }
-    collectLanes();
+    collectPorts();
     Member home = all ? null : inUse.activeOrNull();
     ClientTable clients = balance.clients;
-    receiving.evict(home == null ? null : home.inward(), clients.demands(), clients.size(), now);
-    sending.evict(home == null ? null : home.outward(), flows, flows.length, now);
+    receiving.evict(home == null ? null : home.inward(), clients.flows(), clients.size());
+    sending.evict(home == null ? null : home.outward(), flows, flows.length);
     if (clients.size() > 0) {
       balance.requests.placed(now);
     }
   }
 
-  private void collectLanes() {
+  private void collectPorts() {
     inward.clear();
     outward.clear();
     for (int i = 0; i < members.size(); i++) {
@@ -93,9 +90,11 @@ final class Pooler implements Pooling {
     }
   }
 
-  /// Returns the group of the flow with this key, in mode balance-alb.
-  Demand flow(long key) {
-    return flows[(int) (key >>> 32) & (FLOW_GROUPS - 1)];
+  /// Begins to pool the flows, when the mode has become balance-alb.
+  Steering newSteering() {
+    FlowGroups groups = new FlowGroups(sending);
+    flows = groups.all();
+    return new PooledFlows(groups);
   }
 
   /// Notes that frames have passed the bond.
@@ -121,7 +120,7 @@ final class Pooler implements Pooling {
     if (home == null || !balance.on()) {
       return;
     }
-    collectLanes();
+    collectPorts();
     for (int i = 0; i < members.size(); i++) {
       Member member = members.get(i);
       member.inward().ignored(member.requestLimit().ignored(now));
@@ -130,11 +129,13 @@ final class Pooler implements Pooling {
     ClientTable clients = balance.clients;
     boolean hadClients = receiving.pooled();
     balance.endPeriod(now + Placement.PERIOD_NANOS);
-    receiving.measure(home.inward(), clients.demands(), clients.size(), now - periodBegan, now);
-    sending.measure(home.outward(), flows, flows.length, now - periodBegan, now);
+    receiving.measure(home.inward(), clients.flows(), clients.size(), now - periodBegan);
+    sending.measure(home.outward(), flows, flows.length, now - periodBegan);
     if (now >= suspendedUntil) {
-      receiving.decide(home.inward(), sending.load());
-      sending.decide(home.outward(), receiving.load());
+      receiving.decide(home.inward(), sending.load(), now);
+      if (flows.length > 0) {
+        sending.decide(home.outward(), receiving.load(), now);
+      }
     }
     if (hadClients || receiving.pooled()) {
       balance.requests.placed(now);
@@ -190,11 +191,11 @@ final class Pooler implements Pooling {
     return "";
   }
 
-  private Usage usage(Member member, MemberLane lane) {
+  private Usage usage(Member member, PooledPort port) {
     if (!member.inUse()) {
       return Usage.UNFIT;
     }
-    return inUse.isActive(member) ? Usage.ACTIVE : lane.usage(member.loadSource().load());
+    return inUse.isActive(member) ? Usage.ACTIVE : port.usage(member.loadSource().load());
   }
 
   @Override

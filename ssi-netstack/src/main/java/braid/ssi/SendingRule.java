@@ -24,6 +24,6 @@ public enum SendingRule {
   FLOW_MOVES,
   /// Its flow is new, and goes to the member that is the best for it.
   FLOW_BEGINS,
-  /// Its flow is busy, and the bond has moved it off the active member.
+  /// The bond pools, and has placed its flow on another member than the active one.
   FLOW_POOLED
 }

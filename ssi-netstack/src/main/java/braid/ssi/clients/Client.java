@@ -3,7 +3,7 @@ package braid.ssi.clients;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.VlanTag;
-import braid.ssi.pool.Demand;
+import braid.ssi.placement.Flow;
 import braid.ssi.wire.NeighbourDiscovery;
 
 /// A station of the LAN that sends to one IP address of a host behind the bond, with the MAC
@@ -16,7 +16,7 @@ import braid.ssi.wire.NeighbourDiscovery;
 ///
 /// An **orphan** is a client whose host has left this bond. Its answers go to the host's new place,
 /// so it gets all its requests, and is then forgotten.
-public final class Client extends Demand {
+public final class Client extends Flow {
   private static final long NEVER = Long.MAX_VALUE;
   private static final long AGAIN_NANOS = 100_000_000;
   private static final int REQUESTS_MAX = 4;

@@ -1,6 +1,6 @@
 package braid.ssi.clients;
 
-import braid.ssi.pool.Demand;
+import braid.ssi.placement.Flow;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,7 @@ public final class ClientTable {
   }
 
   /// Returns an array that has the clients in its first [#size] places, until the next change.
-  public Demand[] demands() {
+  public Flow[] flows() {
     return clients;
   }
 

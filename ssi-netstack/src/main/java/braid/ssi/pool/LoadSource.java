@@ -6,7 +6,7 @@ public interface LoadSource {
   /// Returns the latest result.
   PortLoad load();
 
-  /// Begins a measurement. A busy bond calls this once in each [Placement#PERIOD_NANOS].
+  /// Begins a measurement. A busy bond calls this four times a second.
   ///
   /// @param active the member is the bond's active one, so its traffic cannot go elsewhere
   default void measure(boolean active) {}

@@ -110,7 +110,7 @@ final class TraceWords {
               to + ", by the hash " + bond.settings().balance().hashPolicy() + " of its headers";
           case FLOW_STAYS -> to + " has this flow, which had no gap yet";
           case FLOW_MOVES -> to + ", the best for this flow, which may move now";
-          case FLOW_POOLED -> to + " is borrowed for this busy flow";
+          case FLOW_POOLED -> to + " is borrowed for this flow";
           case FLOW_BEGINS -> to + ", the best for a new flow";
         };
     return bond.settings().mode()

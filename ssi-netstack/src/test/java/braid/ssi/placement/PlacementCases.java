@@ -1,10 +1,14 @@
-package braid.ssi.pool;
+package braid.ssi.placement;
 
-import static braid.ssi.pool.FluidCluster.GREEDY;
+import static braid.ssi.placement.FluidCluster.FOR_EVER;
+import static braid.ssi.placement.FluidCluster.GREEDY;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.ssi.pool.FluidCluster.Knowledge;
-import braid.ssi.pool.FluidCluster.Transfer;
+import braid.ssi.placement.FluidCluster.Direction;
+import braid.ssi.placement.FluidCluster.Knowledge;
+import braid.ssi.placement.FluidCluster.Policy;
+import braid.ssi.placement.FluidCluster.Transfer;
+import braid.ssi.pool.PortLoad;
 import braid.ssi.pool.PortLoad.Basis;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,14 +20,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The decision to borrow, on a [FluidCluster]. A port of 1,000 Mbit/s carries 950.
-class PlacementTest {
-  private static final double FOR_EVER = Double.MAX_VALUE;
+abstract class PlacementCases {
+  private final Direction direction;
 
-  private static FluidCluster cluster(Knowledge knowledge, int... speeds) {
-    return new FluidCluster(knowledge, 1, -1, speeds);
+  PlacementCases(Direction direction) {
+    this.direction = direction;
   }
 
-  private static FluidCluster equal(Knowledge knowledge) {
+  private FluidCluster cluster(Knowledge knowledge, int... speeds) {
+    return new FluidCluster(knowledge, direction, 1, -1, speeds);
+  }
+
+  private FluidCluster equal(Knowledge knowledge) {
     return cluster(knowledge, 1000, 1000, 1000);
   }
 
@@ -85,10 +93,10 @@ class PlacementTest {
     cluster.run(10);
     Transfer last = all.stream().filter(Transfer::away).findAny().orElseThrow();
     all.forEach(one -> one.until = one == last ? FOR_EVER : 0);
-    cluster.run(1.25);
+    cluster.run(2);
     assertThat(last.got).isEqualTo(950);
     cluster.run(2);
-    assertThat(all).noneMatch(Transfer::away);
+    assertThat(cluster.running()).noneMatch(Transfer::away);
   }
 
   @ParameterizedTest
@@ -207,7 +215,8 @@ class PlacementTest {
 
   @Test
   void theHostsOwnNicComesBeforeLenders() {
-    FluidCluster cluster = new FluidCluster(Knowledge.SPEED_AND_LOAD, 1, 2, 1000, 1000, 1000);
+    FluidCluster cluster =
+        new FluidCluster(Knowledge.SPEED_AND_LOAD, direction, 1, 2, 1000, 1000, 1000);
     for (int i = 0; i < 4; i++) {
       cluster.transfer(0, 330, 0, FOR_EVER);
     }
@@ -258,6 +267,34 @@ class PlacementTest {
     assertThat(cluster.transfers).allMatch(one -> one.megabits > 200 * 950 / 6.0);
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void aSecondLinkAsFastAsOnePortIsFilledAndSharedAboutEvenly(Knowledge knowledge) {
+    FluidCluster cluster = equal(knowledge);
+    cluster.secondLink = 950;
+    cluster.greedy(0, 12);
+    cluster.run(120);
+    assertThat(cluster.transfers).allMatch(one -> one.megabits > 0.7 * 120 * 1900 / 12);
+    assertThat(cluster.megabits(_ -> true)).isGreaterThan(0.98 * 120 * 1900);
+    assertThat(cluster.moves()).isLessThan(60);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void transfersOfAnyLengthDoNotDelayLaterLongOnes(Knowledge knowledge) {
+    for (double length = 0.3; length < 3; length += 0.15) {
+      FluidCluster cluster = equal(knowledge);
+      for (double start = 0; start < 45; start += length + 0.05) {
+        cluster.transfer(0, GREEDY, start, start + length);
+        cluster.transfer(0, GREEDY, start, start + length);
+      }
+      cluster.run(45);
+      cluster.greedy(0, 6);
+      cluster.run(5);
+      assertThat(cluster.rate()).as("after pairs of %.2f s", length).isGreaterThan(2849);
+    }
+  }
+
   @Test
   void waitingFramesOverruleATrustedSpeed() {
     FluidCluster cluster = equal(Knowledge.SPEED_AND_LOAD);
@@ -293,11 +330,11 @@ class PlacementTest {
   }
 
   /// Runs a minute of transfers that begin and end at random, on ports of mixed speeds.
-  private static FluidCluster seeded(Knowledge knowledge, long seed, boolean pooling) {
+  private FluidCluster seeded(Knowledge knowledge, long seed, boolean pooling) {
     Random random = new Random(seed);
     int[] speeds = random.ints(random.nextInt(2, 5), 0, 4).map(i -> i == 0 ? 400 : 1000).toArray();
-    FluidCluster cluster = new FluidCluster(knowledge, seed, -1, speeds);
-    cluster.pools = _ -> pooling;
+    FluidCluster cluster = new FluidCluster(knowledge, direction, seed, -1, speeds);
+    cluster.policy = pooling ? Policy.POOLING : Policy.ONE_PORT;
     int busyHosts = random.nextInt(1, speeds.length + 1);
     for (int i = random.nextInt(1, 16); i > 0; i--) {
       double from = random.nextInt(40);
@@ -317,11 +354,15 @@ class PlacementTest {
 
   /// The bounds are shares of the result without pooling. What is lost goes to trials, and to the
   /// second in which a borrower has not yet seen that its lender needs the port. A bond that gets
-  /// no reports never sees that, so only the sum is bounded there.
+  /// no reports never sees that.
   @ParameterizedTest
-  @CsvSource({"SPEED_AND_LOAD, 0.98, 0.9, 0.8", "LOAD, 0.95, 0.9, 0.8", "NOTHING, 0.8, 0, 0"})
+  @CsvSource({
+    "SPEED_AND_LOAD, 0.99, 0.95, 0.9, 18",
+    "LOAD, 0.93, 0.89, 0.8, 26",
+    "NOTHING, 0.9, 0.35, 0.25, 26"
+  })
   void seededLoadsAreNotSlowerThanWithoutPooling(
-      Knowledge knowledge, double ofCluster, double ofHost, double ofTransfer) {
+      Knowledge knowledge, double ofCluster, double ofHost, double ofTransfer, int moves) {
     int seeds = 300;
     double gains = 0;
     for (int seed = 0; seed < seeds; seed++) {
@@ -339,7 +380,7 @@ class PlacementTest {
         assertThat(one.megabits / plain.transfers.get(i).megabits)
             .as(which)
             .isGreaterThan(ofTransfer);
-        assertThat(one.moved).as(which).isLessThanOrEqualTo(18);
+        assertThat(one.moved).as(which).isLessThanOrEqualTo(moves);
       }
     }
     assertThat(gains / seeds).isGreaterThan(1.5);

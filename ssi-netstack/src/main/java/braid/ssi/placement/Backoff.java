@@ -1,7 +1,6 @@
-package braid.ssi.pool;
+package braid.ssi.placement;
 
-/// The wait after a failed trial, which doubles with each further failure. Rates are bits per
-/// second, and times are nanoseconds.
+/// The wait after a port has failed, which doubles with each further failure.
 final class Backoff {
   private static final long FIRST_NANOS = 2_000_000_000L;
   private static final int DOUBLINGS_MAX = 7;
@@ -16,13 +15,15 @@ final class Backoff {
   private long retryAt = Long.MIN_VALUE / 2;
   private long failedLoad;
 
-  /// Begins a wait.
+  /// Begins a wait, unless one is running.
   ///
   /// @param load the bond's whole rate in this direction
   void fail(long load, long now) {
-    failures = now - retryAt >= FORGET_NANOS ? 0 : failures;
-    retryAt = now + (FIRST_NANOS << Math.min(failures++, DOUBLINGS_MAX));
-    failedLoad = load;
+    if (!waits(load, now)) {
+      failures = now - retryAt >= FORGET_NANOS ? 0 : failures;
+      retryAt = now + (FIRST_NANOS << Math.min(failures++, DOUBLINGS_MAX));
+      failedLoad = load;
+    }
   }
 
   boolean waits(long load, long now) {

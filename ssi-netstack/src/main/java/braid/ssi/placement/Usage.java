@@ -1,4 +1,6 @@
-package braid.ssi.pool;
+package braid.ssi.placement;
+
+import braid.ssi.pool.PortLoad;
 
 /// Why a member is used in one direction, or is not.
 public enum Usage {
