@@ -19,7 +19,8 @@ final class PathBench {
                   another node's NIC; beside a Linux bridge, Open vSwitch, VXLAN and wireguard-go.
         gigabit   A CUBIC stream and pings through another node's NIC, beside VXLAN, where the link
                   between the hosts has 1 Gbit/s; with the fabric on the worker and on io_uring.
-        pooling   TCP through three hosts' ports of 1 and 2.5 Gbit/s, beside a bridge with one port.
+        pooling   TCP through three hosts' ports of 1 and 2.5 Gbit/s, beside a bridge with one port;
+                  and short requests on ports of 100 Mbit/s, also in mode balance-tlb.
         workers   The workers' processor time for a gigabyte of 256 flows, with 1, 2 and 4 of them.
         fairness  Delay and shares on a link of 1 Gbit/s that a guest saturates, beside a bridge.
         N rounds of S seconds for each figure (default 3 and 2).

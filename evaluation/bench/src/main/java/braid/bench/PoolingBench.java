@@ -1,9 +1,12 @@
 package braid.bench;
 
+import braid.vm.Child;
 import braid.vm.Deadline;
+import braid.vm.JavaProcess;
 import braid.vm.Lan;
 import braid.vm.Namespace;
 import braid.vm.Testbed;
+import braid.vm.TestbedException;
 import braid.vm.wiring.DefaultCluster;
 import braid.vm.wiring.Topology;
 import java.io.IOException;
@@ -13,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 
 /// What a guest gains when its bond pools the LAN ports of three hosts. The peer is a guest on a
 /// Linux bridge with one such port.
@@ -36,10 +40,14 @@ final class PoolingBench {
   /// @param counter of the switch's ports
   private record Direction(String name, String iperfOptions, String counter) {}
 
+  private static final Direction OUT = new Direction("out", "-Z -C cubic -P 2", "rx_bytes");
   private static final List<Direction> DIRECTIONS =
-      List.of(
-          new Direction("out", "-Z -C cubic -P 2", "rx_bytes"),
-          new Direction("in", "-Z -C cubic -P 2 -R", "tx_bytes"));
+      List.of(OUT, new Direction("in", "-Z -C cubic -P 2 -R", "tx_bytes"));
+
+  /// A further address of each guest, at which it answers short requests.
+  private static final String SERVER = "10.77.0.49";
+
+  private static final Pattern READY = Pattern.compile("ready");
 
   /// A guest with a client for every host of its LAN.
   ///
@@ -52,13 +60,41 @@ final class PoolingBench {
           clients.stream()
               .map(client -> client.start(START_SECONDS + seconds + 1, direction.iperfOptions))
               .toList();
+      double rate = portRate(seconds, direction);
+      running.forEach(CompletableFuture::join);
+      return rate;
+    }
+
+    void serveRequests(Testbed testbed) {
+      Namespace guest = clients.getFirst().guest();
+      guest.address("lo", SERVER + "/32");
+      Child _ = shortRequests(testbed, guest, "serve");
+    }
+
+    /// The guest's rate in Gbit/s while it answers short requests.
+    double requestRate(Testbed testbed, int seconds) {
+      try (Child fetching = shortRequests(testbed, lan.namespace(), "fetch")) {
+        double rate = portRate(seconds, OUT);
+        if (!fetching.alive()) {
+          throw new TestbedException("a short request has failed; see " + fetching.log());
+        }
+        return rate;
+      }
+    }
+
+    private static Child shortRequests(Testbed testbed, Namespace where, String role) {
+      List<String> line = JavaProcess.line(ShortRequests.class, List.of("-Xmx64m"), role, SERVER);
+      Child child = testbed.start(role + "-" + where.name(), where, line);
+      child.console().await(READY, Duration.ofMinutes(1));
+      return child;
+    }
+
+    private double portRate(int seconds, Direction direction) {
       Deadline.pause(Duration.ofSeconds(START_SECONDS));
       long start = System.nanoTime();
       long before = bytes(direction);
       Deadline.pause(Duration.ofSeconds(seconds));
-      double rate = 8.0 * (bytes(direction) - before) / (System.nanoTime() - start);
-      running.forEach(CompletableFuture::join);
-      return rate;
+      return 8.0 * (bytes(direction) - before) / (System.nanoTime() - start);
     }
 
     private long bytes(Direction direction) {
@@ -99,6 +135,7 @@ final class PoolingBench {
       measure(rig, "1 Gbit/s ports");
       rig.portRate(2500);
       measure(rig, "2.5 Gbit/s ports");
+      measureRequests(testbed, rig);
     }
     table.report("pooling", out, options.json());
     return 0;
@@ -133,6 +170,22 @@ final class PoolingBench {
       clients.add(PathClient.connect(testbed, guest, host, address, 5300 + i));
     }
     return clients;
+  }
+
+  /// Mode balance-tlb always sends through all ports, and so shows what pooling could reach.
+  private void measureRequests(Testbed testbed, Rig rig) {
+    rig.portRate(ShortRequests.PORT_MBPS);
+    rig.pooled.serveRequests(testbed);
+    rig.single.serveRequests(testbed);
+    for (int round = 0; round < options.rounds(); round++) {
+      double single = rig.single.requestRate(testbed, seconds);
+      for (String mode : List.of("balance-alb", "balance-tlb")) {
+        String _ = rig.cluster.alpha().run("braid bond set all mode=" + mode);
+        String row = "%d Mbit/s ports, short requests, %s".formatted(ShortRequests.PORT_MBPS, mode);
+        table.add(row, POOLED, rig.pooled.requestRate(testbed, seconds));
+        table.add(row, SINGLE, single);
+      }
+    }
   }
 
   private void measure(Rig rig, String ports) {

@@ -32,14 +32,15 @@ class PathBenchRunTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"gigabit, 3", "pooling, 2"})
-  void allSidesOfALimitedLinkHaveEachFigure(String name, int sides, @TempDir Path directory) {
+  @CsvSource({"gigabit, 4, 3", "pooling, 6, 2"})
+  void allSidesOfALimitedLinkHaveEachFigure(
+      String name, int rows, int sides, @TempDir Path directory) {
     Path json = directory.resolve("result.json");
     assertThat(
             Bench.run(List.of(name, "--rounds", "1", "--seconds", "1", "--json", json.toString())))
         .isZero();
     assertThat(JsonMapper.shared().readTree(json).required("values"))
-        .hasSize(4)
+        .hasSize(rows)
         .allSatisfy(
             row ->
                 assertThat(row)

@@ -23,7 +23,7 @@ final class Suite {
               List.of(
                   Table.of("path", Suite::medians),
                   Table.of("path-ratios", RateTables::pathRatios))),
-          entry("pooling", 290, "pooling --rounds 5 --seconds 2", RateTables::pooling),
+          entry("pooling", 365, "pooling --rounds 5 --seconds 2", RateTables::pooling),
           entry("gigabit", 170, "gigabit --rounds 5 --seconds 2", RateTables::gigabit),
           turns("ssi", 340, "ssi --part steady", "2"),
           entry("per-nic", 1100, "per-nic --rounds 10", OutageTables::perNic),
