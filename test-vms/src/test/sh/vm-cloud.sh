@@ -14,12 +14,12 @@ eventually() { guest timeout 300 sh -c "until $1; do sleep 1; done"; }
 # fails_over DEVICES: pulls the cable of the guest's host, while Braid's driver has that many devices.
 fails_over() {
   vm pull alpha
-  eventually 'braid status | grep -E "^alpha/lan +down"'
   borrows "$1"
 }
 
 # borrows DEVICES: the guest is online through another host, and Braid's driver has that many devices.
 borrows() {
+  eventually 'braid status | grep -E "^alpha/lan +down"'
   eventually 'braid status | grep -E "^(beta|gamma)/lan +active"'
   eventually 'ping -c 1 -W 1 pc1'
   guest ping -c 3 pc1
