@@ -45,8 +45,8 @@ public final class BeaconMonitor implements Pump {
   /// The delay of a reply shows the state of a queue for this time.
   private static final long WATCHED_NANOS = 100 * MS;
 
-  /// An older reply is ignored.
-  private static final long STALE_NANOS = SECOND;
+  /// An older reply is ignored. A probe and its reply may pass four full queues.
+  private static final long STALE_NANOS = 1_500 * MS;
 
   /// The time between two probes to any peer.
   private static final long IDLE_PACE_NANOS = 250 * MS;
@@ -234,6 +234,9 @@ public final class BeaconMonitor implements Pump {
         judge(now);
         probe(now);
         callers.serve(turn);
+        if (sender.ticket() == BeaconSender.DROPPED && traffic.sending()) {
+          boolean _ = turn.passed(now + BeaconSender.RESEND_NANOS);
+        }
       } else if (!carrier) {
         judge.decide(turn);
       }
@@ -270,16 +273,18 @@ public final class BeaconMonitor implements Pump {
     long delay = witnesses.isEmpty() && host != null ? host.unexplainedDelay() : Long.MAX_VALUE;
     long missingSince = host == null ? Long.MAX_VALUE : host.missingSince();
     boolean onlyPeers = witnesses.size() > 1 && !hosts.vetted(now);
+    boolean peersFull = true;
     boolean newLoss = hosts.loss().advance(now);
     for (int i = 0; i < witnesses.size(); i++) {
       delay = Math.min(delay, witnesses.get(i).witness.unexplainedDelay());
       missingSince = Math.min(missingSince, witnesses.get(i).witness.missingSince());
       onlyPeers &= witnesses.get(i).witness.open();
+      peersFull &= witnesses.get(i).full;
       newLoss |= witnesses.get(i).loss.advance(now);
     }
     measuringUntil = newLoss ? now + MEASURING_NANOS : measuringUntil;
 
-    congestion.follow(missingSince, !witnesses.isEmpty(), now);
+    congestion.follow(missingSince, !witnesses.isEmpty(), peersFull, now);
     busyUntil = traffic.bulk() ? now + BUSY_NANOS : busyUntil;
     // A queue beyond the port may have filled unseen while no probe was answered.
     boolean watched =
@@ -437,7 +442,8 @@ public final class BeaconMonitor implements Pump {
     traffic.probed();
     if (in.check()) {
       send(peer, true, in.time, in.size, in.vlan);
-    } else if (callers.answer(peer, now)) {
+    } else if (callers.answer(peer, now) && !peer.full) {
+      // A peer that is full may owe its replies for that reason.
       congestion.promptProbe(now);
     }
     peers.called(peer, in.segment != segment.id());

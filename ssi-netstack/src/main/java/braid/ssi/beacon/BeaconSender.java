@@ -16,6 +16,9 @@ final class BeaconSender {
   /// The [#ticket] of a frame that the send queue has dropped.
   static final long DROPPED = Long.MAX_VALUE;
 
+  /// After which time such a frame is sent again.
+  static final long RESEND_NANOS = Schedule.MS;
+
   private final HostInterface wire;
   private final FramePool pool;
   private final UUID key;

@@ -87,7 +87,7 @@ final class Callers {
   private void reply(Peer peer, long now) {
     boolean again =
         replier.reply(peer) == BeaconSender.DROPPED && now - peer.calls.heardAt < REPLY_NANOS;
-    peer.calls.replyAt = again ? now + MS : NEVER;
+    peer.calls.replyAt = again ? now + BeaconSender.RESEND_NANOS : NEVER;
   }
 
   private static boolean done(Calls calls) {

@@ -20,8 +20,12 @@ final class Congestion {
   /// The longest that a queue is expected to drop every probe or reply.
   static final long DROPPING_NANOS = 2 * SECOND;
 
-  /// The same for the many probes to peers.
+  /// The same for the many probes to peers that are not full themselves. The other NICs give a
+  /// gateway behind this port up not much later.
   private static final long PEERS_DROPPING_NANOS = 800 * MS;
+
+  /// The same on a port without peers, which the plan gives more time anyway.
+  private static final long HOSTS_DROPPING_NANOS = SECOND;
 
   /// So many frames of the monitor cannot all have been lost to queues in that time.
   private static final int ENOUGH_FRAMES = 50;
@@ -79,6 +83,7 @@ final class Congestion {
   private long waitingSince = Long.MAX_VALUE;
 
   private boolean hasPeers;
+  private boolean peersFull;
   private long acceptedAtReply;
 
   Congestion(TrafficMeter traffic, BeaconSender sender) {
@@ -95,7 +100,9 @@ final class Congestion {
   ///
   /// @param askedSince when the oldest open probe was sent; [Long#MAX_VALUE] if there is none
   /// @param peers      some witnesses are peers
-  void follow(long askedSince, boolean peers, long now) {
+  /// @param allFull    each of those has said that its port is full
+  void follow(long askedSince, boolean peers, boolean allFull, long now) {
+    peersFull = peers && allFull;
     hasPeers = peers;
     waitingSince = Math.max(askedSince, repliedAt);
     traffic.read(now, askedSince <= now - QUEUED_NANOS);
@@ -153,9 +160,11 @@ final class Congestion {
       return false;
     }
     long waited = now - Math.min(now, waitingSince);
-    long longest = hasPeers ? PEERS_DROPPING_NANOS : DROPPING_NANOS;
+    long longest =
+        !hasPeers ? HOSTS_DROPPING_NANOS : peersFull ? DROPPING_NANOS : PEERS_DROPPING_NANOS;
     if (full(now)) {
-      return waited < (hasPeers ? Math.clamp(4 * gaps.get(now), PATIENCE_NANOS, longest) : longest);
+      long usual = Math.clamp(8 * gaps.get(now), PATIENCE_NANOS, longest);
+      return waited < (hasPeers && !peersFull ? usual : longest);
     }
     // The queue may have filled in an instant, unless a later frame has shown that it is empty.
     return waited < longest && promptAt < Math.min(askedAt, waitingSince) + OVERTAKEN_NANOS;

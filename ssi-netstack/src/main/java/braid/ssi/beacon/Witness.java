@@ -223,7 +223,7 @@ final class Witness {
   /// @param whileQueued the interval for a peer while a queue explains its missing replies
   long retryAt(long whileLost, long whileQueued) {
     if (dropped) {
-      return askedAt + RETRY_NANOS; // it has not been on the wire
+      return askedAt + BeaconSender.RESEND_NANOS; // it has not been on the wire
     }
     if (lost()) {
       return askedAt + whileLost;

@@ -50,9 +50,12 @@ final class PortQueue {
   PortQueue(Overload load, long now) {
     this.load = load;
     this.framesPerStep = load.megabits() * (STEP_NANOS / 8_000.0) / load.frameBytes();
-    this.capacity = Math.max(1, (long) (framesPerStep * load.queueMillis() * MS / STEP_NANOS));
+    double waiting = framesPerStep * load.queueMillis() * MS / STEP_NANOS;
+    // A port sends one frame while the others wait. A shaper's frames all wait in its queue.
+    boolean shaper = load.frameBytes() > Overload.FRAME_BYTES;
+    this.capacity = shaper ? Math.max(1, (long) waiting) : (long) Math.ceil(waiting) + 1;
     this.limitedAt = load.onset() == Onset.LIMIT ? now + SECOND : now;
-    this.bucket = load.frameBytes() > Overload.FRAME_BYTES;
+    this.bucket = shaper;
     this.burst =
         load.onset() == Onset.BURST || (load.onset() == Onset.LIMIT && load.sender() == Sender.TCP);
   }
