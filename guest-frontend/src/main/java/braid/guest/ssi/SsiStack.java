@@ -405,8 +405,8 @@ public final class SsiStack implements AutoCloseable {
     return offloads;
   }
 
-  /// The cluster's NICs by name. It is empty unless a node sends a list, which needs `view: on` in
-  /// the settings of its guest.
+  /// The cluster's NICs by name; empty unless a node sends a list. A node tells their true names
+  /// only if the settings of its guest have `view: on`.
   public List<ClusterNic> nics() {
     return status.nics;
   }

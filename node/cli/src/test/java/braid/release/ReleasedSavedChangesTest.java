@@ -60,7 +60,9 @@ class ReleasedSavedChangesTest {
     assertThat(named(now, "bonds", "vmbr0").at("/options/hold").stringValue()).isEqualTo("5s");
     JsonNode rewritten = read("state.json");
     assertThat(((ObjectNode) rewritten.required("guests")).remove("later")).isNotNull();
-    ((ObjectNode) rewritten.required("guest-options")).remove("later");
+    for (String section : List.of("guest-options", "guest-commands")) {
+      ((ObjectNode) rewritten.required(section)).remove("later");
+    }
     assertThat(rewritten.properties()).containsAll(saved.properties());
   }
 

@@ -89,8 +89,8 @@ final class PerNicFindings {
         .findFirst()
         .map(
             nic ->
-                ("to plug one in, run 'braid guest-config %s --hot-plug %s >nic.xml'"
-                        + " and 'virsh attach-device DOMAIN nic.xml --live --config'")
+                ("to plug one in, save the output of 'braid guest-config %s --hot-plug %s' as nic.xml,"
+                        + " and run 'virsh attach-device DOMAIN nic.xml --live --config'")
                     .formatted(guest.guest(), nic))
         .orElse(
             ("a guest has %d devices at most. To drop those of NICs that have gone, shut it down"
