@@ -76,8 +76,8 @@ final class GuestCommand implements Callable<Integer> {
       names = "--mode",
       paramLabel = "MODE",
       description =
-          "active-backup (the default), balance-tlb, or balance-alb, which pools the devices of a"
-              + " per-NIC guest in both directions.")
+          "Mode of the bond: active-backup (the default), balance-tlb, or balance-alb, which"
+              + " pools the devices of a per-NIC guest in both directions.")
   private String mode = BondMode.ACTIVE_BACKUP.text();
 
   @Option(
