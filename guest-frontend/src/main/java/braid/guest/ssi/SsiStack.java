@@ -300,7 +300,7 @@ public final class SsiStack implements AutoCloseable {
     if (members.devices().isEmpty()) {
       throw new TransportException(
           obstacles.isEmpty()
-              ? "no node answers on a virtio NIC of this machine. Check 'braid status' on the host, or name the NICs with pciFunctions"
+              ? "no node answers on a virtio NIC of this machine. Check 'braid status' on the host, or name the devices with sockets or pciFunctions"
               : obstacles.getFirst());
     }
   }
