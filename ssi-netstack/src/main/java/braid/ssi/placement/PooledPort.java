@@ -20,6 +20,10 @@ public final class PooledPort {
   /// While no other port is open, the active one's peak shrinks by this factor in each period.
   private static final double FADING = 0.99;
 
+  /// More large flows than this are taken to fill the port. A higher peak was then only a burst
+  /// into a queue that the bond cannot see.
+  private static final int FEW_FLOWS = 3;
+
   final Backoff backoff = new Backoff();
   final Opening opening = new Opening();
   final boolean near;
@@ -141,7 +145,8 @@ public final class PooledPort {
     rateOfByte *= offered == 0 ? 1 : (double) latest / offered;
     boolean inUse = active ? pooled : open;
     doubted = (inUse && doubted) || (framesWait && rate + reported.others() < FULL * speed);
-    double kept = inUse ? 1 : active && rate > 0 && !framesWait ? FADING : 0;
+    boolean limited = framesWait || (busy && flows > FEW_FLOWS);
+    double kept = inUse ? 1 : active && rate > 0 && !limited ? FADING : 0;
     peak = Math.max((long) (kept * peak), rate + reported.others());
   }
 
