@@ -29,6 +29,9 @@ public final class Gateway implements Connector {
   /// Why no frames can be received; empty if the gateway answers pings.
   private String obstacle = "";
 
+  /// Whether the obstacle is a fault of the device, and not mere silence.
+  private boolean faulty;
+
   private Gateway(Connector connector) {
     this.connector = connector;
   }
@@ -51,6 +54,7 @@ public final class Gateway implements Connector {
       found.obstacle = String.valueOf(e.getMessage());
     } catch (Broken | IllegalStateException | LinuxException e) {
       found.obstacle = "the gateway could not be asked: " + e.getMessage();
+      found.faulty = true;
     }
     return found;
   }
@@ -115,6 +119,15 @@ public final class Gateway implements Connector {
       throw new LeftOut(obstacle);
     }
     return frames;
+  }
+
+  /// A gateway need not answer, but it must not break its ring or end the session when it is asked.
+  ///
+  /// @throws Broken if it did that in [#find]
+  void requireNoFault() {
+    if (faulty) {
+      throw new Broken(obstacle);
+    }
   }
 
   /// Returns why the gateway cannot stand in for a far end, or nothing if it can.

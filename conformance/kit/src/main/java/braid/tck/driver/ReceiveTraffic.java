@@ -26,6 +26,11 @@ public final class ReceiveTraffic extends QueueTraffic {
   }
 
   static ReceiveTraffic open(Subject subject, Setup setup, int pair) {
+    Gateway gateway = Gateway.of(subject);
+    if (gateway != null && setup.equals(Setup.SPLIT)) {
+      // The gateway was first asked with this setup.
+      gateway.requireNoFault();
+    }
     Ends ends = join(subject, setup, far -> Ends.forReceiving(subject, setup, far));
     try {
       if (pair > 0) {
