@@ -34,7 +34,6 @@ public final class DeviceRun {
   private final BackEndConnector connector;
   private Subject subject;
   private OptionalInt gatewayAddress = OptionalInt.empty();
-
   private final boolean restarts;
   private final List<Verdict> verdicts = new CopyOnWriteArrayList<>();
   private volatile @Nullable String stopped;
@@ -117,9 +116,7 @@ public final class DeviceRun {
       // Every hostile case ends with that guest, so all would fail for the same fault.
       String why = "not even a well-behaved guest is served: " + goodGuest.detail();
       return verdicts.stream()
-          .filter(
-              each ->
-                  !each.passed() && (each.shape().hostile() || Prerequisites.isBasic(each.shape())))
+          .filter(each -> !each.passed() && Prerequisites.explainsUnservedGuest(each.shape()))
           .findFirst()
           .map(cause -> Verdict.skipped(test, why + "; " + Prerequisites.after(cause)))
           .orElse(Verdict.failed(test, why));

@@ -1,6 +1,7 @@
 package braid.tck.run;
 
 import braid.tck.driver.QueueDependent;
+import braid.tck.driver.QueueKind;
 import braid.tck.report.Case;
 import braid.tck.report.Verdict;
 import java.util.List;
@@ -49,6 +50,14 @@ final class Prerequisites {
             test,
             verdict.detail()
                 + "\nhint: the device offers MQ. Start it with two queue pairs (testpmd: queues=2, --rxq=2 and --txq=2), or use --skip ', second '");
+  }
+
+  /// Whether this test's failure reports that a well-behaved guest is not served. That guest uses
+  /// only the split rings of the first queue pair.
+  static boolean explainsUnservedGuest(Case test) {
+    return test.hostile()
+        || test.name().equals(BASIC)
+        || test.name().equals(BASIC + QueueKind.RECEIVE.suffix());
   }
 
   static boolean isBasic(Case test) {

@@ -48,6 +48,14 @@ class PrerequisitesTest {
   }
 
   @Test
+  void onlyTheQueuesOfAWellBehavedGuestHideTheHostileCases() {
+    assertThat(ALL)
+        .filteredOn(test -> !test.hostile() && Prerequisites.explainsUnservedGuest(test))
+        .extracting(Case::name)
+        .containsExactly("a buffer is used", "a buffer is used, receive queue");
+  }
+
+  @Test
   void noOtherFailureSkipsATest() {
     assertThat(ALL)
         .filteredOn(test -> !Prerequisites.isBasic(test))
