@@ -29,6 +29,7 @@ final class MutantLoader extends ClassLoader {
   static final boolean SLOW = Boolean.getBoolean("braid.slow");
 
   private static final String PUMP = "braid.tck.device.RingPump";
+  private static final String PAUSE = "PAUSE_NANOS = 30_000;";
   private static final Path PUMP_SOURCE =
       Path.of("../kit/src/main/java/braid/tck/device/RingPump.java");
 
@@ -39,14 +40,12 @@ final class MutantLoader extends ClassLoader {
   MutantLoader(Mutant mutant, Predicate<String> own) throws IOException {
     super(MutantLoader.class.getClassLoader());
     this.own = own;
-    this.compiled = compile(mutant.name(), slowed(mutant.mutated()));
-    if (SLOW && own.test(PUMP) && !mutant.name().equals(PUMP)) {
-      compiled.putAll(compile(PUMP, slowed(Files.readString(PUMP_SOURCE))));
+    this.compiled = compile(mutant.name(), mutant.mutated());
+    if (SLOW && own.test(PUMP)) {
+      String pump = mutant.name().equals(PUMP) ? mutant.mutated() : Files.readString(PUMP_SOURCE);
+      assertThat(pump).as("the pause that makes the device slow").contains(PAUSE);
+      compiled.putAll(compile(PUMP, pump.replace(PAUSE, "PAUSE_NANOS = 25_000_000;")));
     }
-  }
-
-  private static String slowed(String source) {
-    return SLOW ? source.replace("PAUSE_NANOS = 30_000;", "PAUSE_NANOS = 25_000_000;") : source;
   }
 
   private static Map<String, ByteArrayOutputStream> compile(String name, String text) {

@@ -30,6 +30,7 @@ public final class OurDriver implements BiFunction<Path, Path, AutoCloseable> {
 
   /// With the property `braid.slow`, the guest needs 5 ms for each frame.
   private static final boolean SLOW = Boolean.getBoolean("braid.slow");
+
   private static final RxFilter FILTER =
       new RxFilter(false, true, Set.of(0x0200_0000_0c01L, 0x0100_5e00_0001L), Set.of(300));
 

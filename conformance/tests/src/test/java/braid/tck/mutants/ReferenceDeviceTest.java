@@ -89,12 +89,16 @@ class ReferenceDeviceTest {
           missing.contains(sentence) || each.clauses().stream().anyMatch(missing::contains);
       boolean again =
           everyQueue && related && sentences.contains(sentence) && !SEEN_RED.contains(each.name());
-      if ((needed || again) && !Conformance.run(each, subject).passed()) {
+      if (!needed && !again) {
+        continue;
+      }
+      Verdict verdict = Conformance.run(each, subject);
+      if (!verdict.passed()) {
         each.clauses().forEach(missing::remove);
         missing.remove(sentence);
         sentences.add(sentence);
         failed.add(each.name());
-        System.out.println("found by: " + each.name());
+        System.out.println("found by: " + verdict);
       }
     }
     assertThat(missing).as("rules and tests that miss the fault").isEmpty();
