@@ -380,7 +380,6 @@ final class GuestRun implements AutoCloseable {
       // The status that QEMU tells a back-end is its own, and shows nothing of the driver.
       InitializationRules.RULES.forEach(rule -> schedule.leaveUndecided(rule, NO_TRACE));
     }
-
     return watch;
   }
 

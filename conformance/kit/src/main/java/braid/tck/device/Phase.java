@@ -31,7 +31,6 @@ import java.util.stream.Stream;
 /// @param action what the device does, as a sentence for the evidence
 /// @param rule   the test that passes if `body` returns, and fails if it throws
 record Phase(String title, String action, DriverRule rule, Runnable body) {
-
   /// All phases, in their order.
   ///
   /// @param unlimited whether the wrap of the indices may take any time
@@ -188,7 +187,7 @@ record Phase(String title, String action, DriverRule rule, Runnable body) {
     return title.equals("ordinary traffic");
   }
 
-  /// Whether it goes round the rings or fills them, so that their size matters.
+  /// Whether it is repeated with the largest queues, because it uses every entry of a ring.
   boolean fillsRings() {
     return isBasic()
         || rule == A_FULL_RECEIVE_RING_RECOVERS

@@ -235,8 +235,7 @@ final class RingPhases {
       }
       stops.add(Math.min(overtaken, traffic.lap()));
     }
-    // A driver may wait for the kept buffer when it comes round to it. It then stops at the same
-    // place.
+    // A driver that waits for the kept buffer stops at the same place in each round.
     if (!stops.contains(traffic.lap()) && Collections.max(stops) - Collections.min(stops) > 2) {
       throw new LeftOut("the guest paused before it had gone round its ring");
     }
@@ -264,8 +263,7 @@ final class RingPhases {
       overtaken = now;
     }
     conduct.keepsOneOf = -1;
-    // Only transmit queues have watchdogs. A reset after the first buffers that overtook is a
-    // fault.
+    // Only transmit queues have watchdogs. A reset soon after the first overtaking is a fault.
     watchdog =
         parity == 1
             && starts != conduct.starts.get()

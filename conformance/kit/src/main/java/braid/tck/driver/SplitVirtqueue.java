@@ -1,6 +1,5 @@
 package braid.tck.driver;
 
-import braid.tck.driver.Virtqueue.Piece;
 import braid.tck.report.Broken;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;

@@ -35,8 +35,7 @@ public final class TransmitTraffic extends QueueTraffic {
         ends = join(subject, setup, far -> Ends.forSending(subject, setup, far));
       }
     } catch (Broken e) {
-      // An echo also fails if only receiving is at fault. The ring can be judged without its
-      // frames.
+      // An echo also fails if only receiving is at fault. The ring can still be judged.
       if (!Ends.echoes(subject)) {
         throw e;
       }

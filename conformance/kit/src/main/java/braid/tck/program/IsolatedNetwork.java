@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 
 /// Starts a gateway in a new network namespace with no way out.
 ///
-/// The namespace has what a user-mode network looks for: the loopback interface, leave to ping, and
+/// The namespace has what a user-mode network looks for: the loopback interface, ping sockets, and
 /// an interface with a default route. That interface's peer is in the same namespace, and the
 /// route's gateway is a local address, so the kernel there answers pings and refuses connections.
 public final class IsolatedNetwork {

@@ -1,6 +1,5 @@
 package braid.tck.program;
 
-import braid.tck.program.JudgedMachine.Step;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;

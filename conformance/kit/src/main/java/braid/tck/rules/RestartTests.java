@@ -13,16 +13,17 @@ import java.util.function.BiConsumer;
 
 /// What a device remembers about a ring must be right after each kind of restart.
 ///
-/// | it remembers | test |
-/// |---|---|
-/// | its available and used positions and wrap counters, and the last available index that it read
-/// | [#afterEachKindOfRestartTheRingGoesOnFromItsBase] | | the ring's addresses, and receive
-/// buffers that it has taken ahead | [#afterEachKindOfRestartTheOldRingIsLeftAlone] | | the call
-/// descriptor, and the index at which it last notified |
-/// [#afterEachKindOfRestartTheFirstBufferIsNotified] | | the kick descriptor, and whether it has
-/// asked for kicks | [#afterEachKindOfRestartTheDeviceAsksForKicks] | | the size, and whether the
-/// ring is enabled | [RingStateTests] | | the features | [FeatureTests] | | the translations |
-/// [MemoryTests] |
+/// - Its available and used positions, its wrap counters, and the last available index that it
+///   read: [#afterEachKindOfRestartTheRingGoesOnFromItsBase].
+/// - The ring's addresses, and the receive buffers that it has taken ahead:
+///   [#afterEachKindOfRestartTheOldRingIsLeftAlone].
+/// - The call descriptor, and the index at which it last notified:
+///   [#afterEachKindOfRestartTheFirstBufferIsNotified].
+/// - The kick descriptor, and whether it has asked for kicks:
+///   [#afterEachKindOfRestartTheDeviceAsksForKicks].
+/// - The size, and whether the ring is enabled: [RingStateTests].
+/// - The features: [FeatureTests].
+/// - The translations of addresses: [MemoryTests].
 final class RestartTests {
   private static final int BATCH = 7;
 

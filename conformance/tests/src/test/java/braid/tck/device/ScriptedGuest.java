@@ -4,7 +4,6 @@ import braid.tck.driver.Arrival;
 import braid.tck.driver.NetDriver;
 import braid.tck.driver.Setup;
 import braid.tck.program.JudgedMachine;
-import braid.tck.program.JudgedMachine.Step;
 import braid.tck.report.Broken;
 import braid.tck.report.LeftOut;
 import braid.tck.report.Subject;
