@@ -327,7 +327,7 @@ public final class BeaconMonitor implements Pump {
       pace = Witness.HOST_DROPPED_NANOS; // a full queue may drop most replies
     }
     long suspectedAt = Math.max(judge.hostSuspectedAt(), congestion.doubtedSince(now));
-    hosts.probe(turn, pace, interval, suspectedAt, judge.confirmedAt());
+    hosts.probe(turn, pace, interval, suspectedAt, judge.confirmedAt(), judge.awaitsHosts());
     // A port that has lost its gateway may have been moved to another LAN, whose hosts must not
     // make it look healthy. Its host's contacts count only while no other NIC reaches that gateway.
     if (confirmed || !hosts.gatewayKnown()) {
@@ -388,7 +388,7 @@ public final class BeaconMonitor implements Pump {
     out.time = time;
     out.size = size;
     out.vlan = vlan;
-    out.full = congestion.full(clock.nanos());
+    out.full = congestion.delaysPeers(clock.nanos());
     out.mtu = settings.mtu();
     out.segment = segment.id();
     out.rank = segment.rank(judge.reach(), peer.record, clock.nanos());
@@ -442,7 +442,7 @@ public final class BeaconMonitor implements Pump {
     traffic.probed();
     if (in.check()) {
       send(peer, true, in.time, in.size, in.vlan);
-    } else if (callers.answer(peer, now) && !peer.full) {
+    } else if (callers.answer(peer, congestion.emptyQueue(now), now) && !peer.full) {
       // A peer that is full may owe its replies for that reason.
       congestion.promptProbe(now);
     }

@@ -87,6 +87,11 @@ final class BeaconSender {
     return ticket;
   }
 
+  /// The [#ticket] of the last frame that has had to wait.
+  long lastQueued() {
+    return enqueued;
+  }
+
   /// Whether a frame has left the host. The queue is assumed to keep the monitor's frames in order.
   boolean hasLeft(long frame) {
     return frame == LEFT || (frame != DROPPED && enqueued - wire.queued() >= frame);

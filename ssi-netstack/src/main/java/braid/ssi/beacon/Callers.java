@@ -51,6 +51,9 @@ final class Callers {
     /// The least recent difference between our clock and the time in a probe.
     private long offset;
 
+    /// One of those probes came through an empty queue. Otherwise all may have been equally late.
+    private boolean calibrated;
+
     /// When its last probe is to be answered again; NEVER if it has been.
     private long replyAt = NEVER;
   }
@@ -66,14 +69,16 @@ final class Callers {
 
   /// Answers the plain probe of [Peer#probedAt].
   ///
+  /// @param queueEmpty the switch's queue for this port is known to be empty
   /// @return whether that probe has waited in no queue
-  boolean answer(Peer peer, long now) {
+  boolean answer(Peer peer, boolean queueEmpty, long now) {
     Calls calls = peer.calls;
     long offset = now - peer.probedAt;
     long elapsed = now - calls.heardAt;
     boolean first = calls.heardAt == NEVER;
-    boolean prompt = !first && offset - calls.offset <= Congestion.QUEUED_NANOS;
+    boolean prompt = calls.calibrated && offset - calls.offset <= Congestion.QUEUED_NANOS;
     calls.offset = first ? offset : Math.min(offset, calls.offset + elapsed / DRIFT);
+    calls.calibrated |= queueEmpty;
     calls.inRow = elapsed <= BUSY_NANOS ? Math.min(BUSY_PROBES, calls.inRow + 1) : 1;
     calls.reminders = calls.inRow == BUSY_PROBES ? REMINDERS : 0;
     calls.heardAt = now;

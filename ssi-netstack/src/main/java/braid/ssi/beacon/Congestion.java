@@ -63,6 +63,7 @@ final class Congestion {
 
   private final TrafficMeter traffic;
   private final BeaconSender sender;
+  private final SendQueueDelay sendDelay;
 
   /// The times for which a port with bulk traffic has had no reply.
   private final RecentMaximum gaps = new RecentMaximum(MEMORY_NANOS);
@@ -89,6 +90,7 @@ final class Congestion {
   Congestion(TrafficMeter traffic, BeaconSender sender) {
     this.traffic = traffic;
     this.sender = sender;
+    this.sendDelay = new SendQueueDelay(sender);
   }
 
   /// The port carries half of its line rate, or the monitor's own socket has a backlog.
@@ -105,6 +107,7 @@ final class Congestion {
     peersFull = peers && allFull;
     hasPeers = peers;
     waitingSince = Math.max(askedSince, repliedAt);
+    sendDelay.follow(now);
     traffic.read(now, askedSince <= now - QUEUED_NANOS);
   }
 
@@ -141,9 +144,19 @@ final class Congestion {
     promptAt = now;
   }
 
+  /// Whether the switch's queue for this port is known to be empty.
+  boolean emptyQueue(long now) {
+    return !traffic.bulk() || now - OVERTAKEN_NANOS <= promptAt;
+  }
+
   /// Whether the port carries bulk traffic that has lately made replies wait.
   boolean full(long now) {
     return now < fullUntil;
+  }
+
+  /// Whether the peers are to expect late replies. A full send queue shows that before any reply.
+  boolean delaysPeers(long now) {
+    return full(now) || (traffic.sending() && sendDelay.longest(now) >= STANDING_NANOS);
   }
 
   /// Whether the delay of a reply that comes now is due to a queue of this port.
@@ -159,7 +172,7 @@ final class Congestion {
     if (!traffic.flowing() || now - askedAt >= DROPPING_NANOS) {
       return false;
     }
-    long waited = now - Math.min(now, waitingSince);
+    long waited = now - Math.min(now, waitingSince) - sendDelay.recent(now);
     long longest =
         !hasPeers ? HOSTS_DROPPING_NANOS : peersFull ? DROPPING_NANOS : PEERS_DROPPING_NANOS;
     if (full(now)) {
@@ -195,8 +208,13 @@ final class Congestion {
     return traffic.flowing() && now - DOUBT_NANOS >= waitingSince ? waitingSince : NEVER;
   }
 
+  /// How long a reply may wait behind a single frame of the arriving data; 0 if none arrives.
+  long frameInterval() {
+    return traffic.flowing() ? traffic.usualPause() : 0;
+  }
+
   /// Until when a pause in the arriving data may still end; [Schedule#NEVER] if there is none.
-  long pausedUntil(long now) {
+  long pauseEndsAt(long now) {
     boolean measured =
         full(now) && lateReplies == STANDING_REPLIES && now - fullSince >= MEASURED_NANOS;
     return traffic.flowing() ? NEVER : traffic.expectedUntil(measured);

@@ -27,6 +27,8 @@ final class HostWitnesses {
   private static final int FIRST_BUDGET = 4;
 
   private static final int RETRY_BUDGET = 8;
+  private static final int WHOLE_BUDGET = 10;
+  private static final int FIRST_RETRIES = 2;
 
   /// Every node has said whether a host is one of its stations after this time.
   private static final long VETTING_NANOS = 2 * SECOND;
@@ -96,6 +98,9 @@ final class HostWitnesses {
 
   /// Requests before this time do not count as lost.
   private long lossCountsFrom = NEVER;
+
+  /// Requests without a reply that count as lost once a reply has shown that no queue is full.
+  private int unconfirmedLoss;
 
   private int changes;
   private boolean stranger;
@@ -363,12 +368,24 @@ final class HostWitnesses {
     host.dismissedAt = NEVER;
     host.outages = 0;
     witness.answered(witness.askedAt(), now);
-    if (host.equals(first()) && congestion.replied(witness, missed, now)) {
-      loss.answered(missed, now);
-      // One short outage must not count again for the next host that becomes the first.
-      lossCountsFrom = missed > 0 ? now : lossCountsFrom;
+    if (host.equals(first())) {
+      countLoss(witness, missed, now);
     }
     return witness;
+  }
+
+  /// An ARP reply does not name its request. So while data arrives, one that seems to answer a
+  /// retry at once may have waited in a queue, and only the next reply can exclude that.
+  private void countLoss(Witness witness, int missed, long now) {
+    if (!congestion.replied(witness, missed, now)) {
+      unconfirmedLoss = 0;
+      return;
+    }
+    boolean ambiguous = missed > 0 && witness.waited();
+    loss.answered(ambiguous ? 0 : missed + unconfirmedLoss, now);
+    unconfirmedLoss = ambiguous ? unconfirmedLoss + missed : 0;
+    // One short outage must not count again for the next host that becomes the first.
+    lossCountsFrom = missed > 0 ? now : lossCountsFrom;
   }
 
   /// Requests that have had no reply so far do not count as lost.
@@ -455,36 +472,48 @@ final class HostWitnesses {
   /// @param interval    the same for the other hosts
   /// @param suspectedAt the first host is asked at once unless it has answered since
   /// @param confirmedAt when the last answered probe was sent, to any witness
-  void probe(Schedule turn, long pace, long interval, long suspectedAt, long confirmedAt) {
+  /// @param awaited     the verdict waits only for the hosts, so they get the whole budget
+  void probe(
+      Schedule turn,
+      long pace,
+      long interval,
+      long suspectedAt,
+      long confirmedAt,
+      boolean awaited) {
     Host first = first();
+    int most = awaited ? WHOLE_BUDGET : RETRY_BUDGET;
     for (Host host : hosts) {
       if (host.equals(first)) {
-        probe(host, turn, pace, suspectedAt, FIRST_BUDGET);
+        probe(host, turn, pace, suspectedAt, awaited ? most : FIRST_BUDGET, most);
       } else if (first != null && host.counts()) {
         long overdue = first.witness.suspectedAt();
         boolean needed = confirmedAt < overdue;
+        // The verdict waits for the first host's retries, so these must not use up the budget.
+        int retryBudget = most - (needed && !first.witness.lost() ? FIRST_RETRIES : 0);
         probe(
             host,
             turn,
             needed ? pace : interval,
             needed ? overdue : NEVER,
-            needed ? RETRY_BUDGET : FIRST_BUDGET);
+            needed ? most : FIRST_BUDGET,
+            retryBudget);
       } else if (host.witness.known() || (host.equals(gateway) && host.address != 0)) {
         boolean recent = turn.now() - host.dismissedAt < ABSENT_NANOS;
         long slow = first == null || first.witness.lost() ? Math.max(pace, SECOND) : interval;
-        probe(host, turn, recent ? SECOND : slow, NEVER, FIRST_BUDGET);
+        probe(host, turn, recent ? SECOND : slow, NEVER, FIRST_BUDGET, RETRY_BUDGET);
       }
     }
   }
 
-  private void probe(Host host, Schedule turn, long interval, long suspectedAt, int firstBudget) {
+  private void probe(
+      Host host, Schedule turn, long interval, long suspectedAt, int firstBudget, int retryBudget) {
     Witness witness = host.witness;
     long at =
         witness.open()
             ? witness.retryAt(interval, PeerTable.BUSY_NANOS)
             : witness.confirmedAt() < suspectedAt ? NEVER : witness.askedAt() + interval;
     boolean urgent = !witness.lost() || interval <= Witness.HOST_DROPPED_NANOS;
-    int most = witness.open() && urgent ? RETRY_BUDGET : firstBudget;
+    int most = witness.open() && urgent ? retryBudget : firstBudget;
     if (turn.due(Math.max(at, budget.freeAt(most)))) {
       // The last try is broadcast, for a host that has a new MAC.
       boolean unicast = witness.known() && witness.overdueSince() == NEVER;

@@ -21,6 +21,9 @@ final class Judge implements PortRules.Witnesses {
   /// A NIC whose own port has failed has said so after this time.
   private static final long CUT_OFF_NANOS = 1_200 * MS;
 
+  /// The same while this port is full, and may drop most replies of the gateway's side.
+  private static final long FULL_CUT_OFF_NANOS = 3 * CUT_OFF_NANOS;
+
   /// A NIC stays cut off for this time after the others have lost the gateway too, which a lossy
   /// port does now and then.
   private static final long GATEWAY_GONE_NANOS = 10 * SECOND;
@@ -169,7 +172,13 @@ final class Judge implements PortRules.Witnesses {
             && now - reachedElsewhereAt <= (cutOff ? GATEWAY_GONE_NANOS : 0);
     boolean seeking = lacksGateway && reach() == Reach.CONFIRMED;
     seekingSince = !seeking ? NEVER : seekingSince == NEVER ? now : seekingSince;
-    cutOff = seeking && turn.passed(seekingSince + CUT_OFF_NANOS * table.scale());
+    long patience = congestion.full(now) && !cutOff ? FULL_CUT_OFF_NANOS : CUT_OFF_NANOS;
+    cutOff = seeking && turn.passed(seekingSince + patience * table.scale());
+  }
+
+  /// Whether all peers are lost, so that the verdict waits only for the LAN's hosts.
+  boolean awaitsHosts() {
+    return reach() == Reach.CONFIRMED && lostPeers > 0 && lostPeers == peers.size();
   }
 
   /// Whether a peer that reaches the gateway is wanted as a witness.

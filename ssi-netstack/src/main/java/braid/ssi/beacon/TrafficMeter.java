@@ -153,7 +153,12 @@ final class TrafficMeter {
 
   /// Whether there is bulk traffic, and frames still arrive as regularly as they did.
   boolean flowing() {
-    return bulk() && readAt - arrivedAt <= 2 * pauses.get(readAt);
+    return bulk() && readAt - arrivedAt <= usualPause();
+  }
+
+  /// The longest time between two arrivals that is no surprise.
+  long usualPause() {
+    return 2 * pauses.get(readAt);
   }
 
   /// Until when the next frame of the bulk traffic may yet arrive.

@@ -49,6 +49,9 @@ final class Witness {
   /// The last try that has waited in the host's send queue has not left it before this time.
   private long leavesAt = NEVER;
 
+  /// See [Congestion#pauseEndsAt].
+  private long pauseEndsAt = NEVER;
+
   /// A queue explains the missing reply, so further probes are no tries for now.
   private boolean queued;
 
@@ -185,7 +188,8 @@ final class Witness {
     followQueues(turn);
     if (tries == TRIES && !queued && turn.due(Math.max(dueAt, earliest))) {
       long lateUntil = host ? Silence.NONE : triedSince + PEER_LATE_NANOS;
-      long transitUntil = Math.max(askedSince + transit, congestion.pausedUntil(turn.now()));
+      long nextFrameAt = Math.max(pauseEndsAt, dueAt + congestion.frameInterval());
+      long transitUntil = Math.max(askedSince + transit, nextFrameAt);
       Silence next = Silence.of(turn.now(), dueAt, read, transitUntil, lateUntil);
       silence = next.compareTo(silence) > 0 ? next : silence;
       lostAt = turn.now();
@@ -195,10 +199,12 @@ final class Witness {
   private void followQueues(Schedule turn) {
     long now = turn.now();
     queued = false;
+    pauseEndsAt = congestion.pauseEndsAt(now);
     if (congestion.behindArrivals(askedSince, now)) {
-      // The queue may have dropped every reply so far, so all tries come after it has emptied.
+      // The queue may have dropped every reply so far, so the tries come after it has emptied. Of a
+      // host only the last one must, because the limit for ARP leaves no room for more.
       queued = true;
-      tries = 0;
+      tries = host ? Math.min(tries, TRIES - 1) : 0;
       silence = Silence.WAITING;
       dueAt = now;
     } else if (tries > 0 && congestion.inSendQueue(ticket, askedSince, now)) {
@@ -235,7 +241,8 @@ final class Witness {
       return askedAt + whileQueued;
     }
     if (tries < TRIES) {
-      return dueAt;
+      // ARP is scarce, and a further frame of data would make the try worthless.
+      return host ? Math.max(dueAt, pauseEndsAt) : dueAt;
     }
     return askedAt + (host ? RETRY_MAX_NANOS : 3 * RETRY_NANOS);
   }

@@ -93,7 +93,6 @@ final class SsiPooling {
     return rates.total() >= BUSY_MEGABITS;
   }
 
-  /// The sudden limit can cause a brief failover, whose bytes are not one port's rate.
   private static boolean onOnePort(PortMeter.Rates rates) {
     return busy(rates) && Collections.max(rates.megabits()) >= (1 - LEAST_SHARE) * rates.total();
   }

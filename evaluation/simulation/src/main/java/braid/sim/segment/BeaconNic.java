@@ -50,6 +50,9 @@ final class BeaconNic {
   /// The traffic of its bridge, which the monitor does not see.
   BeaconSettings.Load load = BeaconSettings.Load.IDLE;
 
+  /// The limit of its ARP requests.
+  ProbeBudget budget;
+
   /// Sees what the monitor sends.
   Consumer<byte[]> sniffer = _ -> {};
 
@@ -88,12 +91,13 @@ final class BeaconNic {
     UUID key = new UUID(world.random.nextLong(), world.random.nextLong());
     beacon = new NicFacts.BeaconAddress(jack.mac, key);
     arpAt.clear();
+    budget = new ProbeBudget();
     data.arrived.clear();
     wire.arrived.clear();
     stations = List.of();
     var parts =
         new BeaconMonitor.Parts(
-            filter, wire, host, world.frames, new ProbeBudget(), key, _ -> false, this::borrowing);
+            filter, wire, host, world.frames, budget, key, _ -> false, this::borrowing);
     settings = settings(BeaconSettings.Cluster.NONE);
     monitor = new BeaconMonitor(parts, settings, world.clock, world.random, node::replanSoon);
     filter.monitor(monitor);

@@ -6,6 +6,7 @@ import braid.sim.segment.Overload.Direction;
 import braid.sim.segment.Overload.Onset;
 import braid.sim.segment.Overload.Sender;
 import braid.sim.segment.SiteFault.Kind;
+import braid.ssi.monitor.ProbeBudget;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -22,19 +23,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FullPortsInVirtualTimeTest {
   private static final int FAULT_MILLIS = 6_000;
 
+  /// The routine requests to the LAN's hosts still count towards the limit for ARP at this time.
+  private static final int AFTER_ROUTINE_ARP_MILLIS = 8_000;
+
   /// The time in which a port with light traffic is left.
   private static final int QUIET_MILLIS = 30;
 
   private SiteRun run;
 
-  private void start(SiteFault... faults) {
-    Site site =
-        Site.of(Collections.nCopies(3, Site.Host.PLAIN), Site.Gateway.PLAIN, List.of(), faults);
+  private void start(List<Site.Pc> pcs, SiteFault... faults) {
+    Site site = Site.of(Collections.nCopies(3, Site.Host.PLAIN), Site.Gateway.PLAIN, pcs, faults);
     run = new SiteRun(site.with(false, true, site.reselect(), 2));
   }
 
   private void start(Kind fault) {
-    start(new SiteFault(fault, 0, 0, FAULT_MILLIS));
+    start(List.of(), new SiteFault(fault, 0, 0, FAULT_MILLIS));
   }
 
   private void fill(
@@ -75,6 +78,64 @@ class FullPortsInVirtualTimeTest {
     int failed = FullSites.run(1, 20, new PrintStream(report, true, StandardCharsets.UTF_8));
 
     assertThat(failed).as(report.toString(StandardCharsets.UTF_8)).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2181, a reply waits behind one large frame",
+    "4184, queues at both ends drop most probes to the host of the gateway",
+    "4751, probes wait in the send queues of both hosts",
+    "12496, all probes of a peer have been equally late",
+    "16945, an ARP reply that has waited seems to answer the retry"
+  })
+  void rareSitesGiveNoMemberUp(long seed, String rarity) {
+    ByteArrayOutputStream report = new ByteArrayOutputStream();
+    int failed = FullSites.run(seed, 1, new PrintStream(report, true, StandardCharsets.UTF_8));
+
+    assertThat(failed).as(rarity + ": " + report.toString(StandardCharsets.UTF_8)).isZero();
+  }
+
+  @Test
+  void quickNeighboursLeaveTheRetriesOfASlowGatewayRoomInTheLimitForArp() {
+    startWithNeighbours();
+    run.network.gatewayJack.queueNanos = 8 * SegmentWorld.MS;
+    run.until(AFTER_ROUTINE_ARP_MILLIS + QUIET_MILLIS + 50);
+    assertThat(run.world.nodes.getFirst().failedOver()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {10, 20, 24, 30})
+  void largeFramesThatStillArriveAfterAFaultDoNotUseUpTheLimitForArp(int pauseMillis) {
+    startWithNeighbours();
+    SwitchedLans.Jack jack = run.world.nics.getFirst().jack;
+    int fault = AFTER_ROUTINE_ARP_MILLIS;
+    for (int at = fault - 1_000; at < fault + 160; at++) {
+      run.until(at);
+      if (at < fault) {
+        jack.countReceived(2, Overload.FRAME_BYTES);
+      } else if (at % pauseMillis == 0) {
+        jack.countReceived(1, 30_000);
+      }
+    }
+    run.until(fault + 350);
+    assertThat(run.world.nodes.getFirst().failedOver()).isTrue();
+  }
+
+  @Test
+  void earlierSuspicionsDelayTheVerdictOnlyUntilAllPeersAreLost() {
+    startWithNeighbours();
+    run.until(AFTER_ROUTINE_ARP_MILLIS - 10);
+    ProbeBudget budget = run.world.nics.getFirst().budget;
+    while (budget.freeAt(4) <= run.world.clock.nanos()) {
+      budget.sent(run.world.clock.nanos());
+    }
+    run.until(AFTER_ROUTINE_ARP_MILLIS + 400);
+    assertThat(run.world.nodes.getFirst().failedOver()).isTrue();
+  }
+
+  private void startWithNeighbours() {
+    List<Site.Pc> pcs = Collections.nCopies(2, Site.Pc.PLAIN);
+    start(pcs, new SiteFault(Kind.SILENT, 0, 0, AFTER_ROUTINE_ARP_MILLIS));
   }
 
   @ParameterizedTest
@@ -126,7 +187,7 @@ class FullPortsInVirtualTimeTest {
   @ParameterizedTest
   @EnumSource
   void countersThatLagCauseNoFailoverWhileAQueueFills(Direction direction) {
-    start();
+    start(List.of());
     run.world.nics.forEach(nic -> nic.host.updateNanos = 2 * SegmentWorld.SECOND);
     fill(direction, Sender.UDP, Onset.GRADUAL, 100, 100, 10_000);
     run.until(12_000);
