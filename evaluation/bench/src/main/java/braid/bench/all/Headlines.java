@@ -6,23 +6,36 @@ import static braid.bench.all.Figures.number;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 
 /// The README's figures. Each is a sentence about a way that the manual recommends, beside its
 /// alternative. All values come from the results behind docs/numbers.md.
 final class Headlines {
-  /// The benchmarks that it needs.
-  static final List<String> SOURCES =
-      List.of("per-nic", "path", "pooling", "bridge", "ssi", "restart");
+  /// A list of figures that is replaced as a whole.
+  ///
+  /// @param sources the benchmarks that it needs
+  /// @param render  makes the Markdown of their results
+  record Section(
+      String marker, List<String> sources, Function<Map<String, List<JsonNode>>, String> render) {}
+
+  /// The figures of the bond, and those of the parts around it. Each half takes about half an hour.
+  static final List<Section> SECTIONS =
+      List.of(
+          new Section("headlines", List.of("per-nic", "pooling"), Headlines::bond),
+          new Section(
+              "further-headlines", List.of("path", "bridge", "ssi", "restart"), Headlines::others));
 
   private Headlines() {}
 
-  /// Returns the figures as a Markdown list.
-  static String list(Map<String, List<JsonNode>> results) {
-    JsonNode bridge = Figures.of(results, "bridge").getFirst();
+  private static String bond(Map<String, List<JsonNode>> results) {
     return perNicGuest(Figures.of(results, "per-nic").getFirst())
-        + silentPort(bridge)
-        + pooling(Figures.of(results, "pooling").getFirst())
+        + pooling(Figures.of(results, "pooling").getFirst());
+  }
+
+  private static String others(Map<String, List<JsonNode>> results) {
+    JsonNode bridge = Figures.of(results, "bridge").getFirst();
+    return silentPort(bridge)
         + attachedGuest(Figures.of(results, "path").getFirst())
         + driver(Figures.of(results, "ssi"))
         + crash(Figures.of(results, "restart").getFirst())
@@ -41,7 +54,7 @@ final class Headlines {
 
   private static String silentPort(JsonNode bridge) {
     return """
-    - A busy protected bridge then pauses for **%s ms**, and one with RSTP for %s ms.
+    - Behind a silent port, a busy protected bridge pauses for **%s ms**, and one with RSTP for %s ms.
     """
         .formatted(
             millis(OutageTables.bridgeOutage(bridge, "Braid", "silent").median()),

@@ -15,7 +15,6 @@ import tools.jackson.databind.JsonNode;
 
 /// Writes stored results into the documentation, each with the commit at which it was measured.
 final class Publisher {
-  private static final String HEADLINES = "headlines";
   private static final String RATIOS = "ratios";
   private static final String CHART = "pictures/ratios.svg";
 
@@ -47,7 +46,9 @@ final class Publisher {
       }
     }
     numbers.check(RATIOS);
-    readme.check(HEADLINES);
+    for (Headlines.Section section : Headlines.SECTIONS) {
+      readme.check(section.marker());
+    }
   }
 
   /// A table goes to the page that has its marker, so it can be moved without a change of the code.
@@ -89,12 +90,14 @@ final class Publisher {
     }
   }
 
-  /// Replaces the README's figures, if all their benchmarks have a result.
+  /// Replaces each list of the README's figures whose benchmarks all have a result.
   void headlines() throws IOException {
-    if (available("the README's figures", Headlines.SOURCES)) {
-      readme.replace(
-          HEADLINES,
-          Headlines.list(results(Headlines.SOURCES)) + "\n" + caption(Headlines.SOURCES));
+    for (Headlines.Section section : Headlines.SECTIONS) {
+      List<String> sources = section.sources();
+      if (available("the README's " + section.marker(), sources)) {
+        readme.replace(
+            section.marker(), section.render().apply(results(sources)) + "\n" + caption(sources));
+      }
     }
   }
 

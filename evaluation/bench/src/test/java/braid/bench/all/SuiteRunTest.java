@@ -41,7 +41,7 @@ class SuiteRunTest {
   @BeforeEach
   void writePages() throws IOException {
     Files.createDirectories(root.resolve("docs/pictures"));
-    Files.writeString(root.resolve("README.md"), marked("headlines"));
+    Files.writeString(root.resolve("README.md"), marked("headlines") + marked("further-headlines"));
     Files.createDirectories(root.resolve("docs/appendix"));
     Files.writeString(root.resolve(APPENDIX), marked("frontend"));
     Files.writeString(
@@ -173,7 +173,7 @@ class SuiteRunTest {
 
     assertThat(numbers().lines().filter(line -> line.startsWith("old ")))
         .containsExactly("old bridge.", "old bridge-cost.");
-    assertThat(readme()).isEqualTo(marked("headlines"));
+    assertThat(readme()).contains("old further-headlines.").doesNotContain("old headlines.");
     assertThat(printed()).containsSubsequence("scale: done", "have failed", "bridge: exit code 1");
 
     failing = "";
@@ -241,7 +241,7 @@ class SuiteRunTest {
     change = json -> json.replace("\"times\": 10", "\"times\": 9");
     assertThat(run()).isOne();
     assertThat(numbers()).contains("old restart.");
-    assertThat(readme()).isEqualTo(marked("headlines"));
+    assertThat(readme()).contains("old further-headlines.").doesNotContain("old headlines.");
     assertThat(printed()).contains("has 9 samples, and needs 10");
   }
 
