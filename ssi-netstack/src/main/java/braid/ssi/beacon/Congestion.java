@@ -217,7 +217,7 @@ final class Congestion {
   long pauseEndsAt(long now) {
     boolean measured =
         full(now) && lateReplies == STANDING_REPLIES && now - fullSince >= MEASURED_NANOS;
-    return traffic.flowing() ? NEVER : traffic.expectedUntil(measured);
+    return traffic.flowing() ? NEVER : traffic.expectedUntil(full(now), measured);
   }
 
   /// The port answers again, `silence` after it was found silent.

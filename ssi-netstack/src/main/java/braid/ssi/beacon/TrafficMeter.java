@@ -27,6 +27,14 @@ final class TrafficMeter {
   /// Counters that have missed a reply are not trusted for this time.
   private static final long STALE_NANOS = 5 * SECOND;
 
+  /// Frames above this size have been merged by their sender, so the next may have any size.
+  private static final int MERGED_BYTES = 2_000;
+
+  private static final long MERGED_NANOS = 5 * SECOND;
+
+  /// The rate of the arrivals is measured over this time.
+  private static final long RATE_NANOS = SECOND / 2;
+
   private final HostInterface wire;
   private final BeaconSender sender;
   private final RecentMaximum pauses = new RecentMaximum(SECOND);
@@ -52,6 +60,12 @@ final class TrafficMeter {
   /// The same for any frame, a peer's probe included.
   private long changedAt = NEVER;
 
+  /// Until when a frame of the largest size is expected, and its time at the rate of the arrivals.
+  private long mergedUntil = NEVER;
+
+  private long largestFrameNanos;
+  private long rateBeganAt = NEVER;
+  private long rateBytes;
   private long loadedUntil = NEVER;
   private long sendingUntil = NEVER;
   private long bulkUntil = NEVER;
@@ -83,11 +97,12 @@ final class TrafficMeter {
     } else if (arrivalExpected) {
       staleUntil = now + STALE_NANOS;
     }
+    measureRate(in, now);
     long most = Math.max(in, out);
     long latest = now + Congestion.PATIENCE_NANOS;
     sendingUntil = occupied(Math.max(sendingUntil, now), out, latest);
     loadedUntil = occupied(loadedUntil, most, latest);
-    bulkUntil = occupied(bulkUntil, most, now + longestPause(true, now));
+    bulkUntil = occupied(bulkUntil, most, now + longestPause(true, true, now));
     if (frameNanos > STOPPED_NANOS) {
       // A large frame may have come at the end of a long time between two readings.
       bulkUntil = Math.max(bulkUntil, now + frameNanos);
@@ -112,7 +127,19 @@ final class TrafficMeter {
     arrivedAt = now;
     long size = Math.min(bytes / Math.max(1, count - ownFrames), Frame.BYTES_MAX);
     frameBytes.add(size, now);
+    mergedUntil = size > MERGED_BYTES ? now + MERGED_NANOS : mergedUntil;
     return size;
+  }
+
+  private void measureRate(long bytes, long now) {
+    rateBytes += bytes;
+    if (now - rateBeganAt >= RATE_NANOS) {
+      double byteNanos = (double) (now - rateBeganAt) / Math.max(1, rateBytes);
+      // A shaper's bucket lets the measured rate exceed the true one.
+      largestFrameNanos = (long) (Frame.BYTES_MAX * Math.min(1.25 * byteNanos, BYTE_NANOS));
+      rateBeganAt = now;
+      rateBytes = 0;
+    }
   }
 
   private long occupied(long until, long bytes, long latest) {
@@ -163,14 +190,16 @@ final class TrafficMeter {
 
   /// Until when the next frame of the bulk traffic may yet arrive.
   ///
-  /// @param rateKnown the port has been full for so long that its pauses are known
-  long expectedUntil(boolean rateKnown) {
-    return Math.min(bulkUntil, arrivedAt + longestPause(!rateKnown, readAt));
+  /// @param full      the port is full, so the arrivals show its rate
+  /// @param rateKnown it has been full for so long that its pauses are known
+  long expectedUntil(boolean full, boolean rateKnown) {
+    return Math.min(bulkUntil, arrivedAt + longestPause(full, !rateKnown, readAt));
   }
 
   /// A shaper holds a large frame back until it may send all of it.
-  private long longestPause(boolean atSlowestRate, long now) {
-    long frame = atSlowestRate ? frameBytes.get(now) * BYTE_NANOS : 0;
+  private long longestPause(boolean full, boolean atSlowestRate, long now) {
+    long recent = atSlowestRate ? frameBytes.get(now) * BYTE_NANOS : 0;
+    long frame = Math.max(recent, full && now < mergedUntil ? largestFrameNanos : 0);
     return Math.clamp(
         Math.max(frame, 2 * pauses.get(now)), STOPPED_NANOS, Congestion.PATIENCE_NANOS);
   }

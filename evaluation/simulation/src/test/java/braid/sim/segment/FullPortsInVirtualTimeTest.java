@@ -164,6 +164,34 @@ class FullPortsInVirtualTimeTest {
     isLeftWithin(QUIET_MILLIS + 100);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {2, 5, 10})
+  void aShaperThatHoldsALargerFrameThanEverCausesNoFailover(int megabits) {
+    start(List.of());
+    run.schedule(
+        new Overload(
+            0,
+            Direction.IN,
+            Sender.TCP,
+            Onset.BURST,
+            megabits,
+            100,
+            2,
+            true,
+            3_000,
+            false,
+            0,
+            9_000));
+    run.until(FAULT_MILLIS);
+    // Nothing arrives for the time of 64 KiB. The oracle would take that for a fault.
+    SwitchedLans.Jack jack = run.world.nics.getFirst().jack;
+    jack.dropsIn = true;
+    run.world.pass(520 / megabits * SegmentWorld.MS);
+    jack.dropsIn = false;
+    run.world.pass(300 * SegmentWorld.MS);
+    assertThat(run.world.nodes).allMatch(node -> node.changes == 0);
+  }
+
   @Test
   void aPortThatOnlyReceivesIsLeftWhileAFloodFillsIt() {
     start(Kind.SENDS_NOTHING);
