@@ -152,6 +152,13 @@ public final class QueuePair implements Port {
     return into.pending();
   }
 
+  /// True while any of the guest's frames is out. Its buffers return in order, and the device does
+  /// not know how many it has, so one frame may keep it from sending.
+  @Override
+  public boolean blocked() {
+    return out.outstanding() > 0;
+  }
+
   @Override
   public LinkState link() {
     return link;

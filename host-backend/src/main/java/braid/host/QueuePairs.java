@@ -290,6 +290,16 @@ final class QueuePairs implements Port, WakeSource, DelayedReceiver {
   }
 
   @Override
+  public boolean blocked() {
+    for (int i = 0; i < polled; i++) {
+      if (pairs[i].blocked()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
   public LinkState link() {
     look();
     return used > 0 ? pairs[inUse[0]].link() : LinkState.DOWN;

@@ -80,7 +80,7 @@ public interface Port {
     return pending();
   }
 
-  /// True when every receive buffer is held by frames that were handed out and not yet released;
+  /// True when frames that were handed out and not yet released may hold every receive buffer;
   /// silence then means nothing about the far end. False for a port whose frames wait elsewhere
   /// meanwhile.
   default boolean blocked() {

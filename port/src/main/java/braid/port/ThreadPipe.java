@@ -240,6 +240,12 @@ public final class ThreadPipe implements Pump {
       inBack.put(frame);
     }
 
+    /// Frames that are out slow the pipe down, and this end cannot see what waits before it.
+    @Override
+    public boolean blocked() {
+      return outstanding > 0;
+    }
+
     /// The frames of the near end are all for the inner port.
     @Override
     public boolean shared() {

@@ -64,6 +64,18 @@ class ThreadPipeTest {
   }
 
   @Test
+  void itIsBlockedUntilItsFramesAreReleased() {
+    ThreadPipe pipe = pipe();
+    send(guest.far(), 1);
+    pipe.pump();
+    assertThat(pipe.port().blocked()).isFalse();
+    assertThat(pipe.port().receive(batch, batch.length)).isOne();
+    assertThat(pipe.port().blocked()).isTrue();
+    batch[0].release();
+    assertThat(pipe.port().blocked()).isFalse();
+  }
+
+  @Test
   void framesCrossBothWaysInOrderAndTheGuestsAreFreeAtOnce() {
     ThreadPipe pipe = pipe();
     send(guest.far(), 1, 2, 3);

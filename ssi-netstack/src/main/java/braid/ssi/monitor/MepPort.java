@@ -17,8 +17,9 @@ import braid.ssi.wire.Macs;
 /// It is passive. It sends nothing until the guest has sent a message of the association in this
 /// session, so a stock guest never sees one. From then on it sends at the guest's interval, with
 /// the state of the node's uplink in each message, and at once when that or the interval changes.
-/// When the guest falls silent it reports that (RDI). After a hundred intervals, or as soon as the
-/// guest's port has no link (the session ended, the driver was reset), it is passive again.
+/// When the guest falls silent it reports that (RDI), unless its port is [Port#blocked]. After a
+/// hundred intervals, or as soon as the guest's port has no link (the session ended, the driver was
+/// reset), it is passive again.
 ///
 /// Messages of the association never cross: those from the guest end here, and those from the
 /// uplink, where they can only be forged, are dropped, with or without VLAN tags. Other fault
@@ -41,6 +42,7 @@ public final class MepPort extends ThroughPort {
   private final Counter noFrame;
   private boolean reflects;
   private boolean speaking;
+  private long heardAt;
   private boolean drained = true;
   private boolean uplinkUp;
   private final StallMeter stalls;
@@ -102,6 +104,10 @@ public final class MepPort extends ThroughPort {
   public int receive(Frame[] into, int max) {
     long now = clock.nanos();
     stallCheck(now);
+    if (speaking && blocked()) {
+      // The guest may have no buffer left for a message, as when its frames wait for a full port.
+      mep.beat().deaf(now);
+    }
     int got = super.receive(into, max);
     drained = got < max;
     int kept = 0;
@@ -139,6 +145,7 @@ public final class MepPort extends ThroughPort {
       return;
     }
     speaking = true;
+    heardAt = now;
     if (silent || rhythm != mep.beat().everyNanos()) {
       mep.beat().sendAt(now);
     }
@@ -149,6 +156,7 @@ public final class MepPort extends ThroughPort {
     long stall = stalls.beyond(mep.beat().everyNanos());
     if (stall > 0) {
       mep.stalled(stalls.gap(), stall, now);
+      heardAt += stall;
     }
   }
 
@@ -164,7 +172,7 @@ public final class MepPort extends ThroughPort {
     if (mep.lost(drained, now)) {
       mep.beat().sendAt(now);
     }
-    if (mep.beat().silence(now) >= PASSIVE_INTERVALS * mep.beat().everyNanos()) {
+    if (now - heardAt >= PASSIVE_INTERVALS * mep.beat().everyNanos()) {
       sessionStarted();
       return;
     }

@@ -6,6 +6,7 @@ import braid.port.Frame;
 import braid.port.LinkState;
 import braid.port.PipePort;
 import braid.port.SimClock;
+import braid.port.ThroughPort;
 import braid.ssi.Packets;
 import braid.ssi.Pools;
 import java.util.ArrayList;
@@ -21,8 +22,16 @@ class MepPortTest {
 
   private final SimClock clock = new SimClock(0);
   private final PipePort guest = new PipePort("guest", "device", 16);
+  private boolean blocked;
+  private final ThroughPort device =
+      new ThroughPort(guest.far()) {
+        @Override
+        public boolean blocked() {
+          return blocked;
+        }
+      };
   private final MepPort port =
-      new MepPort(guest.far(), Continuity.NODE, 0x0200_0000_0f00L, pools.control, clock);
+      new MepPort(device, Continuity.NODE, 0x0200_0000_0f00L, pools.control, clock);
   private final Frame[] batch = new Frame[64];
   private int sequence;
 
@@ -147,6 +156,31 @@ class MepPortTest {
     guestSays(Continuity.GUEST);
     turn(1);
     assertThat(guestHears()).singleElement().satisfies(f -> assertThat(f[16]).isEqualTo((byte) 2));
+  }
+
+  @Test
+  void silenceCountsOnlyOnceTheNodeHasReturnedTheGuestsBuffers() {
+    guestSays(Continuity.GUEST);
+    turn(1);
+    blocked = true;
+    for (int i = 0; i < 4; i++) {
+      turn(50);
+      assertThat(guestHears()).isNotEmpty().allMatch(f -> (f[16] & 0x80) == 0, "no RDI");
+    }
+    blocked = false;
+    turn(30);
+    assertThat(guestHears()).isNotEmpty().allMatch(f -> (f[16] & 0x80) == 0, "no RDI");
+    turn(6);
+    assertThat(guestHears().getLast()[16] & 0x80).as("RDI").isEqualTo(0x80);
+  }
+
+  @Test
+  void aGuestThatSendsOnlyDataMakesItPassiveAlthoughItsBuffersAreHeld() {
+    guestSays(Continuity.GUEST);
+    turn(1);
+    blocked = true;
+    turn(1001);
+    assertThat(port.speaking()).isFalse();
   }
 
   @Test
