@@ -489,7 +489,7 @@ final class HostWitnesses {
         long overdue = first.witness.suspectedAt();
         boolean needed = confirmedAt < overdue;
         // The verdict waits for the first host's retries, so these must not use up the budget.
-        int retryBudget = most - (needed && !first.witness.lost() ? FIRST_RETRIES : 0);
+        int retryBudget = most - (needed && first.witness.triesLeft() ? FIRST_RETRIES : 0);
         probe(
             host,
             turn,

@@ -252,6 +252,11 @@ final class Witness {
     return misses > 0;
   }
 
+  /// Further probes must go unanswered before it can be lost.
+  boolean triesLeft() {
+    return tries < TRIES;
+  }
+
   /// When the first try was sent, once it had to be repeated; otherwise [Schedule#NEVER].
   long overdueSince() {
     return tries > 1 ? triedSince : NEVER;

@@ -185,7 +185,9 @@ final class SiteOracle {
         checkRecovery(host.node, quiet);
         boolean cutOff =
             host.via != null && host.via.jack.works() && evidence.beyondSplit(host.via);
-        if (quiet >= (cutOff ? GATEWAY_HONESTY_NANOS : HONESTY_NANOS)) {
+        // A process that stands still answers no status; the next check judges what it says then.
+        boolean answers = host.node.stalledUntil <= world.clock.nanos();
+        if (answers && quiet >= (cutOff ? GATEWAY_HONESTY_NANOS : HONESTY_NANOS)) {
           checkHonesty(host.node, quiet);
         }
       }
