@@ -25,6 +25,12 @@ import tools.jackson.databind.JsonNode;
 @Tag("long")
 class FullPortsTest {
   private static final Pattern LISTENING = Pattern.compile("Server listening");
+  private static final Pattern OVERLIMITS = Pattern.compile("overlimits (\\d+)");
+
+  /// Linux drops all frames while it replaces a qdisc, which is a fault. So each port keeps its
+  /// shaper, and only the settings change.
+  private static final String UNLIMITED = "tbf rate 20gbit burst 4mb latency 5ms";
+
   private static final Duration FULL = Duration.ofSeconds(5);
 
   /// The traffic of one turn, through a token bucket with a FIFO in each direction.
@@ -78,6 +84,7 @@ class FullPortsTest {
     try (Testbed opened = Testbed.open(Path.of("target", "full-ports-logs"))) {
       testbed = opened;
       cluster = DefaultCluster.start(testbed, Topology.CLUSTER_SWITCH);
+      cluster.hosts().forEach(host -> shape(host, UNLIMITED));
       var alpha = NamespaceGuest.Host.of(cluster.alpha());
       guests.add(NamespaceGuest.perNic(testbed, alpha, 101, "active-backup", Map.of()));
       for (Machine host : cluster.others()) {
@@ -108,29 +115,42 @@ class FullPortsTest {
     Child server =
         testbed.start("server-" + port, lan, words("iperf3 -s -1 -i 0 --forceflush -p " + port));
     server.console().await(LISTENING, Duration.ofMinutes(1));
+    long before = overlimits(host);
     if (!turn.limitLater) {
-      tc(host, "replace", " " + turn.shaper());
+      shape(host, turn.shaper());
     }
     String command =
         "iperf3 -t 0 -i 0 -p %d -c %s %s".formatted(port, Topology.GATEWAY, turn.options());
     Child client = testbed.start("client-" + port, guests.get(turn.host).network(), words(command));
     if (turn.limitLater) {
       Deadline.pause(Duration.ofSeconds(2));
-      tc(host, "replace", " " + turn.shaper());
+      shape(host, turn.shaper());
     }
     Deadline.pause(FULL);
-    String statistics =
-        host.network().run("tc", "-s", "qdisc", "show", "dev", cluster.topology().lanNic())
-            + lan.run("tc", "-s", "qdisc", "show", "dev", Topology.port(host));
-    assertThat(statistics).as("%s fills the port", turn).containsPattern("overlimits [1-9]\\d");
+    assertThat(overlimits(host) - before).as("%s fills the port", turn).isGreaterThan(9);
     client.kill();
     server.kill();
-    tc(host, "del", "");
+    shape(host, UNLIMITED);
     Deadline.pause(Duration.ofMillis(500));
   }
 
-  private void tc(Machine host, String verb, String shaper) {
-    String command = "tc qdisc " + verb + " dev %s root" + shaper;
+  /// How often the shapers of both directions have held a frame back.
+  private long overlimits(Machine host) {
+    String statistics =
+        host.network().run("tc", "-s", "qdisc", "show", "dev", cluster.topology().lanNic())
+            + cluster
+                .lan()
+                .namespace()
+                .run("tc", "-s", "qdisc", "show", "dev", Topology.port(host));
+    return OVERLIMITS
+        .matcher(statistics)
+        .results()
+        .mapToLong(it -> Long.parseLong(it.group(1)))
+        .sum();
+  }
+
+  private void shape(Machine host, String shaper) {
+    String command = "tc qdisc replace dev %s root handle 1: " + shaper;
     host.network().run(command.formatted(cluster.topology().lanNic()).split(" ", -1));
     cluster.lan().namespace().run(command.formatted(Topology.port(host)).split(" ", -1));
   }
