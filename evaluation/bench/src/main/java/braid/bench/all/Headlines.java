@@ -63,7 +63,7 @@ final class Headlines {
 
   private static String pooling(JsonNode result) {
     return """
-    - Three pooled gigabit ports send **%s times** as much as one port; the two cores are the limit.
+    - Three pooled gigabit ports send **%s times** as much as one port.
     """
         .formatted(figure(RateTables.POOLED.ratio(result, "1 Gbit/s ports, out").median()));
   }
