@@ -178,10 +178,15 @@ final class HostWitnesses {
   /// Whether the first host is lost and no other has answered in time. True without hosts.
   boolean lost(Schedule turn) {
     Host first = first();
+    long missingSince = first == null ? NEVER : first.witness.missingSince();
     for (Host host : hosts) {
+      // A host that has answered since then may be behind a queue, and gets all of its tries.
+      boolean answeredSince = host.witness.confirmedAt() >= missingSince;
       boolean missing =
           host.witness.lost()
-              || (!host.equals(first) && host.witness.missedFirst(turn, OTHERS_NANOS));
+              || (!host.equals(first)
+                  && !answeredSince
+                  && host.witness.missedFirst(turn, OTHERS_NANOS));
       if (host.counts() && !missing) {
         return false;
       }
