@@ -1,6 +1,7 @@
 package braid.kernel;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 import java.lang.foreign.GroupLayout;
 import java.lang.foreign.MemoryLayout;
@@ -9,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 class LayoutTest {
   private static final Path BINDINGS = Path.of("bindings");
   private static final String PACKAGE = "braid.kernel.jextract.";
+
+  /// Later kernels give these members a use and a new name. The offsets of the other members and
+  // the
+  /// struct's size still check the room that they take.
+  private static final Pattern RESERVED = Pattern.compile("(\\w*_)?(resv|reserved|pad)\\d?");
 
   /// Expression in C, value in Java.
   private final Map<String, Long> ours = new TreeMap<>();
@@ -37,7 +45,10 @@ class LayoutTest {
     assertThat(ours).hasSizeGreaterThan(300);
     List<String> headers = List.of("\"" + BINDINGS.resolve("sys.h").toAbsolutePath() + "\"");
     List<String> prints = ours.keySet().stream().map(e -> CompilerProbe.print(e, e)).toList();
-    assertThat(CompilerProbe.values(work, headers, prints)).isEqualTo(ours);
+    Map<String, Long> compilers = CompilerProbe.values(work, headers, prints);
+    assertSoftly(
+        softly ->
+            ours.forEach((c, java) -> softly.assertThat(java).as(c).isEqualTo(compilers.get(c))));
   }
 
   private void constant(String name) throws ReflectiveOperationException {
@@ -50,14 +61,20 @@ class LayoutTest {
   private void struct(String name) throws ReflectiveOperationException {
     GroupLayout layout =
         (GroupLayout) Class.forName(PACKAGE + name).getMethod("layout").invoke(null);
-    ours.put("sizeof(struct " + name + ")", layout.byteSize());
+    String size = "sizeof(struct " + name + ")";
+    // The caller states the size of VFIO's structs in `argsz`, so later kernels may append to them.
+    if (layout.memberLayouts().getFirst().name().equals(Optional.of("argsz"))) {
+      ours.put(size + " < " + layout.byteSize(), 0L);
+    } else {
+      ours.put(size, layout.byteSize());
+    }
     members("struct " + name, layout, "", 0);
   }
 
   /// Members of anonymous structs and unions are reached in C as if they were the parent's.
   private void members(String type, GroupLayout group, String prefix, long base) {
     for (MemoryLayout member : group.memberLayouts()) {
-      if (member.name().isEmpty()) {
+      if (member.name().isEmpty() || RESERVED.matcher(member.name().get()).matches()) {
         continue;
       }
       String name = member.name().get();
