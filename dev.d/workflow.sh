@@ -29,7 +29,7 @@ new_container() {
   git clone --quiet --bare --no-hardlinks "$ROOT" "$CONTAINER/github/origin"
 }
 
-# in_container SCRIPT: as with Docker, / is an overlay that includes /tmp and /run, and /dev/shm has 64 MiB.
+# in_container SCRIPT: as with Docker, / is an overlay that includes /tmp and /run. The workflow mounts /dev.
 # The first process stays a shell, which collects orphans as --init does.
 in_container() {
   # shellcheck disable=SC2016  # for the inner shell
@@ -43,10 +43,7 @@ in_container() {
     done
     mount -t proc proc proc
     mount -t sysfs sysfs sys
-    mount -t tmpfs -o mode=755 dev dev
-    cp -ax /dev/. dev
-    mount -t devpts -o ptmxmode=666,gid=5 devpts dev/pts
-    mount -t tmpfs -o size=64m shm dev/shm
+    mount --rbind /dev dev
     pivot_root . mnt
     umount --lazy /mnt
     cd "$2"

@@ -18,7 +18,8 @@ jobs:
     timeout-minutes: 90
     container:
       image: debian:13
-      options: --privileged --init
+      # A macvtap's device file appears only in the machine's own /dev.
+      options: --privileged --init --volume /dev:/dev
     steps:
       # Ubuntu 24.04 lets no process without privileges use a user namespace, and some tests drop theirs.
       - if: runner.environment == 'github-hosted'
@@ -34,7 +35,7 @@ jobs:
     timeout-minutes: 240
     container:
       image: debian:13
-      options: --privileged --init
+      options: --privileged --init --volume /dev:/dev
     strategy:
       fail-fast: false
       matrix:
