@@ -171,9 +171,9 @@ final class RunningHost implements AutoCloseable {
 
   /// Runs a command to its end.
   ///
-  /// @return what it printed
+  /// @return what it printed, without the colours that Debian 13's `ip` uses at a terminal
   String run(String command) throws IOException, InterruptedException {
-    Typed typed = type(command);
+    Typed typed = type("export NO_COLOR=1; " + command);
     if (typed.end() != 0) {
       throw new AssertionError(
           command + " ended with " + typed.process().exitValue() + ":\n" + typed.text());

@@ -31,6 +31,9 @@ class ReleasedAttachTest {
         host,
         AttachedDomain.HOST
             + """
+            # A libvirt that is newer than the recorded one adds its own defaults, such as a watchdog.
+            virsh define before.xml
+            definition >before.xml
             cp -r braid-attach /var/lib/
             virsh define attached.xml
             braid status -o json >status-now.json
