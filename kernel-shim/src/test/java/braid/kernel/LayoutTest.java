@@ -24,8 +24,7 @@ class LayoutTest {
   private static final String PACKAGE = "braid.kernel.jextract.";
 
   /// Later kernels give these members a use and a new name. The offsets of the other members and
-  // the
-  /// struct's size still check the room that they take.
+  /// the struct's size still check the room that they take.
   private static final Pattern RESERVED = Pattern.compile("(\\w*_)?(resv|reserved|pad)\\d?");
 
   /// Expression in C, value in Java.
