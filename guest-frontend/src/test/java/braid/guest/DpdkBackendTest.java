@@ -271,6 +271,8 @@ class DpdkBackendTest {
           new VirtioNetPort(
               "v", transport, memory, worker.clock(), new VirtioNetPort.Options(256, WINDOW, 0));
       port.open();
+      awaitLoop();
+      long before = port.counters().rxFrames.get();
       PipePort near = new PipePort("near", "far", 64);
       worker.submit(() -> port.watch(ring));
       worker.add(new Cable(port, near));
@@ -285,7 +287,7 @@ class DpdkBackendTest {
             });
         // No command is posted meanwhile: only the interrupt can wake the worker.
         long end = System.nanoTime() + 10_000_000_000L;
-        while (port.counters().rxFrames.get() <= i) {
+        while (port.counters().rxFrames.get() - before <= i) {
           assertThat(System.nanoTime() - end).as("frame %d", i).isNegative();
           Thread.onSpinWait();
         }
