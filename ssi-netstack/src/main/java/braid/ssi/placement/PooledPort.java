@@ -36,6 +36,7 @@ public final class PooledPort {
   private long speed;
   private long bytes;
   private long latest;
+  private long earlierPeak;
   private long peak;
   Basis basis = Basis.UNREPORTED;
   Rates reported = Rates.NONE;
@@ -147,13 +148,19 @@ public final class PooledPort {
     doubted = (inUse && doubted) || (framesWait && rate + reported.others() < FULL * speed);
     boolean limited = framesWait || (busy && flows > FEW_FLOWS);
     double kept = inUse ? 1 : active && rate > 0 && !limited ? FADING : 0;
-    peak = Math.max((long) (kept * peak), rate + reported.others());
+    // A peak that never fades must have lasted two periods. Otherwise one burst would keep the port
+    // from ever seeming full again, and so keep all further ports closed.
+    long steady = (long) ((1 + MARGIN) * Math.min(before, latest));
+    long lasting = inUse ? Math.min(rate, steady) : rate;
+    earlierPeak = Math.max((long) (kept * earlierPeak), lasting + reported.others());
+    peak = Math.max(earlierPeak, rate + reported.others());
   }
 
   /// Takes its present rate for its capacity.
   void foundSlow() {
     slow = true;
     peak = rate + reported.others();
+    earlierPeak = peak;
   }
 
   /// Its speed is known, and neither waiting frames nor slow flows have contradicted that.

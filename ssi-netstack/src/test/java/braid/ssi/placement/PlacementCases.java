@@ -3,6 +3,7 @@ package braid.ssi.placement;
 import static braid.ssi.placement.FluidCluster.FOR_EVER;
 import static braid.ssi.placement.FluidCluster.GREEDY;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import braid.ssi.placement.FluidCluster.Direction;
 import braid.ssi.placement.FluidCluster.Knowledge;
@@ -48,6 +49,24 @@ abstract class PlacementCases {
       assertThat(cluster.transfers).allMatch(one -> one.moved <= 1);
       assertThat(cluster.usage(1)).isEqualTo(Usage.BORROWED);
     }
+  }
+
+  /// A shaper lets a burst through after a pause, and so does a worker that has been stalled.
+  @ParameterizedTest
+  @CsvSource({"LOAD, 0", "LOAD, 1", "NOTHING, 0", "NOTHING, 1"})
+  void aBurstOnAPortInUseDoesNotKeepTheOthersClosed(Knowledge knowledge, int port) {
+    FluidCluster cluster = equal(knowledge);
+    cluster.greedy(0, 2);
+    cluster.run(10);
+    cluster.capacity[port] *= 2;
+    cluster.run(0.25);
+    cluster.capacity[port] /= 2;
+    cluster.run(5);
+    assertThat(cluster.rate()).isCloseTo(1900, within(1.0));
+
+    cluster.greedy(0, 1);
+    cluster.run(5);
+    assertThat(cluster.rate()).isGreaterThan(2849);
   }
 
   @ParameterizedTest
