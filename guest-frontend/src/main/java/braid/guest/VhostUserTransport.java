@@ -306,6 +306,10 @@ public final class VhostUserTransport implements VirtioTransport {
     }
     present.enable(rings.size(), status);
     started = true;
+    if (present.hasConfig()) {
+      // A back-end need not report what changed before it knew the driver's features.
+      backendConfig = present.config(offered);
+    }
     // For buffers that were offered before the back-end started.
     rings.keySet().forEach(this::notifyQueue);
   }

@@ -7,10 +7,13 @@ import braid.kernel.UnixListener;
 import braid.kernel.UnixSocket;
 import braid.port.LinkState;
 import braid.port.Memory;
+import braid.virtio.Feature;
+import braid.virtio.Features;
 import braid.virtio.ProtocolException;
 import braid.virtio.net.NetConfig;
 import braid.virtio.vhostuser.BackendMessage;
 import braid.virtio.vhostuser.FrontendMessage.*;
+import braid.virtio.vhostuser.ProtocolFeature;
 import braid.virtio.vhostuser.VhostUserReply;
 import java.nio.file.Files;
 import org.junit.jupiter.api.AfterEach;
@@ -48,6 +51,26 @@ class LinkTest implements OnWorkers {
       assertThat(frontEnd.fromBackEnd()).isInstanceOf(BackendMessage.ConfigChange.class);
       assertThat(status(frontEnd)).isZero();
       server.link(LinkState.UP);
+      assertThat(frontEnd.fromBackEnd()).isInstanceOf(BackendMessage.ConfigChange.class);
+      assertThat(status(frontEnd)).isEqualTo(NetConfig.LINK_UP);
+    }
+  }
+
+  @Test
+  void aChangeAfterTheFirstReadIsReportedWhenTheFeaturesAreSet() {
+    VhostNetDevice device = node.loop("early");
+    VhostUserEndpoint server = node.serve(device, false);
+    server.link(LinkState.DOWN);
+    try (TestFrontEnd frontEnd = new TestFrontEnd(node.socket(device), guest)) {
+      frontEnd.send(
+          new SetProtocolFeatures(
+              ProtocolFeature.of(ProtocolFeature.BACKEND_REQ, ProtocolFeature.CONFIG)));
+      frontEnd.send(new SetBackendReqFd(), frontEnd.channel.get(1).fd());
+      assertThat(status(frontEnd)).isZero();
+      server.link(LinkState.UP);
+
+      frontEnd.send(new SetFeatures(Features.of(Feature.VERSION_1, Feature.STATUS)));
+
       assertThat(frontEnd.fromBackEnd()).isInstanceOf(BackendMessage.ConfigChange.class);
       assertThat(status(frontEnd)).isEqualTo(NetConfig.LINK_UP);
     }

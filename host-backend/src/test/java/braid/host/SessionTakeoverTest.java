@@ -11,10 +11,12 @@ import braid.port.Clock;
 import braid.port.Echo;
 import braid.port.Frame;
 import braid.port.FramePool;
+import braid.port.LinkState;
 import braid.port.Memory;
 import braid.virtio.DeviceStatus;
 import braid.virtio.Feature;
 import braid.virtio.Features;
+import braid.virtio.net.NetConfig;
 import braid.virtio.ring.RingFormat;
 import braid.virtio.vhostuser.BackendMessage;
 import braid.virtio.vhostuser.FrontendMessage;
@@ -151,6 +153,20 @@ class SessionTakeoverTest {
           transmit();
           until("the echo", () -> !guest.received().isEmpty());
         });
+  }
+
+  @Test
+  void aFrontEndWithoutALinkIsToldThatTheNewBackEndHasOne() {
+    connect(RingFormat.SPLIT);
+    endpoint.link(LinkState.DOWN);
+    negotiate(ONE_PAIR);
+    start(3);
+    assertThat(config(NetConfig.STATUS, 1)).isEqualTo("00");
+
+    takeOver();
+
+    assertThat(frontEnd.fromBackEnd()).isInstanceOf(BackendMessage.ConfigChange.class);
+    assertThat(config(NetConfig.STATUS, 1)).isEqualTo("01");
   }
 
   /// The new back-end may be told long before the old one stops, and the rings of such a guest

@@ -174,6 +174,25 @@ class DriverMeetsDeviceTest {
     echo(64);
   }
 
+  /// A back-end reports no change while the driver has not yet accepted STATUS.
+  @Test
+  void aCarrierThatComesBetweenTheConnectionAndTheStartIsSeen() {
+    guest.run(driver::close);
+    server.link(LinkState.DOWN);
+    VhostUserTransport transport =
+        VhostUserTransport.connect(
+            folder.resolve("s"), memory, 1, this::notifyDriver, Duration.ofSeconds(20));
+    server.link(LinkState.UP);
+
+    try (VirtioNetPort late =
+        new VirtioNetPort(
+            "late", transport, memory, Clock.SYSTEM, new VirtioNetPort.Options(256, 128, 0))) {
+      late.open();
+
+      assertThat(late.link().up()).isTrue();
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void aDeviceThatRestartsWhileTheDriverIsBusyIsUsedAgain(int restarts) throws Exception {

@@ -1,11 +1,13 @@
 package braid.host.session;
 
 import braid.host.NetDevice;
+import braid.port.LinkState;
 import braid.virtio.ProtocolException;
 import braid.virtio.net.NetConfig;
 import braid.virtio.vhostuser.Octets;
 import braid.virtio.vhostuser.VhostUserReply;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// The configuration space that a session's front-end sees: that of the card, with what this
 /// session has changed in it. **Thread**: the setters any, the rest the session's control thread.
@@ -16,6 +18,7 @@ final class ConfigSpace {
   private int mtu;
   private volatile boolean announcing;
   private volatile long address;
+  private @Nullable LinkState linkRead;
 
   ConfigSpace(Owner owner) {
     this.owner = owner;
@@ -30,9 +33,16 @@ final class ConfigSpace {
           "VHOST_USER_GET_CONFIG", size + " bytes at " + offset + " of " + BYTES);
     }
     NetDevice card = owner.device();
-    byte[] space = Arrays.copyOf(card.config(address, owner.link(), announcing, mtu), BYTES);
+    LinkState link = owner.link();
+    linkRead = link;
+    byte[] space = Arrays.copyOf(card.config(address, link, announcing, mtu), BYTES);
     return new VhostUserReply.Config(
         offset, flags, Octets.of(Arrays.copyOfRange(space, offset, offset + size)));
+  }
+
+  /// Whether the link has changed since the front-end last read it; false if it never has.
+  boolean linkChangedSinceRead() {
+    return linkRead != null && !linkRead.equals(owner.link());
   }
 
   /// NET_SET_MTU.

@@ -39,6 +39,7 @@ final class FrontEndStream implements AutoCloseable {
   private volatile @Nullable Departure parting;
   private @Nullable SharedConnection shared;
   private volatile boolean over;
+  private Runnable takenOver = () -> {};
 
   /// @param name of the guest
   private FrontEndStream(String name, UnixSocket socket) {
@@ -136,6 +137,7 @@ final class FrontEndStream implements AutoCloseable {
     if (from != null) {
       socket.close();
       hold(from.connection());
+      takenOver.run();
       return true;
     }
     if (leaving == null || before == null) {
@@ -161,6 +163,11 @@ final class FrontEndStream implements AutoCloseable {
   /// the front-end.
   boolean retold() {
     return inherited != null;
+  }
+
+  /// Sets what [#next] runs when an inherited stream goes on with the front-end's own messages.
+  void whenTakenOver(Runnable action) {
+    takenOver = action;
   }
 
   /// What came behind the header.

@@ -116,6 +116,7 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
   ///
   /// @throws ProtocolException when it does what the protocol does not allow
   void run() throws ProtocolException {
+    stream.whenTakenOver(this::takenOver);
     rings.lock().lock();
     try {
       rings.vrings().open();
@@ -381,6 +382,7 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
     }
     postcopy.negotiated(ours);
     rings.features(ours);
+    reportMissedChange();
   }
 
   private void setProtocolFeatures(long acked) throws ProtocolException {
@@ -402,6 +404,22 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
     channel = new BackendChannel(name, UnixSocket.of(PeerFds.socket(fds)));
     if (before != null) {
       before.close();
+    }
+    reportMissedChange();
+  }
+
+  /// A front-end may read the link before it has set up all that a report of a change needs.
+  private void reportMissedChange() {
+    if (config.linkChangedSinceRead()) {
+      configChanged();
+    }
+  }
+
+  /// The previous process may have shown no link. A link that is down here is not reported, because
+  /// it is usually only a moment from coming up, and the guest is to notice nothing of a takeover.
+  private void takenOver() {
+    if (owner.link().up()) {
+      configChanged();
     }
   }
 
