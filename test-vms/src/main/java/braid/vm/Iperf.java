@@ -41,7 +41,10 @@ public final class Iperf {
   /// @param testbed owner of the process
   /// @param peer    where it runs
   public static void serve(Testbed testbed, Namespace peer) {
-    Child server = testbed.start("iperf3-server", peer, List.of("iperf3", "-s", "--forceflush"));
+    // Debian 13's server counts its wait for the first data from when it began to listen. With the
+    // default of two minutes, it ends a later run whose start takes more than a second.
+    List<String> command = List.of("iperf3", "-s", "--rcv-timeout", "86400000", "--forceflush");
+    Child server = testbed.start("iperf3-server", peer, command);
     server.console().await(LISTENING, PATIENCE);
   }
 

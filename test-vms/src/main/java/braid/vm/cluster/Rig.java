@@ -14,8 +14,10 @@ interface Rig {
   /// The first three bytes of each address on the LAN.
   String NETWORK = "10.77.0.";
 
-  /// What each [LanClient] runs, and the line with which that is ready.
-  List<String> IPERF_SERVER = List.of("iperf3", "-s", "-i", "0", "--forceflush");
+  /// What each [LanClient] runs, and the line with which that is ready. For the timeout, see
+  /// [braid.vm.Iperf#serve].
+  List<String> IPERF_SERVER =
+      List.of("iperf3", "-s", "-i", "0", "--rcv-timeout", "86400000", "--forceflush");
 
   Pattern IPERF_LISTENS = Pattern.compile("Server listening");
 

@@ -50,7 +50,7 @@ public final class LagSwitch {
                 "switch", 192, ports.stream().map(testbed.directory()::resolve).toList(), ""));
     vm.awaitReady(Guest.BOOT);
     KernelLag.make(vm, "fast", nodes, ADDRESS);
-    vm.check("iperf3 -s -D");
+    vm.check("iperf3 -s -D --rcv-timeout 86400000");
     awaitLinks(nodes);
   }
 
