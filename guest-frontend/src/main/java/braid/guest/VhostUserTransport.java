@@ -261,13 +261,17 @@ public final class VhostUserTransport implements VirtioTransport {
         return;
       }
       try {
-        backendConfig = present.config(offered);
+        readConfig(present);
       } catch (ProtocolException | TransportException | LinuxException e) {
         LOG.warn("{}: configuration not read: {}", path, e.getMessage());
         return;
       }
     }
     tellDriver();
+  }
+
+  private synchronized void readConfig(VhostUserChannel present) throws ProtocolException {
+    backendConfig = present.config(offered);
   }
 
   private void tellDriver() {
@@ -308,7 +312,7 @@ public final class VhostUserTransport implements VirtioTransport {
     started = true;
     if (present.hasConfig()) {
       // A back-end need not report what changed before it knew the driver's features.
-      backendConfig = present.config(offered);
+      readConfig(present);
     }
     // For buffers that were offered before the back-end started.
     rings.keySet().forEach(this::notifyQueue);
