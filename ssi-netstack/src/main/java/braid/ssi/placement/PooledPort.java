@@ -38,6 +38,11 @@ public final class PooledPort {
   private long latest;
   private long earlierPeak;
   private long peak;
+
+  /// The rate of a few flows varies much, so its peak is too high. While that peak is kept, the
+  /// port counts as full from this share of the usual rate on, which fades from 1 to [#FULL].
+  private double discount = 1;
+
   Basis basis = Basis.UNREPORTED;
   Rates reported = Rates.NONE;
 
@@ -152,8 +157,12 @@ public final class PooledPort {
     // from ever seeming full again, and so keep all further ports closed.
     long steady = (long) ((1 + MARGIN) * Math.min(before, latest));
     long lasting = inUse ? Math.min(rate, steady) : rate;
-    earlierPeak = Math.max((long) (kept * earlierPeak), lasting + reported.others());
+    // The reported rates are of another interval, so the sum can exceed what the port has carried.
+    long carried = Math.min(lasting + reported.others(), Math.max(lasting, reported.total()));
+    earlierPeak = Math.max((long) (kept * earlierPeak), carried);
     peak = Math.max(earlierPeak, rate + reported.others());
+    boolean noisy = inUse && busy && flows <= FEW_FLOWS && !trusted();
+    discount = noisy ? Math.max(FULL, FADING * discount) : 1;
   }
 
   /// Takes its present rate for its capacity.
@@ -195,7 +204,7 @@ public final class PooledPort {
   }
 
   boolean full() {
-    return Math.max(latest, rate) >= fullAt();
+    return Math.max(latest, rate) >= discount * fullAt();
   }
 
   /// The bond may soon want to borrow.

@@ -70,6 +70,42 @@ abstract class PlacementCases {
   }
 
   @ParameterizedTest
+  @CsvSource({"LOAD", "NOTHING"})
+  void portsThatWereOnceAThirdFasterCountAsFullAgain(Knowledge knowledge) {
+    FluidCluster cluster = equal(knowledge);
+    cluster.greedy(0, 2);
+    cluster.run(10);
+    Arrays.fill(cluster.capacity, 1250);
+    cluster.run(1);
+    Arrays.fill(cluster.capacity, 950);
+
+    cluster.greedy(0, 1);
+    cluster.run(10);
+    assertThat(cluster.rate()).isGreaterThan(2849);
+  }
+
+  /// The port and the bond count over different intervals, so some of the bond's own bytes seem to
+  /// be those of others now and then.
+  @Test
+  void aReportOfOthersThatTheTotalLacksDoesNotKeepPortsClosed() {
+    FluidCluster cluster = equal(Knowledge.LOAD);
+    cluster.greedy(0, 2);
+    cluster.run(10);
+    cluster.amend =
+        (_, load) -> {
+          long total = load.in().total();
+          var rates = new PortLoad.Rates(total, total / 3, 0, PortLoad.Rates.UNLIMITED);
+          return new PortLoad(Basis.MEASURED, 0, rates, rates);
+        };
+    cluster.run(0.25);
+    cluster.amend = (_, load) -> load;
+
+    cluster.greedy(0, 1);
+    cluster.run(5);
+    assertThat(cluster.rate()).isGreaterThan(2849);
+  }
+
+  @ParameterizedTest
   @EnumSource
   void loneTransfersNeverMoveEvenOneRightAfterAnother(Knowledge knowledge) {
     FluidCluster cluster = cluster(knowledge, 1000, 400, 1000);
