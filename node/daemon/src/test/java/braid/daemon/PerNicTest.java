@@ -170,9 +170,14 @@ class PerNicTest {
           .anyMatch(note -> note.startsWith("guest vm1 has no device for alpha/a1"))
           .anyMatch(note -> note.contains("'braid guest-config vm1 --hot-plug alpha/a1"));
 
-      node.drainNic("a0", Duration.ofSeconds(10));
-      await().until(() -> unit("vm1").leadsTo().equals("alpha/a1") && first.up());
-      assertThat(unit("vm1").saveGuard().addresses().learned()).containsExactly(GUEST);
+      // A driver that sees the brief loss of its link resets, and so drops its addresses itself.
+      first.pauseDuring(
+          () -> {
+            node.drainNic("a0", Duration.ofSeconds(10));
+            await().until(() -> unit("vm1").leadsTo().equals("alpha/a1"));
+            assertThat(unit("vm1").saveGuard().addresses().learned()).containsExactly(GUEST);
+          });
+      await().until(first::up);
       awaitFrame(first, peer, GUEST);
       awaitFrame(peer, first, PEER);
 

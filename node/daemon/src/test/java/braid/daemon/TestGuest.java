@@ -14,6 +14,7 @@ import braid.port.Worker;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 /// A guest in this process: our own driver at a node's socket.
 public final class TestGuest implements AutoCloseable {
@@ -53,6 +54,23 @@ public final class TestGuest implements AutoCloseable {
   /// The device's link, as the driver sees it.
   public boolean up() {
     return worker.call(() -> driver.link().up());
+  }
+
+  /// Runs an action while the driver reacts to nothing.
+  public void pauseDuring(Runnable action) {
+    CompletableFuture<Void> paused = new CompletableFuture<>();
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    worker.submit(
+        () -> {
+          paused.complete(null);
+          over.join();
+        });
+    paused.join();
+    try {
+      action.run();
+    } finally {
+      over.complete(null);
+    }
   }
 
   /// Sends a broadcast from this address.
