@@ -5,6 +5,7 @@ import braid.guest.VhostUserTransport;
 import braid.guest.VirtioNetPort;
 import braid.guest.VirtioTransport;
 import braid.kernel.net.Tap;
+import braid.kernel.process.ThreadPriority;
 import braid.kernel.uring.IoUring;
 import braid.nic.KernelPort;
 import braid.port.Cable;
@@ -38,6 +39,9 @@ public final class DeviceRelay {
     IoUring ring = new IoUring(4096);
     Worker worker = new Worker("relay", Clock.SYSTEM, ring, 0);
     worker.start();
+    // No process preempts a kernel's driver. If the front-end's worker could run while this one
+    // waits for a processor, its bond would see all NICs fall silent.
+    worker.submit(ThreadPriority::raise);
     for (String device : devices) {
       String[] words = device.split("=", 2);
       relay(words[0], Path.of(words[1]), worker, ring);
