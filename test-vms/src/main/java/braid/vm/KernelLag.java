@@ -37,6 +37,9 @@ public final class KernelLag {
               xmit_hash_policy layer3+4
             nic=0
             while [ $nic -lt NICS ]; do
+              # From Linux 6.12 on, a NIC's first carrier replaces the speed that ethtool has set.
+              ip link set eth$nic up
+              until grep -q 1 /sys/class/net/eth$nic/carrier; do sleep 0.1; done
               ip link set eth$nic down
               ethtool -s eth$nic speed 1000 duplex full
               ip link set eth$nic master bond0
