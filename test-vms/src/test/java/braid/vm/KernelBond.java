@@ -50,6 +50,8 @@ final class KernelBond {
             tc qdisc add dev exit ingress
             tc filter add dev exit ingress matchall action mirred egress redirect dev BOND
             mkdir -p /run/shared /run/guest
+            # Only the classic mount(2) takes the host's directory in a form that all kernels know.
+            export LIBMOUNT_FORCE_MOUNT2=always
             mount -t hostfs -o SHARED none /run/shared
             mount -t hostfs -o GUEST none /run/guest
             """

@@ -164,7 +164,8 @@ class NodeGuestTest {
     vm.check("ethtool -K eth0 rxhash on");
     assertThat(vm.check("ethtool -k eth0")).contains("receive-hashing: on");
     vm.check("ethtool -L eth0 combined 4; ethtool -X eth0 weight 0 0 1 0");
-    String third = "ethtool -S eth0 | awk '/rx_queue_2_packets/ { print $2 }'";
+    // Linux 6.12 shows the device's count for each queue, where older ones show their own.
+    String third = "ethtool -S eth0 | awk '/(rx_queue_2|rx2_hw)_packets:/ { print $2 }'";
     long before = Long.parseLong(vm.check(third));
     pingAThousandTimes(vm);
     assertThat(Long.parseLong(vm.check(third)) - before).isGreaterThanOrEqualTo(1000);

@@ -63,13 +63,14 @@ class OrdinaryGuestTest {
   private static void assertSeveralPairsCarryTraffic(Guest vm, int pairs) {
     vm.check("ethtool -L eth0 combined " + pairs);
     vm.check("for f in /sys/class/net/eth0/queues/tx-*/xps_cpus; do echo 0 >$f; done");
-    List<String> before = vm.check("ethtool -S eth0").lines().toList();
+    // In Linux 6.12, ethtool shows no count of packets for each queue of a QEMU guest.
+    List<String> before = vm.check("cat /proc/interrupts").lines().toList();
     vm.check("iperf3 -n 1M -l 8K -P 24 -c " + Topology.GATEWAY);
     List<String> risen =
-        vm.check("ethtool -S eth0").lines().filter(line -> !before.contains(line)).toList();
-    for (String way : List.of("rx", "tx")) {
+        vm.check("cat /proc/interrupts").lines().filter(line -> !before.contains(line)).toList();
+    for (String way : List.of("input", "output")) {
       assertThat(risen)
-          .filteredOn(line -> line.matches(" *" + way + "_queue_\\d+_packets.*"))
+          .filteredOn(line -> line.matches(".* virtio\\d+-" + way + "\\.\\d+"))
           .hasSizeGreaterThan(1);
     }
   }
