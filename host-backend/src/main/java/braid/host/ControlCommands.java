@@ -348,7 +348,8 @@ final class ControlCommands {
     if (data.remaining() < Long.BYTES) {
       return false;
     }
-    long on = data.getLong();
+    // Since 6.4, Linux also names GUEST_HDRLEN here, which is no offload and cannot be switched.
+    long on = data.getLong() & ~(features & Feature.GUEST_HDRLEN.mask());
     if ((on & ~(features & ALL_OFFLOADS)) != 0) {
       return false;
     }

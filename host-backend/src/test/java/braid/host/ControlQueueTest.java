@@ -314,6 +314,17 @@ class ControlQueueTest {
   }
 
   @Test
+  void guestHdrlenMayStandAmongTheOffloadsIfItWasNegotiated() throws Exception {
+    assertThat(command("05 00 02 00 00 00 00 00 00 08")).isEqualTo(OK);
+    assertThat(large().getFirst()).isEqualTo(5);
+    assertThat(command("05 00 82 03 00 00 00 00 00 08")).isEqualTo(OK);
+    assertThat(large()).isEqualTo(List.of(1, 1));
+
+    start(FEATURES & ~Feature.GUEST_HDRLEN.mask());
+    assertThat(command("05 00 02 00 00 00 00 00 00 08")).isEqualTo(ERR);
+  }
+
+  @Test
   void udpIsCutUnlessTheGuestTakesItUncutForBothVersionsOfIp() {
     assertThat(largeUdp()).isEqualTo(List.of(1, 1));
     assertThat(command("05 00 82 00 00 00 00 00 00 00")).isEqualTo(OK);

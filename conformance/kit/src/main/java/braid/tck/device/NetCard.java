@@ -331,7 +331,9 @@ final class NetCard {
     return true;
   }
 
-  private boolean offloads(long wanted) {
+  private boolean offloads(long named) {
+    // Since 6.4, Linux also names GUEST_HDRLEN here, which is no offload and cannot be switched.
+    long wanted = named & ~(features & Bits.GUEST_HDRLEN);
     boolean possible = has(Bits.CTRL_GUEST_OFFLOADS) && (wanted & ~(features & OFFLOADS)) == 0;
     offloads = possible ? wanted : offloads;
     return possible;
