@@ -104,7 +104,7 @@ class DirectNicTest {
 
   private static void reached(UmlVm vm) {
     carrier(vm, 1);
-    assertThat(vm.check("ping -c 1 -w 20 " + LAN)).contains("1 received");
+    vm.check("ping -c 1 -w 20 " + LAN);
     new Pings(20, 50, LAN).assertAnswered(vm);
   }
 
@@ -212,7 +212,7 @@ class DirectNicTest {
             "xdp: eth0")) {
       configure(nic);
       assertThat(ask("reload")).contains("nic a0 changed");
-      assertThat(vm.check("ping -c 1 -w 20 " + LAN)).as(nic).contains("1 received");
+      vm.check("ping -c 1 -w 20 " + LAN);
       assertThat(pings.unanswered(vm.check(pings.command()))).as(nic).isEmpty();
       String links = host.ip("link");
       assertThat(links.contains("br0")).as(links).isEqualTo(nic.startsWith("tap"));

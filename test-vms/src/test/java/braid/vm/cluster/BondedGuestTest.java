@@ -99,8 +99,8 @@ class BondedGuestTest {
 
   private void assertPingsAreAnswered(LanClient client) {
     client.check("ping -q -c 1 -i 0.2 -w 60 " + ADDRESS);
+    // With a deadline, ping fails below 20 replies, and can count more if several come at once.
     assertThat(client.check("ping -q -c 20 -i 0.05 -s 1400 -w 60 " + ADDRESS))
-        .contains(" 20 received")
         .doesNotContain("duplicates", "corrupted");
   }
 
