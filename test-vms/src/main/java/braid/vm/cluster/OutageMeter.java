@@ -3,6 +3,7 @@ package braid.vm.cluster;
 import braid.vm.Job;
 import braid.vm.UdpReport;
 import java.time.Duration;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -11,15 +12,18 @@ import org.jspecify.annotations.Nullable;
 public final class OutageMeter implements AutoCloseable {
   private static final int INTERVAL_MILLIS = 10;
   private static final Pattern LISTENING = Pattern.compile("^listening ");
-  private static final Pattern SENT = Pattern.compile("^now .* sent=([0-9]+)");
+  private static final Pattern PROGRESS = Pattern.compile("^now t=([0-9.]+) .* sent=([0-9]+)");
+
+  /// A sender's time in milliseconds, and the number of its next packet.
+  record Progress(double millis, long sent) {}
 
   private final Job one;
   private final Job other;
 
   /// The first packet of each end that the other could receive.
-  private final long firstOfOne;
+  private final Progress firstOfOne;
 
-  private final long firstOfOther;
+  private final Progress firstOfOther;
   private @Nullable Duration longest;
 
   OutageMeter(Computer from, Computer to, int port) {
@@ -31,8 +35,8 @@ public final class OutageMeter implements AutoCloseable {
       one.close();
       throw e;
     }
-    firstOfOne = sent(one);
-    firstOfOther = sent(other);
+    firstOfOne = progress(one);
+    firstOfOther = progress(other);
   }
 
   private static Job start(Computer computer, String peer, int port) {
@@ -43,37 +47,49 @@ public final class OutageMeter implements AutoCloseable {
     return job;
   }
 
-  private static long sent(Job end) {
+  private static Progress progress(Job end) {
     int mark = end.console().mark();
     end.signal("USR1");
-    return Long.parseLong(end.console().awaitAfter(mark, SENT, Computer.PATIENCE).group(1));
+    MatchResult now = end.console().awaitAfter(mark, PROGRESS, Computer.PATIENCE);
+    return new Progress(Double.parseDouble(now.group(1)), Long.parseLong(now.group(2)));
   }
 
   /// Ends the measurement, and returns the longest time in which the packets of one direction did
   /// not arrive. That is zero if none was lost or 30 ms late. An outage that lasts counts until
-  /// now. Further calls give the same result.
+  /// now, and is estimated from the lost packets and the sender's mean pace. Further calls give the
+  /// same result.
   public Duration stop() {
     if (longest == null) {
-      long endOfOne = sent(one);
-      long endOfOther = sent(other);
+      Progress endOfOne = progress(one);
+      Progress endOfOther = progress(other);
       one.signal("TERM");
       other.signal("TERM");
       double millis =
-          Math.max(outage(other, firstOfOne, endOfOne), outage(one, firstOfOther, endOfOther));
+          Math.max(
+              outage(report(other), firstOfOne, endOfOne),
+              outage(report(one), firstOfOther, endOfOther));
       longest = Duration.ofMillis(Math.round(millis));
     }
     return longest;
   }
 
-  /// No pause is recorded before the first packet or after the last, so losses are counted too.
-  private static double outage(Job receiver, long first, long end) {
+  private static UdpReport report(Job receiver) {
     int _ = receiver.awaitExit(Computer.PATIENCE);
-    UdpReport report = UdpReport.parse(receiver.console().lines());
-    long lost = Math.max(0, end - Math.max(first, report.highest() + 1));
+    return UdpReport.parse(receiver.console().lines());
+  }
+
+  /// Returns milliseconds. No pause is recorded before the first packet or after the last, so
+  /// losses are counted there, at the sender's real pace: on a busy machine it sends fewer packets.
+  static double outage(UdpReport report, Progress start, Progress stop) {
+    long first = start.sent();
+    long end = stop.sent();
+    double pace = (stop.millis() - start.millis()) / Math.max(1, end - first);
+    double longest = pace * Math.max(0, end - Math.max(first, report.highest() + 1));
     for (UdpReport.Range range : report.missing()) {
-      lost = Math.max(lost, range.within(first, end));
+      double interval = range.first() == 0 ? pace : INTERVAL_MILLIS;
+      longest = Math.max(longest, interval * range.within(first, end));
     }
-    return Math.max((double) lost * INTERVAL_MILLIS, report.longestOutageWithin(first, end));
+    return Math.max(longest, report.longestOutageWithin(first, end));
   }
 
   /// Ends the traffic, unless [#stop] has.
