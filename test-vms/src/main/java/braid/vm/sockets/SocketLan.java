@@ -3,6 +3,7 @@ package braid.vm.sockets;
 import braid.host.NetDevice;
 import braid.host.VhostNetDevice;
 import braid.host.session.VhostUserEndpoint;
+import braid.kernel.process.ThreadPriority;
 import braid.kernel.uring.IoUring;
 import braid.port.Clock;
 import braid.port.LinkState;
@@ -40,6 +41,8 @@ public final class SocketLan implements AutoCloseable {
     SESSIONS.setLevel(Level.WARNING);
     worker.add(lanSwitch);
     worker.start();
+    // A real switch does not wait for a processor, and a node would take the delay for a fault.
+    worker.submit(ThreadPriority::raise);
   }
 
   /// Adds a port that has a carrier and listens at `socket`.
