@@ -49,10 +49,6 @@ final class DpdkApplication implements End {
   /// @param portMask of the two between which it forwards
   /// @param commands before it starts
   record Setup(List<String> devices, String portMask, List<String> commands) {
-    /// net_bonding in active-backup over two virtio-users.
-    static final String BOND =
-        "net_bonding0,mode=1,slave=net_virtio_user0,slave=net_virtio_user1,primary=net_virtio_user0";
-
     /// One interface of a back-end that listens.
     static Setup over(Path socket) {
       return new Setup(List.of(port(0, socket), tap()), "0x3", List.of());
@@ -67,7 +63,8 @@ final class DpdkApplication implements End {
     /// so that a back-end that was killed can be replaced.
     static Setup bonding(Path first, Path second) {
       return new Setup(
-          List.of(port(0, first) + ",server=1", port(1, second) + ",server=1", tap(), BOND),
+          List.of(
+              port(0, first) + ",server=1", port(1, second) + ",server=1", tap(), Testpmd.bond()),
           "0xc",
           List.of("set bonding mon_period 3 10"));
     }

@@ -1,6 +1,7 @@
 package braid.bench;
 
 import braid.vm.Namespace;
+import braid.vm.Testbed;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,7 @@ final class Testpmd implements Side.Driver {
 
   private static final Pattern PROMPT = Pattern.compile("testpmd> ");
   private static final Pattern RX_PPS = Pattern.compile("Rx-pps:\\s+(\\d+)");
+  private static final Pattern VERSION = Pattern.compile("RTE Version: 'DPDK (\\d\\d)\\.(\\d\\d)");
   private static final int MAC_LAST = 0x4410;
 
   /// The thread of lcore 1, as DPDK 20 to 21, 22 to 23 and 24 name it.
@@ -89,10 +91,7 @@ final class Testpmd implements Side.Driver {
   /// swaps the addresses too.
   static Testpmd bonding(Path first, Path second, int cpu) {
     List<String> devices =
-        List.of(
-            user(first, 0, RingKind.PACKED),
-            user(second, 1, RingKind.PACKED),
-            DpdkApplication.Setup.BOND);
+        List.of(user(first, 0, RingKind.PACKED), user(second, 1, RingKind.PACKED), bond());
     List<String> options = new ArrayList<>(RINGS);
     options.addAll(List.of("--portmask=0x4", "--port-topology=loop"));
     List<String> line = line(cpu, devices, List.of("--force-max-simd-bitwidth=512"), options);
@@ -110,6 +109,19 @@ final class Testpmd implements Side.Driver {
   static Testpmd chain(Namespace space, int cpu, String... devices) {
     List<String> line = space.within(line(cpu, List.of(devices), List.of(), List.of()));
     return new Testpmd(PeerProcess.startPlain("testpmd", line), devices.length, cpu);
+  }
+
+  /// net_bonding in active-backup over the first two virtio-users, for the installed DPDK.
+  static String bond() {
+    String said = Testbed.run(List.of("dpdk-testpmd", "-v", "-h"));
+    Matcher version = VERSION.matcher(said);
+    if (!version.find()) {
+      throw new IllegalStateException("dpdk-testpmd did not print its version:\n" + said);
+    }
+    // DPDK 23.11 renamed this key, and no version takes both names.
+    String key = Integer.parseInt(version.group(1) + version.group(2)) < 2311 ? "slave" : "member";
+    return "net_bonding0,mode=1,%s=net_virtio_user0,%s=net_virtio_user1,primary=net_virtio_user0"
+        .formatted(key, key);
   }
 
   /// A TAP that DPDK makes.
