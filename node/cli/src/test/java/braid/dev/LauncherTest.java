@@ -33,11 +33,18 @@ class LauncherTest {
 
   @ParameterizedTest
   @CsvSource({
-    "QEMU, tsc hpet acpi_pm, true",
-    "QEMU, kvm-clock tsc acpi_pm, false",
-    "Dell Inc., tsc hpet acpi_pm, false"
+    "node --config guest.yaml, 2, QEMU, tsc hpet acpi_pm, true",
+    "node --config guest.yaml, 2, QEMU, kvm-clock tsc acpi_pm, false",
+    "node --config guest.yaml, 2, Dell Inc., tsc hpet acpi_pm, false",
+    "node --config guest.yaml, 1, Dell Inc., tsc hpet acpi_pm, true",
+    "node, 2, QEMU, tsc hpet acpi_pm, true",
+    "guest, 2, QEMU, tsc hpet acpi_pm, true",
+    "node, 1, QEMU, tsc hpet acpi_pm, false",
+    "node, 2, QEMU, kvm-clock tsc acpi_pm, false",
+    "node, 2, Dell Inc., tsc hpet acpi_pm, false"
   })
-  void anEmulatedFrontEndIsCompiledByC1Alone(String vendor, String clocks, boolean alone)
+  void c1CompilesAloneWhereC2WouldHarm(
+      String command, int processors, String vendor, String clocks, boolean alone)
       throws IOException {
     Files.writeString(home.resolve("guest.yaml"), "front-end: {bond: ssi}\n");
     Files.writeString(home.resolve("sys_vendor"), vendor);
@@ -47,12 +54,13 @@ class LauncherTest {
         launch(
             "echo \"$@\"",
             """
-            nproc() { echo 2; }
+            nproc() { echo %d; }
             grep() { case $3 in /sys/*) set -- "$1" "$2" "${3##*/}" ;; esac; command grep "$@"; }
-            set -- node --config guest.yaml
-            """);
+            set -- %s
+            """
+                .formatted(processors, command));
 
-    assertThat(options).contains("-Dbraid.front-end=true");
+    assertThat(options.contains("-Dbraid.front-end=true")).isEqualTo(command.endsWith(".yaml"));
     assertThat(options.contains("-XX:TieredStopAtLevel=1")).isEqualTo(alone);
   }
 
