@@ -203,7 +203,8 @@
         <configuration>
           <java>
             <excludes><exclude>**/jextract/**</exclude></excludes>
-            <googleJavaFormat><version>1.35.0</version><style>GOOGLE</style></googleJavaFormat>
+            <!-- API comments keep the layout that their author gave them. -->
+            <googleJavaFormat><version>2.0.0</version><style>GOOGLE</style><formatJavadoc>false</formatJavadoc></googleJavaFormat>
           </java>
         </configuration>
         <executions><execution><id>format</id><phase>verify</phase><goals><goal>check</goal></goals></execution></executions>

@@ -84,6 +84,7 @@ public final class VhostUserTransport implements VirtioTransport {
 
   /// Queues with even and with odd numbers share one each.
   private final EventFd[] call = {EventFd.create(), EventFd.create()};
+
   private final List<IoUring.Watch> watches = new ArrayList<>();
   private final Thread connector;
   private final CountDownLatch firstConnection = new CountDownLatch(1);
@@ -275,16 +276,15 @@ public final class VhostUserTransport implements VirtioTransport {
   }
 
   private void tellDriver() {
-    worker.execute(
-        () -> {
-          Events told;
-          synchronized (this) {
-            told = events;
-          }
-          if (told != null) {
-            told.changed();
-          }
-        });
+    worker.execute(() -> {
+      Events told;
+      synchronized (this) {
+        told = events;
+      }
+      if (told != null) {
+        told.changed();
+      }
+    });
   }
 
   // Starting and stopping the back-end.

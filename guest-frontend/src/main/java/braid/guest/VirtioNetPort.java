@@ -433,12 +433,11 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
     if (state == State.RUNNING) {
       LOG.info("{}: {}, {} frames not completed", name, why, transmitter.inFlight());
     }
-    attempt(
-        () -> {
-          transport.reset();
-          detach();
-          initialise();
-        });
+    attempt(() -> {
+      transport.reset();
+      detach();
+      initialise();
+    });
     if (link.up()) {
       transmitter.resendOrphans();
       flush();

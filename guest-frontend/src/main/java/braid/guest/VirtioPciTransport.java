@@ -101,11 +101,9 @@ public final class VirtioPciTransport implements VirtioTransport {
         slice(
             bars,
             caps.device()
-                .orElseThrow(
-                    () ->
-                        new TransportException(
-                            device.address()
-                                + " has no configuration: it is not a network device")));
+                .orElseThrow(() ->
+                    new TransportException(
+                        device.address() + " has no configuration: it is not a network device")));
     device.busMaster(true);
     vectors = Math.min(VECTORS_WANTED, device.msixVectors());
     for (int i = 0; i < Math.max(1, vectors); i++) {

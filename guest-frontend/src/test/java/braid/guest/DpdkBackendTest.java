@@ -279,12 +279,11 @@ class DpdkBackendTest {
       worker.start();
       for (int i = 0; i < 200; i++) {
         long sequence = i;
-        worker.call(
-            () -> {
-              batch[0] = frame(sequence);
-              near.far().send(batch, 1);
-              return 0;
-            });
+        worker.call(() -> {
+          batch[0] = frame(sequence);
+          near.far().send(batch, 1);
+          return 0;
+        });
         // No command is posted meanwhile: only the interrupt can wake the worker.
         long end = System.nanoTime() + 10_000_000_000L;
         while (port.counters().rxFrames.get() - before <= i) {
@@ -298,11 +297,10 @@ class DpdkBackendTest {
         worker.submit(frame::release);
       }
       assertThat(device.alive()).isTrue();
-      worker.call(
-          () -> {
-            port.close();
-            return 0;
-          });
+      worker.call(() -> {
+        port.close();
+        return 0;
+      });
       worker.close();
     }
   }

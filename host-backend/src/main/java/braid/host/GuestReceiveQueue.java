@@ -82,6 +82,7 @@ final class GuestReceiveQueue {
 
   /// Null when the guest wants none.
   private final @Nullable HashReport report;
+
   private final Segmenter segmenter;
   private final PlainDelivery plain;
   private final DirtyLog log;

@@ -55,6 +55,7 @@ final class QueuePairs implements Port, WakeSource, DelayedReceiver {
 
   /// A bit for each pair in use.
   private long links;
+
   private Frame[][] batches = {};
   private int[] counts = {};
 

@@ -170,13 +170,12 @@ public final class SpreadDevice {
         new QueuePairs(pump(ends.getFirst()), worker.clock(), _ -> false, this::delayedUntil);
     ends.stream().skip(1).forEach(end -> all.add(pump(end)));
     Part first = parts.getFirst();
-    first.run(
-        device -> {
-          device.lead(new Rest(worker), by -> worker.submit(() -> all.scaled(by)));
-          Sleeper sleeper = new Sleeper(all.name(), () -> device.deadline() == Long.MAX_VALUE);
-          device.onControlWork(sleeper::wake);
-          first.worker.add(control, sleeper);
-        });
+    first.run(device -> {
+      device.lead(new Rest(worker), by -> worker.submit(() -> all.scaled(by)));
+      Sleeper sleeper = new Sleeper(all.name(), () -> device.deadline() == Long.MAX_VALUE);
+      device.onControlWork(sleeper::wake);
+      first.worker.add(control, sleeper);
+    });
     return all;
   }
 
@@ -292,11 +291,10 @@ public final class SpreadDevice {
           };
       spreading.submit(one);
       for (Part part : others()) {
-        part.post(
-            device -> {
-              device.commands().follow(command);
-              one.run();
-            });
+        part.post(device -> {
+          device.commands().follow(command);
+          one.run();
+        });
       }
     }
   }
@@ -431,18 +429,16 @@ public final class SpreadDevice {
     Part next = parts.get(to);
     ThreadPipe pipe = pipes.get(pair);
     Optional<ReceiveBacklog> waiting =
-        from.call(
-            device -> {
-              from.worker.remove(pipe);
-              return device.give(pair);
-            });
+        from.call(device -> {
+          from.worker.remove(pipe);
+          return device.give(pair);
+        });
     pipe.move(next.device.pair(pair), next.worker::wake);
     owners[pair] = to;
-    next.run(
-        device -> {
-          waiting.ifPresent(frames -> device.take(pair, frames));
-          startPump(pair);
-        });
+    next.run(device -> {
+      waiting.ifPresent(frames -> device.take(pair, frames));
+      startPump(pair);
+    });
   }
 
   /// How much work each pair has been, for comparison; any thread.
@@ -468,11 +464,10 @@ public final class SpreadDevice {
     for (int i = 0; i < pipes.size(); i++) {
       Worker owner = part(i).worker;
       ThreadPipe pipe = pipes.get(i);
-      owner.run(
-          () -> {
-            owner.remove(pipe);
-            pipe.drainNear();
-          });
+      owner.run(() -> {
+        owner.remove(pipe);
+        pipe.drainNear();
+      });
     }
     if (!pipes.isEmpty()) {
       Worker first = parts.getFirst().worker;

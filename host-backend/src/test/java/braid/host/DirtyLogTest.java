@@ -120,13 +120,12 @@ class DirtyLogTest {
           batch[i] = pool.take();
           batch[i].write(bytes);
         }
-        node.worker.run(
-            () -> {
-              device.pair(0).send(batch, count);
-              int sent = device.pair(0).receive(batch, batch.length);
-              Frame.release(batch, 0, sent);
-              device.pair(0).flush();
-            });
+        node.worker.run(() -> {
+          device.pair(0).send(batch, count);
+          int sent = device.pair(0).receive(batch, batch.length);
+          Frame.release(batch, 0, sent);
+          device.pair(0).flush();
+        });
         BitSet changed = changed(before, memory());
         BitSet noted = noted();
         BitSet missed = (BitSet) changed.clone();
@@ -144,11 +143,10 @@ class DirtyLogTest {
       guest.post(1, 2000);
       batch[0] = pool.take();
       batch[0].write(new byte[100]);
-      node.worker.run(
-          () -> {
-            device.pair(0).send(batch, 1);
-            device.pair(0).flush();
-          });
+      node.worker.run(() -> {
+        device.pair(0).send(batch, 1);
+        device.pair(0).flush();
+      });
       assertThat(noted().isEmpty()).as("after the log was switched off").isTrue();
     }
     assertThat(pool.balanced()).isTrue();

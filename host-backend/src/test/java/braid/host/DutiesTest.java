@@ -294,10 +294,9 @@ class DutiesTest {
   void everyDutyIsShown(Duty duty) {
     List<String> tests =
         Arrays.stream(duty.shown().getDeclaredMethods())
-            .filter(
-                each ->
-                    each.isAnnotationPresent(Test.class)
-                        || each.isAnnotationPresent(ParameterizedTest.class))
+            .filter(each ->
+                each.isAnnotationPresent(Test.class)
+                    || each.isAnnotationPresent(ParameterizedTest.class))
             .map(Method::getName)
             .toList();
     assertThat(tests).contains(duty.method());

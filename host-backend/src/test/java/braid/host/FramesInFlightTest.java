@@ -97,12 +97,11 @@ class FramesInFlightTest {
           }
           receiver.post(2 * each, 2048);
           cutter.file.resize(KEPT);
-          node.worker.submit(
-              () -> {
-                to.pair(0).send(batch, batch.length);
-                to.pair(0).flush();
-                sent.pair(0).flush();
-              });
+          node.worker.submit(() -> {
+            to.pair(0).send(batch, batch.length);
+            to.pair(0).flush();
+            sent.pair(0).flush();
+          });
           assertThat(frontEnd.gone()).isTrue();
           List<TestGuest.Received> got = new ArrayList<>();
           VhostUserSessionTest.until(
@@ -142,14 +141,13 @@ class FramesInFlightTest {
         cutter.file.resize(0);
         // As a port would that has more to do than this.
         assertThat(
-                node.worker.call(
-                    () -> {
-                      for (Frame each : taken) {
-                        each.release();
-                        Memory.settle();
-                      }
-                      return true;
-                    }))
+                node.worker.call(() -> {
+                  for (Frame each : taken) {
+                    each.release();
+                    Memory.settle();
+                  }
+                  return true;
+                }))
             .isTrue();
         node.worker.submit(() -> cut.pair(0).receive(taken, 1));
         assertThat(frontEnd.gone()).isTrue();

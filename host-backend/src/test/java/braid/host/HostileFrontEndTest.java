@@ -109,19 +109,17 @@ class HostileFrontEndTest implements OnWorkers {
     endsTheSession(each -> each.raw(message(1, 1, 100_000), List.of()));
     endsTheSession(each -> each.raw(message(2, 1, 4, new byte[4]), List.of()));
     endsTheSession(each -> each.raw(message(99, 1, 0), List.of()));
-    endsTheSession(
-        each -> {
-          each.raw(message(2, 1, 8, new byte[3]), List.of());
-          each.socket.shutdown();
-        });
-    endsTheSession(
-        each -> {
-          List<Fd> many = new ArrayList<>();
-          for (int i = 0; i < 20; i++) {
-            many.add(guest.file.fd());
-          }
-          each.raw(message(1, 1, 0), many);
-        });
+    endsTheSession(each -> {
+      each.raw(message(2, 1, 8, new byte[3]), List.of());
+      each.socket.shutdown();
+    });
+    endsTheSession(each -> {
+      List<Fd> many = new ArrayList<>();
+      for (int i = 0; i < 20; i++) {
+        many.add(guest.file.fd());
+      }
+      each.raw(message(1, 1, 0), many);
+    });
   }
 
   @Test
@@ -144,15 +142,14 @@ class HostileFrontEndTest implements OnWorkers {
   void ringsOutsideMemoryOrUnaligned() {
     for (long at :
         new long[] {TestGuest.USER + TestGuest.BYTES - 100, 0, -16, TestGuest.USER + 8}) {
-      endsTheSession(
-          each -> {
-            each.likeQemu(ANY);
-            each.send(new GetVringBase(0));
-            each.send(new SetVringAddr(0, 0, at, at, at, 0));
-            each.raw(
-                braid.virtio.vhostuser.VhostUserCodec.encode(new SetVringKick(0, true), false),
-                List.of(each.kicks[0].fd()));
-          });
+      endsTheSession(each -> {
+        each.likeQemu(ANY);
+        each.send(new GetVringBase(0));
+        each.send(new SetVringAddr(0, 0, at, at, at, 0));
+        each.raw(
+            braid.virtio.vhostuser.VhostUserCodec.encode(new SetVringKick(0, true), false),
+            List.of(each.kicks[0].fd()));
+      });
       guest.restart(0);
       guest.restart(1);
     }

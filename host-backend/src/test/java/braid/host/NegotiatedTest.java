@@ -128,18 +128,17 @@ class NegotiatedTest implements OnWorkers {
   /// Gives the guest a frame of `bytes` from the network.
   private static void give(
       TestNode node, VhostNetDevice device, FramePool pool, int bytes, int... tags) {
-    node.worker.run(
-        () -> {
-          Frame frame = pool.take();
-          frame.plainHeader();
-          frame.headLength(bytes);
-          for (int i = 0; i <= tags.length; i++) {
-            int type = i < tags.length ? tags[i] : 0x0800;
-            Memory.putShort(frame.head() + 12 + 4L * i, Short.reverseBytes((short) type));
-          }
-          device.pair(0).send(new Frame[] {frame}, 1);
-          device.pair(0).flush();
-        });
+    node.worker.run(() -> {
+      Frame frame = pool.take();
+      frame.plainHeader();
+      frame.headLength(bytes);
+      for (int i = 0; i <= tags.length; i++) {
+        int type = i < tags.length ? tags[i] : 0x0800;
+        Memory.putShort(frame.head() + 12 + 4L * i, Short.reverseBytes((short) type));
+      }
+      device.pair(0).send(new Frame[] {frame}, 1);
+      device.pair(0).flush();
+    });
   }
 
   private static FramePool pool() {

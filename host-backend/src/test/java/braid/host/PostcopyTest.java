@@ -120,15 +120,13 @@ class PostcopyTest implements OnWorkers {
     CountDownLatch busy = new CountDownLatch(1);
     Thread serving =
         Thread.ofVirtual()
-            .start(
-                () ->
-                    node.worker.run(
-                        () -> {
-                          busy.countDown();
-                          LockSupport.parkNanos(300_000_000); // the end is told meanwhile
-                          coming.transmit(FRAME);
-                          new Echo(device.pair(0)).pump();
-                        }));
+            .start(() ->
+                node.worker.run(() -> {
+                  busy.countDown();
+                  LockSupport.parkNanos(300_000_000); // the end is told meanwhile
+                  coming.transmit(FRAME);
+                  new Echo(device.pair(0)).pump();
+                }));
     busy.await();
     assertThat(frontEnd.number(new PostcopyEnd())).isZero();
     serving.join();

@@ -147,12 +147,11 @@ class SessionTakeoverTest {
   @Test
   void theOldBackEndTakesTranslationsUntilItsRingsStop() {
     connectTranslated();
-    takeOver(
-        () -> {
-          TranslatedSessionTest.map(frontEnd, 0, TestGuest.BYTES, 3);
-          transmit();
-          until("the echo", () -> !guest.received().isEmpty());
-        });
+    takeOver(() -> {
+      TranslatedSessionTest.map(frontEnd, 0, TestGuest.BYTES, 3);
+      transmit();
+      until("the echo", () -> !guest.received().isEmpty());
+    });
   }
 
   @Test
@@ -174,18 +173,16 @@ class SessionTakeoverTest {
   @Test
   void framesWaitForTheTranslationOfTheRingsAfterASlowTakeover() {
     connectTranslated();
-    takeOver(
-        () -> {
-          until("the pause", () -> node.worker.call(() -> device.pair(0).link().up()));
-          until("its end", () -> !node.worker.call(() -> device.pair(0).link().up()));
-        });
+    takeOver(() -> {
+      until("the pause", () -> node.worker.call(() -> device.pair(0).link().up()));
+      until("its end", () -> !node.worker.call(() -> device.pair(0).link().up()));
+    });
     FramePool pool = new FramePool(Arena.ofAuto().allocate(FramePool.bytesFor(1, 256)), 256, 0);
-    node.worker.run(
-        () -> {
-          Frame frame = pool.take();
-          frame.write(new byte[60]);
-          device.port().send(new Frame[] {frame}, 1);
-        });
+    node.worker.run(() -> {
+      Frame frame = pool.take();
+      frame.write(new byte[60]);
+      device.port().send(new Frame[] {frame}, 1);
+    });
     assertThat(VhostUserSessionTest.count(device, "tx_drop_link_down")).isZero();
     guest.post(1, 2048);
     TranslatedSessionTest.map(frontEnd, 0, TestGuest.BYTES, 3);

@@ -147,12 +147,11 @@ class SpreadDeviceTest {
     parts.getFirst().worker().submit(busy::acquireUninterruptibly);
     Thread session =
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  for (int i = 0; i < 10_000; i++) {
-                    device.post(_ -> {});
-                  }
-                });
+            .start(() -> {
+              for (int i = 0; i < 10_000; i++) {
+                device.post(_ -> {});
+              }
+            });
     try {
       assertThat(session.join(Duration.ofMillis(500))).as("all were queued").isFalse();
     } finally {

@@ -245,11 +245,10 @@ class TranslatedPortTest {
     for (int i = 0; i < last; i++) {
       out.add(batch[i]);
     }
-    out.forEach(
-        each -> {
-          got.add(each.toBytes());
-          each.release();
-        });
+    out.forEach(each -> {
+      got.add(each.toBytes());
+      each.release();
+    });
     device.pair(0).flush();
     // Each once, in order, and each given back.
     assertThat(got).hasSize(sent);

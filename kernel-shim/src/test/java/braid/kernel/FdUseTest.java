@@ -119,10 +119,9 @@ class FdUseTest {
       List<List<UnixSocket>> others = nextOwners();
       ring.poll();
       assertThat(others)
-          .allSatisfy(
-              pair ->
-                  assertThat(pair)
-                      .allSatisfy(s -> assertThat(receive(s)).isEqualTo(UnixSocket.TIMEOUT)));
+          .allSatisfy(pair ->
+              assertThat(pair)
+                  .allSatisfy(s -> assertThat(receive(s)).isEqualTo(UnixSocket.TIMEOUT)));
       close(others);
       assertThat(EventFd.of(same).drain()).as("it went where it was meant to go").isEqualTo(1);
       same.close();
@@ -202,12 +201,11 @@ class FdUseTest {
       EventFd event = EventFd.create();
       Thread signals =
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    while (event.signal() >= 0) {
-                      Thread.onSpinWait();
-                    }
-                  });
+              .start(() -> {
+                while (event.signal() >= 0) {
+                  Thread.onSpinWait();
+                }
+              });
       event.close();
       try (EventFd next = EventFd.create()) {
         signals.join();

@@ -45,9 +45,8 @@ class LayoutTest {
     List<String> headers = List.of("\"" + BINDINGS.resolve("sys.h").toAbsolutePath() + "\"");
     List<String> prints = ours.keySet().stream().map(e -> CompilerProbe.print(e, e)).toList();
     Map<String, Long> compilers = CompilerProbe.values(work, headers, prints);
-    assertSoftly(
-        softly ->
-            ours.forEach((c, java) -> softly.assertThat(java).as(c).isEqualTo(compilers.get(c))));
+    assertSoftly(softly ->
+        ours.forEach((c, java) -> softly.assertThat(java).as(c).isEqualTo(compilers.get(c))));
   }
 
   private void constant(String name) throws ReflectiveOperationException {

@@ -217,17 +217,16 @@ public final class Worker implements AutoCloseable {
       return question.ask();
     }
     CompletableFuture<T> answer = new CompletableFuture<>();
-    submit(
-        () -> {
-          try {
-            T got = question.ask();
-            // A peer's memory that is gone is the fault of this command, not of the next.
-            Memory.settle();
-            answer.complete(got);
-          } catch (Throwable t) {
-            answer.completeExceptionally(t);
-          }
-        });
+    submit(() -> {
+      try {
+        T got = question.ask();
+        // A peer's memory that is gone is the fault of this command, not of the next.
+        Memory.settle();
+        answer.complete(got);
+      } catch (Throwable t) {
+        answer.completeExceptionally(t);
+      }
+    });
     try {
       while (true) {
         try {

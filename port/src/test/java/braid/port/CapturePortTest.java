@@ -124,12 +124,11 @@ class CapturePortTest {
     Thread reader =
         Thread.ofPlatform()
             .daemon()
-            .start(
-                () -> {
-                  while (capture.attached() > 0) {
-                    ring.drain(bytes -> {});
-                  }
-                });
+            .start(() -> {
+              while (capture.attached() > 0) {
+                ring.drain(bytes -> {});
+              }
+            });
     assertThat(allocated()).as("on, read all the time").isLessThan(4_096);
     capture.detach(ring);
     reader.join();

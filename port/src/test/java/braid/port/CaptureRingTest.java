@@ -57,12 +57,11 @@ class CaptureRingTest {
 
   static List<Packet> drain(CaptureRing ring) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    ring.drain(
-        bytes -> {
-          byte[] part = new byte[bytes.remaining()];
-          bytes.get(part);
-          out.writeBytes(part);
-        });
+    ring.drain(bytes -> {
+      byte[] part = new byte[bytes.remaining()];
+      bytes.get(part);
+      out.writeBytes(part);
+    });
     return parse(out.toByteArray());
   }
 
@@ -188,12 +187,10 @@ class CaptureRingTest {
     CaptureRing ring = ring(Frame.BYTES_MAX, Long.MAX_VALUE);
     Frame frame = balance.frame(1);
     ring.put(frame, 0, CaptureRing.INBOUND);
-    assertThatThrownBy(
-            () ->
-                ring.drain(
-                    bytes -> {
-                      throw new IOException("full");
-                    }))
+    assertThatThrownBy(() ->
+            ring.drain(bytes -> {
+              throw new IOException("full");
+            }))
         .isInstanceOf(IOException.class);
     ring.put(frame, 0, CaptureRing.INBOUND);
     frame.release();
@@ -207,13 +204,12 @@ class CaptureRingTest {
     Frame frame = balance.pool.take();
     frame.write(new byte[60]);
     Thread writer =
-        new Thread(
-            () -> {
-              for (int i = 0; i < frames; i++) {
-                Memory.putInt(frame.head(), i);
-                ring.put(frame, 0, CaptureRing.INBOUND);
-              }
-            });
+        new Thread(() -> {
+          for (int i = 0; i < frames; i++) {
+            Memory.putInt(frame.head(), i);
+            ring.put(frame, 0, CaptureRing.INBOUND);
+          }
+        });
     writer.start();
     int last = -1;
     long seen = 0;

@@ -28,15 +28,14 @@ class CounterTest {
     Counter counter = new Counter("n");
     boolean[] wentBack = new boolean[1];
     Thread reader =
-        new Thread(
-            () -> {
-              long last = 0;
-              while (last < 100_000) {
-                long now = counter.get();
-                wentBack[0] |= now < last;
-                last = now;
-              }
-            });
+        new Thread(() -> {
+          long last = 0;
+          while (last < 100_000) {
+            long now = counter.get();
+            wentBack[0] |= now < last;
+            last = now;
+          }
+        });
     reader.start();
     for (int i = 0; i < 100_000; i++) {
       counter.add(1);

@@ -70,29 +70,26 @@ class FailuresTest {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       InetSocketAddress at = (InetSocketAddress) taken.getLocalSocketAddress();
       assertThat(
-              words(
-                  () -> {
-                    try (ServerSocketChannel again = ServerSocketChannel.open()) {
-                      again.bind(at);
-                    }
-                  }))
+              words(() -> {
+                try (ServerSocketChannel again = ServerSocketChannel.open()) {
+                  again.bind(at);
+                }
+              }))
           .contains("in use");
     }
     assertThat(
-            words(
-                () -> {
-                  try (ServerSocket server = new ServerSocket()) {
-                    server.bind(new InetSocketAddress("192.0.2.1", 0));
-                  }
-                }))
+            words(() -> {
+              try (ServerSocket server = new ServerSocket()) {
+                server.bind(new InetSocketAddress("192.0.2.1", 0));
+              }
+            }))
         .contains("this machine does not have that address");
     assertThat(
-            words(
-                () -> {
-                  try (ServerSocketChannel server = ServerSocketChannel.open()) {
-                    server.bind(InetSocketAddress.createUnresolved("nohost.invalid", 1));
-                  }
-                }))
+            words(() -> {
+              try (ServerSocketChannel server = ServerSocketChannel.open()) {
+                server.bind(InetSocketAddress.createUnresolved("nohost.invalid", 1));
+              }
+            }))
         .contains("no host has that name");
     assertThat(Failures.words(new UnknownHostException("x"))).contains("no host has that name");
   }

@@ -177,16 +177,14 @@ class PumpScheduleTest {
     List<Thread> senders =
         Stream.generate(Guest::new)
             .limit(3)
-            .map(
-                guest ->
-                    Thread.ofPlatform()
-                        .start(
-                            () -> {
-                              for (int i = 0; i < 200; i++) {
-                                guest.send();
-                                Thread.yield();
-                              }
-                            }))
+            .map(guest ->
+                Thread.ofPlatform()
+                    .start(() -> {
+                      for (int i = 0; i < 200; i++) {
+                        guest.send();
+                        Thread.yield();
+                      }
+                    }))
             .toList();
     int moved = 0;
     while (senders.stream().anyMatch(Thread::isAlive)) {

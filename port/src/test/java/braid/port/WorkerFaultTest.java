@@ -97,12 +97,11 @@ class WorkerFaultTest {
   void aFaultAnywhereInATurnIsTheHandlersToJudge() throws InterruptedException {
     worker.add(new FaultyPump());
     CountDownLatch[] judged = new CountDownLatch[1];
-    worker.faults(
-        fault -> {
-          told.add(fault);
-          judged[0].countDown();
-          return true;
-        });
+    worker.faults(fault -> {
+      told.add(fault);
+      judged[0].countDown();
+      return true;
+    });
     worker.start();
     for (Where where : Where.values()) {
       judged[0] = new CountDownLatch(1);
@@ -122,33 +121,28 @@ class WorkerFaultTest {
   @Test
   void aHandlerThatMeetsTheSameFaultIsAskedAgainButNotForEver() {
     AtomicInteger asked = new AtomicInteger();
-    worker.faults(
-        fault -> {
-          if (asked.incrementAndGet() % 2 == 1) {
-            throw new InternalError("in the handler");
-          }
-          return true;
-        });
+    worker.faults(fault -> {
+      if (asked.incrementAndGet() % 2 == 1) {
+        throw new InternalError("in the handler");
+      }
+      return true;
+    });
     worker.start();
-    worker.submit(
-        () -> {
-          throw new InternalError("first");
-        });
+    worker.submit(() -> {
+      throw new InternalError("first");
+    });
     assertThat(worker.call(() -> 1)).isEqualTo(1);
     assertThat(asked).hasValue(2);
     CountDownLatch ended = new CountDownLatch(8);
-    worker.run(
-        () -> {
-          worker.faults(
-              fault -> {
-                ended.countDown();
-                throw new InternalError("always");
-              });
-        });
-    worker.submit(
-        () -> {
-          throw new InternalError("second");
-        });
+    worker.run(() -> {
+      worker.faults(fault -> {
+        ended.countDown();
+        throw new InternalError("always");
+      });
+    });
+    worker.submit(() -> {
+      throw new InternalError("second");
+    });
     assertThatThrownBy(
             () -> {
               while (true) {
@@ -164,19 +158,17 @@ class WorkerFaultTest {
     List<Boolean> heldThen = new ArrayList<>();
     FramePool pool = new FramePool(java.lang.foreign.Arena.ofAuto().allocate(256, 64), 128, 0);
     AtomicReference<Frame> frame = new AtomicReference<>();
-    worker.faults(
-        fault -> {
-          told.add(fault);
-          heldThen.add(frame.get().held());
-          return true;
-        });
+    worker.faults(fault -> {
+      told.add(fault);
+      heldThen.add(frame.get().held());
+      return true;
+    });
     worker.start();
     InternalError fault = new InternalError("gone");
-    worker.submit(
-        () -> {
-          frame.set(pool.take());
-          Worker.lost(fault, frame.get());
-        });
+    worker.submit(() -> {
+      frame.set(pool.take());
+      Worker.lost(fault, frame.get());
+    });
     // The same turn may still answer the first.
     for (int i = 0; i < 1000 && !worker.call(pool::balanced); i++) {
       Thread.onSpinWait();

@@ -81,12 +81,10 @@ class WorkerTest {
   void callGivesTheAnswerOrThrowsWhatTheQuestionThrew() {
     worker.start();
     assertThat(worker.call(() -> 6 * 7)).isEqualTo(42);
-    assertThatThrownBy(
-            () ->
-                worker.run(
-                    () -> {
-                      throw new IOException("no");
-                    }))
+    assertThatThrownBy(() ->
+            worker.run(() -> {
+              throw new IOException("no");
+            }))
         .isExactlyInstanceOf(IOException.class)
         .hasMessage("no");
     assertThat(worker.call(() -> worker.call(() -> 1))).as("from the worker itself").isEqualTo(1);
@@ -175,11 +173,10 @@ class WorkerTest {
     pump.deadline = 0;
     worker.submit(() -> worker.add(pump));
     await(pump.pumped);
-    worker.call(
-        () -> {
-          worker.remove(pump);
-          return 1;
-        });
+    worker.call(() -> {
+      worker.remove(pump);
+      return 1;
+    });
     int pumps = worker.call(pump.pumps::get);
     for (int i = 0; i < 5; i++) {
       assertThat(worker.call(pump.pumps::get)).isEqualTo(pumps);
@@ -192,12 +189,11 @@ class WorkerTest {
     Worker timed = new Worker("timed", time, new ParkWaiter(), 0).start();
     Clock turn = timed.clock();
     assertThat(
-            timed.call(
-                () -> {
-                  long before = turn.nanos();
-                  time.advance(100);
-                  return turn.nanos() - before;
-                }))
+            timed.call(() -> {
+              long before = turn.nanos();
+              time.advance(100);
+              return turn.nanos() - before;
+            }))
         .isZero();
     // A command posted while the worker drains still runs in the same turn; the next turn has the
     // new time.
@@ -244,11 +240,10 @@ class WorkerTest {
     List<String> seen = new ArrayList<>();
     CountDownLatch handled = new CountDownLatch(2);
     AtomicInteger left = new AtomicInteger(2);
-    worker.faults(
-        fault -> {
-          handled.countDown();
-          return seen.add(fault.getMessage());
-        });
+    worker.faults(fault -> {
+      handled.countDown();
+      return seen.add(fault.getMessage());
+    });
     worker.add(
         new Pump() {
           @Override

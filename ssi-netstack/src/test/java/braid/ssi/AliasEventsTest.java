@@ -60,13 +60,10 @@ class AliasEventsTest {
 
   static Stream<Arguments> cases() {
     return Stream.of(BondMode.BALANCE_ALB, BondMode.FLOWLET)
-        .flatMap(
-            mode ->
-                Arrays.stream(Event.values())
-                    .flatMap(
-                        event ->
-                            Arrays.stream(Kind.values())
-                                .map(kind -> Arguments.of(mode, event, kind))));
+        .flatMap(mode ->
+            Arrays.stream(Event.values())
+                .flatMap(event ->
+                    Arrays.stream(Kind.values()).map(kind -> Arguments.of(mode, event, kind))));
   }
 
   @AfterEach

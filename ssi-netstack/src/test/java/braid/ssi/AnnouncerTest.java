@@ -78,14 +78,13 @@ class AnnouncerTest {
     learn(Packets.arp(Ethernet.BROADCAST, 1, MAC, 0x0a00_0002, 0, 0x0a00_0001));
     assertThat(round())
         .singleElement()
-        .satisfies(
-            f ->
-                assertThat(hex(f))
-                    .isEqualTo(
-                        "ffffffffffff0200000000a00806"
-                            + "00010800060400010200000000a00a000002"
-                            + "0000000000000a000002"
-                            + "00".repeat(18)));
+        .satisfies(f ->
+            assertThat(hex(f))
+                .isEqualTo(
+                    "ffffffffffff0200000000a00806"
+                        + "00010800060400010200000000a00a000002"
+                        + "0000000000000a000002"
+                        + "00".repeat(18)));
   }
 
   @Test

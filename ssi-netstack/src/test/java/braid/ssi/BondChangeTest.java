@@ -87,14 +87,13 @@ class BondChangeTest {
     }
     assertThat(lab.departures)
         .singleElement()
-        .satisfies(
-            left -> {
-              assertThat(left.member()).isEqualTo("m1");
-              assertThat(left.reason()).isEqualTo(Reason.CONTINUITY);
-              assertThat(left.detectionNanos()).isBetween(35 * MS, 36 * MS);
-              assertThat(left.resent()).isPositive();
-              assertThat(left.dropped()).isZero();
-            });
+        .satisfies(left -> {
+          assertThat(left.member()).isEqualTo("m1");
+          assertThat(left.reason()).isEqualTo(Reason.CONTINUITY);
+          assertThat(left.detectionNanos()).isBetween(35 * MS, 36 * MS);
+          assertThat(left.resent()).isPositive();
+          assertThat(left.dropped()).isZero();
+        });
     assertThat(lab.changes).as("the active member stays").hasSize(1);
     assertThat(announcements()).as("the switch may have sent to the dead one").isPositive();
   }

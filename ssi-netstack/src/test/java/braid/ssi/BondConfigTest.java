@@ -138,14 +138,11 @@ class BondConfigTest {
   void twoTargetsOrTwoContinuityChecksAreRefused() {
     assertThatThrownBy(() -> BondConfig.DEFAULT.withMonitors(Continuity.GUEST, Continuity.NODE))
         .hasMessageContaining("one continuity check and one target at most");
-    assertThatThrownBy(
-            () ->
-                BondConfig.DEFAULT.withMonitors(
-                    ArpTarget.of("10.0.0.1"), NsTarget.of("2001:db8::1")))
+    assertThatThrownBy(() ->
+            BondConfig.DEFAULT.withMonitors(ArpTarget.of("10.0.0.1"), NsTarget.of("2001:db8::1")))
         .hasMessageContaining("one continuity check and one target at most");
-    assertThatThrownBy(
-            () ->
-                BondConfig.DEFAULT.withMonitors(ArpTarget.of("10.0.0.1"), ArpTarget.of("10.0.0.2")))
+    assertThatThrownBy(() ->
+            BondConfig.DEFAULT.withMonitors(ArpTarget.of("10.0.0.1"), ArpTarget.of("10.0.0.2")))
         .hasMessageContaining("one target at most");
   }
 

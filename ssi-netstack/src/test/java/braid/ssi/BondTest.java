@@ -403,10 +403,8 @@ class BondTest {
     while (pools.control.available() > 7) {
       taken.add(pools.control.take());
     }
-    assertThatThrownBy(
-            () ->
-                lab.bond.add(
-                    lab.nodes.get(0).member, new MemberConfig("x", 0x0200_0000_0099L, 0, 0)))
+    assertThatThrownBy(() ->
+            lab.bond.add(lab.nodes.get(0).member, new MemberConfig("x", 0x0200_0000_0099L, 0, 0)))
         .hasMessageContaining("has 7 frames left, a member needs 8");
     taken.forEach(Frame::release);
   }

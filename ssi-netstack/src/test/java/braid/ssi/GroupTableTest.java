@@ -89,15 +89,14 @@ class GroupTableTest {
     assertThat(rejoined())
         .as("once, though addresses are announced three times")
         .singleElement()
-        .satisfies(
-            f ->
-                assertThat(f)
-                    .startsWith(
-                        "01005e010203"
-                            + SOURCE
-                            + "080046c0002000004000010242140a000002e101020394040000160006fae1010203"
-                                .replace("4214", f.substring(48, 52))
-                                .replace("06fa", f.substring(80, 84))));
+        .satisfies(f ->
+            assertThat(f)
+                .startsWith(
+                    "01005e010203"
+                        + SOURCE
+                        + "080046c0002000004000010242140a000002e101020394040000160006fae1010203"
+                            .replace("4214", f.substring(48, 52))
+                            .replace("06fa", f.substring(80, 84))));
     assertThat(sum(rejoined().getFirst(), 14, 24)).isEqualTo(0xffff);
     assertThat(sum(rejoined().getFirst(), 38, 8)).isEqualTo(0xffff);
   }
@@ -163,13 +162,12 @@ class GroupTableTest {
     learn(join);
     assertThat(rejoined())
         .singleElement()
-        .satisfies(
-            f -> {
-              assertThat(f).startsWith("333300001234" + SOURCE + "86dd60000000" + "00200001");
-              assertThat(f).contains("fe800000000000000000000000000002" + GROUP6);
-              assertThat(f).contains("3a00050200000100" + "8300");
-              assertThat(mldSum(f, 24)).isEqualTo(0xffff);
-            });
+        .satisfies(f -> {
+          assertThat(f).startsWith("333300001234" + SOURCE + "86dd60000000" + "00200001");
+          assertThat(f).contains("fe800000000000000000000000000002" + GROUP6);
+          assertThat(f).contains("3a00050200000100" + "8300");
+          assertThat(mldSum(f, 24)).isEqualTo(0xffff);
+        });
     learn(mld("84000000" + "00000000" + GROUP6));
     assertThat(rejoined()).isEmpty();
   }
@@ -187,19 +185,17 @@ class GroupTableTest {
     learn(mld("8f000000" + "00000001" + "04000000" + GROUP6));
     assertThat(rejoined())
         .singleElement()
-        .satisfies(
-            f -> {
-              assertThat(f).startsWith("333300000016").contains("00000001" + "02000000" + GROUP6);
-              assertThat(mldSum(f, 28)).isEqualTo(0xffff);
-            });
+        .satisfies(f -> {
+          assertThat(f).startsWith("333300000016").contains("00000001" + "02000000" + GROUP6);
+          assertThat(mldSum(f, 28)).isEqualTo(0xffff);
+        });
     learn(mld("8f000000" + "00000001" + "03000001" + GROUP6 + SOURCE6));
     assertThat(rejoined())
         .singleElement()
-        .satisfies(
-            f -> {
-              assertThat(f).contains("01000001" + GROUP6 + SOURCE6);
-              assertThat(mldSum(f, 44)).isEqualTo(0xffff);
-            });
+        .satisfies(f -> {
+          assertThat(f).contains("01000001" + GROUP6 + SOURCE6);
+          assertThat(mldSum(f, 44)).isEqualTo(0xffff);
+        });
   }
 
   @Test

@@ -154,10 +154,8 @@ class SpreadSimulationTest {
       int sent = epochs.get(flow).get(number);
       int overtaker = epochs.get(flow).get(latest[flow]);
       assertThat(overtaker)
-          .as(
-              () ->
-                  "frame %d of flow %d came after %d; ".formatted(number, flow, latest[flow])
-                      + where())
+          .as(() ->
+              "frame %d of flow %d came after %d; ".formatted(number, flow, latest[flow]) + where())
           .isGreaterThan(sent);
     }
     assertThat(number).as(this::where).isNotEqualTo(latest[flow]);

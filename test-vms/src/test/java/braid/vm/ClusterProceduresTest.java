@@ -91,10 +91,9 @@ class ClusterProceduresTest {
 
     cluster.follow(blocks("Backups").getLast());
 
-    soon(
-        () ->
-            assertThat(cluster.run("beta", "ls " + RAFT + " | grep -c log.old || true"))
-                .isNotEqualTo(before));
+    soon(() ->
+        assertThat(cluster.run("beta", "ls " + RAFT + " | grep -c log.old || true"))
+            .isNotEqualTo(before));
     proveFailoverAndJoin("alpha");
   }
 

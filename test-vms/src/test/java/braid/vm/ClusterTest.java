@@ -48,12 +48,11 @@ class ClusterTest {
             "removal of b/b0");
     FaultAssertions.assertTrafficRecovers(result.path("faults"));
     assertThat(faults)
-        .allSatisfy(
-            fault -> {
-              assertThat(fault.path("sent").longValue(0)).isPositive();
-              assertThat(fault.path("lost").longValue(-1))
-                  .isLessThan(fault.path("sent").longValue(0) / 2);
-            });
+        .allSatisfy(fault -> {
+          assertThat(fault.path("sent").longValue(0)).isPositive();
+          assertThat(fault.path("lost").longValue(-1))
+              .isLessThan(fault.path("sent").longValue(0) / 2);
+        });
   }
 
   private static double figure(ObjectNode result, String name) {

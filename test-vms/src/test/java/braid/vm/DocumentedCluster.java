@@ -154,15 +154,14 @@ final class DocumentedCluster implements AutoCloseable {
   /// Waits until the running nodes see each other, and can use each other's NICs.
   void awaitWhole() {
     for (String host : running) {
-      soon(
-          () -> {
-            JsonNode status = status(host);
-            assertThat(names(host, "nodes")).as("%s", status).containsExactlyElementsOf(running);
-            assertThat(status.at("/directory/stale").booleanValue()).isFalse();
-            assertThat(status.at("/bonds/0/members").valueStream())
-                .filteredOn(member -> member.required("state").stringValue().equals("up"))
-                .hasSameSizeAs(running);
-          });
+      soon(() -> {
+        JsonNode status = status(host);
+        assertThat(names(host, "nodes")).as("%s", status).containsExactlyElementsOf(running);
+        assertThat(status.at("/directory/stale").booleanValue()).isFalse();
+        assertThat(status.at("/bonds/0/members").valueStream())
+            .filteredOn(member -> member.required("state").stringValue().equals("up"))
+            .hasSameSizeAs(running);
+      });
     }
   }
 

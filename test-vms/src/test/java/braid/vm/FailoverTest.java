@@ -43,11 +43,10 @@ class FailoverTest {
             "fail-back from silent blackhole");
     FaultAssertions.assertTrafficRecovers(result.path("faults"));
     assertThat(faults)
-        .allSatisfy(
-            fault -> {
-              assertThat(fault.path("sent").longValue(0)).isPositive();
-              assertThat(fault.path("lost").longValue(-1))
-                  .isLessThan(fault.path("sent").longValue(0) / 2);
-            });
+        .allSatisfy(fault -> {
+          assertThat(fault.path("sent").longValue(0)).isPositive();
+          assertThat(fault.path("lost").longValue(-1))
+              .isLessThan(fault.path("sent").longValue(0) / 2);
+        });
   }
 }

@@ -164,12 +164,10 @@ class FrontEndTest {
 
   private void awaitNics(String... rows) {
     await()
-        .untilAsserted(
-            () ->
-                assertThat(frontEnd().nics())
-                    .extracting(
-                        nic -> (nic.name() + " " + nic.state() + " " + nic.reason()).strip())
-                    .containsExactly(rows));
+        .untilAsserted(() ->
+            assertThat(frontEnd().nics())
+                .extracting(nic -> (nic.name() + " " + nic.state() + " " + nic.reason()).strip())
+                .containsExactly(rows));
   }
 
   private void awaitSpeed(String mbps) {
@@ -180,12 +178,8 @@ class FrontEndTest {
   /// A few frames may arrive twice while the kernel takes the forwarding over, so that is awaited.
   private void pingWithoutDuplicates() {
     await()
-        .until(
-            () ->
-                Json.read(NodeView.Status.class, guest.ask("status"))
-                    .guests()
-                    .getFirst()
-                    .offloaded());
+        .until(() ->
+            Json.read(NodeView.Status.class, guest.ask("status")).guests().getFirst().offloaded());
     assertThat(guest.run("ping -c5 -i0.01 -w30 -s1300 " + GATEWAY)).doesNotContain("DUP");
   }
 }

@@ -95,12 +95,8 @@ class KeepalivedTest {
     assertThat(without.get("start")).containsAll(addresses);
     assertThat(without.get("the backup's cable is pulled")).doesNotContain(QUIET_CONTAINER);
     assertThat(without)
-        .allSatisfy(
-            (event, reached) ->
-                assertThat(with.get(event))
-                    .as(event)
-                    .containsAll(reached)
-                    .contains(QUIET_CONTAINER));
+        .allSatisfy((event, reached) ->
+            assertThat(with.get(event)).as(event).containsAll(reached).contains(QUIET_CONTAINER));
   }
 
   /// The reachable addresses after each event.

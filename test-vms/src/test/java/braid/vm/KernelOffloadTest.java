@@ -133,12 +133,11 @@ class KernelOffloadTest {
     await()
         .atMost(PATIENCE)
         .ignoreException(TestbedException.class)
-        .untilAsserted(
-            () -> {
-              assertThat(container.run(ping(GATEWAY).split(" "))).doesNotContain("DUP");
-              assertThat(counters("many").get("rx_offloaded")).isGreaterThanOrEqualTo(PINGS);
-              assertThat(counters("many").get("tx_offloaded")).isGreaterThanOrEqualTo(PINGS);
-            });
+        .untilAsserted(() -> {
+          assertThat(container.run(ping(GATEWAY).split(" "))).doesNotContain("DUP");
+          assertThat(counters("many").get("rx_offloaded")).isGreaterThanOrEqualTo(PINGS);
+          assertThat(counters("many").get("tx_offloaded")).isGreaterThanOrEqualTo(PINGS);
+        });
   }
 
   private void start(String name, String nics) throws IOException {
@@ -330,11 +329,10 @@ class KernelOffloadTest {
   private void awaitObstacle(String part) {
     await()
         .atMost(PATIENCE)
-        .untilAsserted(
-            () -> {
-              assertThat(guest("one").notOffloaded()).contains(part);
-              assertThat(guest("one").offloaded()).as("%s", guest("one")).isEqualTo(part.isEmpty());
-            });
+        .untilAsserted(() -> {
+          assertThat(guest("one").notOffloaded()).contains(part);
+          assertThat(guest("one").offloaded()).as("%s", guest("one")).isEqualTo(part.isEmpty());
+        });
   }
 
   private long throughWorker(String way) {

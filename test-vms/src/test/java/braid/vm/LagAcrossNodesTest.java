@@ -49,10 +49,9 @@ class LagAcrossNodesTest {
 
   private static long[] received(ClusterScene scene) {
     return IntStream.range(0, NODES)
-        .mapToLong(
-            i ->
-                Long.parseLong(
-                    scene.space(i).run("cat", "/sys/class/net/eth0/statistics/rx_bytes").strip()))
+        .mapToLong(i ->
+            Long.parseLong(
+                scene.space(i).run("cat", "/sys/class/net/eth0/statistics/rx_bytes").strip()))
         .toArray();
   }
 }

@@ -200,14 +200,13 @@ public final class LibvirtHost {
     SocketChannel channel = testbed.own(SocketChannel.open(address));
     Agent agent = new Agent(socket, Channels.newOutputStream(channel));
     var answers = new BufferedReader(Channels.newReader(channel, StandardCharsets.ISO_8859_1));
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            answers.lines().forEach(agent::take);
-          } catch (UncheckedIOException _) {
-            // The machine has ended, and each wait for an answer has a timeout.
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      try {
+        answers.lines().forEach(agent::take);
+      } catch (UncheckedIOException _) {
+        // The machine has ended, and each wait for an answer has a timeout.
+      }
+    });
     return agent;
   }
 

@@ -115,12 +115,11 @@ class LibvirtTest {
           "echo \"$0\" >/run/nic.xml; virsh attach-device vm1 /run/nic.xml",
           HOT_PLUGGED);
       assertThat(braid(source, "guests", "list"))
-          .as(
-              () ->
-                  source.run(
-                      "sh",
-                      "-c",
-                      "virsh domstate vm1 --reason; tail /var/log/vm1.log /var/log/libvirt/qemu/vm1.log"))
+          .as(() ->
+              source.run(
+                  "sh",
+                  "-c",
+                  "virsh domstate vm1 --reason; tail /var/log/vm1.log /var/log/libvirt/qemu/vm1.log"))
           .containsPattern("web +attached")
           .contains("hotplug-web2");
 
@@ -259,9 +258,8 @@ class LibvirtTest {
     await()
         .atMost(WAIT)
         .ignoreExceptions()
-        .untilAsserted(
-            () ->
-                assertThat(lan.namespace().run("ping", "-c", "3", "-i", "0.2", "-W", "1", GUEST))
-                    .contains(" 0% packet loss"));
+        .untilAsserted(() ->
+            assertThat(lan.namespace().run("ping", "-c", "3", "-i", "0.2", "-W", "1", GUEST))
+                .contains(" 0% packet loss"));
   }
 }

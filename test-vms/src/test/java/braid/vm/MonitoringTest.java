@@ -101,11 +101,10 @@ class MonitoringTest {
       Map<String, String> empty = new TreeMap<>(queries);
       await()
           .atMost(WAIT)
-          .untilAsserted(
-              () -> {
-                empty.values().removeIf(query -> !ask(host, query).isBlank());
-                assertThat(empty).as("queries without data").isEmpty();
-              });
+          .untilAsserted(() -> {
+            empty.values().removeIf(query -> !ask(host, query).isBlank());
+            assertThat(empty).as("queries without data").isEmpty();
+          });
       assertThat(ask(host, "up{job=\"braid\"} == 1").lines()).hasSize(2);
       assertThat(ask(host, "ALERTS{alertname=\"BraidWarning\",alertstate=\"pending\"}"))
           .as("what the alerts make of the missing node")

@@ -162,9 +162,8 @@ class MultiqueueDriverTest {
                 "addr 0x\\w*(\\w{3}) value \\w+ size (\\d) name 'virtio-pci-(notify|device)-virtio-net")
             .matcher(Files.readString(registerTrace()))
             .results()
-            .map(
-                read ->
-                    read.group(3) + " " + Integer.parseInt(read.group(1), 16) + ":" + read.group(2))
+            .map(read ->
+                read.group(3) + " " + Integer.parseInt(read.group(1), 16) + ":" + read.group(2))
             .distinct()
             .toList();
     assertThat(reads)

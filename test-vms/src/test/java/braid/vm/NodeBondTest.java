@@ -129,12 +129,11 @@ class NodeBondTest {
     lan.namespace().ip("neighbour", "replace", "10.9.0.2", "lladdr", mac, "dev", "br0");
 
     await()
-        .untilAsserted(
-            () -> {
-              vm.check("ping -c 4 -i 0.01 %s; ping -b -c 1 -W 1 10.9.0.255; true".formatted(PEER));
-              assertThat(nodeA.run("bridge", "fdb", "show"))
-                  .contains(mac + " dev brd-a0", mac + " dev brd-a1");
-            });
+        .untilAsserted(() -> {
+          vm.check("ping -c 4 -i 0.01 %s; ping -b -c 1 -W 1 10.9.0.255; true".formatted(PEER));
+          assertThat(nodeA.run("bridge", "fdb", "show"))
+              .contains(mac + " dev brd-a0", mac + " dev brd-a1");
+        });
   }
 
   @Test
@@ -361,10 +360,10 @@ class NodeBondTest {
 
   private String cluster(String node, String address) {
     return """
-        fabric: {listen: "%s:7440", ca: %s, cert: %s, key: %s}
-        directory: {kind: file, path: %s}
-        control: %s
-        """
+    fabric: {listen: "%s:7440", ca: %s, cert: %s, key: %s}
+    directory: {kind: file, path: %s}
+    control: %s
+    """
         .formatted(
             address,
             file("certs/ca.pem"),

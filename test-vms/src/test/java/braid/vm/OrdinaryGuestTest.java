@@ -87,10 +87,9 @@ class OrdinaryGuestTest {
         null,
         PackagedHosts.guest(host, 129).apply("greedy").more("-display", "none").command());
     await()
-        .untilAsserted(
-            () ->
-                assertThat(host.ask("status").path("conditions").toString())
-                    .contains("guest-misbehaves", "at most 64"));
+        .untilAsserted(() ->
+            assertThat(host.ask("status").path("conditions").toString())
+                .contains("guest-misbehaves", "at most 64"));
     neighbour.awaitReady(Guest.BOOT);
     neighbour.pingUntilAnswered(Topology.GATEWAY);
     new Pings(100, 20, Topology.GATEWAY).assertAnswered(neighbour);

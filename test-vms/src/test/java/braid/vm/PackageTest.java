@@ -390,9 +390,8 @@ class PackageTest {
     new Pings(3, 200, PEER).assertAnswered(vm);
     await()
         .atMost(WAIT)
-        .untilAsserted(
-            () ->
-                assertThat(box.run("braid", "bond", "show")).doesNotContain("holding", "probing"));
+        .untilAsserted(() ->
+            assertThat(box.run("braid", "bond", "show")).doesNotContain("holding", "probing"));
     lan.unplug("to-host");
     vm.check("ping -c 5 -i 0.2 -w 10 " + PEER);
     assertThat(follow(box, section("4. Pull a cable"))).contains("uplinks: left -> right (carrier");
@@ -444,20 +443,19 @@ class PackageTest {
         """);
     await()
         .atMost(WAIT)
-        .untilAsserted(
-            () ->
-                assertThat(box.run("journalctl", "--unit=braid", "--output=cat").lines())
-                    .contains(
-                        "bpf: Operation not permitted",
-                        "getppid:",
-                        "init_module: Operation not permitted",
-                        "kexec_load: Operation not permitted",
-                        "mount: Operation not permitted",
-                        "ptrace: Operation not permitted",
-                        "reboot: Operation not permitted",
-                        "setuid: Operation not permitted",
-                        "unshare: Operation not permitted",
-                        "write: Read-only file system",
-                        "home: Permission denied"));
+        .untilAsserted(() ->
+            assertThat(box.run("journalctl", "--unit=braid", "--output=cat").lines())
+                .contains(
+                    "bpf: Operation not permitted",
+                    "getppid:",
+                    "init_module: Operation not permitted",
+                    "kexec_load: Operation not permitted",
+                    "mount: Operation not permitted",
+                    "ptrace: Operation not permitted",
+                    "reboot: Operation not permitted",
+                    "setuid: Operation not permitted",
+                    "unshare: Operation not permitted",
+                    "write: Read-only file system",
+                    "home: Permission denied"));
   }
 }

@@ -63,10 +63,9 @@ class PerNicGuestTest {
         // QEMU runs outside the host's mount namespace.
         .map(line -> line.replace("path=/run/", "path=" + alpha.file("/run") + "/"))
         .map(line -> Json.object().put("command-line", line))
-        .forEach(
-            line ->
-                assertThat(guest.vm().qmp().execute("human-monitor-command", line).asString())
-                    .doesNotContain("Error"));
+        .forEach(line ->
+            assertThat(guest.vm().qmp().execute("human-monitor-command", line).asString())
+                .doesNotContain("Error"));
   }
 
   private void faults() {

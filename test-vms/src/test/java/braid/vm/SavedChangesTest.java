@@ -77,9 +77,8 @@ class SavedChangesTest {
   private void awaitPing(String address) {
     await()
         .ignoreExceptions()
-        .until(
-            () ->
-                lan.namespace().run("ping", "-c", "1", "-W", "1", address).contains("1 received"));
+        .until(() ->
+            lan.namespace().run("ping", "-c", "1", "-W", "1", address).contains("1 received"));
   }
 
   @Test
@@ -163,10 +162,9 @@ class SavedChangesTest {
     awaitPing("10.77.0.11");
     assertThat(get("9440/metrics")).contains("braid_bridge_failed_over{bridge=\"vmbr0\"} 1");
     await()
-        .untilAsserted(
-            () ->
-                assertThat(get("9441/events"))
-                    .contains("\"key\":\"guest tapb-vmbr0\"", "forwards through second"));
+        .untilAsserted(() ->
+            assertThat(get("9441/events"))
+                .contains("\"key\":\"guest tapb-vmbr0\"", "forwards through second"));
     assertThat(host.run("braid top --once")).containsPattern("vmbr0 +bridge +failed-over");
   }
 

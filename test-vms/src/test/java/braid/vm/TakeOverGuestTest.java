@@ -33,9 +33,8 @@ class TakeOverGuestTest {
 
   /// Kinds of guests.
   enum Kind {
-    USER_MODE_LINUX(
-        (testbed, socket) ->
-            UmlVm.start(testbed, new UmlVm.Options("uml", 192, List.of(socket), GUEST + "/24"))),
+    USER_MODE_LINUX((testbed, socket) ->
+        UmlVm.start(testbed, new UmlVm.Options("uml", 192, List.of(socket), GUEST + "/24"))),
     QEMU((testbed, socket) -> qemu(testbed, socket, "off")),
     QEMU_WITH_PACKED_RINGS((testbed, socket) -> qemu(testbed, socket, "on"));
 

@@ -271,13 +271,12 @@ class TransparentPathTest {
       // The burst is repeated if it did not fill the TAP, or if a busy machine let the lease
       // expire.
       await()
-          .until(
-              () -> {
-                long sent = guest.sentBytes("eth0");
-                long dropped = tapDrops();
-                guest.shell("ping -q -c50 -l50 -i0 -s60000 -w1 10.77.0.9 || true");
-                return tapDrops() - dropped > 20 && guest.sentBytes("eth0") - sent < 10_000;
-              });
+          .until(() -> {
+            long sent = guest.sentBytes("eth0");
+            long dropped = tapDrops();
+            guest.shell("ping -q -c50 -l50 -i0 -s60000 -w1 10.77.0.9 || true");
+            return tapDrops() - dropped > 20 && guest.sentBytes("eth0") - sent < 10_000;
+          });
     }
   }
 

@@ -158,11 +158,10 @@ class WitnessTest {
     Files.writeString(files.resolve("keepalived.conf"), vrrp(50, virtualMac));
     Child backup = testbed.start("backup", peer, keepalived(files.toString()));
 
-    acrossFailoversAndAnUpgrade(
-        () -> {
-          new Pings(5, 200, SERVICE).assertAnswered(client);
-          assertThat(peer.ip("address")).doesNotContain(SERVICE);
-        });
+    acrossFailoversAndAnUpgrade(() -> {
+      new Pings(5, 200, SERVICE).assertAnswered(client);
+      assertThat(peer.ip("address")).doesNotContain(SERVICE);
+    });
     assertThat(backup.console().lines())
         .anyMatch(line -> line.contains("BACKUP STATE"))
         .noneMatch(line -> line.contains("MASTER STATE"));
@@ -174,12 +173,11 @@ class WitnessTest {
     await().atMost(WAIT).until(() -> !vm.check("ip address").contains(SERVICE));
     new Pings(1, 200, SERVICE).assertAnswered(client);
     String holder = client.ip("neigh", "show", SERVICE).split(" ")[4];
-    failOverAndBack(
-        () -> {
-          new Pings(5, 200, SERVICE).assertAnswered(client);
-          assertThat(client.ip("neigh", "show", SERVICE)).contains(holder);
-          assertThat(core.portOf(holder)).isEqualTo("to-peer");
-        });
+    failOverAndBack(() -> {
+      new Pings(5, 200, SERVICE).assertAnswered(client);
+      assertThat(client.ip("neigh", "show", SERVICE)).contains(holder);
+      assertThat(core.portOf(holder)).isEqualTo("to-peer");
+    });
   }
 
   private static String dnsmasq(String range) {
@@ -231,16 +229,15 @@ class WitnessTest {
         """);
     Agent.Call _ = vm.agent().start("radvd -n -m stderr -C /tmp/radvd.conf -p /tmp/radvd.pid");
 
-    acrossFailoversAndAnUpgrade(
-        () -> {
-          client.ip("-6", "address", "flush", "dev", "eth0", "scope", "global");
-          await()
-              .atMost(WAIT)
-              .until(() -> client.ip("-6", "address", "show", "-tentative").contains("fd00:9:"));
-          assertThat(client.ip("-6", "route")).contains("default via fe80:");
-          client.ip("-6", "neigh", "flush", "all");
-          new Pings(3, 200, "fd00:9::2").assertAnswered(client);
-          assertThat(core.namespace().run("bridge", "mdb")).contains("ff02::1:ff00:2");
-        });
+    acrossFailoversAndAnUpgrade(() -> {
+      client.ip("-6", "address", "flush", "dev", "eth0", "scope", "global");
+      await()
+          .atMost(WAIT)
+          .until(() -> client.ip("-6", "address", "show", "-tentative").contains("fd00:9:"));
+      assertThat(client.ip("-6", "route")).contains("default via fe80:");
+      client.ip("-6", "neigh", "flush", "all");
+      new Pings(3, 200, "fd00:9::2").assertAnswered(client);
+      assertThat(core.namespace().run("bridge", "mdb")).contains("ff02::1:ff00:2");
+    });
   }
 }

@@ -39,20 +39,18 @@ class DeviceStatusTest {
   @Test
   void everyPairOfValuesIsAllowedOrRefusedAsTheTableSays() {
     pairs()
-        .forEach(
-            pair -> {
-              int from = (Integer) pair.get()[0];
-              int to = (Integer) pair.get()[1];
-              // The device's own bit is not the driver's to judge; FAILED may come with any
-              // steps, as long as none is taken back.
-              int driver = to & ~DeviceStatus.NEEDS_RESET;
-              boolean failed =
-                  (to & 128) != 0 && (driver & ~(128 | 15)) == 0 && (from & ~to & 0x8f) == 0;
-              boolean resetByTheDevicesBit = to == DeviceStatus.NEEDS_RESET && from != 0;
-              boolean allowed =
-                  failed || (ALLOWED.get(from).contains(driver) && !resetByTheDevicesBit);
-              assertThat(taken(from, to)).as(from + " to " + to).isEqualTo(allowed);
-            });
+        .forEach(pair -> {
+          int from = (Integer) pair.get()[0];
+          int to = (Integer) pair.get()[1];
+          // The device's own bit is not the driver's to judge; FAILED may come with any
+          // steps, as long as none is taken back.
+          int driver = to & ~DeviceStatus.NEEDS_RESET;
+          boolean failed =
+              (to & 128) != 0 && (driver & ~(128 | 15)) == 0 && (from & ~to & 0x8f) == 0;
+          boolean resetByTheDevicesBit = to == DeviceStatus.NEEDS_RESET && from != 0;
+          boolean allowed = failed || (ALLOWED.get(from).contains(driver) && !resetByTheDevicesBit);
+          assertThat(taken(from, to)).as(from + " to " + to).isEqualTo(allowed);
+        });
   }
 
   private static boolean taken(int from, int to) {

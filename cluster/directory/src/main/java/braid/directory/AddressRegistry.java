@@ -97,12 +97,11 @@ public final class AddressRegistry {
       if (releasing.add(owned)) {
         CompletableFuture<Long> result = new CompletableFuture<>();
         var _ =
-            result.whenComplete(
-                (_, failure) -> {
-                  if (failure != null) {
-                    releasing.remove(owned); // the next call tries again
-                  }
-                });
+            result.whenComplete((_, failure) -> {
+              if (failure != null) {
+                releasing.remove(owned); // the next call tries again
+              }
+            });
         claims.release(owned, result);
       }
     }

@@ -140,9 +140,8 @@ final class Claims {
         CompletableFuture<byte[]> sent = environment.append(OwnershipCodec.encode(command));
         environment.after(ANSWER, () -> sent.completeExceptionally(new TimeoutException()));
         var _ =
-            sent.whenComplete(
-                (answer, failure) ->
-                    environment.after(Duration.ZERO, () -> on(command, answer, failure)));
+            sent.whenComplete((answer, failure) ->
+                environment.after(Duration.ZERO, () -> on(command, answer, failure)));
       } catch (Exception e) {
         again(command, e);
       }

@@ -114,12 +114,11 @@ final class ClusterStack {
     stack.add(raft);
     stack.add(new REDIRECT());
     JChannel channel = new JChannel(stack).name(settings.node());
-    channel.addAddressGenerator(
-        () ->
-            ExtendedUUID.randomUUID()
-                .put(SHARES_STATE, new byte[] {LEVEL})
-                .put(Goodbyes.KEY, new byte[] {1})
-                .put(GENERATIONS, new byte[] {1}));
+    channel.addAddressGenerator(() ->
+        ExtendedUUID.randomUUID()
+            .put(SHARES_STATE, new byte[] {LEVEL})
+            .put(Goodbyes.KEY, new byte[] {1})
+            .put(GENERATIONS, new byte[] {1}));
     return channel;
   }
 

@@ -68,16 +68,15 @@ final class DirectoryThread implements Executor {
   /// Runs a task soon and returns its result; [DirectoryException] `CLOSED` after [#close].
   <T extends @Nullable Object> CompletableFuture<T> call(Callable<T> task) {
     CompletableFuture<T> result = pending();
-    execute(
-        () -> {
-          try {
-            result.complete(task.call());
-          } catch (DirectoryException e) {
-            result.completeExceptionally(e);
-          } catch (Exception e) {
-            result.completeExceptionally(new DirectoryException(Reason.UNUSABLE, e.toString(), e));
-          }
-        });
+    execute(() -> {
+      try {
+        result.complete(task.call());
+      } catch (DirectoryException e) {
+        result.completeExceptionally(e);
+      } catch (Exception e) {
+        result.completeExceptionally(new DirectoryException(Reason.UNUSABLE, e.toString(), e));
+      }
+    });
     return result;
   }
 

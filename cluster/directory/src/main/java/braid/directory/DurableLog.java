@@ -174,11 +174,10 @@ final class DurableLog implements Log {
   public synchronized Log currentTerm(long next) {
     term = Math.max(term, next); // an election of the previous generation may still run
     if (usable) {
-      write(
-          open -> {
-            open.currentTerm(term);
-            files.sync(LogImage.METADATA);
-          });
+      write(open -> {
+        open.currentTerm(term);
+        files.sync(LogImage.METADATA);
+      });
     }
     return this;
   }
@@ -191,12 +190,11 @@ final class DurableLog implements Log {
   @Override
   public synchronized Log votedFor(@Nullable Address member) {
     if (usable || member != null) {
-      write(
-          open -> {
-            folder.requireRoom(0);
-            open.votedFor(member);
-            files.sync(LogImage.METADATA);
-          });
+      write(open -> {
+        folder.requireRoom(0);
+        open.votedFor(member);
+        files.sync(LogImage.METADATA);
+      });
     }
     vote = member;
     return this;
@@ -209,14 +207,13 @@ final class DurableLog implements Log {
 
   @Override
   public synchronized Log commitIndex(long index) {
-    write(
-        open -> {
-          if (index != open.commitIndex()) {
-            // The voters change at a commit, so a power cut must not take one back.
-            open.commitIndex(index);
-            files.sync(LogImage.METADATA);
-          }
-        });
+    write(open -> {
+      if (index != open.commitIndex()) {
+        // The voters change at a commit, so a power cut must not take one back.
+        open.commitIndex(index);
+        files.sync(LogImage.METADATA);
+      }
+    });
     return this;
   }
 
@@ -227,19 +224,18 @@ final class DurableLog implements Log {
 
   @Override
   public synchronized long append(long index, LogEntries entries) {
-    write(
-        open -> {
-          folder.requireRoom(entries.totalSize());
-          open.append(index, entries);
-          long at = index;
-          for (LogEntry entry : entries) {
-            LogEntry stored = open.get(at++);
-            if (stored == null || !Arrays.equals(command(stored), command(entry))) {
-              throw new IOException("an entry was not stored");
-            }
-          }
-          syncEntries(open);
-        });
+    write(open -> {
+      folder.requireRoom(entries.totalSize());
+      open.append(index, entries);
+      long at = index;
+      for (LogEntry entry : entries) {
+        LogEntry stored = open.get(at++);
+        if (stored == null || !Arrays.equals(command(stored), command(entry))) {
+          throw new IOException("an entry was not stored");
+        }
+      }
+      syncEntries(open);
+    });
     return lastAppended();
   }
 
@@ -270,24 +266,22 @@ final class DurableLog implements Log {
   private void storeSnapshot(BiFunction<LogImage, ByteBuffer, LogImage> change) {
     ByteBuffer snapshot = Objects.requireNonNull(pendingSnapshot);
     pendingSnapshot = null;
-    write(
-        open -> {
-          folder.requireRoom(snapshot.remaining() + open.sizeInBytes());
-          files.write(change.apply(files.read(), snapshot));
-          use(files.open());
-        });
+    write(open -> {
+      folder.requireRoom(snapshot.remaining() + open.sizeInBytes());
+      files.write(change.apply(files.read(), snapshot));
+      use(files.open());
+    });
   }
 
   @Override
   public synchronized void deleteAllEntriesStartingFrom(long index) {
-    write(
-        open -> {
-          open.deleteAllEntriesStartingFrom(index);
-          if (open.lastAppended() >= index) {
-            throw new IOException("the entries were not deleted");
-          }
-          syncEntries(open);
-        });
+    write(open -> {
+      open.deleteAllEntriesStartingFrom(index);
+      if (open.lastAppended() >= index) {
+        throw new IOException("the entries were not deleted");
+      }
+      syncEntries(open);
+    });
   }
 
   @Override

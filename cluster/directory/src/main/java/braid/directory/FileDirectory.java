@@ -169,11 +169,10 @@ public final class FileDirectory implements Directory {
   public void publish(Collection<NicRecord> nics) {
     Publication.check(node, nics);
     List<NicRecord> copy = List.copyOf(nics);
-    thread.execute(
-        () -> {
-          limiter.offer(copy);
-          tell();
-        });
+    thread.execute(() -> {
+      limiter.offer(copy);
+      tell();
+    });
   }
 
   @Override
@@ -231,17 +230,16 @@ public final class FileDirectory implements Directory {
 
   @Override
   public void close() {
-    thread.close(
-        () -> {
-          try {
-            events.close();
-            nodes.delete(node);
-          } catch (IOException e) {
-            LOG.debug("leaving the directory", e);
-          }
-          claims.values().forEach(LifeLock::close);
-          life.close();
-        });
+    thread.close(() -> {
+      try {
+        events.close();
+        nodes.delete(node);
+      } catch (IOException e) {
+        LOG.debug("leaving the directory", e);
+      }
+      claims.values().forEach(LifeLock::close);
+      life.close();
+    });
   }
 
   /// Writes the publication that is due, and schedules the next call.
@@ -383,10 +381,9 @@ public final class FileDirectory implements Directory {
   }
 
   private static byte[] ownerBytes(Ownership ownership) {
-    return JsonFields.bytes(
-        json ->
-            json.writeStringProperty("node", ownership.node())
-                .writeNumberProperty("token", ownership.token()));
+    return JsonFields.bytes(json ->
+        json.writeStringProperty("node", ownership.node())
+            .writeNumberProperty("token", ownership.token()));
   }
 
   /// Scans when a known node has ended: a killed process writes nothing.

@@ -112,9 +112,8 @@ final class Holders {
   void members(Collection<String> seen, Collection<String> strangers) {
     present.keySet().retainAll(seen);
     strangers.forEach(other -> present.put(other, clock.nanos()));
-    reports.replaceAll(
-        (other, report) ->
-            present.containsKey(other) && !strangers.contains(other) ? report : doubted(report));
+    reports.replaceAll((other, report) ->
+        present.containsKey(other) && !strangers.contains(other) ? report : doubted(report));
     strangers.forEach(this::report);
   }
 

@@ -185,11 +185,10 @@ public final class JGroupsDirectory implements Directory {
     }
     // So that the caller finds a map of the group, not an empty one.
     thread
-        .call(
-            () -> {
-              entered(joining.getView());
-              return joining;
-            })
+        .call(() -> {
+          entered(joining.getView());
+          return joining;
+        })
         .join();
   }
 
@@ -197,11 +196,10 @@ public final class JGroupsDirectory implements Directory {
   public void publish(Collection<NicRecord> nics) {
     Publication.check(settings.node(), nics);
     List<NicRecord> copy = List.copyOf(nics);
-    thread.execute(
-        () -> {
-          limiter.offer(copy);
-          tell();
-        });
+    thread.execute(() -> {
+      limiter.offer(copy);
+      tell();
+    });
   }
 
   @Override

@@ -103,27 +103,25 @@ final class LogKeeper implements VoterRaft.Listener, LogComparison.Environment {
 
   @Override
   public void voters(long generation, Set<String> voters) {
-    thread.execute(
-        () -> {
-          RosterFile known = keeper.current();
-          if (generation >= known.generation()) {
-            boolean same = voters.equals(known.roster().voters());
-            keeper.voters(generation, voters, same ? known.votersSince() : now().toEpochMilli());
-            group.votersChanged();
-          }
-        });
+    thread.execute(() -> {
+      RosterFile known = keeper.current();
+      if (generation >= known.generation()) {
+        boolean same = voters.equals(known.roster().voters());
+        keeper.voters(generation, voters, same ? known.votersSince() : now().toEpochMilli());
+        group.votersChanged();
+      }
+    });
   }
 
   @Override
   public void moved(LogPosition next) {
-    thread.execute(
-        () -> {
-          position = next;
-          if (!reportDue) {
-            reportDue = true;
-            thread.once(REPORT_DELAY, this::report);
-          }
-        });
+    thread.execute(() -> {
+      position = next;
+      if (!reportDue) {
+        reportDue = true;
+        thread.once(REPORT_DELAY, this::report);
+      }
+    });
   }
 
   @Override

@@ -39,12 +39,11 @@ final class MapPublisher {
   /// Any thread.
   Directory.Watch watch(Consumer<NicMap> watcher) {
     watchers.add(watcher);
-    thread.execute(
-        () -> {
-          if (watchers.contains(watcher)) {
-            call(watcher, map);
-          }
-        });
+    thread.execute(() -> {
+      if (watchers.contains(watcher)) {
+        call(watcher, map);
+      }
+    });
     return () -> watchers.remove(watcher);
   }
 

@@ -237,15 +237,13 @@ public final class Membership {
       change(voters, node, deadline);
     }
     calls
-        .ask(
-            () -> {
-              group.revoke(node);
-              return keeper.unwritten();
-            })
-        .ifPresent(
-            why -> {
-              throw unusable(why + ". The node is refused for now; make room there");
-            });
+        .ask(() -> {
+          group.revoke(node);
+          return keeper.unwritten();
+        })
+        .ifPresent(why -> {
+          throw unusable(why + ". The node is refused for now; make room there");
+        });
     Predicate<String> other = each -> !each.equals(node) && !each.equals(settings.node());
     List<String> expected = names(present, other.and(each -> present.getOrDefault(each, false)));
     boolean _ =

@@ -125,16 +125,15 @@ public final class NicChoice {
   /// Those that are not gone.
   private Map<String, Standing> judge(Map<String, Boolean> used, Set<String> listed, long now) {
     Map<String, Standing> left = new LinkedHashMap<>();
-    used.forEach(
-        (name, fit) -> {
-          if (fit) {
-            unfitSince.remove(name);
-            left.put(name, Standing.FIT);
-          } else if (listed.contains(name)) {
-            long since = unfitSince.computeIfAbsent(name, _ -> now);
-            left.put(name, now - since < PATIENCE.toNanos() ? Standing.UNSETTLED : Standing.FAILED);
-          }
-        });
+    used.forEach((name, fit) -> {
+      if (fit) {
+        unfitSince.remove(name);
+        left.put(name, Standing.FIT);
+      } else if (listed.contains(name)) {
+        long since = unfitSince.computeIfAbsent(name, _ -> now);
+        left.put(name, now - since < PATIENCE.toNanos() ? Standing.UNSETTLED : Standing.FAILED);
+      }
+    });
     return left;
   }
 

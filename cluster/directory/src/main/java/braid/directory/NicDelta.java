@@ -63,13 +63,12 @@ record NicDelta(
 
   @Override
   public byte[] bytes() {
-    return JsonFields.bytes(
-        json -> {
-          Publication.write(this, FORMAT, incarnation, sequence, nics, json);
-          json.writeArrayPropertyStart("gone");
-          gone.forEach(json::writeString);
-          json.writeEndArray();
-        });
+    return JsonFields.bytes(json -> {
+      Publication.write(this, FORMAT, incarnation, sequence, nics, json);
+      json.writeArrayPropertyStart("gone");
+      gone.forEach(json::writeString);
+      json.writeEndArray();
+    });
   }
 
   /// Reads one whose format is [#FORMAT].

@@ -102,9 +102,8 @@ public record NicLan(
       hosts = macs(hosts);
       stations = macs(stations);
       NicRecord.range("number of NICs", former.size(), 0, LIST_MAX);
-      former.forEach(
-          name ->
-              NicRecord.range("length of a name", name.length(), 1, 2 * NicRecord.TEXT_MAX + 1));
+      former.forEach(name ->
+          NicRecord.range("length of a name", name.length(), 1, 2 * NicRecord.TEXT_MAX + 1));
       former = List.copyOf(former);
     }
 

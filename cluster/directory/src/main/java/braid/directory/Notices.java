@@ -36,11 +36,10 @@ final class Notices {
 
   static byte[] message(Notice notice) {
     byte[] json =
-        JsonFields.bytes(
-            out ->
-                out.writeStringProperty("topic", notice.topic().name())
-                    .writeStringProperty("subject", notice.subject())
-                    .writeStringProperty("text", notice.text()));
+        JsonFields.bytes(out ->
+            out.writeStringProperty("topic", notice.topic().name())
+                .writeStringProperty("subject", notice.subject())
+                .writeStringProperty("text", notice.text()));
     return ByteBuffer.allocate(1 + json.length).put(KIND).put(json).array();
   }
 

@@ -30,24 +30,23 @@ final class OwnershipCodec {
   private OwnershipCodec() {}
 
   static byte[] encode(Command command) {
-    return bytes(
-        out -> {
-          switch (command) {
-            case Command.Claim(long mac, String node, long incarnation) -> {
-              head(out, CLAIM, mac, node);
-              out.writeLong(incarnation);
-            }
-            case Command.TakeOver(long mac, String node, long incarnation, long token) -> {
-              head(out, TAKE_OVER, mac, node);
-              out.writeLong(incarnation);
-              out.writeLong(token);
-            }
-            case Command.Release(long mac, String node, long token) -> {
-              head(out, RELEASE, mac, node);
-              out.writeLong(token);
-            }
-          }
-        });
+    return bytes(out -> {
+      switch (command) {
+        case Command.Claim(long mac, String node, long incarnation) -> {
+          head(out, CLAIM, mac, node);
+          out.writeLong(incarnation);
+        }
+        case Command.TakeOver(long mac, String node, long incarnation, long token) -> {
+          head(out, TAKE_OVER, mac, node);
+          out.writeLong(incarnation);
+          out.writeLong(token);
+        }
+        case Command.Release(long mac, String node, long token) -> {
+          head(out, RELEASE, mac, node);
+          out.writeLong(token);
+        }
+      }
+    });
   }
 
   static Command command(byte[] bytes, int offset, int length) throws IOException {
@@ -64,15 +63,14 @@ final class OwnershipCodec {
   }
 
   static byte[] encode(Outcome outcome) {
-    return bytes(
-        out -> {
-          switch (outcome) {
-            case Outcome.Granted(Ownership ownership) -> ownership(out, GRANTED, ownership);
-            case Outcome.Held(Ownership by) -> ownership(out, HELD, by);
-            case Outcome.Free() -> out.writeByte(FREE);
-            case Outcome.Full() -> out.writeByte(FULL);
-          }
-        });
+    return bytes(out -> {
+      switch (outcome) {
+        case Outcome.Granted(Ownership ownership) -> ownership(out, GRANTED, ownership);
+        case Outcome.Held(Ownership by) -> ownership(out, HELD, by);
+        case Outcome.Free() -> out.writeByte(FREE);
+        case Outcome.Full() -> out.writeByte(FULL);
+      }
+    });
   }
 
   static Outcome outcome(byte[] bytes) throws IOException {

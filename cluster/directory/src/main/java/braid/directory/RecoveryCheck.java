@@ -110,16 +110,15 @@ final class RecoveryCheck {
     absent.putAll(keeper.roster().addresses());
     absent.keySet().removeAll(answering);
     List<Thread> probes = new ArrayList<>();
-    absent.forEach(
-        (node, at) ->
-            probes.add(
-                Threads.task(
-                    "braid-directory-why",
-                    () -> {
-                      if (MemberProbe.runs(group.probe().ask(node, at))) {
-                        answering.add(node);
-                      }
-                    })));
+    absent.forEach((node, at) ->
+        probes.add(
+            Threads.task(
+                "braid-directory-why",
+                () -> {
+                  if (MemberProbe.runs(group.probe().ask(node, at))) {
+                    answering.add(node);
+                  }
+                })));
     for (Thread probe : probes) {
       probe.join();
     }

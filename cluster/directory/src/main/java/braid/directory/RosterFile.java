@@ -64,17 +64,16 @@ record RosterFile(
   /// Replaces the file, whole or not at all, and returns when it is on the disk.
   void write(Path folder) throws IOException {
     byte[] bytes =
-        JsonFields.bytes(
-            json -> {
-              json.writeStringProperty("node", writer)
-                  .writeNumberProperty("generation", generation)
-                  .writeNumberProperty("voters_since", votersSince);
-              writeNames(json, "configured", new TreeSet<>(roster.configured()));
-              writeNames(json, "voters", roster.voters());
-              writeAddresses(json, "addresses", roster.addresses());
-              writeAddresses(json, "older", older);
-              writeRevocations(json, roster.revocations());
-            });
+        JsonFields.bytes(json -> {
+          json.writeStringProperty("node", writer)
+              .writeNumberProperty("generation", generation)
+              .writeNumberProperty("voters_since", votersSince);
+          writeNames(json, "configured", new TreeSet<>(roster.configured()));
+          writeNames(json, "voters", roster.voters());
+          writeAddresses(json, "addresses", roster.addresses());
+          writeAddresses(json, "older", older);
+          writeRevocations(json, roster.revocations());
+        });
     FileReplacement replacement = new FileReplacement(file(folder, writer));
     Files.deleteIfExists(replacement.temporary());
     replacement.replace(bytes);

@@ -86,12 +86,11 @@ final class TlsSockets extends DefaultSocketFactory {
   /// A handshake is over.
   void secured(SSLSocket socket) {
     SubjectNames.peer(socket.getSession())
-        .ifPresent(
-            peer -> {
-              note(peer);
-              peers.put(socket, peer);
-              closeIfRevoked(socket, peer); // since the handshake began
-            });
+        .ifPresent(peer -> {
+          note(peer);
+          peers.put(socket, peer);
+          closeIfRevoked(socket, peer); // since the handshake began
+        });
   }
 
   private void note(X509Certificate certificate) {
@@ -135,14 +134,13 @@ final class TlsSockets extends DefaultSocketFactory {
   /// block the thread for good.
   private static void limitHandshake(SSLSocket socket) throws IOException {
     socket.setSoTimeout(HANDSHAKE_MILLIS);
-    socket.addHandshakeCompletedListener(
-        event -> {
-          try {
-            event.getSocket().setSoTimeout(0);
-          } catch (IOException _) {
-            // Closed already; the reader will notice.
-          }
-        });
+    socket.addHandshakeCompletedListener(event -> {
+      try {
+        event.getSocket().setSoTimeout(0);
+      } catch (IOException _) {
+        // Closed already; the reader will notice.
+      }
+    });
   }
 
   /// The JDK's own one would keep its first certificate.

@@ -103,12 +103,11 @@ final class Troubles {
 
   /// Probes the missing members; returns at once.
   void ask() {
-    voters.forEach(
-        (node, at) -> {
-          if (absent(node) && asked.add(node)) {
-            Thread _ = Threads.task("braid-directory-why", () -> ask(node, at));
-          }
-        });
+    voters.forEach((node, at) -> {
+      if (absent(node) && asked.add(node)) {
+        Thread _ = Threads.task("braid-directory-why", () -> ask(node, at));
+      }
+    });
   }
 
   private boolean absent(String node) {

@@ -164,14 +164,13 @@ class DirectorySequencesTest {
     granted.removeIf(one -> one.token() < firstToken);
     for (String host : hosts.running()) {
       await()
-          .untilAsserted(
-              () -> {
-                JGroupsDirectory node = hosts.get(host);
-                assertThat(node.map().members()).as(host).hasSameElementsAs(hosts.running());
-                assertThat(node.membership().roster().voters()).as(host).isEqualTo(voters);
-                assertThat(node.abstention()).as(host).isEmpty();
-                granted.forEach(one -> assertThat(node.owner(one.mac())).as(host).contains(one));
-              });
+          .untilAsserted(() -> {
+            JGroupsDirectory node = hosts.get(host);
+            assertThat(node.map().members()).as(host).hasSameElementsAs(hosts.running());
+            assertThat(node.membership().roster().voters()).as(host).isEqualTo(voters);
+            assertThat(node.abstention()).as(host).isEmpty();
+            granted.forEach(one -> assertThat(node.owner(one.mac())).as(host).contains(one));
+          });
     }
   }
 

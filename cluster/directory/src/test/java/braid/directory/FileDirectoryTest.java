@@ -53,10 +53,9 @@ class FileDirectoryTest {
     FileDirectory a = open("a");
     List<Long> versions = Collections.synchronizedList(new ArrayList<>());
     Directory.Watch watch = a.watch(map -> versions.add(map.version()));
-    a.watch(
-        _ -> {
-          throw new IllegalStateException("a watcher with a fault");
-        });
+    a.watch(_ -> {
+      throw new IllegalStateException("a watcher with a fault");
+    });
     a.publish(List.of(nic("a", "e0")));
     await().until(() -> a.map().nics().size() == 1);
     await().until(() -> versions.contains(a.map().version()));

@@ -199,14 +199,12 @@ final class HostsWithDisks implements AutoCloseable {
     await()
         .pollInterval(Duration.ofMillis(300))
         .ignoreExceptions()
-        .untilAsserted(
-            () -> {
-              running.forEach(
-                  (name, node) -> node.attached(name.equals(host) ? Set.of(mac) : Set.of()));
-              Ownership granted = get(host).claim(mac).join();
-              running.forEach(
-                  (name, node) -> assertThat(node.owner(mac)).as(name).contains(granted));
-            });
+        .untilAsserted(() -> {
+          running.forEach(
+              (name, node) -> node.attached(name.equals(host) ? Set.of(mac) : Set.of()));
+          Ownership granted = get(host).claim(mac).join();
+          running.forEach((name, node) -> assertThat(node.owner(mac)).as(name).contains(granted));
+        });
     return get(host).owner(mac).orElseThrow();
   }
 

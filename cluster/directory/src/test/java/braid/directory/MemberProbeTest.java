@@ -68,14 +68,13 @@ class MemberProbeTest {
 
   private static void serve(ServerSocket server, Service service) {
     Thread.ofVirtual()
-        .start(
-            () -> {
-              try (Socket socket = server.accept()) {
-                int _ = service.serve(socket);
-              } catch (IOException _) {
-                // What the other end makes of it is the test.
-              }
-            });
+        .start(() -> {
+          try (Socket socket = server.accept()) {
+            int _ = service.serve(socket);
+          } catch (IOException _) {
+            // What the other end makes of it is the test.
+          }
+        });
   }
 
   private String ask(NodeIdentity theirs) throws IOException {
@@ -135,11 +134,10 @@ class MemberProbeTest {
   @Test
   void whatIsNoNodeOfBraidIsSaid() throws IOException {
     assertThat(
-            asked(
-                socket -> {
-                  socket.getOutputStream().write("SSH-2.0-OpenSSH_9.2\r\n".getBytes());
-                  return socket.getInputStream().read();
-                }))
+            asked(socket -> {
+              socket.getOutputStream().write("SSH-2.0-OpenSSH_9.2\r\n".getBytes());
+              return socket.getInputStream().read();
+            }))
         .contains("is not a node of braid. Correct the port in 'members'");
     assertThat(asked(socket -> socket.getInputStream().readAllBytes().length))
         .contains("sends nothing. See whether braid hangs there");

@@ -76,12 +76,10 @@ class SeedsTest {
       assertThat(f.map().stale()).isTrue();
       // By the second address it has found the group, but no member called b.
       await()
-          .until(
-              () ->
-                  f.missing("b")
-                      .orElse("")
-                      .startsWith(
-                          "at " + cluster.voter("a") + " is node a. Correct the addresses"));
+          .until(() ->
+              f.missing("b")
+                  .orElse("")
+                  .startsWith("at " + cluster.voter("a") + " is node a. Correct the addresses"));
       assertThat(a.map().stale()).isFalse();
     }
   }

@@ -89,9 +89,8 @@ class SeveralAddressesTest {
   private void awaitAllNics() {
     await()
         .atMost(Duration.ofSeconds(60))
-        .until(
-            () ->
-                nodes.values().stream().allMatch(each -> each.map().nics().size() == nodes.size()));
+        .until(() ->
+            nodes.values().stream().allMatch(each -> each.map().nics().size() == nodes.size()));
   }
 
   /// Nobody listens at the addresses by which the nodes are known, so none of them can be of use.

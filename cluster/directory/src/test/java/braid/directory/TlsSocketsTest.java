@@ -68,14 +68,13 @@ class TlsSocketsTest {
     Pair made = new Pair((SSLSocket) near, (SSLSocket) to.accept());
     Thread far =
         Thread.ofVirtual()
-            .start(
-                () -> {
-                  try {
-                    made.far.startHandshake();
-                  } catch (IOException _) {
-                    // The near end fails too.
-                  }
-                });
+            .start(() -> {
+              try {
+                made.far.startHandshake();
+              } catch (IOException _) {
+                // The near end fails too.
+              }
+            });
     made.near.startHandshake();
     far.join();
     return made;

@@ -316,12 +316,11 @@ public final class Fabric implements AutoCloseable {
 
     @Override
     public void lifeline(long session, Runnable answer) {
-      worker.submit(
-          () -> {
-            if (sessions.established(session)) {
-              answer.run();
-            }
-          });
+      worker.submit(() -> {
+        if (sessions.established(session)) {
+          answer.run();
+        }
+      });
     }
 
     @Override

@@ -36,6 +36,7 @@ public final class FabricPort implements Port, PathDialer.Outcome {
 
   /// The session, or its [SessionQueues].
   private Port traffic;
+
   private @Nullable QueueDialer further;
 
   private FabricPort(

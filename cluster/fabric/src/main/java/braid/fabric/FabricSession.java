@@ -69,6 +69,7 @@ final class FabricSession implements Port {
 
   /// How far the outgoing ring was written at the last [#flush].
   private long flushed;
+
   private long id;
 
   /// The peer has answered a greeting with this id: the session can go on.

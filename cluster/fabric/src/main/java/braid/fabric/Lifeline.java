@@ -161,10 +161,9 @@ final class Lifeline {
       channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
       ChannelFuture _ =
           ctx.writeAndFlush(Unpooled.buffer(1).writeByte(READ))
-              .addListener(
-                  _ -> {
-                    ChannelFuture _ = ctx.close();
-                  });
+              .addListener(_ -> {
+                ChannelFuture _ = ctx.close();
+              });
     }
   }
 }

@@ -33,12 +33,11 @@ final class Listeners implements AutoCloseable {
   ///
   /// @return the addresses that cannot be used, with the reason
   synchronized Map<InetSocketAddress, String> listenAt(Collection<InetSocketAddress> wanted) {
-    open.forEach(
-        (at, channel) -> {
-          if (!wanted.contains(at)) {
-            ChannelFuture _ = channel.close().awaitUninterruptibly();
-          }
-        });
+    open.forEach((at, channel) -> {
+      if (!wanted.contains(at)) {
+        ChannelFuture _ = channel.close().awaitUninterruptibly();
+      }
+    });
     open.keySet().retainAll(wanted);
     Map<InetSocketAddress, String> failures = new LinkedHashMap<>();
     for (InetSocketAddress at : wanted) {

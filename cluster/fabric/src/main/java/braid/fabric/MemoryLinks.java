@@ -157,9 +157,8 @@ final class MemoryLinks {
   private static void ring(Channel channel) {
     channel
         .eventLoop()
-        .execute(
-            () -> {
-              ChannelFuture _ = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[1]));
-            });
+        .execute(() -> {
+          ChannelFuture _ = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[1]));
+        });
   }
 }

@@ -156,11 +156,10 @@ final class PathSet {
   /// @param up the session is established
   List<FabricPath.Status> status(boolean up) {
     return paths.stream()
-        .map(
-            path ->
-                path == active && !up
-                    ? new FabricPath.Status(path.path(), FabricPath.Use.UNUSED, "")
-                    : path.status())
+        .map(path ->
+            path == active && !up
+                ? new FabricPath.Status(path.path(), FabricPath.Use.UNUSED, "")
+                : path.status())
         .toList();
   }
 

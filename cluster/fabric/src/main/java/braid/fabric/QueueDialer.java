@@ -15,6 +15,7 @@ final class QueueDialer {
 
   /// By queue. A closed one stays until its memory is free for the next.
   private final @Nullable FabricPort[] ports;
+
   private List<FabricPath> paths = List.of();
 
   /// @param queues wanted, with the first

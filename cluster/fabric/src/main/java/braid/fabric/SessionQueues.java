@@ -31,6 +31,7 @@ final class SessionQueues extends MultiQueuePort {
 
   /// Bits by queue.
   private int inUse;
+
   private int connected;
 
   private long drainsUntil = Long.MAX_VALUE;

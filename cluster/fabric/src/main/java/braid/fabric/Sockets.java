@@ -223,16 +223,15 @@ final class Sockets implements AutoCloseable {
         };
     ChannelFuture _ =
         connect(transport.group(), initializer, remote.address())
-            .addListener(
-                done -> {
-                  if (!done.isSuccess()) {
-                    landing.failed(
-                        port,
-                        new CloseReason(
-                            FabricEvent.Kind.UNREACHABLE,
-                            Refusal.unreachable(remote.address(), done.cause())));
-                  }
-                });
+            .addListener(done -> {
+              if (!done.isSuccess()) {
+                landing.failed(
+                    port,
+                    new CloseReason(
+                        FabricEvent.Kind.UNREACHABLE,
+                        Refusal.unreachable(remote.address(), done.cause())));
+              }
+            });
   }
 
   private ChannelFuture connect(EventLoopGroup group, ChannelHandler handler, SocketAddress to) {
@@ -261,10 +260,9 @@ final class Sockets implements AutoCloseable {
     ChannelFuture _ =
         beside
             .closeFuture()
-            .addListener(
-                _ -> {
-                  ChannelFuture _ = laid.channel().close();
-                });
+            .addListener(_ -> {
+              ChannelFuture _ = laid.channel().close();
+            });
   }
 
   private void set(Channel channel, SslContext side, SocketPump.Owner owner) {
@@ -291,18 +289,16 @@ final class Sockets implements AutoCloseable {
     var _ =
         handler
             .handshakeFuture()
-            .addListener(
-                done -> {
-                  if (done.isSuccess()) {
-                    SubjectNames.peer(handler.engine().getSession())
-                        .ifPresent(channel.attr(PEER)::set);
-                    if (channel.localAddress() instanceof InetSocketAddress own
-                        && paced.test(own.getAddress())) {
-                      CongestionControl.choose(channel);
-                    }
-                    closeIfRevoked(channel); // since the handshake began
-                  }
-                });
+            .addListener(done -> {
+              if (done.isSuccess()) {
+                SubjectNames.peer(handler.engine().getSession()).ifPresent(channel.attr(PEER)::set);
+                if (channel.localAddress() instanceof InetSocketAddress own
+                    && paced.test(own.getAddress())) {
+                  CongestionControl.choose(channel);
+                }
+                closeIfRevoked(channel); // since the handshake began
+              }
+            });
     channel.pipeline().addLast(handler, new SocketPump(owner, handover));
   }
 

@@ -131,15 +131,14 @@ class FabricTest {
       assertThat(shown(b)).isNotEqualTo(renewed.chain().getFirst());
       List<Integer> there = new ArrayList<>();
       int[] next = {0};
-      TestNode.eventually(
-          () -> {
-            next[0] = a.send(plug, next[0], 5000, 1500);
-            there.addAll(b.take(session));
-            if (there.size() > 1000) {
-              b.fabric.renew(renewed);
-            }
-            return there.size() == 5000;
-          });
+      TestNode.eventually(() -> {
+        next[0] = a.send(plug, next[0], 5000, 1500);
+        there.addAll(b.take(session));
+        if (there.size() > 1000) {
+          b.fabric.renew(renewed);
+        }
+        return there.size() == 5000;
+      });
       assertThat(there).isEqualTo(Lab.numbers(0, 5000));
       assertThat(shown(b)).isEqualTo(renewed.chain().getFirst());
       TestNode.Plug later = a.connect("bond1", "b", "n0", b.fabric.address());
@@ -155,10 +154,8 @@ class FabricTest {
   void anAddressThatIsTakenIsNamed() {
     try (TestNode b = node("b", true)) {
       FabricSettings settings = FabricSettings.of("c", pki.issue("c"), b.fabric.address());
-      assertThatThrownBy(
-              () ->
-                  Fabric.open(
-                      settings, b.worker, new ParkWaiter(), new java.util.Random(1), e -> {}))
+      assertThatThrownBy(() ->
+              Fabric.open(settings, b.worker, new ParkWaiter(), new java.util.Random(1), e -> {}))
           .isInstanceOf(FabricException.class)
           .hasMessageContaining("cannot listen at")
           .hasMessageContaining(Integer.toString(b.fabric.address().getPort()));

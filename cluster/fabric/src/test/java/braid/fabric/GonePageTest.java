@@ -61,23 +61,21 @@ class GonePageTest {
       long cut = file.map(FileChannel.MapMode.READ_WRITE, 0, BYTES, Arena.global()).address();
       MemorySegment whole = arena.allocate(REST).fill((byte) 9);
       file.truncate(0);
-      worker.faults(
-          fault -> {
-            told.add(fault);
-            return true;
-          });
+      worker.faults(fault -> {
+        told.add(fault);
+        return true;
+      });
       worker.start();
       int free = ring.free();
-      worker.run(
-          () -> {
-            transmitter.begin(
-                ring, new Hello(1, 1, 1, 0, 0, 16, 1 << 20, false, LinkState.UP, "a", "b", "c"));
-            Frame[] batch = {
-              frame(1, whole.address()), frame(2, cut), frame(3, whole.address()),
-            };
-            transmitter.send(batch, batch.length);
-            ring.publish();
-          });
+      worker.run(() -> {
+        transmitter.begin(
+            ring, new Hello(1, 1, 1, 0, 0, 16, 1 << 20, false, LinkState.UP, "a", "b", "c"));
+        Frame[] batch = {
+          frame(1, whole.address()), frame(2, cut), frame(3, whole.address()),
+        };
+        transmitter.send(batch, batch.length);
+        ring.publish();
+      });
       int record = Records.HEADER_BYTES + Records.FRAME_BYTES + HEAD + REST;
       assertThat(worker.call(ring::unread)).isEqualTo(3 * record);
       assertThat(free - worker.call(ring::free)).isBetween(0, 3 * record);

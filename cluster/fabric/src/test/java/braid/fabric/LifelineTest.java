@@ -54,11 +54,10 @@ class LifelineTest {
   @Test
   void oneThatIsNotKeptMeansNothing() {
     AtomicInteger asked = new AtomicInteger();
-    nodes(
-        _ -> {
-          asked.incrementAndGet();
-          return false;
-        });
+    nodes(_ -> {
+      asked.incrementAndGet();
+      return false;
+    });
     TestNode.Plug plug = a.connect(b);
     a.awaitConnected(plug);
     TestNode.eventually(() -> asked.get() == 1);
@@ -96,11 +95,10 @@ class LifelineTest {
   @Test
   void aStrangersIsClosedAndNothingIsKept() throws IOException {
     AtomicInteger asked = new AtomicInteger();
-    nodes(
-        _ -> {
-          asked.incrementAndGet();
-          return true;
-        });
+    nodes(_ -> {
+      asked.incrementAndGet();
+      return true;
+    });
     for (long greeting : new long[] {GREETING, GREETING + 1, 0}) {
       try (Socket stranger = new Socket()) {
         stranger.connect(b.fabric.address());

@@ -41,13 +41,12 @@ class PathsOverTlsTest {
 
       List<Integer> arrived = new ArrayList<>();
       int[] next = {0};
-      eventually(
-          () -> {
-            next[0] = a.send(plug, next[0], FRAMES, 1500);
-            used.silent(next[0] > FRAMES / 3);
-            arrived.addAll(b.take(b.session()));
-            return arrived.size() >= FRAMES;
-          });
+      eventually(() -> {
+        next[0] = a.send(plug, next[0], FRAMES, 1500);
+        used.silent(next[0] > FRAMES / 3);
+        arrived.addAll(b.take(b.session()));
+        return arrived.size() >= FRAMES;
+      });
 
       assertThat(arrived).isEqualTo(Lab.numbers(0, FRAMES));
       assertThat(a.events).anyMatch(event -> event.detail().startsWith("the session moved"));

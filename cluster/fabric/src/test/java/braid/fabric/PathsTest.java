@@ -85,15 +85,14 @@ class PathsTest {
       }
     }
     wires.keySet().removeIf(wire -> wire.ended);
-    wires.forEach(
-        (wire, path) -> {
-          if (!silent.contains(path)) {
-            // In pieces, so that a path falls silent in the middle of a record.
-            wire.move(
-                inwardOnly.contains(path) ? 0 : 4000,
-                narrow.contains(path) && wire.toNear > 0 ? 0 : 4000);
-          }
-        });
+    wires.forEach((wire, path) -> {
+      if (!silent.contains(path)) {
+        // In pieces, so that a path falls silent in the middle of a record.
+        wire.move(
+            inwardOnly.contains(path) ? 0 : 4000,
+            narrow.contains(path) && wire.toNear > 0 ? 0 : 4000);
+      }
+    });
     wasDown |= !port.link().up() || (!lab.opened.isEmpty() && !lab.b().link().up());
     lab.clock.advance(STEP);
   }

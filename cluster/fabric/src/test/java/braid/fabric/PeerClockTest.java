@@ -65,15 +65,14 @@ class PeerClockTest {
     for (String greeting : new String[] {"", "SSH-2.0-OpenSSH_9.2p1 Debian-2\r\n"}) {
       try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
         Thread there =
-            Thread.startVirtualThread(
-                () -> {
-                  try (Socket socket = other.accept()) {
-                    socket.getOutputStream().write(greeting.getBytes(StandardCharsets.US_ASCII));
-                    socket.getInputStream().readNBytes(Lifeline.BYTES);
-                  } catch (IOException e) {
-                    throw new AssertionError(e);
-                  }
-                });
+            Thread.startVirtualThread(() -> {
+              try (Socket socket = other.accept()) {
+                socket.getOutputStream().write(greeting.getBytes(StandardCharsets.US_ASCII));
+                socket.getInputStream().readNBytes(Lifeline.BYTES);
+              } catch (IOException e) {
+                throw new AssertionError(e);
+              }
+            });
         assertThat(PeerClock.SYSTEM.ask(address(other), PATIENCE)).isNull();
         there.join();
       }

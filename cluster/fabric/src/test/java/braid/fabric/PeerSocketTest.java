@@ -31,17 +31,16 @@ class PeerSocketTest {
               .syncUninterruptibly()
               .channel();
       Optional<PeerKernel> kernel = PeerSocket.of(channel);
-      kernel.ifPresent(
-          peer -> {
-            assertThat(on(channel, peer)).as("before it was asked").isFalse();
-            for (int i = 0; i < 5; i++) {
-              channel.eventLoop().submit(peer::ask).syncUninterruptibly();
-              TestNode.eventually(() -> on(channel, peer));
-            }
-            if (jam) {
-              jam(channel, peer);
-            }
-          });
+      kernel.ifPresent(peer -> {
+        assertThat(on(channel, peer)).as("before it was asked").isFalse();
+        for (int i = 0; i < 5; i++) {
+          channel.eventLoop().submit(peer::ask).syncUninterruptibly();
+          TestNode.eventually(() -> on(channel, peer));
+        }
+        if (jam) {
+          jam(channel, peer);
+        }
+      });
       channel.close().syncUninterruptibly();
       kernel.ifPresent(peer -> assertThat(on(channel, peer)).as("without it").isFalse());
       return kernel;

@@ -221,11 +221,10 @@ class RefusalTest {
       b.awaitEvent(FabricEvent.Kind.CONNECTED);
       TestNode.Plug session = b.session();
       int[] next = {0};
-      TestNode.eventually(
-          () -> {
-            next[0] = b.send(session, next[0], next[0] + 200, 3000);
-            return b.events.stream().anyMatch(e -> e.kind() == FabricEvent.Kind.HUNG);
-          });
+      TestNode.eventually(() -> {
+        next[0] = b.send(session, next[0], next[0] + 200, 3000);
+        return b.events.stream().anyMatch(e -> e.kind() == FabricEvent.Kind.HUNG);
+      });
       assertThat(b.worker.call(() -> session.port().inFlight())).isLessThanOrEqualTo(256);
     }
   }

@@ -150,11 +150,10 @@ class SocketWireTest {
         SSLSocket peer = greeted(plain)) {
       TestNode.Plug session = b.session();
       int[] next = {0};
-      TestNode.eventually(
-          () -> {
-            next[0] = b.send(session, next[0], total, 3900);
-            return b.worker.call(() -> session.port().inFlight()) == total;
-          });
+      TestNode.eventually(() -> {
+        next[0] = b.send(session, next[0], total, 3900);
+        return b.worker.call(() -> session.port().inFlight()) == total;
+      });
       for (int i = 0; i < total; i++) {
         assertThat(record(peer, Records.FRAME).getInt()).isEqualTo(i);
       }

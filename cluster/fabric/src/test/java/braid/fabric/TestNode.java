@@ -120,26 +120,25 @@ final class TestNode implements AutoCloseable {
   }
 
   TestNode serve() {
-    worker.run(
-        () -> {
-          fabric.serve(
-              "n0",
-              new SessionHandler() {
-                @Override
-                public void opened(FabricPort session, PeerInfo peer) {
-                  session.announce(new LinkState(true, 10_000));
-                  plug(session);
-                }
+    worker.run(() -> {
+      fabric.serve(
+          "n0",
+          new SessionHandler() {
+            @Override
+            public void opened(FabricPort session, PeerInfo peer) {
+              session.announce(new LinkState(true, 10_000));
+              plug(session);
+            }
 
-                @Override
-                public void closed(FabricPort session, PeerInfo peer, String reason) {
-                  closed.add(reason);
-                  plugs.stream()
-                      .filter(p -> p.port() == session)
-                      .forEach(p -> worker.remove(p.cable()));
-                }
-              });
-        });
+            @Override
+            public void closed(FabricPort session, PeerInfo peer, String reason) {
+              closed.add(reason);
+              plugs.stream()
+                  .filter(p -> p.port() == session)
+                  .forEach(p -> worker.remove(p.cable()));
+            }
+          });
+    });
     return this;
   }
 
@@ -152,11 +151,10 @@ final class TestNode implements AutoCloseable {
   }
 
   Plug connect(String user, String node, String nic, InetSocketAddress to) {
-    return worker.call(
-        () ->
-            plug(
-                fabric.connect(
-                    user, new RemoteNic(node, nic, to), arena.allocate(fabric.memoryBytes(), 64))));
+    return worker.call(() ->
+        plug(
+            fabric.connect(
+                user, new RemoteNic(node, nic, to), arena.allocate(fabric.memoryBytes(), 64))));
   }
 
   Plug connect(TestNode to) {
@@ -190,14 +188,13 @@ final class TestNode implements AutoCloseable {
     List<Integer> there = new ArrayList<>();
     List<Integer> back = new ArrayList<>();
     int[] next = {0, 0};
-    eventually(
-        () -> {
-          next[0] = a.send(plug, next[0], count, 1500);
-          next[1] = b.send(session, next[1], count, 60);
-          there.addAll(b.take(session));
-          back.addAll(a.take(plug));
-          return there.size() == count && back.size() == count;
-        });
+    eventually(() -> {
+      next[0] = a.send(plug, next[0], count, 1500);
+      next[1] = b.send(session, next[1], count, 60);
+      there.addAll(b.take(session));
+      back.addAll(a.take(plug));
+      return there.size() == count && back.size() == count;
+    });
     assertThat(there).isEqualTo(Lab.numbers(0, count));
     assertThat(back).isEqualTo(Lab.numbers(0, count));
     eventually(() -> a.worker.call(() -> plug.port().inFlight()) == 0);
@@ -214,40 +211,38 @@ final class TestNode implements AutoCloseable {
 
   /// Sends numbered frames into the far end of a pipe, as far as there is room.
   int send(Plug plug, int from, int to, int length) {
-    return worker.call(
-        () -> {
-          int next = from;
-          Frame[] one = new Frame[1];
-          while (next < to && plug.far().room() > 0) {
-            Frame frame = pool.take();
-            if (frame == null) {
-              break;
-            }
-            frame.plainHeader();
-            frame.headLength(length);
-            Memory.putShort(frame.head() + 12, (short) 0x0008);
-            Memory.putInt(frame.head() + 14, next++);
-            one[0] = frame;
-            plug.far().send(one, 1);
-          }
-          return next;
-        });
+    return worker.call(() -> {
+      int next = from;
+      Frame[] one = new Frame[1];
+      while (next < to && plug.far().room() > 0) {
+        Frame frame = pool.take();
+        if (frame == null) {
+          break;
+        }
+        frame.plainHeader();
+        frame.headLength(length);
+        Memory.putShort(frame.head() + 12, (short) 0x0008);
+        Memory.putInt(frame.head() + 14, next++);
+        one[0] = frame;
+        plug.far().send(one, 1);
+      }
+      return next;
+    });
   }
 
   /// Takes and releases what came out of a pipe.
   List<Integer> take(Plug plug) {
-    return worker.call(
-        () -> {
-          List<Integer> numbers = new ArrayList<>();
-          Frame[] batch = new Frame[64];
-          for (int n = plug.far().receive(batch, 64); n > 0; n = plug.far().receive(batch, 64)) {
-            for (int i = 0; i < n; i++) {
-              numbers.add(Memory.getInt(batch[i].head() + 14));
-              batch[i].release();
-            }
-          }
-          return numbers;
-        });
+    return worker.call(() -> {
+      List<Integer> numbers = new ArrayList<>();
+      Frame[] batch = new Frame[64];
+      for (int n = plug.far().receive(batch, 64); n > 0; n = plug.far().receive(batch, 64)) {
+        for (int i = 0; i < n; i++) {
+          numbers.add(Memory.getInt(batch[i].head() + 14));
+          batch[i].release();
+        }
+      }
+      return numbers;
+    });
   }
 
   @Nullable Plug session() {

@@ -55,18 +55,16 @@ class WayTest {
     for (int cut = 1; cut <= 10; cut++) {
       int until = cut * total / 10;
       int at = until - total / 20;
-      TestNode.eventually(
-          () -> {
-            move(session, next, until, there, back);
-            return there.size() >= at;
-          });
+      TestNode.eventually(() -> {
+        move(session, next, until, there, back);
+        return there.size() >= at;
+      });
       way.cut();
     }
-    TestNode.eventually(
-        () -> {
-          move(session, next, total, there, back);
-          return there.size() >= total && back.size() >= total;
-        });
+    TestNode.eventually(() -> {
+      move(session, next, total, there, back);
+      return there.size() >= total && back.size() >= total;
+    });
     assertThat(there).isEqualTo(Lab.numbers(0, total));
     assertThat(back).isEqualTo(Lab.numbers(0, total));
     assertThat(a.events).extracting(FabricEvent::kind).contains(FabricEvent.Kind.LOST);

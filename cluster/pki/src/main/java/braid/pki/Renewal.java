@@ -54,11 +54,10 @@ final class Renewal {
     String lead =
         authority
             .filter(ca -> isUntrusted(ca, authorities))
-            .map(
-                ca ->
-                    "This node does not trust the CA in "
-                        + ca
-                        + ", so put the present one there and run")
+            .map(ca ->
+                "This node does not trust the CA in "
+                    + ca
+                    + ", so put the present one there and run")
             .orElse("Run");
     String run =
         lead + " '" + command + (days < Certificates.NODE_DAYS ? " --days " + days : "") + "'";

@@ -249,14 +249,13 @@ class RelayTest {
   private Replay.Result replay(long features) throws Exception {
     Thread other =
         Thread.ofVirtual()
-            .start(
-                () -> {
-                  try (UnixSocket back = backEnd()) {
-                    assertArrives(back, new GetFeatures());
-                    send(back, answer(VhostUserRequest.GET_FEATURES, features));
-                    receive(back, 12 + 8 + MemoryRegion.BYTES);
-                  }
-                });
+            .start(() -> {
+              try (UnixSocket back = backEnd()) {
+                assertArrives(back, new GetFeatures());
+                send(back, answer(VhostUserRequest.GET_FEATURES, features));
+                receive(back, 12 + 8 + MemoryRegion.BYTES);
+              }
+            });
     Replay.Result result = Replay.run(folder.resolve("trace"), 1, folder.resolve("b"));
     other.join();
     return result;

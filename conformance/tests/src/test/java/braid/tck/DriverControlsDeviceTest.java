@@ -85,11 +85,10 @@ class DriverControlsDeviceTest {
 
   @AfterEach
   void everythingComesBack() {
-    guest.run(
-        () -> {
-          driver.close();
-          pipe.drain();
-        });
+    guest.run(() -> {
+      driver.close();
+      pipe.drain();
+    });
     guest.close();
     stopDevice();
     assertThat(guest.failure()).isNull();
@@ -157,14 +156,13 @@ class DriverControlsDeviceTest {
   /// Sends frames, and collects what comes back up to the last of them.
   private List<byte[]> echo(List<byte[]> frames) {
     Frame[] batch = new Frame[1];
-    guest.run(
-        () -> {
-          for (byte[] content : frames) {
-            batch[0] = pool.take();
-            batch[0].write(content);
-            pipe.far().send(batch, 1);
-          }
-        });
+    guest.run(() -> {
+      for (byte[] content : frames) {
+        batch[0] = pool.take();
+        batch[0].write(content);
+        pipe.far().send(batch, 1);
+      }
+    });
     List<byte[]> back = new ArrayList<>();
     await(
         "the last frame",

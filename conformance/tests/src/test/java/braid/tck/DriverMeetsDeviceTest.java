@@ -73,12 +73,11 @@ class DriverMeetsDeviceTest {
 
   @AfterEach
   void everythingComesBack() {
-    guest.call(
-        () -> {
-          driver.close();
-          guestPipe.drain();
-          return 0;
-        });
+    guest.call(() -> {
+      driver.close();
+      guestPipe.drain();
+      return 0;
+    });
     guest.close();
     server.close();
     host.close();
@@ -132,16 +131,15 @@ class DriverMeetsDeviceTest {
   private void echo(int frames) {
     for (int first = 0; first < frames; first += 32) {
       int from = first;
-      guest.call(
-          () -> {
-            for (int i = 0; i < 32; i++) {
-              Frame frame = pool.take();
-              frame.write(content(from + i));
-              batch[i] = frame;
-            }
-            guestPipe.far().send(batch, 32);
-            return 0;
-          });
+      guest.call(() -> {
+        for (int i = 0; i < 32; i++) {
+          Frame frame = pool.take();
+          frame.write(content(from + i));
+          batch[i] = frame;
+        }
+        guestPipe.far().send(batch, 32);
+        return 0;
+      });
       int[] back = {0};
       await(
           "frames back",
@@ -199,14 +197,13 @@ class DriverMeetsDeviceTest {
     awaitNotifications(1);
     link(true);
     echo(64);
-    guest.run(
-        () -> {
-          for (int i = 0; i < restarts; i++) {
-            server.close();
-            server = serve();
-            awaitNotifications(2); // disconnected, and connected again
-          }
-        });
+    guest.run(() -> {
+      for (int i = 0; i < restarts; i++) {
+        server.close();
+        server = serve();
+        awaitNotifications(2); // disconnected, and connected again
+      }
+    });
     link(true);
     echo(64);
   }

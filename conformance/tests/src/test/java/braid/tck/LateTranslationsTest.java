@@ -57,11 +57,10 @@ class LateTranslationsTest {
 
   private void allArrive(Ends ends) {
     ends.near()
-        .happens(
-            () -> {
-              collect(ends);
-              return arrived.size() >= sent.size();
-            });
+        .happens(() -> {
+          collect(ends);
+          return arrived.size() >= sent.size();
+        });
     assertThat(arrived.size()).isEqualTo(sent.size());
     assertThat(arrived).containsExactlyElementsOf(sent);
   }

@@ -54,12 +54,11 @@ class TakeoverPropertyTest {
     try (KitNode node = new KitNode(dir, 1, KitNode.NEAR, KitNode.FAR);
         Ends ends = Ends.join(node.subject(), Setup.SPLIT)) {
       CompletableFuture<Void> reloads =
-          CompletableFuture.runAsync(
-              () -> {
-                for (int i = 0; i < RELOADS; i++) {
-                  node.reload(KitNode.NEAR, far(random));
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < RELOADS; i++) {
+              node.reload(KitNode.NEAR, far(random));
+            }
+          });
       do {
         byte[] frame = ends.outward(100);
         ends.near().send(Packet.of(frame));

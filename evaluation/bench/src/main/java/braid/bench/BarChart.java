@@ -84,11 +84,11 @@ public final class BarChart {
       body.append(dashedLine(scale.applyAsDouble(value), y));
     }
     return """
-        <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" font-family="sans-serif" \
-        font-size="13">
-        <rect width="100%%" height="100%%" fill="white"/>
-        %s%s</svg>
-        """
+    <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" font-family="sans-serif" \
+    font-size="13">
+    <rect width="100%%" height="100%%" fill="white"/>
+    %s%s</svg>
+    """
         .formatted(WIDTH, y, label(10, 24, "start", "bold", title), body);
   }
 

@@ -140,11 +140,10 @@ final class BridgeBench {
     report(
         "TCP, ratio to a plain bridge",
         IntStream.range(0, options.rounds())
-            .mapToObj(
-                pair ->
-                    pair % 2 == 0
-                        ? ratio(container, peer, seconds)
-                        : 1 / ratio(peer, container, seconds))
+            .mapToObj(pair ->
+                pair % 2 == 0
+                    ? ratio(container, peer, seconds)
+                    : 1 / ratio(peer, container, seconds))
             .toList());
     report(
         "failovers without a fault",
@@ -266,11 +265,10 @@ final class BridgeBench {
           who + " " + name + ", outage ms",
           windows.stream()
               .filter(window -> window.name.equals(name))
-              .map(
-                  window ->
-                      Math.max(
-                          reports.peer().longestOutageWithin(window.from.out(), window.to.out()),
-                          reports.guest().longestOutageWithin(window.from.in(), window.to.in())))
+              .map(window ->
+                  Math.max(
+                      reports.peer().longestOutageWithin(window.from.out(), window.to.out()),
+                      reports.guest().longestOutageWithin(window.from.in(), window.to.in())))
               .toList());
     }
   }

@@ -206,19 +206,18 @@ final class FabricLatency {
 
   private void table() {
     out.printf(Locale.ROOT, "one frame there and back, µs, median of %d%n", options.rounds());
-    figures.forEach(
-        (what, all) -> {
-          double first = PairStatistics.median(all, one -> one[0]);
-          double second = PairStatistics.median(all, one -> one[1]);
-          boolean rate = what.contains(" bytes, ");
-          out.printf(
-              Locale.ROOT,
-              rate ? "  %-40s %8.2f Mpps %8.2f Gbit/s%n" : "  %-40s p50 %8.1f   p99 %8.1f%n",
-              what,
-              first,
-              second);
-          result.put(what, List.of(first, second));
-        });
+    figures.forEach((what, all) -> {
+      double first = PairStatistics.median(all, one -> one[0]);
+      double second = PairStatistics.median(all, one -> one[1]);
+      boolean rate = what.contains(" bytes, ");
+      out.printf(
+          Locale.ROOT,
+          rate ? "  %-40s %8.2f Mpps %8.2f Gbit/s%n" : "  %-40s p50 %8.1f   p99 %8.1f%n",
+          what,
+          first,
+          second);
+      result.put(what, List.of(first, second));
+    });
   }
 
   /// Splits a round trip over TCP and TLS by ways of which each has one stage more than the one

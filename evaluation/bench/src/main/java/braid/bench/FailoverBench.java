@@ -191,12 +191,11 @@ final class FailoverBench {
   }
 
   private static void setGoals(Score score) {
-    score.faults.forEach(
-        (kind, row) -> {
-          if (kind.planned() || kind == FaultKind.SILENT || kind == FaultKind.CUT) {
-            score.goals.add(new Goal(kind.text(), row, score.calm.cutTo(row)));
-          }
-        });
+    score.faults.forEach((kind, row) -> {
+      if (kind.planned() || kind == FaultKind.SILENT || kind == FaultKind.CUT) {
+        score.goals.add(new Goal(kind.text(), row, score.calm.cutTo(row)));
+      }
+    });
     score.failBacks.forEach(
         (kind, row) -> score.goals.add(new Goal(kind.back(), row, score.calm.cutTo(row))));
   }
@@ -258,14 +257,13 @@ final class FailoverBench {
 
   private static Map<String, Object> json(Map<Contender, Score> scores) {
     List<Object> results = new ArrayList<>();
-    scores.forEach(
-        (contender, score) -> {
-          results.add(entry(contender, "none", score.floor));
-          score.faults.forEach((kind, o) -> results.add(entry(contender, kind.text(), o)));
-          score.failBacks.forEach((kind, o) -> results.add(entry(contender, kind.back(), o)));
-          score.goals.forEach(
-              goal -> results.add(entry(contender, "none, as long as " + goal.what, goal.calm)));
-        });
+    scores.forEach((contender, score) -> {
+      results.add(entry(contender, "none", score.floor));
+      score.faults.forEach((kind, o) -> results.add(entry(contender, kind.text(), o)));
+      score.failBacks.forEach((kind, o) -> results.add(entry(contender, kind.back(), o)));
+      score.goals.forEach(
+          goal -> results.add(entry(contender, "none, as long as " + goal.what, goal.calm)));
+    });
     Map<String, Object> map = new LinkedHashMap<>();
     map.put("benchmark", "failover");
     map.put("results", results);

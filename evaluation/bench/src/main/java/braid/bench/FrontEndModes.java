@@ -78,14 +78,11 @@ final class FrontEndModes {
 
   /// The pauses when each process is stopped for [#HANG_SECONDS].
   List<Double> hang() {
-    return pauses(
-        guest ->
-            guest
-                .vm()
-                .check(
-                    "pid=$(pidof java); kill -STOP $pid; sleep "
-                        + HANG_SECONDS
-                        + "; kill -CONT $pid"));
+    return pauses(guest ->
+        guest
+            .vm()
+            .check(
+                "pid=$(pidof java); kill -STOP $pid; sleep " + HANG_SECONDS + "; kill -CONT $pid"));
   }
 
   private List<Double> pauses(Consumer<FrontEndVm> fault) {

@@ -46,11 +46,10 @@ final class IdleGuests {
                 worker.clock(),
                 new VirtioNetPort.Options(QUEUE, QUEUE, 0));
         port.open();
-        worker.submit(
-            () -> {
-              worker.add(new Circulation(port, none));
-              port.watch(ring);
-            });
+        worker.submit(() -> {
+          worker.add(new Circulation(port, none));
+          port.watch(ring);
+        });
         System.out.println("attached");
       }
     }

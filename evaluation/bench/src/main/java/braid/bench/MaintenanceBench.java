@@ -113,15 +113,14 @@ final class MaintenanceBench {
 
   private void report(Traffic.Reports reports) throws IOException {
     Map<String, Object> result = new LinkedHashMap<>(Map.of("bench", "maintenance"));
-    windows.forEach(
-        (name, all) -> {
-          List<Double> outages = all.stream().map(window -> window.outage(reports)).toList();
-          List<Long> lost = all.stream().map(window -> window.lost(reports)).toList();
-          out.printf(
-              "%-20s longest pause, ms: %-26s packets lost: %s%n",
-              name, Spread.of(outages, value -> value), lost);
-          result.put(name.replace(' ', '_'), Map.of("outage_ms", outages, "lost", lost));
-        });
+    windows.forEach((name, all) -> {
+      List<Double> outages = all.stream().map(window -> window.outage(reports)).toList();
+      List<Long> lost = all.stream().map(window -> window.lost(reports)).toList();
+      out.printf(
+          "%-20s longest pause, ms: %-26s packets lost: %s%n",
+          name, Spread.of(outages, value -> value), lost);
+      result.put(name.replace(' ', '_'), Map.of("outage_ms", outages, "lost", lost));
+    });
     out.println("median (min..max); load average " + Environment.load());
     Path json = options.json();
     if (json != null) {

@@ -214,13 +214,12 @@ final class NettyPeer {
       ChannelFuture _ =
           channel
               .writeAndFlush(bytes(channel, PIECE))
-              .addListener(
-                  left -> {
-                    if (on && left.isSuccess()) {
-                      written.addAndGet(PIECE);
-                      send(channel);
-                    }
-                  });
+              .addListener(left -> {
+                if (on && left.isSuccess()) {
+                  written.addAndGet(PIECE);
+                  send(channel);
+                }
+              });
     }
   }
 
@@ -236,13 +235,12 @@ final class NettyPeer {
       CompletableFuture<String> answer = new CompletableFuture<>();
       channel
           .eventLoop()
-          .execute(
-              () -> {
-                done = answer;
-                times.reset();
-                end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-                ping(channel);
-              });
+          .execute(() -> {
+            done = answer;
+            times.reset();
+            end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+            ping(channel);
+          });
       return answer.join();
     }
 

@@ -23,6 +23,7 @@ final class PathPeers {
 
   /// Has the cable to the LAN.
   private final Namespace host;
+
   private int guests;
 
   private PathPeers(Testbed testbed, String name) {

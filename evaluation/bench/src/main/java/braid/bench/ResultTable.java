@@ -58,12 +58,11 @@ public final class ResultTable {
         rows.values().stream().flatMap(row -> row.keySet().stream()).distinct().toList();
     MarkdownTable table =
         new MarkdownTable("", Stream.concat(columns.stream(), Stream.of("rounds")).toList());
-    rows.forEach(
-        (name, row) -> {
-          int rounds = row.values().stream().mapToInt(List::size).min().orElse(0);
-          Stream<String> cells = columns.stream().map(column -> median(row.get(column)));
-          table.row(name, Stream.concat(cells, Stream.of(Integer.toString(rounds))).toList());
-        });
+    rows.forEach((name, row) -> {
+      int rounds = row.values().stream().mapToInt(List::size).min().orElse(0);
+      Stream<String> cells = columns.stream().map(column -> median(row.get(column)));
+      table.row(name, Stream.concat(cells, Stream.of(Integer.toString(rounds))).toList());
+    });
     return table;
   }
 

@@ -33,12 +33,11 @@ enum RingKind {
     return Arrays.stream(values())
         .filter(each -> each.option.equals(option))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "--ring wants one of %s, not %s"
-                        .formatted(
-                            String.join(", ", Arrays.stream(values()).map(k -> k.option).toList()),
-                            option)));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "--ring wants one of %s, not %s"
+                    .formatted(
+                        String.join(", ", Arrays.stream(values()).map(k -> k.option).toList()),
+                        option)));
   }
 }

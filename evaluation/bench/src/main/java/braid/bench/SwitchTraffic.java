@@ -22,10 +22,8 @@ enum SwitchTraffic {
     return Stream.of(values())
         .filter(traffic -> traffic.word().equals(word))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "--traffic is ipv4, ipv6, vlan or uplink, not " + word));
+        .orElseThrow(() ->
+            new IllegalArgumentException("--traffic is ipv4, ipv6, vlan or uplink, not " + word));
   }
 
   String word() {

@@ -41,10 +41,7 @@ class PathBenchRunTest {
         .isZero();
     assertThat(JsonMapper.shared().readTree(json).required("values"))
         .hasSize(rows)
-        .allSatisfy(
-            row ->
-                assertThat(row)
-                    .hasSize(sides)
-                    .allMatch(cell -> cell.required(0).doubleValue() > 0));
+        .allSatisfy(row ->
+            assertThat(row).hasSize(sides).allMatch(cell -> cell.required(0).doubleValue() > 0));
   }
 }

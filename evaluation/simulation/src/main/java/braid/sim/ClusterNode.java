@@ -189,11 +189,10 @@ final class ClusterNode implements FabricEnd {
   void carrier(int nic, boolean up) {
     carriers[nic] = up;
     exchange.publish(records());
-    host.submit(
-        () -> {
-          nics[nic].carrier(up);
-          lent.stream().filter(one -> one.nic == nic).forEach(this::tell);
-        });
+    host.submit(() -> {
+      nics[nic].carrier(up);
+      lent.stream().filter(one -> one.nic == nic).forEach(this::tell);
+    });
   }
 
   /// Other nodes are seen now.
@@ -202,16 +201,15 @@ final class ClusterNode implements FabricEnd {
   /// @param stale why the map may be incomplete, empty when it is not
   void view(Map<String, Long> now, String stale) {
     Set<String> strangers = new HashSet<>();
-    now.forEach(
-        (other, its) -> {
-          Long before = lives.get(other);
-          if (before == null || !seen.contains(other) || !before.equals(its)) {
-            if (before != null && !before.equals(its)) {
-              table.forget(other);
-            }
-            strangers.add(other);
-          }
-        });
+    now.forEach((other, its) -> {
+      Long before = lives.get(other);
+      if (before == null || !seen.contains(other) || !before.equals(its)) {
+        if (before != null && !before.equals(its)) {
+          table.forget(other);
+        }
+        strangers.add(other);
+      }
+    });
     strangers.remove(host.name());
     if (stale.isEmpty()) {
       lives = now;
@@ -243,20 +241,18 @@ final class ClusterNode implements FabricEnd {
         choice.next(
             table.map(), nic -> !nic.node().equals(host.name()), used, LargeCluster.REMOTE_MAX);
     if (!change.taken().isEmpty() || !change.dropped().isEmpty()) {
-      host.submit(
-          () -> {
-            change.taken().forEach(this::take);
-            change.dropped().forEach(this::drop);
-          });
+      host.submit(() -> {
+        change.taken().forEach(this::take);
+        change.dropped().forEach(this::drop);
+      });
     }
-    leaving.removeIf(
-        seat -> {
-          boolean empty = seat.port.outstanding() == 0;
-          if (empty) {
-            seat.memory.close();
-          }
-          return empty;
-        });
+    leaving.removeIf(seat -> {
+      boolean empty = seat.port.outstanding() == 0;
+      if (empty) {
+        seat.memory.close();
+      }
+      return empty;
+    });
   }
 
   @SuppressWarnings("MustBeClosedChecker") // its seat closes the memory

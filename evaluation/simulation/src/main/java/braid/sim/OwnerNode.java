@@ -82,18 +82,17 @@ final class OwnerNode implements AddressRegistry.Environment {
 
   private void reconcile() {
     registry.attached(guests.keySet());
-    guests.forEach(
-        (mac, guest) -> {
-          if (guest.granted != null && registry.revoked(guest.granted)) {
-            guest.granted = null;
-          }
-          if (guest.granted == null && guest.pending == null) {
-            CompletableFuture<Ownership> result = new CompletableFuture<>();
-            guest.pending = result;
-            var _ = result.whenComplete((granted, failure) -> answer(mac, guest, granted, failure));
-            registry.claim(mac, result);
-          }
-        });
+    guests.forEach((mac, guest) -> {
+      if (guest.granted != null && registry.revoked(guest.granted)) {
+        guest.granted = null;
+      }
+      if (guest.granted == null && guest.pending == null) {
+        CompletableFuture<Ownership> result = new CompletableFuture<>();
+        guest.pending = result;
+        var _ = result.whenComplete((granted, failure) -> answer(mac, guest, granted, failure));
+        registry.claim(mac, result);
+      }
+    });
   }
 
   private void answer(

@@ -17,6 +17,7 @@ final class PathOracle {
 
   /// The bond knows that it works, or has had the time to find out.
   private final boolean[] settled = new boolean[Plan.NODES];
+
   /// When threads of the far process were last seen without a processor.
   private final long[] idleAt = new long[Plan.NODES];
 

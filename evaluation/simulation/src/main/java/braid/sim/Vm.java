@@ -22,6 +22,7 @@ final class Vm {
 
   /// The last port.
   private @Nullable VmPort last;
+
   private boolean busy;
 
   /// @param ledger  of what it sends

@@ -171,13 +171,12 @@ public final class DeviceScan {
   /// The interfaces that a transparent front-end may serve.
   public List<Link> kernelNics(List<Link> links) {
     return links.stream()
-        .filter(
-            link -> {
-              Candidate nic = candidate(link);
-              return (nic.virtio() || nic.in(spec.devices()))
-                  && !nic.in(spec.ignore())
-                  && !MemberAddresses.isAddedDevice(link.mac());
-            })
+        .filter(link -> {
+          Candidate nic = candidate(link);
+          return (nic.virtio() || nic.in(spec.devices()))
+              && !nic.in(spec.ignore())
+              && !MemberAddresses.isAddedDevice(link.mac());
+        })
         .toList();
   }
 

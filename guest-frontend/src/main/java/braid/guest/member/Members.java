@@ -90,10 +90,9 @@ public final class Members {
     return IntStream.range(0, DEVICES_MAX)
         .filter(number -> devices.stream().noneMatch(device -> device.number() == number))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new TransportException(
-                    "the front-end has " + DEVICES_MAX + " devices already. Remove one"));
+        .orElseThrow(() ->
+            new TransportException(
+                "the front-end has " + DEVICES_MAX + " devices already. Remove one"));
   }
 
   /// Adds a device, which becomes a member at the next [#join].

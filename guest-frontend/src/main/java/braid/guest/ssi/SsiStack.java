@@ -374,10 +374,9 @@ public final class SsiStack implements AutoCloseable {
     }
     List<ClusterNic> nics =
         ClusterNics.of(sources).all().stream()
-            .map(
-                it ->
-                    new ClusterNic(
-                        it.name(), NicUse.of(it.state()), it.reason(), it.speedMbps(), it.mtu()))
+            .map(it ->
+                new ClusterNic(
+                    it.name(), NicUse.of(it.state()), it.reason(), it.speedMbps(), it.mtu()))
             .toList();
     offloads = members.offloads();
     status = new Status(nics, List.copyOf(shown));
@@ -428,24 +427,22 @@ public final class SsiStack implements AutoCloseable {
 
   /// Adds the device behind a socket to a stack of sockets. After a failure nothing has changed.
   public void addSocket(Path socket) {
-    change(
-        () -> {
-          checkKind(true);
-          members.awaitLists(List.of(devices.connect(socket)));
-        });
+    change(() -> {
+      checkKind(true);
+      members.awaitLists(List.of(devices.connect(socket)));
+    });
   }
 
   /// Adds a virtio NIC to a stack of PCI functions. After a failure nothing has changed.
   public void addPciFunction(String address) {
-    change(
-        () -> {
-          checkKind(false);
-          Device device = devices.take(address);
-          if (scan != null) {
-            scan.taken(device.key());
-          }
-          members.awaitLists(List.of(device));
-        });
+    change(() -> {
+      checkKind(false);
+      Device device = devices.take(address);
+      if (scan != null) {
+        scan.taken(device.key());
+      }
+      members.awaitLists(List.of(device));
+    });
   }
 
   private void checkKind(boolean socket) {
@@ -460,22 +457,20 @@ public final class SsiStack implements AutoCloseable {
   ///
   /// @param location as [SsiDevice#location] has it, or as it was given
   public void remove(String location) {
-    change(
-        () -> {
-          String key =
-              sockets ? StackDevices.location(Path.of(location)) : StackDevices.location(location);
-          devices.close(
-              devices
-                  .find(location)
-                  .or(() -> devices.find(key))
-                  .orElseThrow(
-                      () ->
-                          new IllegalArgumentException(
-                              "the stack has no device "
-                                  + location
-                                  + ". It has "
-                                  + devices().stream().map(SsiDevice::location).toList())));
-        });
+    change(() -> {
+      String key =
+          sockets ? StackDevices.location(Path.of(location)) : StackDevices.location(location);
+      devices.close(
+          devices
+              .find(location)
+              .or(() -> devices.find(key))
+              .orElseThrow(() ->
+                  new IllegalArgumentException(
+                      "the stack has no device "
+                          + location
+                          + ". It has "
+                          + devices().stream().map(SsiDevice::location).toList())));
+    });
   }
 
   /// Changes the mode: active-backup uses one device, balance-tlb sends through all, and

@@ -61,10 +61,9 @@ final class StackBond implements Members.Hooks, BondListener, LocalAddresses {
   /// Whether each member that has a carrier has passed its checks; on the worker.
   boolean checked() {
     return bond.members().stream()
-        .noneMatch(
-            it ->
-                it.link().up()
-                    && (it.state() == MemberState.DOWN || it.state() == MemberState.PROBING));
+        .noneMatch(it ->
+            it.link().up()
+                && (it.state() == MemberState.DOWN || it.state() == MemberState.PROBING));
   }
 
   @Override
@@ -89,11 +88,10 @@ final class StackBond implements Members.Hooks, BondListener, LocalAddresses {
 
   @Override
   public void remove(String member) {
-    worker.run(
-        () -> {
-          bond.remove(member);
-          bond.flush();
-        });
+    worker.run(() -> {
+      bond.remove(member);
+      bond.flush();
+    });
   }
 
   /// Devices that stand for no single NIC are preferred in their order.

@@ -23,14 +23,9 @@ class ClusterNicsTest {
 
   private static List<String> rows(Source... sources) {
     return ClusterNics.of(List.of(sources)).all().stream()
-        .map(
-            nic ->
-                (nic.name()
-                        + " "
-                        + nic.state().name().toLowerCase(Locale.ROOT)
-                        + " "
-                        + nic.reason())
-                    .strip())
+        .map(nic ->
+            (nic.name() + " " + nic.state().name().toLowerCase(Locale.ROOT) + " " + nic.reason())
+                .strip())
         .toList();
   }
 

@@ -91,15 +91,14 @@ class SsiStackTest {
   }
 
   private void send() {
-    worker.run(
-        () -> {
-          Frame frame = stack.pool().take();
-          if (frame != null) {
-            Ethernet.write(frame, 1000, EchoBackend.PEER, stack.mac(), EchoBackend.TYPE);
-            stack.port().send(new Frame[] {frame}, 1);
-            stack.port().flush();
-          }
-        });
+    worker.run(() -> {
+      Frame frame = stack.pool().take();
+      if (frame != null) {
+        Ethernet.write(frame, 1000, EchoBackend.PEER, stack.mac(), EchoBackend.TYPE);
+        stack.port().send(new Frame[] {frame}, 1);
+        stack.port().flush();
+      }
+    });
   }
 
   /// Sends frames until that back-end has answered one, and the program has got an answer.
@@ -108,11 +107,10 @@ class SsiStackTest {
     int received = answers.get();
     await()
         .pollInterval(Duration.ofMillis(10))
-        .until(
-            () -> {
-              send();
-              return backend.echoed.get() > echoed && answers.get() > received;
-            });
+        .until(() -> {
+          send();
+          return backend.echoed.get() > echoed && answers.get() > received;
+        });
   }
 
   private void awaitNics(String expected) {

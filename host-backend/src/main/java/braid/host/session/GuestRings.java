@@ -151,13 +151,12 @@ final class GuestRings {
     vrings.features(acked);
     negotiated = true;
     boolean translated = Feature.ACCESS_PLATFORM.in(acked);
-    device.each(
-        part -> {
-          part.translated(translated);
-          for (Vring ring : rings) {
-            part.enable(ring.index(), enabled(ring));
-          }
-        });
+    device.each(part -> {
+      part.translated(translated);
+      for (Vring ring : rings) {
+        part.enable(ring.index(), enabled(ring));
+      }
+    });
     startReady();
   }
 
@@ -356,15 +355,14 @@ final class GuestRings {
     boolean started =
         device
             .at(ring.index())
-            .call(
-                part -> {
-                  part.enable(ring.index(), enabled(ring));
-                  boolean runs = part.start(ring.index(), setup);
-                  if (runs && !earlier.isEmpty()) {
-                    device.repeat(earlier);
-                  }
-                  return runs;
-                });
+            .call(part -> {
+              part.enable(ring.index(), enabled(ring));
+              boolean runs = part.start(ring.index(), setup);
+              if (runs && !earlier.isEmpty()) {
+                device.repeat(earlier);
+              }
+              return runs;
+            });
     if (started) {
       device.runs(ring.index(), true);
       ring.started();

@@ -45,11 +45,10 @@ final class MemoryTable {
   static List<Region> without(MemoryRegion region, List<Region> present) throws ProtocolException {
     List<Region> regions = new ArrayList<>(present);
     boolean found =
-        regions.removeIf(
-            each ->
-                each.guestAddress() == region.guestAddress()
-                    && each.userAddress() == region.userAddress()
-                    && each.size() == region.size());
+        regions.removeIf(each ->
+            each.guestAddress() == region.guestAddress()
+                && each.userAddress() == region.userAddress()
+                && each.size() == region.size());
     if (!found) {
       throw new ProtocolException("VHOST_USER_REM_MEM_REG", "there is no " + place(region));
     }

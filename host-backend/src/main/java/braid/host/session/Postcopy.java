@@ -148,12 +148,11 @@ final class Postcopy implements AutoCloseable {
         region.bringIn(offset, 1);
         long user = region.userAddress() + offset;
         int all = Iotlb.READ | Iotlb.WRITE;
-        device.post(
-            part -> {
-              if (fetching) {
-                part.update(page, GuestMemory.PAGE, user, all);
-              }
-            });
+        device.post(part -> {
+          if (fetching) {
+            part.update(page, GuestMemory.PAGE, user, all);
+          }
+        });
       }
     }
   }
@@ -184,11 +183,10 @@ final class Postcopy implements AutoCloseable {
   private void stopFetching() {
     if (fetching) {
       // Until all workers know it, what they miss is a page, of which the front-end must not hear.
-      device.each(
-          part -> {
-            part.space().arriving(false);
-            part.update(0, 0, 0, 0); // queues that hold a chain go on
-          });
+      device.each(part -> {
+        part.space().arriving(false);
+        part.update(0, 0, 0, 0); // queues that hold a chain go on
+      });
       fetching = false;
       fetchers.stop();
     }

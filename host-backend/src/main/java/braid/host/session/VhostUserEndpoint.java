@@ -320,11 +320,10 @@ public final class VhostUserEndpoint implements AutoCloseable {
         new GuestRings(device, offered.pairs(), from == null ? List::of : from.orders());
     try (VhostUserSession now = new VhostUserSession(settings.name, stream, rings, owner, clock)) {
       device.attach(now);
-      device.each(
-          part -> {
-            part.newDriver(offered.mac());
-            part.mtu(offered.mtu());
-          });
+      device.each(part -> {
+        part.newDriver(offered.mac());
+        part.mtu(offered.mtu());
+      });
       if (from != null) {
         device.expect();
       }

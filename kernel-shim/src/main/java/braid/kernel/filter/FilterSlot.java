@@ -53,10 +53,9 @@ record FilterSlot(TrafficControl control, Hook hook, int priority) {
         all.stream()
             .filter(filter -> priority != LAST && filter.priority() < REDIRECT)
             .findFirst()
-            .map(
-                filter ->
-                    "%s has a tc filter with priority %d. Give it one above %d"
-                        .formatted(control.name(), filter.priority(), BYPASS_OTHERS))
+            .map(filter ->
+                "%s has a tc filter with priority %d. Give it one above %d"
+                    .formatted(control.name(), filter.priority(), BYPASS_OTHERS))
             .orElse("");
     return new Check(
         obstacle,

@@ -95,9 +95,8 @@ public final class AddressMove {
             .map(hop -> inPlace.get(hop.link()))
             .filter(Objects::nonNull)
             .findFirst()
-            .ifPresent(
-                move ->
-                    (beyond(route) ? throughGateways : steps).add(() -> move.add(route, move.to)));
+            .ifPresent(move ->
+                (beyond(route) ? throughGateways : steps).add(() -> move.add(route, move.to)));
       }
     }
     steps.addAll(throughGateways);

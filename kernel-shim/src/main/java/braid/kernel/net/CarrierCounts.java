@@ -41,14 +41,13 @@ final class CarrierCounts implements AutoCloseable {
   void follow(Set<String> names) {
     counts
         .entrySet()
-        .removeIf(
-            entry -> {
-              boolean gone = !names.contains(entry.getKey());
-              if (gone) {
-                close(entry.getValue());
-              }
-              return gone;
-            });
+        .removeIf(entry -> {
+          boolean gone = !names.contains(entry.getKey());
+          if (gone) {
+            close(entry.getValue());
+          }
+          return gone;
+        });
     for (String name : names) {
       if (!counts.containsKey(name)) {
         try {
@@ -73,22 +72,21 @@ final class CarrierCounts implements AutoCloseable {
   void look(Consumer<String> changed) {
     counts
         .entrySet()
-        .removeIf(
-            entry -> {
-              Count count = entry.getValue();
-              try {
-                long now = read(count.file);
-                if (now != count.value) {
-                  count.value = now;
-                  changed.accept(entry.getKey());
-                }
-                return false;
-              } catch (IOException _) {
-                // The interface is gone.
-                close(count);
-                return true;
-              }
-            });
+        .removeIf(entry -> {
+          Count count = entry.getValue();
+          try {
+            long now = read(count.file);
+            if (now != count.value) {
+              count.value = now;
+              changed.accept(entry.getKey());
+            }
+            return false;
+          } catch (IOException _) {
+            // The interface is gone.
+            close(count);
+            return true;
+          }
+        });
   }
 
   private long read(FileChannel file) throws IOException {

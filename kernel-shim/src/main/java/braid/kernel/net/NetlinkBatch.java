@@ -40,14 +40,13 @@ final class NetlinkBatch {
     }
     int[] errno = {0};
     do {
-      socket.receive(
-          (header, body) -> {
-            if (nlmsghdr.nlmsg_type(header) != Sys.NLMSG_ERROR()) {
-              data.accept(body);
-            } else if (errno[0] == 0) {
-              errno[0] = -nlmsgerr.error(body);
-            }
-          });
+      socket.receive((header, body) -> {
+        if (nlmsghdr.nlmsg_type(header) != Sys.NLMSG_ERROR()) {
+          data.accept(body);
+        } else if (errno[0] == 0) {
+          errno[0] = -nlmsgerr.error(body);
+        }
+      });
     } while (Poll.readable(socket.fd(), 0));
     return errno[0];
   }

@@ -100,10 +100,9 @@ final class NftRule {
   }
 
   NetlinkMessage jump(String chain) {
-    return verdict(
-        () ->
-            out.bigEndian(Sys.NFTA_VERDICT_CODE(), Sys.NFT_JUMP())
-                .attribute(Sys.NFTA_VERDICT_CHAIN(), chain));
+    return verdict(() ->
+        out.bigEndian(Sys.NFTA_VERDICT_CODE(), Sys.NFT_JUMP())
+            .attribute(Sys.NFTA_VERDICT_CHAIN(), chain));
   }
 
   private NetlinkMessage verdict(Runnable code) {

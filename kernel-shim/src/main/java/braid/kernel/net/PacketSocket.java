@@ -57,6 +57,7 @@ public final class PacketSocket implements FrameFile {
 
   /// `PACKET_FANOUT`, and its value for a new group by flow hash (linux/if_packet.h).
   private static final int FANOUT = Sys.PACKET_FANOUT();
+
   private static final int NEW_GROUP =
       (Sys.PACKET_FANOUT_HASH() | Sys.PACKET_FANOUT_FLAG_UNIQUEID()) << 16;
 

@@ -96,6 +96,7 @@ public final class IoUring implements Waiter {
   private static final long CQE_FLAGS = io_uring_cqe.flags$offset();
 
   private final RingQueues queues;
+
   /// Null for a free slot.
   private final @Nullable Completion[] completions;
 

@@ -31,6 +31,7 @@ final class UringQueues implements RingQueues {
   private static final VarHandle INT = ValueLayout.JAVA_INT.varHandle();
   private static final long SQE_BYTES = io_uring_sqe.sizeof();
   private static final long CQE_BYTES = io_uring_cqe.sizeof();
+
   /// linux/io_uring.h, since Linux 6.15. Without them a host shows a sleeping worker's processor as
   /// waiting for a disk.
   private static final int FEAT_NO_IOWAIT = 1 << 17;

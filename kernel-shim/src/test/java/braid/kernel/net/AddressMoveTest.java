@@ -56,13 +56,11 @@ class AddressMoveTest {
 
   private List<IpAddress> move(String from, String to) throws Exception {
     return space
-        .run(
-            () -> {
-              try (Netlink netlink = new Netlink()) {
-                return AddressMove.move(
-                    netlink, netlink.requireLink(from), netlink.requireLink(to));
-              }
-            })
+        .run(() -> {
+          try (Netlink netlink = new Netlink()) {
+            return AddressMove.move(netlink, netlink.requireLink(from), netlink.requireLink(to));
+          }
+        })
         .get(30, TimeUnit.SECONDS);
   }
 

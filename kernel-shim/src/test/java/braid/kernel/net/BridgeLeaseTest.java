@@ -74,42 +74,40 @@ class BridgeLeaseTest {
 
   /// Whether a broadcast that enters the bridge by one port leaves by another.
   private boolean passes(String from, String to) throws Exception {
-    return inside(
-        () -> {
-          try (Arena arena = Arena.ofConfined();
-              Netlink netlink = new Netlink();
-              FrameSocket sender = new FrameSocket(0);
-              FrameSocket receiver = new FrameSocket(TYPE)) {
-            sender.bind(netlink.requireLink("x" + from));
-            receiver.bind(netlink.requireLink("x" + to));
-            MemorySegment memory = arena.allocate(FramePool.bytesFor(1, 256), 64);
-            Frame frame = Objects.requireNonNull(new FramePool(memory, 256, 0).take());
-            frame.headLength(60);
-            frame.putMac(Ethernet.DESTINATION, Ethernet.BROADCAST);
-            frame.putMac(Ethernet.SOURCE, 0x0200_0000_0007L);
-            frame.put16(Ethernet.TYPE, TYPE);
-            sender.send(frame);
-            return receiver.receive(frame, 200);
-          }
-        });
+    return inside(() -> {
+      try (Arena arena = Arena.ofConfined();
+          Netlink netlink = new Netlink();
+          FrameSocket sender = new FrameSocket(0);
+          FrameSocket receiver = new FrameSocket(TYPE)) {
+        sender.bind(netlink.requireLink("x" + from));
+        receiver.bind(netlink.requireLink("x" + to));
+        MemorySegment memory = arena.allocate(FramePool.bytesFor(1, 256), 64);
+        Frame frame = Objects.requireNonNull(new FramePool(memory, 256, 0).take());
+        frame.headLength(60);
+        frame.putMac(Ethernet.DESTINATION, Ethernet.BROADCAST);
+        frame.putMac(Ethernet.SOURCE, 0x0200_0000_0007L);
+        frame.put16(Ethernet.TYPE, TYPE);
+        sender.send(frame);
+        return receiver.receive(frame, 200);
+      }
+    });
   }
 
   /// The number that the kernel raises with each transaction, and that nft waits to stand still.
   private int generation() throws Exception {
-    return inside(
-        () -> {
-          NetlinkMessage request = new NetlinkMessage(10 << 8 | 16, 0); // NFT_MSG_GETGEN
-          request.body(Integer.BYTES);
-          int[] found = {0};
-          try (NetlinkSocket socket = new NetlinkSocket(12, 0, "use nftables")) {
-            new NetlinkBatch(List.of(request))
-                .send(
-                    socket,
-                    "ask for the generation",
-                    body -> found[0] = NetlinkMessage.unsigned(body.asSlice(Integer.BYTES), 1));
-          }
-          return Integer.reverseBytes(found[0]);
-        });
+    return inside(() -> {
+      NetlinkMessage request = new NetlinkMessage(10 << 8 | 16, 0); // NFT_MSG_GETGEN
+      request.body(Integer.BYTES);
+      int[] found = {0};
+      try (NetlinkSocket socket = new NetlinkSocket(12, 0, "use nftables")) {
+        new NetlinkBatch(List.of(request))
+            .send(
+                socket,
+                "ask for the generation",
+                body -> found[0] = NetlinkMessage.unsigned(body.asSlice(Integer.BYTES), 1));
+      }
+      return Integer.reverseBytes(found[0]);
+    });
   }
 
   private String element() {

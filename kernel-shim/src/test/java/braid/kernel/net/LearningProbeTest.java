@@ -42,18 +42,14 @@ class LearningProbeTest {
 
   private Answer asked() throws Exception {
     return space
-        .run(
-            () -> {
-              try (Netlink netlink = new Netlink();
-                  LearningProbe probe =
-                      new LearningProbe(
-                          Clock.SYSTEM,
-                          netlink.requireLink("e0"),
-                          netlink.requireLink("e1"),
-                          1000)) {
-                return probe.ask(ADDRESS);
-              }
-            })
+        .run(() -> {
+          try (Netlink netlink = new Netlink();
+              LearningProbe probe =
+                  new LearningProbe(
+                      Clock.SYSTEM, netlink.requireLink("e0"), netlink.requireLink("e1"), 1000)) {
+            return probe.ask(ADDRESS);
+          }
+        })
         .get(30, TimeUnit.SECONDS);
   }
 

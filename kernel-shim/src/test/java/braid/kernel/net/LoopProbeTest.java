@@ -43,25 +43,24 @@ class LoopProbeTest {
   /// @return the interfaces that received it
   private List<String> received() throws Exception {
     return space
-        .run(
-            () -> {
-              try (Netlink netlink = new Netlink();
-                  LoopProbe probe = LoopProbe.open()) {
-                assertThat(probe.send(netlink.requireLink("e0"), 77)).isTrue();
-                List<Link> links = netlink.links();
-                List<String> names = new ArrayList<>();
-                LoopProbe.Echo echo = probe.receive(500);
-                while (echo != null) {
-                  int index = echo.link();
-                  assertThat(echo.number()).isEqualTo(77);
-                  links.stream()
-                      .filter(link -> link.index() == index)
-                      .forEach(link -> names.add(link.name()));
-                  echo = probe.receive(500);
-                }
-                return names;
-              }
-            })
+        .run(() -> {
+          try (Netlink netlink = new Netlink();
+              LoopProbe probe = LoopProbe.open()) {
+            assertThat(probe.send(netlink.requireLink("e0"), 77)).isTrue();
+            List<Link> links = netlink.links();
+            List<String> names = new ArrayList<>();
+            LoopProbe.Echo echo = probe.receive(500);
+            while (echo != null) {
+              int index = echo.link();
+              assertThat(echo.number()).isEqualTo(77);
+              links.stream()
+                  .filter(link -> link.index() == index)
+                  .forEach(link -> names.add(link.name()));
+              echo = probe.receive(500);
+            }
+            return names;
+          }
+        })
         .get(30, TimeUnit.SECONDS);
   }
 

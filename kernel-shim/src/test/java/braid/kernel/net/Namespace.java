@@ -67,18 +67,17 @@ public final class Namespace implements AutoCloseable {
     CompletableFuture<T> result = new CompletableFuture<>();
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try (Fd space = Fd.open("/run/netns/" + name, 0)) {
-                int entered = (int) SETNS.invokeExact(space.number(), CLONE_NEWNET);
-                if (entered != 0) {
-                  throw new AssertionError("setns " + Path.of("/run/netns", name));
-                }
-                result.complete(action.call());
-              } catch (Throwable t) {
-                result.completeExceptionally(t);
-              }
-            });
+        .start(() -> {
+          try (Fd space = Fd.open("/run/netns/" + name, 0)) {
+            int entered = (int) SETNS.invokeExact(space.number(), CLONE_NEWNET);
+            if (entered != 0) {
+              throw new AssertionError("setns " + Path.of("/run/netns", name));
+            }
+            result.complete(action.call());
+          } catch (Throwable t) {
+            result.completeExceptionally(t);
+          }
+        });
     return result;
   }
 

@@ -193,16 +193,15 @@ class NetlinkTest {
     }
     List<Event> events = new CopyOnWriteArrayList<>();
     space
-        .run(
-            () -> {
-              try (LinkMonitor monitor =
-                  LinkMonitor.start((link, present) -> events.add(new Event(link, present)))) {
-                for (int i = 0; i < 20; i++) {
-                  monitor.settle();
-                }
-              }
-              return true;
-            })
+        .run(() -> {
+          try (LinkMonitor monitor =
+              LinkMonitor.start((link, present) -> events.add(new Event(link, present)))) {
+            for (int i = 0; i < 20; i++) {
+              monitor.settle();
+            }
+          }
+          return true;
+        })
         .join();
     assertThat(events).allMatch(Event::present);
     assertThat(events.stream().map(event -> event.link().name()).distinct()).hasSize(82);

@@ -45,12 +45,11 @@ class RedirectObstacleTest {
   @ValueSource(strings = {"eth0", "tap"})
   void anXdpProgramAndQdiscsAreNamed(String name) {
     String found =
-        inside(
-            netlink -> {
-              try (XdpProgram _ = XdpProgram.attach(netlink.requireLink(name), 1)) {
-                return obstacle(netlink);
-              }
-            });
+        inside(netlink -> {
+          try (XdpProgram _ = XdpProgram.attach(netlink.requireLink(name), 1)) {
+            return obstacle(netlink);
+          }
+        });
     assertThat(found).startsWith(name + " has an XDP program");
     assertThat(obstacle()).isEmpty();
     space.exec("tc qdisc add dev " + name + " ingress");
@@ -74,16 +73,15 @@ class RedirectObstacleTest {
   }
 
   private int attachTcx(String name, int hook) {
-    return inside(
-        netlink -> {
-          try (Arena arena = Arena.ofConfined();
-              Fd program = Ebpf.load(CLASSIFIER, RETURN_ZERO, "load a program")) {
-            int index = netlink.requireLink(name).index();
-            MemorySegment request =
-                arena.allocateFrom(ValueLayout.JAVA_INT, index, program.number(), hook);
-            return Linux.bpf(PROG_ATTACH, request.address(), (int) request.byteSize());
-          }
-        });
+    return inside(netlink -> {
+      try (Arena arena = Arena.ofConfined();
+          Fd program = Ebpf.load(CLASSIFIER, RETURN_ZERO, "load a program")) {
+        int index = netlink.requireLink(name).index();
+        MemorySegment request =
+            arena.allocateFrom(ValueLayout.JAVA_INT, index, program.number(), hook);
+        return Linux.bpf(PROG_ATTACH, request.address(), (int) request.byteSize());
+      }
+    });
   }
 
   private String obstacle() {
@@ -96,12 +94,11 @@ class RedirectObstacleTest {
 
   private <T> T inside(Function<Netlink, T> action) {
     return space
-        .run(
-            () -> {
-              try (Netlink netlink = new Netlink()) {
-                return action.apply(netlink);
-              }
-            })
+        .run(() -> {
+          try (Netlink netlink = new Netlink()) {
+            return action.apply(netlink);
+          }
+        })
         .join();
   }
 }

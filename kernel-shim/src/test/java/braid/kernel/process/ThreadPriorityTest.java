@@ -38,13 +38,12 @@ class ThreadPriorityTest {
   void theCallerIsRaisedAloneAndTheProcessLowersNobody() throws Exception {
     int before = nice("Finalizer");
     FutureTask<List<Integer>> seen =
-        new FutureTask<>(
-            () -> {
-              assertThat(ThreadPriority.raise()).isTrue();
-              assertThat(nice("Finalizer")).isEqualTo(before);
-              assertThat(ThreadPriority.raiseProcess()).isTrue();
-              return List.of(nice("urgent"), nice("VM Thread"), nice("Finalizer"));
-            });
+        new FutureTask<>(() -> {
+          assertThat(ThreadPriority.raise()).isTrue();
+          assertThat(nice("Finalizer")).isEqualTo(before);
+          assertThat(ThreadPriority.raiseProcess()).isTrue();
+          return List.of(nice("urgent"), nice("VM Thread"), nice("Finalizer"));
+        });
     Thread.ofPlatform().name("urgent").start(seen);
     try {
       assertThat(seen.get()).containsExactly(-20, -20, -10);

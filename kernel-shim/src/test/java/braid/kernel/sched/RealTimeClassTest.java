@@ -60,10 +60,9 @@ class RealTimeClassTest {
         RealTimeClass.run(Child::print);
         print();
         try {
-          RealTimeClass.run(
-              () -> {
-                throw new IllegalStateException("thrown");
-              });
+          RealTimeClass.run(() -> {
+            throw new IllegalStateException("thrown");
+          });
         } catch (IllegalStateException e) {
           System.out.println(e.getMessage());
         }

@@ -355,13 +355,12 @@ abstract class RingContract {
     try (Worker worker = new Worker("test", Clock.SYSTEM, newRing(16), 0).start()) {
       for (int t = 0; t < threads; t++) {
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  for (int i = 0; i < each; i++) {
-                    worker.submit(ran::incrementAndGet);
-                  }
-                  done.countDown();
-                });
+            .start(() -> {
+              for (int i = 0; i < each; i++) {
+                worker.submit(ran::incrementAndGet);
+              }
+              done.countDown();
+            });
       }
       assertThat(done.await(40, TimeUnit.SECONDS)).isTrue();
       // A lost wake-up would leave the last command, and this call, waiting without end.

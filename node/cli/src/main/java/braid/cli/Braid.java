@@ -188,12 +188,11 @@ public final class Braid implements Runnable {
   static CommandLine commandLine(String first) {
     CommandLine braid = new CommandLine(new Braid());
     boolean alone = COMMANDS.containsKey(first) && !WANT_ALL.contains(first);
-    COMMANDS.forEach(
-        (name, command) -> {
-          if (!alone || name.equals(first)) {
-            braid.addSubcommand(name, command);
-          }
-        });
+    COMMANDS.forEach((name, command) -> {
+      if (!alone || name.equals(first)) {
+        braid.addSubcommand(name, command);
+      }
+    });
     CommandsByTask.install(braid);
     return withErrors(braid);
   }

@@ -83,10 +83,9 @@ final class ConfigCommand implements Runnable {
     }
     config.guests().stream()
         .filter(GuestSpec::listens)
-        .map(
-            guest ->
-                SocketReach.of(
-                    guest.socket(), guest.access(), guest.access().resolve(guest, file.toString())))
+        .map(guest ->
+            SocketReach.of(
+                guest.socket(), guest.access(), guest.access().resolve(guest, file.toString())))
         .distinct()
         .flatMap(reach -> reach.closed().stream())
         .forEach(warning -> out.println("warning: " + warning.line()));

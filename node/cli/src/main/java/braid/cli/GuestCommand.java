@@ -208,12 +208,11 @@ final class GuestCommand implements Callable<Integer> {
     return Stream.of(BondMode.ACTIVE_BACKUP, BondMode.BALANCE_ALB, BondMode.BALANCE_TLB)
         .filter(each -> Spelling.same(mode, each.text()))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new ConfigException(
-                    "--mode " + mode,
-                    "not a mode for a guest's devices",
-                    "Choose active-backup, balance-alb or balance-tlb"));
+        .orElseThrow(() ->
+            new ConfigException(
+                "--mode " + mode,
+                "not a mode for a guest's devices",
+                "Choose active-backup, balance-alb or balance-tlb"));
   }
 
   private CcmInterval interval() {

@@ -138,11 +138,10 @@ class ClusterChangesTest {
     TestGuest guest = new TestGuest(socket);
     guests.add(guest);
     await()
-        .until(
-            () -> {
-              guest.send(MAC);
-              return status(host).guests().getFirst().mac().equals("52:54:00:00:00:01");
-            });
+        .until(() -> {
+          guest.send(MAC);
+          return status(host).guests().getFirst().mac().equals("52:54:00:00:00:01");
+        });
     return guest;
   }
 

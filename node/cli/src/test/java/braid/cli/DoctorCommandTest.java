@@ -122,12 +122,11 @@ class DoctorCommandTest {
     Files.writeString(config, "node: a\nnics: 5\n");
     assertThat(DoctorCommand.node(socket, config, false))
         .last()
-        .satisfies(
-            wrong -> {
-              assertThat(wrong.level()).isEqualTo(Level.FAULT);
-              assertThat(wrong.text()).contains("braid.yaml:2");
-              assertThat(wrong.remedy()).isNotEmpty();
-            });
+        .satisfies(wrong -> {
+          assertThat(wrong.level()).isEqualTo(Level.FAULT);
+          assertThat(wrong.text()).contains("braid.yaml:2");
+          assertThat(wrong.remedy()).isNotEmpty();
+        });
     SecureRandom random = new SecureRandom();
     Instant now = Instant.now();
     Identity authority = Certificates.authority("lab", Validity.days(now, 10), random);
@@ -149,11 +148,10 @@ class DoctorCommandTest {
             .replace("OWN", String.valueOf(LoopbackPorts.reserve()))
             .replace("PORT", String.valueOf(nobody)));
     assertThat(DoctorCommand.node(socket, config, false))
-        .anySatisfy(
-            one -> {
-              assertThat(one.subject()).isEqualTo("b directory");
-              assertThat(one.text()).isEqualTo("nobody listens at 127.0.0.1:" + nobody);
-            })
+        .anySatisfy(one -> {
+          assertThat(one.subject()).isEqualTo("b directory");
+          assertThat(one.text()).isEqualTo("nobody listens at 127.0.0.1:" + nobody);
+        })
         .anySatisfy(one -> assertThat(one.subject()).isEqualTo("b MTU"));
   }
 

@@ -38,12 +38,11 @@ class DoctorInterfacesTest {
     List<Uplink> uplinks =
         Stream.of(links)
             .filter(link -> !link.kind().equals("bridge"))
-            .map(
-                link -> {
-                  String problem = link.master() == 0 ? "" : "it has a master";
-                  Way way = new Way(Kind.PACKET, "a2=packet:" + link.name(), problem);
-                  return new Uplink(link.name(), true, List.of(way));
-                })
+            .map(link -> {
+              String problem = link.master() == 0 ? "" : "it has a master";
+              Way way = new Way(Kind.PACKET, "a2=packet:" + link.name(), problem);
+              return new Uplink(link.name(), true, List.of(way));
+            })
             .toList();
     return new DoctorInterfaces(
         new HostNetwork(List.of(links), ADDRESSES, defaultRoutes, _ -> Optional.empty()),

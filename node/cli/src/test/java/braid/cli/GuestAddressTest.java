@@ -141,12 +141,10 @@ class GuestAddressTest {
     assertThat(refusals(beta).getFirst())
         .satisfies(refused -> assertThat(refused.error()).isTrue())
         .satisfies(refused -> assertThat(refused.warning()).isTrue())
-        .satisfies(
-            refused ->
-                assertThat(refused.text())
-                    .startsWith("guest vm1: refused, it has no network: MAC address ")
-                    .contains(
-                        "belongs to a guest of node alpha. Give one of the two guests another"));
+        .satisfies(refused ->
+            assertThat(refused.text())
+                .startsWith("guest vm1: refused, it has no network: MAC address ")
+                .contains("belongs to a guest of node alpha. Give one of the two guests another"));
     assertThat(beta.status().failures()).anyMatch(line -> line.contains("guest vm1 is kept off"));
     assertThat(beta.status().conditions().getFirst())
         .satisfies(worst -> assertThat(worst.kind()).isEqualTo("guest-refused"))
@@ -185,11 +183,10 @@ class GuestAddressTest {
     assertThat(owner(OLD)).isEqualTo("alpha");
     TestGuest again = guest("beta.sock");
     await()
-        .until(
-            () -> {
-              again.send(again.offered());
-              return owner(again.offered()).equals("beta");
-            });
+        .until(() -> {
+          again.send(again.offered());
+          return owner(again.offered()).equals("beta");
+        });
     assertThat(vm1(beta).mac()).isEqualTo(MacAddresses.text(again.offered()));
     assertThat(refusals(beta)).hasSize(1);
     assertThat(owner(OLD)).isEqualTo("alpha");
@@ -207,14 +204,13 @@ class GuestAddressTest {
     second.close();
     await().until(() -> !alpha.status().guests().get(1).attached());
     await()
-        .until(
-            () ->
-                alpha
-                    .status()
-                    .guests()
-                    .get(1)
-                    .mac()
-                    .equals(MacAddresses.text(MacAddresses.ofGuest("alpha", "vm2"))));
+        .until(() ->
+            alpha
+                .status()
+                .guests()
+                .get(1)
+                .mac()
+                .equals(MacAddresses.text(MacAddresses.ofGuest("alpha", "vm2"))));
     assertThat(owner(OLD)).isEqualTo("alpha");
     assertThat(first.up()).isTrue();
   }

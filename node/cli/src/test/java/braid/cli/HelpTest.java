@@ -35,14 +35,13 @@ class HelpTest {
   private static void collect(CommandLine command, String prefix, List<String> names) {
     command
         .getSubcommands()
-        .forEach(
-            (name, sub) -> {
-              // picocli's own
-              if (!name.equals("help")) {
-                names.add(prefix + name);
-                collect(sub, prefix + name + " ", names);
-              }
-            });
+        .forEach((name, sub) -> {
+          // picocli's own
+          if (!name.equals("help")) {
+            names.add(prefix + name);
+            collect(sub, prefix + name + " ", names);
+          }
+        });
   }
 
   private static CommandLine command(String names) {
@@ -101,13 +100,12 @@ class HelpTest {
     String help = text(command.getUsageMessage(Ansi.OFF));
     command
         .getSubcommands()
-        .forEach(
-            (sub, line) -> {
-              if (!line.getCommandSpec().usageMessage().hidden() && !sub.equals("help")) {
-                assertThat(help)
-                    .contains(text(sub, line.getCommandSpec().usageMessage().description()[0]));
-              }
-            });
+        .forEach((sub, line) -> {
+          if (!line.getCommandSpec().usageMessage().hidden() && !sub.equals("help")) {
+            assertThat(help)
+                .contains(text(sub, line.getCommandSpec().usageMessage().description()[0]));
+          }
+        });
   }
 
   @ParameterizedTest
@@ -166,16 +164,15 @@ class HelpTest {
         .flatMap(line -> Arrays.stream(line.split(" \\| | && | >")))
         .map(String::strip)
         .filter(part -> part.startsWith("braid "))
-        .forEach(
-            part -> {
-              String[] words =
-                  DocumentedCommandsTest.programs(part).getFirst().stream()
-                      .skip(1)
-                      .toArray(String[]::new);
-              assertThatCode(() -> Braid.commandLine().parseArgs(words))
-                  .as(part)
-                  .doesNotThrowAnyException();
-            });
+        .forEach(part -> {
+          String[] words =
+              DocumentedCommandsTest.programs(part).getFirst().stream()
+                  .skip(1)
+                  .toArray(String[]::new);
+          assertThatCode(() -> Braid.commandLine().parseArgs(words))
+              .as(part)
+              .doesNotThrowAnyException();
+        });
   }
 
   @Test

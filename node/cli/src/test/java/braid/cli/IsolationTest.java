@@ -133,11 +133,10 @@ class IsolationTest {
   private static void reachesStation(TestGuest guest, long to) {
     guest.received(STATION);
     await()
-        .until(
-            () -> {
-              guest.send(askForStation(to, guest.offered()));
-              return guest.received(STATION) > 0;
-            });
+        .until(() -> {
+          guest.send(askForStation(to, guest.offered()));
+          return guest.received(STATION) > 0;
+        });
   }
 
   @ParameterizedTest
@@ -156,11 +155,10 @@ class IsolationTest {
       }
       await().until(() -> dropped(name, "spoofed") == before + 3);
       await()
-          .until(
-              () -> {
-                hostile.send(STATION);
-                return dropped(name, "spoofed") > before + 3;
-              });
+          .until(() -> {
+            hostile.send(STATION);
+            return dropped(name, "spoofed") > before + 3;
+          });
       assertThat(status("guests", name).get("refusal").stringValue()).contains("belongs to");
       hostile.received(victim.offered());
       reachesStation(victim, STATION);

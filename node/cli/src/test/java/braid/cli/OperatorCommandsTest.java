@@ -243,11 +243,10 @@ class OperatorCommandsTest {
     await().until(() -> !table("events").isEmpty());
     node.events().publish(new ClusterEvent.FabricLost("node-b", "10.9.0.2:7470", "killed"));
     await()
-        .untilAsserted(
-            () ->
-                assertThat(table("events"))
-                    .contains("   bond0: none -> a0 (first), resent 0, dropped 0\n")
-                    .contains(" ! fabric: node-b at 10.9.0.2:7470 is lost: killed\n"));
+        .untilAsserted(() ->
+            assertThat(table("events"))
+                .contains("   bond0: none -> a0 (first), resent 0, dropped 0\n")
+                .contains(" ! fabric: node-b at 10.9.0.2:7470 is lost: killed\n"));
     JsonNode last = json("events", "-n", "1");
     assertThat(last.path("type").stringValue("")).isEqualTo("fabric-lost");
     assertThat(last.path("reason").stringValue("")).isEqualTo("killed");
@@ -328,11 +327,10 @@ class OperatorCommandsTest {
   void eventsFollowed() throws InterruptedException {
     Thread follow = Thread.ofPlatform().start(() -> braid("events", "-f", "-n", "0", "-o", "json"));
     await()
-        .until(
-            () -> {
-              node.events().publish(new NodeEvent.GuestAttached("vm7"));
-              return out.toString().contains("\"guest\":\"vm7\"");
-            });
+        .until(() -> {
+          node.events().publish(new NodeEvent.GuestAttached("vm7"));
+          return out.toString().contains("\"guest\":\"vm7\"");
+        });
     node.carrier("a0", false);
     await().until(() -> out.toString().contains("\"type\":\"active-changed\""));
     server.close();
@@ -368,9 +366,8 @@ class OperatorCommandsTest {
     node.sendFromGuest(new byte[60]);
     capture.join();
     assertThat(out.toString().lines().map(line -> Json.parse(line)))
-        .extracting(
-            line ->
-                line.path("port").stringValue("") + " " + line.path("direction").stringValue(""))
+        .extracting(line ->
+            line.path("port").stringValue("") + " " + line.path("direction").stringValue(""))
         .containsExactly("vm1 in", "bond0 out", "a0 out");
     assertThat(node.sweep()).isEqualTo(1);
   }

@@ -162,7 +162,8 @@ class OrdinaryHostTest {
         ip address add 10.0.0.3/24 dev eth0 && ip address add fd00::3/64 dev eth0 nodad \
         && ip route add default via fd00::9 && seq 0 399999 | awk '{print "route add " \
         ($1 % 8 ? "11." int($1/65536) "." int($1/256)%256 "." $1%256 \
-        : "fd11:" int($1/1000) ":" $1%1000 "::/48") " dev eth0"}' | ip -batch -""");
+        : "fd11:" int($1/1000) ":" $1%1000 "::/48") " dev eth0"}' | ip -batch -\
+        """);
     host.run("braid cluster init");
     assertThat(host.run("braid config check " + FILE)).contains("good");
     Typed node = host.type(NODE);

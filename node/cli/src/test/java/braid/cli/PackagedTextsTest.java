@@ -77,12 +77,11 @@ class PackagedTextsTest {
     assertThat(run("completion", "--shell", "fish").lines())
         .contains(
             "complete -c braid -n '__fish_use_subcommand' -a bond -d 'Shows and steers bonds'")
-        .anyMatch(
-            line ->
-                line.startsWith(
-                        "complete -c braid -n '__fish_seen_subcommand_from bond; and not"
-                            + " __fish_seen_subcommand_from ")
-                    && line.contains("' -a set-mode "))
+        .anyMatch(line ->
+            line.startsWith(
+                    "complete -c braid -n '__fish_seen_subcommand_from bond; and not"
+                        + " __fish_seen_subcommand_from ")
+                && line.contains("' -a set-mode "))
         .anyMatch(line -> line.contains("'__fish_seen_subcommand_from node' -l config -rF "))
         .as("quotes are closed")
         .allMatch(line -> line.replace("\\'", "").chars().filter(c -> c == '\'').count() % 2 == 0);

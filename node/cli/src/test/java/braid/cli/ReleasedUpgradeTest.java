@@ -155,11 +155,10 @@ class ReleasedUpgradeTest {
     guests.get(1).received(source);
     await()
         .atMost(PATIENCE)
-        .until(
-            () -> {
-              guests.getFirst().send(source);
-              return guests.get(1).received(source) > 0;
-            });
+        .until(() -> {
+          guests.getFirst().send(source);
+          return guests.get(1).received(source) > 0;
+        });
   }
 
   @Test
@@ -181,11 +180,10 @@ class ReleasedUpgradeTest {
     long mac = 0x5254_0000_0077L; // not the device's: only the old process knows it
     await()
         .atMost(PATIENCE)
-        .until(
-            () -> {
-              quiet.send(mac);
-              return lan.received(mac) > 0;
-            });
+        .until(() -> {
+          quiet.send(mac);
+          return lan.received(mac) > 0;
+        });
 
     start("braid", "a", "--takeover");
     assertThat(old.end()).isZero();
@@ -359,22 +357,20 @@ class ReleasedUpgradeTest {
       await()
           .atMost(PATIENCE)
           .ignoreExceptions()
-          .untilAsserted(
-              () -> {
-                try (ControlClient client =
-                    ControlClient.connect(folder.resolve(node + ".control"))) {
-                  JsonNode status = client.ask("status", Json.object());
-                  assertThat(status.at("/directory/nodes").size()).isEqualTo(NODES.size());
-                  assertThat(status.at("/directory/stale").booleanValue()).isFalse();
-                  assertThat(status.at("/guests/0/refusal").stringValue()).isEmpty();
-                  List<JsonNode> grants = new ArrayList<>();
-                  client.stream(
-                      "events",
-                      Json.object().set("types", Json.of(List.of("owner-changed"))),
-                      grants::add);
-                  assertThat(grants).as("addresses granted to this process").isNotEmpty();
-                }
-              });
+          .untilAsserted(() -> {
+            try (ControlClient client = ControlClient.connect(folder.resolve(node + ".control"))) {
+              JsonNode status = client.ask("status", Json.object());
+              assertThat(status.at("/directory/nodes").size()).isEqualTo(NODES.size());
+              assertThat(status.at("/directory/stale").booleanValue()).isFalse();
+              assertThat(status.at("/guests/0/refusal").stringValue()).isEmpty();
+              List<JsonNode> grants = new ArrayList<>();
+              client.stream(
+                  "events",
+                  Json.object().set("types", Json.of(List.of("owner-changed"))),
+                  grants::add);
+              assertThat(grants).as("addresses granted to this process").isNotEmpty();
+            }
+          });
     }
   }
 
@@ -385,11 +381,10 @@ class ReleasedUpgradeTest {
       to.received(from.offered()); // what came before does not count
       await()
           .atMost(PATIENCE)
-          .until(
-              () -> {
-                from.send(from.offered());
-                return to.received(from.offered()) > 0;
-              });
+          .until(() -> {
+            from.send(from.offered());
+            return to.received(from.offered()) > 0;
+          });
     }
   }
 }

@@ -59,13 +59,12 @@ final class RunningHost implements AutoCloseable {
     void awaitText(String text) {
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () -> {
-                String said = text();
-                if (!said.contains(text)) {
-                  throw new AssertionError("no '" + text + "' of " + command + ":\n" + said);
-                }
-              });
+          .untilAsserted(() -> {
+            String said = text();
+            if (!said.contains(text)) {
+              throw new AssertionError("no '" + text + "' of " + command + ":\n" + said);
+            }
+          });
     }
 
     /// Waits for its end.

@@ -74,12 +74,11 @@ class SharedMemoryNodesTest {
   private void says(String log, int from, String who, String what) {
     await()
         .atMost(PATIENCE)
-        .until(
-            () ->
-                Files.readString(folder.resolve(log))
-                    .substring(from)
-                    .lines()
-                    .anyMatch(line -> line.contains(who) && line.contains(what)));
+        .until(() ->
+            Files.readString(folder.resolve(log))
+                .substring(from)
+                .lines()
+                .anyMatch(line -> line.contains(who) && line.contains(what)));
   }
 
   private Process start(String name, String log, String ports, String guests) throws IOException {

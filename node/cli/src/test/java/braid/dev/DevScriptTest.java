@@ -178,11 +178,10 @@ class DevScriptTest {
         .endsWith("exit 0\n");
     assertThat(testRuns())
         .hasSize(4)
-        .allSatisfy(
-            call ->
-                assertThat(call)
-                    .contains("(!real | sockets)")
-                    .doesNotContain("-Preal", "requireIoUring"));
+        .allSatisfy(call ->
+            assertThat(call)
+                .contains("(!real | sockets)")
+                .doesNotContain("-Preal", "requireIoUring"));
   }
 
   @Test

@@ -47,11 +47,10 @@ final class Baseline {
   /// The facts that `other` lacks, each as `subject: fact`.
   List<String> missingFrom(Baseline other) {
     return facts.entrySet().stream()
-        .flatMap(
-            entry ->
-                entry.getValue().stream()
-                    .filter(fact -> !other.states(entry.getKey(), fact))
-                    .map(fact -> entry.getKey() + ": " + fact))
+        .flatMap(entry ->
+            entry.getValue().stream()
+                .filter(fact -> !other.states(entry.getKey(), fact))
+                .map(fact -> entry.getKey() + ": " + fact))
         .toList();
   }
 
@@ -62,11 +61,10 @@ final class Baseline {
 
   void write(Path file) throws IOException {
     StringBuilder text = new StringBuilder();
-    facts.forEach(
-        (subject, lines) -> {
-          text.append(subject).append('\n');
-          lines.forEach(fact -> text.append(' ').append(fact).append('\n'));
-        });
+    facts.forEach((subject, lines) -> {
+      text.append(subject).append('\n');
+      lines.forEach(fact -> text.append(' ').append(fact).append('\n'));
+    });
     Files.writeString(file, text);
   }
 }

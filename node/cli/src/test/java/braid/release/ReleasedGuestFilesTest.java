@@ -73,12 +73,11 @@ class ReleasedGuestFilesTest {
     assertThat(config.bond("ssi").orElseThrow().settings().mode().text()).isEqualTo(mode);
     assertThat(config.guests())
         .singleElement()
-        .satisfies(
-            ssi0 -> {
-              assertThat(ssi0.tap()).isEqualTo("ssi0");
-              assertThat(ssi0.mac()).isEqualTo(StoredFiles.MAC + 1);
-              assertThat(ssi0.mtu()).isEqualTo(9000);
-            });
+        .satisfies(ssi0 -> {
+          assertThat(ssi0.tap()).isEqualTo("ssi0");
+          assertThat(ssi0.mac()).isEqualTo(StoredFiles.MAC + 1);
+          assertThat(ssi0.mtu()).isEqualTo(9000);
+        });
   }
 
   @Test

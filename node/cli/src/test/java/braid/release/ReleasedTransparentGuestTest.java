@@ -57,11 +57,10 @@ class ReleasedTransparentGuestTest {
     assertThat(config.bond("ssi").orElseThrow().settings().mode().text()).isEqualTo("balance-tlb");
     assertThat(config.guests())
         .singleElement()
-        .satisfies(
-            ssi0 -> {
-              assertThat(ssi0.tap()).isEqualTo("braid-tap");
-              assertThat(ssi0.mac()).isZero();
-            });
+        .satisfies(ssi0 -> {
+          assertThat(ssi0.tap()).isEqualTo("braid-tap");
+          assertThat(ssi0.mac()).isZero();
+        });
   }
 
   @Test

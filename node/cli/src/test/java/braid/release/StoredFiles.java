@@ -112,11 +112,10 @@ final class StoredFiles {
     return Json.parse(Files.readString(status))
         .required("guests")
         .valueStream()
-        .map(
-            guest ->
-                Stream.of("name", "socket", "mac")
-                    .map(field -> guest.required(field).stringValue())
-                    .collect(Collectors.joining(" ")))
+        .map(guest ->
+            Stream.of("name", "socket", "mac")
+                .map(field -> guest.required(field).stringValue())
+                .collect(Collectors.joining(" ")))
         .toList();
   }
 

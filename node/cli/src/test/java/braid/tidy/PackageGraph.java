@@ -42,15 +42,14 @@ final class PackageGraph {
   /// For each package directly below `root`, the others that it or its own packages import from.
   Map<String, Set<String>> subjectsOf(String root) {
     Map<String, Set<String>> subjects = new TreeMap<>();
-    imports.forEach(
-        (from, used) -> {
-          String own = subject(root, from);
-          Set<String> others = subjects.computeIfAbsent(own, _ -> new TreeSet<>());
-          used.stream()
-              .filter(name -> name.startsWith(root + "."))
-              .forEach(name -> others.add(subject(root, name)));
-          others.remove(own);
-        });
+    imports.forEach((from, used) -> {
+      String own = subject(root, from);
+      Set<String> others = subjects.computeIfAbsent(own, _ -> new TreeSet<>());
+      used.stream()
+          .filter(name -> name.startsWith(root + "."))
+          .forEach(name -> others.add(subject(root, name)));
+      others.remove(own);
+    });
     return subjects;
   }
 

@@ -126,10 +126,9 @@ class TestPartsTest {
   @Test
   void everyClassWithTestsHasANameThatSurefireSelects() {
     assertThat(CLASSES)
-        .filteredOn(
-            test ->
-                !find("(?m)^ +@((Parameterized|Repeated|Fuzz)?Test(Factory)?)\\b", test.source)
-                    .isEmpty())
+        .filteredOn(test ->
+            !find("(?m)^ +@((Parameterized|Repeated|Fuzz)?Test(Factory)?)\\b", test.source)
+                .isEmpty())
         .filteredOn(test -> !test.source.contains("abstract class " + test.name))
         .extracting(TestClass::name)
         .isNotEmpty()

@@ -285,10 +285,9 @@ final class Tidy {
     private void labels(Tree tree, Stream<? extends Tree> labels) {
       Map<Boolean, List<Tree>> byKind =
           labels
-              .filter(
-                  label ->
-                      label instanceof PatternCaseLabelTree
-                          || label.getKind() == Tree.Kind.DEFAULT_CASE_LABEL)
+              .filter(label ->
+                  label instanceof PatternCaseLabelTree
+                      || label.getKind() == Tree.Kind.DEFAULT_CASE_LABEL)
               .collect(Collectors.partitioningBy(label -> label instanceof PatternCaseLabelTree));
       if (main() && !byKind.get(true).isEmpty() && !byKind.get(false).isEmpty() && !open(tree)) {
         say(

@@ -44,11 +44,8 @@ class TidyTest {
     Map<String, List<String>> byName = new TreeMap<>();
     sources().keySet().stream()
         .filter(path -> path.contains("/src/main/") && !path.endsWith("-info.java"))
-        .forEach(
-            path ->
-                byName
-                    .computeIfAbsent(path.replaceAll(".*/", ""), _ -> new ArrayList<>())
-                    .add(path));
+        .forEach(path ->
+            byName.computeIfAbsent(path.replaceAll(".*/", ""), _ -> new ArrayList<>()).add(path));
     byName.values().removeIf(paths -> paths.size() == 1);
     SAME_NAME.forEach(name -> byName.remove(name + ".java"));
     assertThat(byName).as("main classes of one name: rename one of them").isEmpty();
@@ -91,9 +88,8 @@ class TidyTest {
     Map<String, Set<String>> subjects = graph.subjectsOf("braid.daemon");
 
     assertThat(subjects).containsOnlyKeys(listed);
-    subjects.forEach(
-        (subject, used) ->
-            assertThat(listed.subList(0, listed.indexOf(subject))).as(subject).containsAll(used));
+    subjects.forEach((subject, used) ->
+        assertThat(listed.subList(0, listed.indexOf(subject))).as(subject).containsAll(used));
   }
 
   @Test

@@ -87,11 +87,10 @@ record Arguments(String op, ObjectNode args) {
     JsonNode object = args.path(key);
     check(!args.has(key) || object.isObject(), key, "an object of texts");
     Map<String, String> settings = new LinkedHashMap<>();
-    object.forEachEntry(
-        (name, value) -> {
-          check(value.isString(), key, "an object of texts; '" + shortened(name) + "' is none");
-          settings.put(name, value.stringValue());
-        });
+    object.forEachEntry((name, value) -> {
+      check(value.isString(), key, "an object of texts; '" + shortened(name) + "' is none");
+      settings.put(name, value.stringValue());
+    });
     return settings;
   }
 }

@@ -157,9 +157,8 @@ final class ControlSession {
   /// Arguments as ` key=value`, a line's worth of them.
   private static String words(ObjectNode args) {
     StringBuilder words = new StringBuilder();
-    args.forEachEntry(
-        (name, value) ->
-            words.append(' ').append(name).append('=').append(value.asString(Json.line(value))));
+    args.forEachEntry((name, value) ->
+        words.append(' ').append(name).append('=').append(value.asString(Json.line(value))));
     return words.length() <= WORDS_MAX ? words.toString() : words.substring(0, WORDS_MAX) + "...";
   }
 

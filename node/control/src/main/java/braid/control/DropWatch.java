@@ -79,14 +79,13 @@ public final class DropWatch implements AutoCloseable {
     for (NodeView.Port port : ports.get()) {
       names.add(port.name());
       port.counters()
-          .forEach(
-              (name, value) -> {
-                if (NodeView.Port.loss(name)) {
-                  String key = port.name() + ' ' + name;
-                  present.add(key);
-                  compare(seen.computeIfAbsent(key, _ -> first(port, value)), port, name, value);
-                }
-              });
+          .forEach((name, value) -> {
+            if (NodeView.Port.loss(name)) {
+              String key = port.name() + ' ' + name;
+              present.add(key);
+              compare(seen.computeIfAbsent(key, _ -> first(port, value)), port, name, value);
+            }
+          });
     }
     seen.keySet().retainAll(present);
     knownPorts = names;

@@ -82,20 +82,19 @@ public final class LogPace {
   public void turn(Instant now) {
     windows
         .values()
-        .removeIf(
-            window -> {
-              Duration age = Duration.between(window.began, now);
-              if (age.compareTo(PAUSE) < 0) {
-                return false;
-              }
-              boolean quiet = window.seen == 0;
-              sum(window, age);
-              window.began = now;
-              window.seen = 0;
-              // After a quiet period lines are allowed again; a subject that goes on gets only
-              // sums.
-              return quiet || window.budget > 0;
-            });
+        .removeIf(window -> {
+          Duration age = Duration.between(window.began, now);
+          if (age.compareTo(PAUSE) < 0) {
+            return false;
+          }
+          boolean quiet = window.seen == 0;
+          sum(window, age);
+          window.began = now;
+          window.seen = 0;
+          // After a quiet period lines are allowed again; a subject that goes on gets only
+          // sums.
+          return quiet || window.budget > 0;
+        });
   }
 
   /// Whether [#turn] has nothing to do until the next line.

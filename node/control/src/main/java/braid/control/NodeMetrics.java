@@ -206,25 +206,23 @@ final class NodeMetrics {
   private static void drops(NodeView.Status status, String prefix, Sample call) {
     for (NodeView.Port port : status.ports()) {
       port.counters()
-          .forEach(
-              (name, value) -> {
-                if (name.startsWith(prefix)) {
-                  String reason = name.substring(prefix.length());
-                  call.call(value, port.name(), NodeView.word(port.kind()), reason);
-                }
-              });
+          .forEach((name, value) -> {
+            if (name.startsWith(prefix)) {
+              String reason = name.substring(prefix.length());
+              call.call(value, port.name(), NodeView.word(port.kind()), reason);
+            }
+          });
     }
   }
 
   private static void others(NodeView.Status status, Sample call) {
     for (NodeView.Port port : status.ports()) {
       port.counters()
-          .forEach(
-              (name, value) -> {
-                if (!OWN_METRIC.matcher(name).matches()) {
-                  call.call(value, port.name(), NodeView.word(port.kind()), name);
-                }
-              });
+          .forEach((name, value) -> {
+            if (!OWN_METRIC.matcher(name).matches()) {
+              call.call(value, port.name(), NodeView.word(port.kind()), name);
+            }
+          });
     }
   }
 

@@ -289,12 +289,11 @@ final class Operations {
     // Only the newest map matters to a reader that is behind.
     BlockingQueue<NodeView.NicMap> newest = new ArrayBlockingQueue<>(1);
     try (NodeControl.Watch _ =
-        node.watchNics(
-            map -> {
-              while (!newest.offer(map)) {
-                newest.poll();
-              }
-            })) {
+        node.watchNics(map -> {
+          while (!newest.offer(map)) {
+            newest.poll();
+          }
+        })) {
       while (!stream.stopped()) {
         NodeView.NicMap map = newest.poll(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
         if (map != null) {
@@ -330,15 +329,14 @@ final class Operations {
     Map<String, CapturePort> known = node.taps();
     List<CapturePort> taps =
         args.texts("ports", PORTS_MAX).stream()
-            .flatMap(
-                name -> {
-                  if (!known.containsKey(name)) {
-                    throw unknown("port", name, known.keySet().stream().sorted().toList());
-                  }
-                  return known.entrySet().stream()
-                      .filter(tap -> DeviceNames.covers(name, tap.getKey()))
-                      .map(Map.Entry::getValue);
-                })
+            .flatMap(name -> {
+              if (!known.containsKey(name)) {
+                throw unknown("port", name, known.keySet().stream().sorted().toList());
+              }
+              return known.entrySet().stream()
+                  .filter(tap -> DeviceNames.covers(name, tap.getKey()))
+                  .map(Map.Entry::getValue);
+            })
             .distinct()
             .toList();
     long count = args.number("count", 0, Long.MAX_VALUE, 0);

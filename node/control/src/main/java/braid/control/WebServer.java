@@ -76,12 +76,11 @@ public final class WebServer implements AutoCloseable {
 
   /// @param reading how long a client may take to read a piece of an answer
   static WebServer open(String name, InetSocketAddress address, Duration reading) {
-    LIMITS.forEach(
-        (limit, value) -> {
-          if (System.getProperty(limit) == null) {
-            System.setProperty(limit, value);
-          }
-        });
+    LIMITS.forEach((limit, value) -> {
+      if (System.getProperty(limit) == null) {
+        System.setProperty(limit, value);
+      }
+    });
     try {
       return new WebServer(name, HttpServer.create(address, BACKLOG), reading);
     } catch (IOException | UnresolvedAddressException e) {

@@ -148,13 +148,12 @@ class CaptureTest {
     CapturePort guest = node.taps().get("vm1");
     Capture capture =
         new Capture(List.of(guest), Frame.BYTES_MAX, Long.MAX_VALUE, CaptureRing.BYTES_MIN);
-    assertThatThrownBy(
-            () ->
-                capture.run(
-                    () -> false,
-                    bytes -> {
-                      throw new IOException("disk full");
-                    }))
+    assertThatThrownBy(() ->
+            capture.run(
+                () -> false,
+                bytes -> {
+                  throw new IOException("disk full");
+                }))
         .hasMessage("disk full");
     assertThat(guest.attached()).isZero();
     node.sendFromGuest(ping(0));

@@ -320,18 +320,17 @@ class ControlServerTest {
     for (Raw raw : clients) {
       threads.add(
           Thread.ofVirtual()
-              .start(
-                  () -> {
-                    try {
-                      for (int i = 0; i < 20; i++) {
-                        raw.assertAlive();
-                      }
-                    } catch (Throwable t) {
-                      synchronized (failures) {
-                        failures.add(t);
-                      }
-                    }
-                  }));
+              .start(() -> {
+                try {
+                  for (int i = 0; i < 20; i++) {
+                    raw.assertAlive();
+                  }
+                } catch (Throwable t) {
+                  synchronized (failures) {
+                    failures.add(t);
+                  }
+                }
+              }));
     }
     for (Thread thread : threads) {
       thread.join();
@@ -378,16 +377,14 @@ class ControlServerTest {
         SocketChannel idle = SocketChannel.open(UnixDomainSocketAddress.of(other))) {
       Thread stream =
           Thread.ofVirtual()
-              .start(
-                  () -> {
-                    try {
-                      var _ =
-                          streaming.stream(
-                              "events", Json.object().put("follow", true), event -> {});
-                    } catch (IOException e) {
-                      throw new AssertionError("no item was to be passed on", e);
-                    }
-                  });
+              .start(() -> {
+                try {
+                  var _ =
+                      streaming.stream("events", Json.object().put("follow", true), event -> {});
+                } catch (IOException e) {
+                  throw new AssertionError("no item was to be passed on", e);
+                }
+              });
       LineReader lines = new LineReader(idle, 65_536);
       assertThat(lines.next()).contains("hung up");
       assertThat(lines.next()).isNull();

@@ -44,10 +44,9 @@ class DocumentedTest {
             .toList();
     assertThat(left)
         .hasSize(2)
-        .allSatisfy(
-            reasons ->
-                assertThat(reasons.split("\\|", -1))
-                    .containsExactlyInAnyOrderElementsOf(NodeView.Port.ROUTINE));
+        .allSatisfy(reasons ->
+            assertThat(reasons.split("\\|", -1))
+                .containsExactlyInAnyOrderElementsOf(NodeView.Port.ROUTINE));
   }
 
   @Test
@@ -67,12 +66,11 @@ class DocumentedTest {
   private static String row(Class<?> event) {
     List<String> keys =
         Stream.of(event.getRecordComponents())
-            .map(
-                component ->
-                    "`"
-                        + PropertyNamingStrategies.SNAKE_CASE.nameForField(
-                            null, null, component.getName())
-                        + "`")
+            .map(component ->
+                "`"
+                    + PropertyNamingStrategies.SNAKE_CASE.nameForField(
+                        null, null, component.getName())
+                    + "`")
             .toList();
     return "| `" + Protocol.type(event) + "` | " + String.join(", ", keys);
   }

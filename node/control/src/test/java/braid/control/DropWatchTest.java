@@ -72,19 +72,17 @@ class DropWatchTest {
                 },
                 hub)) {
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(reader.next(Duration.ZERO))
-                      .extracting(EventHub.Entry::event)
-                      .isEqualTo(new NodeEvent.FramesDropped("a0", "tx_drop_full", 1)));
+          .untilAsserted(() ->
+              assertThat(reader.next(Duration.ZERO))
+                  .extracting(EventHub.Entry::event)
+                  .isEqualTo(new NodeEvent.FramesDropped("a0", "tx_drop_full", 1)));
     }
     assertThat(Threads.failures())
-        .anySatisfy(
-            failure -> {
-              assertThat(failure.thread()).isEqualTo("braid-drops");
-              assertThat(failure.count()).isGreaterThanOrEqualTo(2);
-              assertThat(failure.state()).isEqualTo(Threads.State.RESTARTED);
-            });
+        .anySatisfy(failure -> {
+          assertThat(failure.thread()).isEqualTo("braid-drops");
+          assertThat(failure.count()).isGreaterThanOrEqualTo(2);
+          assertThat(failure.state()).isEqualTo(Threads.State.RESTARTED);
+        });
     hub.close();
   }
 }

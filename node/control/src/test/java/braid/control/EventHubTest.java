@@ -49,13 +49,12 @@ class EventHubTest {
       hub.publish(event(i));
     }
     await()
-        .until(
-            () -> {
-              try (EventHub.Reader last = hub.subscribe(1)) {
-                EventHub.Entry entry = last.next(Duration.ZERO);
-                return entry != null && entry.sequence() == 300;
-              }
-            });
+        .until(() -> {
+          try (EventHub.Reader last = hub.subscribe(1)) {
+            EventHub.Entry entry = last.next(Duration.ZERO);
+            return entry != null && entry.sequence() == 300;
+          }
+        });
     try (EventHub.Reader reader = hub.subscribe(2);
         EventHub.Reader all = hub.subscribe(EventHub.HISTORY)) {
       assertThat(reader.next(SOON)).extracting(EventHub.Entry::sequence).isEqualTo(299L);

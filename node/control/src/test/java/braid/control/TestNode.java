@@ -137,29 +137,27 @@ public final class TestNode implements NodeControl, WayFinder, BondListener, Aut
 
   /// The guest's driver sends a frame; it passes to the member in use.
   public void sendFromGuest(byte... bytes) {
-    worker.submit(
-        () -> {
-          Frame frame = data.take();
-          frame.write(bytes);
-          guest.far().send(new Frame[] {frame}, 1);
-        });
+    worker.submit(() -> {
+      Frame frame = data.take();
+      frame.write(bytes);
+      guest.far().send(new Frame[] {frame}, 1);
+    });
   }
 
   /// Takes what came out at the far ends.
   public int sweep() {
-    return worker.call(
-        () -> {
-          Frame[] batch = new Frame[64];
-          int count = 0;
-          for (PipePort wire : wires.values()) {
-            int taken = wire.far().receive(batch, 64);
-            for (int i = 0; i < taken; i++) {
-              batch[i].release();
-            }
-            count += taken;
-          }
-          return count;
-        });
+    return worker.call(() -> {
+      Frame[] batch = new Frame[64];
+      int count = 0;
+      for (PipePort wire : wires.values()) {
+        int taken = wire.far().receive(batch, 64);
+        for (int i = 0; i < taken; i++) {
+          batch[i].release();
+        }
+        count += taken;
+      }
+      return count;
+    });
   }
 
   public void carrier(String nic, boolean up) {
@@ -233,35 +231,34 @@ public final class TestNode implements NodeControl, WayFinder, BondListener, Aut
   }
 
   private NodeView.Bond bondView() {
-    return worker.call(
-        () -> {
-          List<NodeView.Member> members = new ArrayList<>();
-          for (MemberStatus each : bond.members()) {
-            members.add(
-                new NodeView.Member(
-                    each.name(),
-                    "node-a",
-                    each.state().name().toLowerCase(Locale.ROOT),
-                    each.active(),
-                    options.containsKey("drained " + each.name()),
-                    each.link().up(),
-                    each.link().speedMbps(),
-                    0,
-                    0,
-                    each.failures(),
-                    each.missed(),
-                    each.silenceNanos() / 1000));
-          }
-          String active = bond.activeMember();
-          return new NodeView.Bond(
-              "bond0",
-              options.getOrDefault("mode", "active-backup"),
-              bond.link().up(),
-              bond.link().speedMbps(),
-              active.equals(ActiveChange.NONE) ? "" : active,
-              Map.of("hold", options.getOrDefault("hold", "500")),
-              members);
-        });
+    return worker.call(() -> {
+      List<NodeView.Member> members = new ArrayList<>();
+      for (MemberStatus each : bond.members()) {
+        members.add(
+            new NodeView.Member(
+                each.name(),
+                "node-a",
+                each.state().name().toLowerCase(Locale.ROOT),
+                each.active(),
+                options.containsKey("drained " + each.name()),
+                each.link().up(),
+                each.link().speedMbps(),
+                0,
+                0,
+                each.failures(),
+                each.missed(),
+                each.silenceNanos() / 1000));
+      }
+      String active = bond.activeMember();
+      return new NodeView.Bond(
+          "bond0",
+          options.getOrDefault("mode", "active-backup"),
+          bond.link().up(),
+          bond.link().speedMbps(),
+          active.equals(ActiveChange.NONE) ? "" : active,
+          Map.of("hold", options.getOrDefault("hold", "500")),
+          members);
+    });
   }
 
   @Override

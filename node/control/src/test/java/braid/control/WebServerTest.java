@@ -24,18 +24,17 @@ class WebServerTest {
     CompletableFuture<Boolean> cut = new CompletableFuture<>();
     InetSocketAddress here = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (WebServer web = WebServer.open("test", here, Duration.ofMillis(200))) {
-      web.start(
-          exchange -> {
-            exchange.sendResponseHeaders(200, 0);
-            OutputStream to = exchange.getResponseBody();
-            try {
-              while (true) {
-                web.write(to, PIECE);
-              }
-            } catch (IOException e) {
-              cut.complete(true);
-            }
-          });
+      web.start(exchange -> {
+        exchange.sendResponseHeaders(200, 0);
+        OutputStream to = exchange.getResponseBody();
+        try {
+          while (true) {
+            web.write(to, PIECE);
+          }
+        } catch (IOException e) {
+          cut.complete(true);
+        }
+      });
       try (Socket client = new Socket(here.getAddress(), web.address().getPort())) {
         client
             .getOutputStream()

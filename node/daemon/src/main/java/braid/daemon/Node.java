@@ -125,6 +125,7 @@ public final class Node implements NodeControl, AutoCloseable {
 
   /// Other nodes could use the NICs that this one publishes.
   private volatile boolean lendable;
+
   private final Reconfiguration changes;
   private final WaitingParts waiting = new WaitingParts();
   private final LayeredConfig layers;
@@ -243,14 +244,13 @@ public final class Node implements NodeControl, AutoCloseable {
       warmUp.await();
       GuestRehearsal.thorough();
       Node node = new Node(config, source, over, true);
-      return node.opened(
-          () -> {
-            node.cluster.prepare(config);
-            try (Predecessor before = Predecessor.ask(control)) {
-              node.wiring.inherit(before);
-              node.open(wanted, warmUp, before);
-            }
-          });
+      return node.opened(() -> {
+        node.cluster.prepare(config);
+        try (Predecessor before = Predecessor.ask(control)) {
+          node.wiring.inherit(before);
+          node.open(wanted, warmUp, before);
+        }
+      });
     }
   }
 
@@ -270,28 +270,26 @@ public final class Node implements NodeControl, AutoCloseable {
     undo.own(() -> threads.onControl(this::takeDown));
     undo.own(standbyChecks).start();
     List<String> failures =
-        threads.onControl(
-            () -> {
-              cluster.onChange(
-                  map -> {
-                    wiring.follow();
-                    watchers.tell(this::nics);
-                  });
-              List<String> wrong = changes.first(wanted, warmUp::await);
-              links().watch();
-              if (wrong.isEmpty()) {
-                frontEnd.ifPresent(GuestFrontEnd::start);
-              }
-              lists.publish();
-              hangs.alive();
-              if (wanted.fabric() != null) {
-                // The first look takes long; with the first tick other nodes' traffic is here.
-                List<Condition> _ = diagnosis.look(about(), Instant.now());
-              }
-              lendable = true;
-              publish();
-              return wrong;
-            });
+        threads.onControl(() -> {
+          cluster.onChange(map -> {
+            wiring.follow();
+            watchers.tell(this::nics);
+          });
+          List<String> wrong = changes.first(wanted, warmUp::await);
+          links().watch();
+          if (wrong.isEmpty()) {
+            frontEnd.ifPresent(GuestFrontEnd::start);
+          }
+          lists.publish();
+          hangs.alive();
+          if (wanted.fabric() != null) {
+            // The first look takes long; with the first tick other nodes' traffic is here.
+            List<Condition> _ = diagnosis.look(about(), Instant.now());
+          }
+          lendable = true;
+          publish();
+          return wrong;
+        });
     if (!failures.isEmpty()) {
       throw new ConfigException(source.name, failures.getFirst(), "Fix it and start again");
     }
@@ -309,18 +307,16 @@ public final class Node implements NodeControl, AutoCloseable {
   private void replace(Predecessor before, Written wanted) {
     events.publish(new NodeEvent.NodeChanged(wanted.config().node(), "taking over", ""));
     before.go();
-    threads.onControl(
-        () -> {
-          wiring.inherited();
-          return true;
-        });
+    threads.onControl(() -> {
+      wiring.inherited();
+      return true;
+    });
     threads.later(() -> cluster.resume(before.members()));
     before.awaitEnd();
-    threads.onControl(
-        () -> {
-          waiting.open(CLUSTER, Level.FAULT, () -> join(wanted));
-          return true;
-        });
+    threads.onControl(() -> {
+      waiting.open(CLUSTER, Level.FAULT, () -> join(wanted));
+      return true;
+    });
   }
 
   /// Joins the cluster after the wiring was opened; the control thread.
@@ -360,34 +356,33 @@ public final class Node implements NodeControl, AutoCloseable {
     int _ = GuestRehearsal.whole();
     // All on the control thread: the caller is interrupted when the control socket stops waiting,
     // and the other process waits for the end of this one.
-    threads.onControl(
-        () -> {
-          List<NicUnit> open = wiring.nics().stream().filter(nic -> !nic.waiting()).toList();
-          wiring.suspendOffload(true);
-          try {
-            successor =
-                Successor.give(
-                    threads,
-                    open,
-                    wiring.guests(),
-                    wiring.protection().all(),
-                    cluster.members(),
-                    () -> {
-                      wiring.bonds().forEach(BondUnit::suspendPooling);
-                      cluster.moveAllBorrowers();
-                    },
-                    socket);
-          } catch (RuntimeException e) {
-            wiring.suspendOffload(false);
-            throw e;
-          }
-          cluster.handedOver();
-          wiring.handedOver();
-          ending = true;
-          LOG.info("another process has taken over");
-          over.run();
-          return true;
-        });
+    threads.onControl(() -> {
+      List<NicUnit> open = wiring.nics().stream().filter(nic -> !nic.waiting()).toList();
+      wiring.suspendOffload(true);
+      try {
+        successor =
+            Successor.give(
+                threads,
+                open,
+                wiring.guests(),
+                wiring.protection().all(),
+                cluster.members(),
+                () -> {
+                  wiring.bonds().forEach(BondUnit::suspendPooling);
+                  cluster.moveAllBorrowers();
+                },
+                socket);
+      } catch (RuntimeException e) {
+        wiring.suspendOffload(false);
+        throw e;
+      }
+      cluster.handedOver();
+      wiring.handedOver();
+      ending = true;
+      LOG.info("another process has taken over");
+      over.run();
+      return true;
+    });
   }
 
   /// Opens the control socket and the web pages. If the default socket is taken by another node,
@@ -500,12 +495,11 @@ public final class Node implements NodeControl, AutoCloseable {
 
   /// Changes the configuration in force.
   private void change(String what, UnaryOperator<NodeConfig> change) {
-    threads.onRequest(
-        () -> {
-          NodeConfig next = change.apply(changes.config());
-          SourceLocations places = new SourceLocations(what);
-          return changes.apply(new Written(NodeChecks.consistent(next, places), places), what);
-        });
+    threads.onRequest(() -> {
+      NodeConfig next = change.apply(changes.config());
+      SourceLocations places = new SourceLocations(what);
+      return changes.apply(new Written(NodeChecks.consistent(next, places), places), what);
+    });
   }
 
   @Override
@@ -517,20 +511,19 @@ public final class Node implements NodeControl, AutoCloseable {
           "this node was started from the command line, so there is no file to read again",
           "Start it with --config FILE.");
     }
-    return threads.onControl(
-        () -> {
-          try {
-            List<String> changed = new ArrayList<>(layers.reload(again.get()));
-            refused = "";
-            cluster.renew().ifPresent(changed::add);
-            return changed;
-          } catch (ConfigException | LinuxException e) {
-            String why = String.valueOf(e.getMessage());
-            refused = "config " + source.name + " was refused, the one before stays: " + why;
-            events.publish(new NodeEvent.ConfigRefused(source.name, why));
-            throw new RefusedException(RefusedException.Kind.INVALID, why);
-          }
-        });
+    return threads.onControl(() -> {
+      try {
+        List<String> changed = new ArrayList<>(layers.reload(again.get()));
+        refused = "";
+        cluster.renew().ifPresent(changed::add);
+        return changed;
+      } catch (ConfigException | LinuxException e) {
+        String why = String.valueOf(e.getMessage());
+        refused = "config " + source.name + " was refused, the one before stays: " + why;
+        events.publish(new NodeEvent.ConfigRefused(source.name, why));
+        throw new RefusedException(RefusedException.Kind.INVALID, why);
+      }
+    });
   }
 
   /// On SIGHUP: errors are reported as an event.
@@ -565,20 +558,19 @@ public final class Node implements NodeControl, AutoCloseable {
 
   @Override
   public void removeNic(String name, boolean force) {
-    threads.onControl(
-        () -> {
-          Nics.require(wiring, name);
-          if (wiring.protection().madeFor(name)) {
-            throw new RefusedException(
-                RefusedException.Kind.CONFLICT,
-                "nic '" + name + "' belongs to a protected bridge",
-                "Use 'braid unprotect'.");
-          }
-          if (!force) {
-            Nics.refuseLast(threads, wiring, name);
-          }
-          return true;
-        });
+    threads.onControl(() -> {
+      Nics.require(wiring, name);
+      if (wiring.protection().madeFor(name)) {
+        throw new RefusedException(
+            RefusedException.Kind.CONFLICT,
+            "nic '" + name + "' belongs to a protected bridge",
+            "Use 'braid unprotect'.");
+      }
+      if (!force) {
+        Nics.refuseLast(threads, wiring, name);
+      }
+      return true;
+    });
     change("nic remove " + name, now -> Nics.removed(now, name));
     events.publish(new NodeEvent.NicChanged(name, NodeEvent.NicChange.REMOVED));
   }
@@ -586,11 +578,10 @@ public final class Node implements NodeControl, AutoCloseable {
   @Override
   public void drainNic(String name, Duration patience) {
     NicUnit nic = Nics.require(wiring, name);
-    threads.onControl(
-        () -> {
-          wiring.drain(nic, true);
-          return true;
-        });
+    threads.onControl(() -> {
+      wiring.drain(nic, true);
+      return true;
+    });
     events.publish(new NodeEvent.NicChanged(name, NodeEvent.NicChange.DRAINING));
     Nics.awaitDrained(threads, wiring, cluster, nic, patience);
     events.publish(new NodeEvent.NicChanged(name, NodeEvent.NicChange.DRAINED));
@@ -599,11 +590,10 @@ public final class Node implements NodeControl, AutoCloseable {
   @Override
   public void undrainNic(String name) {
     NicUnit nic = Nics.require(wiring, name);
-    threads.onControl(
-        () -> {
-          wiring.drain(nic, false);
-          return true;
-        });
+    threads.onControl(() -> {
+      wiring.drain(nic, false);
+      return true;
+    });
     events.publish(new NodeEvent.NicChanged(name, NodeEvent.NicChange.RESUMED));
   }
 

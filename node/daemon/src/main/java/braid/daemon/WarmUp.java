@@ -64,14 +64,13 @@ public final class WarmUp implements AutoCloseable {
     if (config.fabric() == null || CLUSTERED.getAndSet(true)) {
       return first;
     }
-    return begun(
-        enough -> {
-          first.await();
-          if (!enough.getAsBoolean()) {
-            int _ = GuestRehearsal.whole();
-            JsonNode _ = Json.parse(Json.line(Json.of(Resources.judge())));
-          }
-        });
+    return begun(enough -> {
+      first.await();
+      if (!enough.getAsBoolean()) {
+        int _ = GuestRehearsal.whole();
+        JsonNode _ = Json.parse(Json.line(Json.of(Resources.judge())));
+      }
+    });
   }
 
   private static WarmUp begun() {

@@ -71,10 +71,9 @@ class BlockedControlThreadTest {
     try (Node node = Node.start(NodeYaml.written(file), source, () -> {})) {
       await()
           .atMost(PATIENCE)
-          .until(
-              () ->
-                  node.nics().nics().stream().noneMatch(nic -> nic.lan().isEmpty())
-                      && bond(node).members().stream().allMatch(it -> it.state().equals("up")));
+          .until(() ->
+              node.nics().nics().stream().noneMatch(nic -> nic.lan().isEmpty())
+                  && bond(node).members().stream().allMatch(it -> it.state().equals("up")));
       CompletableFuture<List<String>> reload = CompletableFuture.supplyAsync(node::reload);
       reloading.join();
       try {

@@ -127,11 +127,10 @@ class CutOffGuestTest extends GuestOnLanFixture {
   void aRefusedGuestIsNotAdvisedToTakeTheAddress() {
     try (TestGuest machine = connect("vm1")) {
       await()
-          .until(
-              () -> {
-                machine.send(FIXED);
-                return condition("guest-refused").isPresent();
-              });
+          .until(() -> {
+            machine.send(FIXED);
+            return condition("guest-refused").isPresent();
+          });
       Condition fault = condition("guest-refused").orElseThrow();
       assertThat(fault.level()).isEqualTo(Level.FAULT);
       assertThat(fault.remedy()).doesNotContain("'mac'");
@@ -159,11 +158,10 @@ class CutOffGuestTest extends GuestOnLanFixture {
       assertThat(warning("guest-stalled", burst).text()).contains("guest fixed", text(FIXED));
 
       await()
-          .until(
-              () -> {
-                lan.send(STATION);
-                return machine.received(STATION) > 0 && condition("guest-stalled").isEmpty();
-              });
+          .until(() -> {
+            lan.send(STATION);
+            return machine.received(STATION) > 0 && condition("guest-stalled").isEmpty();
+          });
     }
   }
 

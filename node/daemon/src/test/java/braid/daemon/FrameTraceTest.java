@@ -147,9 +147,8 @@ class FrameTraceTest {
         guest.send(udp(from, to));
         await()
             .pollInterval(1, TimeUnit.MILLISECONDS)
-            .untilAsserted(
-                () ->
-                    assertThat(sent()).as("%s, seed %d: %s", mode, seed, way).isEqualTo(expected));
+            .untilAsserted(() ->
+                assertThat(sent()).as("%s, seed %d: %s", mode, seed, way).isEqualTo(expected));
       }
     }
   }

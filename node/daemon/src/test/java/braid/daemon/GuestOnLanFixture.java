@@ -80,11 +80,10 @@ abstract class GuestOnLanFixture {
   void reachesTheLan(TestGuest guest, long source) {
     lan.received(source);
     await()
-        .until(
-            () -> {
-              guest.send(source);
-              return lan.received(source) > 0;
-            });
+        .until(() -> {
+          guest.send(source);
+          return lan.received(source) > 0;
+        });
   }
 
   static String text(long mac) {

@@ -265,10 +265,8 @@ class NodeChangesTest {
   void aSecondNodeWithTheSameThingsDoesNotStart() throws IOException {
     Path other = dir.resolve("other.yaml");
     Files.writeString(other, Files.readString(file).replace("node.sock", "other.sock"));
-    assertThatThrownBy(
-            () ->
-                Node.start(
-                    NodeYaml.written(other), new Node.Source(other.toString(), null), () -> {}))
+    assertThatThrownBy(() ->
+            Node.start(NodeYaml.written(other), new Node.Source(other.toString(), null), () -> {}))
         .isInstanceOf(ConfigException.class)
         .hasMessageStartingWith(other + ":3: the TAP of nic 'a0' is " + ID + "0")
         .hasMessageContaining("another process holds");

@@ -109,13 +109,12 @@ class NodeHealthTest {
             control: node.sock
             """);
     await()
-        .untilAsserted(
-            () ->
-                assertThat(conditions(node))
-                    .contains(
-                        "WARNING nic-unconnected a0",
-                        "WARNING nic-unconnected a1",
-                        "FAULT bond-down bond0"));
+        .untilAsserted(() ->
+            assertThat(conditions(node))
+                .contains(
+                    "WARNING nic-unconnected a0",
+                    "WARNING nic-unconnected a1",
+                    "FAULT bond-down bond0"));
     assertThat(node.bonds().getFirst().members()).isEmpty();
     try (Netlink netlink = new Netlink();
         EventHub.Reader events = node.events().subscribe(EventHub.HISTORY)) {
@@ -153,10 +152,9 @@ class NodeHealthTest {
             control: node.sock
             """);
     await()
-        .untilAsserted(
-            () ->
-                assertThat(conditions(node))
-                    .containsExactly("FAULT nic-unconnected a0", "WARNING guest-drops vm1"));
+        .untilAsserted(() ->
+            assertThat(conditions(node))
+                .containsExactly("FAULT nic-unconnected a0", "WARNING guest-drops vm1"));
     assertThat(node.status().ready()).isTrue();
     Condition nic = node.status().conditions().getFirst();
     assertThat(nic.level()).isEqualTo(Level.FAULT);
@@ -192,13 +190,12 @@ class NodeHealthTest {
     certificates(Duration.ofDays(5));
     Node node = start(QUIET.replace("MORE", "beta/*, gamma/c0"));
     await()
-        .untilAsserted(
-            () ->
-                assertThat(conditions(node))
-                    .containsExactly(
-                        "WARNING certificate " + dir.resolve("alpha.pem"),
-                        "WARNING pattern-empty bond0 beta/*",
-                        "WARNING pattern-empty bond0 gamma/c0"));
+        .untilAsserted(() ->
+            assertThat(conditions(node))
+                .containsExactly(
+                    "WARNING certificate " + dir.resolve("alpha.pem"),
+                    "WARNING pattern-empty bond0 beta/*",
+                    "WARNING pattern-empty bond0 gamma/c0"));
   }
 
   @Test

@@ -85,11 +85,10 @@ class NodeWaysTest {
                     + " announce-count: 0}\nguests:\n  vm1: {socket: vm1.sock, bond: bond0}\n");
         TestGuest guest = new TestGuest(dir.resolve("vm1.sock"))) {
       await()
-          .until(
-              () ->
-                  alpha.status().bonds().getFirst().members().size() == 2
-                      && alpha.status().bonds().getFirst().members().stream()
-                          .allMatch(member -> member.state().equals("up")));
+          .until(() ->
+              alpha.status().bonds().getFirst().members().size() == 2
+                  && alpha.status().bonds().getFirst().members().stream()
+                      .allMatch(member -> member.state().equals("up")));
       alpha.setActive("bond0", "beta/b0");
       End to = new End(InetAddress.ofLiteral("10.0.0.9"), 53);
       FrameWay way = alpha.ways().trace(new FrameQuestion("vm1", to, null, FAR, Payload.UDP, 0));

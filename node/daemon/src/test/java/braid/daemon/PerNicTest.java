@@ -105,11 +105,10 @@ class PerNicTest {
 
   private static void awaitFrame(TestGuest from, TestGuest to, long source) {
     await()
-        .until(
-            () -> {
-              from.send(source);
-              return to.received(source) > 0;
-            });
+        .until(() -> {
+          from.send(source);
+          return to.received(source) > 0;
+        });
   }
 
   @Test
@@ -137,11 +136,10 @@ class PerNicTest {
   void anotherGuestCannotLearnAnAddressOfAnyDevice() {
     try (TestGuest peer = connect("peer.sock")) {
       await()
-          .until(
-              () -> {
-                peer.send(unit("vm1:2").address());
-                return !unit("peer").refusal().isEmpty();
-              });
+          .until(() -> {
+            peer.send(unit("vm1:2").address());
+            return !unit("peer").refusal().isEmpty();
+          });
       assertThat(unit("peer").address()).isZero();
     }
   }
@@ -171,12 +169,11 @@ class PerNicTest {
           .anyMatch(note -> note.contains("'braid guest-config vm1 --hot-plug alpha/a1"));
 
       // A driver that sees the brief loss of its link resets, and so drops its addresses itself.
-      first.pauseDuring(
-          () -> {
-            node.drainNic("a0", Duration.ofSeconds(10));
-            await().until(() -> unit("vm1").leadsTo().equals("alpha/a1"));
-            assertThat(unit("vm1").saveGuard().addresses().learned()).containsExactly(GUEST);
-          });
+      first.pauseDuring(() -> {
+        node.drainNic("a0", Duration.ofSeconds(10));
+        await().until(() -> unit("vm1").leadsTo().equals("alpha/a1"));
+        assertThat(unit("vm1").saveGuard().addresses().learned()).containsExactly(GUEST);
+      });
       await().until(first::up);
       awaitFrame(first, peer, GUEST);
       awaitFrame(peer, first, PEER);
@@ -248,12 +245,11 @@ class PerNicTest {
       awaitFrame(second, peer, GUEST);
       Node before = node;
       FutureTask<Boolean> old =
-          new FutureTask<>(
-              () -> {
-                over.await();
-                before.close();
-                return true;
-              });
+          new FutureTask<>(() -> {
+            over.await();
+            before.close();
+            return true;
+          });
       Thread.ofPlatform().start(old);
 
       node = Node.takeOver(NodeYaml.written(file), source(), () -> {});

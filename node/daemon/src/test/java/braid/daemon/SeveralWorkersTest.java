@@ -83,15 +83,14 @@ class SeveralWorkersTest {
         int wanted = sent + 1;
         await()
             .pollInterval(1, TimeUnit.MILLISECONDS)
-            .until(
-                () -> {
-                  boolean all = true;
-                  for (int i = 0; i < got.length; i++) {
-                    got[i] += guests.get(i).received(mac);
-                    all &= guests.get(i).equals(sender) || got[i] >= wanted;
-                  }
-                  return all;
-                });
+            .until(() -> {
+              boolean all = true;
+              for (int i = 0; i < got.length; i++) {
+                got[i] += guests.get(i).received(mac);
+                all &= guests.get(i).equals(sender) || got[i] >= wanted;
+              }
+              return all;
+            });
       }
       assertThat(got).as("own frames do not come back").contains(0).containsOnly(0, FRAMES);
     }

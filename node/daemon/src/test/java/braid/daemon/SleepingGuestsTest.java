@@ -43,14 +43,13 @@ class SleepingGuestsTest {
       }
       await().until(() -> node.status().guests().stream().allMatch(guest -> guest.attached()));
       await()
-          .untilAsserted(
-              () -> {
-                long before = visits(node);
-                for (int i = 0; i < ROUNDS; i++) {
-                  exchange(guests.get(0), guests.get(1));
-                }
-                assertThat(visits(node) - before).isBetween((long) ROUNDS, (long) ROUNDS * GUESTS);
-              });
+          .untilAsserted(() -> {
+            long before = visits(node);
+            for (int i = 0; i < ROUNDS; i++) {
+              exchange(guests.get(0), guests.get(1));
+            }
+            assertThat(visits(node) - before).isBetween((long) ROUNDS, (long) ROUNDS * GUESTS);
+          });
       for (int i = 2; i < GUESTS; i += 2) {
         exchange(guests.get(i), guests.get(i + 1));
       }
@@ -77,12 +76,12 @@ class SleepingGuestsTest {
     StringBuilder yaml =
         new StringBuilder(
             """
-        control: node.sock
-        workers: %d
-        spin: 0
-        nics: {a0: {tap: bs%d}}
-        guests:
-        """
+            control: node.sock
+            workers: %d
+            spin: 0
+            nics: {a0: {tap: bs%d}}
+            guests:
+            """
                 .formatted(workers, ProcessHandle.current().pid()));
     for (int i = 0; i < GUESTS; i++) {
       yaml.append(

@@ -153,15 +153,14 @@ class StationsTest {
     await()
         .atMost(WAIT)
         .pollInterval(Duration.ofMillis(1))
-        .until(
-            () -> {
-              for (int i = 0; i < 512; i++) {
-                open.send(unicast(QUIET, source.incrementAndGet()));
-                open.up(); // waits for the guest's worker
-              }
-              return node.status().warnings().stream()
-                  .anyMatch(line -> line.contains("guest open") && line.contains("MAC addresses"));
-            });
+        .until(() -> {
+          for (int i = 0; i < 512; i++) {
+            open.send(unicast(QUIET, source.incrementAndGet()));
+            open.up(); // waits for the guest's worker
+          }
+          return node.status().warnings().stream()
+              .anyMatch(line -> line.contains("guest open") && line.contains("MAC addresses"));
+        });
     assertThat(source.get() - 0x0600_0000_0000L).isGreaterThan(StationTable.PORT_QUOTA);
   }
 }

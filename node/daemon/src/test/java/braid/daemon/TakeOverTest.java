@@ -123,15 +123,14 @@ class TakeOverTest {
     Node before = node;
     Thread old =
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  try {
-                    over.await();
-                    before.close();
-                  } catch (InterruptedException e) {
-                    throw new AssertionError(e);
-                  }
-                });
+            .start(() -> {
+              try {
+                over.await();
+                before.close();
+              } catch (InterruptedException e) {
+                throw new AssertionError(e);
+              }
+            });
     node = Node.takeOver(NodeYaml.written(file), source(), () -> {});
     old.join();
   }
@@ -180,35 +179,32 @@ class TakeOverTest {
       AtomicInteger received = new AtomicInteger();
       Thread sender =
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    while (!enough.get()) {
-                      if (sent.get() - received.get() < UNDER_WAY_MAX) {
-                        one.send(ONE);
-                        sent.incrementAndGet();
-                      }
-                      LockSupport.parkNanos(5_000_000);
-                    }
-                  });
+              .start(() -> {
+                while (!enough.get()) {
+                  if (sent.get() - received.get() < UNDER_WAY_MAX) {
+                    one.send(ONE);
+                    sent.incrementAndGet();
+                  }
+                  LockSupport.parkNanos(5_000_000);
+                }
+              });
       Thread receiver =
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    while (!enough.get()) {
-                      received.addAndGet(other.received(ONE));
-                    }
-                  });
+              .start(() -> {
+                while (!enough.get()) {
+                  received.addAndGet(other.received(ONE));
+                }
+              });
       before.run();
       takeOver();
       enough.set(true);
       sender.join();
       receiver.join();
       await()
-          .untilAsserted(
-              () -> {
-                received.addAndGet(other.received(ONE));
-                assertThat(received).hasValue(sent.get());
-              });
+          .untilAsserted(() -> {
+            received.addAndGet(other.received(ONE));
+            assertThat(received).hasValue(sent.get());
+          });
       assertThat(one.up()).isTrue();
       assertThat(node.status().guests()).filteredOn(NodeView.Guest::attached).hasSize(2);
       assertThat(interfaces()).containsExactly(ID + "0");
@@ -257,15 +253,14 @@ class TakeOverTest {
       exchange(one, other);
       Thread dying =
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    try (HandOverSocket from =
-                        new HandOverSocket(Objects.requireNonNull(listener.accept()))) {
-                      while (!from.hear().kind().equals("ready")) {
-                        // what it says is of no use any more
-                      }
-                    }
-                  });
+              .start(() -> {
+                try (HandOverSocket from =
+                    new HandOverSocket(Objects.requireNonNull(listener.accept()))) {
+                  while (!from.hear().kind().equals("ready")) {
+                    // what it says is of no use any more
+                  }
+                }
+              });
       assertThatThrownBy(() -> node.handOver(at)).hasMessageContaining("hung up");
       assertThat(dying.isAlive()).isFalse();
       exchange(one, other);

@@ -60,11 +60,10 @@ public final class TestGuest implements AutoCloseable {
   public void pauseDuring(Runnable action) {
     CompletableFuture<Void> paused = new CompletableFuture<>();
     CompletableFuture<Void> over = new CompletableFuture<>();
-    worker.submit(
-        () -> {
-          paused.complete(null);
-          over.join();
-        });
+    worker.submit(() -> {
+      paused.complete(null);
+      over.join();
+    });
     paused.join();
     try {
       action.run();
@@ -87,33 +86,31 @@ public final class TestGuest implements AutoCloseable {
 
   /// Sends a frame.
   public void send(byte[] bytes) {
-    worker.submit(
-        () -> {
-          Frame frame = frames.take();
-          if (frame == null) {
-            return; // the link is down, and what was sent before still waits
-          }
-          frame.plainHeader();
-          frame.write(bytes);
-          host.far().send(new Frame[] {frame}, 1);
-        });
+    worker.submit(() -> {
+      Frame frame = frames.take();
+      if (frame == null) {
+        return; // the link is down, and what was sent before still waits
+      }
+      frame.plainHeader();
+      frame.write(bytes);
+      host.far().send(new Frame[] {frame}, 1);
+    });
   }
 
   /// Takes the frames that came since the last call.
   ///
   /// @param mac whose are counted
   public int received(long mac) {
-    return worker.call(
-        () -> {
-          Frame[] batch = new Frame[2 * QUEUE];
-          int count = host.far().receive(batch, batch.length);
-          int fitting = 0;
-          for (int i = 0; i < count; i++) {
-            fitting += batch[i].mac(Ethernet.SOURCE) == mac ? 1 : 0;
-            batch[i].release();
-          }
-          return fitting;
-        });
+    return worker.call(() -> {
+      Frame[] batch = new Frame[2 * QUEUE];
+      int count = host.far().receive(batch, batch.length);
+      int fitting = 0;
+      for (int i = 0; i < count; i++) {
+        fitting += batch[i].mac(Ethernet.SOURCE) == mac ? 1 : 0;
+        batch[i].release();
+      }
+      return fitting;
+    });
   }
 
   @Override

@@ -43,6 +43,7 @@ public final class KernelPort implements UplinkPort {
 
   /// Header, head and pieces.
   private static final int VECTORS = 2 + Frame.PIECES_MAX;
+
   private static final long VECTOR_BYTES = iovec.sizeof();
   private static final long WRITE_BYTES = VECTORS * VECTOR_BYTES;
   private static final long BASE = iovec.iov_base$offset();

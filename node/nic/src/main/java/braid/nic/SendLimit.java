@@ -32,6 +32,7 @@ public final class SendLimit {
 
   /// The poll is of an earlier limit or file.
   private boolean obsolete;
+
   private long polledAt;
   private long stallsAt = Long.MAX_VALUE;
   private long waits;

@@ -58,12 +58,11 @@ abstract class KernelPortRig {
 
   static Link link(Namespace space, String name) throws Exception {
     return space
-        .run(
-            () -> {
-              try (Netlink netlink = new Netlink()) {
-                return netlink.requireLink(name);
-              }
-            })
+        .run(() -> {
+          try (Netlink netlink = new Netlink()) {
+            return netlink.requireLink(name);
+          }
+        })
         .get(20, TimeUnit.SECONDS);
   }
 

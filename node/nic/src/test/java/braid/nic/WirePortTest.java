@@ -45,14 +45,13 @@ class WirePortTest extends KernelPortRig {
         int index = ThreadLocalRandom.current().nextInt(1 << 24, 1 << 29);
         String upper = "m-" + name;
         space
-            .run(
-                () -> {
-                  try (Netlink netlink = new Netlink()) {
-                    netlink.createMacvtap(upper, index, link.index());
-                    netlink.setUp(index, true);
-                    return index;
-                  }
-                })
+            .run(() -> {
+              try (Netlink netlink = new Netlink()) {
+                netlink.createMacvtap(upper, index, link.index());
+                netlink.setUp(index, true);
+                return index;
+              }
+            })
             .get(20, TimeUnit.SECONDS);
         yield Tap.of(link(space, upper));
       }

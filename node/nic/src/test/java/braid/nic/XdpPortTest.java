@@ -195,11 +195,10 @@ class XdpPortTest extends KernelPortRig {
 
     await()
         .pollInSameThread()
-        .until(
-            () -> {
-              port.flush();
-              return own.balanced();
-            });
+        .until(() -> {
+          port.flush();
+          return own.balanced();
+        });
 
     assertThat(drops(port, "full")).isEqualTo(1);
     space.exec("tc qdisc delete dev w1 ingress");
@@ -207,12 +206,11 @@ class XdpPortTest extends KernelPortRig {
     long before = port.counters().txFrames.get();
     await()
         .pollInSameThread()
-        .until(
-            () -> {
-              batch[0] = frame(bytes);
-              send(port, 1);
-              return port.counters().txFrames.get() > before;
-            });
+        .until(() -> {
+          batch[0] = frame(bytes);
+          send(port, 1);
+          return port.counters().txFrames.get() > before;
+        });
   }
 
   @Test

@@ -30,6 +30,7 @@ public class MultiQueuePort extends ThroughPort {
     /// Of the whole port's frames, this queue has completed its part of the first `complete`. It
     /// will have of the first `mark` when it has completed `ownMark` of its own.
     long complete;
+
     long mark;
     long ownMark;
 

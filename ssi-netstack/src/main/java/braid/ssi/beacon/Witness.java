@@ -63,6 +63,7 @@ final class Witness {
 
   /// The host's send queue has dropped the last probe for lack of room.
   private boolean dropped;
+
   private long askedSince = NEVER;
   private long askedAt = NEVER;
   private long repeatedAt;

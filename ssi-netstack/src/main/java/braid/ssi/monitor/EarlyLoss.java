@@ -35,6 +35,7 @@ public final class EarlyLoss {
 
   /// A bit for each of the last intervals in which data came, the lowest for the present one.
   private int history;
+
   private long slotBegan;
   private long lastData;
   private long life;

@@ -53,11 +53,10 @@ final class LossRules {
     boolean arp = own.hostLoss() == Loss.LASTING;
     return (beacons || arp)
         && members.stream()
-            .anyMatch(
-                other ->
-                    other.proven()
-                        && ((beacons && other.nic().port().peerLoss() == Loss.NONE)
-                            || (arp && other.nic().port().hostLoss() == Loss.NONE)));
+            .anyMatch(other ->
+                other.proven()
+                    && ((beacons && other.nic().port().peerLoss() == Loss.NONE)
+                        || (arp && other.nic().port().hostLoss() == Loss.NONE)));
   }
 
   /// Whether probes of one kind cross this member's cable without loss.

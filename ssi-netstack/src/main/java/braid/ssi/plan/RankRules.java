@@ -220,11 +220,10 @@ final class RankRules {
             && !answers
             && (history.wasFor(Topic.LOST_GATEWAY, nic.name(), GATEWAY_NANOS)
                 || (asksAsHost && nic.confirmed()))
-            && any(
-                other ->
-                    other.proven()
-                        && other.nic().gateway() == nic.gateway()
-                        && other.nic().port().gatewayAnswers());
+            && any(other ->
+                other.proven()
+                    && other.nic().gateway() == nic.gateway()
+                    && other.nic().port().gatewayAnswers());
     return history.lasted(
         Topic.LOST_GATEWAY,
         nic.name(),

@@ -86,11 +86,10 @@ public final class StationTable {
   public List<Entry> entries(long now) {
     return ports.stream()
         .filter(port -> port.attached)
-        .flatMap(
-            port ->
-                port.stations.stream()
-                    .filter(station -> !expired(station, now))
-                    .map(station -> new Entry(port.port(), station.mac(), station.segment())))
+        .flatMap(port ->
+            port.stations.stream()
+                .filter(station -> !expired(station, now))
+                .map(station -> new Entry(port.port(), station.mac(), station.segment())))
         .toList();
   }
 

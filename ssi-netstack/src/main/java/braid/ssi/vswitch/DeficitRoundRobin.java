@@ -16,6 +16,7 @@ final class DeficitRoundRobin<Q extends DeficitRoundRobin.Queue> {
 
     /// Bytes that it may still send in this round.
     int deficit;
+
     boolean active;
   }
 

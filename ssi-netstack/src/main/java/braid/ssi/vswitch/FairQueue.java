@@ -119,6 +119,7 @@ final class FairQueue {
 
   /// Entry 0, which has no frame and closes the ring.
   private final Entry anchor = new Entry();
+
   private Entry[] entries = {anchor};
   private int free;
   private int size;

@@ -94,12 +94,11 @@ class MepPortTest {
     assertThat(turn(1)).isEmpty();
     assertThat(guestHears())
         .singleElement()
-        .satisfies(
-            f -> {
-              assertThat(f[16]).as("no RDI, code 2").isEqualTo((byte) 2);
-              assertThat(f[23]).as("MEP 2").isEqualTo((byte) 2);
-              assertThat(f[91]).as("interface up").isEqualTo((byte) 1);
-            });
+        .satisfies(f -> {
+          assertThat(f[16]).as("no RDI, code 2").isEqualTo((byte) 2);
+          assertThat(f[23]).as("MEP 2").isEqualTo((byte) 2);
+          assertThat(f[91]).as("interface up").isEqualTo((byte) 1);
+        });
   }
 
   @Test

@@ -128,13 +128,12 @@ class HiddenSenderTest {
 
   @Test
   void behindSnap() {
-    assertOnlyOwnPasses(
-        mac ->
-            ByteBuffer.allocate(68)
-                .put(arp(mac), 0, 12)
-                .put(hex("0036 aaaa03 000000"))
-                .put(arp(mac), 12, 48)
-                .array());
+    assertOnlyOwnPasses(mac ->
+        ByteBuffer.allocate(68)
+            .put(arp(mac), 0, 12)
+            .put(hex("0036 aaaa03 000000"))
+            .put(arp(mac), 12, 48)
+            .array());
   }
 
   @ParameterizedTest

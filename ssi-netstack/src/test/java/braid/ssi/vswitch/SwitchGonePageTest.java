@@ -51,25 +51,23 @@ class SwitchGonePageTest {
       file.truncate(0);
       Port a = rig.hub.attach("a", SwitchPortConfig.guest(A));
       Port b = rig.hub.attach("b", SwitchPortConfig.guest(B));
-      worker.faults(
-          fault -> {
-            told.add(fault);
-            return true;
-          });
+      worker.faults(fault -> {
+        told.add(fault);
+        return true;
+      });
       worker.start();
       byte[] head = frame(ALL, A, 1);
       long base = Arena.global().allocate(256, 64).address();
       int[] released = new int[1];
       Frame broken = new Frame(_ -> released[0]++, base, 256, 4);
-      worker.run(
-          () -> {
-            broken.open(0);
-            broken.plainHeader();
-            Memory.write(head, 0, broken.head(), head.length);
-            broken.headLength(head.length);
-            assertThat(broken.addPiece(cut, 1000)).isTrue();
-            a.send(new Frame[] {broken, pools.frame(frame(ALL, A, 2))}, 2);
-          });
+      worker.run(() -> {
+        broken.open(0);
+        broken.plainHeader();
+        Memory.write(head, 0, broken.head(), head.length);
+        broken.headLength(head.length);
+        assertThat(broken.addPiece(cut, 1000)).isTrue();
+        a.send(new Frame[] {broken, pools.frame(frame(ALL, A, 2))}, 2);
+      });
       assertThat(worker.call(() -> rig.numbers(b))).containsExactly(2);
       // So that what went to the uplink can be looked at here.
       file.write(ByteBuffer.allocate(BYTES), 0);

@@ -67,10 +67,8 @@ class SwitchQuestionTest {
   private static Map<String, String> taken(SwitchRig rig) {
     Map<String, String> got = new TreeMap<>();
     Stream.concat(Stream.of(rig.net), rig.hub.ports().stream())
-        .forEach(
-            port ->
-                rig.take(port)
-                    .forEach(bytes -> got.put(port.name(), HexFormat.of().formatHex(bytes))));
+        .forEach(port ->
+            rig.take(port).forEach(bytes -> got.put(port.name(), HexFormat.of().formatHex(bytes))));
     return got;
   }
 

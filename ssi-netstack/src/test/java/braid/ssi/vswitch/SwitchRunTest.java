@@ -177,11 +177,8 @@ class SwitchRunTest {
   /// The frames that wait at each port, and its counters.
   private static List<String> effect(SwitchRig rig) {
     return Stream.concat(Stream.of(rig.net), rig.hub.ports().stream())
-        .map(
-            port ->
-                rig.take(port).stream().map(HexFormat.of()::formatHex).toList()
-                    + " "
-                    + port.counters())
+        .map(port ->
+            rig.take(port).stream().map(HexFormat.of()::formatHex).toList() + " " + port.counters())
         .toList();
   }
 }

@@ -69,11 +69,11 @@ public final class TrafficChart {
       body.append(text(x, TOP - 17, "text-anchor='middle'", mark.text));
     }
     return """
-        <svg xmlns='http://www.w3.org/2000/svg' width='730' viewBox='0 0 730 240' \
-        font-family='sans-serif' font-size='13'>
-        <rect width='100%%' height='100%%' fill='white'/>
-        %s</svg>
-        """
+    <svg xmlns='http://www.w3.org/2000/svg' width='730' viewBox='0 0 730 240' \
+    font-family='sans-serif' font-size='13'>
+    <rect width='100%%' height='100%%' fill='white'/>
+    %s</svg>
+    """
         .formatted(body);
   }
 

@@ -161,18 +161,18 @@ final class SocketChassis implements Rig.Chassis {
   /// answers may take a quarter of the interval, which a busy machine needs.
   private static String configuration(String name, String arpTarget, String listener) {
     return """
-      node: %1$s
-      control: node.sock
-      state: state.json
-      nics:
-        lan: {vhost-user: lan.sock}
-      bonds:
-        all: {members: ["*"], arp-target: %2$s, arp-interval: 500ms}
-      guests:
-        vm1: {socket: vm1.sock, bond: all, view: on}
-      fabric: {listen: "%3$s", ca: ca.pem, cert: %1$s.pem, key: %1$s.key}
-      directory: {kind: file, path: ../directory}
-      """
+    node: %1$s
+    control: node.sock
+    state: state.json
+    nics:
+      lan: {vhost-user: lan.sock}
+    bonds:
+      all: {members: ["*"], arp-target: %2$s, arp-interval: 500ms}
+    guests:
+      vm1: {socket: vm1.sock, bond: all, view: on}
+    fabric: {listen: "%3$s", ca: ca.pem, cert: %1$s.pem, key: %1$s.key}
+    directory: {kind: file, path: ../directory}
+    """
         .formatted(name, arpTarget, listener);
   }
 }

@@ -130,11 +130,10 @@ final class InProcessGuest implements Pump, AutoCloseable {
 
   @Override
   public void close() {
-    worker.call(
-        () -> {
-          driver.close();
-          return 0;
-        });
+    worker.call(() -> {
+      driver.close();
+      return 0;
+    });
     worker.close();
     memory.close();
   }

@@ -28,12 +28,10 @@ final class StartedTarget implements Restartable {
   /// Each process has sockets of its own. This subject always connects to those of the latest.
   Subject subject() {
     Subject first = running.subject();
-    return first.by(
-        (socket, patience) -> {
-          Subject end =
-              socket.equals(first.socket()) ? running.subject() : running.subject().farEnd();
-          return Connector.DIRECT.open(end.socket(), patience);
-        });
+    return first.by((socket, patience) -> {
+      Subject end = socket.equals(first.socket()) ? running.subject() : running.subject().farEnd();
+      return Connector.DIRECT.open(end.socket(), patience);
+    });
   }
 
   @Override

@@ -26,13 +26,12 @@ final class SummaryTables {
                     SummaryTables::topic, LinkedHashMap::new, Collectors.toList()));
     StringBuilder table = new StringBuilder(row("", columns, Column::name));
     table.append("|---".repeat(columns.size() + 1)).append("|\n");
-    topics.forEach(
-        (topic, rules) ->
-            table.append(
-                row(
-                    topic,
-                    columns,
-                    column -> count(rules.stream().map(rule -> Matrix.cell(column, rule))))));
+    topics.forEach((topic, rules) ->
+        table.append(
+            row(
+                topic,
+                columns,
+                column -> count(rules.stream().map(rule -> Matrix.cell(column, rule))))));
     return table
         + row(
             "hostile cases",

@@ -26,6 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// the repair and after the move back.
 public final class FailoverDemo {
   private static final Duration SETTLE = Duration.ofMillis(700);
+
   /// Traffic of a demo in each direction during the faults.
   static final int TCP_MEGABYTES = 105;
 

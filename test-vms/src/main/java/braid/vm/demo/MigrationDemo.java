@@ -63,11 +63,10 @@ public final class MigrationDemo {
     out.println();
     out.print(report.table());
     out.println();
-    streams.forEach(
-        stream ->
-            out.printf(
-                "TCP, %s: %,d bytes, SHA-256 %s%n",
-                stream.name(), stream.bytes(), stream.equal() ? "equal" : "DIFFERENT"));
+    streams.forEach(stream ->
+        out.printf(
+            "TCP, %s: %,d bytes, SHA-256 %s%n",
+            stream.name(), stream.bytes(), stream.equal() ? "equal" : "DIFFERENT"));
     out.printf("%s%nload average %s%n", FaultReport.LEGEND, Environment.load());
     goal(extent.backends);
     return JsonNodeFactory.instance
@@ -118,9 +117,8 @@ public final class MigrationDemo {
       timeline.say("moved", "to host " + (i % 2 + 1) + ", stood still for " + stood + " ms");
     }
     traffic.endTcp().stream()
-        .map(
-            each ->
-                new GuestTraffic.Stream(each.name() + ", " + backend, each.bytes(), each.equal()))
+        .map(each ->
+            new GuestTraffic.Stream(each.name() + ", " + backend, each.bytes(), each.equal()))
         .forEach(streams::add);
     Traffic.Reports seen = traffic.endUdp();
     windows.forEach(window -> report.add(window.judge(List.of(seen))));

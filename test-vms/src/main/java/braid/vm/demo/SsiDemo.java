@@ -159,18 +159,17 @@ final class SsiDemo {
 
   private void printOutages(FaultReport faults) {
     out.printf("%n%-22s %10s %18s%n", "", "outage", "UDP packets lost");
-    SsiFaults.TITLES.forEach(
-        title -> {
-          List<FaultReport.Fault> all = faults.of(title.name());
-          out.printf(
-              Locale.ROOT,
-              "%-22s %7.0f ms %18s%n",
-              title.text(),
-              faults.medianOutage(title.name()),
-              all.stream().mapToLong(fault -> fault.out().lost() + fault.in().lost()).sum()
-                  + " of "
-                  + all.stream().mapToLong(fault -> fault.out().sent() + fault.in().sent()).sum());
-        });
+    SsiFaults.TITLES.forEach(title -> {
+      List<FaultReport.Fault> all = faults.of(title.name());
+      out.printf(
+          Locale.ROOT,
+          "%-22s %7.0f ms %18s%n",
+          title.text(),
+          faults.medianOutage(title.name()),
+          all.stream().mapToLong(fault -> fault.out().lost() + fault.in().lost()).sum()
+              + " of "
+              + all.stream().mapToLong(fault -> fault.out().sent() + fault.in().sent()).sum());
+    });
     if (Accelerator.current() == Accelerator.KVM) {
       return;
     }

@@ -109,10 +109,8 @@ final class SsiPooling {
 
   private String describe(PortMeter.Rates rates) {
     return IntStream.range(0, cluster.hosts().size())
-        .mapToObj(
-            i ->
-                String.format(
-                    Locale.ROOT, "%s %.1f", cluster.hosts().get(i), rates.megabits().get(i)))
+        .mapToObj(i ->
+            String.format(Locale.ROOT, "%s %.1f", cluster.hosts().get(i), rates.megabits().get(i)))
         .collect(
             Collectors.joining(
                 " + ", "", String.format(Locale.ROOT, " = %.1f Mbit/s", rates.total())));

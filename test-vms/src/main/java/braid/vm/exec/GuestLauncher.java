@@ -50,12 +50,11 @@ final class GuestLauncher implements Launcher {
     OutputStream lines = console.sink();
     GuestProgram program = begin(command, InputStream.nullInputStream(), lines, lines);
     FutureTask<Integer> status =
-        new FutureTask<>(
-            () -> {
-              try (lines) {
-                return finish(command, program);
-              }
-            });
+        new FutureTask<>(() -> {
+          try (lines) {
+            return finish(command, program);
+          }
+        });
     Thread.ofPlatform().daemon().name("job of " + name).start(status);
     return new GuestJob(name + ": " + command, program, console, status);
   }

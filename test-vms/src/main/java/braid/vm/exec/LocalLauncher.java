@@ -113,17 +113,16 @@ public final class LocalLauncher implements Launcher {
   private static Thread copy(InputStream from, OutputStream to, Closeable pipe) {
     return Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              byte[] bytes = new byte[64 * 1024];
-              try (Closeable _ = pipe) {
-                for (int length = from.read(bytes); length >= 0; length = from.read(bytes)) {
-                  to.write(bytes, 0, length);
-                  to.flush();
-                }
-              } catch (IOException _) {
-                // One side has gone, and the process sees that as a closed pipe.
-              }
-            });
+        .start(() -> {
+          byte[] bytes = new byte[64 * 1024];
+          try (Closeable _ = pipe) {
+            for (int length = from.read(bytes); length >= 0; length = from.read(bytes)) {
+              to.write(bytes, 0, length);
+              to.flush();
+            }
+          } catch (IOException _) {
+            // One side has gone, and the process sees that as a closed pipe.
+          }
+        });
   }
 }

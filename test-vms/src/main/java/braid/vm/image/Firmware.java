@@ -81,10 +81,8 @@ public enum Firmware {
     boolean gpt = new String(start, SECTOR, 8, StandardCharsets.US_ASCII).equals("EFI PART");
     if (gpt
         || IntStream.range(0, 4)
-            .anyMatch(
-                i ->
-                    start[FIRST_PARTITION_TYPE + i * PARTITION_ENTRY_BYTES]
-                        == EFI_SYSTEM_PARTITION)) {
+            .anyMatch(i ->
+                start[FIRST_PARTITION_TYPE + i * PARTITION_ENTRY_BYTES] == EFI_SYSTEM_PARTITION)) {
       return UEFI;
     }
     // A BIOS would run the empty sector, and hang.

@@ -31,17 +31,17 @@ final class LanDhcp {
   /// By default the server would probe each address for two seconds.
   private static String script(String nic, String router) {
     return """
-      cd "$(mktemp -d)" && : >leases && cat >settings <<END && exec busybox udhcpd -f -a 50 settings
-      interface %s
-      start 10.77.0.100
-      end 10.77.0.199
-      max_leases 100
-      option subnet 255.255.255.0
-      option router %s
-      lease_file leases
-      pidfile pid
-      END
-      """
+    cd "$(mktemp -d)" && : >leases && cat >settings <<END && exec busybox udhcpd -f -a 50 settings
+    interface %s
+    start 10.77.0.100
+    end 10.77.0.199
+    max_leases 100
+    option subnet 255.255.255.0
+    option router %s
+    lease_file leases
+    pidfile pid
+    END
+    """
         .formatted(nic, router);
   }
 }

@@ -181,15 +181,14 @@ final class SessionSocket {
       toServer.write(line(request));
       Thread.ofPlatform()
           .daemon()
-          .start(
-              () -> {
-                try {
-                  in.transferTo(toServer);
-                  server.shutdownOutput();
-                } catch (IOException _) {
-                  // The program has ended without reading all its input.
-                }
-              });
+          .start(() -> {
+            try {
+              in.transferTo(toServer);
+              server.shutdownOutput();
+            } catch (IOException _) {
+              // The program has ended without reading all its input.
+            }
+          });
       return SessionAnswer.read(Channels.newInputStream(server), out, err);
     } catch (IOException e) {
       throw new TestbedException("the cluster has ended", e);

@@ -66,13 +66,12 @@ final class Leaks {
   private long medianSlope(ToLongFunction<Allocations> bytes, int span) {
     long[] slopes =
         IntStream.range(span, samples.size())
-            .mapToLong(
-                i -> {
-                  Sample from = samples.get(i - span);
-                  Sample to = samples.get(i);
-                  return (bytes.applyAsLong(to.memory) - bytes.applyAsLong(from.memory))
-                      / (to.faults - from.faults);
-                })
+            .mapToLong(i -> {
+              Sample from = samples.get(i - span);
+              Sample to = samples.get(i);
+              return (bytes.applyAsLong(to.memory) - bytes.applyAsLong(from.memory))
+                  / (to.faults - from.faults);
+            })
             .sorted()
             .toArray();
     return slopes[slopes.length / 2];

@@ -202,12 +202,11 @@ public final class DefaultCluster {
         "a working member on each host",
         () ->
             hosts.stream()
-                .allMatch(
-                    host ->
-                        workingMembers(host).stream()
-                            .map(member -> owner(member, host))
-                            .collect(Collectors.toSet())
-                            .equals(all)));
+                .allMatch(host ->
+                    workingMembers(host).stream()
+                        .map(member -> owner(member, host))
+                        .collect(Collectors.toSet())
+                        .equals(all)));
   }
 
   /// Makes alpha's bond use a host's NIC for as long as that works, as `braid bond set-active`.
@@ -320,11 +319,10 @@ public final class DefaultCluster {
         hosts.stream()
             .filter(host -> host.node().alive())
             .map(host -> host.start("status-" + host.name(), "braid status"))
-            .map(
-                status -> {
-                  status.awaitExit(Machine.PATIENCE);
-                  return String.join("\n", status.console().lines());
-                })
+            .map(status -> {
+              status.awaitExit(Machine.PATIENCE);
+              return String.join("\n", status.console().lines());
+            })
             .collect(Collectors.joining("\n\n", topology.label() + ": " + problem + "\n", "")));
   }
 }

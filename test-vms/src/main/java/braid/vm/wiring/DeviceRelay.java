@@ -65,12 +65,11 @@ public final class DeviceRelay {
     driver.open();
     Tap tap = Tap.open(name);
     tap.offload(false, false, false, false, false);
-    worker.run(
-        () -> {
-          var kernel = new KernelPort(name, tap, ring, worker.clock(), memory.take(bytes, 4096));
-          driver.watch(ring);
-          worker.add(new Cable(kernel, driver));
-        });
+    worker.run(() -> {
+      var kernel = new KernelPort(name, tap, ring, worker.clock(), memory.take(bytes, 4096));
+      driver.watch(ring);
+      worker.add(new Cable(kernel, driver));
+    });
   }
 
   /// A device that does not offer its link status.

@@ -297,10 +297,10 @@ public final class FrontEndVm {
         vm.agent()
             .check(
                 """
-        name=%s
-        ip address add %s/24 dev $name 2>/dev/null || ip address show dev $name | grep -q %2$s/
-        ip link set $name up
-        """
+                name=%s
+                ip address add %s/24 dev $name 2>/dev/null || ip address show dev $name | grep -q %2$s/
+                ip link set $name up
+                """
                     .formatted(name, address),
                 PATIENCE);
     vm.pingUntilAnswered(Topology.GATEWAY);
@@ -312,11 +312,11 @@ public final class FrontEndVm {
     String _ =
         vm.check(
             """
-        pid=$(pidof java)
-        kill -%s $pid
-        while [ -e /proc/$pid ]; do sleep 0.2; done
-        sh /run/engine >/dev/console 2>&1 &
-        """
+            pid=$(pidof java)
+            kill -%s $pid
+            while [ -e /proc/$pid ]; do sleep 0.2; done
+            sh /run/engine >/dev/console 2>&1 &
+            """
                 .formatted(signal));
     log().awaitAfter(mark, STARTS, PATIENCE);
     launchMark = log().mark();

@@ -112,10 +112,10 @@ public final class NamespaceGuest {
 
   private String frontEndConfiguration() {
     return """
-      front-end: {bond: ssi, driver: kernel, devices: [eth0, eth1, eth2, eth3, eth4, eth5]}
-      bonds: {ssi: {members: ["*"], mode: %s}}
-      guests: {ssi0: {tap: ssi0, bond: ssi, mac: "%s", mtu: %s, anti-spoof: off, offload: off}}
-      """
+    front-end: {bond: ssi, driver: kernel, devices: [eth0, eth1, eth2, eth3, eth4, eth5]}
+    bonds: {ssi: {members: ["*"], mode: %s}}
+    guests: {ssi0: {tap: ssi0, bond: ssi, mac: "%s", mtu: %s, anti-spoof: off, offload: off}}
+    """
         .formatted(mode, settings.get("mac"), mtu());
   }
 

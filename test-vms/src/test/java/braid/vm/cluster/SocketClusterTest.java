@@ -65,10 +65,8 @@ class SocketClusterTest extends ClusterContract {
     Thread caller =
         Thread.ofPlatform()
             .uncaughtExceptionHandler((_, _) -> {})
-            .start(
-                () ->
-                    guest.exec(
-                        List.of("sleep", "7777"), InputStream.nullInputStream(), none, none));
+            .start(() ->
+                guest.exec(List.of("sleep", "7777"), InputStream.nullInputStream(), none, none));
     cluster.await("the program", () -> guest.check("ps").contains("sleep 7777"));
 
     caller.interrupt();

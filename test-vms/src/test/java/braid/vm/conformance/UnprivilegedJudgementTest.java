@@ -20,12 +20,11 @@ class UnprivilegedJudgementTest {
 
   @Test
   void targetsThatNeedPrivilegesAreRefusedByName() {
-    assertThatThrownBy(
-            () ->
-                judgement.judge(
-                    List.of(DeviceTarget.BRAID, DeviceTarget.PASST),
-                    List.of(DriverTarget.DPDK),
-                    List.of()))
+    assertThatThrownBy(() ->
+            judgement.judge(
+                List.of(DeviceTarget.BRAID, DeviceTarget.PASST),
+                List.of(DriverTarget.DPDK),
+                List.of()))
         .isInstanceOf(TestbedException.class)
         .hasMessageStartingWith("device:passt, driver:dpdk cannot run");
   }

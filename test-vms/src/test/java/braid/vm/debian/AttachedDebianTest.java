@@ -95,10 +95,8 @@ class AttachedDebianTest {
     assertThat(Files.readAllLines(leases())).singleElement().asString().contains(MAC, address);
     await()
         .atMost(WAIT)
-        .untilAsserted(
-            () ->
-                assertThat(agent.run("braid status", WAIT).text())
-                    .contains("alpha/lan", "beta/lan"));
+        .untilAsserted(() ->
+            assertThat(agent.run("braid status", WAIT).text()).contains("alpha/lan", "beta/lan"));
     assertThat(guest("ip address show ssi0")).contains(address, MAC);
     awaitPings();
     lan.unplug("to-alpha");
@@ -211,22 +209,20 @@ class AttachedDebianTest {
     await()
         .atMost(WAIT)
         .ignoreExceptions()
-        .untilAsserted(
-            () ->
-                assertThat(lan.namespace().run("ping", "-c5", "-i0.2", "-W2", "-s1300", address))
-                    .contains(" 0% packet loss"));
+        .untilAsserted(() ->
+            assertThat(lan.namespace().run("ping", "-c5", "-i0.2", "-W2", "-s1300", address))
+                .contains(" 0% packet loss"));
   }
 
   /// Waits until pings pass without the kernel's driver counting them.
   private void awaitOurDriver() {
     await()
         .atMost(WAIT)
-        .until(
-            () -> {
-              long before = kernelBytes();
-              awaitPings();
-              return kernelBytes() - before < 5 * 1300;
-            });
+        .until(() -> {
+          long before = kernelBytes();
+          awaitPings();
+          return kernelBytes() - before < 5 * 1300;
+        });
   }
 
   private long kernelBytes() {

@@ -202,16 +202,15 @@ class HypervisorTest {
 
   private void awaitProtected() {
     soon()
-        .untilAsserted(
-            () -> {
-              JsonNode status = host.ask("status");
-              assertThat(status.at("/bridges/0/state").asString(""))
-                  .as("%s", status)
-                  .isEqualTo("protected");
-              assertThat(status.required("conditions").findValuesAsString("kind"))
-                  .as("%s", status)
-                  .doesNotContain("member-down");
-            });
+        .untilAsserted(() -> {
+          JsonNode status = host.ask("status");
+          assertThat(status.at("/bridges/0/state").asString(""))
+              .as("%s", status)
+              .isEqualTo("protected");
+          assertThat(status.required("conditions").findValuesAsString("kind"))
+              .as("%s", status)
+              .doesNotContain("member-down");
+        });
   }
 
   private List<String> conditions() {

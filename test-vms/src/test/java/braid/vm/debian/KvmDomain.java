@@ -80,10 +80,10 @@ record KvmDomain(String name, boolean braid, String pieces, String script) {
 
   private static String disk(String file, String device) {
     return """
-        <disk type='file'>
-          <source file='%s/%s.squashfs'/><target dev='%s' bus='virtio'/><readonly/>
-        </disk>
-        """
+    <disk type='file'>
+      <source file='%s/%s.squashfs'/><target dev='%s' bus='virtio'/><readonly/>
+    </disk>
+    """
         .formatted(IMAGES, file, device);
   }
 }

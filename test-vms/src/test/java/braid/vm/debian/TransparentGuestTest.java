@@ -114,13 +114,12 @@ class TransparentGuestTest {
     survives(() -> vm.run("kill -9 " + MAIN_PID));
     survives(() -> cluster.alpha().upgradeNode());
     survives(() -> vm.migrate(hardware(cluster.beta())));
-    survives(
-        () -> {
-          vm.run("kill -STOP " + MAIN_PID);
-          awaitTransfer();
-          assertReachable();
-          vm.run("grep 'State:.T' /proc/%s/status; kill -CONT %1$s".formatted(MAIN_PID));
-        });
+    survives(() -> {
+      vm.run("kill -STOP " + MAIN_PID);
+      awaitTransfer();
+      assertReachable();
+      vm.run("grep 'State:.T' /proc/%s/status; kill -CONT %1$s".formatted(MAIN_PID));
+    });
     survives(() -> vm.run("dpkg -i braid_*.deb"));
     assertThat(new TcpTransfer(vm.guest(), transfer.receive()).end().equal()).isTrue();
     reboot();
@@ -272,12 +271,11 @@ class TransparentGuestTest {
     assertThat(vm.run("ls /sys/bus/pci/drivers/vfio-pci")).contains("0000:02:00.0");
     await()
         .atMost(DebianVm.PATIENCE)
-        .until(
-            () -> {
-              long before = kernelBytes();
-              assertReachable();
-              return kernelBytes() - before < 5 * 1300;
-            });
+        .until(() -> {
+          long before = kernelBytes();
+          assertReachable();
+          return kernelBytes() - before < 5 * 1300;
+        });
   }
 
   private long kernelBytes() {

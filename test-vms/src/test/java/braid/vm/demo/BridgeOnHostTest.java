@@ -139,14 +139,13 @@ class BridgeOnHostTest {
     // Announcements after a change of path have no handler either, and end after some seconds.
     await()
         .atMost(PATIENCE)
-        .until(
-            () -> {
-              long dropped = counter("vmbr0/statistics/rx_dropped");
-              long received = counter("vmbr0/statistics/rx_packets");
-              Deadline.pause(Duration.ofSeconds(3));
-              return counter("vmbr0/statistics/rx_packets") > received
-                  && counter("vmbr0/statistics/rx_dropped") == dropped;
-            });
+        .until(() -> {
+          long dropped = counter("vmbr0/statistics/rx_dropped");
+          long received = counter("vmbr0/statistics/rx_packets");
+          Deadline.pause(Duration.ofSeconds(3));
+          return counter("vmbr0/statistics/rx_packets") > received
+              && counter("vmbr0/statistics/rx_dropped") == dropped;
+        });
   }
 
   @Test

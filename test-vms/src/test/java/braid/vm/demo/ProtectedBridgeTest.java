@@ -166,10 +166,9 @@ class ProtectedBridgeTest {
 
     reports.console().await(Pattern.compile("igmp v2 report 239.1.2.3"), Guest.BOOT);
     await()
-        .untilAsserted(
-            () ->
-                assertThat(cluster.nodes().beta().run("braid bond show vmbr0"))
-                    .containsPattern("alpha/lan +alpha +down"));
+        .untilAsserted(() ->
+            assertThat(cluster.nodes().beta().run("braid bond show vmbr0"))
+                .containsPattern("alpha/lan +alpha +down"));
     reports.stop();
     BridgeCluster.use(alpha, "");
   }
@@ -214,13 +213,8 @@ class ProtectedBridgeTest {
     Deadline.pause(Duration.ofSeconds(2));
     cluster.set(alpha, UplinkFault.NO_TRANSMIT, false);
     await()
-        .until(
-            () ->
-                cluster
-                    .nodes()
-                    .lan()
-                    .portOf(BridgeCluster.mac(container, "eth0"))
-                    .equals("to-alpha"));
+        .until(() ->
+            cluster.nodes().lan().portOf(BridgeCluster.mac(container, "eth0")).equals("to-alpha"));
   }
 
   @Test
@@ -277,17 +271,16 @@ class ProtectedBridgeTest {
 
     awaitAlpha();
     await()
-        .until(
-            () ->
-                cluster
-                        .nodes()
-                        .lan()
-                        .namespace()
-                        .run("bridge", "fdb")
-                        .lines()
-                        .filter(line -> line.startsWith("02:99"))
-                        .count()
-                    > 2048);
+        .until(() ->
+            cluster
+                    .nodes()
+                    .lan()
+                    .namespace()
+                    .run("bridge", "fdb")
+                    .lines()
+                    .filter(line -> line.startsWith("02:99"))
+                    .count()
+                > 2048);
     crowd.ip("link", "delete", "eth0");
     cluster.set(alpha, UplinkFault.CABLE, false);
     cluster.awaitHealthy();
@@ -345,10 +338,9 @@ class ProtectedBridgeTest {
     beta.run("braid protect vmbr1");
 
     await()
-        .untilAsserted(
-            () ->
-                assertThat(alpha.run("braid status"))
-                    .containsPattern("vmbr1 +failed-over +eth2 +beta/vmbr1-up"));
+        .untilAsserted(() ->
+            assertThat(alpha.run("braid status"))
+                .containsPattern("vmbr1 +failed-over +eth2 +beta/vmbr1-up"));
     List.of(alpha, beta).forEach(host -> host.shell("braid unprotect vmbr1; ip link delete vmbr1"));
   }
 

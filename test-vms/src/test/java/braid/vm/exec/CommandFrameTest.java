@@ -34,12 +34,11 @@ class CommandFrameTest {
 
     assertThat(read())
         .hasSize(whole.length)
-        .allSatisfy(
-            frame -> {
-              assertThat(frame.epoch()).isEqualTo(0xc0c1dbe0);
-              assertThat(frame.command()).isEqualTo(7);
-              assertThat(frame.data()).isEqualTo(data);
-            });
+        .allSatisfy(frame -> {
+          assertThat(frame.epoch()).isEqualTo(0xc0c1dbe0);
+          assertThat(frame.command()).isEqualTo(7);
+          assertThat(frame.data()).isEqualTo(data);
+        });
   }
 
   @Test

@@ -90,11 +90,9 @@ class VmCommandTest {
         Files.writeString(target.resolve("braid"), "printf '%s\\n' \"$@\" >\"$0.got\"; exit 7");
     Files.setAttribute(braid, "unix:mode", 0755);
     Cluster cluster =
-        new Cluster(
-            request ->
-                Stream.concat(
-                        Stream.of("env", "PATH=" + target + ":/bin"), request.stream().skip(3))
-                    .toList());
+        new Cluster(request ->
+            Stream.concat(Stream.of("env", "PATH=" + target + ":/bin"), request.stream().skip(3))
+                .toList());
     try (var _ = new SessionSocket(target).serve(target, cluster)) {
       assertThat(run("braid", "beta")).isEqualTo(7);
       assertThat(target.resolve("braid.got")).hasContent("help");

@@ -53,12 +53,11 @@ class LeaksTest {
   @Test
   void theSameLeakIsFoundIfOnlyEachTenthFaultHasIt() {
     assertThat(IntStream.range(0, SOAKS))
-        .allSatisfy(
-            seed ->
-                assertThat(judge(seed, new Allocations(0, 500_000, 0), 10))
-                    .singleElement()
-                    .asString()
-                    .endsWith("malloc"));
+        .allSatisfy(seed ->
+            assertThat(judge(seed, new Allocations(0, 500_000, 0), 10))
+                .singleElement()
+                .asString()
+                .endsWith("malloc"));
   }
 
   @Test

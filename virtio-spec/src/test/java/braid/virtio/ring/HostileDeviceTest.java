@@ -183,10 +183,8 @@ class HostileDeviceTest {
     }
     assertThat(driver.free()).isZero();
     assertThat(driver.add(new long[4], new int[4], 2, 2, 9)).isEqualTo(DriverQueue.FULL);
-    assertThatThrownBy(
-            () ->
-                new SplitDriverQueue(
-                    ring, true, new IndirectTables(tables.asSlice(0, 64), RING, 4)))
+    assertThatThrownBy(() ->
+            new SplitDriverQueue(ring, true, new IndirectTables(tables.asSlice(0, 64), RING, 4)))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

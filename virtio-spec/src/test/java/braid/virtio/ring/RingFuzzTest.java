@@ -126,16 +126,15 @@ class RingFuzzTest {
     long avail = GuestMemory.BASE + SplitRing.availOffset(SIZE);
     AtomicBoolean stop = new AtomicBoolean();
     Thread driver =
-        new Thread(
-            () -> {
-              Random random = new Random(11);
-              while (!stop.get()) {
-                scribble(guest, random, GuestMemory.BASE, random.nextInt(SIZE));
-                scribble(guest, random, TABLES, random.nextInt(64));
-                guest.u16(avail + 4 + 2L * random.nextInt(SIZE), random.nextInt(SIZE + 1));
-                guest.u16(avail + 2, random.nextInt(SIZE + 1));
-              }
-            });
+        new Thread(() -> {
+          Random random = new Random(11);
+          while (!stop.get()) {
+            scribble(guest, random, GuestMemory.BASE, random.nextInt(SIZE));
+            scribble(guest, random, TABLES, random.nextInt(64));
+            guest.u16(avail + 4 + 2L * random.nextInt(SIZE), random.nextInt(SIZE + 1));
+            guest.u16(avail + 2, random.nextInt(SIZE + 1));
+          }
+        });
     driver.start();
     try {
       // On a busy machine the driver's thread may hardly have run by then.

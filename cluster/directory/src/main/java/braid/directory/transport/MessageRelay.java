@@ -59,6 +59,7 @@ final class MessageRelay {
   /// The neighbour through which each node was last heard.
   private final Map<Address, Address> routes =
       BoundedMaps.expiring(AddressBook.NODES_MAX, Clock.SYSTEM, _ -> ROUTE_LIFETIME);
+
   private final Semaphore waiting = new Semaphore(WAITING_MAX);
 
   MessageRelay(Neighbours neighbours) {

@@ -403,12 +403,11 @@ public final class MultipathTransport extends TCP {
     if (watched.remove(socket) && !socket.isClosed()) {
       replacing.put(identity(socket), Clock.SYSTEM.nanos());
       socket.close();
-      srv.forAllConnections(
-          (node, connection) -> {
-            if (connection.isClosed()) {
-              srv.removeConnectionIfPresent(node, connection);
-            }
-          });
+      srv.forAllConnections((node, connection) -> {
+        if (connection.isClosed()) {
+          srv.removeConnectionIfPresent(node, connection);
+        }
+      });
     }
   }
 

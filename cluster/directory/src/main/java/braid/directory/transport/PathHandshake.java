@@ -42,6 +42,7 @@ final class PathHandshake {
   private static final String PROTOCOL = "braid-paths/1";
   private static final String WITH_PROCESS = "braid-paths/2";
   private static final int PADDED = 9216;
+
   /// Written first and alone: virtual links pass longer writes whole, whatever their MTU is.
   private static final int ONE_PACKET = 1398;
 

@@ -303,14 +303,13 @@ class MultipathTransportTest {
     await()
         .atMost(LONG)
         .ignoreExceptions()
-        .until(
-            () -> {
-              try (Socket plain = new Socket(at.getAddress(), port)) {
-                SSLSocket secure = handshake.secure(plain, true);
-                secure.setSoTimeout((int) LONG.toMillis());
-                return handshake.exchange(plain, secure).peer != null;
-              }
-            });
+        .until(() -> {
+          try (Socket plain = new Socket(at.getAddress(), port)) {
+            SSLSocket secure = handshake.secure(plain, true);
+            secure.setSoTimeout((int) LONG.toMillis());
+            return handshake.exchange(plain, secure).peer != null;
+          }
+        });
 
     assertThat(book.find(at).orElseThrow().addresses()).hasSize(2);
     assertThat(folder.resolve("a.addresses")).doesNotExist();

@@ -97,11 +97,10 @@ final class GuestMap {
   /// Whether exactly the region of this ADD_MEM_REG is mapped.
   boolean has(ByteBuffer data) {
     return regions.stream()
-        .anyMatch(
-            each ->
-                each.guest == data.getLong(8)
-                    && each.size == data.getLong(16)
-                    && each.user == data.getLong(24));
+        .anyMatch(each ->
+            each.guest == data.getLong(8)
+                && each.size == data.getLong(16)
+                && each.user == data.getLong(24));
   }
 
   /// REM_MEM_REG.
@@ -136,10 +135,9 @@ final class GuestMap {
         long last = iova + size - 1;
         translations
             .keySet()
-            .removeIf(
-                page ->
-                    Long.compareUnsigned(page, iova & -PAGE) >= 0
-                        && (size < 0 || Long.compareUnsigned(page, last) <= 0));
+            .removeIf(page ->
+                Long.compareUnsigned(page, iova & -PAGE) >= 0
+                    && (size < 0 || Long.compareUnsigned(page, last) <= 0));
       }
       default -> throw new Breach("an IOTLB message of type " + data.get(25));
     }

@@ -160,9 +160,8 @@ final class JudgedLink {
     return locked(
         open ->
             open.queues.stream()
-                .filter(
-                    queue ->
-                        queue.started && queue.index % 2 == parity && !open.control(queue.index))
+                .filter(queue ->
+                    queue.started && queue.index % 2 == parity && !open.control(queue.index))
                 .mapToInt(value)
                 .max()
                 .orElse(0),

@@ -70,10 +70,9 @@ final class PhaseSchedule {
     return Stream.concat(
             Stream.ofNullable(basicFinding),
             findings.entrySet().stream()
-                .filter(
-                    each ->
-                        phase.reliesOn(each.getKey(), merges)
-                            || (failed.contains(phase.title()) && each.getKey() == phase.rule()))
+                .filter(each ->
+                    phase.reliesOn(each.getKey(), merges)
+                        || (failed.contains(phase.title()) && each.getKey() == phase.rule()))
                 .map(Map.Entry::getValue))
         .findFirst()
         .map(PhaseSchedule::after);

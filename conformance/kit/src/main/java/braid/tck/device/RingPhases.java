@@ -30,6 +30,7 @@ final class RingPhases {
 
   /// A guest that needs longer to fill its ring or to go round it is not judged on that.
   private static final long LAP_MAX_MILLIS = 60_000;
+
   private static final long SETTLE_MILLIS = 50;
   private static final long WRAP_MILLIS = 300_000;
   private static final long SAMPLE_MILLIS = 15_000;

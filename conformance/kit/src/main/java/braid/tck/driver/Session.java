@@ -232,14 +232,13 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
   boolean happensAfter(Runnable request, BooleanSupplier condition) {
     long start = System.nanoTime();
     AtomicInteger made = new AtomicInteger();
-    return happens(
-        () -> {
-          if (System.nanoTime() - start >= ((1L << made.get()) - 1) * REPEAT_NANOS) {
-            made.incrementAndGet();
-            request.run();
-          }
-          return condition.getAsBoolean();
-        });
+    return happens(() -> {
+      if (System.nanoTime() - start >= ((1L << made.get()) - 1) * REPEAT_NANOS) {
+        made.incrementAndGet();
+        request.run();
+      }
+      return condition.getAsBoolean();
+    });
   }
 
   /// Waits for something, and serves the device's own requests meanwhile.

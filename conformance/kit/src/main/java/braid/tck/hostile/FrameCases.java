@@ -179,13 +179,12 @@ final class FrameCases {
     try (KitGuest guest = KitGuest.withMemory(subject)) {
       // Without merging, so small a buffer is an error that may end the session.
       guest.require(Bits.MRG_RXBUF, 0);
-      guest.startRings(
-          g -> {
-            g.ring(KitGuest.RX)
-                .desc(0, KitGuest.guestAddress(KitGuest.rxBuffer(0)), 16, GuestRing.WRITE, 0);
-            g.ring(KitGuest.RX).offer(0);
-            g.ring(KitGuest.RX).publish();
-          });
+      guest.startRings(g -> {
+        g.ring(KitGuest.RX)
+            .desc(0, KitGuest.guestAddress(KitGuest.rxBuffer(0)), 16, GuestRing.WRITE, 0);
+        g.ring(KitGuest.RX).offer(0);
+        g.ring(KitGuest.RX).publish();
+      });
       sendSome(guest, 8);
       return guest.link().roundTrip();
     }

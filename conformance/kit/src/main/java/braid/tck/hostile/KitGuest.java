@@ -172,15 +172,14 @@ public final class KitGuest implements AutoCloseable {
   }
 
   void startRings() {
-    startRings(
-        guest -> {
-          GuestRing rx = guest.ring(RX);
-          for (int i = 0; i < GuestRing.SIZE; i++) {
-            rx.desc(i, guestAddress(rxBuffer(i)), BUFFER_BYTES, GuestRing.WRITE, 0);
-            rx.offer(i);
-          }
-          rx.publish();
-        });
+    startRings(guest -> {
+      GuestRing rx = guest.ring(RX);
+      for (int i = 0; i < GuestRing.SIZE; i++) {
+        rx.desc(i, guestAddress(rxBuffer(i)), BUFFER_BYTES, GuestRing.WRITE, 0);
+        rx.offer(i);
+      }
+      rx.publish();
+    });
   }
 
   /// Sets both rings up and enables them.

@@ -45,11 +45,10 @@ public record BootPlan(
         .map(bit -> (1L << bit) & OPTIONAL)
         .filter(bit -> bit != 0 && ConstantNames.features(bit).equals(plain))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new StartException(
-                    "--without %s: there is no such optional feature. Choose from %s"
-                        .formatted(
-                            name, ConstantNames.features(OPTIONAL).replaceAll(", bit \\d+", ""))));
+        .orElseThrow(() ->
+            new StartException(
+                "--without %s: there is no such optional feature. Choose from %s"
+                    .formatted(
+                        name, ConstantNames.features(OPTIONAL).replaceAll(", bit \\d+", ""))));
   }
 }

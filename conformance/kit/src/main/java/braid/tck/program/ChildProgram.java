@@ -88,24 +88,22 @@ public final class ChildProgram implements Restartable, AutoCloseable {
   private void read(Process from, ProgramLog to) {
     awaitOutput();
     to.begin("");
-    startReader(
-        () -> {
-          byte[] bytes = new byte[READ_BYTES];
-          InputStream in = from.getInputStream();
-          for (int length = in.read(bytes); length >= 0; length = in.read(bytes)) {
-            to.append(bytes, length);
-          }
-        });
+    startReader(() -> {
+      byte[] bytes = new byte[READ_BYTES];
+      InputStream in = from.getInputStream();
+      for (int length = in.read(bytes); length >= 0; length = in.read(bytes)) {
+        to.append(bytes, length);
+      }
+    });
     Predicate<String> traced = trace;
     if (traced != null) {
       startReader(() -> readErrors(from.getErrorStream(), to, traced));
     }
     // The JDK closes this pipe only after the output, which the process group holds open till then.
-    startReader(
-        () -> {
-          from.waitFor();
-          from.getOutputStream().close();
-        });
+    startReader(() -> {
+      from.waitFor();
+      from.getOutputStream().close();
+    });
   }
 
   private static void readErrors(InputStream in, ProgramLog to, Predicate<String> traced)

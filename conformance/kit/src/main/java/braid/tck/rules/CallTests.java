@@ -57,14 +57,13 @@ final class CallTests {
       split = {"2.7.7.2-3"},
       packed = {"2.8.10-2"})
   static void aDriverThatWantsToBeNotifiedIs(QueueUnderTest queue) {
-    queue.test(
-        traffic -> {
-          for (int i = 0; i < ROUNDS; i++) {
-            traffic.runNotified(1 + i % FRAMES);
-            traffic.queue().calls(false);
-            traffic.run(i % 2);
-          }
-        });
+    queue.test(traffic -> {
+      for (int i = 0; i < ROUNDS; i++) {
+        traffic.runNotified(1 + i % FRAMES);
+        traffic.queue().calls(false);
+        traffic.run(i % 2);
+      }
+    });
   }
 
   @Clause(
@@ -76,26 +75,24 @@ final class CallTests {
 
   @Clause("2.7.7.2-1")
   static void withoutEventIdxUsedEventIsIgnored(QueueUnderTest queue) {
-    queue.test(
-        traffic -> {
-          ((SplitVirtqueue) traffic.queue()).usedEvent(30_000);
-          for (int i = 0; i < FRAMES; i++) {
-            traffic.runNotified(1);
-          }
-        });
+    queue.test(traffic -> {
+      ((SplitVirtqueue) traffic.queue()).usedEvent(30_000);
+      for (int i = 0; i < FRAMES; i++) {
+        traffic.runNotified(1);
+      }
+    });
   }
 
   @Clause("2.7.7.2-4")
   static void withEventIdxFlagsAreIgnored(QueueUnderTest queue) {
     queue
         .must(Bits.EVENT_IDX)
-        .test(
-            traffic -> {
-              ((SplitVirtqueue) traffic.queue()).availableFlags(1);
-              for (int i = 0; i < FRAMES; i++) {
-                traffic.runNotified(1);
-              }
-            });
+        .test(traffic -> {
+          ((SplitVirtqueue) traffic.queue()).availableFlags(1);
+          for (int i = 0; i < FRAMES; i++) {
+            traffic.runNotified(1);
+          }
+        });
   }
 
   @Clause(
@@ -104,13 +101,12 @@ final class CallTests {
   static void withEventIdxANotificationComesAtTheIndex(QueueUnderTest queue) {
     queue
         .must(Bits.EVENT_IDX)
-        .test(
-            traffic -> {
-              for (int i = 0; i < ROUNDS; i++) {
-                notifiedAt(traffic, FRAMES - i % FRAMES, FRAMES);
-                traffic.run(i % 2);
-              }
-            });
+        .test(traffic -> {
+          for (int i = 0; i < ROUNDS; i++) {
+            notifiedAt(traffic, FRAMES - i % FRAMES, FRAMES);
+            traffic.run(i % 2);
+          }
+        });
   }
 
   @Clause(
@@ -133,16 +129,15 @@ final class CallTests {
   }
 
   private static void flags(QueueUnderTest queue, int most) {
-    queue.test(
-        traffic -> {
-          for (int i = 0; i < FRAMES; i++) {
-            traffic.run(1);
-            flags(traffic.queue(), most);
-          }
-          // Some devices change them when they have nothing to do.
-          traffic.driver().settle();
-          flags(traffic.queue(), most);
-        });
+    queue.test(traffic -> {
+      for (int i = 0; i < FRAMES; i++) {
+        traffic.run(1);
+        flags(traffic.queue(), most);
+      }
+      // Some devices change them when they have nothing to do.
+      traffic.driver().settle();
+      flags(traffic.queue(), most);
+    });
   }
 
   private static void flags(Virtqueue queue, int most) {
@@ -163,16 +158,15 @@ final class CallTests {
       split = {"2.7.10.2-3"},
       packed = {"2.8.21-1"})
   static void notificationsWithoutBuffersDoNoHarm(QueueUnderTest queue) {
-    queue.test(
-        traffic -> {
-          traffic.measure();
-          for (int i = 0; i < 1000; i++) {
-            traffic.ring().signal();
-          }
-          // It shall look before there is anything.
-          traffic.driver().settle();
-          traffic.run(FRAMES);
-        });
+    queue.test(traffic -> {
+      traffic.measure();
+      for (int i = 0; i < 1000; i++) {
+        traffic.ring().signal();
+      }
+      // It shall look before there is anything.
+      traffic.driver().settle();
+      traffic.run(FRAMES);
+    });
   }
 
   @Clause(
@@ -229,13 +223,12 @@ final class CallTests {
       int batch = run == 0 ? 1 : FRAMES;
       queue
           .with(queue.setup().must(Bits.EVENT_IDX).size(16).base(0x10000 - ROUNDS - 2 * run))
-          .test(
-              traffic -> {
-                traffic.driver().kickOnlyWhenAsked();
-                for (int used = 0; used < 2 * ROUNDS; used += batch) {
-                  notifiedAt(traffic, 1, batch);
-                }
-              });
+          .test(traffic -> {
+            traffic.driver().kickOnlyWhenAsked();
+            for (int used = 0; used < 2 * ROUNDS; used += batch) {
+              notifiedAt(traffic, 1, batch);
+            }
+          });
     }
   }
 }

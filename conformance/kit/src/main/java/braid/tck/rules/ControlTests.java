@@ -290,11 +290,10 @@ final class ControlTests {
   static void coalescingDoesNotNotifyADriverThatDoesNotWantIt(QueueUnderTest queue) {
     queue
         .with(control(Bits.NOTF_COAL))
-        .test(
-            traffic -> {
-              coalesce(traffic.driver(), 1, 10);
-              CallTests.staysSilent(traffic, () -> traffic.queue().calls(false));
-            });
+        .test(traffic -> {
+          coalesce(traffic.driver(), 1, 10);
+          CallTests.staysSilent(traffic, () -> traffic.queue().calls(false));
+        });
   }
 
   @Clause("2.7.7.2-3")
@@ -302,13 +301,12 @@ final class ControlTests {
   static void coalescingNotifiesWhenItsTimeIsOver(QueueUnderTest queue) {
     queue
         .with(control(Bits.NOTF_COAL))
-        .test(
-            traffic -> {
-              coalesce(traffic.driver(), 32, 1000);
-              for (int i = 0; i < 5; i++) {
-                traffic.runNotified(1 + i);
-              }
-            });
+        .test(traffic -> {
+          coalesce(traffic.driver(), 32, 1000);
+          for (int i = 0; i < 5; i++) {
+            traffic.runNotified(1 + i);
+          }
+        });
   }
 
   private static void coalesce(NetDriver driver, int frames, int micros) {

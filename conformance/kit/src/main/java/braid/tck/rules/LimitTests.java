@@ -76,11 +76,10 @@ final class LimitTests {
   static void oneChainMayFillTheRing(QueueUnderTest queue) {
     queue
         .size(CHAIN_MAX)
-        .test(
-            traffic -> {
-              traffic.layout(longest(queue));
-              laps(traffic);
-            });
+        .test(traffic -> {
+          traffic.layout(longest(queue));
+          laps(traffic);
+        });
   }
 
   @Clause(split = "2.7.5.3-1", packed = "2.8.7-2")
@@ -88,11 +87,10 @@ final class LimitTests {
     queue
         .must(Bits.INDIRECT)
         .size(CHAIN_MAX)
-        .test(
-            traffic -> {
-              traffic.layout(longest(queue).indirectAfter(0));
-              laps(traffic);
-            });
+        .test(traffic -> {
+          traffic.layout(longest(queue).indirectAfter(0));
+          laps(traffic);
+        });
   }
 
   /// A command is short, and needs one descriptor for its acknowledgement.
@@ -109,19 +107,18 @@ final class LimitTests {
   static void aMergedFrameWaitsForAllItsBuffersOrIsDropped(QueueUnderTest queue) {
     queue
         .with(queue.setup().must(Bits.MRG_RXBUF).may(Bits.EVENT_IDX).buffers(400))
-        .test(
-            traffic -> {
-              ReceiveTraffic receive = (ReceiveTraffic) traffic;
-              NetDriver driver = traffic.driver();
-              driver.kickOnlyWhenAsked();
-              receive.exhaust();
-              for (int i = 0; i < 2; i++) {
-                driver.refill(traffic.ring(), 1);
-                receive.offer(1514);
-                driver.settle();
-              }
-              traffic.recover();
-              traffic.fullRing();
-            });
+        .test(traffic -> {
+          ReceiveTraffic receive = (ReceiveTraffic) traffic;
+          NetDriver driver = traffic.driver();
+          driver.kickOnlyWhenAsked();
+          receive.exhaust();
+          for (int i = 0; i < 2; i++) {
+            driver.refill(traffic.ring(), 1);
+            receive.offer(1514);
+            driver.settle();
+          }
+          traffic.recover();
+          traffic.fullRing();
+        });
   }
 }

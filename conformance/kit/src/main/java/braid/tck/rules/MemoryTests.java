@@ -102,24 +102,23 @@ final class MemoryTests {
   static void writtenPagesOfEveryDescriptorAreLogged(QueueUnderTest queue) {
     queue
         .with(queue.setup().must(Bits.LOG_ALL).protocol(Bits.P_LOG_SHMFD))
-        .test(
-            traffic -> {
-              try (MemFd file = MemFd.create("braid-tck-log", LOG_OFFSET + LOG_BYTES);
-                  Mapping log = file.map()) {
-                NetDriver driver = traffic.driver();
-                driver.must(
-                    Request.SET_LOG_BASE,
-                    new PayloadBytes().u64(LOG_BYTES).u64(LOG_OFFSET).done(),
-                    file.fd());
-                driver.accept(driver.accepted());
-                traffic.layout(BufferLayout.chain(12, 700));
-                traffic.observe(buffer -> awaitMarks(driver, log, buffer.used()));
-                for (int i = 0; i < 32; i++) {
-                  log.segment().fill((byte) 0);
-                  traffic.run(1);
-                }
-              }
-            });
+        .test(traffic -> {
+          try (MemFd file = MemFd.create("braid-tck-log", LOG_OFFSET + LOG_BYTES);
+              Mapping log = file.map()) {
+            NetDriver driver = traffic.driver();
+            driver.must(
+                Request.SET_LOG_BASE,
+                new PayloadBytes().u64(LOG_BYTES).u64(LOG_OFFSET).done(),
+                file.fd());
+            driver.accept(driver.accepted());
+            traffic.layout(BufferLayout.chain(12, 700));
+            traffic.observe(buffer -> awaitMarks(driver, log, buffer.used()));
+            for (int i = 0; i < 32; i++) {
+              log.segment().fill((byte) 0);
+              traffic.run(1);
+            }
+          }
+        });
   }
 
   private static void awaitMarks(NetDriver driver, Mapping log, Used used) {
@@ -139,12 +138,11 @@ final class MemoryTests {
   @Clause({"Memory region description-1", "Memory access-1"})
   @AlsoPacked
   static void buffersMayLieInASecondRegionAtHighAddresses(QueueUnderTest queue) {
-    queue.test(
-        traffic -> {
-          traffic.driver().memory().useSecondRegion();
-          traffic.layout(BufferLayout.WHOLE);
-          traffic.run(8);
-        });
+    queue.test(traffic -> {
+      traffic.driver().memory().useSecondRegion();
+      traffic.layout(BufferLayout.WHOLE);
+      traffic.run(8);
+    });
   }
 
   @Clause("IOMMU support-1")
@@ -152,13 +150,12 @@ final class MemoryTests {
   static void translatedBuffersMaySpanPages(QueueUnderTest queue) {
     queue
         .with(queue.setup().must(Bits.ACCESS_PLATFORM).protocol(Bits.P_BACKEND_REQ).size(16))
-        .test(
-            traffic -> {
-              traffic.layout(BufferLayout.chain(12));
-              for (int i = 0; i < 32; i++) {
-                traffic.run(1);
-              }
-            });
+        .test(traffic -> {
+          traffic.layout(BufferLayout.chain(12));
+          for (int i = 0; i < 32; i++) {
+            traffic.run(1);
+          }
+        });
   }
 
   /// A migration is cancelled, and later the guest gets memory that the old log does not cover.

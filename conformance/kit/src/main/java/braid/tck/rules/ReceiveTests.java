@@ -276,12 +276,11 @@ final class ReceiveTests {
   static void withMergingFramesMaySpanChainsAndTheEndOfTheRing(QueueUnderTest queue) {
     queue
         .with(queue.setup().must(Bits.MRG_RXBUF).may(Bits.EVENT_IDX).buffers(380))
-        .test(
-            traffic -> {
-              traffic.layout(BufferLayout.chain(12, 100));
-              for (int i = 0; i < 40; i++) {
-                traffic.runNotified(1 + i % 3);
-              }
-            });
+        .test(traffic -> {
+          traffic.layout(BufferLayout.chain(12, 100));
+          for (int i = 0; i < 40; i++) {
+            traffic.runNotified(1 + i % 3);
+          }
+        });
   }
 }

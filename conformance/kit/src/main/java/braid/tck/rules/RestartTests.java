@@ -71,17 +71,16 @@ final class RestartTests {
   private RestartTests() {}
 
   private static void each(QueueUnderTest queue, BiConsumer<QueueTraffic, Restart> body) {
-    queue.test(
-        traffic -> {
-          traffic.run(BATCH);
-          for (Restart restart : Restart.values()) {
-            try {
-              body.accept(traffic, restart);
-            } catch (Broken e) {
-              throw new Broken("after " + restart.text + ": " + e.getMessage());
-            }
-          }
-        });
+    queue.test(traffic -> {
+      traffic.run(BATCH);
+      for (Restart restart : Restart.values()) {
+        try {
+          body.accept(traffic, restart);
+        } catch (Broken e) {
+          throw new Broken("after " + restart.text + ": " + e.getMessage());
+        }
+      }
+    });
   }
 
   private static QueueUnderTest withEventIndex(QueueUnderTest queue) {

@@ -77,16 +77,14 @@ final class RingTests {
       packed = {"2.8.15-1"})
   @OnQueues({QueueKind.TRANSMIT, QueueKind.CONTROL, QueueKind.SECOND_TRANSMIT})
   static void aBufferToReadIsNotWritten(QueueUnderTest queue) {
-    queue.test(
-        traffic -> {
-          traffic.observe(
-              buffer ->
-                  Broken.unless(
-                      Arrays.equals(buffer.offered(), buffer.returned()),
-                      "the buffer as it was",
-                      Hex.difference(buffer.offered(), buffer.returned())));
-          traffic.run(ROUNDS);
-        });
+    queue.test(traffic -> {
+      traffic.observe(buffer ->
+          Broken.unless(
+              Arrays.equals(buffer.offered(), buffer.returned()),
+              "the buffer as it was",
+              Hex.difference(buffer.offered(), buffer.returned())));
+      traffic.run(ROUNDS);
+    });
   }
 
   @Clause(split = {"2.7.5.1-3"})
@@ -105,15 +103,14 @@ final class RingTests {
   static void eachBufferComesBackOnceThroughManyRounds(QueueUnderTest queue) {
     queue
         .size(8)
-        .test(
-            traffic -> {
-              // The queue itself rejects a buffer that the device does not have.
-              for (int round = 0; round < 50; round++) {
-                traffic.run(1 + round % 4);
-              }
-              traffic.driver().settle();
-              traffic.reapAll();
-            });
+        .test(traffic -> {
+          // The queue itself rejects a buffer that the device does not have.
+          for (int round = 0; round < 50; round++) {
+            traffic.run(1 + round % 4);
+          }
+          traffic.driver().settle();
+          traffic.reapAll();
+        });
   }
 
   @Clause(
@@ -122,41 +119,39 @@ final class RingTests {
   static void theWriteFlagOfATablesDescriptorIsIgnored(QueueUnderTest queue) {
     queue
         .must(Bits.INDIRECT)
-        .test(
-            traffic -> {
-              Set<Boolean> exactLengths = new HashSet<>();
-              traffic.observe(
-                  buffer -> exactLengths.add(buffer.used().written() == buffer.writtenBytes()));
-              inLayout(traffic, TABLE);
-              inLayout(traffic, TABLE.writeFlagOnTable());
-              Broken.unless(
-                  exactLengths.size() == 1, "the same used lengths as without the flag", "others");
-            });
+        .test(traffic -> {
+          Set<Boolean> exactLengths = new HashSet<>();
+          traffic.observe(
+              buffer -> exactLengths.add(buffer.used().written() == buffer.writtenBytes()));
+          inLayout(traffic, TABLE);
+          inLayout(traffic, TABLE.writeFlagOnTable());
+          Broken.unless(
+              exactLengths.size() == 1, "the same used lengths as without the flag", "others");
+        });
   }
 
   @Clause(packed = {"2.8.15-3", "2.8.15-4"})
   @OnQueues({QueueKind.TRANSMIT, QueueKind.CONTROL, QueueKind.SECOND_TRANSMIT})
   static void aDescriptorIsUsedWhenItIsAvailableAndThenLeftAlone(QueueUnderTest queue) {
-    queue.test(
-        traffic -> {
-          NetDriver driver = traffic.driver();
-          traffic.measure();
-          long first = traffic.queue().where() + 16 * (traffic.queue().base() & 0x7fff);
-          traffic.layout(BufferLayout.chain(12));
-          traffic.offer();
-          traffic.ring().signal(); // the first of the descriptors has no flags yet
-          driver.settle();
-          Broken.unless(
-              traffic.queue().take() == null, "nothing before it is available", "a used buffer");
-          traffic.run(0);
-          byte[] before = driver.memory().read(first, 32);
-          traffic.run(1);
-          byte[] after = driver.memory().read(first, 32);
-          Broken.unless(
-              Arrays.equals(before, after),
-              "used descriptors as they were",
-              Hex.difference(before, after));
-        });
+    queue.test(traffic -> {
+      NetDriver driver = traffic.driver();
+      traffic.measure();
+      long first = traffic.queue().where() + 16 * (traffic.queue().base() & 0x7fff);
+      traffic.layout(BufferLayout.chain(12));
+      traffic.offer();
+      traffic.ring().signal(); // the first of the descriptors has no flags yet
+      driver.settle();
+      Broken.unless(
+          traffic.queue().take() == null, "nothing before it is available", "a used buffer");
+      traffic.run(0);
+      byte[] before = driver.memory().read(first, 32);
+      traffic.run(1);
+      byte[] after = driver.memory().read(first, 32);
+      Broken.unless(
+          Arrays.equals(before, after),
+          "used descriptors as they were",
+          Hex.difference(before, after));
+    });
   }
 
   @Clause(split = {"2.7.5.3.2-2"})
@@ -182,21 +177,19 @@ final class RingTests {
     QueueKind.SECOND_RECEIVE
   })
   static void whatTheUsedLengthCoversIsWritten(QueueUnderTest queue) {
-    queue.test(
-        traffic -> {
-          traffic.layout(BufferLayout.WHOLE.poisoned());
-          // With a split ring, a device may write more than it reports (2.7.8.2).
-          boolean exact = traffic.driver().has(Bits.PACKED);
-          traffic.observe(
-              buffer ->
-                  Broken.unless(
-                      exact
-                          ? buffer.used().written() == buffer.writtenBytes()
-                          : buffer.used().written() <= buffer.writtenBytes(),
-                      "a used length of " + (exact ? "" : "at most ") + buffer.writtenBytes(),
-                      buffer.used().written()));
-          traffic.run(ROUNDS);
-        });
+    queue.test(traffic -> {
+      traffic.layout(BufferLayout.WHOLE.poisoned());
+      // With a split ring, a device may write more than it reports (2.7.8.2).
+      boolean exact = traffic.driver().has(Bits.PACKED);
+      traffic.observe(buffer ->
+          Broken.unless(
+              exact
+                  ? buffer.used().written() == buffer.writtenBytes()
+                  : buffer.used().written() <= buffer.writtenBytes(),
+              "a used length of " + (exact ? "" : "at most ") + buffer.writtenBytes(),
+              buffer.used().written()));
+      traffic.run(ROUNDS);
+    });
   }
 
   @Clause(
@@ -206,15 +199,14 @@ final class RingTests {
   static void withInOrderBuffersComeBackInOrder(QueueUnderTest queue) {
     queue
         .must(Bits.IN_ORDER)
-        .test(
-            traffic -> {
-              // The queue takes a used buffer to stand for all before it, and rejects those if they
-              // follow.
-              for (int i = 0; i < ROUNDS; i++) {
-                traffic.run(20);
-              }
-              inLayout(traffic, BufferLayout.chain(12));
-            });
+        .test(traffic -> {
+          // The queue takes a used buffer to stand for all before it, and rejects those if they
+          // follow.
+          for (int i = 0; i < ROUNDS; i++) {
+            traffic.run(20);
+          }
+          inLayout(traffic, BufferLayout.chain(12));
+        });
   }
 
   @Clause(packed = {"2.8.12-1", "2.8.18-1"})
@@ -244,13 +236,12 @@ final class RingTests {
   static void descriptorsMayBeTakenInAnyOrder(QueueUnderTest queue) {
     queue
         .with(queue.setup().may(Bits.INDIRECT))
-        .test(
-            traffic -> {
-              traffic.queue().scatter();
-              inLayout(traffic, BufferLayout.chain(12, 14));
-              if (traffic.driver().has(Bits.INDIRECT)) {
-                inLayout(traffic, TABLE);
-              }
-            });
+        .test(traffic -> {
+          traffic.queue().scatter();
+          inLayout(traffic, BufferLayout.chain(12, 14));
+          if (traffic.driver().has(Bits.INDIRECT)) {
+            inLayout(traffic, TABLE);
+          }
+        });
   }
 }

@@ -18,14 +18,13 @@ final class StartTests {
   @AlsoPacked
   @OnQueues({QueueKind.RECEIVE, QueueKind.SECOND_RECEIVE})
   static void receivingGoesOnAfterTheBuffersRanOut(QueueUnderTest queue) {
-    queue.test(
-        traffic -> {
-          for (int i = 0; i < 2; i++) {
-            ((ReceiveTraffic) traffic).exhaust();
-            traffic.start(8);
-            traffic.driver().settle();
-            traffic.recover();
-          }
-        });
+    queue.test(traffic -> {
+      for (int i = 0; i < 2; i++) {
+        ((ReceiveTraffic) traffic).exhaust();
+        traffic.start(8);
+        traffic.driver().settle();
+        traffic.recover();
+      }
+    });
   }
 }

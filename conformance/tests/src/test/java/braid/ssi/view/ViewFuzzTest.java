@@ -66,11 +66,10 @@ class ViewFuzzTest {
 
   private static void checkList(byte[] bytes) {
     NicList.decode(bytes == null ? new byte[0] : bytes)
-        .ifPresent(
-            list -> {
-              assertThat(list.toString()).matches("[ -~]*");
-              assertThat(NicList.decode(list.encode())).contains(list);
-            });
+        .ifPresent(list -> {
+          assertThat(list.toString()).matches("[ -~]*");
+          assertThat(NicList.decode(list.encode())).contains(list);
+        });
   }
 
   private static Frame frame(ByteBuffer input, boolean answer, boolean overValid) {

@@ -63,14 +63,13 @@ class ConformanceTest {
     try (UnixListener listener = UnixListener.listen(socket)) {
       Thread rude =
           Thread.ofVirtual()
-              .start(
-                  () -> {
-                    UnixSocket next = listener.accept();
-                    while (next != null) {
-                      next.close();
-                      next = listener.accept();
-                    }
-                  });
+              .start(() -> {
+                UnixSocket next = listener.accept();
+                while (next != null) {
+                  next.close();
+                  next = listener.accept();
+                }
+              });
       Subject subject = new Subject(socket, 1000, false);
       Findings found = Conformance.run(subject, cases("SET_VRING_BASE"), told::add);
       assertThat(rude.isAlive()).isTrue();

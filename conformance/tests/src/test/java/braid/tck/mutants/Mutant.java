@@ -51,10 +51,8 @@ record Mutant(
     Pattern only = Pattern.compile(System.getProperty("braid.faults", ""));
     List<Mutant> all = read(file);
     return IntStream.range(0, all.size())
-        .filter(
-            i ->
-                only.matcher("#%03d".formatted(i)).find()
-                    || only.matcher(all.get(i).toString()).find())
+        .filter(i ->
+            only.matcher("#%03d".formatted(i)).find() || only.matcher(all.get(i).toString()).find())
         .mapToObj(all::get);
   }
 

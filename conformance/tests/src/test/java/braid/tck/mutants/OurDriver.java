@@ -60,11 +60,10 @@ public final class OurDriver implements BiFunction<Path, Path, AutoCloseable> {
     worker.start();
     worker.submit(() -> driver.watch(ring));
     return () -> {
-      worker.call(
-          () -> {
-            driver.close();
-            return 0;
-          });
+      worker.call(() -> {
+        driver.close();
+        return 0;
+      });
       worker.close();
       memory.close();
     };

@@ -141,10 +141,9 @@ class OurFaultsTest {
     try (DriverJudge judge = judge(mutant.packed(), SHORT_MILLIS)) {
       // A second phase keeps the wrap within its limit of time.
       judge.select(
-          own.or(
-              test ->
-                  mutant.breaks().contains("2.6-8")
-                      && test.name().equals("unknown flags are ignored")));
+          own.or(test ->
+              mutant.breaks().contains("2.6-8")
+                  && test.name().equals("unknown flags are ignored")));
       judge(
           mutant.in(OurDriver.class, "braid.guest", "braid.virtio"),
           judge,
@@ -177,12 +176,11 @@ class OurFaultsTest {
       throws Exception {
     try (AutoCloseable _ = target.apply(folder.resolve("near"), folder)) {
       if (judge.reaches(REACH_MILLIS)) {
-        judge.judge(
-            _ -> {
-              if (enough.getAsBoolean()) {
-                judge.cancel();
-              }
-            });
+        judge.judge(_ -> {
+          if (enough.getAsBoolean()) {
+            judge.cancel();
+          }
+        });
       }
     } catch (RuntimeException e) {
       // It gave up, since the device refused what it did.

@@ -66,11 +66,10 @@ class DeviceRunTest {
       if (--probesUntilDeath == 0) {
         connection = spy(connection);
         doCallRealMethod()
-            .doAnswer(
-                call -> {
-                  end(SEGFAULT);
-                  return call.callRealMethod();
-                })
+            .doAnswer(call -> {
+              end(SEGFAULT);
+              return call.callRealMethod();
+            })
             .when(connection)
             .send(any(), any());
       }

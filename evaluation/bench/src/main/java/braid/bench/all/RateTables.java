@@ -144,17 +144,16 @@ final class RateTables {
             "rings", List.of("bytes", "state", "pairs", "Braid, Mpps", "DPDK, Mpps", "ratio"));
     Figures.rows(results)
         .filter(row -> Figures.enough(row, "pairs"))
-        .forEach(
-            row ->
-                table.row(
-                    text(row, "path").replaceFirst("(-mrg)?-(loop|driver|switch)", ""),
-                    List.of(
-                        text(row, "size"),
-                        text(row, "state"),
-                        text(row, "pairs"),
-                        figure(row, "ours_mpps"),
-                        figure(row, "peer_mpps"),
-                        ratio(row))));
+        .forEach(row ->
+            table.row(
+                text(row, "path").replaceFirst("(-mrg)?-(loop|driver|switch)", ""),
+                List.of(
+                    text(row, "size"),
+                    text(row, "state"),
+                    text(row, "pairs"),
+                    figure(row, "ours_mpps"),
+                    figure(row, "peer_mpps"),
+                    ratio(row))));
     return table;
   }
 }

@@ -28,7 +28,8 @@ final class SampleResults {
           case "node" ->
               """
               {'runs': 3, 'listening_ms': 507, 'rss_mib': 120, 'idle_cpu_percent': 1.2, 'guests': 8,
-               'guest_own_mib_each': 0.4, 'cluster_ready_ms': 6200}""";
+               'guest_own_mib_each': 0.4, 'cluster_ready_ms': 6200}\
+              """;
           default -> comparison();
         };
     return json.replace('\'', '"');
@@ -36,21 +37,24 @@ final class SampleResults {
 
   private static String path() {
     return """
-        {'values': {'1 stream out, Gbit/s': ROW, '1 stream in, Gbit/s': ROW,
-         'ping beside a stream, µs': ROW}}"""
+    {'values': {'1 stream out, Gbit/s': ROW, '1 stream in, Gbit/s': ROW,
+     'ping beside a stream, µs': ROW}}\
+    """
         .replace(
             "ROW",
             """
             {'Linux bridge': [10, 20, 40, 20, 20], 'tap, offloaded': [9, 10, 40, 10, 20], 'tap, own NIC': [5, 10, 20, 10, 10],
              'vhost-user, own NIC': [4, 8, 16, 8, 8], 'VXLAN': [8, 8, 8, 8, 8], 'tap, remote NIC': [2, 2, 2, 2, 2],
-             'vhost-user, remote NIC': [4, 2, 6, 4, 4]}""");
+             'vhost-user, remote NIC': [4, 2, 6, 4, 4]}\
+            """);
   }
 
   private static String pooling() {
     String row = "{'three pooled ports': [%1$s, %1$s, 9, 0, %1$s], 'one port': [2, 2, 2, 2, 2]}";
     return """
-        {'values': {'1 Gbit/s ports, out': %s, '1 Gbit/s ports, in': %s,
-         '2.5 Gbit/s ports, out': %s, '2.5 Gbit/s ports, in': %s}}"""
+    {'values': {'1 Gbit/s ports, out': %s, '1 Gbit/s ports, in': %s,
+     '2.5 Gbit/s ports, out': %s, '2.5 Gbit/s ports, in': %s}}\
+    """
         .formatted(Stream.of(6, 5, 3, 2).map(row::formatted).toArray());
   }
 
@@ -95,7 +99,8 @@ final class SampleResults {
     String row =
         """
         {'contender': '%s', 'fault': '%s', 'p50_ms': 3.4, 'max_ms': 5.9, 'lost_from_guest': 2,
-         'lost_to_guest': 7, 'duplicated': 1, 'faults': COUNT}"""
+         'lost_to_guest': 7, 'duplicated': 1, 'faults': COUNT}\
+        """
             .replace("COUNT", faults);
     List<String> rows = new ArrayList<>();
     for (String fault :
@@ -128,7 +133,8 @@ final class SampleResults {
     String row =
         """
         {'path': '%s', 'size': %d, 'state': '%s', 'pairs': %d, 'ratio_median': %s, 'ratio_min': 0.5,
-         'ratio_max': 2.5, 'ours_mpps': 12, 'peer_mpps': 16}""";
+         'ratio_max': 2.5, 'ours_mpps': 12, 'peer_mpps': 16}\
+        """;
     return results(
         List.of(
             row.formatted(path, 64, "NEAR", 5, "0.75"),
@@ -148,11 +154,12 @@ final class SampleResults {
       }
     }
     return """
-        {'fabric_1514': {'unit': 'Gbit/s', 'median': 10, 'iperf3': 20, 'ratio': 0.5},
-         'fabric_gso': {'unit': 'Gbit/s', 'median': 12, 'iperf3': 20, 'ratio': 0.6},
-         'fabric_1514_to_tls': {'unit': 'Gbit/s', 'median': 10, 'TLS': 11, 'ratio': 0.9},
-         'fabric_64': {'unit': 'Mpps', 'median': 5, 'tunnel': 0.2, 'ratio': 25},
-         'latency': {%s}}"""
+    {'fabric_1514': {'unit': 'Gbit/s', 'median': 10, 'iperf3': 20, 'ratio': 0.5},
+     'fabric_gso': {'unit': 'Gbit/s', 'median': 12, 'iperf3': 20, 'ratio': 0.6},
+     'fabric_1514_to_tls': {'unit': 'Gbit/s', 'median': 10, 'TLS': 11, 'ratio': 0.9},
+     'fabric_64': {'unit': 'Mpps', 'median': 5, 'tunnel': 0.2, 'ratio': 25},
+     'latency': {%s}}\
+    """
         .formatted(String.join(",", times));
   }
 
@@ -195,8 +202,9 @@ final class SampleResults {
 
   private static String side(String task, String side, int value, String ratio) {
     return """
-        {'task': '%s', 'unit': 'Mbit/s', 'state': 'FAR', 'rounds': 5, 'side': '%s',
-         'value_median': %d %s}"""
+    {'task': '%s', 'unit': 'Mbit/s', 'state': 'FAR', 'rounds': 5, 'side': '%s',
+     'value_median': %d %s}\
+    """
         .formatted(task, side, value, ratio);
   }
 

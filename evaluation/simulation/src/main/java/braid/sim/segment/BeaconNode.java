@@ -281,12 +281,11 @@ final class BeaconNode implements BondListener {
     plan = next;
     plan()
         .members()
-        .forEach(
-            (member, wanted) -> {
-              if (wanted.applyTo(bond(), member, applied.getOrDefault(member, MemberPlan.NONE))) {
-                applied.put(member, wanted);
-              }
-            });
+        .forEach((member, wanted) -> {
+          if (wanted.applyTo(bond(), member, applied.getOrDefault(member, MemberPlan.NONE))) {
+            applied.put(member, wanted);
+          }
+        });
     if (plan().bridge() == PlanRule.LENDER_UNCONFIRMED) {
       boolean _ = bond().setActive(nics.getFirst().name, Reason.FAIL_BACK);
     }

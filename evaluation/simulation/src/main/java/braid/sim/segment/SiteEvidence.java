@@ -242,12 +242,10 @@ final class SiteEvidence {
   boolean lossDecidable(BeaconNode user, BeaconNic lossy) {
     return world.nics.stream()
         .filter(nic -> nic.jack.lossPercent == 0 && couldCarry(user, nic) && witnessed(nic))
-        .anyMatch(
-            clean ->
-                (peers(clean).stream().anyMatch(peer -> peer.jack.lossPercent == 0)
-                        && hasPeer(lossy))
-                    || (gatewayAnswers(clean)
-                        && gatewayAnswers(lossy)
-                        && network.site.gateway().place() == Place.OUTSIDE));
+        .anyMatch(clean ->
+            (peers(clean).stream().anyMatch(peer -> peer.jack.lossPercent == 0) && hasPeer(lossy))
+                || (gatewayAnswers(clean)
+                    && gatewayAnswers(lossy)
+                    && network.site.gateway().place() == Place.OUTSIDE));
   }
 }

@@ -71,12 +71,10 @@ final class SiteShrinker {
   private static List<SiteFault> renumbered(List<SiteFault> faults, Target target, int removed) {
     return faults.stream()
         .filter(fault -> fault.kind().target != target || fault.target() != removed)
-        .map(
-            fault ->
-                fault.kind().target == target && fault.target() > removed
-                    ? new SiteFault(
-                        fault.kind(), fault.target() - 1, fault.amount(), fault.atMillis())
-                    : fault)
+        .map(fault ->
+            fault.kind().target == target && fault.target() > removed
+                ? new SiteFault(fault.kind(), fault.target() - 1, fault.amount(), fault.atMillis())
+                : fault)
         .toList();
   }
 

@@ -45,12 +45,11 @@ record DefaultNic(String option, String doubt) {
             .map(Link::name)
             .filter(names::contains)
             .or(() -> linked.stream().findFirst())
-            .orElseThrow(
-                () ->
-                    new ConfigException(
-                        "--nic",
-                        "no interface of this host has a link and can be a NIC",
-                        "Give one, such as --nic a0=packet:eth0; 'braid doctor' shows what can be"));
+            .orElseThrow(() ->
+                new ConfigException(
+                    "--nic",
+                    "no interface of this host has a link and can be a NIC",
+                    "Give one, such as --nic a0=packet:eth0; 'braid doctor' shows what can be"));
     String doubt =
         "no default route shows which of %s leads to the LAN: if not %s, change it in the file"
             .formatted(String.join(", ", linked), chosen);

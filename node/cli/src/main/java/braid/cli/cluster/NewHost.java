@@ -124,36 +124,34 @@ final class NewHost {
       Map<String, HostPort> members,
       Instant now) {
     TlsFiles files = TlsFiles.in(folder, node);
-    orNothing(
-        made -> {
-          PemFiles.write(folder, node, own, false);
-          made.addAll(List.of(files.key(), files.certificate()));
-          PemFiles.writeCertificates(files.ca(), authorities, false);
-          made.add(files.ca());
-          NodeIdentity _ = NodeIdentity.load(files, node, now);
-          file.write(place(fabric, cluster, members), nics);
-        });
+    orNothing(made -> {
+      PemFiles.write(folder, node, own, false);
+      made.addAll(List.of(files.key(), files.certificate()));
+      PemFiles.writeCertificates(files.ca(), authorities, false);
+      made.add(files.ca());
+      NodeIdentity _ = NodeIdentity.load(files, node, now);
+      file.write(place(fabric, cluster, members), nics);
+    });
   }
 
   /// The same for the first node, with the authority itself.
   void begin(Identity own, Identity authority, HostPort fabric, Instant now) {
     Path ca = authority(config);
     Path issued = PemFiles.certificate(ca, node);
-    orNothing(
-        made -> {
-          PemFiles.write(ca, PemFiles.AUTHORITY, authority, false);
-          made.add(PemFiles.key(ca, PemFiles.AUTHORITY));
-          made.add(PemFiles.certificate(ca, PemFiles.AUTHORITY));
-          PemFiles.write(issued, own.certificate(), false); // says that the name is taken
-          made.addAll(List.of(issued, ca));
-          write(
-              own,
-              List.of(authority.certificate()),
-              fabric,
-              CLUSTER,
-              Map.of(node, directory(fabric)),
-              now);
-        });
+    orNothing(made -> {
+      PemFiles.write(ca, PemFiles.AUTHORITY, authority, false);
+      made.add(PemFiles.key(ca, PemFiles.AUTHORITY));
+      made.add(PemFiles.certificate(ca, PemFiles.AUTHORITY));
+      PemFiles.write(issued, own.certificate(), false); // says that the name is taken
+      made.addAll(List.of(issued, ca));
+      write(
+          own,
+          List.of(authority.certificate()),
+          fabric,
+          CLUSTER,
+          Map.of(node, directory(fabric)),
+          now);
+    });
   }
 
   /// @param writing adds what it has made, to be removed if it fails
@@ -197,11 +195,11 @@ final class NewHost {
       lines.add(nicDoubt);
     }
     return """
-        Wrote %s, and the certificate beside it.
-          others reach this node at %s, TCP ports %d and %d   (--address)
-          %s
-        Next: %s
-        """
+    Wrote %s, and the certificate beside it.
+      others reach this node at %s, TCP ports %d and %d   (--address)
+      %s
+    Next: %s
+    """
         .formatted(
             config,
             fabric.host(),

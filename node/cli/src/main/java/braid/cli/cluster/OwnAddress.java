@@ -98,13 +98,12 @@ final class OwnAddress {
 
   private String list(List<IpAddress> addresses) {
     return addresses.stream()
-        .map(
-            each ->
-                "%s (%s%s)"
-                    .formatted(
-                        HostNetwork.text(each.address()),
-                        host.linkName(each),
-                        selection.objection(each).map(why -> ", " + why).orElse("")))
+        .map(each ->
+            "%s (%s%s)"
+                .formatted(
+                    HostNetwork.text(each.address()),
+                    host.linkName(each),
+                    selection.objection(each).map(why -> ", " + why).orElse("")))
         .collect(Collectors.joining(", "));
   }
 }

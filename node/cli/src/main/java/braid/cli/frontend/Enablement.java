@@ -65,30 +65,29 @@ final class Enablement {
 
   /// Checks the machine, switches to `ssi0`, and waits until that is confirmed or undone.
   void enable(Request request) {
-    exclusively(
-        () -> {
-          if (transparent.isEnabled()) {
-            throw new RefusedException(
-                CONFLICT,
-                "the transparent mode is enabled",
-                "To change the mode, run 'braid guest disable' first");
-          }
-          if (isEnabled()) {
-            reportEnabled(request);
-            return;
-          }
-          requireInitialized(machine);
-          SwitchPlan plan = plan(request);
-          describe(plan);
-          out.accept(
-              "With --transparent, the machine would keep its interface and never wait for Braid.");
-          if (request.dryRun()) {
-            out.accept("All checks passed. Nothing was changed.");
-          } else {
-            store(plan);
-            runTrial();
-          }
-        });
+    exclusively(() -> {
+      if (transparent.isEnabled()) {
+        throw new RefusedException(
+            CONFLICT,
+            "the transparent mode is enabled",
+            "To change the mode, run 'braid guest disable' first");
+      }
+      if (isEnabled()) {
+        reportEnabled(request);
+        return;
+      }
+      requireInitialized(machine);
+      SwitchPlan plan = plan(request);
+      describe(plan);
+      out.accept(
+          "With --transparent, the machine would keep its interface and never wait for Braid.");
+      if (request.dryRun()) {
+        out.accept("All checks passed. Nothing was changed.");
+      } else {
+        store(plan);
+        runTrial();
+      }
+    });
   }
 
   /// Starts the front-end below the machine's own interface.
@@ -104,23 +103,22 @@ final class Enablement {
 
   /// Restores the kernel's driver and the old settings.
   void disable() {
-    exclusively(
-        () -> {
-          if (transparent.isEnabled()) {
-            transparent.disable();
-            return;
-          }
-          if (!isEnabled() && !Files.exists(machine.file(PLAN))) {
-            out.accept("ssi0 is not enabled, so there is nothing to undo.");
-            return;
-          }
-          out.accept("Restoring the old network settings. Connections pause for a few seconds.");
-          String warning = runScript("disable");
-          out.accept(
-              warning.isBlank()
-                  ? "ssi0 is removed, and the NICs have the kernel's driver and their settings."
-                  : "ssi0 is removed. " + warning.strip());
-        });
+    exclusively(() -> {
+      if (transparent.isEnabled()) {
+        transparent.disable();
+        return;
+      }
+      if (!isEnabled() && !Files.exists(machine.file(PLAN))) {
+        out.accept("ssi0 is not enabled, so there is nothing to undo.");
+        return;
+      }
+      out.accept("Restoring the old network settings. Connections pause for a few seconds.");
+      String warning = runScript("disable");
+      out.accept(
+          warning.isBlank()
+              ? "ssi0 is removed, and the NICs have the kernel's driver and their settings."
+              : "ssi0 is removed. " + warning.strip());
+    });
   }
 
   private void exclusively(Runnable work) {

@@ -53,12 +53,11 @@ final class FirewallRules {
         check("'" + command + "'", rules.text(), renamed);
       }
     }
-    SAVED.forEach(
-        (unit, files) -> {
-          if (machine.run("systemctl", "is-enabled", unit).succeeded()) {
-            files.forEach(file -> check(file, machine.read(file), renamed));
-          }
-        });
+    SAVED.forEach((unit, files) -> {
+      if (machine.run("systemctl", "is-enabled", unit).succeeded()) {
+        files.forEach(file -> check(file, machine.read(file), renamed));
+      }
+    });
   }
 
   private static void check(String source, String text, Map<String, String> renamed) {

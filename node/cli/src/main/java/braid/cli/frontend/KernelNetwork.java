@@ -82,11 +82,10 @@ record KernelNetwork(List<Device> devices, List<DefaultRoute> defaultRoutes) {
 
   private static Stream<DefaultRoute> defaultRoutes(GuestMachine machine, boolean ipv4) {
     return ip(machine, ipv4 ? "-4" : "-6", "route", "show", "default")
-        .flatMap(
-            route ->
-                // A multipath route names a device for each next hop.
-                route.findValuesAsString("dev").stream()
-                    .map(name -> new DefaultRoute(name, ipv4, route.path("metric").asLong(0))));
+        .flatMap(route ->
+            // A multipath route names a device for each next hop.
+            route.findValuesAsString("dev").stream()
+                .map(name -> new DefaultRoute(name, ipv4, route.path("metric").asLong(0))));
   }
 
   private static Device device(JsonNode json) {
@@ -104,12 +103,11 @@ record KernelNetwork(List<Device> devices, List<DefaultRoute> defaultRoutes) {
         json.path("addr_info")
             .valueStream()
             .filter(address -> address.path("scope").asString("").equals("global"))
-            .map(
-                address ->
-                    new Prefix(
-                        address.path("local").asString(""),
-                        address.path("prefixlen").asInt(0),
-                        address.has("dynamic") || address.has("mngtmpaddr")))
+            .map(address ->
+                new Prefix(
+                    address.path("local").asString(""),
+                    address.path("prefixlen").asInt(0),
+                    address.has("dynamic") || address.has("mngtmpaddr")))
             .toList());
   }
 

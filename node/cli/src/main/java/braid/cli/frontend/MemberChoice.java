@@ -51,10 +51,9 @@ record MemberChoice(
   static MemberChoice of(GuestMachine machine, KernelNetwork network, List<String> named) {
     List<Candidate> all =
         machine.virtioNics().stream()
-            .flatMap(
-                nic ->
-                    network.find(nic.interfaceName()).stream()
-                        .map(device -> new Candidate(nic, device)))
+            .flatMap(nic ->
+                network.find(nic.interfaceName()).stream()
+                    .map(device -> new Candidate(nic, device)))
             .toList();
     requireNics(all, named);
     List<Candidate> members = new ArrayList<>();
@@ -66,13 +65,12 @@ record MemberChoice(
     Candidate primary =
         members.stream()
             .min(Comparator.comparingLong(each -> rank(network, each.device())))
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        CONFLICT,
-                        "no Braid node answers on " + names(all),
-                        "Check 'braid status' on the host, or name a NIC with --nic to use it"
-                            + " without a node"));
+            .orElseThrow(() ->
+                new RefusedException(
+                    CONFLICT,
+                    "no Braid node answers on " + names(all),
+                    "Check 'braid status' on the host, or name a NIC with --nic to use it"
+                        + " without a node"));
     MemberChoice choice =
         new MemberChoice(
             primary, network.above(primary.device()), List.copyOf(members), List.copyOf(ignored));

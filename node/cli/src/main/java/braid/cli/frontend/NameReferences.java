@@ -49,16 +49,14 @@ final class NameReferences {
         .flatMap(pattern -> FilePattern.expand(machine, pattern).stream())
         .forEach(path -> files.put(path, text(machine, path)));
     plan.renamed()
-        .forEach(
-            (before, after) ->
-                files.forEach(
-                    (path, text) -> {
-                      if (names(text, before) && !names(text, after)) {
-                        throw Immovable.refusal(
-                            "%s names %s, and would not apply to %s".formatted(path, before, after),
-                            "Make it cover " + after + " too; a hook script can use $IFACE");
-                      }
-                    }));
+        .forEach((before, after) ->
+            files.forEach((path, text) -> {
+              if (names(text, before) && !names(text, after)) {
+                throw Immovable.refusal(
+                    "%s names %s, and would not apply to %s".formatted(path, before, after),
+                    "Make it cover " + after + " too; a hook script can use $IFACE");
+              }
+            }));
   }
 
   /// The other files in /etc that name this interface and not `ssi0`, such as those of daemons.

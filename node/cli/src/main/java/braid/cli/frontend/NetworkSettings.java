@@ -45,11 +45,10 @@ sealed interface NetworkSettings permits NetworkdSettings, IfupdownSettings {
     NetworkSettings settings =
         NetworkdSettings.find(machine, primary)
             .or(() -> IfupdownSettings.find(machine, primary))
-            .orElseThrow(
-                () ->
-                    Immovable.refusal(
-                        "no supported network manager has configured " + primary.name(),
-                        remedy + ", and try again"));
+            .orElseThrow(() ->
+                Immovable.refusal(
+                    "no supported network manager has configured " + primary.name(),
+                    remedy + ", and try again"));
     choice.moved().forEach(device -> requireConfigured(settings, device));
     return settings;
   }

@@ -24,7 +24,8 @@ record AttachAdvice(Domain domain, Attacher.Request request, UndoLog.Guest guest
       - 'virsh domifstat' and 'domstats' have no counters for it. Use 'braid top' or the metrics.
       - 'virsh domiftune' fails. 'braid guests set %s rate=MBITS' limits only what it sends.
       - 'virsh domif-setlink' fails, and the host's firewall has no port for it. Nothing replaces these.
-      - It cannot change its receive offloads.%s"""
+      - It cannot change its receive offloads.%s\
+    """
         .formatted(
             guest.name(),
             request.settings().containsKey("receive-offloads")

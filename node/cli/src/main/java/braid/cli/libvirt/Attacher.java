@@ -61,10 +61,9 @@ public final class Attacher {
   public DomainReport attach() {
     List<UndoLog.Guest> earlier = log.guests();
     if (earlier.stream()
-        .anyMatch(
-            guest ->
-                !guest.owner().equals(domain.uuid())
-                    || !definition.has(DomainEdit.interfaceAt(guest.socket())))) {
+        .anyMatch(guest ->
+            !guest.owner().equals(domain.uuid())
+                || !definition.has(DomainEdit.interfaceAt(guest.socket())))) {
       throw new RefusedException(
           CONFLICT,
           domain + " is a clone of an attached domain, or its attached interface was replaced",
@@ -115,24 +114,22 @@ public final class Attacher {
     List<XmlElement> all = definition.all("devices/interface[not(contains(source/@path, '@'))]");
     List<XmlElement> chosen =
         all.stream()
-            .filter(
-                nic ->
-                    request.mac.isEmpty() || request.mac.equalsIgnoreCase(nic.text("mac/@address")))
+            .filter(nic ->
+                request.mac.isEmpty() || request.mac.equalsIgnoreCase(nic.text("mac/@address")))
             .toList();
     if (chosen.size() == 1) {
       return chosen.getFirst();
     }
     String choices =
         all.stream()
-            .map(
-                nic ->
-                    "%s (%s)"
-                        .formatted(
-                            nic.text("mac/@address"),
-                            (nic.get("type")
-                                    + " "
-                                    + nic.text("source/@bridge | source/@network | source/@dev"))
-                                .strip()))
+            .map(nic ->
+                "%s (%s)"
+                    .formatted(
+                        nic.text("mac/@address"),
+                        (nic.get("type")
+                                + " "
+                                + nic.text("source/@bridge | source/@network | source/@dev"))
+                            .strip()))
             .collect(Collectors.joining(", "));
     throw new RefusedException(
         INVALID,
@@ -198,10 +195,8 @@ public final class Attacher {
     }
     boolean taken =
         guests.stream()
-                .anyMatch(
-                    guest ->
-                        guest.name().equals(plain)
-                            || guest.socket().endsWith("/" + plain + ".sock"))
+                .anyMatch(guest ->
+                    guest.name().equals(plain) || guest.socket().endsWith("/" + plain + ".sock"))
             || log.guests().stream().anyMatch(guest -> guest.name().equals(plain));
     return taken ? unique : plain;
   }

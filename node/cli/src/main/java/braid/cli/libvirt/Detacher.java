@@ -62,9 +62,8 @@ public final class Detacher {
             .toList();
     if (!guests.isEmpty() || backup.exists()) {
       boolean done =
-          removeGuests(
-              guest ->
-                  guests.isEmpty() ? macs.contains(guest.mac()) : sockets.contains(guest.socket()));
+          removeGuests(guest ->
+              guests.isEmpty() ? macs.contains(guest.mac()) : sockets.contains(guest.socket()));
       if (done && !dryRun && replaced.isEmpty()) {
         backup.delete();
       }

@@ -43,11 +43,8 @@ record FormerPort(String hostInterface, String place, Map<String, String> settin
       XmlElement network = Domain.network(nic.text("source/@network"));
       String group = nic.text("source/@portgroup");
       network.all("portgroup").stream()
-          .filter(
-              each ->
-                  group.isEmpty()
-                      ? each.get("default").equals("yes")
-                      : each.get("name").equals(group))
+          .filter(each ->
+              group.isEmpty() ? each.get("default").equals("yes") : each.get("name").equals(group))
           .forEach(layers::add);
       layers.add(network);
       host = network.text("bridge/@name | self::*[not(bridge/@name)]/forward/interface/@dev");
@@ -82,12 +79,11 @@ record FormerPort(String hostInterface, String place, Map<String, String> settin
             "mtu/@size",
             "queues",
             "driver/@queues")
-        .forEach(
-            (key, path) ->
-                layers.stream()
-                    .filter(layer -> layer.has(path))
-                    .findFirst()
-                    .ifPresent(layer -> settings.put(key, layer.text(path))));
+        .forEach((key, path) ->
+            layers.stream()
+                .filter(layer -> layer.has(path))
+                .findFirst()
+                .ifPresent(layer -> settings.put(key, layer.text(path))));
     return new FormerPort(host, place, settings);
   }
 

@@ -11,14 +11,13 @@ record SocketInterface(String socket, String mode, String mac, int queues, int m
     return domain
         .all("devices/interface[@type='vhostuser'][starts-with(source/@path, '/run/braid/')]")
         .stream()
-        .map(
-            nic ->
-                new SocketInterface(
-                    nic.text("source/@path"),
-                    nic.text("source/@mode"),
-                    nic.text("mac/@address"),
-                    number(nic.text("driver/@queues"), 1),
-                    number(toldMtu(domain, nic.text("alias/@name")), 0)))
+        .map(nic ->
+            new SocketInterface(
+                nic.text("source/@path"),
+                nic.text("source/@mode"),
+                nic.text("mac/@address"),
+                number(nic.text("driver/@queues"), 1),
+                number(toldMtu(domain, nic.text("alias/@name")), 0)))
         .toList();
   }
 

@@ -118,10 +118,8 @@ public final class StartCheck {
   private List<SocketInterface> checkGuests(
       List<UndoLog.Guest> recorded, List<SocketInterface> nics) {
     List<SocketInterface> unrecorded = new ArrayList<>(nics);
-    unrecorded.removeIf(
-        nic ->
-            nic.added()
-                || recorded.stream().anyMatch(guest -> guest.socket().equals(nic.socket())));
+    unrecorded.removeIf(nic ->
+        nic.added() || recorded.stream().anyMatch(guest -> guest.socket().equals(nic.socket())));
     List<SocketInterface> automatic = new ArrayList<>(nics);
     boolean attachedHere = DefinitionBackup.of(domain.text("uuid")).exists();
     for (UndoLog.Guest guest : recorded) {

@@ -124,15 +124,14 @@ public final class CaptureCommand implements Runnable {
   private static void endOnSignal(ControlClient client, CountDownLatch over) {
     Runtime.getRuntime()
         .addShutdownHook(
-            new Thread(
-                () -> {
-                  client.stop();
-                  try {
-                    boolean _ = over.await(FINISH_MILLIS, TimeUnit.MILLISECONDS);
-                  } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                  }
-                }));
+            new Thread(() -> {
+              client.stop();
+              try {
+                boolean _ = over.await(FINISH_MILLIS, TimeUnit.MILLISECONDS);
+              } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+              }
+            }));
   }
 
   private ObjectNode write(ControlClient client, ObjectNode args, Path target) {

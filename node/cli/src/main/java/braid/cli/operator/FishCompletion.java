@@ -38,11 +38,10 @@ final class FishCompletion {
     String open = path.isEmpty() ? "__fish_use_subcommand" : here + "; and not " + SEEN + names;
     below.entrySet().stream()
         .sorted(Map.Entry.comparingByKey())
-        .forEach(
-            each -> {
-              String[] text = each.getValue().getCommandSpec().usageMessage().description();
-              line(open, "-a " + each.getKey(), text.length == 0 ? "" : text[0]);
-            });
+        .forEach(each -> {
+          String[] text = each.getValue().getCommandSpec().usageMessage().description();
+          line(open, "-a " + each.getKey(), text.length == 0 ? "" : text[0]);
+        });
     String there = path.isEmpty() ? open : here;
     command.getCommandSpec().options().stream()
         .filter(option -> !option.hidden())
@@ -51,12 +50,11 @@ final class FishCompletion {
         .anyMatch(parameter -> parameter.type() == Path.class)) {
       line(here, "-F", "");
     }
-    below.forEach(
-        (name, next) -> {
-          List<String> longer = new ArrayList<>(path);
-          longer.add(name);
-          commands(next, longer);
-        });
+    below.forEach((name, next) -> {
+      List<String> longer = new ArrayList<>(path);
+      longer.add(name);
+      commands(next, longer);
+    });
   }
 
   private static String words(OptionSpec option) {

@@ -36,10 +36,9 @@ final class FrontEndScreen {
         .map(NodeView.Device::note)
         .filter(note -> !note.isEmpty())
         .distinct()
-        .flatMap(
-            note ->
-                Table.wrapped(Table.clean("The kernel's driver is used, because " + note + "."), 80)
-                    .stream())
+        .flatMap(note ->
+            Table.wrapped(Table.clean("The kernel's driver is used, because " + note + "."), 80)
+                .stream())
         .forEach(line -> out.append(line).append('\n'));
     return out.toString();
   }

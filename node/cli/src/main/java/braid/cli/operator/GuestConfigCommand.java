@@ -277,12 +277,11 @@ public final class GuestConfigCommand implements Runnable {
         .orElseThrow(() -> unknown(node.guests().stream().map(each -> each.name()).toList()))
         .devices(node.node())
         .stream()
-        .map(
-            each ->
-                new Device(
-                    vhost(each.tap(), GuestDevice.of(each, node.node())),
-                    each.perNic().nic(node.node()),
-                    each.view()))
+        .map(each ->
+            new Device(
+                vhost(each.tap(), GuestDevice.of(each, node.node())),
+                each.perNic().nic(node.node()),
+                each.view()))
         .toList();
   }
 

@@ -62,11 +62,11 @@ public final class RecoverCommand implements Runnable {
     JsonNode lost = plan.path("lost");
     boolean tooFew = 2 * lost.size() >= plan.path("voters").size();
     return """
-        The voters (%s) %s%s.
-        This node will become the only voter, and begin a new log beside the old one.
-        The owners of addresses will be rebuilt from the attached guests.
-        Certificates, guests and removals stay as they are.\
-        """
+    The voters (%s) %s%s.
+    This node will become the only voter, and begin a new log beside the old one.
+    The owners of addresses will be rebuilt from the attached guests.
+    Certificates, guests and removals stay as they are.\
+    """
         .formatted(
             VotersCommand.names(plan.path("voters")),
             tooFew ? "have no majority" : "cannot commit a change",

@@ -204,14 +204,12 @@ final class Screens {
     bond.members().stream()
         .filter(member -> !member.note().isEmpty())
         .filter(member -> shown.stream().noneMatch(each -> each.text().endsWith(member.note())))
-        .forEach(
-            member ->
-                names.computeIfAbsent(member.note(), _ -> new ArrayList<>()).add(member.name()));
+        .forEach(member ->
+            names.computeIfAbsent(member.note(), _ -> new ArrayList<>()).add(member.name()));
     return names.entrySet().stream()
-        .map(
-            each ->
-                "note: %s of %s: %s"
-                    .formatted(String.join(", ", each.getValue()), bond.name(), each.getKey()))
+        .map(each ->
+            "note: %s of %s: %s"
+                .formatted(String.join(", ", each.getValue()), bond.name(), each.getKey()))
         .flatMap(line -> Table.wrapped(Table.clean(line), Table.COLUMNS).stream())
         .map(line -> line + "\n")
         .collect(Collectors.joining());
@@ -381,20 +379,18 @@ final class Screens {
     Map<String, List<String>> names = new TreeMap<>();
     nics.stream()
         .filter(nic -> !nic.lan().isEmpty())
-        .forEach(
-            nic ->
-                names
-                    .computeIfAbsent(nic.lan(), _ -> new ArrayList<>())
-                    .add(nic.node() + "/" + nic.name()));
+        .forEach(nic ->
+            names
+                .computeIfAbsent(nic.lan(), _ -> new ArrayList<>())
+                .add(nic.node() + "/" + nic.name()));
     Table table = new Table("LAN", "NICS");
-    names.forEach(
-        (lan, members) -> {
-          String first = lan;
-          for (String line : wrapped(String.join(" ", members))) {
-            table.row().cell(first).cell(line);
-            first = "";
-          }
-        });
+    names.forEach((lan, members) -> {
+      String first = lan;
+      for (String line : wrapped(String.join(" ", members))) {
+        table.row().cell(first).cell(line);
+        first = "";
+      }
+    });
     return names.isEmpty() ? "" : "\n" + table;
   }
 }

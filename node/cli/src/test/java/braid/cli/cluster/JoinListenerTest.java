@@ -151,12 +151,11 @@ class JoinListenerTest {
     listener.close();
     // The kernel may still let one in while the port closes.
     await()
-        .untilAsserted(
-            () ->
-                refused(
-                    () -> join(listener.token(), "gamma"),
-                    "nobody waits at localhost port " + listener.token().at().getPort(),
-                    "the token was used, or has expired. Run 'braid cluster token' there again"));
+        .untilAsserted(() ->
+            refused(
+                () -> join(listener.token(), "gamma"),
+                "nobody waits at localhost port " + listener.token().at().getPort(),
+                "the token was used, or has expired. Run 'braid cluster token' there again"));
   }
 
   @Test
@@ -254,15 +253,14 @@ class JoinListenerTest {
   void whatIsNoBraidIsTold() throws IOException {
     try (ServerSocket web = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread.ofVirtual()
-          .start(
-              () -> {
-                try (Socket one = web.accept()) {
-                  one.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(UTF_8));
-                  one.getInputStream().readAllBytes();
-                } catch (IOException _) {
-                  // The test has ended.
-                }
-              });
+          .start(() -> {
+            try (Socket one = web.accept()) {
+              one.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(UTF_8));
+              one.getInputStream().readAllBytes();
+            } catch (IOException _) {
+              // The test has ended.
+            }
+          });
       refused(
           () ->
               JoinCall.open(

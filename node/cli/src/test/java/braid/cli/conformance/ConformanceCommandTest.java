@@ -72,18 +72,15 @@ class ConformanceCommandTest {
 
   private void awaitNoProcess() {
     await()
-        .until(
-            () ->
-                ProcessHandle.allProcesses()
-                    .noneMatch(
-                        process -> {
-                          try {
-                            return Files.isSameFile(
-                                Path.of("/proc/" + process.pid() + "/cwd"), folder);
-                          } catch (IOException _) {
-                            return false;
-                          }
-                        }));
+        .until(() ->
+            ProcessHandle.allProcesses()
+                .noneMatch(process -> {
+                  try {
+                    return Files.isSameFile(Path.of("/proc/" + process.pid() + "/cwd"), folder);
+                  } catch (IOException _) {
+                    return false;
+                  }
+                }));
   }
 
   private List<JsonNode> tests(String result) throws IOException {

@@ -34,13 +34,12 @@ class FailurePolicyTest {
   private static Case test(String... kinds) {
     List<String> rules =
         Stream.of(kinds)
-            .map(
-                kind ->
-                    Catalogue.all().rules().stream()
-                        .filter(rule -> rule.kind().equals(kind))
-                        .findFirst()
-                        .orElseThrow()
-                        .id())
+            .map(kind ->
+                Catalogue.all().rules().stream()
+                    .filter(rule -> rule.kind().equals(kind))
+                    .findFirst()
+                    .orElseThrow()
+                    .id())
             .toList();
     return Case.keeps(String.join(" and ", kinds), rules, Case.NOT_RUN);
   }

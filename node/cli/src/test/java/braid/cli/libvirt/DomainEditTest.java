@@ -15,20 +15,20 @@ class DomainEditTest {
   private final XmlElement domain =
       XmlElement.parse(
           """
-      <domain type='kvm'>
-        <os><type machine='pc-q35-7.2'>hvm</type></os>
-        <features><acpi/></features>
-        <devices>
-          <controller type='pci' index='1' model='pcie-root-port'/>
-          <interface type='bridge'>
-            <mac address='52:54:00:00:00:01'/>
-            <model type='virtio'/>
-            <address type='pci' bus='0x01'/>
-            <source bridge='br0'/>
-          </interface>
-        </devices>
-      </domain>
-      """);
+          <domain type='kvm'>
+            <os><type machine='pc-q35-7.2'>hvm</type></os>
+            <features><acpi/></features>
+            <devices>
+              <controller type='pci' index='1' model='pcie-root-port'/>
+              <interface type='bridge'>
+                <mac address='52:54:00:00:00:01'/>
+                <model type='virtio'/>
+                <address type='pci' bus='0x01'/>
+                <source bridge='br0'/>
+              </interface>
+            </devices>
+          </domain>
+          """);
   private final XmlElement nic = domain.first("devices/interface").orElseThrow();
 
   private void attach() {

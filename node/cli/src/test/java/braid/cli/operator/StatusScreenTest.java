@@ -137,13 +137,12 @@ class StatusScreenTest {
   void aSilentPortIsOneProblem() {
     assertThat(Problems.of(silentPort()))
         .singleElement()
-        .satisfies(
-            problem -> {
-              assertThat(problem.text()).isEqualTo("nic lan is down: no answer comes through it");
-              assertThat(problem.remedy()).isEqualTo("See its cable and switch port");
-              assertThat(problem.effects())
-                  .containsExactly(FAILED_OVER.text(), "bonds 'all', 'vmbr0' cannot use it");
-            });
+        .satisfies(problem -> {
+          assertThat(problem.text()).isEqualTo("nic lan is down: no answer comes through it");
+          assertThat(problem.remedy()).isEqualTo("See its cable and switch port");
+          assertThat(problem.effects())
+              .containsExactly(FAILED_OVER.text(), "bonds 'all', 'vmbr0' cannot use it");
+        });
     assertThat(screen(silentPort())).containsOnlyOnce("WARNING").contains("1 to look at");
   }
 

@@ -95,29 +95,27 @@ public final class Health {
   private void tell(Map<String, Condition> next, Instant instant, boolean joining) {
     believed
         .entrySet()
-        .removeIf(
-            entry -> {
-              boolean over = !next.containsKey(entry.getKey());
-              if (over) {
-                listener.cleared(entry.getValue());
-              }
-              return over;
-            });
-    next.forEach(
-        (key, each) -> {
-          Condition before = believed.get(key);
-          boolean other = before != null && before.level() != each.level();
-          boolean expected = joining && WHILE_JOINING.contains(each.kind());
-          boolean settled =
-              each.level() == Level.FAULT
-                  || (!expected && !instant.isBefore(each.since().plus(SETTLING)));
-          boolean news = settled && (before == null || !each.sameCause(before));
-          if (other || (news && due(key, instant))) {
-            remember(key, instant);
-            believed.put(key, each);
-            listener.raised(each);
+        .removeIf(entry -> {
+          boolean over = !next.containsKey(entry.getKey());
+          if (over) {
+            listener.cleared(entry.getValue());
           }
+          return over;
         });
+    next.forEach((key, each) -> {
+      Condition before = believed.get(key);
+      boolean other = before != null && before.level() != each.level();
+      boolean expected = joining && WHILE_JOINING.contains(each.kind());
+      boolean settled =
+          each.level() == Level.FAULT
+              || (!expected && !instant.isBefore(each.since().plus(SETTLING)));
+      boolean news = settled && (before == null || !each.sameCause(before));
+      if (other || (news && due(key, instant))) {
+        remember(key, instant);
+        believed.put(key, each);
+        listener.raised(each);
+      }
+    });
   }
 
   private boolean due(String key, Instant instant) {

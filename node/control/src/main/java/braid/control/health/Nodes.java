@@ -80,10 +80,8 @@ public final class Nodes {
     }
     present = Set.copyOf(members);
     seen.entrySet()
-        .removeIf(
-            entry ->
-                !configured.contains(entry.getKey())
-                    && now.isAfter(entry.getValue().plus(REMEMBERED)));
+        .removeIf(entry ->
+            !configured.contains(entry.getKey()) && now.isAfter(entry.getValue().plus(REMEMBERED)));
     departed.keySet().retainAll(seen.keySet());
     removed.retainAll(departed.keySet());
   }
@@ -104,11 +102,10 @@ public final class Nodes {
     Set<String> expected = new TreeSet<>(configured);
     expected.addAll(seen.keySet());
     expected.removeAll(present);
-    expected.removeIf(
-        node ->
-            departed.containsKey(node)
-                && (!configured.contains(node)
-                    || now.isBefore(seen.getOrDefault(node, now).plus(REBOOT))));
+    expected.removeIf(node ->
+        departed.containsKey(node)
+            && (!configured.contains(node)
+                || now.isBefore(seen.getOrDefault(node, now).plus(REBOOT))));
     return expected.stream().map(node -> condition(node, why.apply(node))).toList();
   }
 

@@ -51,17 +51,16 @@ final class History {
     without = 0;
     int slot = (int) (samples % SAMPLES);
     series.values().forEach(each -> each.out[slot] = each.in[slot] = 0);
-    rates.forEach(
-        (key, rate) -> {
-          Series each = series.containsKey(key) || room(rates) ? series(key) : null;
-          if (each == null) {
-            without++;
-          } else {
-            each.seen = samples;
-            each.out[slot] = packed(rate.out());
-            each.in[slot] = packed(rate.in());
-          }
-        });
+    rates.forEach((key, rate) -> {
+      Series each = series.containsKey(key) || room(rates) ? series(key) : null;
+      if (each == null) {
+        without++;
+      } else {
+        each.seen = samples;
+        each.out[slot] = packed(rate.out());
+        each.in[slot] = packed(rate.in());
+      }
+    });
     series.values().removeIf(each -> each.seen <= samples - SAMPLES);
   }
 

@@ -92,9 +92,8 @@ final class Overview {
   private PageState.Guest bridge(NodeView.Bridge bridge) {
     Optional<Condition> worst =
         status.conditions().stream()
-            .filter(
-                each ->
-                    about(each, "bridge-", bridge.name()) || about(each, "bond-", bridge.name()))
+            .filter(each ->
+                about(each, "bridge-", bridge.name()) || about(each, "bond-", bridge.name()))
             .max(Comparator.comparing(Condition::level));
     String key = Rates.guest(bridge.standby());
     return new PageState.Guest(
@@ -147,13 +146,12 @@ final class Overview {
           .forEach(member -> nics.add(member.name()));
     }
     return status.conditions().stream()
-        .filter(
-            each ->
-                about(each, "guest-", guest.name())
-                    || (each.level() == Level.FAULT
-                        && (each.kind().equals(Kind.WORKER_STOPPED.text())
-                            || about(each, "bond-", guest.uplink())
-                            || nics.stream().anyMatch(nic -> about(each, "nic-", nic)))))
+        .filter(each ->
+            about(each, "guest-", guest.name())
+                || (each.level() == Level.FAULT
+                    && (each.kind().equals(Kind.WORKER_STOPPED.text())
+                        || about(each, "bond-", guest.uplink())
+                        || nics.stream().anyMatch(nic -> about(each, "nic-", nic)))))
         .max(Comparator.comparing(Condition::level))
         .orElse(null);
   }

@@ -68,14 +68,12 @@ final class Rates {
   Map<String, OutIn> next(Map<String, OutIn> bytes, long nanos) {
     double seconds = (nanos - beforeNanos) / 1e9;
     Map<String, OutIn> rates = new HashMap<>();
-    bytes.forEach(
-        (key, now) -> {
-          OutIn last = before.getOrDefault(key, now);
-          rates.put(
-              key,
-              new OutIn(
-                  rate(now.out() - last.out(), seconds), rate(now.in() - last.in(), seconds)));
-        });
+    bytes.forEach((key, now) -> {
+      OutIn last = before.getOrDefault(key, now);
+      rates.put(
+          key,
+          new OutIn(rate(now.out() - last.out(), seconds), rate(now.in() - last.in(), seconds)));
+    });
     before = bytes;
     beforeNanos = nanos;
     return rates;

@@ -75,11 +75,10 @@ class PageBrowserTest {
     for (int i = 0; i < History.SAMPLES; i++) {
       Map<String, OutIn> rates = new TreeMap<>();
       double hour = 1 + 0.3 * Math.sin(i / 110.0);
-      usual.forEach(
-          (key, mbit) -> {
-            long out = (long) (mbit * 1e6 * (hour + 0.1 * random.nextGaussian()));
-            rates.put(key, new OutIn(out, out / 5));
-          });
+      usual.forEach((key, mbit) -> {
+        long out = (long) (mbit * 1e6 * (hour + 0.1 * random.nextGaussian()));
+        rates.put(key, new OutIn(out, out / 5));
+      });
       history.add(rates);
     }
     return history;

@@ -109,11 +109,10 @@ class PageServerTest {
             "Cache-control: no-store",
             "Referrer-policy: no-referrer",
             "Cross-origin-resource-policy: same-origin")
-        .anyMatch(
-            line ->
-                line.startsWith("Content-security-policy: default-src 'none'; script-src 'self';")
-                    && line.endsWith("frame-ancestors 'none'")
-                    && !line.contains("unsafe"))
+        .anyMatch(line ->
+            line.startsWith("Content-security-policy: default-src 'none'; script-src 'self';")
+                && line.endsWith("frame-ancestors 'none'")
+                && !line.contains("unsafe"))
         .noneMatch(line -> line.startsWith("Access-control"));
   }
 
@@ -201,15 +200,14 @@ class PageServerTest {
     AtomicBoolean enough = new AtomicBoolean();
     Thread flood =
         Thread.ofVirtual()
-            .start(
-                () -> {
-                  for (int i = 0; !enough.get(); i++) {
-                    node.events().publish(new NodeEvent.GuestAttached("vm" + i));
-                    if (i % 10 == 0) {
-                      LockSupport.parkNanos(100_000);
-                    }
-                  }
-                });
+            .start(() -> {
+              for (int i = 0; !enough.get(); i++) {
+                node.events().publish(new NodeEvent.GuestAttached("vm" + i));
+                if (i % 10 == 0) {
+                  LockSupport.parkNanos(100_000);
+                }
+              }
+            });
     JsonNode state = state(stream);
     while (state.path("events").size() < Recent.LINES_MAX) {
       state = state(stream);

@@ -134,11 +134,10 @@ public final class BondUnit implements BondListener {
   public static BondUnit open(NodeThreads threads, String node, BondSpec spec, Runnable replan) {
     try {
       BondUnit unit = new BondUnit(threads, node, spec, replan);
-      threads.run(
-          () -> {
-            threads.worker().add(unit.cable);
-            threads.worker().add(unit.watch);
-          });
+      threads.run(() -> {
+        threads.worker().add(unit.cable);
+        threads.worker().add(unit.watch);
+      });
       return unit;
     } catch (IllegalArgumentException e) {
       throw impossible(spec, e);
@@ -303,18 +302,17 @@ public final class BondUnit implements BondListener {
   /// @throws ConfigException when the bond does not take it
   public void add(MemberUnit member) {
     try {
-      threads.run(
-          () -> {
-            Port port = member.plug();
-            LoadSource load = loadOf(member, port);
-            try {
-              bond.add(wrap(member, load instanceof Port asking ? asking : port), member.config());
-              bond.pooling().watch(member.name(), load);
-            } catch (IllegalArgumentException e) {
-              member.unplug();
-              throw e;
-            }
-          });
+      threads.run(() -> {
+        Port port = member.plug();
+        LoadSource load = loadOf(member, port);
+        try {
+          bond.add(wrap(member, load instanceof Port asking ? asking : port), member.config());
+          bond.pooling().watch(member.name(), load);
+        } catch (IllegalArgumentException e) {
+          member.unplug();
+          throw e;
+        }
+      });
     } catch (IllegalArgumentException e) {
       member.retire(threads);
       throw impossible(spec, e);
@@ -373,13 +371,12 @@ public final class BondUnit implements BondListener {
     checks.remove(name);
     checkPorts.remove(name);
     if (member != null) {
-      threads.run(
-          () -> {
-            bond.remove(name);
-            applied.remove(name);
-            bond.flush();
-            member.unplug();
-          });
+      threads.run(() -> {
+        bond.remove(name);
+        applied.remove(name);
+        bond.flush();
+        member.unplug();
+      });
       member.retire(threads);
     }
   }
@@ -509,12 +506,11 @@ public final class BondUnit implements BondListener {
   public void close() {
     closing();
     members().forEach(member -> remove(member.name()));
-    threads.run(
-        () -> {
-          threads.worker().remove(cable);
-          users.hub().discard();
-          threads.worker().remove(watch);
-        });
+    threads.run(() -> {
+      threads.worker().remove(cable);
+      users.hub().discard();
+      threads.worker().remove(watch);
+    });
     control.retire(threads);
   }
 

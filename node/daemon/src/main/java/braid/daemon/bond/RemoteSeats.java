@@ -61,22 +61,20 @@ public final class RemoteSeats {
   /// The chosen members, and whether each can carry traffic.
   private Map<String, Boolean> used(BondUnit bond, Set<String> named, NicMap map) {
     Map<String, Boolean> used = new LinkedHashMap<>();
-    threads.run(
-        () ->
-            bond.bond()
-                .members()
-                .forEach(
-                    member -> {
-                      if (bond.member(member.name()) instanceof RemoteMember remote
-                          && !named.contains(member.name())) {
-                        MemberState state = member.state();
-                        // A process that takes over lends before it is in the directory.
-                        boolean early = member.active() && map.of(remote.nic().node()).isEmpty();
-                        used.put(
-                            member.name(),
-                            early || state == MemberState.UP || state == MemberState.HOLDING);
-                      }
-                    }));
+    threads.run(() ->
+        bond.bond()
+            .members()
+            .forEach(member -> {
+              if (bond.member(member.name()) instanceof RemoteMember remote
+                  && !named.contains(member.name())) {
+                MemberState state = member.state();
+                // A process that takes over lends before it is in the directory.
+                boolean early = member.active() && map.of(remote.nic().node()).isEmpty();
+                used.put(
+                    member.name(),
+                    early || state == MemberState.UP || state == MemberState.HOLDING);
+              }
+            }));
     return used;
   }
 }

@@ -58,10 +58,9 @@ final class AddressEvidence {
   static boolean inUse(long mac, boolean carrier, List<InetAddress> addresses) {
     return carrier
         && addresses.stream()
-            .anyMatch(
-                address ->
-                    address instanceof Inet4Address
-                        || !(address.isLinkLocalAddress() || derived(address, mac)));
+            .anyMatch(address ->
+                address instanceof Inet4Address
+                    || !(address.isLinkLocalAddress() || derived(address, mac)));
   }
 
   private static boolean derived(InetAddress address, long mac) {
@@ -98,9 +97,8 @@ final class AddressEvidence {
         promoted.put(mac, now);
       }
     }
-    promoted.replaceAll(
-        (_, until) ->
-            now < electionUntil && now <= until ? now + BridgeAnnouncer.AGEING_NANOS : until);
+    promoted.replaceAll((_, until) ->
+        now < electionUntil && now <= until ? now + BridgeAnnouncer.AGEING_NANOS : until);
     routers = present;
   }
 

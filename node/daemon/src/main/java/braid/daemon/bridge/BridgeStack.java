@@ -129,15 +129,14 @@ final class BridgeStack {
     }
     host.link(device.master())
         .filter(master -> master.kind().equals("bridge") && !layers.containsKey(master.index()))
-        .ifPresent(
-            bridge ->
-                addBridge(
-                    bridge,
-                    stationPorts(bridge, device),
-                    vlan -> {
-                      int tag = egress(bridge, device, vlan);
-                      return tag == FILTERED ? FILTERED : down.applyAsInt(tag);
-                    }));
+        .ifPresent(bridge ->
+            addBridge(
+                bridge,
+                stationPorts(bridge, device),
+                vlan -> {
+                  int tag = egress(bridge, device, vlan);
+                  return tag == FILTERED ? FILTERED : down.applyAsInt(tag);
+                }));
   }
 
   private Set<Integer> stationPorts(Link bridge, Link lowerPort) {

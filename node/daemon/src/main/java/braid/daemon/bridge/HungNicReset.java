@@ -110,9 +110,8 @@ final class HungNicReset implements AutoCloseable {
       names.forEach(nic -> nics.putIfAbsent(nic, new NicHangDetector()));
       watched = failover;
     }
-    nics.forEach(
-        (name, detector) ->
-            kernel.link(name).filter(Link::up).ifPresent(nic -> check(kernel, nic, detector, now)));
+    nics.forEach((name, detector) ->
+        kernel.link(name).filter(Link::up).ifPresent(nic -> check(kernel, nic, detector, now)));
     return now + POLL_NANOS;
   }
 

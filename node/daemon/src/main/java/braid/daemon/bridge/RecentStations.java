@@ -66,10 +66,9 @@ final class RecentStations {
     List<Seen> missing =
         seen.stream()
             .filter(old -> now - old.at < KEEP_NANOS && !keys.contains(key(old.entry)))
-            .filter(
-                old ->
-                    unread.test(old.entry.port())
-                        || (echoes && !AddressEvidence.virtualRouter(old.entry.mac())))
+            .filter(old ->
+                unread.test(old.entry.port())
+                    || (echoes && !AddressEvidence.virtualRouter(old.entry.mac())))
             .map(old -> unread.test(old.entry.port()) ? new Seen(old.entry, now) : old)
             .toList();
     seen =

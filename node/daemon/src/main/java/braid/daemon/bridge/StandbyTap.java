@@ -92,11 +92,10 @@ final class StandbyTap {
 
   /// See [StandbyGate#openUntil]. It waits for the worker.
   void openUntil(long time) {
-    threads.run(
-        () -> {
-          gate.openUntil(time);
-          users.hub().occupied(end, time > threads.clock().nanos());
-        });
+    threads.run(() -> {
+      gate.openUntil(time);
+      users.hub().occupied(end, time > threads.clock().nanos());
+    });
   }
 
   /// Limits each direction to that many Mbit/s; 0 for no limit.
@@ -128,12 +127,11 @@ final class StandbyTap {
   }
 
   void close() {
-    threads.run(
-        () -> {
-          threads.worker().remove(cable);
-          users.unplug(end);
-          port.close();
-        });
+    threads.run(() -> {
+      threads.worker().remove(cable);
+      users.unplug(end);
+      port.close();
+    });
     threads.retire(memory, () -> port.outstanding() == 0);
   }
 }

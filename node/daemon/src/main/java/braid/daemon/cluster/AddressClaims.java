@@ -95,15 +95,14 @@ final class AddressClaims {
   /// Reconciles the directory with the attached guests.
   void again() {
     report();
-    claims.forEach(
-        (guest, claim) -> {
-          if (claim.granted != null && directory.revoked(claim.granted)) {
-            claim.granted = null;
-          }
-          if (claim.granted == null && claim.pending == null) {
-            ask(guest, claim);
-          }
-        });
+    claims.forEach((guest, claim) -> {
+      if (claim.granted != null && directory.revoked(claim.granted)) {
+        claim.granted = null;
+      }
+      if (claim.granted == null && claim.pending == null) {
+        ask(guest, claim);
+      }
+    });
   }
 
   private void report() {

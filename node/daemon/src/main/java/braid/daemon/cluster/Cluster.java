@@ -508,14 +508,13 @@ public final class Cluster implements AutoCloseable {
     Fabric open = fabric;
     if (open != null && lends) {
       NicExport export = new NicExport(threads, nic, this::map, endpoints);
-      threads.run(
-          () -> {
-            // A bond would take flooded fabric segments for traffic, and check its members faster.
-            nic.outlet().hub().excludeFromFlooding(endpoints::matches);
-            if (lenders.putIfAbsent(nic.spec().name(), export) == null) {
-              open.serve(nic.spec().name(), export);
-            }
-          });
+      threads.run(() -> {
+        // A bond would take flooded fabric segments for traffic, and check its members faster.
+        nic.outlet().hub().excludeFromFlooding(endpoints::matches);
+        if (lenders.putIfAbsent(nic.spec().name(), export) == null) {
+          open.serve(nic.spec().name(), export);
+        }
+      });
     }
   }
 
@@ -558,23 +557,21 @@ public final class Cluster implements AutoCloseable {
     paths.remove(nic);
     Fabric open = fabric;
     if (open != null) {
-      threads.run(
-          () -> {
-            boolean _ = open.withdraw(nic.spec().name(), reason);
-            lenders.remove(nic.spec().name());
-          });
+      threads.run(() -> {
+        boolean _ = open.withdraw(nic.spec().name(), reason);
+        lenders.remove(nic.spec().name());
+      });
     }
   }
 
   /// The NIC is no longer lent, or is lent again; any thread but the worker.
   public void refresh(NicUnit nic) {
-    threads.run(
-        () -> {
-          NicExport export = lenders.get(nic.spec().name());
-          if (export != null) {
-            export.refresh();
-          }
-        });
+    threads.run(() -> {
+      NicExport export = lenders.get(nic.spec().name());
+      if (export != null) {
+        export.refresh();
+      }
+    });
   }
 
   /// Frames that other nodes have sent through a NIC of ours; the worker.

@@ -18,11 +18,10 @@ record ClusterChanges(Membership membership) implements ClusterControl {
 
   @Override
   public List<String> setVoters(List<String> nodes) {
-    return attempt(
-        () -> {
-          membership.setVoters(Set.copyOf(nodes));
-          return voters();
-        });
+    return attempt(() -> {
+      membership.setVoters(Set.copyOf(nodes));
+      return voters();
+    });
   }
 
   @Override

@@ -63,11 +63,8 @@ final class ClusterPaths {
   /// The map or the host's network may have changed.
   void follow(NicMap map) {
     members.keySet().removeIf(RemoteMember::retired);
-    members.replaceAll(
-        (_, last) ->
-            map.find(last.node(), last.nic())
-                .filter(now -> now.fabricAddress() != null)
-                .orElse(last));
+    members.replaceAll((_, last) ->
+        map.find(last.node(), last.nic()).filter(now -> now.fabricAddress() != null).orElse(last));
     members.forEach(this::offer);
   }
 
@@ -79,11 +76,10 @@ final class ClusterPaths {
   /// Every address at which a node of the map accepts fabric connections.
   static List<Endpoint> endpoints(NicMap map) {
     return map.nics().stream()
-        .flatMap(
-            nic ->
-                Stream.concat(
-                    Stream.ofNullable(nic.fabricAddress()),
-                    nic.addresses().stream().map(NodeAddress::at)))
+        .flatMap(nic ->
+            Stream.concat(
+                Stream.ofNullable(nic.fabricAddress()),
+                nic.addresses().stream().map(NodeAddress::at)))
         .distinct()
         .toList();
   }

@@ -180,9 +180,8 @@ final class NicExport implements SessionHandler {
     for (Lent one : lent) {
       one.guard
           .keepsDropping()
-          .ifPresent(
-              source ->
-                  all.add(new NoticeConditions.Drops(nic.spec().name(), one.guard.node(), source)));
+          .ifPresent(source ->
+              all.add(new NoticeConditions.Drops(nic.spec().name(), one.guard.node(), source)));
     }
     return all;
   }

@@ -356,12 +356,11 @@ final class BondKeys {
     texts.put("announce-interval", Field.span(config.announce().intervalNanos()));
     texts.put("announce-rate", Integer.toString(config.announce().rate()));
     texts.put("grace", Field.span(config.announce().graceNanos()));
-    USED_BY.forEach(
-        (key, modes) -> {
-          if (!modes.contains(config.mode())) {
-            texts.remove(key);
-          }
-        });
+    USED_BY.forEach((key, modes) -> {
+      if (!modes.contains(config.mode())) {
+        texts.remove(key);
+      }
+    });
     return texts;
   }
 

@@ -85,12 +85,11 @@ public record BondSpec(
     Set<String> named = new TreeSet<>();
     members.stream().filter(one -> !one.open()).forEach(one -> named.add(one.toString()));
     named.add(settings.choice().primary());
-    priorities.forEach(
-        (member, priority) -> {
-          if (priority > 0) {
-            named.add(member);
-          }
-        });
+    priorities.forEach((member, priority) -> {
+      if (priority > 0) {
+        named.add(member);
+      }
+    });
     named.removeIf(member -> member.indexOf('/') < 0);
     return named;
   }
@@ -135,9 +134,8 @@ public record BondSpec(
   /// @throws ConfigException when that is impossible
   public BondSpec with(Map<String, String> typed) {
     Map<String, String> changes = new LinkedHashMap<>();
-    typed.forEach(
-        (key, text) ->
-            changes.put(BondKeys.ALL.contains(Spelling.key(key)) ? Spelling.key(key) : key, text));
+    typed.forEach((key, text) ->
+        changes.put(BondKeys.ALL.contains(Spelling.key(key)) ? Spelling.key(key) : key, text));
     Map<String, String> texts = sparse();
     String mode = LinuxBonding.value("mode", changes.getOrDefault("mode", ""));
     for (BondMode next : BondMode.values()) {
@@ -146,21 +144,19 @@ public record BondSpec(
         texts.keySet().removeAll(BondKeys.unusedIn(next));
       }
     }
-    changes.forEach(
-        (key, text) -> {
-          if (text.isEmpty()) {
-            texts.keySet().removeAll(BondKeys.goesWith(key));
-          }
-        });
-    changes.forEach(
-        (key, text) -> {
-          if (!text.isEmpty()) {
-            texts.put(key, text);
-          } else if (!BondKeys.ALL.contains(key)) {
-            // An unknown key is refused, even when it is to be removed.
-            texts.put(key, text);
-          }
-        });
+    changes.forEach((key, text) -> {
+      if (text.isEmpty()) {
+        texts.keySet().removeAll(BondKeys.goesWith(key));
+      }
+    });
+    changes.forEach((key, text) -> {
+      if (!text.isEmpty()) {
+        texts.put(key, text);
+      } else if (!BondKeys.ALL.contains(key)) {
+        // An unknown key is refused, even when it is to be removed.
+        texts.put(key, text);
+      }
+    });
     return of(texts);
   }
 

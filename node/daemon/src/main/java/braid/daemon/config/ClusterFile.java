@@ -212,11 +212,10 @@ public final class ClusterFile {
     boolean unsaid = written.field().has("packet") && !written.field().has(NicSpec.HOST_ACCESS);
     String end = unsaid ? ", " + NicSpec.HOST_ACCESS + ": true}" : "}";
     return written.field().values().entrySet().stream()
-        .map(
-            key ->
-                key.getKey()
-                    + ": "
-                    + quoted(key.getValue() instanceof Value.Text(String text, _) ? text : ""))
+        .map(key ->
+            key.getKey()
+                + ": "
+                + quoted(key.getValue() instanceof Value.Text(String text, _) ? text : ""))
         .collect(Collectors.joining(", ", quoted(written.name()) + ": {", end));
   }
 

@@ -101,12 +101,11 @@ public record DirectorySpec(
   private static HostPort member(Field field, String text) {
     return HostPort.parse(text)
         .filter(address -> !address.host().isEmpty() && address.port() > 0)
-        .orElseThrow(
-            () ->
-                field.wrong(
-                    "members",
-                    "'members' of the directory has '" + text + "'",
-                    "Give NODE: ADDRESS:PORT of each, such as a: 10.0.0.1:7441"));
+        .orElseThrow(() ->
+            field.wrong(
+                "members",
+                "'members' of the directory has '" + text + "'",
+                "Give NODE: ADDRESS:PORT of each, such as a: 10.0.0.1:7441"));
   }
 
   /// The settings for a cluster's directory.

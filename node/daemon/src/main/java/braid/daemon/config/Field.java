@@ -64,19 +64,17 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
   /// Refuses keys that are not among `known`, with the nearest known one.
   Field only(List<String> known) {
     Set<String> seen = new HashSet<>();
-    values.forEach(
-        (key, value) -> {
-          if (!known.contains(Spelling.key(key))) {
-            throw new ConfigException(
-                value.where(),
-                "unknown key '" + key + "' for " + what,
-                LinuxBonding.remedy(key, known).orElseGet(() -> DidYouMean.didYouMean(key, known)));
-          }
-          if (!seen.add(Spelling.key(key))) {
-            throw new ConfigException(
-                value.where(), "key '" + key + "' is given twice", "Keep one");
-          }
-        });
+    values.forEach((key, value) -> {
+      if (!known.contains(Spelling.key(key))) {
+        throw new ConfigException(
+            value.where(),
+            "unknown key '" + key + "' for " + what,
+            LinuxBonding.remedy(key, known).orElseGet(() -> DidYouMean.didYouMean(key, known)));
+      }
+      if (!seen.add(Spelling.key(key))) {
+        throw new ConfigException(value.where(), "key '" + key + "' is given twice", "Keep one");
+      }
+    });
     return this;
   }
 

@@ -108,12 +108,11 @@ public record FrontEndSpec(
     BondSpec spec =
         config
             .bond(bond)
-            .orElseThrow(
-                () ->
-                    new ConfigException(
-                        where,
-                        "the front-end refers to unknown bond '" + bond + "'",
-                        "Add bonds: {" + bond + ": {members: [\"*\"]}}"));
+            .orElseThrow(() ->
+                new ConfigException(
+                    where,
+                    "the front-end refers to unknown bond '" + bond + "'",
+                    "Add bonds: {" + bond + ": {members: [\"*\"]}}"));
     if (spec.members().stream().noneMatch(MemberPattern::all)) {
       throw new ConfigException(
           where,

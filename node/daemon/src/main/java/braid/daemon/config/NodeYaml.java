@@ -207,9 +207,8 @@ public final class NodeYaml {
       Optional<Node> composed =
           new Composer(settings, new ParserImpl(settings, new StreamReader(settings, text)))
               .getSingleNode();
-      return composed.orElseThrow(
-          () ->
-              new ConfigException(file.toString(), "the file is empty", "Give nics: and guests:"));
+      return composed.orElseThrow(() ->
+          new ConfigException(file.toString(), "the file is empty", "Give nics: and guests:"));
     } catch (MarkedYamlEngineException e) {
       int line = e.getProblemMark().map(m -> m.getLine() + 1).orElse(1);
       String problem = String.valueOf(e.getProblem());

@@ -86,17 +86,16 @@ public final class Spelling {
   /// @param plainNanos the unit of a number alone
   public static Optional<BigDecimal> nanos(String text, long plainNanos) {
     return quantity(text)
-        .flatMap(
-            one ->
-                switch (key(one.unit)) {
-                  case "" -> one.times(plainNanos);
-                  case "us", "\u00b5s", "\u03bcs", "usec", "microseconds" -> one.times(1_000);
-                  case "ms", "msec", "millisecond", "milliseconds" -> one.times(1_000_000);
-                  case "s", "sec", "secs", "second", "seconds" -> one.times(1_000_000_000);
-                  case "min", "mins", "minute", "minutes" -> one.times(60_000_000_000L);
-                  case "h", "hour", "hours" -> one.times(3_600_000_000_000L);
-                  default -> Optional.empty();
-                });
+        .flatMap(one ->
+            switch (key(one.unit)) {
+              case "" -> one.times(plainNanos);
+              case "us", "\u00b5s", "\u03bcs", "usec", "microseconds" -> one.times(1_000);
+              case "ms", "msec", "millisecond", "milliseconds" -> one.times(1_000_000);
+              case "s", "sec", "secs", "second", "seconds" -> one.times(1_000_000_000);
+              case "min", "mins", "minute", "minutes" -> one.times(60_000_000_000L);
+              case "h", "hour", "hours" -> one.times(3_600_000_000_000L);
+              default -> Optional.empty();
+            });
   }
 
   /// A bit rate in Mbit/s, which is also the unit of a number alone.

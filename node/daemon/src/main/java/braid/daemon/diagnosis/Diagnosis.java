@@ -77,12 +77,11 @@ public final class Diagnosis {
     List<Condition> found = new ArrayList<>(Resources.judge());
     own(about, found);
     Map<BondUnit, List<MemberStatus>> bonds =
-        threads.call(
-            () -> {
-              Map<BondUnit, List<MemberStatus>> members = new LinkedHashMap<>();
-              wiring.bonds().forEach(bond -> members.put(bond, bond.bond().members()));
-              return members;
-            });
+        threads.call(() -> {
+          Map<BondUnit, List<MemberStatus>> members = new LinkedHashMap<>();
+          wiring.bonds().forEach(bond -> members.put(bond, bond.bond().members()));
+          return members;
+        });
     guests(found, now);
     threads.call(this::overflowing).forEach(guest -> found.add(stationsFull(guest)));
     wiring.nics().forEach(nic -> nic(nic, bonds, found));
@@ -105,18 +104,15 @@ public final class Diagnosis {
     }
     cluster(found, now);
     StoppedNodes stopped = new StoppedNodes(cluster.stopped());
-    bonds.forEach(
-        (bond, members) -> {
-          // Without another NIC that runs, no answer to beacons is to be expected.
-          if (members.size() > 1
-              && members.stream()
-                  .allMatch(member -> member.active() || stopped.have(member.name()))) {
-            found.removeIf(
-                each ->
-                    each.kind().equals(Kind.LAN_UNCONFIRMED.text())
-                        && each.subject().equals(bond.spec().name()));
-          }
-        });
+    bonds.forEach((bond, members) -> {
+      // Without another NIC that runs, no answer to beacons is to be expected.
+      if (members.size() > 1
+          && members.stream().allMatch(member -> member.active() || stopped.have(member.name()))) {
+        found.removeIf(each ->
+            each.kind().equals(Kind.LAN_UNCONFIRMED.text())
+                && each.subject().equals(bond.spec().name()));
+      }
+    });
     return stopped.amend(found);
   }
 
@@ -361,23 +357,20 @@ public final class Diagnosis {
   /// The usable members of a guests' bond, this NIC among them, all have no network.
   private boolean onlyWay(String nic, Map<BondUnit, List<MemberStatus>> bonds) {
     return bonds.entrySet().stream()
-        .anyMatch(
-            entry -> {
-              BondUnit bond = entry.getKey();
-              List<MemberUnit> usable =
-                  entry.getValue().stream()
-                      .filter(member -> member.state() == MemberState.UP)
-                      .map(member -> bond.member(member.name()))
-                      .filter(Objects::nonNull)
-                      .toList();
-              return used(bond.spec().name(), true)
-                  && usable.stream().anyMatch(member -> member.name().equals(nic))
-                  && usable.stream()
-                      .allMatch(
-                          member ->
-                              member instanceof LocalMember local
-                                  && !local.nic().unconnected().isEmpty());
-            });
+        .anyMatch(entry -> {
+          BondUnit bond = entry.getKey();
+          List<MemberUnit> usable =
+              entry.getValue().stream()
+                  .filter(member -> member.state() == MemberState.UP)
+                  .map(member -> bond.member(member.name()))
+                  .filter(Objects::nonNull)
+                  .toList();
+          return used(bond.spec().name(), true)
+              && usable.stream().anyMatch(member -> member.name().equals(nic))
+              && usable.stream()
+                  .allMatch(member ->
+                      member instanceof LocalMember local && !local.nic().unconnected().isEmpty());
+        });
   }
 
   // Bonds
@@ -462,11 +455,10 @@ public final class Diagnosis {
     NicMap map = cluster.map();
     return wiring.nics().stream().noneMatch(nic -> pattern.fitsOwn(here, nic.spec().name()))
         && map.nics().stream()
-            .noneMatch(
-                nic ->
-                    !nic.node().equals(here)
-                        && nic.fabricAddress() != null
-                        && pattern.fits(nic.node(), nic.nic()));
+            .noneMatch(nic ->
+                !nic.node().equals(here)
+                    && nic.fabricAddress() != null
+                    && pattern.fits(nic.node(), nic.nic()));
   }
 
   // Cluster

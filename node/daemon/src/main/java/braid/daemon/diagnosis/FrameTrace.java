@@ -85,25 +85,24 @@ public final class FrameTrace {
   /// @throws RefusedException when there is no such guest
   public static FrameWay follow(
       NodeThreads threads, Wiring wiring, Cluster cluster, FrameQuestion question) {
-    return threads.call(
-        () -> {
-          FrameTrace trace = new FrameTrace(wiring, cluster);
-          BridgeUnit bridge = wiring.protection().get(question.guest());
-          if (bridge != null) {
-            trace.fromBridge(question, bridge);
-          } else if (question.guest().isEmpty()) {
-            trace.fromLan(question);
-          } else {
-            trace.fromGuest(question);
-          }
-          return new FrameWay(
-              trace.about,
-              trace.assumed,
-              trace.steps,
-              trace.outcome,
-              trace.ends,
-              TraceWords.result(trace.outcome, trace.ends, trace.drop));
-        });
+    return threads.call(() -> {
+      FrameTrace trace = new FrameTrace(wiring, cluster);
+      BridgeUnit bridge = wiring.protection().get(question.guest());
+      if (bridge != null) {
+        trace.fromBridge(question, bridge);
+      } else if (question.guest().isEmpty()) {
+        trace.fromLan(question);
+      } else {
+        trace.fromGuest(question);
+      }
+      return new FrameWay(
+          trace.about,
+          trace.assumed,
+          trace.steps,
+          trace.outcome,
+          trace.ends,
+          TraceWords.result(trace.outcome, trace.ends, trace.drop));
+    });
   }
 
   private void step(Place place, String name, String rule, String text) {
@@ -129,12 +128,11 @@ public final class FrameTrace {
     return wiring.guests().stream()
         .filter(one -> one.spec().name().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    RefusedException.Kind.INVALID,
-                    "there is no guest '" + name + "'",
-                    Bonds.remedy(name, known, "guest")));
+        .orElseThrow(() ->
+            new RefusedException(
+                RefusedException.Kind.INVALID,
+                "there is no guest '" + name + "'",
+                Bonds.remedy(name, known, "guest")));
   }
 
   private Frame write(FrameQuestion question, GuestUnit guest) {

@@ -133,28 +133,27 @@ public final class NodeViews {
   private List<NodeView.Guest> guests() {
     return wiring.guests().stream()
         .sorted(Comparator.comparing((GuestUnit guest) -> guest.spec().name()))
-        .map(
-            guest ->
-                new NodeView.Guest(
-                    guest.spec().name(),
-                    guest.spec().vhost() ? guest.spec().socket().toAbsolutePath().toString() : "",
-                    guest.ready(),
-                    MacAddresses.text(
-                        guest.address() == 0
-                            ? guest.spec().deviceMac(cluster.node())
-                            : guest.address()),
-                    guest.spec().mtu(),
-                    guest.spec().behind().name(),
-                    guest.refusal(),
-                    guest.spec().queues(),
-                    Field.word(guest.spec().mode()),
-                    guest.spec().tap(),
-                    guest.spec().view(),
-                    guest.dedicatedNic(),
-                    wiring.offload().state(guest).offloaded(),
-                    wiring.offload().obstacle(guest),
-                    guest.spec().vhostUser().fixedMemory(),
-                    guest.vhost().filter(vhost -> vhost.server().connected()).isPresent()))
+        .map(guest ->
+            new NodeView.Guest(
+                guest.spec().name(),
+                guest.spec().vhost() ? guest.spec().socket().toAbsolutePath().toString() : "",
+                guest.ready(),
+                MacAddresses.text(
+                    guest.address() == 0
+                        ? guest.spec().deviceMac(cluster.node())
+                        : guest.address()),
+                guest.spec().mtu(),
+                guest.spec().behind().name(),
+                guest.refusal(),
+                guest.spec().queues(),
+                Field.word(guest.spec().mode()),
+                guest.spec().tap(),
+                guest.spec().view(),
+                guest.dedicatedNic(),
+                wiring.offload().state(guest).offloaded(),
+                wiring.offload().obstacle(guest),
+                guest.spec().vhostUser().fixedMemory(),
+                guest.vhost().filter(vhost -> vhost.server().connected()).isPresent()))
         .toList();
   }
 
@@ -299,24 +298,23 @@ public final class NodeViews {
 
   /// Where frames can be captured, by the port's name.
   public Map<String, CapturePort> taps() {
-    return threads.call(
-        () -> {
-          Map<String, CapturePort> taps = new TreeMap<>();
-          standbyPorts().forEach(point -> taps.put(point.name(), point));
-          wiring.guests().forEach(one -> taps.put(one.point().name(), one.point()));
-          wiring.nics().forEach(one -> taps.put(one.point().name(), one.point()));
-          for (BondUnit bond : wiring.allBonds()) {
-            taps.put(bond.point().name(), bond.point());
-            for (MemberUnit member : bond.members()) {
-              CapturePort point = member.point();
-              if (point != null) {
-                taps.put(point.name(), point);
-              }
-            }
+    return threads.call(() -> {
+      Map<String, CapturePort> taps = new TreeMap<>();
+      standbyPorts().forEach(point -> taps.put(point.name(), point));
+      wiring.guests().forEach(one -> taps.put(one.point().name(), one.point()));
+      wiring.nics().forEach(one -> taps.put(one.point().name(), one.point()));
+      for (BondUnit bond : wiring.allBonds()) {
+        taps.put(bond.point().name(), bond.point());
+        for (MemberUnit member : bond.members()) {
+          CapturePort point = member.point();
+          if (point != null) {
+            taps.put(point.name(), point);
           }
-          cluster.sessions().forEach(point -> taps.put(point.name(), point));
-          return taps;
-        });
+        }
+      }
+      cluster.sessions().forEach(point -> taps.put(point.name(), point));
+      return taps;
+    });
   }
 
   /// The NICs of all nodes in the directory; without a directory, only this node's.

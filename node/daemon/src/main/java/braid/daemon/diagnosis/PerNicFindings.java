@@ -27,34 +27,32 @@ final class PerNicFindings {
     Map<String, List<Use>> bySubject = new TreeMap<>();
     for (PerNicState guest : wiring.perNic().states()) {
       (guest.running() ? guest.usedLast() : Map.<String, List<Integer>>of())
-          .forEach(
-              (nic, vlans) -> {
-                String member = nic.startsWith(node + "/") ? nic.substring(node.length() + 1) : nic;
-                bySubject
-                    .computeIfAbsent(guest.bond() + " " + member, _ -> new ArrayList<>())
-                    .add(new Use(guest.guest(), member, guest.bond(), vlans));
-              });
+          .forEach((nic, vlans) -> {
+            String member = nic.startsWith(node + "/") ? nic.substring(node.length() + 1) : nic;
+            bySubject
+                .computeIfAbsent(guest.bond() + " " + member, _ -> new ArrayList<>())
+                .add(new Use(guest.guest(), member, guest.bond(), vlans));
+          });
     }
     List<Condition> found = new ArrayList<>();
-    bySubject.forEach(
-        (subject, uses) ->
-            found.add(
-                Condition.of(
-                    Kind.MEMBER_LIMITED,
-                    subject,
-                    Level.WARNING,
-                    "member %s of %s reaches no other NIC in VLAN %s, so it is used last by %s"
-                        .formatted(
-                            uses.getFirst().member,
-                            uses.getFirst().bond,
-                            uses.stream()
-                                .flatMap(use -> use.vlans.stream())
-                                .distinct()
-                                .sorted()
-                                .map(String::valueOf)
-                                .collect(Collectors.joining(", ")),
-                            few(uses.stream().map(Use::guest).toList())),
-                    "Allow the VLAN on its switch port")));
+    bySubject.forEach((subject, uses) ->
+        found.add(
+            Condition.of(
+                Kind.MEMBER_LIMITED,
+                subject,
+                Level.WARNING,
+                "member %s of %s reaches no other NIC in VLAN %s, so it is used last by %s"
+                    .formatted(
+                        uses.getFirst().member,
+                        uses.getFirst().bond,
+                        uses.stream()
+                            .flatMap(use -> use.vlans.stream())
+                            .distinct()
+                            .sorted()
+                            .map(String::valueOf)
+                            .collect(Collectors.joining(", ")),
+                        few(uses.stream().map(Use::guest).toList())),
+                "Allow the VLAN on its switch port")));
     return found;
   }
 
@@ -87,11 +85,10 @@ final class PerNicFindings {
         .filter(guest.withoutDevice()::contains)
         .sorted()
         .findFirst()
-        .map(
-            nic ->
-                ("to plug one in, save the output of 'braid guest-config %s --hot-plug %s' as nic.xml,"
-                        + " and run 'virsh attach-device DOMAIN nic.xml --live --config'")
-                    .formatted(guest.guest(), nic))
+        .map(nic ->
+            ("to plug one in, save the output of 'braid guest-config %s --hot-plug %s' as nic.xml,"
+                    + " and run 'virsh attach-device DOMAIN nic.xml --live --config'")
+                .formatted(guest.guest(), nic))
         .orElse(
             ("a guest has %d devices at most. To drop those of NICs that have gone, shut it down"
                     + " and run 'braid guests set %s devices='")

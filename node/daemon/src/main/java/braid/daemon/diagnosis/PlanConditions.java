@@ -29,14 +29,13 @@ final class PlanConditions {
     }
     plan.members().keySet().stream()
         .sorted()
-        .forEach(
-            name ->
-                condition(
-                        plan.member(name).finding(),
-                        bond + " " + name,
-                        "member " + name + " of " + bond,
-                        Level.WARNING)
-                    .ifPresent(found::add));
+        .forEach(name ->
+            condition(
+                    plan.member(name).finding(),
+                    bond + " " + name,
+                    "member " + name + " of " + bond,
+                    Level.WARNING)
+                .ifPresent(found::add));
     return found;
   }
 

@@ -189,11 +189,10 @@ final class TraceWords {
     return "session connected"
         + time
         + map.find(member.nic().node(), member.nic().nic())
-            .map(
-                nic ->
-                    "; its NIC has "
-                        + (nic.carrier() ? "carrier" : "no carrier")
-                        + speed(nic.speedMbps()))
+            .map(nic ->
+                "; its NIC has "
+                    + (nic.carrier() ? "carrier" : "no carrier")
+                    + speed(nic.speedMbps()))
             .orElse("");
   }
 }

@@ -45,13 +45,11 @@ final class BurstPort extends ThroughPort {
     }
     IoUring ring = threads.ring();
     Runnable submit = ring::submit;
-    threads.run(
-        () -> {
-          if (RealTimeClass.usable()) {
-            outer.inner(
-                new BurstPort(outer.inner(), () -> RealTimeClass.run(submit), Clock.SYSTEM));
-          }
-        });
+    threads.run(() -> {
+      if (RealTimeClass.usable()) {
+        outer.inner(new BurstPort(outer.inner(), () -> RealTimeClass.run(submit), Clock.SYSTEM));
+      }
+    });
   }
 
   @Override

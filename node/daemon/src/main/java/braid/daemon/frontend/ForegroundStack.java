@@ -75,11 +75,10 @@ public final class ForegroundStack implements AutoCloseable {
     EventHub events = undo.own(new EventHub(InstantSource.system()));
     this.threads = new NodeThreads(1, (int) Math.ceilDiv(options.spinNanos, 1_000), events);
     threads.onFailure(failed);
-    threads.start(
-        (_, _) -> {
-          threads.fail();
-          return false;
-        });
+    threads.start((_, _) -> {
+      threads.fail();
+      return false;
+    });
     try {
       this.bond =
           BondUnit.open(

@@ -315,20 +315,18 @@ public final class GuestFrontEnd {
       BurstPort.insert(threads, guest.viewPort());
       tap.delayCarrierLoss(CARRIER_DELAY);
     }
-    transparent.ifPresent(
-        path ->
-            path.follow(
-                tap,
-                links,
-                scan.kernelNics(links),
-                members.devices().stream().flatMap(device -> claim(device).stream()).toList(),
-                failures.values()));
+    transparent.ifPresent(path ->
+        path.follow(
+            tap,
+            links,
+            scan.kernelNics(links),
+            members.devices().stream().flatMap(device -> claim(device).stream()).toList(),
+            failures.values()));
     Optional<Link> shown =
         transparent
             .flatMap(TransparentPath::link)
-            .or(
-                () ->
-                    links.stream().filter(link -> link.name().equals(tap.location())).findFirst());
+            .or(() ->
+                links.stream().filter(link -> link.name().equals(tap.location())).findFirst());
     int mtu = shown.map(Link::mtu).orElse(guest.spec().mtu());
     long mac = shown.map(Link::mac).orElse(guest.spec().deviceMac(node));
     tap.offload(members.offloads());
@@ -406,10 +404,8 @@ public final class GuestFrontEnd {
                 .map(list -> List.of(new ClusterNics.Source(list, State.ACTIVE)))
                 .orElse(sources));
     changes.follow(next, Clock.SYSTEM.nanos()).stream()
-        .map(
-            it ->
-                new NodeEvent.UplinkChanged(
-                    interfaceName, it.from(), it.to(), it.reason(), it.cause()))
+        .map(it ->
+            new NodeEvent.UplinkChanged(interfaceName, it.from(), it.to(), it.reason(), it.cause()))
         .forEach(threads.events()::publish);
     nics = next;
     Optional<String> reason = transparent.map(TransparentPath::reason);
@@ -446,10 +442,9 @@ public final class GuestFrontEnd {
   /// The NICs as the control protocol has them.
   static List<NodeView.ClusterNic> viewOf(ClusterNics nics) {
     return nics.all().stream()
-        .map(
-            it ->
-                new NodeView.ClusterNic(
-                    it.name(), Field.word(it.state()), it.speedMbps(), it.mtu(), it.reason()))
+        .map(it ->
+            new NodeView.ClusterNic(
+                it.name(), Field.word(it.state()), it.speedMbps(), it.mtu(), it.reason()))
         .toList();
   }
 

@@ -46,11 +46,10 @@ final class KernelDriver implements DeviceDriver {
     }
     this.queues = new InterfaceQueues(threads, name, socket, true);
     this.port = queues.port();
-    threads.run(
-        () -> {
-          port.setLink(LinkState.DOWN);
-          port.begin();
-        });
+    threads.run(() -> {
+      port.setLink(LinkState.DOWN);
+      port.begin();
+    });
   }
 
   /// The kernel's interface, as last seen.

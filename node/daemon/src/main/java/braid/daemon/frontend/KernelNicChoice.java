@@ -21,6 +21,7 @@ final class KernelNicChoice implements AutoCloseable {
 
   /// By the index of the interface.
   private final Map<Integer, KernelNicQuery> queries = new HashMap<>();
+
   private Optional<Link> chosen = Optional.empty();
 
   /// Chooses again, and keeps the present choice among equals.
@@ -35,11 +36,10 @@ final class KernelNicChoice implements AutoCloseable {
     Optional<Link> paired = ordered.stream().filter(nic -> tags.contains(nic.index())).findFirst();
     query(paired.map(List::of).orElse(nics).stream().filter(Link::carrier).toList(), links);
     chosen =
-        paired.or(
-            () ->
-                ordered.stream()
-                    .filter(nic -> nic.index() == before || listOf(nic).isPresent())
-                    .findFirst());
+        paired.or(() ->
+            ordered.stream()
+                .filter(nic -> nic.index() == before || listOf(nic).isPresent())
+                .findFirst());
     chosen
         .filter(nic -> !nic.altnames().contains(ALTNAME))
         .ifPresent(nic -> name(netlink, nic, links, nics));

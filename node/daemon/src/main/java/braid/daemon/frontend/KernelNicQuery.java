@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class KernelNicQuery implements AutoCloseable {
   /// A little less than the node's tick, so that no tick is skipped.
   private static final long PERIOD_NANOS = 900_000_000;
+
   private static final int UNANSWERED_MAX = 10;
   private static final int READS_MAX = 128;
 

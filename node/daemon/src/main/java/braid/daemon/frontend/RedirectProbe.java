@@ -27,6 +27,7 @@ final class RedirectProbe implements AutoCloseable {
 
   /// A little less than the node's tick, so that no tick is skipped.
   private static final long PERIOD_NANOS = 900_000_000;
+
   private static final int LOST_MAX = 2;
 
   private final FrameSocket socket = new FrameSocket(0);

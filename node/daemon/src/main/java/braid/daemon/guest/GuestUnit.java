@@ -210,11 +210,10 @@ public final class GuestUnit {
       unit.record();
       unit.configure(unit.role, spec);
       unit.plugIn();
-      threads.run(
-          () -> {
-            threads.addresses().add(unit.addresses);
-            threads.worker().add(unit.pump, unit.pump.sleeper());
-          });
+      threads.run(() -> {
+        threads.addresses().add(unit.addresses);
+        threads.worker().add(unit.pump, unit.pump.sleeper());
+      });
     } catch (RuntimeException e) {
       unit.attachment.close();
       unit.undo.close();
@@ -291,12 +290,11 @@ public final class GuestUnit {
   }
 
   private void configure(DeviceRole nextRole, GuestSpec next) {
-    changeSwitch(
-        () -> {
-          nextRole.configure(next);
-          addresses.reserve(DeviceRole.sharedAddresses(next));
-          role = nextRole;
-        });
+    changeSwitch(() -> {
+      nextRole.configure(next);
+      addresses.reserve(DeviceRole.sharedAddresses(next));
+      role = nextRole;
+    });
   }
 
   private void plugIn() {
@@ -317,11 +315,10 @@ public final class GuestUnit {
   }
 
   private void unplug() {
-    threads.run(
-        () -> {
-          pump.disconnect();
-          role.disconnect();
-        });
+    threads.run(() -> {
+      pump.disconnect();
+      role.disconnect();
+    });
   }
 
   /// The settings of the guest's switch port.
@@ -371,13 +368,12 @@ public final class GuestUnit {
   /// While this is on, the guest sees no link on this device, whatever is behind it.
   public void withholdLink(boolean on) {
     if (on != withheld) {
-      threads.run(
-          () -> {
-            withheld = on;
-            if (pump.connected()) {
-              linkChanged(users.link());
-            }
-          });
+      threads.run(() -> {
+        withheld = on;
+        if (pump.connected()) {
+          linkChanged(users.link());
+        }
+      });
     }
   }
 
@@ -517,19 +513,18 @@ public final class GuestUnit {
     substitute = nic.equals(dedicatedNic()) ? "" : nic;
     users = other;
     // In one turn of the worker, so that no frame finds the device without its addresses.
-    changeSwitch(
-        () -> {
-          if (pump.connected()) {
-            Optional<byte[]> stations = connection.saveStations();
-            DeviceRole.Saved held = role.save();
-            pump.disconnect();
-            role.disconnect();
-            role.configure(spec);
-            pump.connect(point, role.connect(spec, other), false);
-            role.restore(held);
-            stations.ifPresent(connection::restoreStations);
-          }
-        });
+    changeSwitch(() -> {
+      if (pump.connected()) {
+        Optional<byte[]> stations = connection.saveStations();
+        DeviceRole.Saved held = role.save();
+        pump.disconnect();
+        role.disconnect();
+        role.configure(spec);
+        pump.connect(point, role.connect(spec, other), false);
+        role.restore(held);
+        stations.ifPresent(connection::restoreStations);
+      }
+    });
   }
 
   /// The NIC that a device of a per-NIC guest leads to now: [#dedicatedNic], or a substitute. Empty
@@ -592,25 +587,21 @@ public final class GuestUnit {
 
   /// The state of its guard, for [#restoreGuard] in another process.
   public GuardState saveGuard() {
-    return threads.call(
-        () -> {
-          DeviceRole.Saved saved = role.save();
-          return new GuardState(
-              new SourceAddresses.Learned(saved.addresses(), saved.inBond()),
-              connection.debtNanos());
-        });
+    return threads.call(() -> {
+      DeviceRole.Saved saved = role.save();
+      return new GuardState(
+          new SourceAddresses.Learned(saved.addresses(), saved.inBond()), connection.debtNanos());
+    });
   }
 
   /// Goes on with the state of [#saveGuard]. The addresses end with the session that used them.
   public void restoreGuard(GuardState state) {
-    threads.run(
-        () -> {
-          if (attachment.connection() != 0) {
-            role.restore(
-                new DeviceRole.Saved(state.addresses().learned(), state.addresses().bonded()));
-          }
-          connection.restoreDebt(state.debtNanos());
-        });
+    threads.run(() -> {
+      if (attachment.connection() != 0) {
+        role.restore(new DeviceRole.Saved(state.addresses().learned(), state.addresses().bonded()));
+      }
+      connection.restoreDebt(state.debtNanos());
+    });
   }
 
   /// Keeps the guest off the network, or allows it again. Its session stays: the refusal ends with
@@ -728,11 +719,10 @@ public final class GuestUnit {
     closed = true;
     unplug();
     attachment.close();
-    threads.run(
-        () -> {
-          threads.worker().remove(pump);
-          threads.addresses().remove(addresses);
-        });
+    threads.run(() -> {
+      threads.worker().remove(pump);
+      threads.addresses().remove(addresses);
+    });
     undo.close();
   }
 

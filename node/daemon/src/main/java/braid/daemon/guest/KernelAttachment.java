@@ -217,10 +217,9 @@ public final class KernelAttachment implements Attachment {
         links.stream()
             .filter(link -> bridged && link.master() == master && !link.name().equals(spec.tap()))
             .filter(link -> Uplinks.physical(link) || ours.contains(link.name()))
-            .map(
-                link ->
-                    "%s is in a bridge with %s, which would make a loop. Take one of them out, or see 'braid protect --help'"
-                        .formatted(spec.tap(), link.name()))
+            .map(link ->
+                "%s is in a bridge with %s, which would make a loop. Take one of them out, or see 'braid protect --help'"
+                    .formatted(spec.tap(), link.name()))
             .findFirst()
             .orElse("");
     checked = true;

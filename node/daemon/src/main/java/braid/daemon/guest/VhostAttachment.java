@@ -97,11 +97,10 @@ public final class VhostAttachment implements Attachment {
           "Choose another place");
     }
     SentLedger.beside(spec.socket(), NetDevice.PAIRS_MAX)
-        .ifPresent(
-            ledger -> {
-              undo.own(ledger);
-              device.ledger(ledger);
-            });
+        .ifPresent(ledger -> {
+          undo.own(ledger);
+          device.ledger(ledger);
+        });
     server.access(access);
     server.start();
   }

@@ -79,16 +79,14 @@ public record HostView(List<Link> links, List<IpAddress> addresses, List<IpRoute
       Link link = undo.link();
       Link from = undo.addresses();
       if (from != null) {
-        at.replaceAll(
-            one ->
-                one.link() == from.index() && one.reachable()
-                    ? new IpAddress(link.index(), one.address(), one.prefix())
-                    : one);
-        ways.replaceAll(
-            one ->
-                one.link() == from.index()
-                    ? new IpRoute(link.index(), one.prefix(), one.beyond())
-                    : one);
+        at.replaceAll(one ->
+            one.link() == from.index() && one.reachable()
+                ? new IpAddress(link.index(), one.address(), one.prefix())
+                : one);
+        ways.replaceAll(one ->
+            one.link() == from.index()
+                ? new IpRoute(link.index(), one.prefix(), one.beyond())
+                : one);
       }
       next.remove(link);
       if (!undo.remove()) {

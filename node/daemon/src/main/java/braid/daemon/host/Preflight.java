@@ -195,9 +195,8 @@ public final class Preflight {
     next.guests().forEach(this::guest);
     next.bridges().stream()
         .filter(bridge -> running == null || running.bridge(bridge.name()).isEmpty())
-        .forEach(
-            bridge ->
-                new BridgeCheck(bridge.name(), host().links(), places.of(bridge.toString())).all());
+        .forEach(bridge ->
+            new BridgeCheck(bridge.name(), host().links(), places.of(bridge.toString())).all());
   }
 
   /// @param checked gives the address to check for a configured one, null for none
@@ -539,13 +538,12 @@ public final class Preflight {
         host()
             .link(eth)
             .flatMap(link -> UplinkCheck.check(routed(link), nic, link, false))
-            .ifPresent(
-                no -> {
-                  throw wrong(
-                      nic,
-                      nic + " is to drive " + function + ", that is " + eth + ", " + no.problem(),
-                      no.remedy());
-                });
+            .ifPresent(no -> {
+              throw wrong(
+                  nic,
+                  nic + " is to drive " + function + ", that is " + eth + ", " + no.problem(),
+                  no.remedy());
+            });
       }
     } catch (LinuxException e) {
       throw wrong(nic, nic + ": " + e.getMessage(), "See 'lspci -D', or use 'packet'");
@@ -602,13 +600,12 @@ public final class Preflight {
             .orElse(nic);
     if (!first.move()) {
       moved(there)
-          .ifPresent(
-              bridge -> {
-                throw wrong(
-                    nic,
-                    what + "whose addresses this node has moved to " + bridge.name(),
-                    "Keep 'addresses: move', or the host would be cut off");
-              });
+          .ifPresent(bridge -> {
+            throw wrong(
+                nic,
+                what + "whose addresses this node has moved to " + bridge.name(),
+                "Keep 'addresses: move', or the host would be cut off");
+          });
     }
     boolean ours =
         !users.isEmpty()
@@ -617,10 +614,9 @@ public final class Preflight {
     // A packet socket takes nothing from the host.
     HostView host = first.kind() == NicSpec.Kind.PACKET ? host() : routed(there);
     UplinkCheck.check(host, first, there, ours)
-        .ifPresent(
-            objection -> {
-              throw wrong(nic, what + objection.problem(), objection.remedy());
-            });
+        .ifPresent(objection -> {
+          throw wrong(nic, what + objection.problem(), objection.remedy());
+        });
   }
 
   /// The bridge to which this node has moved the addresses of an uplink.

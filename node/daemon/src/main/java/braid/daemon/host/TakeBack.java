@@ -17,6 +17,7 @@ import java.util.Set;
 /// that the kernel refuses to change keeps its mark, so that it can be tried again.
 public final class TakeBack {
   private final Netlink netlink;
+
   /// Bridges that still have the addresses of an interface, because these could not be moved back.
   private final Set<Integer> needed = new HashSet<>();
 

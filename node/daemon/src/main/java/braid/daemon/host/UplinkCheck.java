@@ -114,19 +114,18 @@ final class UplinkCheck {
     return host.links().stream()
         .filter(link -> link.lower() == uplink.index() && link.kind().equals("vlan"))
         .findFirst()
-        .map(
-            vlan ->
-                new Objection(
-                    "on which the VLAN interface "
-                        + vlan.name()
-                        + " stands"
-                        + where()
-                        + " it would be cut off",
-                    "Remove that ('ip link del "
-                        + ShellWord.of(vlan.name())
-                        + "'), or share this interface with the host ('packet: "
-                        + uplink.name()
-                        + "')"));
+        .map(vlan ->
+            new Objection(
+                "on which the VLAN interface "
+                    + vlan.name()
+                    + " stands"
+                    + where()
+                    + " it would be cut off",
+                "Remove that ('ip link del "
+                    + ShellWord.of(vlan.name())
+                    + "'), or share this interface with the host ('packet: "
+                    + uplink.name()
+                    + "')"));
   }
 
   private Objection taken(Link master) {
@@ -190,14 +189,13 @@ final class UplinkCheck {
         .filter(bridge -> uplink.master() != bridge.index())
         .filter(bridge -> !host.reached(bridge).isEmpty())
         .filter(_ -> !host.reached(uplink).isEmpty())
-        .map(
-            bridge ->
-                new Objection(
-                    "whose addresses are to move to "
-                        + bridge.name()
-                        + ", which has this host's "
-                        + host.reached(bridge)
-                        + " already",
-                    "Name a bridge that does not exist, or one without addresses"));
+        .map(bridge ->
+            new Objection(
+                "whose addresses are to move to "
+                    + bridge.name()
+                    + ", which has this host's "
+                    + host.reached(bridge)
+                    + " already",
+                "Name a bridge that does not exist, or one without addresses"));
   }
 }

@@ -19,11 +19,10 @@ public final class CoalescedTask implements Runnable {
   @Override
   public void run() {
     if (queued.compareAndSet(false, true)) {
-      threads.later(
-          () -> {
-            queued.set(false);
-            task.run();
-          });
+      threads.later(() -> {
+        queued.set(false);
+        task.run();
+      });
     }
   }
 }

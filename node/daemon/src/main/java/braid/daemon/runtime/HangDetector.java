@@ -68,11 +68,10 @@ public final class HangDetector {
     }
     CountDownLatch answered = new CountDownLatch(1);
     probe = answered;
-    thread.execute(
-        () -> {
-          alive();
-          answered.countDown();
-        });
+    thread.execute(() -> {
+      alive();
+      answered.countDown();
+    });
     try {
       boolean _ = answered.await(answer.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException _) {

@@ -138,17 +138,12 @@ public final class NodeThreads implements AutoCloseable {
   public SpreadDevice device(String name, int pairs, int from) {
     List<SpreadDevice.Part> parts =
         guestWorkers().stream()
-            .map(
-                each -> {
-                  VhostNetDevice part =
-                      new VhostNetDevice(
-                          name,
-                          each.clock(),
-                          each.ring(),
-                          each.guests(),
-                          Math.min(pairs, FIRST_PAIRS));
-                  return new SpreadDevice.Part(part, each.worker());
-                })
+            .map(each -> {
+              VhostNetDevice part =
+                  new VhostNetDevice(
+                      name, each.clock(), each.ring(), each.guests(), Math.min(pairs, FIRST_PAIRS));
+              return new SpreadDevice.Part(part, each.worker());
+            })
             .toList();
     return new SpreadDevice(parts, from);
   }

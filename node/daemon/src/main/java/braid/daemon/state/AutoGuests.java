@@ -63,15 +63,14 @@ record AutoGuests(Path sockets, Path domains) {
       }
     }
     List<GuestSpec> guests = new ArrayList<>();
-    found.forEach(
-        (socket, own) -> {
-          String name = name(socket, config);
-          try {
-            guests.add(template.guest(name, own, "auto-guests"));
-          } catch (ConfigException e) {
-            unfit.put("guest " + name, String.valueOf(e.getMessage()));
-          }
-        });
+    found.forEach((socket, own) -> {
+      String name = name(socket, config);
+      try {
+        guests.add(template.guest(name, own, "auto-guests"));
+      } catch (ConfigException e) {
+        unfit.put("guest " + name, String.valueOf(e.getMessage()));
+      }
+    });
     return guests;
   }
 
@@ -97,23 +96,22 @@ record AutoGuests(Path sockets, Path domains) {
         .flatMap(file -> text(file).lines())
         .map(LINE::matcher)
         .filter(Matcher::matches)
-        .forEach(
-            line -> {
-              Path socket = Path.of(line.group(4)).normalize();
-              if (socket.startsWith(sockets)) {
-                found.put(
-                    socket,
-                    Map.of(
-                        "socket",
-                        socket.toString(),
-                        "mode",
-                        line.group(1).equals("client") ? "server" : "client",
-                        "mac",
-                        line.group(2),
-                        "queues",
-                        line.group(3)));
-              }
-            });
+        .forEach(line -> {
+          Path socket = Path.of(line.group(4)).normalize();
+          if (socket.startsWith(sockets)) {
+            found.put(
+                socket,
+                Map.of(
+                    "socket",
+                    socket.toString(),
+                    "mode",
+                    line.group(1).equals("client") ? "server" : "client",
+                    "mac",
+                    line.group(2),
+                    "queues",
+                    line.group(3)));
+          }
+        });
     return found;
   }
 

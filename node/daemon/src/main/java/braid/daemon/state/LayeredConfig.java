@@ -323,10 +323,9 @@ public final class LayeredConfig {
   /// One for each entry or domain's interface that is not in force.
   public List<Condition> conditions() {
     return Stream.concat(layers.unfit.entrySet().stream(), unfitGuests.entrySet().stream())
-        .map(
-            entry ->
-                Condition.of(
-                    Kind.CONFIG, entry.getKey(), Level.FAULT, "not in force: " + entry.getValue()))
+        .map(entry ->
+            Condition.of(
+                Kind.CONFIG, entry.getKey(), Level.FAULT, "not in force: " + entry.getValue()))
         .toList();
   }
 }

@@ -60,76 +60,73 @@ public final class Provisioner implements Provisioning {
 
   @Override
   public boolean addGuest(String name, Map<String, String> given) {
-    return threads.onRequest(
-        () -> {
-          Optional<GuestSpec> present =
-              config.lasting().guest(name).or(() -> config.running().guest(name));
-          // The node sets this default, because an older node would refuse the key from a newer
-          // command. Repeating the command that an older release carried out still does nothing.
-          boolean view = present.map(GuestSpec::view).orElse(true);
-          Map<String, String> settings =
-              guestSettings(name, view ? Map.of("view", "on") : Map.of(), given);
-          if (present.isEmpty()) {
-            return saveGuest(
-                name, settings, state -> state.decidedBy("add", name, SavedState.TRACKED_KEYS));
-          }
-          // The node has added these, so they are no difference.
-          present
-              .map(guest -> String.join("+", guest.perNic().nics()))
-              .filter(nics -> !nics.isEmpty())
-              .ifPresent(nics -> settings.putIfAbsent("devices", nics));
-          if (!present.equals(Section.GUEST.apply(config.running(), name, settings).guest(name))) {
-            refuseUnlessSaved(Section.GUEST, name);
-            throw new RefusedException(
-                Kind.CONFLICT,
-                "guest " + name + " exists with other settings",
-                "Change it with 'braid guests set'.");
-          }
-          return false;
-        });
+    return threads.onRequest(() -> {
+      Optional<GuestSpec> present =
+          config.lasting().guest(name).or(() -> config.running().guest(name));
+      // The node sets this default, because an older node would refuse the key from a newer
+      // command. Repeating the command that an older release carried out still does nothing.
+      boolean view = present.map(GuestSpec::view).orElse(true);
+      Map<String, String> settings =
+          guestSettings(name, view ? Map.of("view", "on") : Map.of(), given);
+      if (present.isEmpty()) {
+        return saveGuest(
+            name, settings, state -> state.decidedBy("add", name, SavedState.TRACKED_KEYS));
+      }
+      // The node has added these, so they are no difference.
+      present
+          .map(guest -> String.join("+", guest.perNic().nics()))
+          .filter(nics -> !nics.isEmpty())
+          .ifPresent(nics -> settings.putIfAbsent("devices", nics));
+      if (!present.equals(Section.GUEST.apply(config.running(), name, settings).guest(name))) {
+        refuseUnlessSaved(Section.GUEST, name);
+        throw new RefusedException(
+            Kind.CONFLICT,
+            "guest " + name + " exists with other settings",
+            "Change it with 'braid guests set'.");
+      }
+      return false;
+    });
   }
 
   @Override
   public GuestPlan planGuest(String name, Map<String, String> given, String interfaceName) {
-    return threads.onRequest(
-        () -> {
-          Map<String, String> settings = guestSettings(name, Map.of("view", "on"), given);
-          GuestSpec asked = planned(name, settings);
-          String otherNetwork = inheritNetwork(asked, interfaceName, settings);
-          Optional<GuestSpec> present = config.running().guest(name);
-          if (asked.perNic().on()) {
-            List<String> nics = config.deviceNics(present.orElse(asked));
-            if (nics.isEmpty()) {
-              throw new RefusedException(
-                  Kind.CONFLICT,
-                  asked.behind() + " has no member yet",
-                  "See 'braid status', and try again.");
-            }
-            settings.put("devices", String.join("+", nics));
-          }
-          GuestSpec guest = planned(name, settings);
-          refuseUnlessSaved(Section.GUEST, name);
-          if (present.isPresent() && !present.get().equals(guest)) {
-            throw new RefusedException(
-                Kind.CONFLICT,
-                guest + " exists with other settings",
-                "Shut down the machine that uses it, and run 'braid guests remove %s'."
-                    .formatted(name));
-          }
-          String node = config.running().node();
-          return new GuestPlan(
-              settings,
-              guest.devices(node).stream()
-                  .map(
-                      each ->
-                          new GuestPlan.Device(
-                              each.name(),
-                              each.socket().toString(),
-                              MacAddresses.text(each.deviceMac(node))))
-                  .toList(),
-              otherNetwork,
-              unprotectedBridge(guest));
-        });
+    return threads.onRequest(() -> {
+      Map<String, String> settings = guestSettings(name, Map.of("view", "on"), given);
+      GuestSpec asked = planned(name, settings);
+      String otherNetwork = inheritNetwork(asked, interfaceName, settings);
+      Optional<GuestSpec> present = config.running().guest(name);
+      if (asked.perNic().on()) {
+        List<String> nics = config.deviceNics(present.orElse(asked));
+        if (nics.isEmpty()) {
+          throw new RefusedException(
+              Kind.CONFLICT,
+              asked.behind() + " has no member yet",
+              "See 'braid status', and try again.");
+        }
+        settings.put("devices", String.join("+", nics));
+      }
+      GuestSpec guest = planned(name, settings);
+      refuseUnlessSaved(Section.GUEST, name);
+      if (present.isPresent() && !present.get().equals(guest)) {
+        throw new RefusedException(
+            Kind.CONFLICT,
+            guest + " exists with other settings",
+            "Shut down the machine that uses it, and run 'braid guests remove %s'."
+                .formatted(name));
+      }
+      String node = config.running().node();
+      return new GuestPlan(
+          settings,
+          guest.devices(node).stream()
+              .map(each ->
+                  new GuestPlan.Device(
+                      each.name(),
+                      each.socket().toString(),
+                      MacAddresses.text(each.deviceMac(node))))
+              .toList(),
+          otherNetwork,
+          unprotectedBridge(guest));
+    });
   }
 
   @Override
@@ -184,34 +181,29 @@ public final class Provisioner implements Provisioning {
 
   @Override
   public boolean setGuest(String name, Map<String, String> given) {
-    return threads.onRequest(
-        () -> {
-          if (config.sectionOf(name) == Section.OVERRIDE
-              && given.keySet().stream()
-                  .map(Field::canonical)
-                  .allMatch(
-                      key ->
-                          GuestSpec.OVERRIDE_KEYS.contains(key)
-                              || GuestSpec.ADDRESS_KEYS.contains(key))) {
-            return saveGuest(
-                name,
-                merged(config.saved().settings(Section.OVERRIDE, name), given),
-                state -> state);
-          }
-          refuseUnlessSaved(Section.GUEST, name);
-          List<String> known = List.copyOf(config.saved().names(Section.GUEST));
-          if (!known.contains(name)) {
-            throw new RefusedException(
-                Kind.INVALID,
-                "there is no guest '" + name + "'",
-                Bonds.remedy(name, known, "added guest"));
-          }
-          List<String> keys = given.keySet().stream().map(Field::canonical).toList();
-          return saveGuest(
-              name,
-              guestSettings(name, config.saved().settings(Section.GUEST, name), given),
-              state -> state.decidedBy("set", name, keys));
-        });
+    return threads.onRequest(() -> {
+      if (config.sectionOf(name) == Section.OVERRIDE
+          && given.keySet().stream()
+              .map(Field::canonical)
+              .allMatch(key ->
+                  GuestSpec.OVERRIDE_KEYS.contains(key) || GuestSpec.ADDRESS_KEYS.contains(key))) {
+        return saveGuest(
+            name, merged(config.saved().settings(Section.OVERRIDE, name), given), state -> state);
+      }
+      refuseUnlessSaved(Section.GUEST, name);
+      List<String> known = List.copyOf(config.saved().names(Section.GUEST));
+      if (!known.contains(name)) {
+        throw new RefusedException(
+            Kind.INVALID,
+            "there is no guest '" + name + "'",
+            Bonds.remedy(name, known, "added guest"));
+      }
+      List<String> keys = given.keySet().stream().map(Field::canonical).toList();
+      return saveGuest(
+          name,
+          guestSettings(name, config.saved().settings(Section.GUEST, name), given),
+          state -> state.decidedBy("set", name, keys));
+    });
   }
 
   private boolean saveGuest(
@@ -307,29 +299,26 @@ public final class Provisioner implements Provisioning {
   public List<String> protect(String name, Map<String, String> given, boolean dryRun) {
     if (threads.onRequest(() -> config.running().bridge(name).isEmpty())) {
       Link uplink =
-          threads.onRequest(
-              () ->
-                  new BridgeCheck(name, HostView.withoutRoutes().links(), "bridge " + name).all());
+          threads.onRequest(() ->
+              new BridgeCheck(name, HostView.withoutRoutes().links(), "bridge " + name).all());
       awaitSecondPath(name, uplink);
     }
-    return threads.onRequest(
-        () -> {
-          Map<String, String> settings =
-              merged(config.saved().settings(Section.BRIDGE, name), given);
-          Optional<BridgeSpec> present = config.running().bridge(name);
-          Optional<BridgeSpec> next =
-              Section.BRIDGE.apply(config.running(), name, settings).bridge(name);
-          if (present.isPresent() && (given.isEmpty() || present.equals(next))) {
-            return List.of();
-          }
-          refuseUnlessSaved(Section.BRIDGE, name);
-          List<String> steps =
-              present.isPresent()
-                  ? List.of("change its settings, and save them in " + config.path())
-                  : steps(next.orElseThrow());
-          boolean _ = !dryRun && put(Section.BRIDGE, name, settings);
-          return steps;
-        });
+    return threads.onRequest(() -> {
+      Map<String, String> settings = merged(config.saved().settings(Section.BRIDGE, name), given);
+      Optional<BridgeSpec> present = config.running().bridge(name);
+      Optional<BridgeSpec> next =
+          Section.BRIDGE.apply(config.running(), name, settings).bridge(name);
+      if (present.isPresent() && (given.isEmpty() || present.equals(next))) {
+        return List.of();
+      }
+      refuseUnlessSaved(Section.BRIDGE, name);
+      List<String> steps =
+          present.isPresent()
+              ? List.of("change its settings, and save them in " + config.path())
+              : steps(next.orElseThrow());
+      boolean _ = !dryRun && put(Section.BRIDGE, name, settings);
+      return steps;
+    });
   }
 
   private List<String> steps(BridgeSpec bridge) {
@@ -352,10 +341,9 @@ public final class Provisioner implements Provisioning {
     steps.add("save that in " + config.path());
     BridgePortRules.find(port).stream()
         .limit(RULES_NAMED)
-        .map(
-            rules ->
-                "note: rules for %s will not apply to %s in a failover: %s"
-                    .formatted(uplink, bridge.standby(), rules))
+        .map(rules ->
+            "note: rules for %s will not apply to %s in a failover: %s"
+                .formatted(uplink, bridge.standby(), rules))
         .forEach(steps::add);
     return steps;
   }
@@ -387,18 +375,17 @@ public final class Provisioner implements Provisioning {
   public void addNic(NodeView.NicSpec nic) {
     String name = nic.name();
     boolean added =
-        threads.onRequest(
-            () -> {
-              refuseUnlessSaved(Section.NIC, name);
-              NodeConfig now = config.running();
-              // One that was added without being saved is only saved.
-              boolean same = now.nic(name).equals(Nics.added(now.nics(List.of()), nic).nic(name));
-              return config.commit(
-                      Section.NIC.subject(name),
-                      config.saved().with(Section.NIC, name, nic.settings()),
-                      same ? now : Nics.added(now, nic))
-                  && !same;
-            });
+        threads.onRequest(() -> {
+          refuseUnlessSaved(Section.NIC, name);
+          NodeConfig now = config.running();
+          // One that was added without being saved is only saved.
+          boolean same = now.nic(name).equals(Nics.added(now.nics(List.of()), nic).nic(name));
+          return config.commit(
+                  Section.NIC.subject(name),
+                  config.saved().with(Section.NIC, name, nic.settings()),
+                  same ? now : Nics.added(now, nic))
+              && !same;
+        });
     if (added) {
       threads.events().publish(new NodeEvent.NicChanged(name, NodeEvent.NicChange.ADDED));
     }
@@ -407,13 +394,12 @@ public final class Provisioner implements Provisioning {
   @Override
   public void removeNic(String name, boolean force) {
     boolean removed =
-        threads.onRequest(
-            () -> {
-              if (!force) {
-                Nics.refuseLast(threads, wiring, name);
-              }
-              return remove(Section.NIC, name, now -> Nics.removed(now, name));
-            });
+        threads.onRequest(() -> {
+          if (!force) {
+            Nics.refuseLast(threads, wiring, name);
+          }
+          return remove(Section.NIC, name, now -> Nics.removed(now, name));
+        });
     if (removed) {
       threads.events().publish(new NodeEvent.NicChanged(name, NodeEvent.NicChange.REMOVED));
     }
@@ -422,27 +408,25 @@ public final class Provisioner implements Provisioning {
   @Override
   public void setOptions(String bond, Map<String, String> options) {
     boolean _ =
-        threads.onRequest(
-            () -> {
-              NodeConfig next = Bonds.with(config.running(), bond, options);
-              Map<String, String> applying = next.bond(bond).orElseThrow().texts();
-              Map<String, String> settings = config.saved().settings(Section.BOND, bond);
-              // Such as the options of another mode.
-              settings
-                  .entrySet()
-                  .removeIf(
-                      option ->
-                          !option.getValue().isEmpty() && !applying.containsKey(option.getKey()));
-              options.forEach((key, value) -> settings.put(Field.canonical(key), value));
-              // Options that only repeat the file are forgotten, so that the file counts again.
-              boolean asFile = config.file().bond(bond).equals(next.bond(bond));
-              return config.commit(
-                  Section.BOND.subject(bond),
-                  asFile
-                      ? config.saved().without(Section.BOND, bond)
-                      : config.saved().with(Section.BOND, bond, settings),
-                  next);
-            });
+        threads.onRequest(() -> {
+          NodeConfig next = Bonds.with(config.running(), bond, options);
+          Map<String, String> applying = next.bond(bond).orElseThrow().texts();
+          Map<String, String> settings = config.saved().settings(Section.BOND, bond);
+          // Such as the options of another mode.
+          settings
+              .entrySet()
+              .removeIf(
+                  option -> !option.getValue().isEmpty() && !applying.containsKey(option.getKey()));
+          options.forEach((key, value) -> settings.put(Field.canonical(key), value));
+          // Options that only repeat the file are forgotten, so that the file counts again.
+          boolean asFile = config.file().bond(bond).equals(next.bond(bond));
+          return config.commit(
+              Section.BOND.subject(bond),
+              asFile
+                  ? config.saved().without(Section.BOND, bond)
+                  : config.saved().with(Section.BOND, bond, settings),
+              next);
+        });
   }
 
   private boolean put(Section section, String name, Map<String, String> settings) {

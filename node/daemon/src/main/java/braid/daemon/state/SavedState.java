@@ -112,9 +112,8 @@ record SavedState(ObjectNode json) {
           && !(entries.isObject()
               && entries
                   .valueStream()
-                  .allMatch(
-                      entry ->
-                          entry.isObject() && entry.valueStream().allMatch(JsonNode::isString)))) {
+                  .allMatch(entry ->
+                      entry.isObject() && entry.valueStream().allMatch(JsonNode::isString)))) {
         throw new IllegalArgumentException("'" + key + "' is not names with texts");
       }
     }

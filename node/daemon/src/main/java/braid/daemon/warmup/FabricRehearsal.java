@@ -56,13 +56,12 @@ public final class FabricRehearsal implements SessionHandler {
             random,
             rehearsal::event)) {
       RemoteNic self = new RemoteNic(node, NAME, Objects.requireNonNull(fabric.address()));
-      threads.run(
-          () -> {
-            fabric.serve(NAME, rehearsal);
-            FabricPort port = fabric.connect(NAME, self, memory);
-            var _ = port.ping().thenAccept(rehearsal.over::complete);
-            rehearsal.pump(port);
-          });
+      threads.run(() -> {
+        fabric.serve(NAME, rehearsal);
+        FabricPort port = fabric.connect(NAME, self, memory);
+        var _ = port.ping().thenAccept(rehearsal.over::complete);
+        rehearsal.pump(port);
+      });
       var _ = rehearsal.over.completeOnTimeout(0L, PATIENCE_SECONDS, TimeUnit.SECONDS).join();
     } finally {
       threads.run(() -> rehearsal.cables.forEach(threads.worker()::remove));

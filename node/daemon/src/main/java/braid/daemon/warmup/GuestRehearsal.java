@@ -87,6 +87,7 @@ public final class GuestRehearsal implements AutoCloseable {
 
   /// Each takes a tenth of a second.
   private static final int TIMES = 8;
+
   private static final int MEMORY_BYTES = 8 << 20;
   private static final int QUEUE = 64;
   private static final int FRAME_BYTES = 2048;
@@ -255,15 +256,14 @@ public final class GuestRehearsal implements AutoCloseable {
   private void wire() {
     List<KernelPort> ends =
         PacketSocket.pair("rehearsal").stream()
-            .map(
-                end ->
-                    undo.own(
-                        new KernelPort(
-                            "rehearsal-nic",
-                            end,
-                            nodeRing,
-                            node.clock(),
-                            NodeThreads.memory(KernelPort.memoryFor(BATCH)))))
+            .map(end ->
+                undo.own(
+                    new KernelPort(
+                        "rehearsal-nic",
+                        end,
+                        nodeRing,
+                        node.clock(),
+                        NodeThreads.memory(KernelPort.memoryFor(BATCH)))))
             .toList();
     Switch hub = new Switch("rehearsal/switch", SwitchConfig.NIC, node.clock());
     SwitchUsers users = new SwitchUsers(hub);

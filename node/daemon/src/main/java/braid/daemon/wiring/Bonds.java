@@ -50,13 +50,11 @@ public final class Bonds {
     BondSpec bond =
         config
             .bond(name)
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        Kind.INVALID,
-                        "there is no bond '" + name + "'",
-                        remedy(
-                            name, config.bonds().stream().map(BondSpec::name).toList(), "bond")));
+            .orElseThrow(() ->
+                new RefusedException(
+                    Kind.INVALID,
+                    "there is no bond '" + name + "'",
+                    remedy(name, config.bonds().stream().map(BondSpec::name).toList(), "bond")));
     BondSpec changed = bond.with(changes);
     return config.bonds(
         config.bonds().stream().map(one -> one.name().equals(name) ? changed : one).toList());

@@ -31,23 +31,22 @@ public final class NicRecords {
   public static Collection<NicRecord> of(
       Wiring wiring, String node, @Nullable Endpoint address, Map<String, Integer> loads) {
     return wiring.nics().stream()
-        .map(
-            nic ->
-                new NicRecord(
-                        node,
-                        nic.spec().name(),
-                        nic.spec().mac() == 0
-                            ? MacAddresses.of(node + "/" + nic.spec().name())
-                            : nic.spec().mac(),
-                        Field.word(nic.spec().kind()),
-                        nic.link().speedMbps(),
-                        nic.link().up() && nic.lending() == PlanRule.LENT,
-                        nic.mtu(),
-                        nic.spec().kind() == NicSpec.Kind.XDP ? List.of() : OFFLOADS,
-                        loads.getOrDefault(nic.spec().name(), 0),
-                        address,
-                        users(wiring, nic.spec().name()))
-                    .with(lan(wiring.planning(), nic)))
+        .map(nic ->
+            new NicRecord(
+                    node,
+                    nic.spec().name(),
+                    nic.spec().mac() == 0
+                        ? MacAddresses.of(node + "/" + nic.spec().name())
+                        : nic.spec().mac(),
+                    Field.word(nic.spec().kind()),
+                    nic.link().speedMbps(),
+                    nic.link().up() && nic.lending() == PlanRule.LENT,
+                    nic.mtu(),
+                    nic.spec().kind() == NicSpec.Kind.XDP ? List.of() : OFFLOADS,
+                    loads.getOrDefault(nic.spec().name(), 0),
+                    address,
+                    users(wiring, nic.spec().name()))
+                .with(lan(wiring.planning(), nic)))
         .toList();
   }
 

@@ -60,13 +60,12 @@ public final class Nics {
     for (String name : bonds) {
       BondSpec bond =
           next.bond(name)
-              .orElseThrow(
-                  () ->
-                      all.wrong(
-                          BONDS,
-                          "there is no bond '" + name + "'",
-                          Bonds.remedy(
-                              name, config.bonds().stream().map(BondSpec::name).toList(), "bond")));
+              .orElseThrow(() ->
+                  all.wrong(
+                      BONDS,
+                      "there is no bond '" + name + "'",
+                      Bonds.remedy(
+                          name, config.bonds().stream().map(BondSpec::name).toList(), "bond")));
       next =
           Bonds.with(
               next, name, Map.of("members", bond.texts().get("members") + "+" + wanted.name()));
@@ -95,14 +94,12 @@ public final class Nics {
     for (BondUnit bond : wiring.bonds()) {
       boolean last =
           bond.member(name) instanceof LocalMember
-              && threads.call(
-                  () ->
-                      bond.bond().members().stream()
-                          .noneMatch(
-                              member ->
-                                  !member.name().equals(name)
-                                      && (member.state() == MemberState.UP
-                                          || member.state() == MemberState.HOLDING)));
+              && threads.call(() ->
+                  bond.bond().members().stream()
+                      .noneMatch(member ->
+                          !member.name().equals(name)
+                              && (member.state() == MemberState.UP
+                                  || member.state() == MemberState.HOLDING)));
       if (last) {
         throw new RefusedException(
             Kind.CONFLICT,

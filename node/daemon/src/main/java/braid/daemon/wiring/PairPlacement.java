@@ -43,13 +43,12 @@ final class PairPlacement {
   void balance() {
     balance
         .next(pairs(), threads.guestWorkers().size())
-        .ifPresent(
-            move -> {
-              VhostAttachment vhost =
-                  Objects.requireNonNull(guests.get(move.guest())).vhost().orElseThrow();
-              boolean moved = vhost.server().move(move.index(), move.to());
-              LOG.debug("{}: {}", move, moved ? "done" : "its session is busy");
-            });
+        .ifPresent(move -> {
+          VhostAttachment vhost =
+              Objects.requireNonNull(guests.get(move.guest())).vhost().orElseThrow();
+          boolean moved = vhost.server().move(move.index(), move.to());
+          LOG.debug("{}: {}", move, moved ? "done" : "its session is busy");
+        });
   }
 
   /// Returns the pairs that can move, so none unless guests have several workers.

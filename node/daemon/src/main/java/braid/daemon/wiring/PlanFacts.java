@@ -117,12 +117,11 @@ final class PlanFacts {
     BridgeUnit bridge = wiring.protection().get(spec.name());
     NicUnit uplink = bridge == null ? null : bridge.nic();
     List<NicFacts> candidates = new ArrayList<>();
-    own.forEach(
-        (unit, facts) -> {
-          if (unit.equals(uplink) || (wiring.protection().allows(bond, unit) && fits(spec, unit))) {
-            candidates.add(facts.nic());
-          }
-        });
+    own.forEach((unit, facts) -> {
+      if (unit.equals(uplink) || (wiring.protection().allows(bond, unit) && fits(spec, unit))) {
+        candidates.add(facts.nic());
+      }
+    });
     List<NicFacts> preferred = new ArrayList<>(candidates);
     Set<String> named = spec.named();
     Predicate<NicRecord> open = MemberSelection.open(spec, cluster.node());

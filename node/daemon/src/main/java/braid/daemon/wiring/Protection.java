@@ -145,13 +145,12 @@ public final class Protection {
             unit -> unit.follow(netlink, links, () -> watcher(unit.spec()), wiring::inherited));
     wiring
         .nics()
-        .forEach(
-            nic ->
-                nic.bridge(
-                    units.values().stream()
-                        .filter(unit -> through(nic.spec(), unit.spec().name(), links))
-                        .findFirst()
-                        .orElse(null)));
+        .forEach(nic ->
+            nic.bridge(
+                units.values().stream()
+                    .filter(unit -> through(nic.spec(), unit.spec().name(), links))
+                    .findFirst()
+                    .orElse(null)));
     if (!wiring.inheriting()) {
       start();
     }
@@ -166,13 +165,11 @@ public final class Protection {
     return bridge.equals(nic.bridge())
         || links.stream()
             .filter(link -> link.name().equals(bridge))
-            .anyMatch(
-                master ->
-                    links.stream()
-                        .anyMatch(
-                            link ->
-                                link.name().equals(nic.interfaceName())
-                                    && Uplinks.through(link, master, links)));
+            .anyMatch(master ->
+                links.stream()
+                    .anyMatch(link ->
+                        link.name().equals(nic.interfaceName())
+                            && Uplinks.through(link, master, links)));
   }
 
   /// A configured NIC on the bridge's uplink, or else one that is made for it.
@@ -194,10 +191,9 @@ public final class Protection {
   public Optional<NicUnit> configured(BridgeSpec bridge) {
     return wiring.nics().stream()
         .filter(nic -> !nic.waiting() && !madeFor(nic.spec().name()))
-        .filter(
-            nic ->
-                bridge.name().equals(nic.spec().bridge())
-                    && (nic.spec().auto() || nic.spec().uplink() != null))
+        .filter(nic ->
+            bridge.name().equals(nic.spec().bridge())
+                && (nic.spec().auto() || nic.spec().uplink() != null))
         .min(Comparator.comparing(nic -> nic.spec().name()));
   }
 
@@ -208,11 +204,10 @@ public final class Protection {
     String cable = host.physical(uplink.name());
     return cluster.linksToPeers().stream().anyMatch(link -> !link.equals(cable))
         || wiring.nics().stream()
-            .anyMatch(
-                nic ->
-                    nic.bridge() == null
-                        && !nic.waiting()
-                        && !through(nic.spec(), bridge, host.links()));
+            .anyMatch(nic ->
+                nic.bridge() == null
+                    && !nic.waiting()
+                    && !through(nic.spec(), bridge, host.links()));
   }
 
   /// Whether a bond may send through a NIC of this node. A bridge never does through a protected

@@ -38,13 +38,12 @@ final class Reconciler {
   /// The host's snapshot has a new version.
   void hostChanged() {
     if (scheduled.compareAndSet(false, true)) {
-      later.accept(
-          () -> {
-            scheduled.set(false);
-            if (running) {
-              run(false);
-            }
-          });
+      later.accept(() -> {
+        scheduled.set(false);
+        if (running) {
+          run(false);
+        }
+      });
     }
   }
 

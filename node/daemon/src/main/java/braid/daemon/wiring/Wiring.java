@@ -524,10 +524,9 @@ public final class Wiring {
     List<BondUnit> ahead =
         diff.bonds().added().stream()
             .map(bond -> new GuestSpec.Behind(true, bond.name()))
-            .filter(
-                bond ->
-                    diff.guests().changed().stream()
-                        .anyMatch(guest -> guest.after().behind().equals(bond)))
+            .filter(bond ->
+                diff.guests().changed().stream()
+                    .anyMatch(guest -> guest.after().behind().equals(bond)))
             .map(bond -> unit(bonds, bond.name()))
             .toList();
     reseat(problems, ahead, diff.nics().removed());

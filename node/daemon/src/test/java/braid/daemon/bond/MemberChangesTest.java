@@ -52,12 +52,11 @@ class MemberChangesTest {
 
   private static List<String> steps(String bond, NicMap map, Candidates nics, List<Present> now) {
     return compute(bond, map, nics, now).stream()
-        .map(
-            change ->
-                switch (change) {
-                  case Add add -> "+" + add.config().name();
-                  case Remove remove -> "-" + remove.name();
-                })
+        .map(change ->
+            switch (change) {
+              case Add add -> "+" + add.config().name();
+              case Remove remove -> "-" + remove.name();
+            })
         .toList();
   }
 

@@ -86,11 +86,10 @@ class BridgeAnnouncerTest {
     await()
         .pollInterval(Duration.ofMillis(5))
         .atMost(Duration.ofSeconds(60))
-        .until(
-            () -> {
-              turn(announcer);
-              return !announcer.quick();
-            });
+        .until(() -> {
+          turn(announcer);
+          return !announcer.quick();
+        });
   }
 
   private void awaitBothGuestsAtTheSwitch() {

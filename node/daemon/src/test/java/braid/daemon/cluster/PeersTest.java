@@ -45,12 +45,11 @@ class PeersTest {
     }
     assertThat(peers.view(List.of()))
         .singleElement()
-        .satisfies(
-            peer -> {
-              assertThat(peer.state()).isEqualTo(NodeView.PeerState.REFUSED);
-              assertThat(peer.since()).isEqualTo(START);
-              assertThat(peer.reason()).isEqualTo("its certificate is of another CA");
-            });
+        .satisfies(peer -> {
+          assertThat(peer.state()).isEqualTo(NodeView.PeerState.REFUSED);
+          assertThat(peer.since()).isEqualTo(START);
+          assertThat(peer.reason()).isEqualTo("its certificate is of another CA");
+        });
     now = now.plusSeconds(61);
     assertThat(peers.view(List.of())).isEmpty();
   }
@@ -93,10 +92,9 @@ class PeersTest {
     event(FabricEvent.Kind.CONNECTED, "");
     assertThat(peers.view(List.of()))
         .singleElement()
-        .satisfies(
-            peer ->
-                assertThat(peer.counters())
-                    .containsOnly(entry("connected", 2L), entry("lost", 1L), entry("expired", 1L)));
+        .satisfies(peer ->
+            assertThat(peer.counters())
+                .containsOnly(entry("connected", 2L), entry("lost", 1L), entry("expired", 1L)));
   }
 
   @Test

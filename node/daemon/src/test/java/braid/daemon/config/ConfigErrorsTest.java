@@ -301,12 +301,11 @@ class ConfigErrorsTest {
         .isInstanceOf(ConfigException.class)
         .hasMessageStartingWith(file.toString())
         .hasMessageContaining(message)
-        .satisfies(
-            failure ->
-                assertThat(failure.getMessage())
-                    .doesNotContain("Exception")
-                    .doesNotContain("java.")
-                    .doesNotContain("\n"));
+        .satisfies(failure ->
+            assertThat(failure.getMessage())
+                .doesNotContain("Exception")
+                .doesNotContain("java.")
+                .doesNotContain("\n"));
   }
 
   @ParameterizedTest

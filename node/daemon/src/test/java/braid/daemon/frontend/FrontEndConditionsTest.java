@@ -48,11 +48,10 @@ class FrontEndConditionsTest {
     List<Condition> found = new ArrayList<>();
     List<Source> devices = new ArrayList<>();
     Map.of("a/lan", Cause.REMOVED, "b/lan", Cause.SILENT, "c/lan", Cause.STOPPED)
-        .forEach(
-            (nic, cause) -> {
-              found.add(Condition.of(Kind.MEMBER_DOWN, "ssi " + nic, Level.WARNING, "no answer"));
-              devices.add(device(State.DOWN, true, new Nic(nic, State.DOWN, cause, 0, 0)));
-            });
+        .forEach((nic, cause) -> {
+          found.add(Condition.of(Kind.MEMBER_DOWN, "ssi " + nic, Level.WARNING, "no answer"));
+          devices.add(device(State.DOWN, true, new Nic(nic, State.DOWN, cause, 0, 0)));
+        });
 
     FrontEndConditions.explain(found, "ssi", ClusterNics.of(devices));
 

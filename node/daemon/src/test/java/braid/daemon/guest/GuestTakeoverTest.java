@@ -80,13 +80,12 @@ class GuestTakeoverTest {
   @Test
   void theNewProcessHasItsAddressBeforeTheFirstFrame() {
     boolean known =
-        threads.call(
-            () -> {
-              guest.hold(true);
-              link = LinkState.UP;
-              guest.hold(false);
-              return hub.contains(MAC);
-            });
+        threads.call(() -> {
+          guest.hold(true);
+          link = LinkState.UP;
+          guest.hold(false);
+          return hub.contains(MAC);
+        });
     assertThat(known).isTrue();
   }
 }

@@ -114,10 +114,9 @@ class HostChecksTest {
   @Test
   void thisMachineCanRunANode() {
     assertThat(HostChecks.all())
-        .anySatisfy(
-            ring -> {
-              assertThat(ring.subject()).isEqualTo("io_uring");
-              assertThat(ring.level()).isEqualTo(Level.OK);
-            });
+        .anySatisfy(ring -> {
+          assertThat(ring.subject()).isEqualTo("io_uring");
+          assertThat(ring.level()).isEqualTo(Level.OK);
+        });
   }
 }

@@ -55,16 +55,16 @@ class NicNetworkTest {
       delimiter = '|',
       textBlock =
           """
-      packet:eth0          | eth0   | 0  | 0
-      packet:eth0          | br20   | 0  | 20
-      packet:eth0          | br20   | 5  |
-      packet:eth0          | virbr0 | 0  |
-      tap:brd-a,bridge=br0 | br0    | 1  | 0
-      tap:brd-a,bridge=br0 | br0    | 30 | 30
-      tap:brd-a,bridge=br0 | br0    | 40 |
-      tap:brd-a,bridge=br0 | br0.30 | 0  | 30
-      tap:brd-a,bridge=br0 | br20   | 0  |
-      """)
+          packet:eth0          | eth0   | 0  | 0
+          packet:eth0          | br20   | 0  | 20
+          packet:eth0          | br20   | 5  |
+          packet:eth0          | virbr0 | 0  |
+          tap:brd-a,bridge=br0 | br0    | 1  | 0
+          tap:brd-a,bridge=br0 | br0    | 30 | 30
+          tap:brd-a,bridge=br0 | br0    | 40 |
+          tap:brd-a,bridge=br0 | br0.30 | 0  | 30
+          tap:brd-a,bridge=br0 | br20   | 0  |
+          """)
   void aPortGetsTheVlanThatLeadsToItsNetwork(String nic, String link, int tag, Integer vlan) {
     NicNetwork network = new NicNetwork(NicSpec.option("a=" + nic), HOST);
     assertThat(network.vlanFor(HOST.link(link).orElseThrow(), tag))

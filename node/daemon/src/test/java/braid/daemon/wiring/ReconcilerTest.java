@@ -36,16 +36,15 @@ class ReconcilerTest {
   @BeforeEach
   void start() {
     when(host.current())
-        .thenAnswer(
-            _ ->
-                new HostSnapshot(
-                    version,
-                    List.of(),
-                    Map.of(),
-                    Map.of(),
-                    List.of(),
-                    DefaultRoutes.NONE,
-                    BridgeEntries.NONE));
+        .thenAnswer(_ ->
+            new HostSnapshot(
+                version,
+                List.of(),
+                Map.of(),
+                Map.of(),
+                List.of(),
+                DefaultRoutes.NONE,
+                BridgeEntries.NONE));
     reconciler.tick();
     passes = 0;
   }

@@ -55,11 +55,10 @@ class VfioBalloonTest {
             mockConstruction(
                 Lending.class,
                 withSettings()
-                    .defaultAnswer(
-                        call -> {
-                          mapped.addAll(call.getArgument(1));
-                          return null;
-                        }));
+                    .defaultAnswer(call -> {
+                      mapped.addAll(call.getArgument(1));
+                      return null;
+                    }));
         var _ = mockConstruction(Planning.class);
         EventHub events = new EventHub(InstantSource.system());
         NodeThreads threads = new NodeThreads(1, 0, events)) {

@@ -110,20 +110,18 @@ public final class LocalPaths {
   private void retain(Set<Ends> wanted) {
     paths
         .entrySet()
-        .removeIf(
-            entry -> {
-              if (wanted.contains(entry.getKey())) {
-                return false;
-              }
-              LocalPath path = entry.getValue().path;
-              threads.run(
-                  () -> {
-                    threads.worker().remove(path);
-                    path.close();
-                  });
-              entry.getValue().frames.retire(threads);
-              return true;
-            });
+        .removeIf(entry -> {
+          if (wanted.contains(entry.getKey())) {
+            return false;
+          }
+          LocalPath path = entry.getValue().path;
+          threads.run(() -> {
+            threads.worker().remove(path);
+            path.close();
+          });
+          entry.getValue().frames.retire(threads);
+          return true;
+        });
     wanted.forEach(ends -> paths.computeIfAbsent(ends, this::start));
   }
 

@@ -95,15 +95,14 @@ final class GuestRedirects {
   void count(Function<End, Survey> surveys) {
     Branch branch = inUse;
     Route present = route;
-    attempt(
-        () -> {
-          OffloadedTraffic traffic =
-              new OffloadedTraffic(outbound.take(surveys), inbound.take(surveys));
-          sending = traffic.out().frames() != 0;
-          if (branch != null && traffic.any()) {
-            threads.worker().submit(() -> traffic.report(present, branch));
-          }
-        });
+    attempt(() -> {
+      OffloadedTraffic traffic =
+          new OffloadedTraffic(outbound.take(surveys), inbound.take(surveys));
+      sending = traffic.out().frames() != 0;
+      if (branch != null && traffic.any()) {
+        threads.worker().submit(() -> traffic.report(present, branch));
+      }
+    });
   }
 
   /// Decides what the kernel is to forward.
@@ -122,18 +121,17 @@ final class GuestRedirects {
     }
     failure = "";
     stations = forwarding.stations().stream().sorted(BY_ADDRESS).limit(most).toList();
-    attempt(
-        () -> {
-          String own = offloadsSending() ? surveys.apply(End.egress(route.tap())).obstacle() : "";
-          String other = surveys.apply(branch.uplink().fromLan()).obstacle();
-          if (!own.isEmpty() || !other.isEmpty()) {
-            refuse(own.isEmpty() ? other : own);
-          } else if (most == 0) {
-            refuse(StationShares.STATIONS_MAX + " guests are offloaded on its NIC already");
-          } else if (offloadsSending() && contended(branch.uplink(), forwarding, now)) {
-            refuse("its uplink is saturated, and others use it too");
-          }
-        });
+    attempt(() -> {
+      String own = offloadsSending() ? surveys.apply(End.egress(route.tap())).obstacle() : "";
+      String other = surveys.apply(branch.uplink().fromLan()).obstacle();
+      if (!own.isEmpty() || !other.isEmpty()) {
+        refuse(own.isEmpty() ? other : own);
+      } else if (most == 0) {
+        refuse(StationShares.STATIONS_MAX + " guests are offloaded on its NIC already");
+      } else if (offloadsSending() && contended(branch.uplink(), forwarding, now)) {
+        refuse("its uplink is saturated, and others use it too");
+      }
+    });
   }
 
   private boolean contended(Uplink uplink, Forwarding forwarding, long now) {
@@ -205,13 +203,12 @@ final class GuestRedirects {
     Route known = route;
     threads
         .worker()
-        .submit(
-            () -> {
-              Branch active = known.branches().get(bond.bond().activeMember());
-              if (active == null || !active.uplink().point().equals(former.uplink().point())) {
-                bond.bond().announce();
-              }
-            });
+        .submit(() -> {
+          Branch active = known.branches().get(bond.bond().activeMember());
+          if (active == null || !active.uplink().point().equals(former.uplink().point())) {
+            bond.bond().announce();
+          }
+        });
   }
 
   /// Puts or removes the redirect from the LAN to the guest.

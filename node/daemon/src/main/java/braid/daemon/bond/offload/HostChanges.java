@@ -66,9 +66,8 @@ final class HostChanges {
   void sweep() {
     veths
         .entrySet()
-        .removeIf(
-            pair ->
-                !vethsInUse.containsKey(pair.getKey()) && undone(() -> delete(pair.getValue())));
+        .removeIf(pair ->
+            !vethsInUse.containsKey(pair.getKey()) && undone(() -> delete(pair.getValue())));
     marked
         .values()
         .removeIf(

@@ -64,10 +64,8 @@ public record Uplink(
   /// The address of an interface, and those of the VLAN devices and macvlans on it.
   private static List<Long> hostMacs(Link shared, List<Link> links) {
     return links.stream()
-        .filter(
-            link ->
-                link.equals(shared)
-                    || (link.lower() == shared.index() && link.kind().endsWith("vlan")))
+        .filter(link ->
+            link.equals(shared) || (link.lower() == shared.index() && link.kind().endsWith("vlan")))
         .map(Link::mac)
         .distinct()
         .toList();

@@ -91,11 +91,10 @@ final class BondProbe implements GatewayProbe, Pump {
   public void close() {
     threads
         .worker()
-        .submit(
-            () -> {
-              threads.worker().remove(this);
-              users.unplug(end);
-            });
+        .submit(() -> {
+          threads.worker().remove(this);
+          users.unplug(end);
+        });
     threads.later(() -> frames.retire(threads));
   }
 }

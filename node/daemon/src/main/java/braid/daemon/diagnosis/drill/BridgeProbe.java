@@ -135,11 +135,10 @@ final class BridgeProbe implements GatewayProbe {
     return sizes.stream()
         .filter(bytes -> !pings(bytes, TRIES, patience))
         .findFirst()
-        .map(
-            bytes ->
-                bytes == SMALL_BYTES
-                    ? "ARP is answered through it, but ping is not"
-                    : "a ping of " + bytes + " bytes is not answered through it")
+        .map(bytes ->
+            bytes == SMALL_BYTES
+                ? "ARP is answered through it, but ping is not"
+                : "a ping of " + bytes + " bytes is not answered through it")
         .orElse("");
   }
 

@@ -162,9 +162,8 @@ public final class Drill {
   private Optional<GatewayProbe> bondProbe(BondUnit unit, int given) {
     Stream<Integer> configured =
         unit.spec().settings().health().monitors().stream()
-            .flatMap(
-                monitor ->
-                    monitor instanceof ArpTarget arp ? arp.hosts().stream() : Stream.empty());
+            .flatMap(monitor ->
+                monitor instanceof ArpTarget arp ? arp.hosts().stream() : Stream.empty());
     Stream<Integer> gateways =
         NicRecords.of(wiring, node, null, Map.of()).stream()
             .filter(nic -> unit.member(nic.nic()) != null)

@@ -82,12 +82,11 @@ public final class StandbyChecks implements AutoCloseable {
 
   private synchronized long turn(long now) {
     Set<BridgeUnit> present = Set.copyOf(wiring.protection().all());
-    bridges.forEach(
-        (bridge, known) -> {
-          if (!present.contains(bridge)) {
-            threads.host().deselect(known);
-          }
-        });
+    bridges.forEach((bridge, known) -> {
+      if (!present.contains(bridge)) {
+        threads.host().deselect(known);
+      }
+    });
     bridges.keySet().retainAll(present);
     for (BridgeUnit bridge : wiring.protection().all()) {
       Known known = bridges.computeIfAbsent(bridge, _ -> new Known());
@@ -121,10 +120,9 @@ public final class StandbyChecks implements AutoCloseable {
     bridge
         .bond()
         .checkPorts()
-        .forEach(
-            (name, port) ->
-                Optional.ofNullable(known.members.get(port))
-                    .ifPresent(check -> results.put(name, check.result())));
+        .forEach((name, port) ->
+            Optional.ofNullable(known.members.get(port))
+                .ifPresent(check -> results.put(name, check.result())));
     return results;
   }
 
@@ -161,16 +159,15 @@ public final class StandbyChecks implements AutoCloseable {
             .map(MemberStatus::name)
             .collect(Collectors.toSet());
     bond.checkPorts()
-        .forEach(
-            (name, port) -> {
-              MemberCheck check = known.members.get(port);
-              if (check != null && working.contains(name) && !closed) {
-                long hash = MacAddresses.of(node + " " + bridge.spec().name() + " " + name);
-                RoundTrip path = echo.through(port, PREFIX << 32 | (hash & 0xffff_ffffL));
-                check.round(path, mtu, known.tags, known.carried, !bridge.borrowing());
-                bond.checked(name, check.result());
-              }
-            });
+        .forEach((name, port) -> {
+          MemberCheck check = known.members.get(port);
+          if (check != null && working.contains(name) && !closed) {
+            long hash = MacAddresses.of(node + " " + bridge.spec().name() + " " + name);
+            RoundTrip path = echo.through(port, PREFIX << 32 | (hash & 0xffff_ffffL));
+            check.round(path, mtu, known.tags, known.carried, !bridge.borrowing());
+            bond.checked(name, check.result());
+          }
+        });
   }
 
   private void readVlans(HostSnapshot host, Link bridge, Link uplink, Known known) {
@@ -198,10 +195,9 @@ public final class StandbyChecks implements AutoCloseable {
   public void close() {
     closed = true;
     loop.stop();
-    threads.later(
-        () -> {
-          small.retire(threads);
-          threads.retire(memory, large::balanced);
-        });
+    threads.later(() -> {
+      small.retire(threads);
+      threads.retire(memory, large::balanced);
+    });
   }
 }

@@ -24,24 +24,23 @@ final class UntestedGuests {
       List<DrillReport> reports, Collection<GuestUnit> guests, boolean wholeNode) {
     List<String> drilled = reports.stream().map(DrillReport::name).toList();
     return reports.stream()
-        .map(
-            report -> {
-              boolean others = wholeNode && report.name().equals(drilled.getLast());
-              Map<String, Untested> found = new TreeMap<>();
-              for (GuestUnit guest : guests) {
-                String reason = guest.ready() ? reason(guest, report.name(), drilled, others) : "";
-                if (!reason.isEmpty()) {
-                  String name = GuestUnit.guestName(guest.spec());
-                  found.put(name, new Untested(name, reason));
-                }
-              }
-              return new DrillReport(
-                  report.name(),
-                  report.target(),
-                  report.passed(),
-                  report.steps(),
-                  List.copyOf(found.values()));
-            })
+        .map(report -> {
+          boolean others = wholeNode && report.name().equals(drilled.getLast());
+          Map<String, Untested> found = new TreeMap<>();
+          for (GuestUnit guest : guests) {
+            String reason = guest.ready() ? reason(guest, report.name(), drilled, others) : "";
+            if (!reason.isEmpty()) {
+              String name = GuestUnit.guestName(guest.spec());
+              found.put(name, new Untested(name, reason));
+            }
+          }
+          return new DrillReport(
+              report.name(),
+              report.target(),
+              report.passed(),
+              report.steps(),
+              List.copyOf(found.values()));
+        })
         .toList();
   }
 

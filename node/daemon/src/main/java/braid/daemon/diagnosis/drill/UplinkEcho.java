@@ -64,11 +64,10 @@ final class UplinkEcho implements AutoCloseable {
     long first = Clock.SYSTEM.nanos();
     AtomicIntegerArray back = new AtomicIntegerArray(packets.size());
     boolean sent =
-        threads.call(
-            () -> {
-              member.listen(source, reply -> note(back, TestPacket.token(reply) - first));
-              return send(member, source, packets, first);
-            });
+        threads.call(() -> {
+          member.listen(source, reply -> note(back, TestPacket.token(reply) - first));
+          return send(member, source, packets, first);
+        });
     Set<TestPacket> returned = new HashSet<>();
     long end = Clock.SYSTEM.nanos() + PATIENCE.toNanos();
     while (sent && returned.size() < packets.size() && Clock.SYSTEM.nanos() - end < 0) {

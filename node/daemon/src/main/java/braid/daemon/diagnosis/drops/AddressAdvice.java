@@ -37,10 +37,9 @@ record AddressAdvice(GuestSpec device, long own, @Nullable AutoGuestSpec templat
             .toList();
     String addresses =
         refused.entrySet().stream()
-            .map(
-                entry ->
-                    MacAddresses.text(entry.getKey())
-                        + entry.getValue().map(owner -> " (in use by " + owner + ")").orElse(""))
+            .map(entry ->
+                MacAddresses.text(entry.getKey())
+                    + entry.getValue().map(owner -> " (in use by " + owner + ")").orElse(""))
             .collect(Collectors.joining(", "));
     return Condition.of(
         Kind.GUEST_ADDRESS,

@@ -46,12 +46,11 @@ final class AddressOwners {
         .filter(owner -> owner.mac() == mac)
         .map(owner -> "a guest of node " + owner.node())
         .findAny()
-        .or(
-            () ->
-                map.nics().stream()
-                    .filter(nic -> nic.mac() == mac)
-                    .map(nic -> "NIC " + nic.name())
-                    .findAny())
+        .or(() ->
+            map.nics().stream()
+                .filter(nic -> nic.mac() == mac)
+                .map(nic -> "NIC " + nic.name())
+                .findAny())
         .or(() -> local != null ? Optional.of(LAN) : knownToTheHost(address));
   }
 
@@ -73,9 +72,8 @@ final class AddressOwners {
       try (Netlink netlink = new Netlink()) {
         neighbours =
             host.addresses().stream()
-                .filter(
-                    own ->
-                        own.address() instanceof Inet4Address && !own.address().isLoopbackAddress())
+                .filter(own ->
+                    own.address() instanceof Inet4Address && !own.address().isLoopbackAddress())
                 .map(IpAddress::link)
                 .distinct()
                 .limit(INTERFACES_MAX)

@@ -55,13 +55,12 @@ public final class DropMonitor {
       present.put(id, port.counters());
       Map<String, Long> before = previous.getOrDefault(id, Map.of());
       port.counters()
-          .forEach(
-              (counter, value) -> {
-                if (value > before.getOrDefault(counter, 0L)) {
-                  DropCause.watched(counter)
-                      .ifPresent(cause -> dropped(id, guestAt(id, owners), cause, counter));
-                }
-              });
+          .forEach((counter, value) -> {
+            if (value > before.getOrDefault(counter, 0L)) {
+              DropCause.watched(counter)
+                  .ifPresent(cause -> dropped(id, guestAt(id, owners), cause, counter));
+            }
+          });
     }
     previous = present;
     tracked.values().forEach(Tracked::sample);

@@ -103,16 +103,13 @@ public record DropWarnings(
   /// On the worker: clauses about the guests that exceed their configured MTU.
   private String oversizeSenders(Lasting drops) {
     return guests.get().stream()
-        .flatMap(
-            guest ->
-                guest.addresses().evidence().jumbo().since(start(drops)).stream()
-                    .filter(sender -> sender.detail() > guest.spec().mtu())
-                    .limit(1)
-                    .map(
-                        sender ->
-                            "; %s (%s) sends packets of %d bytes"
-                                .formatted(
-                                    guest, MacAddresses.text(sender.mac()), sender.detail())))
+        .flatMap(guest ->
+            guest.addresses().evidence().jumbo().since(start(drops)).stream()
+                .filter(sender -> sender.detail() > guest.spec().mtu())
+                .limit(1)
+                .map(sender ->
+                    "; %s (%s) sends packets of %d bytes"
+                        .formatted(guest, MacAddresses.text(sender.mac()), sender.detail())))
         .sorted()
         .limit(GUESTS_NAMED)
         .collect(Collectors.joining());
@@ -134,34 +131,30 @@ public record DropWarnings(
   private Optional<Condition> unverifiable(GuestUnit guest, Lasting drops) {
     return sender(guest, drops, DropEvidence::unverifiable)
         .filter(_ -> guest.spec().antiSpoof())
-        .flatMap(
-            sender ->
-                dropped(
-                    drops,
-                    "%s (%s) sends ARP or IPv6 packets that anti-spoofing cannot verify"
-                        .formatted(guest, MacAddresses.text(sender.mac())),
-                    "Find and correct their sender with 'braid capture "
-                        + guest.spec().name()
-                        + "'"));
+        .flatMap(sender ->
+            dropped(
+                drops,
+                "%s (%s) sends ARP or IPv6 packets that anti-spoofing cannot verify"
+                    .formatted(guest, MacAddresses.text(sender.mac())),
+                "Find and correct their sender with 'braid capture " + guest.spec().name() + "'"));
   }
 
   private Optional<Condition> tagged(GuestUnit guest, Lasting drops) {
     int vlan = guest.spec().vlan();
     return sender(guest, drops, DropEvidence::tagged)
         .filter(_ -> vlan != 0)
-        .map(
-            sender ->
-                Condition.of(
-                    Kind.GUEST_VLAN,
-                    GuestUnit.guestName(guest.spec()),
-                    Level.WARNING,
-                    "%s is confined to VLAN %d, so the frames that %s tags%s are dropped"
-                        .formatted(
-                            guest,
-                            vlan,
-                            MacAddresses.text(sender.mac()),
-                            sender.detail() > 0 ? " for VLAN " + sender.detail() : ""),
-                    "Send untagged frames in the guest. If it may reach every VLAN, remove its key 'vlan'"));
+        .map(sender ->
+            Condition.of(
+                Kind.GUEST_VLAN,
+                GuestUnit.guestName(guest.spec()),
+                Level.WARNING,
+                "%s is confined to VLAN %d, so the frames that %s tags%s are dropped"
+                    .formatted(
+                        guest,
+                        vlan,
+                        MacAddresses.text(sender.mac()),
+                        sender.detail() > 0 ? " for VLAN " + sender.detail() : ""),
+                "Send untagged frames in the guest. If it may reach every VLAN, remove its key 'vlan'"));
   }
 
   private Optional<SenderLog.Sender> sender(

@@ -82,14 +82,13 @@ record LinkPolicy(List<String> excluded, Map<String, Integer> speeds, Set<String
     List<String> names = host.links().stream().map(Link::name).toList();
     return excluded.stream()
         .filter(name -> !names.contains(name))
-        .map(
-            name ->
-                Condition.of(
-                    Kind.EXCLUDED_MISSING,
-                    name,
-                    Level.WARNING,
-                    "'exclude' names " + name + ", which is no interface of this host",
-                    "Correct it, and restart the node. " + DidYouMean.didYouMean(name, names)))
+        .map(name ->
+            Condition.of(
+                Kind.EXCLUDED_MISSING,
+                name,
+                Level.WARNING,
+                "'exclude' names " + name + ", which is no interface of this host",
+                "Correct it, and restart the node. " + DidYouMean.didYouMean(name, names)))
         .toList();
   }
 

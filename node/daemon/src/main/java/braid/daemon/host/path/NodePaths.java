@@ -277,12 +277,11 @@ public final class NodePaths implements HostAddresses {
             .map(at -> notListening(at, ABSENT, "It listens there as soon as the address is back"));
     Stream<Condition> refused =
         failures.entrySet().stream()
-            .map(
-                failure ->
-                    notListening(
-                        endpoint(failure.getKey()).toString(),
-                        failure.getValue(),
-                        "See what listens there: 'ss -ltnp'"));
+            .map(failure ->
+                notListening(
+                    endpoint(failure.getKey()).toString(),
+                    failure.getValue(),
+                    "See what listens there: 'ss -ltnp'"));
     return Stream.concat(absent, refused).toList();
   }
 

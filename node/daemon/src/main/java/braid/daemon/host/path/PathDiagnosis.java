@@ -28,12 +28,11 @@ public record PathDiagnosis(HostNetwork host, Predicate<InetSocketAddress> answe
     return host.addresses().stream()
         .filter(each -> each.reachable() && !selected.contains(each))
         .filter(each -> !each.address().equals(FabricSpec.literal(main)))
-        .map(
-            each ->
-                Finding.good(
-                    "address " + HostNetwork.text(each.address()),
-                    "passed over: %s, on %s"
-                        .formatted(selection.objection(each).orElse(""), host.linkName(each))))
+        .map(each ->
+            Finding.good(
+                "address " + HostNetwork.text(each.address()),
+                "passed over: %s, on %s"
+                    .formatted(selection.objection(each).orElse(""), host.linkName(each))))
         .toList();
   }
 

@@ -194,9 +194,8 @@ final class StationCache {
     int before = stations.size();
     stations
         .entrySet()
-        .removeIf(
-            old ->
-                old.getValue().port() == port.port && !changedWhileReading.contains(old.getKey()));
+        .removeIf(old ->
+            old.getValue().port() == port.port && !changedWhileReading.contains(old.getKey()));
     state.count -= before - stations.size();
     state.fullAt = found.size() >= PORT_STATIONS_MAX ? PORT_STATIONS_MAX : 0;
     for (FdbEntry entry : found) {

@@ -72,11 +72,10 @@ final class BeaconLink {
     var random = new SplittableRandom(UUID.randomUUID().getLeastSignificantBits());
     this.monitor = new BeaconMonitor(parts, settings, threads.clock(), random, this::reported);
     this.report = monitor.report();
-    threads.run(
-        () -> {
-          nic.beacons().monitor(monitor);
-          threads.worker().add(monitor);
-        });
+    threads.run(() -> {
+      nic.beacons().monitor(monitor);
+      threads.worker().add(monitor);
+    });
   }
 
   /// On the worker.
@@ -106,24 +105,22 @@ final class BeaconLink {
   void configure(BeaconSettings next) {
     if (!next.equals(settings)) {
       settings = next;
-      threads.run(
-          () -> {
-            monitor.configure(next);
-            if (!monitor.report().equals(report)) {
-              reported();
-            }
-          });
+      threads.run(() -> {
+        monitor.configure(next);
+        if (!monitor.report().equals(report)) {
+          reported();
+        }
+      });
     }
   }
 
   void close() {
-    threads.run(
-        () -> {
-          nic.beacons().monitor(null);
-          threads.worker().remove(monitor);
-          wire.close();
-          host.close();
-        });
+    threads.run(() -> {
+      nic.beacons().monitor(null);
+      threads.worker().remove(monitor);
+      wire.close();
+      host.close();
+    });
     threads.retire(sent, pool::balanced);
     threads.retire(received, () -> wire.outstanding() == 0);
   }

@@ -109,13 +109,12 @@ public final class NodeBeacons {
 
   /// Passes a plan on to the monitors.
   public void tell(NodePlan plan) {
-    all.forEach(
-        (nic, beacons) ->
-            beacons.tell(
-                new BeaconSettings.Cluster(
-                    plan.peers(),
-                    plan.clusterStations(),
-                    plan.gatewayHolders().contains(nic.spec().name()))));
+    all.forEach((nic, beacons) ->
+        beacons.tell(
+            new BeaconSettings.Cluster(
+                plan.peers(),
+                plan.clusterStations(),
+                plan.gatewayHolders().contains(nic.spec().name()))));
   }
 
   /// Starts the monitors that have a peer, and tells the others what has changed on the host.
@@ -163,17 +162,15 @@ public final class NodeBeacons {
 
   private void readStations(HostSnapshot host, Guests guests) {
     Set<Long> macs = lookedUp;
-    all.forEach(
-        (nic, beacons) -> {
-          Link wire = beacons.wire();
-          Set<Long> found = new TreeSet<>();
-          if (wire != null && !macs.isEmpty()) {
-            found.addAll(LocalStations.find(host, wire, beacons.standbyMac(), macs));
-            threads.run(
-                () -> macs.stream().filter(mac -> guests.has(nic, mac)).forEach(found::add));
-          }
-          beacons.stations(List.copyOf(found));
-        });
+    all.forEach((nic, beacons) -> {
+      Link wire = beacons.wire();
+      Set<Long> found = new TreeSet<>();
+      if (wire != null && !macs.isEmpty()) {
+        found.addAll(LocalStations.find(host, wire, beacons.standbyMac(), macs));
+        threads.run(() -> macs.stream().filter(mac -> guests.has(nic, mac)).forEach(found::add));
+      }
+      beacons.stations(List.copyOf(found));
+    });
   }
 
   /// On the worker.

@@ -30,6 +30,7 @@ final class BypassFilters implements AutoCloseable {
 
   /// Between the turns that age the tables, while there are stations.
   private static final Duration PERIOD = Duration.ofSeconds(1);
+
   private static final Duration RETRY = Duration.ofSeconds(10);
 
   /// Limits the lookups in the forwarding database that a flood of new addresses can cause.

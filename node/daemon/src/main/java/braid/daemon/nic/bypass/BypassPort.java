@@ -105,10 +105,8 @@ final class BypassPort extends ThroughPort {
       refused = counters().shared(refused.name());
       add(
           hub.stations().entries(clock.nanos()).stream()
-              .filter(
-                  entry ->
-                      entry.segment() < Ethernet.VLAN_MASK
-                          && borrowed(entry.mac(), entry.segment()))
+              .filter(entry ->
+                  entry.segment() < Ethernet.VLAN_MASK && borrowed(entry.mac(), entry.segment()))
               .map(entry -> new Station(entry.mac(), entry.segment()))
               .toList());
     }

@@ -155,16 +155,15 @@ public final class HostAccess {
     if (injector == null) {
       return; // The table is empty without one.
     }
-    threads.run(
-        () -> {
-          Stations stations = path.stations();
-          Arrays.stream(known).forEach(stations::add);
-          if (up) {
-            stations.sweep();
-          } else {
-            stations.clear();
-          }
-        });
+    threads.run(() -> {
+      Stations stations = path.stations();
+      Arrays.stream(known).forEach(stations::add);
+      if (up) {
+        stations.sweep();
+      } else {
+        stations.clear();
+      }
+    });
   }
 
   private void filter() {

@@ -28,6 +28,7 @@ public final class InterfaceQueues {
 
   /// By queue; none unless they are files.
   private final List<KernelPort> files = new ArrayList<>();
+
   private final List<WorkerQueue> others = new ArrayList<>();
   private final UplinkPort port;
 

@@ -71,11 +71,10 @@ final class SpreadUplink extends MultiQueuePort implements UplinkPort {
     givenBack = true;
     for (WorkerQueue queue : others) {
       queue.close();
-      threads.run(
-          () -> {
-            threads.worker().remove(queue.channel().returns());
-            queue.channel().returns().pump();
-          });
+      threads.run(() -> {
+        threads.worker().remove(queue.channel().returns());
+        queue.channel().returns().pump();
+      });
     }
   }
 }

@@ -19,24 +19,22 @@ record WorkerQueue(NodeWorker worker, UplinkPort port, FrameChannel channel, Cab
   void begin() {
     worker
         .worker()
-        .submit(
-            () -> {
-              worker.worker().add(channel.other().returns());
-              worker.worker().add(cable);
-            });
+        .submit(() -> {
+          worker.worker().add(channel.other().returns());
+          worker.worker().add(cable);
+        });
   }
 
   /// Sends what it was given, and closes the port.
   void close() {
-    worker.run(
-        () -> {
-          worker.worker().remove(cable);
-          worker.worker().remove(channel.other().returns());
-          while (channel.other().waiting() && cable.pump() > 0) {
-            worker.ring().poll();
-          }
-          port.close();
-          channel.other().discard();
-        });
+    worker.run(() -> {
+      worker.worker().remove(cable);
+      worker.worker().remove(channel.other().returns());
+      while (channel.other().waiting() && cable.pump() > 0) {
+        worker.ring().poll();
+      }
+      port.close();
+      channel.other().discard();
+    });
   }
 }

@@ -107,11 +107,10 @@ public final class BridgeWiring implements AutoCloseable, Bypass.Marks {
         HeldName.hold(HostView.nameOf(process))
             .orElseThrow(() -> new IllegalStateException("two processes drew " + process));
     this.loops =
-        new LoopWatch(
-            uplink -> {
-              interrupt(uplink);
-              threads.later(() -> cut(uplink));
-            });
+        new LoopWatch(uplink -> {
+          interrupt(uplink);
+          threads.later(() -> cut(uplink));
+        });
     out();
   }
 
@@ -307,9 +306,8 @@ public final class BridgeWiring implements AutoCloseable, Bypass.Marks {
     HostMark mark =
         new HostMark(did, detail, link.up() || !own.isEmpty(), process, link.index(), node);
     if (own.stream()
-        .anyMatch(
-            one ->
-                one.did() == did || one.did() == HostMark.Did.MADE || did == HostMark.Did.USED)) {
+        .anyMatch(one ->
+            one.did() == did || one.did() == HostMark.Did.MADE || did == HostMark.Did.USED)) {
       return;
     }
     netlink.addName(link.index(), mark.text());
@@ -516,10 +514,9 @@ public final class BridgeWiring implements AutoCloseable, Bypass.Marks {
         links.stream().filter(link -> link.index() == uplink.master()).findFirst();
     boolean still =
         links.stream()
-            .anyMatch(
-                link ->
-                    link.index() == uplink.index()
-                        && (link.master() == 0 || link.master() == uplink.master()));
+            .anyMatch(link ->
+                link.index() == uplink.index()
+                    && (link.master() == 0 || link.master() == uplink.master()));
     if (bridge.isPresent() && still && !cut.containsKey(uplink.name())) {
       boolean others =
           links.stream()

@@ -657,14 +657,13 @@ public final class NicUnit {
     queues = next;
     port = next.port();
     hold(held);
-    threads.run(
-        () -> {
-          before.port().close();
-          host.path().attach(sendLimit.port());
-          users.hub().feed(sendLimit.port(), true);
-          tell(state);
-          port.begin();
-        });
+    threads.run(() -> {
+      before.port().close();
+      host.path().attach(sendLimit.port());
+      users.hub().feed(sendLimit.port(), true);
+      tell(state);
+      port.begin();
+    });
     before.retire();
   }
 
@@ -745,16 +744,15 @@ public final class NicUnit {
     sendLimit.lift();
     host.close();
     bypass.close();
-    threads.run(
-        () -> {
-          threads.worker().remove(cable);
-          // Sends the last frames of its former users.
-          while (cable.pump() > 0 && users.hub().uplink().arm()) {
-            threads.ring().poll();
-          }
-          users.hub().discard();
-          port.close();
-        });
+    threads.run(() -> {
+      threads.worker().remove(cable);
+      // Sends the last frames of its former users.
+      while (cable.pump() > 0 && users.hub().uplink().arm()) {
+        threads.ring().poll();
+      }
+      users.hub().discard();
+      port.close();
+    });
     queues.retire();
     arpAnswers.retire(threads);
   }

@@ -67,10 +67,9 @@ public final class VfioUplink extends DriverUplink implements Lending.Nic {
     PciFunction function = PciFunction.at(PciFunction.SYSFS_PCI, address);
     Path root = Path.of("/");
     VfioAccess.message(VfioAccess.obstacles(root, address, NodeRights.ofThisProcess(root)))
-        .ifPresent(
-            message -> {
-              throw new ConfigException("nic " + name, message);
-            });
+        .ifPresent(message -> {
+          throw new ConfigException("nic " + name, message);
+        });
     ClosingStack undo = new ClosingStack(LOG);
     try {
       DmaMemory memory = undo.own(DmaMemory.pinned(VfioNics.DRIVER_BYTES));

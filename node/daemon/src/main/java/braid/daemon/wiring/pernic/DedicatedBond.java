@@ -60,11 +60,10 @@ final class DedicatedBond implements Pump, BondListener {
     this.followed = parent.spec();
     this.unit = BondUnit.open(threads, cluster.node(), derived(followed, nic));
     unit.follower(this);
-    threads.run(
-        () -> {
-          threads.worker().add(this);
-          unit.outlet().listen(unit.spec().name(), _ -> linkChanged.run());
-        });
+    threads.run(() -> {
+      threads.worker().add(this);
+      unit.outlet().listen(unit.spec().name(), _ -> linkChanged.run());
+    });
   }
 
   private static BondSpec derived(BondSpec parent, String nic) {

@@ -103,12 +103,11 @@ public final class DedicatedBonds implements BondListener {
 
   /// The settings or members of `parent` may have changed.
   public void follow(BondUnit parent) {
-    bonds.forEach(
-        (key, bond) -> {
-          if (key.parent.equals(parent.spec().name())) {
-            bond.follow();
-          }
-        });
+    bonds.forEach((key, bond) -> {
+      if (key.parent.equals(parent.spec().name())) {
+        bond.follow();
+      }
+    });
   }
 
   /// Keeps the bonds that these devices use or may be led to, and closes the others. So a NIC for

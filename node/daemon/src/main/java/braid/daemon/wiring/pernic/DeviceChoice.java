@@ -100,12 +100,11 @@ final class DeviceChoice {
             .min(
                 Comparator.comparing((Device one) -> one.use != Use.READY)
                     .thenComparing(one -> nics.containsKey(one.own)));
-    return device.flatMap(
-        chosen ->
-            nics.keySet().stream()
-                .filter(this::good)
-                .findFirst()
-                .map(nic -> new Substitute(chosen.name, nic)));
+    return device.flatMap(chosen ->
+        nics.keySet().stream()
+            .filter(this::good)
+            .findFirst()
+            .map(nic -> new Substitute(chosen.name, nic)));
   }
 
   /// The NICs for which the machine has no device; none while it does not run.

@@ -79,13 +79,12 @@ public final class WaitingParts {
   /// One for each part that waits.
   public List<Condition> conditions() {
     return parts.entrySet().stream()
-        .map(
-            part ->
-                Condition.of(
-                    Kind.CONFIG,
-                    part.getKey(),
-                    part.getValue().level,
-                    "not in force yet: " + part.getValue().why))
+        .map(part ->
+            Condition.of(
+                Kind.CONFIG,
+                part.getKey(),
+                part.getValue().level,
+                "not in force yet: " + part.getValue().why))
         .toList();
   }
 }

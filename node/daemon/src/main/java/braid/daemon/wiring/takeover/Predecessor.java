@@ -243,15 +243,14 @@ public final class Predecessor implements AutoCloseable {
   @Override
   public void close() {
     ours.complete(false);
-    guests.forEach(
-        (name, guest) -> {
-          guest.orders.complete(List.of());
-          if (!running.containsKey(name)) {
-            // This configuration does not have it: its front-end is to notice.
-            guest.told.close();
-            guest.connection.close();
-          }
-        });
+    guests.forEach((name, guest) -> {
+      guest.orders.complete(List.of());
+      if (!running.containsKey(name)) {
+        // This configuration does not have it: its front-end is to notice.
+        guest.told.close();
+        guest.connection.close();
+      }
+    });
     wires.values().forEach(Fd::close);
     from.close();
     watchdog.close();

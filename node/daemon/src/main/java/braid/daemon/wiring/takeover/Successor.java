@@ -123,9 +123,8 @@ public final class Successor implements AutoCloseable {
       throw e;
     }
     committed.run();
-    members.forEach(
-        nic ->
-            next.to.say(List.of(), List.of("member", "*", HexFormat.of().formatHex(nic.bytes()))));
+    members.forEach(nic ->
+        next.to.say(List.of(), List.of("member", "*", HexFormat.of().formatHex(nic.bytes()))));
     next.leave();
     return next;
   }
@@ -182,11 +181,10 @@ public final class Successor implements AutoCloseable {
   }
 
   private void stay() {
-    leaving.forEach(
-        one -> {
-          one.tells.close();
-          one.session.stay();
-        });
+    leaving.forEach(one -> {
+      one.tells.close();
+      one.session.stay();
+    });
     guests.forEach(guest -> guest.vhost().ifPresent(vhost -> vhost.server().stay()));
   }
 

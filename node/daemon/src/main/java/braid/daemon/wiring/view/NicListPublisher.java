@@ -138,10 +138,9 @@ public final class NicListPublisher {
     long guest = device.spec().perNic().guestMac();
     return wiring.guests().stream()
         .filter(it -> it.spec().perNic().guestMac() == guest && !it.dedicatedNic().isEmpty())
-        .filter(
-            it ->
-                !it.leadsTo().equals(it.dedicatedNic())
-                    || !(it.showsLink() || it.viewPort().subscribed()))
+        .filter(it ->
+            !it.leadsTo().equals(it.dedicatedNic())
+                || !(it.showsLink() || it.viewPort().subscribed()))
         .map(GuestUnit::dedicatedNic)
         .sorted();
   }
@@ -174,14 +173,13 @@ public final class NicListPublisher {
   private List<NicList.Nic> ownNic(String name) {
     return wiring.nics().stream()
         .filter(nic -> nic.spec().name().equals(name))
-        .map(
-            nic ->
-                new NicList.Nic(
-                    cluster.node() + "/" + name,
-                    nic.link().up() ? State.ACTIVE : State.DOWN,
-                    nic.link().up() ? Cause.NONE : Cause.NO_CARRIER,
-                    nic.link().speedMbps(),
-                    MemberEntries.mtu(ownRecords().get(name))))
+        .map(nic ->
+            new NicList.Nic(
+                cluster.node() + "/" + name,
+                nic.link().up() ? State.ACTIVE : State.DOWN,
+                nic.link().up() ? Cause.NONE : Cause.NO_CARRIER,
+                nic.link().speedMbps(),
+                MemberEntries.mtu(ownRecords().get(name))))
         .toList();
   }
 
@@ -195,36 +193,33 @@ public final class NicListPublisher {
     bond.onChange(soon);
     record Seen(MemberStatus status, @Nullable RemoteMember remote, boolean reachable) {}
     List<Seen> members =
-        threads.call(
-            () ->
-                bond.bond().members().stream()
-                    .map(
-                        status ->
-                            bond.member(status.name()) instanceof RemoteMember remote
-                                ? new Seen(status, remote, remote.connected())
-                                : new Seen(status, null, true))
-                    .toList());
+        threads.call(() ->
+            bond.bond().members().stream()
+                .map(status ->
+                    bond.member(status.name()) instanceof RemoteMember remote
+                        ? new Seen(status, remote, remote.connected())
+                        : new Seen(status, null, true))
+                .toList());
     return members.stream()
-        .map(
-            seen -> {
-              String name = seen.status.name();
-              NicRecord record =
-                  seen.remote == null
-                      ? own.get(name)
-                      : cluster
-                          .map()
-                          .find(seen.remote.nic().node(), seen.remote.nic().nic())
-                          .orElse(null);
-              String full = name.contains("/") ? name : cluster.node() + "/" + name;
-              NicList.Nic nic = MemberEntries.of(full, seen.status, seen.reachable, record);
-              if (record == null && nic.cause() == Cause.HOST_UNREACHABLE) {
-                return MemberEntries.down(nic, whyNoMember(full));
-              }
-              boolean lossy = bond.plan().member(name).standing() == Standing.LOSSY;
-              return lossy && nic.state() == State.DOWN && nic.cause() == Cause.SILENT
-                  ? MemberEntries.down(nic, Cause.LOSSY)
-                  : nic;
-            })
+        .map(seen -> {
+          String name = seen.status.name();
+          NicRecord record =
+              seen.remote == null
+                  ? own.get(name)
+                  : cluster
+                      .map()
+                      .find(seen.remote.nic().node(), seen.remote.nic().nic())
+                      .orElse(null);
+          String full = name.contains("/") ? name : cluster.node() + "/" + name;
+          NicList.Nic nic = MemberEntries.of(full, seen.status, seen.reachable, record);
+          if (record == null && nic.cause() == Cause.HOST_UNREACHABLE) {
+            return MemberEntries.down(nic, whyNoMember(full));
+          }
+          boolean lossy = bond.plan().member(name).standing() == Standing.LOSSY;
+          return lossy && nic.state() == State.DOWN && nic.cause() == Cause.SILENT
+              ? MemberEntries.down(nic, Cause.LOSSY)
+              : nic;
+        })
         .toList();
   }
 }

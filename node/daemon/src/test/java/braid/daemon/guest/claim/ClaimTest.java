@@ -25,6 +25,7 @@ class ClaimTest {
 
   /// The stamps wrap around in the first seconds.
   private final SimClock clock = new SimClock(((1L << 32) - 1_500) * MS);
+
   private final FramePool pool = ClaimMessage.pool();
   private final PipePort kernel = new PipePort("kernel", "vm", 64);
   private final PipePort added = new PipePort("added", "vm:2", 64);

@@ -68,10 +68,9 @@ class HostMonitorTest {
 
   private static Stream<String> entries(int port, int count, String kind) {
     return IntStream.range(0, count)
-        .mapToObj(
-            i ->
-                "fdb add 06:00:%02x:%02x:%02x:%02x dev guest%d master %s"
-                    .formatted(port, i >> 16, i >> 8 & 0xff, i & 0xff, port, kind));
+        .mapToObj(i ->
+            "fdb add 06:00:%02x:%02x:%02x:%02x dev guest%d master %s"
+                .formatted(port, i >> 16, i >> 8 & 0xff, i & 0xff, port, kind));
   }
 
   private void batch(String program, Stream<String> lines) throws IOException {
@@ -102,10 +101,8 @@ class HostMonitorTest {
       await()
           .pollDelay(Duration.ZERO)
           .atMost(LONG)
-          .untilAsserted(
-              () ->
-                  assertThat(current().links())
-                      .containsExactlyInAnyOrderElementsOf(netlink.links()));
+          .untilAsserted(() ->
+              assertThat(current().links()).containsExactlyInAnyOrderElementsOf(netlink.links()));
       assertThat(current().addresses()).containsExactlyInAnyOrderElementsOf(netlink.addresses());
     }
   }
