@@ -65,7 +65,7 @@ public final class SubjectNames {
         }
       }
     } catch (CertificateException e) {
-      return Set.of(); // signed by our authority, but unreadable: no names
+      return new LinkedHashSet<>(); // signed by our authority, but unreadable: no names
     }
     String common = common(certificate);
     if (!common.isEmpty()) {

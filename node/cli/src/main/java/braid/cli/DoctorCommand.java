@@ -189,7 +189,8 @@ final class DoctorCommand implements Callable<Integer> {
     try {
       client = connect(socket);
     } catch (TimeoutException _) {
-      return List.of(silent(socket, "it accepts no connection"));
+      found.add(silent(socket, "it accepts no connection"));
+      return found;
     } catch (RefusedException e) {
       Finding refusal = Finding.of("node", Level.WARNING, String.valueOf(e.getMessage()));
       boolean absent = refusal.text().startsWith("no node listens");

@@ -75,7 +75,7 @@ final class Sentences {
               kind, packed, subject -> run(method, new QueueUnderTest(subject, setup, kind)));
       cases.add(Case.keeps(cases.isEmpty() ? name : name + kind.suffix(), clauses, body));
     }
-    return cases;
+    return List.copyOf(cases);
   }
 
   private static Outcome run(Method method, Object... arguments) {

@@ -301,7 +301,7 @@ public final class NodeYaml {
                   ? new Field(thing, where, Map.of())
                   : field(thing, entry.getValueNode(), where)));
     }
-    return things;
+    return List.copyOf(things);
   }
 
   private Field field(String what, Node node, String where) {

@@ -71,7 +71,7 @@ record AutoGuests(Path sockets, Path domains) {
         unfit.put("guest " + name, String.valueOf(e.getMessage()));
       }
     });
-    return guests;
+    return List.copyOf(guests);
   }
 
   /// It depends on no other domain, so it stays while that guest runs.

@@ -59,7 +59,7 @@ final class PairPlacement {
     List<PairBalance.Pair> all = new ArrayList<>();
     guests.forEach(
         (name, guest) -> guest.vhost().ifPresent(vhost -> addPairs(all, name, vhost.device())));
-    return all;
+    return List.copyOf(all);
   }
 
   private static void addPairs(List<PairBalance.Pair> all, String guest, SpreadDevice device) {
