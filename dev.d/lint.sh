@@ -26,7 +26,6 @@ javascript_files() {
 
 want_linters() {
   WANTED+=(shellcheck)
-  [ -z "$(javascript_files)" ] || command -v npm >/dev/null || WANTED+=(nodejs npm)
 }
 
 need_linters() {
@@ -34,8 +33,8 @@ need_linters() {
   want_linters
   need_packages "the checks of scripts" "${WANTED[@]}"
   [ -n "$(javascript_files)" ] || return 0
-  node -e 'process.exit(parseInt(process.versions.node) < 18 ? 1 : 0)' ||
-    die "ESLint needs Node.js 18, and this is $(node --version)" "put a newer node and npm on the PATH"
+  node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2>/dev/null ||
+    die "the checks of JavaScript need Node.js 26, which is newer than Debian's" "put its node and npm on the PATH"
   with_cache_lock install_node_linters
 }
 
