@@ -42,7 +42,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
-    <version.errorprone>2.53.0</version.errorprone>
+    <version.errorprone>2.54.0</version.errorprone>
     <version.nullaway>0.14.4</version.nullaway>
     <version.jspecify>1.0.1</version.jspecify>
     <version.slf4j>2.0.20</version.slf4j>
@@ -51,6 +51,7 @@
     <version.jackson>3.3.1</version.jackson>
     <version.netty>4.2.22.Final</version.netty>
     <version.tcnative>2.0.87.Final</version.tcnative>
+    <!-- JGroups discards the messages of another minor version, and released nodes have 5.4. -->
     <version.jgroups>5.4.13.Final</version.jgroups>
     <version.jgroups-raft>1.1.4.Final</version.jgroups-raft>
     <version.caffeine>3.3.1</version.caffeine>
@@ -58,7 +59,7 @@
     <version.prometheus>1.10.0</version.prometheus>
     <version.jcstress>0.16</version.jcstress>
     <version.jmh>1.37</version.jmh>
-    <version.mockito>5.24.0</version.mockito>
+    <version.mockito>5.25.0</version.mockito>
     <!-- Given at start: the JDK warns about agents that attach later, and will refuse them. -->
     <mockito.agent>-javaagent:"${settings.localRepository}/org/mockito/mockito-core/${version.mockito}/mockito-core-${version.mockito}.jar"</mockito.agent>
     <!-- ./dev says which commit it builds, and its date. -->
@@ -108,7 +109,7 @@
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>5.14.5</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.mockito</groupId><artifactId>mockito-bom</artifactId><version>${version.mockito}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>3.27.7</version></dependency>
-      <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.4.0</version></dependency>
+      <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.4.1</version></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><version>0.30.0</version></dependency>
       <dependency><groupId>org.openjdk.jcstress</groupId><artifactId>jcstress-core</artifactId><version>${version.jcstress}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${version.jmh}</version></dependency>
@@ -124,7 +125,6 @@
   </dependencies>
 
   <build>
-    <!-- Every plugin must run on Debian 12's Maven 3.8. -->
     <pluginManagement>
       <plugins>
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
@@ -142,6 +142,26 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <!-- Without this, older tools would only complain about a flag or a plugin. Later releases of this
+           plugin do not start on Debian 12's Maven 3.8, which is one of those that it must refuse. -->
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.7.0</version>
+        <inherited>false</inherited>
+        <configuration>
+          <rules>
+            <requireJavaVersion>
+              <version>[25,)</version>
+              <message>Braid needs JDK 25, but Maven runs on Java ${java.version}: set JAVA_HOME to a JDK 25.</message>
+            </requireJavaVersion>
+            <requireMavenVersion>
+              <version>[3.10,)</version>
+              <message>Braid needs Maven 3.10, but this is ${maven.version}. On Debian, './dev build' downloads it and prints its folder.</message>
+            </requireMavenVersion>
+          </rules>
+        </configuration>
+        <executions><execution><id>tools</id><goals><goal>enforce</goal></goals></execution></executions>
+      </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
@@ -180,7 +200,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- Class path at run time: what the application does too (module-info is the compile-time border). -->
           <useModulePath>false</useModulePath>
@@ -213,28 +233,6 @@
   </build>
 
   <profiles>
-    <!-- Without this, an older compiler would only complain about a flag. -->
-    <profile>
-      <id>old-jdk</id>
-      <activation><jdk>(,25)</jdk></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.7.0</version>
-            <configuration>
-              <rules>
-                <requireJavaVersion>
-                  <version>[25,)</version>
-                  <message>Braid needs JDK 25, but Maven runs on Java ${java.version}: set JAVA_HOME to a JDK 25.</message>
-                </requireJavaVersion>
-              </rules>
-            </configuration>
-            <executions><execution><id>jdk</id><goals><goal>enforce</goal></goals></execution></executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <!-- For ./dev, which tests a built tree with two Mavens at once: neither may write classes. -->
     <profile>
       <id>built</id>
@@ -256,7 +254,7 @@
       <id>real</id>
       <properties>
         <excludedGroups/>
-        <jvm>${maven.multiModuleProjectDirectory}/dev.d/isolated/bin/java</jvm>
+        <jvm>${session.rootDirectory}/dev.d/isolated/bin/java</jvm>
       </properties>
     </profile>
     <!-- For ./dev, which loads the compiler's plugins once for all modules (dev.d/build.sh). -->
@@ -279,7 +277,7 @@
         <plugins>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+            <version>3.5.0</version>
             <configuration><outputDirectory>${project.build.directory}/library</outputDirectory></configuration>
             <executions><execution><id>sources</id><goals><goal>jar-no-fork</goal></goals></execution></executions>
           </plugin>

@@ -51,6 +51,9 @@ in_bare_root() {
 # First as in a default Docker container, then with io_uring and the slow tier.
 verify_as_ordinary_user() {
   new_bare_root trixie
+  with_cache_lock private_maven
+  cp -a "$PRIVATE_MAVEN" "$BARE/trixie/opt/maven"
+  # shellcheck disable=SC2016  # for the inner shell
   in_bare_root trixie '
     apt-get update -q
     apt-get install -q -y --no-install-recommends openjdk-25-jdk-headless maven
@@ -59,6 +62,8 @@ verify_as_ordinary_user() {
     mv /root/.m2 /home/user/
     chown -R user /home/user /braid
 
+    runuser -u user -- mvn -B -ntp verify | grep "Braid needs Maven 3.10"
+    PATH=/opt/maven/bin:$PATH
     time runuser -u user -- dev.d/without-io-uring mvn -B -ntp verify
     grep -q "needs io_uring" kernel-shim/target/surefire-reports/TEST-*.IoUringTest.xml
     # The device and the driver have run on the fallback.
@@ -177,6 +182,7 @@ first_commands_without_root() {
     cd /home/user
     mv /braid /root/
     as_user JAVA_HOME=/home/user/.cache/braid/jdk-25/usr/lib/jvm/java-25-openjdk-amd64 \
+      PATH="$(echo /home/user/.cache/braid/apache-maven-*/bin):/usr/bin" \
       ./cable-example.sh cable-test /srv/*.java'
   rm -rf "$BARE"
 }

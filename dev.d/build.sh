@@ -3,11 +3,12 @@
 
 APP=$ROOT/target/app
 
-BUILD_PACKAGES=(maven gcc libc6-dev linux-libc-dev)
+BUILD_PACKAGES=(gcc libc6-dev linux-libc-dev)
 
 want_build() {
   WANTED+=("${BUILD_PACKAGES[@]}")
   want_jdk
+  want_maven
 }
 
 # need_build [SUBJECT...]: an ordinary user is asked for the packages of those subjects at the same time.
@@ -18,6 +19,7 @@ need_build() {
   need_packages_of build "$@"
   need_packages "the build" "${BUILD_PACKAGES[@]}"
   need_jdk
+  need_maven
 }
 
 # The commit that is built, with its date, and a remark when files were changed since.
@@ -202,7 +204,7 @@ install_test_vms() {
   for file in packaging/debian/braid.yaml dev.d/braid; do
     install -C -D -m 644 "$ROOT/$file" "$CACHE/installed/$file"
   done
-  say "done; try it with: JAVA_HOME=$JAVA_HOME mvn -f examples/cable-test test"
+  say "done; try it with: JAVA_HOME=$JAVA_HOME $(command -v mvn) -f examples/cable-test test"
 }
 
 # run_main FOLDER CLASS ARGUMENT...: with the class path of that module, in place of this shell.

@@ -16,7 +16,7 @@ note() { printf '  note  %s\n' "$1"; }
 # doctor_packages [FURTHER PACKAGE...]
 doctor_packages() {
   local package
-  for package in maven gcc libc6-dev busybox-static cpio kmod \
+  for package in gcc libc6-dev busybox-static cpio kmod \
     xz-utils squashfs-tools iproute2 iputils-ping iperf3 tcpdump ethtool "$@"; do
     if has_package "$package"; then
       has "package $package $(dpkg-query -W -f '${Version}' "$package")"
@@ -65,6 +65,7 @@ verb_doctor() {
   local home file obstacles
   obstacles=$(obstacles_of_real_tests)
   if home=$(find_jdk); then has "JDK 25 at $home"; else lacks "a JDK 25" "./dev setup, or set JAVA_HOME"; fi
+  if JAVA_HOME=$home is_recent_maven mvn || [ -d "$PRIVATE_MAVEN" ]; then has "Maven 3.10"; else lacks "Maven 3.10" "./dev setup"; fi
   if [ -z "$obstacles" ]; then doctor_packages tshark dpdk-dev; else doctor_packages; fi
   if [ -x "$QEMU10/qemu-system-x86_64" ]; then
     has "QEMU 10 at $QEMU10"

@@ -24,7 +24,7 @@ check_system() {
   esac
   name=$(os_release PRETTY_NAME)
   "$1" "./dev installs Debian's packages, and does not support ${name:-this system}" \
-    "use the Dockerfile, whose first lines say how, or Debian 12, Ubuntu 22.04 or a later one; with a JDK 25, 'mvn verify' works anywhere"
+    "use the Dockerfile, whose first lines say how, or Debian 12, Ubuntu 22.04 or a later one; with a JDK 25 and Maven 3.10, 'mvn verify' works anywhere"
 }
 
 check_root() {

@@ -31,7 +31,7 @@
       <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration><argLine>--enable-native-access=ALL-UNNAMED</argLine></configuration>
       </plugin>
     </plugins>

@@ -24,6 +24,7 @@ class DevWithoutRootTest {
   void copyTheScriptToAMachineWithoutPackages() throws IOException {
     Testbed.run(List.of("cp", "-r", "../dev", "../dev.d", "../pom.xml", checkout.toString()));
     program("dpkg-query", "exit 1");
+    program("mvn", "echo Apache Maven 3.10.0");
     program("sudo", "echo \"sudo got: $*\"; exit 1");
   }
 
@@ -34,7 +35,7 @@ class DevWithoutRootTest {
     assertThat(output.lines().filter(line -> line.contains("apt-get install")))
         .singleElement()
         .asString()
-        .contains(" maven ", " qemu-system-x86 ", " squashfs-tools ");
+        .contains(" gcc ", " qemu-system-x86 ", " squashfs-tools ");
     assertThat(output).doesNotContain("Run it now?", "sudo got").endsWith("exit 1\n");
   }
 

@@ -30,7 +30,7 @@ class DevScriptTest {
       done
       is_root() { [[ ${LACKS:-} != *root* ]]; }
       for step in check_system check_ownership need_packages need_packages_of need_jdk need_guests \\
-        need_linters need_libvirt lint_scripts keep_processors_awake; do
+        need_maven need_linters need_libvirt lint_scripts keep_processors_awake; do
         eval "$step() { :; }"
       done
       memory_limit() { echo "${MEMORY:-4096}"; }
