@@ -1,24 +1,13 @@
-# The releases, built from this repository's history, for the upgrade tests. Sourced, not run.
+# The release, built from this repository's history, for the upgrade tests. Sourced, not run.
 # shellcheck shell=bash
 
-RELEASED_COMMITS=(
-  995bdbcc7d9369d6940fc5a8243a92149811725f
-  66bed8d097b7e5e5dc73994b9399357b4899b04a
-  56e4a02cbdbb2e4a57973f071fff6195f08ee360
-  e9c9f9e3326b0fc127d08aa211358b54f18b8809
-  1f4ec5c88083abe7f6464f22d11a5508b0e70c4b
-  fa31d5d3e5d12301b941bc662033ec18a8116724
-)
+RELEASED_COMMIT=3429368ab8e079f65ef218383fc01fa3a15447b0
 
-# Builds each into the cache once, and names their launchers in BRAID_RELEASED, separated by colons.
+# Builds it into the cache once, and names its launcher in BRAID_RELEASED.
 need_released() {
-  local commit app launchers=
-  for commit in "${RELEASED_COMMITS[@]}"; do
-    app=$CACHE/released-${commit:0:8}
-    [ -x "$app/bin/braid" ] || build_release "$commit" "$app"
-    launchers+=:$app/bin/braid
-  done
-  export BRAID_RELEASED=${launchers#:}
+  local app=$CACHE/released-${RELEASED_COMMIT:0:8}
+  [ -x "$app/bin/braid" ] || build_release "$RELEASED_COMMIT" "$app"
+  export BRAID_RELEASED=$app/bin/braid
 }
 
 # build_release COMMIT DIRECTORY
@@ -42,10 +31,10 @@ build_release() {
   rm -rf "$checkout"
 }
 
-# The Debian package of the last release, for a virtual machine to upgrade from. That release's own script
+# The Debian package of the release, for a virtual machine to upgrade from. That release's own script
 # assembles it. It lacks only the list of materials, which would need Maven, and the compression.
 need_released_package() {
-  local commit=${RELEASED_COMMITS[-1]} work
+  local commit=$RELEASED_COMMIT work
   local app=$CACHE/released-${commit:0:8} deb=$DEBIANS/released-${commit:0:8}.deb
   [ ! -f "$deb" ] || return 0
   [ -x "$app/bin/braid" ] || build_release "$commit" "$app"

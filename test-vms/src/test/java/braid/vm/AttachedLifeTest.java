@@ -95,9 +95,8 @@ class AttachedLifeTest {
 
   @Test
   void theEventsOfADomainThatTheLastReleaseHasAttached() throws IOException {
-    String launchers = System.getenv("BRAID_RELEASED");
-    assertThat(launchers).as("BRAID_RELEASED, which ./dev test --all sets").isNotNull();
-    String released = launchers.substring(launchers.lastIndexOf(':') + 1);
+    String released = System.getenv("BRAID_RELEASED");
+    assertThat(released).as("BRAID_RELEASED, which ./dev test --all sets").isNotNull();
     LibvirtHost source = host(11);
     LibvirtHost target = host(12);
     node(source, List.of(released));
@@ -120,7 +119,6 @@ class AttachedLifeTest {
     source.shell(migrate.formatted("tagged"));
     target.shell("virsh destroy tagged");
 
-    // The first change is saved by a release that does not note its command.
     source.run(released, "guests", "set", "tagged", "vlan=30");
     node(source, BraidProgram.command(), "--takeover");
     starts(source, "tagged");

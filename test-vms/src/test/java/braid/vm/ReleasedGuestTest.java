@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A QEMU guest with one pair goes from this build to the latest release and back, by takeover and
-/// by migration. That release's launcher is the last in `BRAID_RELEASED`.
+/// by migration. That release's launcher is in `BRAID_RELEASED`.
 @Tag("real")
 @Tag("long")
 class ReleasedGuestTest {
@@ -17,9 +17,8 @@ class ReleasedGuestTest {
 
   @Test
   void theGuestNegotiatesTheSameAndKeepsItsLink() {
-    String launchers = System.getenv("BRAID_RELEASED");
-    assertThat(launchers).as("BRAID_RELEASED, which ./dev test --all sets").isNotNull();
-    String released = launchers.substring(launchers.lastIndexOf(':') + 1);
+    String released = System.getenv("BRAID_RELEASED");
+    assertThat(released).as("BRAID_RELEASED, which ./dev test --all sets").isNotNull();
     try (PackagedHosts hosts = new PackagedHosts("released-guest")) {
       Machine alpha = hosts.add("alpha");
       Machine beta = hosts.add("beta");

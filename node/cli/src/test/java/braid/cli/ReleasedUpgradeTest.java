@@ -23,37 +23,24 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
-/// Running nodes of each released build hand over to this one, and work beside it. `./dev test
-/// --all` builds the releases and names their launchers in `BRAID_RELEASED`, separated by colons.
+/// Running nodes of the release hand over to this build, and work beside it. `./dev test --all`
+/// builds the release and names its launcher in `BRAID_RELEASED`.
 @Tag("real")
 @Tag("long")
-@ParameterizedClass
-@MethodSource("launchers")
 class ReleasedUpgradeTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final List<String> NODES = List.of("a", "b", "c");
 
   @TempDir Path folder;
   private final List<TestGuest> guests = new ArrayList<>();
-  private final String released;
+  private final String released = System.getenv("BRAID_RELEASED");
   private RunningHost host;
-
-  ReleasedUpgradeTest(String released) {
-    this.released = released;
-  }
-
-  static List<String> launchers() {
-    String all = System.getenv("BRAID_RELEASED");
-    assertThat(all).as("BRAID_RELEASED, which ./dev test --all sets").isNotNull();
-    return List.of(all.split(":"));
-  }
 
   @BeforeEach
   void makeHost() throws IOException {
+    assertThat(released).as("BRAID_RELEASED, which ./dev test --all sets").isNotNull();
     host = new RunningHost(folder.resolve("logs"));
   }
 
@@ -134,14 +121,11 @@ class ReleasedUpgradeTest {
     RunningHost.Typed older = start(released, "a", "--takeover");
 
     assertThat(newer.end()).isZero();
-    // Only the releases with overrides for a guest of the file have any to lose.
-    if (host.run(released + " guests set --help 2>&1 | cat").contains("'view'")) {
-      JsonNode status = Json.parse(host.run("braid status -o json" + socket));
-      assertThat(status.at("/guests/0/view").booleanValue()).isTrue();
-      assertThat(status.path("conditions").toString()).doesNotContain("not in force");
-      firstGuestReachesTheSecondFrom(container);
-      host.run("braid guests set one view=" + socket);
-    }
+    JsonNode status = Json.parse(host.run("braid status -o json" + socket));
+    assertThat(status.at("/guests/0/view").booleanValue()).isTrue();
+    assertThat(status.path("conditions").toString()).doesNotContain("not in force");
+    firstGuestReachesTheSecondFrom(container);
+    host.run("braid guests set one view=" + socket);
     eachGuestReachesTheNext();
 
     start("braid", "a", "--takeover");
@@ -196,7 +180,6 @@ class ReleasedUpgradeTest {
   @Test
   void aClusterUpgradesNodeByNode() throws Exception {
     configureCluster();
-    boolean changesVoters = host.run(released + " cluster --help").contains("voters");
     List<RunningHost.Typed> old = new ArrayList<>();
     for (String node : NODES) {
       old.add(start(released, node, ""));
@@ -205,75 +188,17 @@ class ReleasedUpgradeTest {
     theClusterIsWhole();
 
     for (String node : NODES) {
-      // The first has several workers while its peers know one connection only.
+      // The first has several workers while its peers have one.
       start("braid", node, node.equals("a") ? "--takeover --workers 4" : "--takeover");
       assertThat(old.get(NODES.indexOf(node)).end()).isZero();
       theClusterIsWhole();
-      RunningHost.Typed voters =
-          host.type("braid cluster voters a b --socket " + folder.resolve("a.control"));
-      boolean refused = !changesVoters && !node.equals(NODES.getLast());
-      assertThat(voters.end()).isEqualTo(refused ? 1 : 0);
-      assertThat(voters.text()).contains(refused ? "an older version" : "voters: a b");
+      assertThat(host.run("braid cluster voters a b --socket " + folder.resolve("a.control")))
+          .contains("voters: a b");
     }
   }
 
   @Test
-  void releasedVotersThatReturnTogetherDoNotUndoARecovery() throws Exception {
-    configureCluster();
-    RunningHost.Typed first = start("braid", "a", "");
-    List<RunningHost.Typed> lost = List.of(start(released, "b", ""), start(released, "c", ""));
-    attachGuests();
-    theClusterIsWhole();
-    guests.forEach(TestGuest::close);
-    guests.clear();
-    for (RunningHost.Typed node : lost) {
-      node.interrupt();
-      node.end();
-    }
-    String socket = " --socket " + folder.resolve("a.control");
-    host.run("braid cluster recover" + socket);
-    first.interrupt();
-    first.end();
-
-    start(released, "b", "");
-    start(released, "c", "");
-    start("braid", "a", "");
-    attachGuests();
-
-    theClusterIsWhole();
-    assertThat(host.run("braid cluster voters" + socket).strip()).isEqualTo("voters: a");
-    if (host.run(released + " cluster --help").contains("voters")) {
-      String atB = "braid cluster voters --socket " + folder.resolve("b.control");
-      await().atMost(PATIENCE).until(() -> host.run(atB).strip().equals("voters: a"));
-    }
-  }
-
-  @Test
-  void theOwnersAreRebuiltWhenOnlyReleasedNodesHaveTheLostEntries() throws Exception {
-    configureClusterWithOneVoter();
-    RunningHost.Typed voter = start("braid", "a", "");
-    start(released, "b", "");
-    start(released, "c", "");
-    attachGuests();
-    theClusterIsWhole();
-    guests.removeFirst().close();
-    voter.interrupt();
-    voter.end();
-    Files.move(folder.resolve("raft-a/a.log"), folder.resolve("lost"));
-
-    voter = start("braid", "a", "");
-    await().atMost(PATIENCE).until(() -> Files.exists(folder.resolve("a.sock")));
-    guests.addFirst(new TestGuest(folder.resolve("a.sock")));
-
-    // A released node shows its position only in answer to a new entry, which this causes.
-    eachGuestReachesTheNext();
-    voter.awaitText("The owners are rebuilt");
-    theClusterIsWhole();
-  }
-
-  @Test
-  void aReleasedNodeFollowsARecoveryOrIsNamedAsItsObstacle() throws Exception {
-    boolean follows = host.run(released + " cluster --help").contains("recover");
+  void aReleasedNodeFollowsARecovery() throws Exception {
     configureClusterWithOneVoter();
     RunningHost.Typed voter = start("braid", "a", "");
     start("braid", "b", "");
@@ -284,13 +209,9 @@ class ReleasedUpgradeTest {
     voter.end();
 
     String recover = "braid cluster recover --socket " + folder.resolve("b.control");
-    if (follows) {
-      host.run(recover);
-      String atC = "braid cluster voters --socket " + folder.resolve("c.control");
-      await().atMost(PATIENCE).until(() -> host.run(atC).strip().equals("voters: b"));
-    } else {
-      assertThat(host.run(recover + " 2>&1 | cat")).contains("runs on c. Upgrade it");
-    }
+    host.run(recover);
+    String atC = "braid cluster voters --socket " + folder.resolve("c.control");
+    await().atMost(PATIENCE).until(() -> host.run(atC).strip().equals("voters: b"));
   }
 
   private void configureClusterWithOneVoter() throws Exception {
@@ -303,7 +224,6 @@ class ReleasedUpgradeTest {
 
   private void attachGuests() throws Exception {
     for (String node : NODES) {
-      // Release 995bdbcc listens for a guest only once its link is up.
       Path socket = folder.resolve(node + ".sock");
       await().atMost(PATIENCE).until(() -> Files.exists(socket));
       guests.add(new TestGuest(socket));

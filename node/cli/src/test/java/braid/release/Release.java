@@ -5,14 +5,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A release whose baselines this checkout is compared with. Users skip releases, so the checks of
-/// all of them have to hold.
+/// A release whose stored files this checkout has to open.
 ///
 /// @param commit its first eight digits
 record Release(String commit) {
+  /// The only release whose programs, scripts and running nodes are supported too.
+  static final Release CURRENT = new Release("3429368a");
+
   /// The oldest first. The baselines of 995bdbcc cover the first release, 22f9e7f, too.
   static List<Release> all() {
-    return Stream.of("995bdbcc", "66bed8d0", "56e4a02c", "e9c9f9e3", "1f4ec5c8", "fa31d5d3")
+    return Stream.of(
+            "995bdbcc", "66bed8d0", "56e4a02c", "e9c9f9e3", "1f4ec5c8", "fa31d5d3", CURRENT.commit)
         .map(Release::new)
         .toList();
   }

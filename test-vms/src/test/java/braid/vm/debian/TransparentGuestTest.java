@@ -157,17 +157,17 @@ class TransparentGuestTest {
   @Test
   void aMachineOfTheLastReleaseUpgradesRebootsAndDisables() throws IOException {
     startHost("upgrade");
-    Path released = GuestFiles.here().debian("released-fa31d5d3.deb");
+    Path released = GuestFiles.here().debian("released-3429368a.deb");
     startMachine(released, DebianPackage.classArchive(testbed, released, "released"));
     vm.run("mkdir /usr/lib/braid; tar -xf released.tar -C /usr/lib/braid; dpkg -i released-*.deb");
-    assertThat(vm.run("braid --version")).contains("fa31d5d");
+    assertThat(vm.run("braid --version")).contains("3429368");
     enable(IFUPDOWN);
     String oldProcess = vm.run("echo " + MAIN_PID);
 
     transfer = TcpTransfer.start(testbed, cluster.lan(), vm.guest(), 20_000);
     survives(() -> vm.run(DebianPackage.INSTALL_WITH_ARCHIVE));
     assertThat(new TcpTransfer(vm.guest(), transfer.receive()).end().equal()).isTrue();
-    assertThat(vm.run("braid --version")).doesNotContain("fa31d5d");
+    assertThat(vm.run("braid --version")).doesNotContain("3429368");
     assertThat(vm.run("echo " + MAIN_PID)).isNotEqualTo(oldProcess);
     assertThat(settings()).isEqualTo(settings);
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Pooling beside the last release, whose launcher is the last in `BRAID_RELEASED`. Each borrows
+/// Pooling beside the last release, whose launcher is in `BRAID_RELEASED`. Each borrows
 /// from the other, and then hands over to it while clients hold aliases.
 @Tag("real")
 @Tag("long")
@@ -30,9 +30,8 @@ class PooledReleaseTest {
 
   @Test
   void noClientIsCutOffByATakeoverInEitherDirection() throws IOException {
-    String launchers = System.getenv("BRAID_RELEASED");
-    assertThat(launchers).as("BRAID_RELEASED, which ./dev test --all sets").isNotNull();
-    String launcher = launchers.substring(launchers.lastIndexOf(':') + 1);
+    String launcher = System.getenv("BRAID_RELEASED");
+    assertThat(launcher).as("BRAID_RELEASED, which ./dev test --all sets").isNotNull();
     String released = "#!/bin/sh\nexec '" + launcher + "' \"$@\"\n";
     String current = Files.readString(command(rig.cluster.alpha()));
     PoolingRig.setMode(rig.cluster.alpha(), POOLED);
