@@ -154,10 +154,7 @@ END
 first_commands_without_root() {
   new_bare_root bookworm
   make_bootable_debian "$BARE/bookworm/srv/debian.img"
-  local release
-  for release in 1f4ec5c8 fa31d5d3; do
-    git -C "$ROOT" show "$release:examples/cable-test/src/test/java/example/CableTest.java" >"$BARE/bookworm/srv/$release.java"
-  done
+  cp "$ROOT/test-vms/src/test/resources/released/CableTest.java" "$BARE/bookworm/srv/released.java"
   # shellcheck disable=SC2016  # for the inner shell
   in_bare_root bookworm '
     as_user() { runuser -u user -- env PATH=/usr/bin "$@" </dev/null; }

@@ -44,7 +44,7 @@ jobs:
       - if: runner.environment == 'github-hosted'
         run: echo 0 >/proc/sys/kernel/apparmor_restrict_unprivileged_userns
       - run: apt-get update && apt-get install -y ca-certificates git && git config --system safe.directory '*'
-      # Some parts build earlier releases from the history.
+      # Some parts build the release from the history.
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0

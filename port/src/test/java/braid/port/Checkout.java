@@ -30,16 +30,11 @@ public final class Checkout {
 
   /// The folders of all modules.
   public static List<Path> modules() {
-    return modulesOf(ROOT);
-  }
-
-  /// The folders of all modules of another checkout, such as a release's, from its root POM.
-  public static List<Path> modulesOf(Path root) {
     try {
       return MODULE
-          .matcher(Files.readString(root.resolve("pom.xml")))
+          .matcher(Files.readString(ROOT.resolve("pom.xml")))
           .results()
-          .map(module -> root.resolve(module.group(1)))
+          .map(module -> ROOT.resolve(module.group(1)))
           .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -5,24 +5,24 @@ import java.nio.file.Path;
 
 /// Writes the baselines that the `Released*Test` classes compare this checkout with.
 ///
-/// To record a release, build its commit in a checkout `RELEASE` (`./dev build`). Run `./dev setup`
-/// and `./dev build` in this checkout, and then as root in its directory `node/cli`:
+/// To record a release, build its commit in a checkout of its own (`./dev setup`, `./dev build`).
+/// Then run this as root in that checkout's `node/cli`, and copy the new folder of
+/// `src/test/resources/released`:
 /// ```
-/// mvn -q dependency:copy-dependencies -DexcludeGroupIds=braid -DoutputDirectory=target/libraries
-/// r=$(realpath RELEASE)
-/// jars=$(find $r -name '*-tests.jar' -not -path '*/dependency/*' -printf '%p:')
-/// java -cp "$r/target/app/lib/*:${jars}target/test-classes:../../port/target/test-classes:\
-/// target/libraries/*" braid.release.RecordRelease $r COMMIT
+/// tests=$(find ../.. -name '*-tests.jar' -not -path '*/dependency/*' -printf '%p:')
+/// tools=$(find ~/.m2 -name 'awaitility-*.jar' -printf '%p:' -o -name 'hamcrest-*.jar' -printf '%p:' \
+///   -o -name 'assertj-core-*.jar' -printf '%p:')
+/// unshare --net sh -c "ip link set lo up; java -cp '../../target/app/lib/*:$tests${tools}\
+/// target/test-classes' braid.release.RecordRelease COMMIT"
 /// ```
-/// `COMMIT` is the first eight digits. Then add it to [Release#all], `dev.d/released.sh` and
-/// `TransparentGuestTest`, and empty `released/additions.txt`. A baseline is never edited by hand,
-/// and is recorded only from a release.
+/// `COMMIT` is the first eight digits. Then name it in [Release], `dev.d/released.sh`,
+/// `TransparentGuestTest` and `ReleasedProgramsTest`, and delete the former `interface.txt`. A
+/// baseline is never edited by hand.
 final class RecordRelease {
   private RecordRelease() {}
 
   public static void main(String[] arguments) throws Exception {
-    Path checkout = Path.of(arguments[0]);
-    Release release = new Release(arguments[1]);
+    Release release = new Release(arguments[0]);
     String version = OperatorInterface.commandLine().getCommandSpec().version()[0];
     if (!version.contains("commit " + release + " ") || version.contains("modified")) {
       throw new IllegalStateException(
@@ -30,7 +30,6 @@ final class RecordRelease {
     }
     Path scratch = Files.createTempDirectory("braid-release");
     Files.createDirectories(release.file(""));
-    PublicApi.of(checkout).write(release.file("api.txt"));
     OperatorInterface.ofThisBuild(scratch).write(release.file("interface.txt"));
     StoredFiles.record(release, scratch);
   }

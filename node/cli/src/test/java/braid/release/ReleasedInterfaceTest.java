@@ -2,7 +2,10 @@ package braid.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import braid.port.Checkout;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -12,23 +15,22 @@ import picocli.CommandLine.Model.OptionSpec;
 /// A script written against a release still works. [RecordRelease] says how the baseline is made
 /// for the next release.
 class ReleasedInterfaceTest {
+  private static final List<String> WITHDRAWN =
+      List.of("braid_port_speed_bits_per_second", "braid_bond_speed_bits_per_second");
+
   @Test
   void everyReleasedCommandKeyOperationFieldRouteAndMetricIsStillThere(@TempDir Path scratch)
       throws Exception {
     Baseline now = OperatorInterface.ofThisBuild(scratch);
-    for (Release release : Release.all()) {
-      Baseline released = Baseline.read(release.file("interface.txt"));
-      assertThat(released.subjects().stream().map(subject -> subject.split(" ", 2)[0]))
-          .contains("command", "configuration", "event", "metric", "operation", "route", "run");
+    Baseline released = Baseline.read(Release.CURRENT.file("interface.txt"));
+    assertThat(released.subjects().stream().map(subject -> subject.split(" ", 2)[0]))
+        .contains("command", "configuration", "event", "metric", "operation", "route", "run");
+    String changelog = Files.readString(Checkout.file("CHANGELOG.md"));
 
-      // The first release had these, and the second did not.
-      released.add("metric braid_port_speed_bits_per_second", "label port");
-      released.add("metric braid_bond_speed_bits_per_second", "label bond");
-
-      assertThat(OperatorInterface.breaks(released, now))
-          .as("add and deprecate; never rename or remove what %s has", release)
-          .isEmpty();
-    }
+    assertThat(OperatorInterface.breaks(released, now))
+        .as("what %s has stays, unless the changelog has the step", Release.CURRENT)
+        .allSatisfy(broken -> assertThat(WITHDRAWN).anyMatch(broken::contains));
+    assertThat(WITHDRAWN).allSatisfy(name -> assertThat(changelog).contains("`" + name + "`"));
   }
 
   @Test
