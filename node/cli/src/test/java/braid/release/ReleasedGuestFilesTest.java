@@ -77,6 +77,7 @@ class ReleasedGuestFilesTest {
           assertThat(ssi0.tap()).isEqualTo("ssi0");
           assertThat(ssi0.mac()).isEqualTo(StoredFiles.MAC + 1);
           assertThat(ssi0.mtu()).isEqualTo(9000);
+          assertThat(ssi0.antiSpoof()).as("which would cut off a macvlan on ssi0").isFalse();
         });
   }
 

@@ -43,11 +43,6 @@ public record FrontEndSpec(
     ignore = List.copyOf(ignore);
   }
 
-  /// One that is not transparent.
-  public FrontEndSpec(String bond, Driver driver, List<String> devices, List<String> ignore) {
-    this(bond, driver, devices, ignore, false);
-  }
-
   static FrontEndSpec read(Field field) {
     field.only(KEYS);
     List<String> devices = nics(field, "devices");
@@ -99,6 +94,13 @@ public record FrontEndSpec(
     return name.equals(bond) && checks && !field.has("ccm")
         ? spec.with(Map.of("ccm", CCM_DEFAULT))
         : spec;
+  }
+
+  /// Reads a guest of the same file. The front-end's interface has no anti-spoofing unless the file
+  /// asks for it, because the host decides which MAC addresses this machine may use.
+  GuestSpec readGuest(String name, Field field) {
+    GuestSpec spec = GuestSpec.read(name, field);
+    return presents(spec) && !field.has("allow") ? GuestSpec.read(name, field, false) : spec;
   }
 
   /// Checks it against the rest of the file.

@@ -131,27 +131,6 @@ public record GuestSpec(
         true);
   }
 
-  /// A guest on a vhost-user socket.
-  public GuestSpec(
-      String name,
-      Path socket,
-      SocketSpec access,
-      Behind behind,
-      Mode mode,
-      long mac,
-      int mtu,
-      int queues,
-      int vlan,
-      int rateMbps,
-      boolean antiSpoof,
-      List<Long> allow,
-      @Nullable Path pcap,
-      int drop) {
-    this(
-        name, socket, access, behind, mode, mac, mtu, queues, vlan, rateMbps, antiSpoof, allow,
-        pcap, drop, "");
-  }
-
   private static final List<String> VHOST_KEYS =
       List.of(
           "socket",
@@ -237,6 +216,11 @@ public record GuestSpec(
   ///
   /// @throws ConfigException with place and remedy
   public static GuestSpec read(String name, Field field) {
+    return read(name, field, !field.has("tap") || field.has("mac"));
+  }
+
+  /// @param antiSpoof the default of that key
+  static GuestSpec read(String name, Field field, boolean antiSpoof) {
     field.only(KEYS);
     boolean kernel = field.has("tap");
     for (String key : VHOST_KEYS) {
@@ -257,7 +241,7 @@ public record GuestSpec(
         field.number("queues", 1, NetDevice.PAIRS_MAX, 1),
         field.number("vlan", 1, 4094, 0),
         field.megabits("rate", RATE_MAX, 0),
-        field.flag("anti-spoof", !kernel || field.has("mac")),
+        field.flag("anti-spoof", antiSpoof),
         field.macs("allow"),
         field.path("pcap"),
         field.percent("drop", 0, 0),
@@ -317,13 +301,6 @@ public record GuestSpec(
   /// Its address is learned from its first frame.
   public boolean learns() {
     return antiSpoof && mac == 0 && (perNic.device() == 0 || perNic.nics().isEmpty());
-  }
-
-  /// The same with other rights for the socket.
-  public GuestSpec access(SocketSpec other) {
-    return new GuestSpec(
-        name, socket, other, behind, mode, mac, mtu, queues, vlan, rateMbps, antiSpoof, allow, pcap,
-        drop, tap, view, perNic, offload, vhostUser);
   }
 
   /// The same with those of [#OVERRIDE_KEYS] and [#ADDRESS_KEYS] that `field` has. Turning

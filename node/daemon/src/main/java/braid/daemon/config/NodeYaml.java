@@ -170,7 +170,7 @@ public final class NodeYaml {
             : HostName.get(scalars),
         each("nics", "nic", NicSpec::read),
         each("bonds", "bond", frontEnd == null ? BondSpec::read : frontEnd::readBond),
-        each("guests", "guest", GuestSpec::read),
+        each("guests", "guest", frontEnd == null ? GuestSpec::read : frontEnd::readGuest),
         fabric,
         directory,
         one("control", "socket", NodeYaml::control),
