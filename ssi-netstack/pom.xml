@@ -9,5 +9,6 @@
   <description>The single system image: bond, monitors, announcements</description>
   <dependencies>
     <dependency><groupId>braid</groupId><artifactId>port</artifactId></dependency>
+    <dependency><groupId>braid</groupId><artifactId>port</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

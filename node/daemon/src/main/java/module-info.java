@@ -20,6 +20,10 @@ module braid.daemon {
 
   exports braid.daemon;
   exports braid.daemon.config;
+  exports braid.daemon.frontend to
+      braid.cli;
+  exports braid.daemon.warmup to
+      braid.cli;
   exports braid.daemon.host;
   exports braid.daemon.host.path to
       braid.cli;

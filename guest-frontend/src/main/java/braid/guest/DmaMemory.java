@@ -32,17 +32,15 @@ public final class DmaMemory implements AutoCloseable {
   private final MemorySegment memory;
   private final long start;
   private final long bytes;
-  private final boolean huge;
   private final long limit;
   private long taken;
 
-  private DmaMemory(@Nullable MemFd file, Mapping mapping, boolean huge) {
+  private DmaMemory(@Nullable MemFd file, Mapping mapping) {
     this.file = file;
     this.mapping = mapping;
     this.memory = mapping.segment();
     this.start = memory.address();
     this.bytes = memory.byteSize();
-    this.huge = huge;
     this.limit = bytes;
     // Touched now, so that a lack of memory shows here and not during a device's access.
     memory.fill((byte) 0);
@@ -54,7 +52,6 @@ public final class DmaMemory implements AutoCloseable {
     this.memory = whole.memory;
     this.start = whole.start;
     this.bytes = whole.bytes;
-    this.huge = whole.huge;
     this.taken = part.address() - start;
     this.limit = taken + part.byteSize();
     part.fill((byte) 0);
@@ -68,9 +65,9 @@ public final class DmaMemory implements AutoCloseable {
   public static DmaMemory pinned(long bytes) {
     long size = roundUp(bytes);
     try {
-      return new DmaMemory(null, Mapping.huge(size), true);
+      return new DmaMemory(null, Mapping.huge(size));
     } catch (LinuxException noHugePages) {
-      return new DmaMemory(null, Mapping.transparentHuge(size), false);
+      return new DmaMemory(null, Mapping.transparentHuge(size));
     }
   }
 
@@ -79,7 +76,7 @@ public final class DmaMemory implements AutoCloseable {
   /// @param bytes rounded up to a multiple of 2 MiB
   public static DmaMemory shared(long bytes) {
     MemFd file = MemFd.create("braid-dma", roundUp(bytes));
-    return new DmaMemory(file, file.map(), false);
+    return new DmaMemory(file, file.map());
   }
 
   private static long roundUp(long bytes) {
@@ -144,11 +141,6 @@ public final class DmaMemory implements AutoCloseable {
       throw new IllegalStateException("this DMA memory is no file: use DmaMemory.shared");
     }
     return file.fd();
-  }
-
-  /// It consists of huge pages of the pool.
-  public boolean huge() {
-    return huge;
   }
 
   /// Unmaps it; no device may use it any more.

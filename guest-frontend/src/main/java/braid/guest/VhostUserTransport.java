@@ -2,7 +2,6 @@ package braid.guest;
 
 import braid.kernel.EventFd;
 import braid.kernel.LinuxException;
-import braid.kernel.UnixListener;
 import braid.kernel.UnixSocket;
 import braid.kernel.uring.IoUring;
 import braid.port.Threads;
@@ -74,7 +73,6 @@ public final class VhostUserTransport implements VirtioTransport {
   }
 
   private final Path path;
-  private final boolean listens;
   private final DmaMemory memory;
   private final long mac;
   private final Executor worker;
@@ -91,7 +89,6 @@ public final class VhostUserTransport implements VirtioTransport {
 
   // All fields below are guarded by this object's lock.
   private final SortedMap<Integer, RingAreas> rings = new TreeMap<>();
-  private @Nullable UnixListener listener;
   private @Nullable VhostUserChannel channel;
   private @Nullable Events events;
   private @Nullable NetConfig backendConfig;
@@ -111,10 +108,8 @@ public final class VhostUserTransport implements VirtioTransport {
   private boolean started;
   private boolean closed;
 
-  private VhostUserTransport(
-      Path path, boolean listens, DmaMemory memory, long mac, Executor worker) {
+  private VhostUserTransport(Path path, DmaMemory memory, long mac, Executor worker) {
     this.path = path;
-    this.listens = listens;
     this.memory = memory;
     this.mac = mac;
     this.worker = worker;
@@ -130,15 +125,7 @@ public final class VhostUserTransport implements VirtioTransport {
   /// @throws TransportException when there is none in that time
   public static VhostUserTransport connect(
       Path path, DmaMemory memory, long mac, Executor worker, Duration wait) {
-    return new VhostUserTransport(path, false, memory, mac, worker).begin(wait);
-  }
-
-  /// Listens at `path`, and waits for a back-end to connect; otherwise as [#connect].
-  public static VhostUserTransport listen(
-      Path path, DmaMemory memory, long mac, Executor worker, Duration wait) {
-    VhostUserTransport transport = new VhostUserTransport(path, true, memory, mac, worker);
-    transport.listener = UnixListener.listen(path);
-    return transport.begin(wait);
+    return new VhostUserTransport(path, memory, mac, worker).begin(wait);
   }
 
   private VhostUserTransport begin(Duration wait) {
@@ -175,12 +162,8 @@ public final class VhostUserTransport implements VirtioTransport {
   }
 
   private @Nullable UnixSocket nextSocket() {
-    UnixListener waiting;
-    synchronized (this) {
-      waiting = listener;
-    }
     try {
-      return listens ? waiting == null ? null : waiting.accept() : UnixSocket.connect(path);
+      return UnixSocket.connect(path);
     } catch (LinuxException e) {
       return null;
     }
@@ -445,9 +428,6 @@ public final class VhostUserTransport implements VirtioTransport {
       events = null;
       if (channel != null) {
         channel.close();
-      }
-      if (listener != null) {
-        listener.close();
       }
     }
     boolean interrupted = Thread.interrupted();

@@ -9,14 +9,8 @@ import braid.kernel.sys.Linux;
 public final class LinuxException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /// The call's name as in section 2 of the manual.
-  private final String call;
-
   /// The error number, positive.
   private final int errno;
-
-  /// What we asked the kernel for.
-  private final String tried;
 
   /// A failed call.
   ///
@@ -25,14 +19,12 @@ public final class LinuxException extends RuntimeException {
   /// @param tried what we wanted, with the names and numbers that an operator needs; goes on after
   ///     "cannot", as in `make TAP brd-a0`
   public LinuxException(String call, int errno, String tried) {
-    this(call, errno, tried, sentence(call, Linux.errorName(errno), tried));
+    this(errno, sentence(call, Linux.errorName(errno), tried));
   }
 
-  private LinuxException(String call, int errno, String tried, String message) {
+  private LinuxException(int errno, String message) {
     super(message);
-    this.call = call;
     this.errno = errno;
-    this.tried = tried;
   }
 
   /// A call that failed, or was not even made, for a reason that the caller knows better than the
@@ -40,17 +32,11 @@ public final class LinuxException extends RuntimeException {
   ///
   /// @param said the whole message: what is wrong and the remedy
   public static LinuxException because(String call, int errno, String said) {
-    return new LinuxException(
-        call, errno, said, said + " [" + call + ": " + Linux.errorName(errno) + "]");
+    return new LinuxException(errno, said + " [" + call + ": " + Linux.errorName(errno) + "]");
   }
 
   private static String sentence(String call, String name, String tried) {
     return "cannot " + tried + ": " + Meaning.of(call, name) + " [" + call + ": " + name + "]";
-  }
-
-  /// The call's name.
-  public String call() {
-    return call;
   }
 
   /// The error number, positive.
@@ -61,10 +47,5 @@ public final class LinuxException extends RuntimeException {
   /// The error's symbolic name, for instance `ENOENT`.
   public String errorName() {
     return Linux.errorName(errno);
-  }
-
-  /// What we asked the kernel for.
-  public String tried() {
-    return tried;
   }
 }

@@ -200,11 +200,6 @@ public final class Mapping implements AutoCloseable {
     return address;
   }
 
-  /// Bytes.
-  public long length() {
-    return length;
-  }
-
   /// The memory, bounds-checked, any thread, until [#close].
   public MemorySegment segment() {
     return segment;

@@ -65,11 +65,6 @@ public final class MemFd implements AutoCloseable {
     return fd;
   }
 
-  /// Length in bytes at creation.
-  public long size() {
-    return size;
-  }
-
   /// Maps all of it, shared, for reading and writing.
   public Mapping map() {
     return Mapping.shared(fd, 0, size);

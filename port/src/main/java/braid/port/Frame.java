@@ -231,11 +231,6 @@ public final class Frame {
     return pieces;
   }
 
-  /// Most pieces it can carry.
-  public int piecesMax() {
-    return piecesMax;
-  }
-
   /// Native address of piece `i`.
   public long pieceAddress(int i) {
     return pieceAddress[Objects.checkIndex(i, pieces)];

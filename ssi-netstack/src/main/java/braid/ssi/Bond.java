@@ -7,11 +7,9 @@ import braid.port.FramePool;
 import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.PortCounters;
-import braid.ssi.announce.KnownHosts;
 import braid.ssi.lacp.LacpStatus;
 import braid.ssi.monitor.TargetWatch;
 import braid.ssi.pool.Pooling;
-import braid.ssi.station.StationAddress;
 import braid.ssi.wire.LocalAddresses;
 import braid.ssi.wire.Macs;
 import java.net.InetAddress;
@@ -428,19 +426,6 @@ public final class Bond implements Port, AutoCloseable {
     return stations.snooper.addresses(clock.nanos()).stream()
         .map(address -> Map.entry(address.ip(), address.mac()))
         .toList();
-  }
-
-  /// A copy of some of the hosts' IP addresses, as they are known now; it has no groups.
-  ///
-  /// @deprecated use [#addresses], which has them all
-  @Deprecated
-  public KnownHosts known() {
-    KnownHosts copy = new KnownHosts();
-    for (StationAddress address : stations.snooper.addresses(clock.nanos())) {
-      copy.addresses.add(
-          address.mac(), address.segment() == 0 ? -1 : address.segment(), address.ip());
-    }
-    return copy;
   }
 
   /// The room of the member that has most, less a few slots for control frames. Frames of a flow

@@ -33,8 +33,5 @@ final class BondLimits {
   /// Members of a bond.
   static final int MEMBERS = LacpConfig.LINKS;
 
-  /// Own memory of a control frame: the longest made here is an LACPDU of 124 bytes.
-  static final int CONTROL_FRAME_BYTES = 136;
-
   private BondLimits() {}
 }

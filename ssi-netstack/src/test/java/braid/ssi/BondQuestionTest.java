@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import braid.port.Frame;
 import braid.port.LinkState;
 import braid.port.flow.HashPolicy;
-import braid.ssi.announce.KnownHosts;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -158,20 +156,6 @@ class BondQuestionTest {
     }
     assertThat(rig.counted("rx_drop_inactive")).isEqualTo(2);
     assertThat(rig.counted("rx_drop_own")).isEqualTo(2);
-    rig.close();
-  }
-
-  @Test
-  void theAddressesThatAHostHasShownAreFoundBothWays() {
-    Rig rig = Rig.of(pools, QUIET, 1);
-    rig.send(Packets.arp(0xffff_ffff_ffffL, 1, Rig.HOST, 0x0a00_0005, 0, 0x0a00_0001));
-    KnownHosts known = rig.bond.known();
-    InetAddress ip = InetAddress.ofLiteral("10.0.0.5");
-    assertThat(known.addresses.mac(ip)).isEqualTo(Rig.HOST);
-    assertThat(known.addresses.ip(Rig.HOST, false)).isEqualTo(ip);
-    assertThat(known.addresses.ip(Rig.HOST, true)).isNull();
-    assertThat(known.addresses.mac(InetAddress.ofLiteral("10.0.0.1"))).isZero();
-    assertThat(rig.sent(0)).hasSize(1);
     rig.close();
   }
 }

@@ -3,7 +3,6 @@ package braid.ssi;
 import static braid.ssi.Rig.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.ssi.pool.PortLoad;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -182,18 +181,6 @@ class PooledFlowsTest {
     int[] expected = Arrays.stream(members).map(member -> member == 1 ? 0 : member).toArray();
     rig.carrier(1, false);
     assertThat(IntStream.range(0, 3).map(rig::route).toArray()).isEqualTo(expected);
-  }
-
-  @Test
-  void aMemberWhoseNodeRefusesAliasesServesOnlyInAFailover() {
-    for (String member : new String[] {"m1", "m2"}) {
-      rig.bond.pooling().watch(member, () -> PortLoad.of(PortLoad.Basis.ALIASES_REFUSED, 0));
-    }
-    load(3, 5_000);
-    assertThat(members).containsOnly(0);
-    assertThat(rig.bond.pooling().explain("m1")).contains("too old");
-    rig.carrier(0, false);
-    assertThat(rig.route(0)).isEqualTo(1);
   }
 
   @Test

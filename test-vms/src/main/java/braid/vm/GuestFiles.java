@@ -80,12 +80,6 @@ public record GuestFiles(Path cache) {
     return present("uml13/modules");
   }
 
-  /// Runs a program of the guest on the host, with the files where the guest has them. It needs
-  /// namespaces, so the guests' images are made without it.
-  public Path inGuestRoot() {
-    return present("guest/in-guest-root");
-  }
-
   /// QEMU 10, independent of the distribution's version.
   public Path qemu10() {
     return present("qemu10/qemu-system-x86_64");

@@ -7,20 +7,17 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Talks to a QEMU over its machine protocol socket: one command at a time, events kept aside.
+/// Talks to a QEMU over its machine protocol socket: one command at a time, events are skipped.
 /// Thread safe.
 public final class Qmp implements AutoCloseable {
   private final SocketChannel channel;
   private final BufferedReader in;
   private final OutputStream out;
-  private final List<ObjectNode> events = new ArrayList<>();
 
   private Qmp(SocketChannel channel) {
     this.channel = channel;
@@ -58,9 +55,7 @@ public final class Qmp implements AutoCloseable {
       out.flush();
       while (true) {
         ObjectNode answer = read();
-        if (answer.get("event") != null) {
-          events.add(answer);
-        } else if (answer.get("error") != null) {
+        if (answer.get("error") != null) {
           throw new TestbedException("QMP " + request + ": " + answer.get("error"));
         } else if (answer.get("return") != null) {
           return answer.get("return");
@@ -77,13 +72,6 @@ public final class Qmp implements AutoCloseable {
   /// @param up plugged
   public void setLink(String nic, boolean up) {
     execute("set_link", JsonNodeFactory.instance.objectNode().put("name", nic).put("up", up));
-  }
-
-  /// The events that came along with answers so far.
-  ///
-  /// @return a copy
-  public synchronized List<ObjectNode> events() {
-    return List.copyOf(events);
   }
 
   private ObjectNode read() throws IOException {

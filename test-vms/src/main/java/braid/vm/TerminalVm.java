@@ -1,32 +1,24 @@
 package braid.vm;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A QEMU guest whose serial console is this program's terminal. Ctrl-C goes to the guest, and
 /// Ctrl-A X ends QEMU. [QemuVm.Builder#startOnTerminal] starts one. Thread safe.
 public final class TerminalVm {
-  private static final int RECENT_BYTES = 16 * 1024;
-  private static final Pattern ESCAPE = Pattern.compile("\\e\\[[0-9;?]*[A-Za-z]");
-
   private final Process qemu;
-  private final Path log;
   private final Path agentSocket;
   private @Nullable Agent agent;
 
-  private TerminalVm(Process qemu, Path log, Path agentSocket) {
+  private TerminalVm(Process qemu, Path agentSocket) {
     this.agentSocket = agentSocket;
     this.qemu = qemu;
-    this.log = log;
   }
 
   static TerminalVm start(Testbed testbed, String name, List<String> machine, Path agentSocket) {
@@ -37,8 +29,7 @@ public final class TerminalVm {
     command.addAll(List.of("-display", "none", "-serial", "chardev:terminal", "-mon", "terminal"));
     try {
       Files.writeString(log, "");
-      TerminalVm vm =
-          new TerminalVm(testbed.process(command).inheritIO().start(), log, agentSocket);
+      TerminalVm vm = new TerminalVm(testbed.process(command).inheritIO().start(), agentSocket);
       testbed.own(vm::stop);
       return vm;
     } catch (IOException e) {
@@ -76,17 +67,6 @@ public final class TerminalVm {
   /// Waits without a time limit until QEMU ends, and returns its exit status.
   public int awaitExit() {
     return qemu.onExit().join().exitValue();
-  }
-
-  /// Returns the last 16 KiB of the console, without escape sequences.
-  public String recentOutput() {
-    try (InputStream in = Files.newInputStream(log)) {
-      in.skipNBytes(Math.max(0, Files.size(log) - RECENT_BYTES));
-      String text = new String(in.readNBytes(RECENT_BYTES), StandardCharsets.ISO_8859_1);
-      return ESCAPE.matcher(text).replaceAll("");
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot read " + log, e);
-    }
   }
 
   /// SIGTERM lets QEMU restore the terminal's mode.

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 @Tag("real")
 @Tag("long")
 @Tag("clusters")
-@SuppressWarnings("deprecation") // A test cluster has no switch that aggregates links.
 class LagAcrossNodesTest {
   private static final int NODES = 3;
   private static final int FLOWS = 24;

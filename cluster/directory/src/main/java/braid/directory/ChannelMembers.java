@@ -1,8 +1,8 @@
 package braid.directory;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jgroups.Address;
 import org.jgroups.Event;
@@ -25,30 +25,15 @@ record ChannelMembers(@Nullable JChannel channel) {
     View view = channel == null ? null : channel.getView();
     Map<String, Address> members = new TreeMap<>();
     if (view != null) {
-      view.forEach(member -> members.put(Utils.extractRaftId(member), member));
+      CapabilityFilter.members(view)
+          .forEach(member -> members.put(Utils.extractRaftId(member), member));
     }
     return members;
   }
 
-  /// All of them, this node included; true for those of a version that knows [Roster]s.
-  Map<String, Boolean> present() {
-    Map<String, Boolean> present = new TreeMap<>();
-    all().forEach((node, member) -> present.put(node, ClusterStack.sharesState(member)));
-    return present;
-  }
-
-  /// Those of a version whose log has no generations, sorted.
-  List<String> withoutGenerations() {
-    Map<String, Address> members = all();
-    members.values().removeIf(ClusterStack::knowsGenerations);
-    return List.copyOf(members.keySet());
-  }
-
-  /// Those of a version whose log has generations, sorted.
-  List<String> withGenerations() {
-    Map<String, Address> members = all();
-    members.values().removeIf(member -> !ClusterStack.knowsGenerations(member));
-    return List.copyOf(members.keySet());
+  /// All of them, this node included, sorted.
+  Set<String> present() {
+    return all().keySet();
   }
 
   /// Where the directory of a present node listens.

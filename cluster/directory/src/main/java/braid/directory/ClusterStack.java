@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.jgroups.Address;
 import org.jgroups.JChannel;
 import org.jgroups.protocols.FD_ALL3;
 import org.jgroups.protocols.FD_SOCK2;
@@ -25,7 +25,6 @@ import org.jgroups.protocols.raft.InMemoryLog;
 import org.jgroups.protocols.raft.RAFT;
 import org.jgroups.protocols.raft.REDIRECT;
 import org.jgroups.stack.Protocol;
-import org.jgroups.util.ExtendedUUID;
 import org.jspecify.annotations.Nullable;
 
 /// The JGroups protocol stack of a directory, bottom up, in code instead of XML, so that the
@@ -34,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// | protocol | purpose |
 /// |---|---|
 /// | TCP or MultipathTransport, with TLS 1.3 | one port; both ends show certificates |
+/// | CapabilityFilter | only nodes that speak all of our protocols |
 /// | VoterSearch, MERGE3 | finding the voters, at the start and after a cut |
 /// | closed connections, or FD_SOCK2 | a process that died |
 /// | FD_ALL3, VERIFY_SUSPECT2 | one that hangs, or is cut off |
@@ -49,15 +49,6 @@ final class ClusterStack {
   private static final int JOIN_ATTEMPTS = 3;
   private static final int RESEND_MILLIS = 200;
 
-  /// The value of [#SHARES_STATE]: from 2 on, the member reads [Abstentions].
-  private static final byte LEVEL = 2;
-
-  /// A key in a member's address.
-  private static final String SHARES_STATE = "braid-state";
-
-  /// A key in the address of a member that has generations of its log, and reads [Notices].
-  private static final String GENERATIONS = "braid-generations";
-
   private ClusterStack() {}
 
   /// A channel that is not connected yet.
@@ -67,6 +58,7 @@ final class ClusterStack {
   /// @param sockets  with certificates; null: no TLS
   /// @param host     for a node that uses every path; null: it listens at `bind` only
   /// @param nonsense gets a node's name and what is wrong with its message
+  /// @param unmarked gets the name of a node that [CapabilityFilter] refuses
   static JChannel channel(
       ClusterSettings settings,
       RAFT raft,
@@ -74,7 +66,8 @@ final class ClusterStack {
       List<Endpoint> seeds,
       @Nullable TlsSockets sockets,
       @Nullable HostAddresses host,
-      BiConsumer<String, String> nonsense)
+      BiConsumer<String, String> nonsense,
+      Consumer<String> unmarked)
       throws Exception {
     ClusterTimings timings = settings.timings();
     InetAddress bind = settings.bind().socketAddress().getAddress();
@@ -83,6 +76,7 @@ final class ClusterStack {
     }
     List<Protocol> stack = new ArrayList<>();
     stack.add(transport(settings, bind, sockets, host));
+    stack.add(new CapabilityFilter(unmarked));
     stack.add(discovery(settings, seeds));
     stack.add(
         new MERGE3()
@@ -114,28 +108,8 @@ final class ClusterStack {
     stack.add(raft);
     stack.add(new REDIRECT());
     JChannel channel = new JChannel(stack).name(settings.node());
-    channel.addAddressGenerator(() ->
-        ExtendedUUID.randomUUID()
-            .put(SHARES_STATE, new byte[] {LEVEL})
-            .put(Goodbyes.KEY, new byte[] {1})
-            .put(GENERATIONS, new byte[] {1}));
+    channel.addAddressGenerator(CapabilityFilter::markedAddress);
     return channel;
-  }
-
-  /// The member reads messages other than [NicNews]. Older versions would log each as an error.
-  static boolean sharesState(Address member) {
-    return member instanceof ExtendedUUID extended && extended.keyExists(SHARES_STATE);
-  }
-
-  /// The member reads the messages of [Abstentions].
-  static boolean readsAbstentions(Address member) {
-    byte[] level = member instanceof ExtendedUUID extended ? extended.get(SHARES_STATE) : null;
-    return level != null && level.length > 0 && level[0] >= LEVEL;
-  }
-
-  /// See [#GENERATIONS].
-  static boolean knowsGenerations(Address member) {
-    return member instanceof ExtendedUUID extended && extended.keyExists(GENERATIONS);
   }
 
   private static TCP transport(

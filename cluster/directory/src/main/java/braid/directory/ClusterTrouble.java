@@ -34,6 +34,9 @@ final class ClusterTrouble {
   private static final Pattern TWICE =
       Pattern.compile("join of (\\S+) rejected as it would create a view with duplicate members");
 
+  /// The TLS alert of RFC 7301, which both ends name in their exceptions.
+  private static final Pattern NO_COMMON_PROTOCOL = Pattern.compile("no_application_protocol");
+
   private ClusterTrouble() {}
 
   /// The meaning of a line.
@@ -154,6 +157,13 @@ final class ClusterTrouble {
   private static @Nullable Told accepted(String who, @Nullable Throwable failure) {
     if (failure == null || quiet(failure)) {
       return null;
+    }
+    if (NO_COMMON_PROTOCOL.matcher(String.valueOf(failure.getMessage())).find()) {
+      return new Told(
+          who,
+          "the node at %s runs a release that is too old for this cluster. %s"
+              .formatted(who, CapabilityFilter.REMEDY),
+          Cause.MIXED);
     }
     if (unfinished(failure)) {
       return new Told(

@@ -8,16 +8,12 @@ import org.jgroups.JChannel;
 import org.jgroups.Message;
 import org.jgroups.View;
 import org.jgroups.raft.util.Utils;
-import org.jgroups.util.ExtendedUUID;
 
 /// Tells a node that has left on purpose from one that was killed or cut off, which a view does
 /// not. The message is the single byte [#KIND].
 ///
 /// **Thread**: any.
 final class Goodbyes {
-  /// A key in the address of a member that reads the message. Others would log it as an error.
-  static final String KEY = "braid-bye";
-
   static final byte KIND = 16;
 
   /// The process of each node that has said goodbye.
@@ -30,9 +26,7 @@ final class Goodbyes {
       return;
     }
     for (Address member : view) {
-      if (!member.equals(channel.getAddress())
-          && member instanceof ExtendedUUID extended
-          && extended.keyExists(KEY)) {
+      if (!member.equals(channel.getAddress())) {
         try {
           channel.send(new BytesMessage(member, new byte[] {KIND}).setFlag(Message.Flag.OOB));
         } catch (Exception _) {

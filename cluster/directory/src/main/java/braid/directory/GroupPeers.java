@@ -5,7 +5,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The nodes of the last view, and the way to send each only the messages that its version reads.
+/// The nodes of the last view, and the way to send them messages.
 ///
 /// **Thread**: the directory's.
 final class GroupPeers implements NicExchange.Group {
@@ -47,7 +46,7 @@ final class GroupPeers implements NicExchange.Group {
   /// @return the other nodes that are new, restarted, or back after a partition
   Set<String> enter(View view, Consumer<String> restarted) {
     Map<String, Address> now = new HashMap<>();
-    for (Address member : view) {
+    for (Address member : CapabilityFilter.members(view)) {
       Address other = now.put(Utils.extractRaftId(member), member);
       if (other != null) {
         LOG.error(
@@ -99,26 +98,16 @@ final class GroupPeers implements NicExchange.Group {
 
   @Override
   public void tell(String node, byte[] message) {
-    tellIf(_ -> true, node, message);
-  }
-
-  /// Sends a message that versions without rosters would log as an error.
-  void report(String node, byte[] message) {
-    tellIf(ClusterStack::sharesState, node, message);
-  }
-
-  /// Sends a present node a message that versions without generations would log as an error.
-  void sendIfCurrent(String node, byte[] message) {
-    if (members.contains(node)) {
-      tellIf(ClusterStack::knowsGenerations, node, message);
+    Address to = processes.get(node);
+    if (to != null && !node.equals(self)) {
+      send(to, message);
     }
   }
 
-  /// Sends to another node, if its address says that it reads the message.
-  void tellIf(Predicate<Address> reads, String node, byte[] message) {
-    Address to = processes.get(node);
-    if (to != null && !node.equals(self) && reads.test(to)) {
-      send(to, message);
+  /// Sends to a node only if it is in the view.
+  void tellIfPresent(String node, byte[] message) {
+    if (members.contains(node)) {
+      tell(node, message);
     }
   }
 

@@ -201,8 +201,8 @@ final class Holders {
         && !report.priorities.containsKey(ownership.mac());
   }
 
-  /// A node has been present for `grace` without a report: it is of a version that sends none, and
-  /// only the log tells what it has.
+  /// A node has been present for `grace` without a report: it may hang, and only the log tells
+  /// what it has.
   boolean silent(String other) {
     Long since = present.get(other);
     return since != null && !reports.containsKey(other) && clock.nanos() - since >= graceNanos;

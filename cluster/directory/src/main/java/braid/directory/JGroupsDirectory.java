@@ -92,7 +92,7 @@ public final class JGroupsDirectory implements Directory {
   private JGroupsDirectory(
       ClusterSettings settings, Clock clock, @Nullable LogFolder folder, Consumer<String> told) {
     this.peers = new GroupPeers(settings.node(), this::channel);
-    this.keeper = new RosterKeeper(settings, peers::report); // first: it may throw
+    this.keeper = new RosterKeeper(settings, peers::tell); // first: it may throw
     this.settings = settings;
     this.clock = clock;
     this.folder = folder;
@@ -169,7 +169,14 @@ public final class JGroupsDirectory implements Directory {
     RAFT log = ClusterStack.raft(settings, voter, logName);
     JChannel joining =
         ClusterStack.channel(
-            settings, log, abstentions, keeper.seeds(), sockets, host, this::nonsense);
+            settings,
+            log,
+            abstentions,
+            keeper.seeds(),
+            sockets,
+            host,
+            this::nonsense,
+            troubles::unmarked);
     if (joining.getProtocolStack().getTransport() instanceof MultipathTransport paths) {
       paths.onDuplicate(duplicate -> thread.execute(() -> duplicate(duplicate)));
     }
@@ -270,7 +277,7 @@ public final class JGroupsDirectory implements Directory {
 
   @Override
   public void send(String node, Notice notice) {
-    thread.execute(() -> peers.sendIfCurrent(node, Notices.message(notice)));
+    thread.execute(() -> peers.tellIfPresent(node, Notices.message(notice)));
   }
 
   @Override
@@ -281,7 +288,7 @@ public final class JGroupsDirectory implements Directory {
 
   private void noticeForAll(Notice notice) {
     notices.add(notice);
-    peers.members().forEach(node -> peers.sendIfCurrent(node, Notices.message(notice)));
+    peers.members().forEach(node -> peers.tellIfPresent(node, Notices.message(notice)));
   }
 
   private void duplicate(Duplicate duplicate) {
@@ -354,7 +361,6 @@ public final class JGroupsDirectory implements Directory {
     thread.once(Troubles.SETTLING, troubles::ask);
     // After a merge, JGroups no longer repeats a lost message to all, not even within one part.
     exchange.members(members, view instanceof MergeView ? members : strangers);
-    keeper.rememberOlder(new ChannelMembers(channel));
     limiter.gap(
         Math.max(DirectoryThread.LOAD_GAP.toNanos(), LOAD_SHARE.toNanos() * members.size()));
     showNow();
@@ -405,7 +411,7 @@ public final class JGroupsDirectory implements Directory {
 
   private void tellAbstention(Set<String> nodes) {
     for (String node : nodes) {
-      peers.tellIf(ClusterStack::readsAbstentions, node, abstentions.message());
+      peers.tell(node, abstentions.message());
     }
   }
 
@@ -422,10 +428,6 @@ public final class JGroupsDirectory implements Directory {
     if (channel != null && keptOut == null) {
       locateVoters(); // one may have been absent, or has another address
       logs.comparison().repair();
-      logs.comparison()
-          .obstacle()
-          .ifPresent(why -> noticeForAll(new Notice(Notice.Topic.LOG_CONFLICT, "directory", why)));
-      keeper.rememberOlder(new ChannelMembers(channel));
       keeper.repair();
       abstentions
           .own()
@@ -511,7 +513,7 @@ public final class JGroupsDirectory implements Directory {
   private final class Others implements AddressRegistry.Environment {
     @Override
     public void report(String node, byte[] message) {
-      peers.report(node, message);
+      peers.tell(node, message);
     }
 
     @Override
@@ -545,7 +547,7 @@ public final class JGroupsDirectory implements Directory {
 
     @Override
     public void send(String node, byte[] message) {
-      peers.sendIfCurrent(node, message);
+      peers.tellIfPresent(node, message);
     }
 
     @Override

@@ -29,7 +29,7 @@ final class LogKeeper implements VoterRaft.Listener, LogComparison.Environment {
   interface Group {
     ChannelMembers members();
 
-    /// Sends to a node, unless its version has no generations.
+    /// Sends to a node, if it is present.
     void send(String node, byte[] message);
 
     /// The roster may have other voters.
@@ -124,11 +124,6 @@ final class LogKeeper implements VoterRaft.Listener, LogComparison.Environment {
     });
   }
 
-  @Override
-  public void ahead(String other, LogPosition theirs) {
-    thread.execute(() -> comparison.observed(other, theirs));
-  }
-
   private void report() {
     reportDue = false;
     comparison.moved();
@@ -160,11 +155,6 @@ final class LogKeeper implements VoterRaft.Listener, LogComparison.Environment {
   @Override
   public void send(String other, byte[] message) {
     group.send(other, message);
-  }
-
-  @Override
-  public boolean older(String other) {
-    return group.members().withoutGenerations().contains(other);
   }
 
   @Override

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -54,8 +53,7 @@ public final class Membership {
   /// The result of a removal.
   ///
   /// @param present    the node was connected until now
-  /// @param uninformed present nodes that still accept its certificate: they are of an older
-  ///                   version, or did not answer
+  /// @param uninformed present nodes that still accept its certificate: they did not answer
   public record Removal(boolean present, List<String> uninformed) {
     /// Copies the list.
     public Removal {
@@ -90,50 +88,38 @@ public final class Membership {
   /// @param voters 1 to 9 nodes; new ones have to be present
   /// @throws IllegalArgumentException when they are too few or too many, or one is unknown
   /// @throws DirectoryException `NO_MAJORITY` when too few of the old or new voters are present or
-  ///     the time is over, `UNUSABLE` while a node of an older version is present
+  ///     the time is over
   public void setVoters(Set<String> voters) throws InterruptedException {
-    change(voters, "", deadline());
+    change(voters, deadline());
   }
 
-  /// @param leaving a node whose version does not matter
-  private void change(Set<String> voters, String leaving, long deadline)
-      throws InterruptedException {
-    Map<String, Boolean> present = group.members().present();
+  private void change(Set<String> voters, long deadline) throws InterruptedException {
+    Set<String> present = group.members().present();
     Set<String> before = roster().voters();
-    check(before, voters, present, leaving);
+    check(before, voters, present);
     for (String voter : new TreeSet<>(voters)) {
       step(voter, true, deadline);
     }
     // Absent ones first: they only make the majority harder to reach.
-    for (String voter :
-        before.stream().sorted(Comparator.comparing(present::containsKey)).toList()) {
+    for (String voter : before.stream().sorted(Comparator.comparing(present::contains)).toList()) {
       if (!voters.contains(voter)) {
         step(voter, false, deadline);
       }
     }
   }
 
-  private static void check(
-      Set<String> before, Set<String> voters, Map<String, Boolean> present, String leaving) {
+  private static void check(Set<String> before, Set<String> voters, Set<String> present) {
     if (voters.isEmpty() || voters.size() > ClusterSettings.VOTERS_MAX) {
       throw new IllegalArgumentException(
           "%d voters. Name 1 to %d, best three or five"
               .formatted(voters.size(), ClusterSettings.VOTERS_MAX));
     }
     for (String voter : voters) {
-      if (!present.containsKey(voter) && !before.contains(voter)) {
+      if (!present.contains(voter) && !before.contains(voter)) {
         throw new IllegalArgumentException(
             "node '%s' is not connected, so it cannot become a voter. Start it, or choose among %s"
-                .formatted(voter, words(present.keySet())));
+                .formatted(voter, words(present)));
       }
-    }
-    List<String> older =
-        names(present, node -> !present.getOrDefault(node, true) && !node.equals(leaving));
-    if (!older.isEmpty()) {
-      throw new DirectoryException(
-          Reason.UNUSABLE,
-          "an older version of braid, which would go on counting the old voters, runs on %s. Upgrade it first"
-              .formatted(words(older)));
     }
     requireMajority(
         before,
@@ -142,9 +128,8 @@ public final class Membership {
     requireMajority(voters, present, "Start the others, or leave them out");
   }
 
-  private static void requireMajority(
-      Set<String> voters, Map<String, Boolean> present, String remedy) {
-    long there = voters.stream().filter(present::containsKey).count();
+  private static void requireMajority(Set<String> voters, Set<String> present, String remedy) {
+    long there = voters.stream().filter(present::contains).count();
     if (there <= voters.size() / 2) {
       throw new DirectoryException(
           Reason.NO_MAJORITY,
@@ -188,8 +173,8 @@ public final class Membership {
   /// @param dryRun only checks that it can be done
   /// @return the voters that do not answer, sorted
   /// @throws DirectoryException `UNUSABLE`, with nothing changed, while a majority works or may
-  ///     work without this node, while a node of an older version runs, and when this node cannot
-  ///     vote; `NO_MAJORITY` when the new log does not work in time
+  ///     work without this node, and when this node cannot vote; `NO_MAJORITY` when the new log
+  ///     does not work in time
   public List<String> recover(boolean dryRun) throws InterruptedException {
     long deadline = deadline();
     List<String> lost = new RecoveryCheck(calls, keeper, group).lostVoters();
@@ -230,11 +215,11 @@ public final class Membership {
     if (self && calls.ask(group::removed)) {
       return new Removal(false, List.of());
     }
-    Map<String, Boolean> present = group.members().present();
+    Set<String> present = group.members().present();
     checkRemoval(node, present);
     Set<String> voters = new TreeSet<>(roster().voters());
     if (voters.remove(node)) {
-      change(voters, node, deadline);
+      change(voters, deadline);
     }
     calls
         .ask(() -> {
@@ -245,7 +230,7 @@ public final class Membership {
           throw unusable(why + ". The node is refused for now; make room there");
         });
     Predicate<String> other = each -> !each.equals(node) && !each.equals(settings.node());
-    List<String> expected = names(present, other.and(each -> present.getOrDefault(each, false)));
+    List<String> expected = names(present, other);
     boolean _ =
         calls.await(
             () -> keeper.informed().containsAll(expected), calls.after(settings.timings().claim()));
@@ -254,10 +239,10 @@ public final class Membership {
       throw unusable("no other node has confirmed it. On another host: " + removeCommand(node));
     }
     return new Removal(
-        present.containsKey(node), names(present, other.and(each -> !informed.contains(each))));
+        present.contains(node), names(present, other.and(each -> !informed.contains(each))));
   }
 
-  private void checkRemoval(String node, Map<String, Boolean> present) throws InterruptedException {
+  private void checkRemoval(String node, Set<String> present) throws InterruptedException {
     if (!FileDirectory.NAME.matcher(node).matches()) {
       throw new IllegalArgumentException(
           "that is no name of a node. A name has 1 to 63 letters, digits, '.', '_' and '-'");
@@ -273,14 +258,13 @@ public final class Membership {
           "node "
               + node
               + " is the only voter. "
-              + (present.containsKey(node)
+              + (present.contains(node)
                   ? "Choose others first: braid cluster voters NODE..."
                   : "If it is lost for good, run 'braid cluster recover' first"));
     }
-    if (node.equals(settings.node()) && present.values().stream().filter(b -> b).count() < 2) {
+    if (node.equals(settings.node()) && present.size() < 2) {
       throw unusable(
-          "no other node of this version is connected to take note. On another host: "
-              + removeCommand(node));
+          "no other node  is connected to take note. On another host: " + removeCommand(node));
     }
   }
 
@@ -292,8 +276,8 @@ public final class Membership {
     return new DirectoryException(Reason.UNUSABLE, message);
   }
 
-  private static List<String> names(Map<String, Boolean> present, Predicate<String> which) {
-    return present.keySet().stream().filter(which).sorted().toList();
+  private static List<String> names(Set<String> present, Predicate<String> which) {
+    return present.stream().filter(which).sorted().toList();
   }
 
   private static String words(Collection<String> nodes) {

@@ -210,8 +210,8 @@ public record NicLan(
     json.writeEndArray();
   }
 
-  /// The field `lan` of a NIC, which older nodes do not write. A state that only a newer node knows
-  /// is no evidence.
+  /// The field `lan` of a NIC, which is left out while nothing is known. A state that only a newer
+  /// node knows is no evidence.
   static NicLan read(Map<?, ?> nic) {
     if (!nic.containsKey("lan")) {
       return UNKNOWN;

@@ -26,11 +26,6 @@ public record NodeAddress(Endpoint at, String link, int mtu, boolean onNic, int 
     NicRecord.range("speed", speedMbps, 0, Integer.MAX_VALUE);
   }
 
-  /// One of unknown speed.
-  public NodeAddress(Endpoint at, String link, int mtu, boolean onNic) {
-    this(at, link, mtu, onNic, 0);
-  }
-
   /// For a socket; asks no name service.
   public InetSocketAddress socketAddress() {
     return new InetSocketAddress(InetAddress.ofLiteral(at.host()), at.port());
@@ -48,7 +43,7 @@ public record NodeAddress(Endpoint at, String link, int mtu, boolean onNic, int 
     json.writeEndObject();
   }
 
-  /// The field `addresses` of a NIC, which older nodes do not write.
+  /// The field `addresses` of a NIC, which is left out when there are none.
   static List<NodeAddress> read(Map<?, ?> nic) {
     if (!nic.containsKey("addresses")) {
       return List.of();

@@ -12,8 +12,6 @@ public record Notice(Topic topic, String subject, String text) {
     /// This machine is the second of two with one identity, and stays out of the cluster.
     KEPT_OUT,
     /// A lender keeps dropping frames of a borrower.
-    LENDER_DROPS,
-    /// The nodes' logs of owners contradict each other, and cannot be rebuilt.
-    LOG_CONFLICT
+    LENDER_DROPS
   }
 }

@@ -93,7 +93,6 @@ record Publication(String node, long incarnation, long sequence, List<NicRecord>
     nic.users().forEach(json::writeString);
     json.writeEndArray();
     if (!nic.addresses().isEmpty()) {
-      // Older nodes ignore the field, and use 'fabric_address'.
       json.writeArrayPropertyStart("addresses");
       nic.addresses().forEach(each -> each.write(json));
       json.writeEndArray();

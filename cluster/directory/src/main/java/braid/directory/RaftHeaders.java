@@ -3,7 +3,6 @@ package braid.directory;
 import braid.directory.generation.Generations;
 import java.io.IOException;
 import org.jgroups.protocols.raft.AppendEntriesRequest;
-import org.jgroups.protocols.raft.AppendEntriesResponse;
 import org.jgroups.protocols.raft.InstallSnapshotRequest;
 import org.jgroups.protocols.raft.Log;
 import org.jgroups.protocols.raft.LogEntry;
@@ -16,11 +15,6 @@ import org.jgroups.util.ByteArrayDataOutputStream;
 /// **Thread**: Raft's.
 final class RaftHeaders {
   private RaftHeaders() {}
-
-  /// The commit index of the follower that sent a response.
-  static long commitIndex(AppendEntriesResponse response) {
-    return copy(response, new Response()).commitIndex();
-  }
 
   /// Whether entries of the same leader have overtaken its snapshot. Installing it would discard
   /// them, although they were acknowledged and may be committed.
@@ -49,12 +43,6 @@ final class RaftHeaders {
       throw new AssertionError("memory does not fail", e);
     }
     return to;
-  }
-
-  private static final class Response extends AppendEntriesResponse {
-    long commitIndex() {
-      return result.commitIndex();
-    }
   }
 
   private static final class Snapshot extends InstallSnapshotRequest {

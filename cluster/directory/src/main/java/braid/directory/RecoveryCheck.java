@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Decides whether a node may begin a new log as the only voter.
@@ -52,14 +51,6 @@ final class RecoveryCheck {
       throw refusal("this node cannot vote, because " + unfit.get());
     }
     Set<String> answering = requireNoWorkingMajority();
-    Set<String> older = new TreeSet<>(calls.ask(keeper::current).older().keySet());
-    older.retainAll(answering);
-    older.addAll(group.members().withoutGenerations());
-    if (!older.isEmpty()) {
-      throw refusal(
-          "an older version of braid, which cannot begin a new log, runs on %s. Upgrade it first, or stop its node"
-              .formatted(String.join(", ", older)));
-    }
     return keeper.roster().voters().stream().filter(node -> !answering.contains(node)).toList();
   }
 
@@ -102,12 +93,11 @@ final class RecoveryCheck {
     return false;
   }
 
-  /// The nodes in the view, and those of the absent voters and older nodes that answer.
+  /// The nodes in the view, and those of the absent voters that answer.
   private Set<String> probe() throws InterruptedException {
     Set<String> answering = ConcurrentHashMap.newKeySet();
     answering.addAll(inView());
-    Map<String, Endpoint> absent = new HashMap<>(calls.ask(keeper::current).older());
-    absent.putAll(keeper.roster().addresses());
+    Map<String, Endpoint> absent = new HashMap<>(keeper.roster().addresses());
     absent.keySet().removeAll(answering);
     List<Thread> probes = new ArrayList<>();
     absent.forEach((node, at) ->
@@ -127,7 +117,7 @@ final class RecoveryCheck {
   }
 
   private Set<String> inView() {
-    return group.members().present().keySet();
+    return group.members().present();
   }
 
   private boolean majorityInView() {

@@ -19,14 +19,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import tools.jackson.core.JsonGenerator;
 
-/// The content of `NODE.roster`. Older versions ignore all but the [Roster], and write only that.
+/// The content of `NODE.roster`. A stored file may have only the fields of the [Roster].
 ///
 /// @param writer      the node that wrote it; an operator may have copied it from there
 /// @param generation  of the log that the voters belong to
 /// @param votersSince when the node saw the voters change, ms since 1970; 0 for never
-/// @param older       the nodes that were last seen with a version without generations
-record RosterFile(
-    Roster roster, String writer, long generation, long votersSince, Map<String, Endpoint> older) {
+record RosterFile(Roster roster, String writer, long generation, long votersSince) {
   /// As [Roster#read].
   static Optional<RosterFile> read(Path folder, String node) {
     Path file = file(folder, node);
@@ -44,9 +42,8 @@ record RosterFile(
                   roster,
                   JsonFields.get(json, "node", String.class),
                   Generations.checked(JsonFields.get(json, "generation", Long.class)),
-                  JsonFields.get(json, "voters_since", Long.class),
-                  json.containsKey("older") ? readAddresses(json, "older") : Map.of())
-              : new RosterFile(roster, node, 0, 0, Map.of()));
+                  JsonFields.get(json, "voters_since", Long.class))
+              : new RosterFile(roster, node, 0, 0));
     } catch (NoSuchFileException _) {
       return Optional.empty();
     } catch (IOException | IllegalArgumentException e) {
@@ -71,7 +68,6 @@ record RosterFile(
           writeNames(json, "configured", new TreeSet<>(roster.configured()));
           writeNames(json, "voters", roster.voters());
           writeAddresses(json, "addresses", roster.addresses());
-          writeAddresses(json, "older", older);
           writeRevocations(json, roster.revocations());
         });
     FileReplacement replacement = new FileReplacement(file(folder, writer));

@@ -64,8 +64,7 @@ final class RosterKeeper {
                 new Roster(configured, configured, settings.voters(), Revocations.NONE),
                 settings.node(),
                 0,
-                0,
-                Map.of());
+                0);
     Roster before = current.roster();
     this.edited =
         !before.configured().equals(configured)
@@ -91,9 +90,7 @@ final class RosterKeeper {
   }
 
   private void set(Roster next) {
-    current =
-        new RosterFile(
-            next, settings.node(), current.generation(), current.votersSince(), current.older());
+    current = new RosterFile(next, settings.node(), current.generation(), current.votersSince());
   }
 
   /// Where a starting node looks for the others.
@@ -124,7 +121,7 @@ final class RosterKeeper {
   private RosterFile withVoters(long generation, Set<String> voters, long since) {
     Roster next =
         new Roster(roster().configured(), voters, roster().addresses(), roster().revocations());
-    return new RosterFile(next, settings.node(), generation, since, current.older());
+    return new RosterFile(next, settings.node(), generation, since);
   }
 
   /// Updates the addresses of the voters.
@@ -143,24 +140,6 @@ final class RosterKeeper {
     }
     set(new Roster(roster().configured(), voters, addresses, roster().revocations()));
     store();
-  }
-
-  /// Stores which of the present nodes have no generations, so that a recovery can probe them when
-  /// they are missing from the view.
-  void rememberOlder(ChannelMembers members) {
-    Map<String, Endpoint> older = new HashMap<>(current.older());
-    members.withGenerations().forEach(older::remove);
-    for (String node : members.withoutGenerations()) {
-      if (older.size() < NicTable.NODES_MAX) {
-        members.address(node).ifPresent(at -> older.put(node, at));
-      }
-    }
-    if (!older.equals(current.older())) {
-      current =
-          new RosterFile(
-              roster(), settings.node(), current.generation(), current.votersSince(), older);
-      store();
-    }
   }
 
   /// The membership changed.

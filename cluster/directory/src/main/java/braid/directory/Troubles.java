@@ -177,6 +177,16 @@ final class Troubles {
             + ". Run the same version of braid on all nodes");
   }
 
+  /// A node without the capability marks was refused.
+  void unmarked(String node) {
+    heard(
+        new Told(
+            node,
+            "node %s runs a release that is too old for this cluster. %s"
+                .formatted(node, CapabilityFilter.REMEDY),
+            Cause.MIXED));
+  }
+
   /// A certificate was refused.
   void refused(RefusedPeer peer) {
     heard(peer.host(), peer.toString());

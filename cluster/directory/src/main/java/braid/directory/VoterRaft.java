@@ -5,16 +5,13 @@ import braid.directory.generation.LogPosition;
 import braid.port.Clock;
 import braid.port.Failures;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jgroups.Address;
 import org.jgroups.Message;
 import org.jgroups.ObjectMessage;
 import org.jgroups.protocols.raft.AppendEntriesRequest;
-import org.jgroups.protocols.raft.AppendEntriesResponse;
 import org.jgroups.protocols.raft.InstallSnapshotRequest;
 import org.jgroups.protocols.raft.Log;
 import org.jgroups.protocols.raft.LogEntry;
@@ -30,8 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Version 1.1.4 takes the voters from a snapshot without counting the majority again.
 ///
 /// When the roster names a later generation, it replaces its log by an [EmptyLog]. It ignores the
-/// messages of other generations. A node of an older version takes any higher term without
-/// replacing its log, so the leader sends it a snapshot before anything else.
+/// messages of other generations.
 ///
 /// While its [DurableLog] is unusable the node abstains: it stores and acknowledges no entry, and
 /// does not lead. It still knows the leader, and sends its own commands there. When the log can be
@@ -46,9 +42,6 @@ final class VoterRaft extends RAFT {
 
     /// The term, the leader or the commit index has changed.
     void moved(LogPosition position);
-
-    /// A node of an older version has committed entries that this leader lacks.
-    void ahead(String node, LogPosition position);
   }
 
   private final RosterKeeper keeper;
@@ -56,9 +49,6 @@ final class VoterRaft extends RAFT {
   private final Abstentions abstentions;
   private final Listener listener;
   private final @Nullable DurableLog stored;
-
-  /// The members of an older version, with the term in which this node sent them a snapshot.
-  private final Map<Address, Long> snapshotTerms = new HashMap<>();
 
   /// The configured voters are still to replace those of the stored log.
   private boolean edited;
@@ -254,20 +244,8 @@ final class VoterRaft extends RAFT {
 
   @Override
   public void handleUpRequest(Message message, RaftHeader header) {
-    Address sender = message.getSrc();
-    if (abstains()
-        || Generations.ofTerm(header.currTerm()) != generation()
-        || (header instanceof AppendEntriesResponse ? needsSnapshot(sender) : !mayLead(sender))) {
+    if (abstains() || Generations.ofTerm(header.currTerm()) != generation()) {
       return;
-    }
-    if (header instanceof AppendEntriesResponse response
-        && !ClusterStack.knowsGenerations(sender)) {
-      long commit = RaftHeaders.commitIndex(response);
-      if (commit > last_appended) {
-        listener.ahead(
-            Utils.extractRaftId(sender),
-            new LogPosition(header.currTerm(), raftId(), commit, 0, 0));
-      }
     }
     if (header instanceof AppendEntriesRequest request) {
       super.handleUpRequest(message, RaftHeaders.withKnownTerm(request, log()));
@@ -292,41 +270,13 @@ final class VoterRaft extends RAFT {
     }
   }
 
-  private boolean mayHaveEarlierLog(Address member) {
-    return generation() > 0 && !ClusterStack.knowsGenerations(member);
-  }
-
-  /// Lost voters of an older version can still elect one of themselves when they return.
-  private boolean mayLead(Address member) {
-    return !mayHaveEarlierLog(member) || members().contains(Utils.extractRaftId(member));
-  }
-
-  @Override
-  public int trySetLeaderAndTerm(@Nullable Address leader, long term) {
-    return super.trySetLeaderAndTerm(leader != null && mayLead(leader) ? leader : null, term);
-  }
-
-  private boolean needsSnapshot(Address member) {
-    return mayHaveEarlierLog(member) && snapshotTerms.getOrDefault(member, 0L) != currentTerm();
-  }
-
   @Override
   protected void sendAppendEntriesMessage(Address member, CommitTable.Entry progress) {
-    if (!needsSnapshot(member)) {
-      if (progress.nextIndex() == log().firstAppended() && progress.nextIndex() > 1) {
-        // The term before the first entry is unknown, so the member can only take a snapshot.
-        progress.nextIndex(progress.nextIndex() - 1);
-      }
-      super.sendAppendEntriesMessage(member, progress);
-      return;
+    if (progress.nextIndex() == log().firstAppended() && progress.nextIndex() > 1) {
+      // The term before the first entry is unknown, so the member can only take a snapshot.
+      progress.nextIndex(progress.nextIndex() - 1);
     }
-    try {
-      sendSnapshotTo(member);
-      snapshotTerms.keySet().retainAll(view.getMembers());
-      snapshotTerms.put(member, currentTerm());
-    } catch (Exception e) {
-      log.debug("%s: no snapshot for %s yet: %s", local_addr, member, e);
-    }
+    super.sendAppendEntriesMessage(member, progress);
   }
 
   /// Once a command has changed the voters, the configuration no longer does.

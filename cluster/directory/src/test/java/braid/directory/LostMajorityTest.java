@@ -6,10 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import org.jgroups.Address;
-import org.jgroups.raft.util.Utils;
 import org.jgroups.util.ExtendedUUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -131,25 +130,20 @@ class LostMajorityTest {
   }
 
   @Test
-  void anOlderNodePreventsARecoveryAlsoWhileItIsOutOfTheView() throws Exception {
-    // Node c passes for an older one from the next view on, which the start of d causes.
-    for (String host : hosts.running()) {
-      for (Address member : hosts.get(host).channel().getView()) {
-        if (Utils.extractRaftId(member).equals("c")) {
-          ((ExtendedUUID) member).remove("braid-generations");
-        }
-      }
-    }
-    hosts.start("d");
-    hosts.awaitMembers("b", "a", "b", "c", "d");
-    hosts.stop("d", "b", "a");
-    hosts.isolate("c");
-    hosts.start("b");
+  void aNodeWithoutTheCapabilityMarksIsExcludedWithTheRemedy() {
+    // From now on its messages look like those of a release without generations.
+    ((ExtendedUUID) hosts.get("c").channel().getAddress()).remove("braid-generations");
 
-    refused("b", "runs on c. Upgrade it");
-
-    hosts.stop("c");
-    assertThat(hosts.at("b").recover(false)).containsExactly("a");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() -> {
+          assertThat(hosts.get("a").stranger().orElse(""))
+              .contains("node c runs a release that is too old", "release 3429368a first");
+          assertThat(new ChannelMembers(hosts.get("a").channel()).present())
+              .containsExactly("a", "b");
+        });
+    hosts.runGuest("a", MAC + 1);
+    assertThat(hosts.get("c").owner(MAC + 1)).isEmpty();
   }
 
   @Test

@@ -172,13 +172,13 @@ class SeveralAddressesTest {
 
   @Test
   void aNodesAddressesTravelWithItsNics() {
-    NodeAddress address = new NodeAddress(new Endpoint("fd00::1", 7440), "eth1", 9000, true);
+    NodeAddress address = new NodeAddress(new Endpoint("fd00::1", 7440), "eth1", 9000, true, 0);
     Publication sent =
         new Publication("a", 1, 1, List.of(Nics.nic("a", "e0").with(List.of(address))));
 
     assertThat(Publication.parse(sent.bytes())).isEqualTo(sent);
     assertThatIllegalArgumentException()
         .as("a name would be looked up")
-        .isThrownBy(() -> new NodeAddress(new Endpoint("beta", 7440), "eth1", 1500, false));
+        .isThrownBy(() -> new NodeAddress(new Endpoint("beta", 7440), "eth1", 1500, false, 0));
   }
 }

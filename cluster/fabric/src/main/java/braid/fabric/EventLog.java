@@ -1,18 +1,14 @@
 package braid.fabric;
 
 import braid.port.Clock;
-import braid.port.Counter;
-import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// Counts every event, passes it on, and writes a line about it unless it wrote one of the same
+/// Passes every event on, and writes a line about it unless it wrote one of the same
 /// kind about the same peer a short while ago. The worker's.
 final class EventLog implements FabricListener {
   private static final Logger LOG = LoggerFactory.getLogger("braid.fabric");
@@ -23,8 +19,6 @@ final class EventLog implements FabricListener {
 
   private final Clock clock;
   private final FabricListener next;
-  private final Map<FabricEvent.Kind, Counter> counters = new EnumMap<>(FabricEvent.Kind.class);
-  private final List<Counter> all = new ArrayList<>();
   private final Map<String, Quiet> quiet = new HashMap<>();
 
   /// One kind of line.
@@ -36,24 +30,10 @@ final class EventLog implements FabricListener {
   EventLog(Clock clock, FabricListener next) {
     this.clock = clock;
     this.next = next;
-    for (FabricEvent.Kind kind : FabricEvent.Kind.values()) {
-      Counter counter = new Counter("fabric_" + kind.name().toLowerCase(Locale.ROOT));
-      counters.put(kind, counter);
-      all.add(counter);
-    }
-  }
-
-  /// One counter for each kind; any thread.
-  List<Counter> counters() {
-    return List.copyOf(all);
   }
 
   @Override
   public void event(FabricEvent event) {
-    Counter counter = counters.get(event.kind());
-    if (counter != null) {
-      counter.add(1);
-    }
     log(event);
     next.event(event);
   }

@@ -3,7 +3,6 @@ package braid.fabric;
 import braid.fabric.shm.SharedMemory;
 import braid.fabric.shm.ShmException;
 import braid.pki.NodeIdentity;
-import braid.port.Counter;
 import braid.port.Waiter;
 import braid.port.Worker;
 import java.lang.foreign.MemorySegment;
@@ -236,11 +235,6 @@ public final class Fabric implements AutoCloseable {
   /// Connections whose bytes the worker carries itself. On the worker.
   int carried() {
     return wires.size();
-  }
-
-  /// How often each kind of event happened; each port has counters of its own. Any thread.
-  public List<Counter> counters() {
-    return log.counters();
   }
 
   /// Ends the sessions in both directions with a goodbye, and takes no new ones. On the worker.

@@ -57,10 +57,4 @@ public record FabricSettings(
         _ -> false,
         null);
   }
-
-  /// The same with shared memory.
-  public FabricSettings with(ShmSettings memory) {
-    return new FabricSettings(
-        node, tls, listen, transport, ioThreads, sessions, window, timing, ioStart, keeper, memory);
-  }
 }

@@ -40,36 +40,6 @@ record Hello(
   private static final int KNOWN = 1;
   private static final int CARRIER = 2;
 
-  /// One that offers no queues.
-  Hello(
-      int lowest,
-      int highest,
-      long session,
-      int next,
-      int done,
-      int creditFrames,
-      int creditBytes,
-      boolean known,
-      LinkState link,
-      String node,
-      String user,
-      String nic) {
-    this(
-        lowest,
-        highest,
-        session,
-        next,
-        done,
-        creditFrames,
-        creditBytes,
-        known,
-        link,
-        node,
-        user,
-        nic,
-        0);
-  }
-
   /// The greeting of a session's end.
   ///
   /// @param known the session goes on

@@ -29,12 +29,11 @@ import java.util.function.IntPredicate;
 /// 0  8  0x0042524149444c4c  no TLS record begins with 0
 /// 8  8  number of the session, which the peer knows from the greeting inside TLS
 /// ```
-/// The other side answers with one byte when the connection is kept, and closes it otherwise: 2, or
-/// 1 from older nodes, for which any byte is an end. Only after that byte an end counts. Who forges
-/// or cuts a lifeline can make a session reconnect, which cutting the session's own connection does
-/// as well.
+/// The other side answers with the byte 2 when the connection is kept, and closes it otherwise.
+/// Only after that byte an end counts. Who forges or cuts a lifeline can make a session reconnect,
+/// which cutting the session's own connection does as well.
 ///
-/// After a 2, single bytes follow that the process reads and ignores: its kernel's acknowledgement
+/// After it, single bytes follow that the process reads and ignores: its kernel's acknowledgement
 /// shows that the node lives while its process is silent ([KernelWitness]).
 ///
 /// **Session [#CLOCK]** is none: it asks for the time, and gets, in the clear as well, the greeting
@@ -45,7 +44,7 @@ final class Lifeline {
   static final long GREETING = 0x0042_5241_4944_4c4cL;
   static final long CLOCK = 0;
   static final int BYTES = 16;
-  private static final byte READ = 2;
+  private static final byte KEPT = 2;
 
   private Lifeline() {}
 
@@ -72,12 +71,11 @@ final class Lifeline {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-      ByteBuf answer = (ByteBuf) message;
-      if (!kept && answer.readByte() == READ) {
+      if (!kept) {
         PeerSocket.of(ctx.channel()).ifPresent(this::prime);
       }
       kept = true;
-      answer.release();
+      ((ByteBuf) message).release();
     }
 
     /// After greeting and answer the peer's kernel expects a dialogue, and holds back its next
@@ -160,7 +158,7 @@ final class Lifeline {
       // After a move from a dead path no end ever arrives, and the keeper's thread would stay.
       channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
       ChannelFuture _ =
-          ctx.writeAndFlush(Unpooled.buffer(1).writeByte(READ))
+          ctx.writeAndFlush(Unpooled.buffer(1).writeByte(KEPT))
               .addListener(_ -> {
                 ChannelFuture _ = ctx.close();
               });

@@ -106,9 +106,6 @@ final class Records {
   /// Longest CONTROL frame: no longer than what is copied into a frame's head.
   static final int CONTROL_MAX = 128;
 
-  /// A longest FRAME record with all its headers.
-  static final int RECORD_MAX = HEADER_BYTES + FRAME_BYTES + Frame.BYTES_MAX;
-
   private Records() {}
 
   /// The body of a record of `type` may have this many bytes.

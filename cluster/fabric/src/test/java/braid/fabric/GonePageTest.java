@@ -69,7 +69,7 @@ class GonePageTest {
       int free = ring.free();
       worker.run(() -> {
         transmitter.begin(
-            ring, new Hello(1, 1, 1, 0, 0, 16, 1 << 20, false, LinkState.UP, "a", "b", "c"));
+            ring, new Hello(1, 1, 1, 0, 0, 16, 1 << 20, false, LinkState.UP, "a", "b", "c", 0));
         Frame[] batch = {
           frame(1, whole.address()), frame(2, cut), frame(3, whole.address()),
         };

@@ -172,7 +172,7 @@ class MisbehaviourTest {
       new Outbox()
           .hello(
               wire.near.outgoing(),
-              new Hello(7, 9, 1, 0, 0, 64, 1 << 20, false, LinkState.UP, "a", "x", "n0"));
+              new Hello(7, 9, 1, 0, 0, 64, 1 << 20, false, LinkState.UP, "a", "x", "n0", 0));
       wire.near.outgoing().publish();
       wire.move(1000, 0);
       lab.sessions.pump();

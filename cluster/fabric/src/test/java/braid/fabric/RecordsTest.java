@@ -25,7 +25,8 @@ class RecordsTest {
         new LinkState(true, 1000),
         "node-ä",
         "bond0",
-        "n0");
+        "n0",
+        0);
   }
 
   @Test

@@ -87,7 +87,8 @@ final class TlsSocket {
     try (Arena arena = Arena.ofConfined()) {
       long at = arena.allocate(512).address();
       int bytes =
-          new Hello(1, 1, 77, 0, 0, 4096, 1 << 24, false, LinkState.UP, node, user, nic).write(at);
+          new Hello(1, 1, 77, 0, 0, 4096, 1 << 24, false, LinkState.UP, node, user, nic, 0)
+              .write(at);
       byte[] out = new byte[bytes];
       Memory.read(at, out, 0, bytes);
       return out;

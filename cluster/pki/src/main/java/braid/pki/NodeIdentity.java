@@ -124,11 +124,6 @@ public final class NodeIdentity {
     return chain;
   }
 
-  /// This node's private key; secret.
-  public PrivateKey key() {
-    return key;
-  }
-
   /// The trusted authorities.
   public List<X509Certificate> authorities() {
     return authorities;

@@ -3,7 +3,6 @@ package braid.tck;
 import braid.tck.hostile.HostileCases;
 import braid.tck.report.Case;
 import braid.tck.report.Findings;
-import braid.tck.report.Outcome;
 import braid.tck.report.Subject;
 import braid.tck.report.Verdict;
 import braid.tck.rules.DeviceRules;
@@ -33,11 +32,6 @@ public final class Conformance {
     DeviceRun run = new DeviceRun(subject, wanted, null, Duration.ZERO);
     run.run(told);
     return run.findings();
-  }
-
-  /// Whether a back-end still moves the frames of a well-behaved guest.
-  public static boolean serves(Subject subject) {
-    return SingleCase.goodGuest(subject).outcome() == Outcome.KEPT;
   }
 
   /// Runs one case, then lets a well-behaved guest on the same socket move some frames: one

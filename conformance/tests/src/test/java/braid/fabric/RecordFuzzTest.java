@@ -103,7 +103,8 @@ class RecordFuzzTest {
               new LinkState(true, 1000),
               "far",
               "bond0",
-              "n0");
+              "n0",
+              0);
       incoming.put(SCRATCH.address(), hello.write(SCRATCH.address()));
       connection.arrived();
       receive();

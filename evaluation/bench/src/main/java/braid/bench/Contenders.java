@@ -16,8 +16,6 @@ import java.util.List;
 import java.util.Set;
 
 /// Starts contenders of `bench failover`, each with a LAN, nodes and names of its own.
-@SuppressWarnings(
-    "deprecation") // The comparison with Linux bonding needs ClusterScene's tuned bond.
 final class Contenders {
   private static final int NODE_A = 0;
   private static final int NODE_B = 1;

@@ -7,8 +7,6 @@ import braid.vm.demo.Scene;
 /// Two nodes; the path in use is the one that the LAN's switch uses towards the guest.
 ///
 /// @param preferred the node of path 0
-@SuppressWarnings(
-    "deprecation") // The comparison with Linux bonding needs ClusterScene's tuned bond.
 record SceneRig(Scene scene, int preferred) implements FaultRig {
   @Override
   public void set(FaultKind kind, boolean broken) {

@@ -69,15 +69,7 @@ public final class Simulation {
       long failover,
       long convergence,
       long virtual,
-      long events) {
-    /// All faults.
-    ///
-    /// @deprecated Braid does not use it
-    @Deprecated
-    public int faultCount() {
-      return faults.values().stream().mapToInt(Integer::intValue).sum();
-    }
-  }
+      long events) {}
 
   /// A run that broke a rule.
   public static final class Failure extends RuntimeException {

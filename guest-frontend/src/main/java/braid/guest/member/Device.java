@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread**: the control thread.
 public final class Device {
-  private static final PortLoad ALIASES_REFUSED = PortLoad.of(PortLoad.Basis.ALIASES_REFUSED, 0);
-
   private final DeviceWorker worker;
   private final Members.Hooks hooks;
   private final int number;
@@ -114,16 +112,9 @@ public final class Device {
     return list;
   }
 
-  /// Whether its node is of a release that drops frames from the aliases of a pooling bond; any
-  /// thread.
-  public boolean refusesAliases() {
-    NicList now = list;
-    return now != null && now.dedicated() && !now.aliases();
-  }
-
   /// A node does not tell a guest how busy its NICs are.
   PortLoad load() {
-    return refusesAliases() ? ALIASES_REFUSED : PortLoad.UNREPORTED;
+    return PortLoad.UNREPORTED;
   }
 
   /// Whether nothing more is to be learned before it joins; on the worker.

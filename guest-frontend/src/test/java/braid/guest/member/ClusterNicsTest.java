@@ -63,9 +63,8 @@ class ClusterNicsTest {
   @Test
   void aNicWithoutADeviceStandsByUntilOneLeadsToIt() {
     List<Nic> lacking = List.of(BETA_ACTIVE);
-    var own =
-        new Source(new NicList("alpha", true, 0, List.of(ALPHA), true, lacking), State.ACTIVE);
-    var led = new Source(new NicList("alpha", true, 0, lacking, true, lacking), State.ACTIVE);
+    var own = new Source(new NicList("alpha", true, 0, List.of(ALPHA), lacking), State.ACTIVE);
+    var led = new Source(new NicList("alpha", true, 0, lacking, lacking), State.ACTIVE);
 
     assertThat(rows(own))
         .containsExactly("alpha/lan active", "beta/lan standby " + ClusterNics.NO_DEVICE);

@@ -96,15 +96,6 @@ final class Retelling {
     }
   }
 
-  /// Whether a message only states what holds for a ring that was never set up. Releases up to
-  /// 66bed8d0 send such messages for their unused control queue under the number 2, which is a
-  /// receive queue when the front-end keeps the control queue, so the successor ignores them.
-  static boolean statesDefault(FrontendMessage.AboutRing message) {
-    return (message instanceof SetVringCall call && !call.hasFd())
-        || (message instanceof SetVringErr error && !error.hasFd())
-        || (message instanceof SetVringEnable enable && !enable.enabled());
-  }
-
   /// Starts the rings where they were stopped.
   void start(List<Halted> halted) {
     for (Halted ring : halted) {

@@ -288,9 +288,6 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
 
   private @Nullable VhostUserReply serveRing(FrontendMessage.AboutRing message, List<Fd> fds)
       throws ProtocolException {
-    if (stream.retold() && Retelling.statesDefault(message)) {
-      return null;
-    }
     String clause = "VHOST_USER_" + message.request();
     Vring ring = rings.vrings().ring(message.index(), clause);
     switch (message) {

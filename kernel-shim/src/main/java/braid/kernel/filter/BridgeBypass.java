@@ -48,9 +48,8 @@ public final class BridgeBypass {
   /// Most stations on each side for [#direct].
   public static final int DIRECT_MAX = 256;
 
-  /// Those of this release, and those that a killed node of 56e4a02c has left.
   private static final List<Integer> PRIORITIES =
-      List.of(BYPASS_DIRECT, BYPASS_UNICAST, BYPASS_OTHERS, 47_010, 47_011, 47_012);
+      List.of(BYPASS_DIRECT, BYPASS_UNICAST, BYPASS_OTHERS);
 
   private static final int HANDLE = 1;
 

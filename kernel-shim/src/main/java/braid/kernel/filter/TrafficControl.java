@@ -198,11 +198,6 @@ record TrafficControl(Netlink netlink, int index, String name) {
     }
   }
 
-  /// Adds a filter, or replaces it in one step.
-  void put(Hook hook, int priority, List<Long> program, TcAction... actions) {
-    put(hook, priority, HANDLE, program, actions);
-  }
-
   /// The same for one of several filters with this priority.
   void put(Hook hook, int priority, int handle, List<Long> program, TcAction... actions) {
     long[] code = program.stream().mapToLong(Long::longValue).toArray();

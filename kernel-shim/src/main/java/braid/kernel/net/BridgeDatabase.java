@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 /// @param netlink stays the caller's
 /// @param bridge  its interface index
 public record BridgeDatabase(Netlink netlink, int bridge) {
-  private static final int INDEX_AT = Sys.OFFSETOF_br_port_msg_ifindex();
   private static final int PORT_MESSAGE_BYTES = Sys.SIZEOF_br_port_msg();
   private static final int MDB_SOURCE = Sys.MDBA_MDB_EATTR_SOURCE();
 
@@ -149,11 +148,6 @@ public record BridgeDatabase(Netlink netlink, int bridge) {
     return out;
   }
 
-  /// IP groups; none without multicast snooping.
-  public List<MdbEntry> groups() {
-    return groups(netlink, this::addGroups);
-  }
-
   /// Dumps the MDBs of all bridges, and lets `add` take entries from each message.
   static List<MdbEntry> groups(Netlink netlink, BiConsumer<List<MdbEntry>, MemorySegment> add) {
     try {
@@ -167,12 +161,6 @@ public record BridgeDatabase(Netlink netlink, int bridge) {
         return List.of();
       }
       throw e;
-    }
-  }
-
-  private void addGroups(List<MdbEntry> all, MemorySegment body) {
-    if (body.get(ValueLayout.JAVA_INT, INDEX_AT) == bridge) {
-      parseGroups(all, body);
     }
   }
 

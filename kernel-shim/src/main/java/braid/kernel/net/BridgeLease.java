@@ -86,11 +86,6 @@ public final class BridgeLease implements AutoCloseable {
     }
   }
 
-  /// As [#prepare(Ports, Duration)], for one uplink and a lease that only [#renew] renews.
-  public void prepare(String uplink, String standby, Duration term) {
-    prepare(new Ports(List.of(uplink), standby, standby + '\0', 0), term);
-  }
-
   /// Sets the ports and the term for [#acquire], so that a failover does not wait for the encoding.
   public void prepare(Ports ports, Duration term) {
     byte[] frame = LeaseRules.renewal(ports.standbyMac());

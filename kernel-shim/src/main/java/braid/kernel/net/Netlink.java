@@ -140,18 +140,6 @@ public final class Netlink extends NetlinkClient.Owner implements AutoCloseable 
         "set the address of interface " + index);
   }
 
-  /// Takes the carrier away or gives it back, for kinds that allow it (TAP, dummy).
-  ///
-  /// @throws LinuxException EOPNOTSUPP for others
-  /// @deprecated Braid does not use it
-  @Deprecated
-  public void setCarrier(int index, boolean carrier) {
-    change(
-        index,
-        message -> message.attribute(Sys.IFLA_CARRIER(), new byte[] {(byte) (carrier ? 1 : 0)}),
-        "switch the carrier of interface " + index);
-  }
-
   /// Gives an interface an IP address; one that it has already stays.
   ///
   /// @param prefix length of the network part in bits

@@ -188,15 +188,6 @@ public final class PacketSocket implements FrameFile {
     }
   }
 
-  /// Opens a socket for a node's own probes on `link`. It receives only ARP and Local Experimental
-  /// EtherType 1 for the interface's own address, and leaves the interface as it is. Its frames
-  /// have the priority of network control, which most queueing disciplines send first.
-  ///
-  /// @throws LinuxException as [#open]
-  public static PacketSocket openForProbes(Link link) {
-    return openForProbes(link, link.mac());
-  }
-
   /// The same, which also receives for the address `alias`.
   public static PacketSocket openForProbes(Link link, long alias) {
     String tried = "send probes on interface " + link.name();

@@ -5,7 +5,6 @@ import braid.kernel.Fd;
 import braid.kernel.LinuxException;
 import braid.kernel.Mapping;
 import braid.kernel.jextract.Sys;
-import braid.kernel.jextract.vfio_device_info;
 import braid.kernel.jextract.vfio_irq_info;
 import braid.kernel.jextract.vfio_irq_set;
 import braid.kernel.jextract.vfio_region_info;
@@ -51,19 +50,6 @@ public final class VfioDevice implements AutoCloseable {
   /// As sysfs writes it.
   public String address() {
     return address;
-  }
-
-  /// The function can be reset by [#reset].
-  ///
-  /// @deprecated Braid does not use it
-  @Deprecated
-  public boolean resettable() {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment info = vfio_device_info.allocate(arena);
-      vfio_device_info.argsz(info, (int) info.byteSize());
-      control(Sys.VFIO_DEVICE_GET_INFO(), "VFIO_DEVICE_GET_INFO", info.address());
-      return (vfio_device_info.flags(info) & Sys.VFIO_DEVICE_FLAGS_RESET()) != 0;
-    }
   }
 
   /// Where a region lies and what can be done with it.
@@ -234,11 +220,6 @@ public final class VfioDevice implements AutoCloseable {
 
   private void control(int request, String name, long argument) {
     Linux.check(Linux.ioctl(fd, request, argument), "ioctl " + name, "use " + address);
-  }
-
-  /// Resets the function: every register as after power-on.
-  public void reset() {
-    control(Sys.VFIO_DEVICE_RESET(), "VFIO_DEVICE_RESET", 0);
   }
 
   /// Unmaps the BARs and gives the function up.

@@ -92,11 +92,6 @@ public final class VfioGroup implements AutoCloseable {
     }
   }
 
-  /// Number of the group.
-  public int number() {
-    return number;
-  }
-
   @Override
   public void close() {
     fd.close();

@@ -100,7 +100,7 @@ final class ConfigCommand implements Runnable {
 
   /// A node of this name is running.
   private static boolean runs(NodeConfig config) {
-    Path socket = config.control() == null ? ControlClient.usual() : config.control();
+    Path socket = config.control() == null ? ControlClient.DEFAULT : config.control();
     if (!SocketFiles.isSocket(socket)) {
       return false;
     }

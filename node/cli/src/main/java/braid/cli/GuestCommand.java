@@ -2,9 +2,9 @@ package braid.cli;
 
 import braid.cli.frontend.DisableCommand;
 import braid.cli.frontend.EnableCommand;
-import braid.daemon.GuestStack;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.Spelling;
+import braid.daemon.frontend.ForegroundStack;
 import braid.ssi.BondConfig;
 import braid.ssi.BondMode;
 import braid.ssi.monitor.ArpTarget;
@@ -141,16 +141,16 @@ final class GuestCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    GuestStack.Options options = options();
+    ForegroundStack.Options options = options();
     CountDownLatch end = new CountDownLatch(1);
     Shutdown.onSignal(end::countDown);
-    try (GuestStack stack = GuestStack.start(options, end::countDown)) {
+    try (ForegroundStack stack = ForegroundStack.start(options, end::countDown)) {
       end.await();
       return stack.failed() ? 1 : 0;
     }
   }
 
-  GuestStack.Options options() {
+  ForegroundStack.Options options() {
     if (name.length() > 15 || !name.matches("[^\\s/:%]+")) {
       throw new ConfigException(
           "--name " + name,
@@ -190,7 +190,7 @@ final class GuestCommand implements Callable<Integer> {
           "Members are NICs or sockets, not both");
     }
     requireDistinctSockets();
-    return new GuestStack.Options(
+    return new ForegroundStack.Options(
         name, List.copyOf(nics), List.copyOf(sockets), bond, spin * 1_000L);
   }
 

@@ -1,8 +1,8 @@
 package braid.cli;
 
 import braid.daemon.ClusterRehearsal;
-import braid.daemon.Rehearsal;
 import braid.daemon.host.uring.Rings;
+import braid.daemon.warmup.GuestRehearsal;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -38,7 +38,7 @@ final class RehearseCommand implements Callable<Integer> {
     // A build in a container has no io_uring, and a rehearsal has no VMM that could stall it.
     Rings.allowFallback();
     if (guest) {
-      Rehearsal.run(() -> false);
+      GuestRehearsal.run(() -> false);
     } else {
       failToStart();
       if (classLists == null) {

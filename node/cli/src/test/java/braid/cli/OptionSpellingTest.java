@@ -3,7 +3,7 @@ package braid.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import braid.daemon.GuestStack;
+import braid.daemon.frontend.ForegroundStack;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -11,7 +11,7 @@ import picocli.CommandLine;
 
 /// Options that are no keys of the configuration accept the same spellings.
 class OptionSpellingTest {
-  private static GuestStack.Options guest(String options) {
+  private static ForegroundStack.Options guest(String options) {
     return CommandLine.populateCommand(new GuestCommand(), options.split(";", -1)).options();
   }
 

@@ -82,7 +82,7 @@ class StartTest {
     assertThat(node.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
     assertThat(node.exitValue()).isZero();
     assertThat(log).content().doesNotContain("\tat ", "Exception");
-    assertThat(loaded("braid.daemon.Rehearsal")).isNotEmpty();
+    assertThat(loaded("braid.daemon.warmup.GuestRehearsal")).isNotEmpty();
     assertThat(loaded("braid.fabric.Tls")).isNotEmpty();
     assertThat(loaded(CERTIFICATE_MAKER)).isEmpty();
   }

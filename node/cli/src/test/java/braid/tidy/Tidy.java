@@ -78,7 +78,6 @@ final class Tidy {
         Tap: waits for udev, not without end
         Polling: waits for the node before a libvirt domain starts, not without end
         BridgeRecovery Drill LenderPath Provisioner ProtectCommand: wait for the LAN or the cluster
-        ParkWaiter: is how a worker without io_uring waits
         Capture ControlServer GuestRehearsal: look again after a while, on their own thread
         VhostUserTransport VirtioPciTransport E1000Port: a device changes its registers without a word
         Courier KitGuest Session RingPump: are the far end of a real socket

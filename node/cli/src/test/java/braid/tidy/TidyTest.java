@@ -51,6 +51,36 @@ class TidyTest {
     assertThat(byName).as("main classes of one name: rename one of them").isEmpty();
   }
 
+  @Test
+  void everyMainClassIsUsed() throws IOException {
+    Map<String, String> texts = new TreeMap<>();
+    for (Map.Entry<String, Path> file : sources().entrySet()) {
+      if (file.getKey().contains("/src/main/")) {
+        texts.put(file.getKey(), Files.readString(file.getValue()));
+      }
+    }
+    String guides =
+        Files.readString(Checkout.file("docs/library.md"))
+            + Files.readString(Checkout.file("docs/test-vms.md"));
+
+    assertThat(DeadFiles.among(texts, guides))
+        .as("classes that no main code uses: delete them, or move them to the tests")
+        .isEmpty();
+  }
+
+  @Test
+  void aClassThatIsOnlyImportedOrMentionedIsDead() {
+    Map<String, String> texts =
+        Map.of(
+            "a/Start.java",
+                "import a.Dead;\n/// [Dead]\nclass Start { void main() { new Used(); } }",
+            "a/Used.java", "class Used {}",
+            "a/Taught.java", "class Taught {}",
+            "a/Dead.java", "class Dead { Dead next; }");
+
+    assertThat(DeadFiles.among(texts, "Make a `Taught`.")).containsExactly("a/Dead.java");
+  }
+
   /// The system calls and what they return belong together; in a package of their own they are not
   /// exported to other modules.
   private static final Set<String> KNOWN_CYCLE = Set.of("braid.kernel", "braid.kernel.sys");

@@ -17,8 +17,7 @@ public interface ClusterControl {
   ///
   /// @param connected  the node was connected until now
   /// @param voters     the voters now
-  /// @param uninformed connected nodes that still accept its certificate: they are of an older
-  ///                   version, or did not answer
+  /// @param uninformed connected nodes that still accept its certificate: they did not answer
   record Removal(boolean connected, List<String> voters, List<String> uninformed) {
     /// Copies the lists.
     public Removal {
@@ -50,7 +49,5 @@ public interface ClusterControl {
   ///
   /// @param dryRun only checks that it can be done
   /// @return the voters that do not answer, sorted
-  default List<String> recover(boolean dryRun) {
-    throw none();
-  }
+  List<String> recover(boolean dryRun);
 }

@@ -32,9 +32,6 @@ public final class ControlClient implements AutoCloseable {
   /// The socket of the front-end in a guest.
   private static final Path FRONT_END = Path.of("/run/braid-guest/node.sock");
 
-  /// The default socket of older versions: such a node may still run after an update.
-  static final Path BEFORE = Path.of("/run/braid/node.sock");
-
   /// The node itself gives up on an answer after ten seconds.
   private static final Duration PATIENCE = Protocol.ANSWER.plusSeconds(5);
 
@@ -246,12 +243,6 @@ public final class ControlClient implements AutoCloseable {
     if (named != null && !named.isEmpty()) {
       return Path.of(named);
     }
-    Path host = usual();
-    return Files.notExists(host) && !Files.notExists(FRONT_END) ? FRONT_END : host;
-  }
-
-  /// The default socket of a running node: [#DEFAULT], or that of an older version.
-  public static Path usual() {
-    return Files.notExists(DEFAULT) && Files.exists(BEFORE) ? BEFORE : DEFAULT;
+    return Files.notExists(DEFAULT) && !Files.notExists(FRONT_END) ? FRONT_END : DEFAULT;
   }
 }

@@ -96,7 +96,6 @@ public final class ControlServer implements AutoCloseable {
     try {
       SocketFolder.shut(path);
       ControlServer opened = new ControlServer(path, listen(path), node, patience);
-      FormerSocketPath.DEFAULT.link(path);
       Threads.restarting("braid-control", opened::accept).start();
       opened.watcher.start();
       return opened;
@@ -233,7 +232,6 @@ public final class ControlServer implements AutoCloseable {
       if (fileKey != null
           && Files.exists(path, LinkOption.NOFOLLOW_LINKS)
           && fileKey.equals(Files.readAttributes(path, BasicFileAttributes.class).fileKey())) {
-        FormerSocketPath.DEFAULT.unlink(path);
         Files.delete(path);
       }
     } catch (IOException e) {

@@ -2,7 +2,6 @@ package braid.control;
 
 import java.time.Duration;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// The result of a failover on purpose, of one bridge or bond.
 ///
@@ -15,18 +14,10 @@ public record DrillReport(
   /// How long a request for drills may take.
   public static final Duration PATIENCE = Duration.ofMinutes(10);
 
-  /// Copies the lists. An older node sends no `untested`.
-  public DrillReport(
-      String name,
-      String target,
-      boolean passed,
-      List<Step> steps,
-      @Nullable List<Untested> untested) {
-    this.name = name;
-    this.target = target;
-    this.passed = passed;
-    this.steps = List.copyOf(steps);
-    this.untested = untested == null ? List.of() : List.copyOf(untested);
+  /// Copies the lists.
+  public DrillReport {
+    steps = List.copyOf(steps);
+    untested = List.copyOf(untested);
   }
 
   /// A report that names no untested guest.

@@ -15,11 +15,6 @@ public record GuestPlan(
     List<Device> devices,
     String otherNetwork,
     String unprotectedBridge) {
-  /// One without an unprotected bridge.
-  public GuestPlan(Map<String, String> settings, List<Device> devices, String otherNetwork) {
-    this(settings, devices, otherNetwork, "");
-  }
-
   /// One device, with the values of [NodeView.Guest].
   public record Device(String name, String socket, String mac) {}
 }

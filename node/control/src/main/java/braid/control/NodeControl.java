@@ -86,24 +86,18 @@ public interface NodeControl {
   /// For changes to the whole cluster.
   ///
   /// @throws RefusedException when the node is in no cluster of several hosts
-  default ClusterControl cluster() {
-    throw ClusterControl.none();
-  }
+  ClusterControl cluster();
 
   /// For changes that last.
   ///
   /// @throws RefusedException when the node cannot save any
-  default Provisioning provisioning() {
-    throw new RefusedException(RefusedException.Kind.CONFLICT, "this node saves no changes");
-  }
+  Provisioning provisioning();
 
   /// Fails over to each standby member in turn, and returns to the first one whatever happens.
   ///
   /// @param name   a bridge or bond; empty for all bridges, or all bonds if there is no bridge
   /// @param target an IPv4 address on the LAN; empty for the default gateway
-  default List<DrillReport> drill(String name, String target) {
-    throw new RefusedException(RefusedException.Kind.CONFLICT, "this node runs no drills");
-  }
+  List<DrillReport> drill(String name, String target);
 
   /// The node's events.
   EventHub events();

@@ -182,11 +182,6 @@ public sealed interface NodeEvent
   /// @param cause         why, also in those two cases, such as `start` or `pooling`
   record UplinkChanged(String interfaceName, String from, String to, String reason, String cause)
       implements NodeEvent {
-    /// One whose cause is its reason.
-    public UplinkChanged(String interfaceName, String from, String to, String reason) {
-      this(interfaceName, from, to, reason, reason);
-    }
-
     @Override
     public String repeats() {
       return "uplink " + interfaceName;

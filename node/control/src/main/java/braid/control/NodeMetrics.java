@@ -39,7 +39,6 @@ final class NodeMetrics {
     metrics.ports(status);
     metrics.bonds(status);
     metrics.bridges(status.bridges());
-    metrics.deprecated(status);
     metrics.fabric(status);
     metrics.nics(nics);
     return metrics.registry.scrape();
@@ -262,23 +261,6 @@ final class NodeMetrics {
         "Continuity messages that never came.",
         MEMBER,
         call -> eachMember(status, NodeView.Member::missed, call));
-  }
-
-  /// Earlier names, which dashboards may still use.
-  private void deprecated(NodeView.Status status) {
-    gauge(
-        "braid_port_speed_bits_per_second",
-        "Deprecated: use braid_port_speed_bytes_per_second.",
-        PORT,
-        call ->
-            status
-                .ports()
-                .forEach(p -> call.call(p.speedMbps() * 1e6, p.name(), NodeView.word(p.kind()))));
-    gauge(
-        "braid_bond_speed_bits_per_second",
-        "Deprecated: use braid_bond_speed_bytes_per_second.",
-        labels("bond"),
-        call -> status.bonds().forEach(b -> call.call(b.speedMbps() * 1e6, b.name())));
   }
 
   private interface Of {

@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 
 /// The state of a node for operators: plain values, copied at one moment.
@@ -82,131 +81,6 @@ public final class NodeView {
       bridges = List.copyOf(bridges);
       unsaved = List.copyOf(unsaved);
       notes = List.copyOf(notes);
-    }
-
-    /// A status without notes.
-    public Status(
-        String node,
-        String version,
-        long pid,
-        Instant startedAt,
-        String config,
-        Instant configApplied,
-        boolean ready,
-        List<Condition> conditions,
-        List<String> failures,
-        List<String> warnings,
-        Directory directory,
-        List<Guest> guests,
-        List<Bond> bonds,
-        List<Peer> peers,
-        List<Port> ports,
-        List<CertificateFile> certificates,
-        List<Bridge> bridges,
-        List<String> unsaved,
-        FrontEnd frontEnd) {
-      this(
-          node,
-          version,
-          pid,
-          startedAt,
-          config,
-          configApplied,
-          ready,
-          conditions,
-          failures,
-          warnings,
-          directory,
-          guests,
-          bonds,
-          peers,
-          ports,
-          certificates,
-          bridges,
-          unsaved,
-          frontEnd,
-          List.of());
-    }
-
-    /// One without a front-end.
-    public Status(
-        String node,
-        String version,
-        long pid,
-        Instant startedAt,
-        String config,
-        Instant configApplied,
-        boolean ready,
-        List<Condition> conditions,
-        List<String> failures,
-        List<String> warnings,
-        Directory directory,
-        List<Guest> guests,
-        List<Bond> bonds,
-        List<Peer> peers,
-        List<Port> ports,
-        List<CertificateFile> certificates,
-        List<Bridge> bridges,
-        List<String> unsaved) {
-      this(
-          node,
-          version,
-          pid,
-          startedAt,
-          config,
-          configApplied,
-          ready,
-          conditions,
-          failures,
-          warnings,
-          directory,
-          guests,
-          bonds,
-          peers,
-          ports,
-          certificates,
-          bridges,
-          unsaved,
-          FrontEnd.NONE);
-    }
-
-    /// One without bridges and unsaved changes.
-    public Status(
-        String node,
-        String version,
-        long pid,
-        Instant startedAt,
-        String config,
-        Instant configApplied,
-        boolean ready,
-        List<Condition> conditions,
-        List<String> failures,
-        List<String> warnings,
-        Directory directory,
-        List<Guest> guests,
-        List<Bond> bonds,
-        List<Peer> peers,
-        List<Port> ports,
-        List<CertificateFile> certificates) {
-      this(
-          node,
-          version,
-          pid,
-          startedAt,
-          config,
-          configApplied,
-          ready,
-          conditions,
-          failures,
-          warnings,
-          directory,
-          guests,
-          bonds,
-          peers,
-          ports,
-          certificates,
-          List.of(),
-          List.of());
     }
   }
 
@@ -339,73 +213,7 @@ public final class NodeView {
       boolean offloaded,
       String notOffloaded,
       boolean fixedMemory,
-      boolean connected) {
-    /// One that may have a balloon.
-    public Guest(
-        String name,
-        String socket,
-        boolean attached,
-        String mac,
-        int mtu,
-        String uplink,
-        String refusal,
-        int queues,
-        String mode,
-        String tap,
-        boolean view,
-        String nic,
-        boolean offloaded,
-        String notOffloaded) {
-      this(
-          name,
-          socket,
-          attached,
-          mac,
-          mtu,
-          uplink,
-          refusal,
-          queues,
-          mode,
-          tap,
-          view,
-          nic,
-          offloaded,
-          notOffloaded,
-          false,
-          attached && tap.isEmpty());
-    }
-
-    /// One that uses a whole bond or NIC, and gets no list of NICs.
-    public Guest(
-        String name,
-        String socket,
-        boolean attached,
-        String mac,
-        int mtu,
-        String uplink,
-        String refusal,
-        int queues,
-        String mode,
-        String tap) {
-      this(
-          name, socket, attached, mac, mtu, uplink, refusal, queues, mode, tap, false, "", false,
-          "");
-    }
-
-    /// One on a vhost-user socket.
-    public Guest(
-        String name,
-        String socket,
-        boolean attached,
-        String mac,
-        int mtu,
-        String uplink,
-        String refusal,
-        int queues,
-        String mode) {
-      this(name, socket, attached, mac, mtu, uplink, refusal, queues, mode, "");
-    }
-  }
+      boolean connected) {}
 
   /// A bond.
   ///
@@ -438,18 +246,6 @@ public final class NodeView {
       members = List.copyOf(members);
       singleFailures = List.copyOf(singleFailures);
       paths = List.copyOf(paths);
-    }
-
-    /// One of whose paths nothing is known.
-    public Bond(
-        String name,
-        String mode,
-        boolean up,
-        long speedMbps,
-        String active,
-        Map<String, String> options,
-        List<Member> members) {
-      this(name, mode, up, speedMbps, active, options, members, List.of(), false, List.of());
     }
   }
 
@@ -484,7 +280,7 @@ public final class NodeView {
   /// @param missed       continuity messages that never came
   /// @param silenceMicros since the last continuity message, µs; 0 when none was heard
   /// @param note         what beacons have found, or cannot find, about its LAN; empty for nothing
-  /// @param rule         the rule of the failover plan that ranks it; empty from an older node
+  /// @param rule         the rule of the failover plan that ranks it
   /// @param lossPercent  the share of probes that are lost through its NIC
   /// @param pooling      why a pooling bond uses it or not; empty in other modes
   public record Member(
@@ -503,113 +299,7 @@ public final class NodeView {
       String note,
       String rule,
       int lossPercent,
-      String pooling) {
-    /// An older node sends no note, no rule and no pooling.
-    public Member {
-      note = Objects.requireNonNullElse(note, "");
-      rule = Objects.requireNonNullElse(rule, "");
-      pooling = Objects.requireNonNullElse(pooling, "");
-    }
-
-    /// A member of a bond that does not pool.
-    public Member(
-        String name,
-        String node,
-        String state,
-        boolean active,
-        boolean draining,
-        boolean up,
-        long speedMbps,
-        int priority,
-        int distance,
-        long failures,
-        long missed,
-        long silenceMicros,
-        String note,
-        String rule,
-        int lossPercent) {
-      this(
-          name,
-          node,
-          state,
-          active,
-          draining,
-          up,
-          speedMbps,
-          priority,
-          distance,
-          failures,
-          missed,
-          silenceMicros,
-          note,
-          rule,
-          lossPercent,
-          "");
-    }
-
-    /// A member of which no plan says more than a note.
-    public Member(
-        String name,
-        String node,
-        String state,
-        boolean active,
-        boolean draining,
-        boolean up,
-        long speedMbps,
-        int priority,
-        int distance,
-        long failures,
-        long missed,
-        long silenceMicros,
-        String note) {
-      this(
-          name,
-          node,
-          state,
-          active,
-          draining,
-          up,
-          speedMbps,
-          priority,
-          distance,
-          failures,
-          missed,
-          silenceMicros,
-          note,
-          "",
-          0);
-    }
-
-    /// A member without a note.
-    public Member(
-        String name,
-        String node,
-        String state,
-        boolean active,
-        boolean draining,
-        boolean up,
-        long speedMbps,
-        int priority,
-        int distance,
-        long failures,
-        long missed,
-        long silenceMicros) {
-      this(
-          name,
-          node,
-          state,
-          active,
-          draining,
-          up,
-          speedMbps,
-          priority,
-          distance,
-          failures,
-          missed,
-          silenceMicros,
-          "");
-    }
-  }
+      String pooling) {}
 
   /// The state of the connection to another node.
   public enum PeerState {
@@ -669,22 +359,6 @@ public final class NodeView {
       voters = List.copyOf(voters);
       stopped = List.copyOf(stopped);
     }
-
-    /// One without stopped nodes.
-    public Directory(
-        String kind,
-        boolean stale,
-        String reason,
-        long version,
-        List<String> nodes,
-        List<String> voters) {
-      this(kind, stale, reason, version, nodes, voters, List.of());
-    }
-
-    /// One without voters.
-    public Directory(String kind, boolean stale, String reason, long version, List<String> nodes) {
-      this(kind, stale, reason, version, nodes, List.of());
-    }
   }
 
   /// The NICs of all nodes.
@@ -727,25 +401,9 @@ public final class NodeView {
       int load,
       String address,
       String lan) {
-    /// Copies the list. An older node sends no LAN.
+    /// Copies the list.
     public Nic {
       offloads = List.copyOf(offloads);
-      lan = Objects.requireNonNullElse(lan, "");
-    }
-
-    /// A NIC whose LAN is unknown.
-    public Nic(
-        String node,
-        String name,
-        String kind,
-        String mac,
-        boolean up,
-        long speedMbps,
-        int mtu,
-        List<String> offloads,
-        int load,
-        String address) {
-      this(node, name, kind, mac, up, speedMbps, mtu, offloads, load, address, "");
     }
   }
 

@@ -22,19 +22,12 @@ public interface Provisioning {
   ///
   /// @param interfaceName the host's bridge or interface that the machine uses so far, which gives
   ///     the guest its VLAN and its default MTU; empty for none
-  default GuestPlan planGuest(String name, Map<String, String> settings, String interfaceName) {
-    throw new RefusedException(
-        RefusedException.Kind.FAILED,
-        "this node cannot plan a guest",
-        "See 'braid guests --help'.");
-  }
+  GuestPlan planGuest(String name, Map<String, String> settings, String interfaceName);
 
   /// Describes the guest that serves a libvirt domain at a socket, or would once the domain starts.
   ///
   /// @return the texts of the operation `guest.lookup`; empty if there would be no such guest
-  default Map<String, String> lookUpGuest(String socket) {
-    return Map.of();
-  }
+  Map<String, String> lookUpGuest(String socket);
 
   /// Changes some settings of an added guest.
   ///

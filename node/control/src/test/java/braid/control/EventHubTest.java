@@ -128,7 +128,8 @@ class EventHubTest {
             new NodeEvent.MemberChanged("bond0", "a0", "up", "down"),
             new NodeEvent.ActiveChanged("bond0", "a0", "b0", "silence", 3_100, 4, 0),
             new NodeEvent.MemberLeft("bond0", "a0", "carrier", 0, 4, 1),
-            new NodeEvent.UplinkChanged("ssi0", "alpha/lan", "beta/lan", "no carrier"),
+            new NodeEvent.UplinkChanged(
+                "ssi0", "alpha/lan", "beta/lan", "no carrier", "no carrier"),
             new NodeEvent.LinkChanged("a0", "eth0", false, true),
             new NodeEvent.LinkChanged("a0", "eth0", false, false),
             new ClusterEvent.FabricConnected("b", "10.0.0.2:7470"),

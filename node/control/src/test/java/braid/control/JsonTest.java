@@ -44,7 +44,8 @@ class JsonTest {
         .isEqualTo(
             new NodeView.Peer("", "", NodeView.PeerState.CONNECTING, "", Instant.EPOCH, Map.of()));
     NodeView.Status status = Json.read(NodeView.Status.class, Json.object());
-    assertThat(status.directory()).isEqualTo(new NodeView.Directory("", false, "", 0, List.of()));
+    assertThat(status.directory())
+        .isEqualTo(new NodeView.Directory("", false, "", 0, List.of(), List.of(), List.of()));
     assertThat(status.startedAt()).isEqualTo(Instant.EPOCH);
     assertThat(status.guests()).isEmpty();
   }

@@ -121,7 +121,8 @@ public final class TestNode implements NodeControl, WayFinder, BondListener, Aut
                 1500,
                 List.of("csum", "tso4"),
                 12,
-                "10.9.0.1:7470"),
+                "10.9.0.1:7470",
+                ""),
             new NodeView.Nic(
                 "node-b",
                 "b0",
@@ -132,7 +133,8 @@ public final class TestNode implements NodeControl, WayFinder, BondListener, Aut
                 9000,
                 List.of(),
                 0,
-                "10.9.0.2:7470")));
+                "10.9.0.2:7470",
+                "")));
   }
 
   /// The guest's driver sends a frame; it passes to the member in use.
@@ -203,7 +205,13 @@ public final class TestNode implements NodeControl, WayFinder, BondListener, Aut
         Health.lines(conditions, Level.FAULT),
         Health.lines(conditions, Level.WARNING),
         new NodeView.Directory(
-            "file", map.stale(), map.reason(), map.version(), List.of("node-a", "node-b")),
+            "file",
+            map.stale(),
+            map.reason(),
+            map.version(),
+            List.of("node-a", "node-b"),
+            List.of(),
+            List.of()),
         List.of(
             new NodeView.Guest(
                 "vm1",
@@ -214,7 +222,14 @@ public final class TestNode implements NodeControl, WayFinder, BondListener, Aut
                 "bond0",
                 refusal,
                 2,
-                "server")),
+                "server",
+                "",
+                false,
+                "",
+                false,
+                "",
+                false,
+                true && "".isEmpty())),
         List.of(bondView()),
         List.of(
             new NodeView.Peer(
@@ -227,7 +242,11 @@ public final class TestNode implements NodeControl, WayFinder, BondListener, Aut
         views,
         List.of(
             new NodeView.CertificateFile(
-                "/etc/braid/node-a.pem", START.plus(Duration.ofDays(825)))));
+                "/etc/braid/node-a.pem", START.plus(Duration.ofDays(825)))),
+        List.of(),
+        List.of(),
+        NodeView.FrontEnd.NONE,
+        List.of());
   }
 
   private NodeView.Bond bondView() {
@@ -247,7 +266,11 @@ public final class TestNode implements NodeControl, WayFinder, BondListener, Aut
                 0,
                 each.failures(),
                 each.missed(),
-                each.silenceNanos() / 1000));
+                each.silenceNanos() / 1000,
+                "",
+                "",
+                0,
+                ""));
       }
       String active = bond.activeMember();
       return new NodeView.Bond(
@@ -257,7 +280,10 @@ public final class TestNode implements NodeControl, WayFinder, BondListener, Aut
           bond.link().speedMbps(),
           active.equals(ActiveChange.NONE) ? "" : active,
           Map.of("hold", options.getOrDefault("hold", "500")),
-          members);
+          members,
+          List.of(),
+          false,
+          List.of());
     });
   }
 
@@ -378,6 +404,21 @@ public final class TestNode implements NodeControl, WayFinder, BondListener, Aut
           INVALID, "/etc/braid/braid.yaml:7: unknown key 'nicz'", "Did you mean 'nics'?");
     }
     return reloadChanges;
+  }
+
+  @Override
+  public ClusterControl cluster() {
+    throw ClusterControl.none();
+  }
+
+  @Override
+  public Provisioning provisioning() {
+    throw new RefusedException(RefusedException.Kind.CONFLICT, "this node saves no changes");
+  }
+
+  @Override
+  public List<DrillReport> drill(String name, String target) {
+    throw new RefusedException(RefusedException.Kind.CONFLICT, "this node runs no drills");
   }
 
   @Override

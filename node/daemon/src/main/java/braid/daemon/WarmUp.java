@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
-/// Runs a [Rehearsal] in parallel with the start of a node. That takes as long as reading the
+/// Runs a [GuestRehearsal] in parallel with the start of a node. That takes as long as reading the
 /// configuration and looking at the host together, so it is best begun before either ([#early]).
 ///
 /// **Thread**: control threads.
@@ -74,7 +74,7 @@ public final class WarmUp implements AutoCloseable {
   }
 
   private static WarmUp begun() {
-    return begun(Rehearsal::run);
+    return begun(GuestRehearsal::run);
   }
 
   /// @param work gets what tells it to end early

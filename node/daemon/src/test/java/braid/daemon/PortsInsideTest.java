@@ -11,6 +11,7 @@ import braid.daemon.runtime.SwitchUsers;
 import braid.directory.NicMap;
 import braid.directory.Ownership;
 import braid.directory.Staleness;
+import braid.port.Clock;
 import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.LinkState;
@@ -70,7 +71,7 @@ class PortsInsideTest {
     List<Ownership> owners = List.of(new Ownership(OURS, "a", 7));
     List<String> both = List.of("a", "b");
     Staleness stale = new Staleness("no majority", Instant.EPOCH);
-    OwnerGuard guard = new OwnerGuard(pipe, "b");
+    OwnerGuard guard = new OwnerGuard(pipe, "b", Clock.SYSTEM);
     Frame[] frames = new Frame[32];
     for (NicMap map :
         List.of(
@@ -103,7 +104,7 @@ class PortsInsideTest {
 
   @Test
   void whatAnotherNodeOwnsDoesNotPassAndWhatNobodyOwnsDoes() {
-    OwnerGuard guard = new OwnerGuard(pipe, "b");
+    OwnerGuard guard = new OwnerGuard(pipe, "b", Clock.SYSTEM);
     Frame[] frames = new Frame[32];
     arrives(OURS);
     assertThat(sources(frames, guard.receive(frames, 32))).containsExactly(OURS);

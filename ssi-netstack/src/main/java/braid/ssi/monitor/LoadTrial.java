@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The trial must not fill a slow path, because the checks wait in the same queue. So few messages
 /// are on their way at a time: one at first, one more with each prompt reply, one less with each
-/// late one. A far end that returns none (an older version) gets one a period, and is not judged.
+/// late one. A far end that returns none  gets one a period, and is not judged.
 ///
 /// **Thread**: the bond's; time is an argument. Memory is taken once, for the first message.
 public final class LoadTrial {

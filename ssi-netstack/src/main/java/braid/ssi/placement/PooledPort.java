@@ -125,13 +125,12 @@ public final class PooledPort {
   public Usage usage(PortLoad load) {
     return switch (load.basis()) {
       case THROUGH_OWN_PORT -> Usage.THROUGH_OWN_PORT;
-      case ALIASES_REFUSED -> Usage.ALIASES_REFUSED;
       case UNREPORTED, PENDING, MEASURED -> ignored ? Usage.NOT_FOLLOWED : usage;
     };
   }
 
   boolean barred() {
-    return !fit || ignored || basis == Basis.THROUGH_OWN_PORT || basis == Basis.ALIASES_REFUSED;
+    return !fit || ignored || basis == Basis.THROUGH_OWN_PORT;
   }
 
   /// Ends a period. What exceeds the port's capacity is dropped later, and so does not count.

@@ -23,9 +23,7 @@ public enum Usage {
   /// No client has followed an alias on it.
   NOT_FOLLOWED("not used: no client has followed an alias there, which ARP inspection can cause"),
   /// See [PortLoad.Basis#THROUGH_OWN_PORT].
-  THROUGH_OWN_PORT("not used: the path to it leaves through this host's own LAN port"),
-  /// See [PortLoad.Basis#ALIASES_REFUSED].
-  ALIASES_REFUSED("not used: the host's node is too old to permit further MAC addresses");
+  THROUGH_OWN_PORT("not used: the path to it leaves through this host's own LAN port");
 
   private final String text;
 

@@ -18,9 +18,7 @@ public record PortLoad(Basis basis, int speedMbps, Rates in, Rates out) {
     /// The port's node has just measured it.
     MEASURED,
     /// The path to the member leaves through a LAN port of this host.
-    THROUGH_OWN_PORT,
-    /// The node behind the member drops frames from aliases.
-    ALIASES_REFUSED
+    THROUGH_OWN_PORT
   }
 
   /// The traffic of one direction, in bits per second.

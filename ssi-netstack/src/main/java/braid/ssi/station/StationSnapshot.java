@@ -104,19 +104,4 @@ public final class StationSnapshot {
       table.bindings.bind(port, holder, high, low);
     }
   }
-
-  /// What to restore for a guest of which nothing was saved: its address, and queries for its
-  /// groups, both untagged.
-  ///
-  /// @param mac 0 when not known
-  public static byte[] assumed(long mac) {
-    return ByteBuffer.allocate(3 * Integer.BYTES + STATION_BYTES + 1)
-        .putInt(1)
-        .putLong(mac)
-        .putInt(0)
-        .putInt(0)
-        .putInt(1)
-        .put((byte) 0b11)
-        .array();
-  }
 }

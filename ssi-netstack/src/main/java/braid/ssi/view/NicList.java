@@ -18,23 +18,18 @@ import java.util.regex.Pattern;
 /// | each NIC | length of the rest (1), state (1), cause (1), Mbit/s (4), MTU (2), name |
 /// | tail, with its flag | number of NICs without a device (1), and each of those as above |
 ///
-/// The flags are dedicated (1), aliases (2) and tail (4). A reader skips further bytes of a NIC and
+/// The flags are dedicated (1), aliases (2) and tail (4). Every dedicated device permits aliases,
+/// and a front-end of 3429368a pools only with that flag. A reader skips further bytes of a NIC and
 /// of the list, so that later releases can add fields.
 ///
 /// @param node      the node that serves the device
 /// @param dedicated the device stands for exactly one NIC, as in the per-NIC layout
 /// @param vlan      the guest's VLAN, 0 for none
 /// @param nics      at most [#NICS_MAX]
-/// @param aliases   the node permits the aliases of a guest that pools its dedicated devices
 /// @param withoutDevice on a dedicated device, the NICs of the node's bond for which the guest has
 ///                  no device; at most [#NICS_MAX] together with `nics`
 public record NicList(
-    String node,
-    boolean dedicated,
-    int vlan,
-    List<Nic> nics,
-    boolean aliases,
-    List<Nic> withoutDevice) {
+    String node, boolean dedicated, int vlan, List<Nic> nics, List<Nic> withoutDevice) {
   /// As many as a bond can have members.
   public static final int NICS_MAX = 64;
 
@@ -123,22 +118,14 @@ public record NicList(
   }
 
   /// A list that names no NIC without a device.
-  public NicList(String node, boolean dedicated, int vlan, List<Nic> nics, boolean aliases) {
-    this(node, dedicated, vlan, nics, aliases, List.of());
-  }
-
-  /// The list of a node of this release, which permits aliases on every dedicated device.
   public NicList(String node, boolean dedicated, int vlan, List<Nic> nics) {
-    this(node, dedicated, vlan, nics, dedicated);
+    this(node, dedicated, vlan, nics, List.of());
   }
 
   /// The list in format 1.
   public byte[] encode() {
     ByteBuffer out = ByteBuffer.allocate(BYTES_MAX);
-    int flags =
-        (dedicated ? DEDICATED : 0)
-            | (aliases ? ALIASES : 0)
-            | (withoutDevice.isEmpty() ? 0 : TAIL);
+    int flags = (dedicated ? DEDICATED | ALIASES : 0) | (withoutDevice.isEmpty() ? 0 : TAIL);
     out.put((byte) flags).putShort((short) vlan);
     putName(out, node);
     putNics(out, nics);
@@ -180,8 +167,7 @@ public record NicList(
       String node = name(in);
       List<Nic> nics = nics(in);
       List<Nic> tail = (flags & TAIL) == 0 ? List.of() : nics(in);
-      return Optional.of(
-          new NicList(node, (flags & DEDICATED) != 0, vlan, nics, (flags & ALIASES) != 0, tail));
+      return Optional.of(new NicList(node, (flags & DEDICATED) != 0, vlan, nics, tail));
     } catch (BufferUnderflowException | IllegalArgumentException _) {
       return Optional.empty();
     }

@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The guest's end of the list of NICs: wraps the port of a device, and asks the node behind it.
 ///
-/// A node that does not answer is of an older release, or does not allow this guest the list. It is
-/// then asked every five seconds.
+/// A node that does not answer is asked every five seconds. The back-end may also be no node.
 ///
 /// **Thread**: the worker of the wrapped port.
 public final class ViewClientPort extends ThroughPort {

@@ -10,8 +10,8 @@ import java.util.zip.CRC32C;
 /// A request for the list of NICs, or a fragment of the answer, in a [Frame].
 ///
 /// Both are loopback frames (IEEE 802.1Q-2018, 21.7) of the continuity check's association. Nodes
-/// of every release let none of those pass between a guest and its LAN. So a request never reaches
-/// the LAN, and neither the LAN nor another guest can forge an answer.
+/// let none of those pass between a guest and its LAN. So a request never reaches the LAN, and
+/// neither the LAN nor another guest can forge an answer.
 ///
 /// | offset | bytes | what |
 /// |---|---|---|

@@ -4,7 +4,6 @@ import braid.ssi.wire.Macs;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.OptionalLong;
 
 /// Which frames a [Switch] allows at one of its ports, and how it tags them.
 ///
@@ -61,14 +60,6 @@ public record SwitchPortConfig(
     if (vlan < 0 || vlan > VLAN_MAX) {
       throw new IllegalArgumentException("vlan is 1 to 4094, or 0 for none, not " + vlan);
     }
-  }
-
-  /// A guest: untagged, guarded with ARP and neighbour discovery, no limits.
-  ///
-  /// @param mac its address; empty for an open port
-  public static SwitchPortConfig guest(OptionalLong mac) {
-    List<Long> macs = mac.isPresent() ? List.of(mac.getAsLong()) : List.of();
-    return new SwitchPortConfig(macs, true, 0, false, false, RateLimit.NONE, RateLimit.NONE);
   }
 
   /// A guest with these addresses.

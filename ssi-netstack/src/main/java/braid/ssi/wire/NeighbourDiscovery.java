@@ -19,14 +19,11 @@ import braid.port.Frame;
 /// | 48 | 16 | target |
 /// | 64 | 8 | option: type, length in units of 8 bytes, link-layer address |
 public final class NeighbourDiscovery {
-  public static final int ROUTER_ADVERTISEMENT = 134;
   public static final int SOLICITATION = 135;
   public static final int ADVERTISEMENT = 136;
   public static final int REDIRECT = 137;
 
-  public static final int FLAG_ROUTER = 0x80;
   public static final int FLAG_SOLICITED = 0x40;
-  public static final int FLAG_OVERRIDE = 0x20;
 
   public static final int HOP_LIMIT = 7;
   public static final int SOURCE = 8;

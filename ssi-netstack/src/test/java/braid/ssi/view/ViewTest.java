@@ -235,7 +235,7 @@ class ViewTest {
   void theNicsWithoutADeviceFollowAListThatOlderGuestsCanRead() {
     var own = new NicList.Nic("a/lan", NicList.State.ACTIVE, NicList.Cause.NONE, 1000, 1500);
     var other = new NicList.Nic("d/lan", NicList.State.STANDBY, NicList.Cause.NONE, 1000, 1500);
-    NicList list = new NicList("a", true, 0, List.of(own), true, List.of(other));
+    NicList list = new NicList("a", true, 0, List.of(own), List.of(other));
     byte[] bytes = list.encode();
     assertThat(NicList.decode(bytes)).contains(list);
     bytes[0] &= 3; // the flags that the release fa31d5d3 reads

@@ -96,7 +96,7 @@ public final class ClusterDemo {
   private final List<FaultWindow> windows = new ArrayList<>();
   private final List<UdpProbe> probes = new ArrayList<>();
 
-  /// The names that the faults have had in JSON since the first release, by their titles.
+  /// The names of the faults in JSON, by their titles.
   private final Map<String, String> jsonNames = new LinkedHashMap<>();
 
   /// Whether each port has carried its part of the guest's flows.
@@ -163,7 +163,6 @@ public final class ClusterDemo {
   // Throughput
 
   /// On a cluster of its own, because the uplinks end in another kind of switch.
-  @SuppressWarnings("deprecation") // A test cluster has no switch that aggregates links.
   private void aggregated(Path logs) {
     try (Testbed testbed = Testbed.open(logs)) {
       say("start", "three nodes whose uplinks are one aggregated link (LACP) of a Linux bond");

@@ -4,23 +4,19 @@ import braid.control.ControlClient;
 import braid.control.Json;
 import braid.vm.BraidProgram;
 import braid.vm.Child;
-import braid.vm.Deadline;
 import braid.vm.Guest;
 import braid.vm.Lan;
 import braid.vm.Namespace;
 import braid.vm.Testbed;
-import braid.vm.TestbedException;
 import braid.vm.UmlVm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -34,9 +30,6 @@ import tools.jackson.databind.node.ObjectNode;
 ///                         └═ fabric ═ node C ─ c0 ─ … ─ to-c ┘
 /// ```
 /// Each uplink carries [Settings#rateMbit] each way (token bucket at both ends).
-///
-/// @deprecated Its nodes have a configuration that no user has. Use [braid.vm.cluster.TestCluster].
-@Deprecated
 public final class ClusterScene extends Scene {
   private static final int FABRIC_PORT = 7440;
   private static final int DIRECTORY_PORT = 7441;
@@ -58,7 +51,7 @@ public final class ClusterScene extends Scene {
 
   private final Settings settings;
   private final Lan fabric;
-  private List<String> members;
+  private final List<String> members;
 
   private ClusterScene(Testbed testbed, Settings settings) {
     super(testbed, settings.prefix, settings.nodes);
@@ -220,13 +213,6 @@ public final class ClusterScene extends Scene {
     return startClustered(node, name, config(node));
   }
 
-  /// The network between two nodes loses everything without a sign, or carries again.
-  public void cut(int one, int other, boolean broken) {
-    String verb = broken ? "add" : "delete";
-    space(one).ip("route", verb, "blackhole", fabricAddress(other) + "/32");
-    space(other).ip("route", verb, "blackhole", fabricAddress(one) + "/32");
-  }
-
   /// The fabric's switch forwards nothing for a node any more, or does again.
   public void isolate(int node, boolean isolated) {
     if (isolated) {
@@ -252,52 +238,6 @@ public final class ClusterScene extends Scene {
 
   private static ObjectNode nic(int node) {
     return Json.object().put("name", letter(node) + "0");
-  }
-
-  /// Node A's bond has these uplinks from now on; the rest of it goes on.
-  ///
-  /// @param uplinks as [#uplink] names them
-  public void members(List<String> uplinks) {
-    members = List.copyOf(uplinks);
-    configure(0);
-    braid(0, "reload");
-  }
-
-  /// Waits until exactly so many members of node A's bond are up.
-  public void awaitMembers(int up) {
-    Deadline deadline = Deadline.in(MEMBERS);
-    while (membersUp() != up) {
-      if (deadline.passed()) {
-        throw new TestbedException(
-            "the bond does not have %d members that are up:%n%s"
-                .formatted(up, braid(0, "bond", "show")));
-      }
-      Deadline.pause(Duration.ofMillis(100));
-    }
-  }
-
-  private long membersUp() {
-    return bondMembers()
-        .filter(member -> member.required("state").stringValue().equals("up"))
-        .count();
-  }
-
-  /// How often the present members of node A's bond have failed.
-  public long failures() {
-    return bondMembers().mapToLong(member -> member.required("failures").longValue()).sum();
-  }
-
-  private Stream<JsonNode> bondMembers() {
-    return ask(0, "bonds").valueStream().flatMap(bond -> bond.get("members").valueStream());
-  }
-
-  /// Runs an operator's command against a node.
-  ///
-  /// @return what it printed
-  public String braid(int node, String... arguments) {
-    List<String> command = new ArrayList<>(List.of(arguments));
-    command.addAll(List.of("--socket", control(node).toString()));
-    return Testbed.run(BraidProgram.command(command.toArray(String[]::new)));
   }
 
   /// Asks a node over its control socket. Unlike a command, that takes no processor from the nodes.

@@ -112,12 +112,7 @@ public final class ClusterSoak {
   /// @param packet whether returns, drains and removals must lose nothing, as the packaged
   ///               configuration's packet sockets allow
   /// @param perNic whether alpha also has a per-NIC guest, whose own bond pools
-  public record Setup(boolean faults, boolean packet, boolean perNic) {
-    /// Without a per-NIC guest.
-    public Setup(boolean faults, boolean packet) {
-      this(faults, packet, false);
-    }
-  }
+  public record Setup(boolean faults, boolean packet, boolean perNic) {}
 
   /// Marks around one step.
   ///
@@ -187,16 +182,11 @@ public final class ClusterSoak {
     System.exit(status);
   }
 
-  /// Runs it in the mode `balance-alb`.
+  /// Runs it.
   ///
   /// @param logs where the logs of all programs go
   /// @param out  gets the progress
-  public static Result run(Path logs, PrintStream out, SoakOptions options, Setup setup)
-      throws IOException {
-    return run(logs, out, options, setup, DEFAULT_MODE);
-  }
-
-  /// Runs it with alpha's bond in another mode, such as `flowlet`.
+  /// @param mode of alpha's bond
   public static Result run(
       Path logs, PrintStream out, SoakOptions options, Setup setup, String mode)
       throws IOException {

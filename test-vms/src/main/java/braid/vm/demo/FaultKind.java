@@ -48,7 +48,6 @@ public enum FaultKind {
   }
 
   /// Makes it happen to a node, or ends it.
-  @SuppressWarnings("deprecation") // Three kinds exist only in a ClusterScene.
   public void set(Scene scene, int node, boolean on) {
     switch (this) {
       case CARRIER -> scene.carrier(node, !on);

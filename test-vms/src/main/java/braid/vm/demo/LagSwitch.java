@@ -14,7 +14,6 @@ import java.util.stream.IntStream;
 
 /// An ordinary switch at the other end of a cluster's uplinks, to which they are one aggregated
 /// link: Linux's own bond in mode 802.3ad, in a virtual machine. It serves iperf3 at [#ADDRESS].
-@SuppressWarnings("deprecation") // A test cluster has no switch that aggregates links.
 public final class LagSwitch {
   /// Its own on the LAN.
   public static final String ADDRESS = "10.77.0.9";

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 
 /// Nodes in namespaces of their own, each with one uplink to a LAN with a peer in it, and the
 /// faults of nodes and uplinks.
-@SuppressWarnings("deprecation") // It permits ClusterScene, which stays for its users.
 public abstract sealed class Scene permits ClusterScene, FailoverScene {
   /// The peer on the LAN.
   public static final String PEER = "10.77.0.1";
@@ -96,12 +95,6 @@ public abstract sealed class Scene permits ClusterScene, FailoverScene {
   public final int path() {
     String port = lan.portOf(MAC);
     return port.startsWith("to-") ? port.charAt(3) - 'a' : -1;
-  }
-
-  /// Bytes that a node's uplink has sent to the LAN.
-  public final long sent(int node) {
-    return Long.parseLong(
-        spaces[node].run("cat", "/sys/class/net/eth0/statistics/tx_bytes").strip());
   }
 
   /// Starts a node process and waits until it serves.

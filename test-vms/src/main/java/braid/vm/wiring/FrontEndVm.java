@@ -340,9 +340,4 @@ public final class FrontEndVm {
         .mapToLong(Long::parseLong)
         .sum();
   }
-
-  /// What `braid status` prints in the guest.
-  public String status() {
-    return vm.agent().run("braid status", PATIENCE).text();
-  }
 }

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -41,11 +40,8 @@ public final class LogComparison {
     /// Replaces the log by an empty one of a higher generation, with the voters of that report.
     void begin(long generation, LogReport voters);
 
-    /// Sends a message to the [#heard] of a node, unless its version reads none.
+    /// Sends a message to the [#heard] of a node.
     void send(String node, byte[] message);
-
-    /// A present node is of a version without generations.
-    boolean older(String node);
 
     /// Tells the operator, in one line.
     void warn(String text);
@@ -56,7 +52,6 @@ public final class LogComparison {
   private final Environment environment;
   private final Set<String> present = new HashSet<>();
   private final Map<String, LogReport> reports = new TreeMap<>();
-  private Optional<String> obstacle = Optional.empty();
   private long rebuildAt;
 
   /// A comparison that knows no other node yet.
@@ -120,23 +115,7 @@ public final class LogComparison {
     }
   }
 
-  /// Takes the position of a node whose version sends no reports, as far as Raft shows it.
-  public void observed(String other, LogPosition theirs) {
-    Optional<LogReport> own = environment.own();
-    if (own.isPresent() && present.contains(other)) {
-      // Its voters are unknown, so they rank behind those of every other report.
-      reports.put(other, new LogReport(theirs, own.get().voters(), -1));
-      compare(own.get());
-    }
-  }
-
-  /// Why logs that contradict each other are not replaced and, as a second sentence, the remedy.
-  public Optional<String> obstacle() {
-    return obstacle;
-  }
-
   private void compare(LogReport own) {
-    obstacle = Optional.empty();
     LogPosition ours = own.position();
     LogReport newest =
         Stream.concat(Stream.of(own), reports.values().stream())
@@ -187,13 +166,7 @@ public final class LogComparison {
     String fault =
         "the logs of owners on %s and %s contradict each other, as after a restore from a backup"
             .formatted(node, other);
-    List<String> older = newest.voters().stream().filter(environment::older).sorted().toList();
-    if (!older.isEmpty()) {
-      obstacle =
-          Optional.of(
-              "%s. Upgrade braid on %s, and the log is rebuilt"
-                  .formatted(fault, String.join(", ", older)));
-    } else if (clock.nanos() - rebuildAt >= 0) {
+    if (clock.nanos() - rebuildAt >= 0) {
       rebuildAt = clock.nanos() + REBUILD_GAP.toNanos();
       environment.warn(fault + ". The owners are rebuilt from the attached guests");
       environment.begin(newest.position().generation() + 1, newest);

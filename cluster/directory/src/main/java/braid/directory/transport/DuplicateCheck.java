@@ -7,7 +7,6 @@ import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +15,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Keeps a second machine with a node's certificate from displacing the one that runs.
 ///
@@ -85,18 +83,16 @@ final class DuplicateCheck {
   }
 
   /// Decides on the other end of a new connection.
-  ///
-  /// @param process null for a node of an older version
-  Verdict judge(Entry peer, @Nullable ProcessInfo process) {
+  Verdict judge(Entry peer, ProcessInfo process) {
     if (yielded()) {
       return Verdict.REFUSED;
     }
-    if (process != null && !process.yieldedTo().isEmpty()) {
+    if (!process.yieldedTo().isEmpty()) {
       listener.accept(new Duplicate(peer.node(), process.yieldedTo(), where(peer), false));
       return Verdict.REFUSED;
     }
     if (peer.node().equals(own.get().node())) {
-      return process != null && process.id() == id ? Verdict.ADMITTED : Verdict.REFUSED;
+      return process.id() == id ? Verdict.ADMITTED : Verdict.REFUSED;
     }
     return working()
         .filter(each -> isOtherProcess(each, peer, process))
@@ -107,12 +103,12 @@ final class DuplicateCheck {
 
   /// The same for a caller. Of two machines with one identity that meet, the called one decides:
   /// the one that is connected to other nodes stays, or else the older process.
-  Verdict judgeCaller(Entry peer, @Nullable ProcessInfo process) {
+  Verdict judgeCaller(Entry peer, ProcessInfo process) {
     Verdict verdict = judge(peer, process);
     if (verdict.admitted() || yielded() || !peer.node().equals(own.get().node())) {
       return verdict;
     }
-    if (process == null || !process.yieldedTo().isEmpty()) {
+    if (!process.yieldedTo().isEmpty()) {
       return verdict;
     }
     ProcessInfo self = process();
@@ -124,24 +120,18 @@ final class DuplicateCheck {
     return verdict;
   }
 
-  private static boolean isOtherProcess(
-      PathSocket known, Entry peer, @Nullable ProcessInfo process) {
+  private static boolean isOtherProcess(PathSocket known, Entry peer, ProcessInfo process) {
     Entry entry = Objects.requireNonNull(known.peer);
-    ProcessInfo before = known.process;
-    return entry.node().equals(peer.node())
-        && ((before != null && process != null)
-            ? before.id() != process.id()
-            : Collections.disjoint(entry.addresses(), peer.addresses()));
+    return entry.node().equals(peer.node()) && known.process().id() != process.id();
   }
 
-  private Verdict refuse(PathSocket first, Entry peer, @Nullable ProcessInfo process) {
-    String caller = process == null ? peer.line() : Long.toString(process.id());
+  private Verdict refuse(PathSocket first, Entry peer, ProcessInfo process) {
+    String caller = Long.toString(process.id());
     long calledAt = firstCalls.merge(caller, clock.nanos(), (before, _) -> before);
     if (first.readAt - calledAt < OVERLAP_NANOS) {
       return Verdict.REFUSED;
     }
-    ProcessInfo known = first.process;
-    if (process != null && process.connected() && (known == null || known.youngerThan(process))) {
+    if (process.connected() && first.process().youngerThan(process)) {
       // This node has met the second machine first, and the other nodes will tell that to yield.
       return Verdict.REFUSED;
     }

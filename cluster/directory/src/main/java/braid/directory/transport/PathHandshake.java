@@ -21,7 +21,8 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
 /// The beginning of a connection, before JGroups' first byte: TLS 1.3, and then, only if both ends
-/// name the application protocol `braid-paths/1` (ALPN, RFC 7301), which older nodes do not:
+/// name the application protocol `braid-paths/2` (ALPN, RFC 7301), which a node with one address
+/// does not:
 ///
 /// | from | what |
 /// |---|---|
@@ -29,8 +30,8 @@ import javax.net.ssl.SSLSocket;
 /// | the other end | the same |
 /// | the dialling end | u8 1: it uses this connection; 2: in place of one that is silent |
 ///
-/// With `braid-paths/2` each list is followed by the sender's [ProcessInfo] and the addresses to
-/// which the receiver must yield, in modified UTF-8; normally none. See [DuplicateCheck].
+/// Each list is followed by the sender's [ProcessInfo] and the addresses to which the receiver must
+/// yield, in modified UTF-8; normally none. See [DuplicateCheck].
 ///
 /// The padding fills a jumbo frame, so a path that drops full-sized packets fails here.
 ///
@@ -39,8 +40,7 @@ final class PathHandshake {
   /// How long the other end may take for each step.
   static final int STEP_MILLIS = 1000;
 
-  private static final String PROTOCOL = "braid-paths/1";
-  private static final String WITH_PROCESS = "braid-paths/2";
+  private static final String PROTOCOL = "braid-paths/2";
   private static final int PADDED = 9216;
 
   /// Written first and alone: virtual links pass longer writes whole, whatever their MTU is.
@@ -85,7 +85,7 @@ final class PathHandshake {
     SSLParameters parameters = new SSLParameters();
     parameters.setProtocols(new String[] {"TLSv1.3"});
     parameters.setNeedClientAuth(true);
-    parameters.setApplicationProtocols(new String[] {WITH_PROCESS, PROTOCOL});
+    parameters.setApplicationProtocols(new String[] {PROTOCOL});
     secure.setUseClientMode(dialled);
     secure.setSSLParameters(parameters);
     secure.setSoTimeout(STEP_MILLIS);
@@ -99,33 +99,27 @@ final class PathHandshake {
   /// @throws IOException also when one of the two ends is a second machine of its node
   PathSocket exchange(Socket plain, SSLSocket secure) throws IOException {
     PathSocket made = PathSocket.of(plain, secure);
-    if (!withProcess(secure) && !PROTOCOL.equals(secure.getApplicationProtocol())) {
+    if (!PROTOCOL.equals(secure.getApplicationProtocol())) {
       requireAdmitted(!duplicates.yielded());
     } else if (secure.getUseClientMode()) {
-      // An older version would take the addresses of a machine that has yielded for its node's.
-      requireAdmitted(withProcess(secure) || !duplicates.yielded());
-      tell(made, secure, "");
+      tell(made, "");
       List<Entry> entries = hear(made, secure);
-      requireAdmitted(duplicates.judge(entries.getFirst(), made.process).admitted());
+      requireAdmitted(duplicates.judge(entries.getFirst(), made.process()).admitted());
       learn(entries);
     } else {
       // In this order, of two nodes that connect at once at least one learns of the other.
       List<Entry> entries = hear(made, secure);
-      Verdict verdict = duplicates.judgeCaller(entries.getFirst(), made.process);
-      if (withProcess(secure) && !verdict.yieldTo().isEmpty()) {
-        tell(made, secure, verdict.yieldTo());
+      Verdict verdict = duplicates.judgeCaller(entries.getFirst(), made.process());
+      if (!verdict.yieldTo().isEmpty()) {
+        tell(made, verdict.yieldTo());
         int _ = made.getInputStream().read(); // closing first would discard the answer
       }
       requireAdmitted(verdict.admitted());
       learn(entries);
       dialledBy.accept(entries.getFirst());
-      tell(made, secure, "");
+      tell(made, "");
     }
     return made;
-  }
-
-  private static boolean withProcess(SSLSocket secure) {
-    return WITH_PROCESS.equals(secure.getApplicationProtocol());
   }
 
   private static void requireAdmitted(boolean admitted) throws ConnectException {
@@ -134,7 +128,7 @@ final class PathHandshake {
     }
   }
 
-  private void tell(PathSocket to, SSLSocket secure, String yieldTo) throws IOException {
+  private void tell(PathSocket to, String yieldTo) throws IOException {
     List<Entry> entries = new ArrayList<>(book.newest(OTHERS_MAX));
     entries.addFirst(own.get());
     to.told = entries.getFirst();
@@ -145,10 +139,8 @@ final class PathHandshake {
     DataOutputStream out = new DataOutputStream(whole);
     out.writeInt(bytes.length);
     out.write(bytes);
-    if (withProcess(secure)) {
-      duplicates.process().write(out);
-      out.writeUTF(yieldTo);
-    }
+    duplicates.process().write(out);
+    out.writeUTF(yieldTo);
     byte[] message = whole.toByteArray();
     to.getOutputStream().write(message, 0, ONE_PACKET);
     to.getOutputStream().write(message, ONE_PACKET, message.length - ONE_PACKET);
@@ -174,12 +166,10 @@ final class PathHandshake {
       throw new ProtocolException("its addresses are not those of its certificate's node");
     }
     from.peer = entries.getFirst();
-    if (withProcess(secure)) {
-      from.process = ProcessInfo.read(in);
-      String yieldTo = ProcessInfo.readAddresses(in);
-      if (!yieldTo.isEmpty()) {
-        duplicates.yieldTo(yieldTo);
-      }
+    from.process = ProcessInfo.read(in);
+    String yieldTo = ProcessInfo.readAddresses(in);
+    if (!yieldTo.isEmpty()) {
+      duplicates.yieldTo(yieldTo);
     }
     return entries;
   }

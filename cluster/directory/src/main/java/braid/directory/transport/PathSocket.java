@@ -12,6 +12,7 @@ import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketException;
 import java.net.SocketImpl;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +32,7 @@ final class PathSocket extends Socket {
   /// The other node as it last described itself; null for one that knows only one path.
   volatile @Nullable Entry peer;
 
-  /// The other node's process; null for a version that does not describe it.
+  /// The other node's process; null like [#peer].
   volatile @Nullable ProcessInfo process;
 
   /// This node as the other one knows it.
@@ -63,6 +64,11 @@ final class PathSocket extends Socket {
   /// One whose streams throw `failure`, which JGroups then reports like any failed handshake.
   static PathSocket failed(Socket plain, IOException failure) throws SocketException {
     return new PathSocket(plain, plain, failure);
+  }
+
+  /// The process of a [#peer].
+  ProcessInfo process() {
+    return Objects.requireNonNull(process);
   }
 
   long madeAt() {

@@ -1,7 +1,7 @@
 /// JGroups' TCP transport over every path between two nodes.
 ///
 /// JGroups knows a node by one address, its *identity*: `bind` of the directory. This package keeps
-/// that, so older nodes notice nothing, and changes only where connections are made and accepted.
+/// that, and changes only where connections are made and accepted.
 ///
 /// **Reading order**: [MultipathTransport] (when a connection is made or replaced), [PathRace]
 /// (which address), [PathHandshake] and [AddressBook] (how addresses become known), [PathListener]

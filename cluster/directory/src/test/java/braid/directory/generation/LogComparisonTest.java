@@ -14,7 +14,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LogComparisonTest implements LogComparison.Environment {
   private final LogComparison comparison = new LogComparison("a", () -> 0, this);
   private String done = "nothing";
-  private boolean older;
 
   private void hear(LogPosition position) {
     comparison.members(Set.of("a", "b"), Set.of("b"));
@@ -45,18 +44,6 @@ class LogComparisonTest implements LogComparison.Environment {
       String expected) {
     hear(new LogPosition(term, leader, commit, commitTerm, digest));
     assertThat(done).as(name).isEqualTo(expected);
-  }
-
-  @Test
-  void aVoterOfAnOlderVersionIsNamedAndDelaysTheRebuild() {
-    older = true;
-    hear(new LogPosition(5, "a", 13, 4, 1));
-    assertThat(done).isEqualTo("nothing");
-    assertThat(comparison.obstacle()).get().asString().contains("Upgrade braid on b");
-    older = false;
-    comparison.repair();
-    assertThat(done).startsWith("generation 1");
-    assertThat(comparison.obstacle()).isEmpty();
   }
 
   @Test
@@ -98,11 +85,6 @@ class LogComparisonTest implements LogComparison.Environment {
 
   @Override
   public void send(String node, byte[] message) {}
-
-  @Override
-  public boolean older(String node) {
-    return older;
-  }
 
   @Override
   public void warn(String text) {}

@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -93,11 +92,6 @@ public final class Catalogue {
     return one != null
         ? List.of(one)
         : rules.values().stream().filter(rule -> rule.section().equals(reference)).toList();
-  }
-
-  /// Names of all sections.
-  public Set<String> sections() {
-    return rules.values().stream().map(Rule::section).collect(Collectors.toSet());
   }
 
   /// A value of a file, with its place for messages.

@@ -97,17 +97,8 @@ public final class Bits {
   /// A notification carries the driver's position in the ring.
   public static final long NOTIFICATION_DATA = 1L << 38;
 
-  /// One queue can be reset.
-  public static final long RING_RESET = 1L << 40;
-
   /// The driver can suspend the device; new in version 1.4.
   public static final long SUSPEND = 1L << 43;
-
-  /// The control queue reports statistics; new in version 1.4.
-  public static final long DEVICE_STATS = 1L << 50;
-
-  /// Hashes can cover the inner header of a tunnel.
-  public static final long HASH_TUNNEL = 1L << 51;
 
   /// Coalescing of one queue's notifications.
   public static final long VQ_NOTF_COAL = 1L << 52;

@@ -110,9 +110,6 @@ public final class Request {
   /// Asks for it.
   public static final int GET_STATUS = 40;
 
-  /// The last number that the specification has.
-  public static final int LAST = 43;
-
   /// In the header's flags: the version, always 1.
   public static final int VERSION = 1;
 

@@ -44,7 +44,7 @@ final class BeaconNic {
   /// The addresses in its host's ARP cache.
   List<Integer> contacts = List.of();
 
-  /// False for a node of a version without beacons.
+  /// False for a node with `beacons: off`.
   boolean beacons = true;
 
   /// The traffic of its bridge, which the monitor does not see.

@@ -52,10 +52,6 @@ record Overload(
     LIMIT
   }
 
-  int endMillis() {
-    return atMillis + millis;
-  }
-
   @Override
   public String toString() {
     return String.format(

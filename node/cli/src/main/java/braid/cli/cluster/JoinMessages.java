@@ -145,7 +145,7 @@ final class JoinMessages {
     return in.readByte() == WRITTEN;
   }
 
-  /// Writes one field with as many as fit. Releases up to e9c9f9e3 read only the first.
+  /// Writes one field with as many as fit.
   private static void write(DataOutputStream out, List<X509Certificate> certificates)
       throws IOException {
     ByteArrayOutputStream field = new ByteArrayOutputStream();

@@ -86,7 +86,7 @@ final class LeaveCommand implements Callable<Integer> {
   }
 
   private String tellCluster(NodeConfig node) {
-    Path socket = Objects.requireNonNullElseGet(node.control(), ControlClient::usual);
+    Path socket = Objects.requireNonNullElse(node.control(), ControlClient.DEFAULT);
     try (ControlClient client = ControlClient.connect(socket)) {
       String running = client.ask("hello", Json.object()).path("node").stringValue("");
       if (!running.equals(node.node())) {

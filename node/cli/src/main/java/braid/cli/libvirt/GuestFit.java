@@ -51,8 +51,7 @@ record GuestFit(
       checkAutomatic(vlan);
       return;
     }
-    // An older node does not tell its guest's settings.
-    if (served.containsKey("vlan") && !vlan.equals(get("vlan")) && !changedBySet("vlan")) {
+    if (!vlan.equals(get("vlan")) && !changedBySet("vlan")) {
       throw differs(
           "is in %s, and the domain was attached in %s"
               .formatted(network(get("vlan")), network(vlan)),
@@ -95,7 +94,7 @@ record GuestFit(
     }
   }
 
-  /// An older release has not noted which command gave a key its value.
+  /// A stored state may not say which command gave a key its value.
   private boolean changedBySet(String key) {
     String command = get(key + "-by");
     return command.equals("set")

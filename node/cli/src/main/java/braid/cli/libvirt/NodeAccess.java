@@ -187,7 +187,7 @@ final class NodeAccess {
 
   /// libvirt gives a hook no `BRAID_SOCKET`, so another socket is known only from the file.
   private static Path controlSocket() {
-    Path usual = ControlClient.usual();
+    Path usual = ControlClient.DEFAULT;
     try {
       Path named = Files.exists(usual) ? null : NodeYaml.read(PACKAGED).control();
       return named == null ? usual : named;

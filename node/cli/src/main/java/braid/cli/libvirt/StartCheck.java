@@ -1,7 +1,6 @@
 package braid.cli.libvirt;
 
 import static braid.control.RefusedException.Kind.CONFLICT;
-import static braid.control.RefusedException.Kind.INVALID;
 
 import braid.control.Json;
 import braid.control.NodeView;
@@ -141,21 +140,9 @@ public final class StartCheck {
 
   private Map<String, String> lookUp(String socket) {
     Map<String, String> texts = new HashMap<>();
-    try {
-      node.ask("guest.lookup", Json.object().put("socket", socket))
-          .forEachEntry((key, value) -> texts.put(key, value.asString()));
-      return texts;
-    } catch (RefusedException e) {
-      if (e.kind() != INVALID || !String.valueOf(e.getMessage()).contains("no operation")) {
-        throw e;
-      }
-      // An older node goes on after an upgrade if no takeover was possible.
-      return guests().stream()
-          .filter(guest -> guest.socket().equals(socket))
-          .map(guest -> Map.of("name", guest.name(), "origin", "added"))
-          .findFirst()
-          .orElse(Map.of("origin", "automatic"));
-    }
+    node.ask("guest.lookup", Json.object().put("socket", socket))
+        .forEachEntry((key, value) -> texts.put(key, value.asString()));
+    return texts;
   }
 
   private List<NodeView.Guest> guests() {

@@ -51,7 +51,7 @@ final class UndoLog {
   /// @param owner   the UUID of the domain, which differs in a clone
   /// @param options those that `attach` was given
   /// @param keepsCarrier the machine is to keep its carrier while it has no other interface; false
-  ///     in the records of older releases
+  ///     in a record that lacks it
   record Guest(
       String name,
       String owner,

@@ -47,7 +47,7 @@ public final class RemoveNodeCommand implements Runnable {
         + VotersCommand.names(removal.path("voters"))
         + (uninformed.isEmpty()
             ? ""
-            : "\nnot confirmed by %s: a node of an older version accepts it until it is upgraded"
+            : "\nnot confirmed by %s: such a node accepts it until it has heard of the removal"
                 .formatted(uninformed));
   }
 }

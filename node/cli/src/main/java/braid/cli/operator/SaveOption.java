@@ -13,10 +13,8 @@ final class SaveOption {
   /// Asks for a change, and prints `sentence`. The note goes to standard error, so that standard
   /// output stays what programs read.
   void change(Operator operator, String operation, ObjectNode args, String sentence) {
-    // An older node refuses the key.
     operator.done(
-        operator.ask(operation, save ? args.put("save", true) : args),
-        save ? sentence + "\nsaved" : sentence);
+        operator.ask(operation, args.put("save", save)), save ? sentence + "\nsaved" : sentence);
     if (!save && !operator.json()) {
       operator.err().println("note: this lasts until the next reload or restart; --save keeps it");
       operator.err().flush();

@@ -103,7 +103,24 @@ class StartCheckTest {
     }
     boolean listed =
         connected || "added".equals(served.get("origin")) || Files.exists(registration());
-    var guest = new NodeView.Guest("web", SOCKET, connected, MAC, 1500, "all", "", 1, "server", "");
+    var guest =
+        new NodeView.Guest(
+            "web",
+            SOCKET,
+            connected,
+            MAC,
+            1500,
+            "all",
+            "",
+            1,
+            "server",
+            "",
+            false,
+            "",
+            false,
+            "",
+            false,
+            connected && "".isEmpty());
     return Optional.of(Json.of(listed ? List.of(guest) : List.of()));
   }
 

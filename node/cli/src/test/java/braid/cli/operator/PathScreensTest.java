@@ -43,7 +43,18 @@ class PathScreensTest {
   @Test
   void nothingIsSaidOfAnOlderNode() {
     List<NodeView.Bond> bonds =
-        List.of(new NodeView.Bond("all", "active-backup", true, 0, "", Map.of(), List.of()));
+        List.of(
+            new NodeView.Bond(
+                "all",
+                "active-backup",
+                true,
+                0,
+                "",
+                Map.of(),
+                List.of(),
+                List.of(),
+                false,
+                List.of()));
     assertThat(PathScreens.singleFailures(bonds) + PathScreens.paths(bonds)).isEmpty();
   }
 }

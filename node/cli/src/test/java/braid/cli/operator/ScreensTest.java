@@ -178,7 +178,11 @@ class ScreensTest {
               1,
               4_000_000_000L,
               0,
-              3));
+              3,
+              "",
+              "",
+              0,
+              ""));
     }
     NodeView.Bond bond =
         new NodeView.Bond(
@@ -188,7 +192,10 @@ class ScreensTest {
             1_000_000,
             members.getFirst().name(),
             Map.of("members", name + "+" + "x".repeat(900)),
-            members);
+            members,
+            List.of(),
+            false,
+            List.of());
     String reason = "MAC address 02:00:00:00:00:01 belongs to a guest of node " + name;
     NodeView.Status status =
         new NodeView.Status(
@@ -205,7 +212,13 @@ class ScreensTest {
             List.of("a failure with a cause that goes on and on ".repeat(10)),
             List.of(reason + " and further ".repeat(30)),
             new NodeView.Directory(
-                "jgroups", true, reason.repeat(3), 9, List.of(name + 1, name + 2, name + 3)),
+                "jgroups",
+                true,
+                reason.repeat(3),
+                9,
+                List.of(name + 1, name + 2, name + 3),
+                List.of(),
+                List.of()),
             List.of(
                 new NodeView.Guest(
                     name + "g",
@@ -216,7 +229,14 @@ class ScreensTest {
                     name + "b",
                     reason.repeat(3),
                     8,
-                    "server")),
+                    "server",
+                    "",
+                    false,
+                    "",
+                    false,
+                    "",
+                    false,
+                    true && "".isEmpty())),
             List.of(bond),
             List.of(
                 new NodeView.Peer(
@@ -229,6 +249,10 @@ class ScreensTest {
             List.of(
                 new NodeView.Port(
                     name + "/" + name + "@" + name, NodeView.PortKind.SESSION, true, 1, Map.of())),
+            List.of(),
+            List.of(),
+            List.of(),
+            NodeView.FrontEnd.NONE,
             List.of());
     for (String screen :
         List.of(

@@ -49,7 +49,8 @@ class StatusScreenTest {
 
   private static NodeView.Member member(String name, String state, boolean active) {
     int distance = name.contains("/") ? 1 : 0;
-    return new NodeView.Member(name, "", state, active, false, true, 10_000, 0, distance, 0, 0, 0);
+    return new NodeView.Member(
+        name, "", state, active, false, true, 10_000, 0, distance, 0, 0, 0, "", "", 0, "");
   }
 
   private static NodeView.Bond bond(String name, boolean ownNicWorks) {
@@ -74,7 +75,23 @@ class StatusScreenTest {
   }
 
   private static NodeView.Guest guest(String name, String refusal) {
-    return new NodeView.Guest(name, "", true, "02:16:3e:00:00:01", 1500, "all", refusal, 1, "");
+    return new NodeView.Guest(
+        name,
+        "",
+        true,
+        "02:16:3e:00:00:01",
+        1500,
+        "all",
+        refusal,
+        1,
+        "",
+        "",
+        false,
+        "",
+        false,
+        "",
+        false,
+        true && "".isEmpty());
   }
 
   private static NodeView.Status node(boolean ownNicWorks, Condition... conditions) {
@@ -104,14 +121,16 @@ class StatusScreenTest {
         conditions,
         Health.lines(conditions, Level.FAULT),
         Health.lines(conditions, Level.WARNING),
-        new NodeView.Directory("jgroups", false, "", 3, NODES, NODES),
+        new NodeView.Directory("jgroups", false, "", 3, NODES, NODES, List.of()),
         guests,
         bonds,
         List.of(),
         List.of(),
         List.of(),
         List.of(new NodeView.Bridge("vmbr0", state, "eth0", "", over ? "beta/lan" : "eth0", 0)),
-        unsaved);
+        unsaved,
+        NodeView.FrontEnd.NONE,
+        List.of());
   }
 
   static NodeView.Status healthy() {

@@ -59,24 +59,48 @@ class TopScreenTest {
         List.of(conditions),
         Health.lines(List.of(conditions), Level.FAULT),
         Health.lines(List.of(conditions), Level.WARNING),
-        new NodeView.Directory("jgroups", false, "", 3, List.of("alpha", "beta")),
+        new NodeView.Directory(
+            "jgroups", false, "", 3, List.of("alpha", "beta"), List.of(), List.of()),
         guests,
-        List.of(new NodeView.Bond("bond0", "flowlet", true, 2000, "a0", Map.of(), members)),
+        List.of(
+            new NodeView.Bond(
+                "bond0", "flowlet", true, 2000, "a0", Map.of(), members, List.of(), false,
+                List.of())),
         List.of(),
         ports,
         List.of(
-            new NodeView.CertificateFile(
-                "/etc/braid/alpha.pem", START.plus(Duration.ofDays(825)))));
+            new NodeView.CertificateFile("/etc/braid/alpha.pem", START.plus(Duration.ofDays(825)))),
+        List.of(),
+        List.of(),
+        NodeView.FrontEnd.NONE,
+        List.of());
   }
 
   private static NodeView.Guest guest(String name, boolean attached) {
     String socket = "/run/braid/" + name + ".sock";
     String mac = "02:16:3e:00:00:0" + name.charAt(name.length() - 1);
-    return new NodeView.Guest(name, socket, attached, mac, 1500, "bond0", "", 1, "server");
+    return new NodeView.Guest(
+        name,
+        socket,
+        attached,
+        mac,
+        1500,
+        "bond0",
+        "",
+        1,
+        "server",
+        "",
+        false,
+        "",
+        false,
+        "",
+        false,
+        attached && "".isEmpty());
   }
 
   private static NodeView.Member member(String name, String state, boolean used) {
-    return new NodeView.Member(name, "alpha", state, used, false, true, 1000, 0, 0, 0, 0, 0);
+    return new NodeView.Member(
+        name, "alpha", state, used, false, true, 1000, 0, 0, 0, 0, 0, "", "", 0, "");
   }
 
   private static NodeView.Port port(String name, PortKind kind, long seen, long drops) {

@@ -94,8 +94,6 @@ public enum Kind {
   /// Subject: the lent NIC and the borrower, `alpha/lan beta`. The lender keeps dropping its
   /// frames.
   LENDER_DROPS,
-  /// Subject: `directory`. The nodes' logs of owners contradict each other, and are not rebuilt.
-  DIRECTORY_CONFLICT,
   /// Subject: the interface. A transparent guest has an added device, but uses the kernel's NIC.
   DRIVER_UNUSED,
   /// Subject: the guest. Anti-spoofing keeps dropping its frames with some MAC addresses.

@@ -19,13 +19,29 @@ class OverviewTest {
 
   private static NodeView.Guest guest(String name, boolean attached, String refusal) {
     return new NodeView.Guest(
-        name, "/s", attached, "02:00:00:00:00:01", 1500, "bond0", refusal, 1, "server");
+        name,
+        "/s",
+        attached,
+        "02:00:00:00:00:01",
+        1500,
+        "bond0",
+        refusal,
+        1,
+        "server",
+        "",
+        false,
+        "",
+        false,
+        "",
+        false,
+        attached && "".isEmpty());
   }
 
   private static PageState state(
       boolean bondUp, List<Condition> conditions, NodeView.Guest... guests) {
     NodeView.Member member =
-        new NodeView.Member("a0", "alpha", "up", true, false, bondUp, 1_000, 0, 0, 0, 0, 0);
+        new NodeView.Member(
+            "a0", "alpha", "up", true, false, bondUp, 1_000, 0, 0, 0, 0, 0, "", "", 0, "");
     NodeView.Status status =
         new NodeView.Status(
             "alpha",
@@ -38,13 +54,26 @@ class OverviewTest {
             conditions,
             List.of(),
             List.of(),
-            new NodeView.Directory("none", false, "", 0, List.of()),
+            new NodeView.Directory("none", false, "", 0, List.of(), List.of(), List.of()),
             List.of(guests),
             List.of(
                 new NodeView.Bond(
-                    "bond0", "active-backup", bondUp, 1_000, "a0", Map.of(), List.of(member))),
+                    "bond0",
+                    "active-backup",
+                    bondUp,
+                    1_000,
+                    "a0",
+                    Map.of(),
+                    List.of(member),
+                    List.of(),
+                    false,
+                    List.of())),
             List.of(),
             List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            NodeView.FrontEnd.NONE,
             List.of());
     return new Overview(status, Map.of(), Map.of()).state(NOW, new History(1), new Recent());
   }

@@ -1,9 +1,13 @@
 package braid.control.page;
 
+import braid.control.ClusterControl;
+import braid.control.DrillReport;
 import braid.control.EventHub;
 import braid.control.NodeControl;
 import braid.control.NodeEvent;
 import braid.control.NodeView;
+import braid.control.Provisioning;
+import braid.control.RefusedException;
 import braid.control.WayFinder;
 import braid.control.health.Condition;
 import braid.control.health.Health;
@@ -95,11 +99,16 @@ final class PaintedNode implements NodeControl, AutoCloseable {
         conditions,
         Health.lines(conditions, Level.FAULT),
         Health.lines(conditions, Level.WARNING),
-        new NodeView.Directory("jgroups", false, "", 7, List.of("alpha", "beta", "gamma")),
+        new NodeView.Directory(
+            "jgroups", false, "", 7, List.of("alpha", "beta", "gamma"), List.of(), List.of()),
         guests,
         bonds(),
         List.of(),
         ports,
+        List.of(),
+        List.of(),
+        List.of(),
+        NodeView.FrontEnd.NONE,
         List.of());
   }
 
@@ -134,7 +143,10 @@ final class PaintedNode implements NodeControl, AutoCloseable {
                 member("a0", "alpha", dead, !a0Dead, 10_000),
                 member("a1", "alpha", "up", a0Dead, 1_000),
                 member("beta/b0", "beta", "up", false, 10_000),
-                member("gamma/c0", "gamma", "up", false, 1_000))),
+                member("gamma/c0", "gamma", "up", false, 1_000)),
+            List.of(),
+            false,
+            List.of()),
         new NodeView.Bond(
             "flow",
             "flowlet",
@@ -144,12 +156,16 @@ final class PaintedNode implements NodeControl, AutoCloseable {
             Map.of(),
             List.of(
                 member("a0", "alpha", dead, !a0Dead, 10_000),
-                member("beta/b0", "beta", "up", true, 10_000))));
+                member("beta/b0", "beta", "up", true, 10_000)),
+            List.of(),
+            false,
+            List.of()));
   }
 
   private NodeView.Member member(String name, String node, String state, boolean used, long speed) {
     boolean up = !state.equals("down");
-    return new NodeView.Member(name, node, state, used, false, up, speed, 0, 0, up ? 0 : 1, 0, 0);
+    return new NodeView.Member(
+        name, node, state, used, false, up, speed, 0, 0, up ? 0 : 1, 0, 0, "", "", 0, "");
   }
 
   private void guest(
@@ -170,7 +186,14 @@ final class PaintedNode implements NodeControl, AutoCloseable {
             uplink,
             "",
             1,
-            "server"));
+            "server",
+            "",
+            false,
+            "",
+            false,
+            "",
+            false,
+            attached && "".isEmpty()));
     // The port takes what comes from the network, and gives what the guest sends.
     ports.add(port(name, NodeView.PortKind.GUEST, attached, in, out));
   }
@@ -188,6 +211,21 @@ final class PaintedNode implements NodeControl, AutoCloseable {
         Map.of(
             "tx_bytes", (long) counted[0],
             "rx_bytes", (long) counted[1]));
+  }
+
+  @Override
+  public ClusterControl cluster() {
+    throw ClusterControl.none();
+  }
+
+  @Override
+  public Provisioning provisioning() {
+    throw new RefusedException(RefusedException.Kind.CONFLICT, "this node saves no changes");
+  }
+
+  @Override
+  public List<DrillReport> drill(String name, String target) {
+    throw new RefusedException(RefusedException.Kind.CONFLICT, "this node runs no drills");
   }
 
   @Override

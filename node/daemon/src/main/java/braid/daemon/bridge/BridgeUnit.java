@@ -175,8 +175,7 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
         : before.uplink();
   }
 
-  /// Until it has started, the lease of an older release may be in force, which does not block the
-  /// uplinks of VLAN bridges.
+  /// Until it has started, a predecessor's lease is in force, and its VLAN devices stay down.
   private BridgeLinks withVlanBridges(Netlink netlink, BridgeLinks at, NicUnit nic) {
     if (!started) {
       return at;

@@ -86,8 +86,8 @@ final class VlanPorts {
     return bridges;
   }
 
-  /// Sets the standby TAP's devices down before another process takes the TAP over. The lease of an
-  /// older release would not block their VLANs at the uplink, and a newer one sets them up again.
+  /// Sets the standby TAP's devices down before another process takes the TAP over. That sets them up
+  /// again when its own lease blocks their VLANs at the uplink.
   void handOver() {
     for (VlanBridge one : bridges) {
       try (Netlink netlink = new Netlink()) {

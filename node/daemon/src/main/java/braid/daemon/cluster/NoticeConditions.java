@@ -43,7 +43,6 @@ final class NoticeConditions {
         switch (notice.topic()) {
           case DUPLICATE_NODE, KEPT_OUT -> Kind.DUPLICATE_NODE;
           case LENDER_DROPS -> Kind.LENDER_DROPS;
-          case LOG_CONFLICT -> Kind.DIRECTORY_CONFLICT;
         };
     Level level = notice.topic() == Notice.Topic.KEPT_OUT ? Level.FAULT : Level.WARNING;
     return Condition.of(kind, notice.subject(), level, notice.text());

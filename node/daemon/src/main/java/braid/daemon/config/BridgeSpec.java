@@ -42,11 +42,6 @@ public record BridgeSpec(BondSpec bond, boolean filterBorrowed, boolean resetNic
   private static final int RATE_MAX = 1_000_000;
   private static final int SHORT_NAME = 10;
 
-  /// One whose other settings are the defaults.
-  public BridgeSpec(BondSpec bond) {
-    this(bond, false, true, 0);
-  }
-
   /// Reads one.
   ///
   /// @throws ConfigException with place and remedy

@@ -38,17 +38,7 @@ public final class ClusterFile {
       HostPort directory,
       String cluster,
       Map<String, HostPort> members,
-      List<String> alsoListen) {
-    /// Of a node with one address.
-    public Place(
-        String node,
-        HostPort fabric,
-        HostPort directory,
-        String cluster,
-        Map<String, HostPort> members) {
-      this(node, fabric, directory, cluster, members, List.of());
-    }
-  }
+      List<String> alsoListen) {}
 
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]*");
   private static final Pattern KEY = Pattern.compile("(?m)^[^#\\s-]");

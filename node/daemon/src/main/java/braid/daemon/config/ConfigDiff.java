@@ -20,15 +20,6 @@ public record ConfigDiff(
     Changes<BondSpec> bonds,
     Changes<GuestSpec> guests,
     Changes<BridgeSpec> bridges) {
-  /// One in which no bridge differs.
-  public ConfigDiff(
-      List<String> refused,
-      Changes<NicSpec> nics,
-      Changes<BondSpec> bonds,
-      Changes<GuestSpec> guests) {
-    this(refused, nics, bonds, guests, new Changes<>(List.of(), List.of(), List.of()));
-  }
-
   /// Changes of one kind of thing.
   ///
   /// @param removed as they were

@@ -80,31 +80,6 @@ public record FabricSpec(
     exclude = List.copyOf(exclude);
   }
 
-  /// One that excludes no interface.
-  public FabricSpec(
-      @Nullable HostPort listen,
-      Path ca,
-      Path cert,
-      Path key,
-      TransportKind transport,
-      @Nullable ShmSettings shm,
-      int windowKib,
-      List<String> alsoListen) {
-    this(listen, ca, cert, key, transport, shm, windowKib, alsoListen, List.of());
-  }
-
-  /// One that listens at `listen` only.
-  public FabricSpec(
-      @Nullable HostPort listen,
-      Path ca,
-      Path cert,
-      Path key,
-      TransportKind transport,
-      @Nullable ShmSettings shm,
-      int windowKib) {
-    this(listen, ca, cert, key, transport, shm, windowKib, List.of());
-  }
-
   /// `--fabric [ADDRESS:PORT,]ca=FILE,cert=FILE,key=FILE`.
   public static FabricSpec option(String text) {
     return read(OptionText.only("--fabric", text, "listen"));
@@ -238,11 +213,6 @@ public record FabricSpec(
   /// This node's certificate files.
   public TlsFiles files() {
     return new TlsFiles(ca, cert, key);
-  }
-
-  /// The settings for the fabric.
-  public FabricSettings settings(String node) {
-    return settings(node, listen == null ? null : listen.resolve());
   }
 
   /// The same with another address to listen at from the start; null for none.

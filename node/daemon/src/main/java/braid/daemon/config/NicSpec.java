@@ -38,33 +38,6 @@ public record NicSpec(
     String network,
     boolean beacons,
     boolean hostAccess) {
-  /// A NIC on an interface that is named.
-  public NicSpec(
-      String name,
-      Kind kind,
-      String interfaceName,
-      @Nullable String bridge,
-      @Nullable String uplink,
-      int speedMbps,
-      long mac,
-      int mtu,
-      Addresses addresses) {
-    this(
-        name,
-        kind,
-        interfaceName,
-        bridge,
-        uplink,
-        speedMbps,
-        mac,
-        mtu,
-        addresses,
-        false,
-        "",
-        true,
-        false);
-  }
-
   /// How frames get to the wire.
   public enum Kind {
     /// By a TAP, alone or in a bridge with a physical interface.

@@ -43,12 +43,6 @@ public final class OwnerGuard extends ThroughPort {
   private long lastDropAt;
   private long lastSource;
 
-  /// @param inner the session
-  /// @param node  the node at its other end
-  public OwnerGuard(Port inner, String node) {
-    this(inner, node, Clock.SYSTEM);
-  }
-
   /// The same with the clock for [#keepsDropping].
   public OwnerGuard(Port inner, String node, Clock clock) {
     super(inner);

@@ -23,7 +23,6 @@ import braid.guest.member.VirtioDriver;
 import braid.kernel.vfio.PciFunction;
 import braid.port.Port;
 import braid.ssi.BondConfig;
-import braid.ssi.BondListener;
 import braid.ssi.MemberConfig;
 import braid.ssi.monitor.Continuity;
 import java.nio.file.Path;
@@ -47,7 +46,13 @@ import org.slf4j.LoggerFactory;
 ///
 /// **Thread**: one thread starts and closes it.
 public final class ForegroundStack implements AutoCloseable {
-  /// Its options, as `braid.daemon.GuestStack.Options` describes them.
+  /// Its options.
+  ///
+  /// @param name      of the interface
+  /// @param nics      PCI addresses, empty for all virtio NICs
+  /// @param sockets   of nodes, to be used instead of NICs; empty for none
+  /// @param bond      the bond's settings
+  /// @param spinNanos how long the worker polls before it sleeps
   public record Options(
       String name, List<String> nics, List<Path> sockets, BondConfig bond, long spinNanos) {}
 
@@ -241,11 +246,6 @@ public final class ForegroundStack implements AutoCloseable {
   /// The worker stopped by itself.
   public boolean failed() {
     return !threads.failure().isEmpty();
-  }
-
-  /// What logs the changes of its bond; any thread may call it.
-  public BondListener listener() {
-    return bond;
   }
 
   /// Takes everything down in reverse order; the NICs go back to the kernel's driver.

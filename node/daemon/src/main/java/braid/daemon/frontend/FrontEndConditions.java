@@ -89,17 +89,6 @@ final class FrontEndConditions {
         "'braid status' on the host says more");
   }
 
-  /// For a bond in mode balance-alb whose node refuses its aliases.
-  static Condition aliasesRefused(NodeView.FrontEnd view) {
-    return Condition.of(
-        Kind.CONFIG,
-        view.bond(),
-        Level.WARNING,
-        "mode balance-alb uses one device only: the host's node is too old to permit the further"
-            + " MAC addresses that pooling needs",
-        "Upgrade Braid on the host, or use balance-tlb, which pools what this guest sends");
-  }
-
   /// For a transparent front-end that does not use its added devices.
   static Condition driverUnused(NodeView.FrontEnd view) {
     return Condition.of(

@@ -426,10 +426,6 @@ public final class GuestFrontEnd {
 
   private List<Condition> conditions(BondMode mode) {
     List<Condition> found = new ArrayList<>(FrontEndConditions.of(view, mode, failures));
-    if (mode == BondMode.BALANCE_ALB
-        && members.devices().stream().anyMatch(Device::refusesAliases)) {
-      found.add(FrontEndConditions.aliasesRefused(view));
-    }
     if (transparent.filter(TransparentPath::devicesUnused).isPresent()) {
       found.add(FrontEndConditions.driverUnused(view));
     }

@@ -150,8 +150,8 @@ sealed interface DeviceRole {
 
     @Override
     public Saved save() {
-      // Configured addresses too: a release that ignores a saved `mac` would otherwise learn the
-      // source of the next frame, which may be a container's, and cut the machine off.
+      // Configured addresses too: a successor whose configuration lacks the `mac` would otherwise
+      // learn the source of the next frame, which may be a container's, and cut the machine off.
       return new Saved(parts.addresses.settings().macs(), parts.addresses.learned().bonded());
     }
 

@@ -2,16 +2,8 @@ package braid.daemon.host;
 
 import braid.daemon.config.NicSpec;
 import braid.kernel.net.Link;
-import java.io.IOException;
-import java.net.InterfaceAddress;
-import java.net.NetworkInterface;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Collection;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -20,29 +12,16 @@ import java.util.function.Supplier;
 ///
 /// Any thread.
 public final class Neighbours {
-  private static final Path INTERFACES = Path.of("/sys/class/net");
-
-  private final Map<Integer, Link> links = new ConcurrentHashMap<>();
   private final Supplier<Collection<Link>> present;
   private final Predicate<String> inhabited;
 
-  /// For this host.
-  public Neighbours() {
-    this(name -> addressed(name) || stoodOn(name));
-  }
-
   /// @param inhabited an interface has an address, or another one on top of it
-  Neighbours(Predicate<String> inhabited) {
-    this.present = links::values;
-    this.inhabited = inhabited;
-  }
-
-  private Neighbours(Supplier<Collection<Link>> present, Predicate<String> inhabited) {
+  Neighbours(Supplier<Collection<Link>> present, Predicate<String> inhabited) {
     this.present = present;
     this.inhabited = inhabited;
   }
 
-  /// One that answers from the views that `host` gives, and needs no call of [#link].
+  /// One that answers from the views that `host` gives.
   public static Neighbours of(Supplier<HostView> host) {
     return new Neighbours(() -> host.get().links(), name -> inhabited(host.get(), name));
   }
@@ -54,15 +33,6 @@ public final class Neighbours {
         // The lower interface of a veth is its peer.
         || host.links().stream()
             .anyMatch(upper -> upper.lower() == index && !upper.kind().equals("veth"));
-  }
-
-  /// An interface came, changed or is gone.
-  public void link(Link link, boolean present) {
-    if (present) {
-      links.put(link.index(), link);
-    } else {
-      links.remove(link.index());
-    }
   }
 
   private Optional<Link> named(String name) {
@@ -106,26 +76,5 @@ public final class Neighbours {
     return others || inhabited.test(bridge.name())
         ? ""
         : "its bridge " + bridge.name() + " has no other port and no address";
-  }
-
-  private static boolean addressed(String name) {
-    try {
-      NetworkInterface known = NetworkInterface.getByName(name);
-      return known == null
-          || known.getInterfaceAddresses().stream()
-              .map(InterfaceAddress::getAddress)
-              .anyMatch(address -> !address.isLinkLocalAddress());
-    } catch (IOException _) {
-      return true; // unknown
-    }
-  }
-
-  private static boolean stoodOn(String name) {
-    try (DirectoryStream<Path> uppers =
-        Files.newDirectoryStream(INTERFACES.resolve(name), "upper_*")) {
-      return uppers.iterator().hasNext();
-    } catch (IOException _) {
-      return false;
-    }
   }
 }

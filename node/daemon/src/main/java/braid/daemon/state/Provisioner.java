@@ -63,8 +63,7 @@ public final class Provisioner implements Provisioning {
     return threads.onRequest(() -> {
       Optional<GuestSpec> present =
           config.lasting().guest(name).or(() -> config.running().guest(name));
-      // The node sets this default, because an older node would refuse the key from a newer
-      // command. Repeating the command that an older release carried out still does nothing.
+      // Repeating the command for a guest that was saved without a view does nothing.
       boolean view = present.map(GuestSpec::view).orElse(true);
       Map<String, String> settings =
           guestSettings(name, view ? Map.of("view", "on") : Map.of(), given);

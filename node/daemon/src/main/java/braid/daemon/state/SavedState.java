@@ -30,10 +30,8 @@ import tools.jackson.databind.node.ObjectNode;
 ///  "guest-options": {"vm2": {"view": "on"}}}
 /// ```
 ///
-/// Older releases reject a guest with a key that they do not know, but keep and ignore an unknown
-/// section. The newer keys of a guest are therefore stored in `guest-options`, so that an older
-/// release can still take the guest over. The newer keys of an override are in
-/// `address-overrides` for the same reason. `guest-commands` says whether `add` or `set` gave a
+/// In format 1 the keys of [GuestSpec#OVERRIDE_KEYS] of an added guest are in `guest-options`, and
+/// the addresses of a guest of the file in `address-overrides`. `guest-commands` says whether `add` or `set` gave a
 /// guest its VLAN and its address.
 record SavedState(ObjectNode json) {
   private static final int FORMAT = 1;
@@ -168,8 +166,8 @@ record SavedState(ObjectNode json) {
     return new SavedState(next);
   }
 
-  /// The command that last decided a key of an added guest: `add`, `set`, or empty if an older
-  /// release ran it.
+  /// The command that last decided a key of an added guest: `add`, `set`, or empty if the file
+  /// does not say.
   String command(String guest, String key) {
     return entry(GUEST_COMMANDS, guest).getOrDefault(key, "");
   }
@@ -185,7 +183,7 @@ record SavedState(ObjectNode json) {
     return new SavedState(next);
   }
 
-  /// Moves the keys that older releases reject out of `entry`, in place of those stored before.
+  /// Moves the keys that have a section of their own out of `entry`, in place of those stored before.
   private static void storeNewerKeysApart(
       ObjectNode root, Section section, String name, ObjectNode entry) {
     if (section != Section.GUEST && section != Section.OVERRIDE) {

@@ -88,7 +88,7 @@ public final class Wiring {
   /// The first configuration is in force.
   private boolean started;
 
-  /// The node ends, or hands over to a process that may be of a release without offload.
+  /// The node ends, or hands over to a process that installs its own filters.
   private boolean offloadSuspended;
 
   /// The node ends, or has handed its guests over.

@@ -32,7 +32,8 @@ class FrontEndSpecTest {
                 "ssi",
                 FrontEndSpec.Driver.AUTO,
                 List.of("02:ab:00:00:00:01", "0000:01:0a.0", "enp2s0"),
-                List.of()));
+                List.of(),
+                false));
     assertThat(config.workers(2).spin(0).nics(List.of()).frontEnd()).isEqualTo(config.frontEnd());
   }
 

@@ -116,7 +116,8 @@ class KernelNicFallbackTest {
     Device added = devices.getLast();
     added.unit.restoreGuard(
         new GuardState(new SourceAddresses.Learned(List.of(MAC, ALLOWED), false), 0));
-    added.unit.restoreStations(StationSnapshot.assumed(ALLOWED));
+    // A snapshot with one untagged station, no groups and no VLANs to query.
+    added.unit.restoreStations(ByteBuffer.allocate(24).putInt(1).putLong(ALLOWED).array());
     assertThat(devices.getFirst().announceable()).doesNotContain(MAC, ALLOWED);
 
     added.driver(LinkState.DOWN);

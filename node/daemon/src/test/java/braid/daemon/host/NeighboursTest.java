@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.daemon.config.NicSpec;
 import braid.kernel.net.Link;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -12,10 +14,11 @@ class NeighboursTest {
   private static final NicSpec NIC = NicSpec.option("a0=tap:t0,bridge=br0");
 
   private final Set<String> inhabited = new HashSet<>();
-  private final Neighbours neighbours = new Neighbours(inhabited::contains);
+  private final Map<Integer, Link> links = new HashMap<>();
+  private final Neighbours neighbours = new Neighbours(links::values, inhabited::contains);
 
   private void link(int index, String name, int master, String kind) {
-    neighbours.link(new Link(index, name, 1, 0, 1500, master, kind, true), true);
+    links.put(index, new Link(index, name, 1, 0, 1500, master, kind, true));
   }
 
   @Test
@@ -34,7 +37,7 @@ class NeighboursTest {
         .isEqualTo("its bridge br0 has no other port and no address");
     link(3, "eth0", 2, "");
     assertThat(neighbours.missing(NIC)).isEmpty();
-    neighbours.link(new Link(3, "eth0", 1, 0, 1500, 2, "", true), false);
+    links.remove(3);
     assertThat(neighbours.missing(NIC)).isNotEmpty();
     inhabited.add("br0");
     assertThat(neighbours.missing(NIC)).isEmpty();

@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 
 /// A message between a transparent front-end and its node, in a [Frame].
 ///
-/// Like the list of NICs, it is a loopback frame of the continuity check's association. Nodes of
-/// every release keep those from passing between a guest and its LAN.
+/// Like the list of NICs, it is a loopback frame of the continuity check's association. Nodes keep
+/// those from passing between a guest and its LAN.
 ///
 /// | offset | bytes | what |
 /// |---|---|---|

@@ -22,6 +22,10 @@ public final class NicEvidence {
   private static final Map<String, Loss> LOSSES =
       Arrays.stream(Loss.values()).collect(Collectors.toMap(Loss::name, loss -> loss));
 
+  /// For a NIC that its node has not judged yet.
+  private static final NicLan.Evidence NO_EVIDENCE =
+      new NicLan.Evidence("", false, 0, List.of(), "", "", 0, List.of(), List.of());
+
   private NicEvidence() {}
 
   /// What a node publishes about one of its NICs.
@@ -68,7 +72,7 @@ public final class NicEvidence {
   /// @param current the directory sees its node
   public static NicFacts read(NicRecord nic, boolean current) {
     NicLan lan = nic.lan();
-    NicLan.Evidence evidence = lan.evidence() != null ? lan.evidence() : assumed(lan);
+    NicLan.Evidence evidence = lan.evidence() != null ? lan.evidence() : NO_EVIDENCE;
     NicLan.Address beacon = lan.beacon();
     String name = nic.name();
     return new NicFacts(
@@ -94,12 +98,6 @@ public final class NicEvidence {
         evidence.stations(),
         evidence.former(),
         nic.users());
-  }
-
-  /// Release 66bed8d0 publishes only a state, and confirms a NIC mostly by its gateway.
-  private static NicLan.Evidence assumed(NicLan lan) {
-    boolean gateway = lan.state() == NicLan.State.CONFIRMED && lan.gateway() != 0;
-    return new NicLan.Evidence("", gateway, 0, List.of(), "", "", 0, List.of(), List.of());
   }
 
   /// For a node that names no rule, or one that only a newer release knows.

@@ -160,7 +160,7 @@ public final class Bypass {
   }
 
   /// Returns the TAP to the bridge until the next [#update]. A process that takes this node over
-  /// finds no filters then, so it may be of any release. Borrowed frames are dropped meanwhile.
+  /// installs its own filters. Borrowed frames are dropped meanwhile.
   public void suspend() {
     BypassFilters open = filters;
     if (open != null) {

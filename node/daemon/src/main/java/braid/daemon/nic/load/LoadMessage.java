@@ -8,8 +8,8 @@ import braid.ssi.pool.PortLoad.Rates;
 
 /// A borrower's request for the load of a lent NIC, or the lender's report, in a [Frame].
 ///
-/// Both go from the member's address to itself. A lender of an older release drops a request as a
-/// frame for the port that it came from, so it never reaches the LAN.
+/// Both go from the member's address to itself. A switch drops such a frame as one for the port
+/// that it came from, so it never reaches the LAN.
 ///
 /// | offset | bytes | what |
 /// |---|---|---|

@@ -12,8 +12,8 @@ import braid.ssi.pool.PortLoad.Basis;
 
 /// The borrower's end of a [LoadMessage]: wraps a session, and asks for the load of its NIC.
 ///
-/// A lender that has never answered is taken to be of an older release after two requests. One that
-/// has answered before is given eight, because it may only be late.
+/// A lender that has never answered counts as one without reports after two requests. One that has
+/// answered before is given eight, because it may only be late.
 ///
 /// **Thread**: the worker.
 public final class RemoteLoad extends ThroughPort implements LoadSource {

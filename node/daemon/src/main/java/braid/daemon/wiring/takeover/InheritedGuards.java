@@ -9,8 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The [GuardState] of the guests of the node that this process replaces. The guests of a node that
-/// sends no `guard` lines ([HandOverSocket]) learn their addresses again.
+/// The [GuardState] of the guests of the node that this process replaces.
 ///
 /// **Thread**: one control thread.
 final class InheritedGuards {
@@ -22,7 +21,7 @@ final class InheritedGuards {
   /// The old node's line about a guest.
   static List<String> line(GuestUnit guest) {
     GuardState state = guest.saveGuard();
-    // The name is not the second word: older nodes take any such line for that guest's orders.
+    // The name is not the second word: Predecessor takes any such line for that guest's orders.
     List<String> words = new ArrayList<>(List.of(KIND, "*", guest.spec().name()));
     words.add(Long.toString(state.debtNanos()));
     words.add(Boolean.toString(state.addresses().bonded()));

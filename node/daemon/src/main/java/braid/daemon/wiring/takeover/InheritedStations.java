@@ -1,11 +1,6 @@
 package braid.daemon.wiring.takeover;
 
-import braid.control.ControlClient;
-import braid.control.Json;
-import braid.control.RefusedException;
 import braid.daemon.guest.GuestUnit;
-import braid.ssi.station.StationSnapshot;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -14,13 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import tools.jackson.databind.JsonNode;
 
 /// The stations behind the guests of the node that this process replaces. A quiet station would
 /// otherwise be left out of the next failover.
-///
-/// A node that sends no `stations` lines ([HandOverSocket]) still shows each guest's address in its
-/// status; those guests are queried for their multicast groups as well.
 ///
 /// **Thread**: one control thread.
 final class InheritedStations {
@@ -32,22 +23,10 @@ final class InheritedStations {
 
   /// The old node's line about a guest; empty when the guest has no switch port.
   static Optional<List<String>> line(GuestUnit guest) {
-    // The name is not the second word: older nodes take any such line for that guest's orders.
+    // The name is not the second word: Predecessor takes any such line for that guest's orders.
     return guest
         .saveStations()
         .map(bytes -> List.of(KIND, HexFormat.of().formatHex(bytes), guest.spec().name()));
-  }
-
-  /// Reads the guests' addresses from the old node, while it still answers.
-  void readStatus(Path control) {
-    try (ControlClient client = ControlClient.connect(control)) {
-      for (JsonNode guest : client.ask("status", Json.object()).path("guests")) {
-        long mac = HexFormat.fromHexDigitsToLong(guest.path("mac").asString().replace(":", ""));
-        saved.put(guest.path("name").asString(), StationSnapshot.assumed(mac));
-      }
-    } catch (RefusedException e) {
-      LOG.warn("the other node does not tell its guests' addresses: {}", e.getMessage());
-    }
   }
 
   /// Keeps a line of the old node, if it is about stations.

@@ -44,7 +44,7 @@ public final class Predecessor implements AutoCloseable {
 
   private final WatchdogKeepAlive watchdog = new WatchdogKeepAlive(Supervisor.here());
   private final HandOverSocket from;
-  private final InheritedStations stations;
+  private final InheritedStations stations = new InheritedStations();
   private final InheritedGuards guards = new InheritedGuards();
   private final Map<String, Fd> wires = new HashMap<>();
   private final Map<String, Guest> guests = new HashMap<>();
@@ -58,15 +58,14 @@ public final class Predecessor implements AutoCloseable {
   private record Guest(
       UnixSocket told, UnixSocket connection, CompletableFuture<List<byte[]>> orders) {}
 
-  private Predecessor(UnixSocket socket, InheritedStations stations) {
+  private Predecessor(UnixSocket socket) {
     this.from = new HandOverSocket(socket);
-    this.stations = stations;
   }
 
   /// Where the node answers that another one with this configuration replaces.
   public static Path control(NodeConfig config) {
     Path named = config.control();
-    return named == null ? ControlClient.usual() : named;
+    return named == null ? ControlClient.DEFAULT : named;
   }
 
   /// Asks the node at this control socket for everything that it has. Until [#go] it works on.
@@ -74,8 +73,7 @@ public final class Predecessor implements AutoCloseable {
   /// @throws RefusedException when no node answers there, or it cannot hand everything on
   /// @throws LinuxException  when it does not keep to the protocol
   public static Predecessor ask(Path control) {
-    InheritedStations stations = new InheritedStations();
-    stations.readStatus(control);
+    requireCapabilities(control);
     try (PrivateFolder folder = PrivateFolder.open();
         UnixListener here = UnixListener.listen(folder.socket())) {
       CompletableFuture<@Nullable RuntimeException> refused = new CompletableFuture<>();
@@ -86,7 +84,7 @@ public final class Predecessor implements AutoCloseable {
         RuntimeException why = refused.join();
         throw why == null ? new IllegalStateException("the other node said nothing") : why;
       }
-      Predecessor before = new Predecessor(socket, stations);
+      Predecessor before = new Predecessor(socket);
       try {
         before.hear();
         return before;
@@ -101,6 +99,19 @@ public final class Predecessor implements AutoCloseable {
           RefusedException.Kind.FAILED,
           "no socket can be made among the temporary files: " + Failures.words(e),
           "Make room there, or set java.io.tmpdir.");
+    }
+  }
+
+  /// The status has had this list for as long as the directory's members have had their marks. A
+  /// node without them neither hands over all its state, nor has peers that this one could join.
+  private static void requireCapabilities(Path control) {
+    try (ControlClient client = ControlClient.connect(control)) {
+      if (!client.ask("status", Json.object()).path("directory").has("stopped")) {
+        throw new RefusedException(
+            RefusedException.Kind.CONFLICT,
+            "the running node is of a release that is too old for a takeover",
+            "Upgrade all nodes to release 3429368a first, or stop them all and start this release on each.");
+      }
     }
   }
 

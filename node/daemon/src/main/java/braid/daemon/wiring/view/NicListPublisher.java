@@ -124,8 +124,7 @@ public final class NicListPublisher {
             .map(other -> find(ranked, other).orElseGet(() -> noMember(other)))
             .limit(NicList.NICS_MAX - 1)
             .toList();
-    return new NicList(
-        cluster.node(), true, device.spec().vlan(), List.of(nic), true, withoutDevice);
+    return new NicList(cluster.node(), true, device.spec().vlan(), List.of(nic), withoutDevice);
   }
 
   private static Optional<NicList.Nic> find(List<NicList.Nic> nics, String name) {

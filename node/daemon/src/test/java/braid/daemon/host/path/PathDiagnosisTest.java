@@ -27,7 +27,7 @@ class PathDiagnosisTest {
   }
 
   private String path(String address, int mtu) {
-    NodeAddress far = new NodeAddress(new Endpoint(address, 7440), "eth1", mtu, false);
+    NodeAddress far = new NodeAddress(new Endpoint(address, 7440), "eth1", mtu, false, 0);
     Finding found = checks.path("beta", far, false, PathDiagnosisTest::measure);
     assertThat(found.subject()).isEqualTo("beta path " + address);
     return found.level() + " " + found.text();

@@ -30,7 +30,7 @@ class PathPlanTest {
   }
 
   private static NodeAddress far(String address, String link, int mtu) {
-    return new NodeAddress(new Endpoint(address, 7440), link, mtu, link.equals("eth0"));
+    return new NodeAddress(new Endpoint(address, 7440), link, mtu, link.equals("eth0"), 0);
   }
 
   private List<FabricPath> paths(List<NodeAddress> published) {
