@@ -9,10 +9,10 @@ module braid.guest {
   requires transitive braid.ssi;
 
   exports braid.guest;
+  exports braid.guest.ssi;
   exports braid.guest.discovery to
       braid.cli,
       braid.daemon;
   exports braid.guest.member to
       braid.daemon;
-  exports braid.guest.ssi;
 }

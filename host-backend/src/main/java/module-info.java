@@ -8,8 +8,9 @@ module braid.host {
   requires transitive braid.kernel;
 
   exports braid.host;
+  exports braid.host.session;
   exports braid.host.dma to
       braid.daemon;
-  exports braid.host.memory;
-  exports braid.host.session;
+  exports braid.host.memory to
+      braid.daemon;
 }

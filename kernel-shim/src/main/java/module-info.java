@@ -6,24 +6,41 @@ module braid.kernel {
   requires transitive braid.port;
 
   exports braid.kernel;
-  exports braid.kernel.net;
-  exports braid.kernel.process;
   exports braid.kernel.uring;
   exports braid.kernel.vfio;
   exports braid.kernel.bpf to
       braid.daemon;
   exports braid.kernel.filter to
       braid.daemon;
-  exports braid.kernel.link to
-      braid.daemon;
-  exports braid.kernel.log to
-      braid.daemon;
-  exports braid.kernel.paging to
-      braid.daemon;
-  exports braid.kernel.sched to
-      braid.daemon;
   exports braid.kernel.jextract to
       braid.nic;
+  exports braid.kernel.link to
+      braid.daemon;
+  exports braid.kernel.net to
+      braid.bench,
+      braid.cli,
+      braid.daemon,
+      braid.fabric,
+      braid.guest,
+      braid.nic,
+      braid.tck,
+      braid.vm;
+  exports braid.kernel.process to
+      braid.bench,
+      braid.cli,
+      braid.control,
+      braid.daemon,
+      braid.fabric,
+      braid.host,
+      braid.vm;
+  exports braid.kernel.socket to
+      braid.control,
+      braid.daemon,
+      braid.guest,
+      braid.host,
+      braid.relay,
+      braid.tck,
+      braid.vm;
   exports braid.kernel.sys to
       braid.nic;
 }

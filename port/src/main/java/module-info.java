@@ -6,31 +6,64 @@ module braid.port {
   requires transitive org.slf4j;
 
   exports braid.port;
+  exports braid.port.flow;
+  exports braid.port.offload;
   exports braid.port.file to
       braid.cli,
       braid.daemon,
       braid.directory,
       braid.pki;
-  exports braid.port.flow;
   exports braid.port.hold to
       braid.daemon,
       braid.fabric,
       braid.host,
       braid.nic,
       braid.ssi;
-  exports braid.port.loopback to
+  exports braid.port.pipe to
+      braid.bench,
       braid.daemon,
+      braid.host,
       braid.vm;
-  exports braid.port.offload;
+  exports braid.port.text to
+      braid.cli,
+      braid.control,
+      braid.daemon,
+      braid.directory,
+      braid.fabric,
+      braid.guest,
+      braid.kernel,
+      braid.pki,
+      braid.vm;
+  exports braid.port.thread to
+      braid.cli,
+      braid.control,
+      braid.daemon,
+      braid.directory,
+      braid.fabric,
+      braid.guest,
+      braid.host,
+      braid.kernel,
+      braid.relay;
+  exports braid.port.time to
+      braid.host,
+      braid.sim;
   exports braid.port.wake to
       braid.control,
       braid.daemon,
       braid.host,
       braid.nic,
       braid.ssi;
-  exports braid.port.text to
-      braid.cli,
+  exports braid.port.wire to
       braid.daemon,
-      braid.pki,
-      braid.vm;
+      braid.guest,
+      braid.host,
+      braid.nic,
+      braid.ssi;
+  exports braid.port.wrap to
+      braid.bench,
+      braid.control,
+      braid.daemon,
+      braid.guest,
+      braid.sim,
+      braid.ssi;
 }

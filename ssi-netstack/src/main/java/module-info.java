@@ -1,4 +1,4 @@
-/// See the package documentation of {@code braid.ssi}.
+/// See the package documentation of {@code braid.ssi.bond}.
 @org.jspecify.annotations.NullMarked
 @SuppressWarnings("module") // the daemon is compiled later
 module braid.ssi {
@@ -6,14 +6,25 @@ module braid.ssi {
   requires transitive braid.port;
 
   exports braid.ssi;
-  exports braid.ssi.announce;
+  exports braid.ssi.announce to
+      braid.daemon;
   exports braid.ssi.beacon to
       braid.daemon,
       braid.sim;
+  exports braid.ssi.bond to
+      braid.cli,
+      braid.daemon,
+      braid.guest,
+      braid.sim;
   exports braid.ssi.guard to
       braid.daemon;
-  exports braid.ssi.lacp;
-  exports braid.ssi.monitor;
+  exports braid.ssi.lacp to
+      braid.daemon;
+  exports braid.ssi.monitor to
+      braid.cli,
+      braid.daemon,
+      braid.guest,
+      braid.sim;
   exports braid.ssi.plan to
       braid.daemon,
       braid.sim;
@@ -25,6 +36,12 @@ module braid.ssi {
   exports braid.ssi.view to
       braid.daemon,
       braid.guest;
-  exports braid.ssi.vswitch;
-  exports braid.ssi.wire;
+  exports braid.ssi.vswitch to
+      braid.bench,
+      braid.daemon,
+      braid.sim;
+  exports braid.ssi.wire to
+      braid.daemon,
+      braid.guest,
+      braid.sim;
 }

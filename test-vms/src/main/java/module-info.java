@@ -15,8 +15,10 @@ module braid.vm {
 
   exports braid.vm;
   exports braid.vm.cluster;
-  exports braid.vm.conformance;
-  exports braid.vm.demo;
+  exports braid.vm.demo to
+      braid.bench;
+  exports braid.vm.measure to
+      braid.bench;
   exports braid.vm.wiring to
       braid.bench;
 

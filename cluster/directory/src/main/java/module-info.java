@@ -10,7 +10,10 @@ module braid.directory {
   requires org.jgroups.raft;
   requires tools.jackson.core;
 
-  exports braid.directory;
+  exports braid.directory to
+      braid.cli,
+      braid.daemon,
+      braid.sim;
   exports braid.directory.table to
       braid.daemon;
 }

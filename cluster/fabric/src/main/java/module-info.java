@@ -1,5 +1,6 @@
 /// See the package documentation of {@code braid.fabric}.
 @org.jspecify.annotations.NullMarked
+@SuppressWarnings("module") // the modules that use it are compiled later
 module braid.fabric {
   requires static transitive org.jspecify;
   requires transitive braid.port;
@@ -15,5 +16,9 @@ module braid.fabric {
   requires io.netty.transport.classes.io_uring;
   requires io.netty.transport.unix.common;
 
-  exports braid.fabric;
+  exports braid.fabric to
+      braid.bench,
+      braid.cli,
+      braid.daemon,
+      braid.sim;
 }

@@ -8,13 +8,22 @@ module braid.tck {
   requires tools.jackson.core;
   requires org.snakeyaml.engine;
 
-  exports braid.tck;
-  exports braid.tck.clause;
-  exports braid.tck.device;
-  exports braid.tck.rules;
-  exports braid.tck.hostile;
-  exports braid.tck.report;
+  exports braid.tck to
+      braid.cli,
+      braid.vm;
+  exports braid.tck.clause to
+      braid.cli,
+      braid.vm;
+  exports braid.tck.device to
+      braid.cli,
+      braid.vm;
+  exports braid.tck.hostile to
+      braid.cli,
+      braid.vm;
   exports braid.tck.program to
+      braid.cli,
+      braid.vm;
+  exports braid.tck.report to
       braid.cli,
       braid.vm;
   exports braid.tck.run to

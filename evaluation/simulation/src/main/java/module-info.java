@@ -6,6 +6,4 @@ module braid.sim {
   requires braid.ssi;
   requires braid.fabric;
   requires braid.directory;
-
-  exports braid.sim;
 }

@@ -17,7 +17,6 @@ module braid.cli {
   requires tools.jackson.databind;
   requires transitive java.logging;
 
-  exports braid.cli;
   exports braid.cli.image to
       braid.vm;
 

@@ -1,5 +1,6 @@
 /// See the package documentation of {@code braid.control}.
 @org.jspecify.annotations.NullMarked
+@SuppressWarnings("module") // the modules that use it are compiled later
 module braid.control {
   requires static transitive org.jspecify;
   requires transitive braid.port;
@@ -14,7 +15,13 @@ module braid.control {
   requires jdk.management;
   requires jdk.net;
 
-  exports braid.control;
-  exports braid.control.health;
-  exports braid.control.page;
+  exports braid.control to
+      braid.cli,
+      braid.daemon,
+      braid.vm;
+  exports braid.control.health to
+      braid.cli,
+      braid.daemon;
+  exports braid.control.page to
+      braid.daemon;
 }

@@ -18,18 +18,20 @@ module braid.daemon {
   requires java.management;
   requires jdk.net;
 
-  exports braid.daemon;
-  exports braid.daemon.config;
+  exports braid.daemon to
+      braid.cli;
+  exports braid.daemon.config to
+      braid.cli;
   exports braid.daemon.frontend to
       braid.cli;
-  exports braid.daemon.warmup to
+  exports braid.daemon.host to
       braid.cli;
-  exports braid.daemon.host;
   exports braid.daemon.host.path to
-      braid.cli;
-  exports braid.daemon.host.uring to
       braid.cli;
   exports braid.daemon.host.rights to
       braid.cli;
-  exports braid.daemon.vmm;
+  exports braid.daemon.vmm to
+      braid.cli;
+  exports braid.daemon.warmup to
+      braid.cli;
 }

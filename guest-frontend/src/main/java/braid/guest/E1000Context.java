@@ -2,8 +2,8 @@ package braid.guest;
 
 import braid.port.Frame;
 import braid.port.Memory;
-import braid.port.VlanTag;
 import braid.port.offload.Checksum;
+import braid.port.wire.VlanTag;
 import braid.virtio.net.NetHeader;
 
 /// What an 82574L has to finish in a frame: a checksum, or the segments of a large TCP frame.

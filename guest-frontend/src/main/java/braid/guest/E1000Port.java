@@ -63,7 +63,7 @@ public final class E1000Port implements DriverPort {
   /// @param memory mapped for the device at [DmaMemory#IOVA]
   /// @param clock  the worker's
   /// @throws TransportException when it does not reset, or has too few interrupts
-  public E1000Port(String name, VfioDevice device, DmaMemory memory, Clock clock) {
+  E1000Port(String name, VfioDevice device, DmaMemory memory, Clock clock) {
     this.name = name;
     this.device = device;
     this.clock = clock;

@@ -11,7 +11,7 @@ public final class TransportException extends RuntimeException {
   }
 
   /// With what is wrong, the remedy and what it came from.
-  public TransportException(String message, Throwable cause) {
+  TransportException(String message, Throwable cause) {
     super(message, cause);
   }
 }

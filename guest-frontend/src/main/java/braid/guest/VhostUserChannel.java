@@ -2,8 +2,8 @@ package braid.guest;
 
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
-import braid.kernel.UnixSocket;
-import braid.port.Threads;
+import braid.kernel.socket.UnixSocket;
+import braid.port.thread.Threads;
 import braid.virtio.DeviceStatus;
 import braid.virtio.Feature;
 import braid.virtio.ProtocolException;

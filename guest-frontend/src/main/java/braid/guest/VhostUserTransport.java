@@ -2,9 +2,9 @@ package braid.guest;
 
 import braid.kernel.EventFd;
 import braid.kernel.LinuxException;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import braid.kernel.uring.IoUring;
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import braid.virtio.DeviceStatus;
 import braid.virtio.Feature;
 import braid.virtio.Features;
@@ -413,7 +413,7 @@ public final class VhostUserTransport implements VirtioTransport {
   }
 
   /// Reports changes to `told` on the worker, but no interrupts: for a worker that never sleeps.
-  public synchronized void listen(Events told) {
+  synchronized void listen(Events told) {
     events = told;
   }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread**: the worker's. The descriptor stays the session's, which may close it as soon as it
 /// is replaced here.
-public final class EventFdNotifier implements IoUring.Completion {
+final class EventFdNotifier implements IoUring.Completion {
   private static final MemorySegment ONE = Arena.global().allocateFrom(ValueLayout.JAVA_LONG, 1L);
 
   private final IoUring ring;

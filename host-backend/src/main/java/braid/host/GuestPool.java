@@ -78,7 +78,7 @@ public final class GuestPool {
   /// A pool for a process with that heap.
   ///
   /// @param heapBytes as [Runtime#maxMemory]
-  public GuestPool(long heapBytes) {
+  GuestPool(long heapBytes) {
     this(heapBytes, 1, new AtomicLong());
   }
 

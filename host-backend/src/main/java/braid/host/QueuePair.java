@@ -195,7 +195,7 @@ public final class QueuePair implements Port {
     return name;
   }
 
-  /// Announces the guest to its network, in its place: a [braid.port.Rarp] of `mac` comes out of
+  /// Announces the guest to its network, in its place: a [braid.port.wire.Rarp] of `mac` comes out of
   /// [#receive] as soon as the guest may send.
   public void announce(long mac) {
     out.announce(mac);

@@ -4,7 +4,7 @@ import braid.port.Counter;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.PortCounters;
-import braid.port.VlanTag;
+import braid.port.wire.VlanTag;
 import braid.virtio.Feature;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -2,9 +2,9 @@ package braid.host;
 
 import braid.port.Port;
 import braid.port.PortCounters;
-import braid.port.ThreadPipe;
 import braid.port.Worker;
 import braid.port.hold.DelayedReceiver;
+import braid.port.pipe.ThreadPipe;
 import braid.port.wake.Sleeper;
 import braid.port.wake.WakeSource;
 import java.util.Arrays;
@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// that time, frames for the guest wait, and those on their way stay in the pipe.
 ///
 /// **Thread**: control threads, which hold [#lock] while they start, stop or move queues.
+@SuppressWarnings("exports") // only the node uses the members with internal types
 public final class SpreadDevice {
   /// Something to find out of a part.
   ///

@@ -5,7 +5,7 @@ import braid.kernel.Mapping;
 import braid.port.Clock;
 import braid.port.Frame;
 import braid.port.PortCounters;
-import braid.port.Rarp;
+import braid.port.wire.Rarp;
 import braid.virtio.ring.DeviceQueue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

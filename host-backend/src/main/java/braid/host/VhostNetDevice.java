@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
 /// A guest with several pairs of queues may have several workers: see [SpreadDevice].
 ///
 /// **Thread**: the worker's.
+@SuppressWarnings("exports") // only the node uses the members with internal types
 public final class VhostNetDevice {
   /// How often a control queue without a kick eventfd is looked at while the worker sleeps.
   private static final long POLLED_NANOS = 100_000;
@@ -341,7 +342,7 @@ public final class VhostNetDevice {
   /// A session begins: the device reports to it until [#detach].
   ///
   /// @throws NoMemoryException when there is no memory for it
-  public void attach(PortListener session) {
+  void attach(PortListener session) {
     attach(session, GuestPool.SESSION_BYTES);
   }
 
@@ -423,7 +424,7 @@ public final class VhostNetDevice {
   /// From now on each page that the device writes is noted there, see [DirtyLog].
   ///
   /// @param log stays until the next call; null for nowhere
-  public void log(@Nullable MemorySegment log) {
+  void log(@Nullable MemorySegment log) {
     addresses.log().to(log);
   }
 

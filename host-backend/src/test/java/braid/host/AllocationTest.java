@@ -6,7 +6,7 @@ import braid.host.memory.GuestMemory;
 import braid.host.memory.Region;
 import braid.kernel.uring.IoUring;
 import braid.port.Frame;
-import braid.port.SimClock;
+import braid.port.time.SimClock;
 import braid.virtio.Feature;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;

@@ -10,7 +10,7 @@ import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Memory;
-import braid.port.SimClock;
+import braid.port.time.SimClock;
 import braid.virtio.Feature;
 import braid.virtio.Features;
 import java.lang.foreign.Arena;

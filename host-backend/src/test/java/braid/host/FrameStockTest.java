@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.kernel.uring.IoUring;
 import braid.port.Frame;
-import braid.port.SimClock;
+import braid.port.time.SimClock;
 import braid.virtio.Feature;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -6,7 +6,7 @@ import braid.host.session.VhostUserEndpoint;
 import braid.kernel.EventFd;
 import braid.kernel.Fd;
 import braid.kernel.MemFd;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import braid.port.Memory;
 import braid.virtio.vhostuser.FrontendMessage;
 import braid.virtio.vhostuser.FrontendMessage.*;

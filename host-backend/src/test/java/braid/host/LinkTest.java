@@ -3,8 +3,8 @@ package braid.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.host.session.VhostUserEndpoint;
-import braid.kernel.UnixListener;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixListener;
+import braid.kernel.socket.UnixSocket;
 import braid.port.LinkState;
 import braid.port.Memory;
 import braid.virtio.Feature;

@@ -3,8 +3,8 @@ package braid.host;
 import braid.host.session.VhostUserEndpoint;
 import braid.kernel.uring.IoUring;
 import braid.port.Clock;
-import braid.port.Echo;
 import braid.port.Worker;
+import braid.port.pipe.Echo;
 import java.nio.file.Path;
 
 /// A node that sends every frame of its guest back, for measuring by hand. Arguments: socket path,

@@ -3,7 +3,7 @@ package braid.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import braid.port.Echo;
+import braid.port.pipe.Echo;
 import braid.virtio.Feature;
 import braid.virtio.vhostuser.BackendMessage;
 import braid.virtio.vhostuser.FrontendMessage.*;

@@ -11,7 +11,7 @@ import braid.kernel.uring.IoUring;
 import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Memory;
-import braid.port.SimClock;
+import braid.port.time.SimClock;
 import braid.virtio.Feature;
 import braid.virtio.Features;
 import braid.virtio.net.NetHeader;

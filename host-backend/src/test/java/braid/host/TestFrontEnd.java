@@ -2,7 +2,7 @@ package braid.host;
 
 import braid.kernel.EventFd;
 import braid.kernel.Fd;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import braid.virtio.vhostuser.BackendMessage;
 import braid.virtio.vhostuser.FrontendMessage;
 import braid.virtio.vhostuser.FrontendMessage.*;

@@ -8,7 +8,7 @@ import braid.kernel.uring.IoUring;
 import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Memory;
-import braid.port.SimClock;
+import braid.port.time.SimClock;
 import braid.virtio.Feature;
 import java.lang.foreign.Arena;
 import java.util.ArrayList;

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// number that now belongs to another file is never used.
 ///
 /// Closing wakes no thread: wake one that waits in a call first, for instance by
-/// [UnixSocket#shutdown], and cancel operations that were queued.
+/// `UnixSocket#shutdown`, and cancel operations that were queued.
 public final class Fd implements AutoCloseable {
   /// In [#uses]: closed by its owner.
   private static final int CLOSED = Integer.MIN_VALUE;
@@ -289,7 +289,7 @@ public final class Fd implements AutoCloseable {
   /// Seals of a memory file as F_SEAL_* bits.
   ///
   /// @return -1 when it cannot be sealed, so that every process that holds it can shrink it
-  public int seals() {
+  int seals() {
     int seals = Linux.fcntl(this, Sys.F_GET_SEALS(), 0);
     return seals < 0 ? -1 : seals;
   }

@@ -228,7 +228,7 @@ public final class Mapping implements AutoCloseable {
   ///
   /// @return this
   /// @throws LinuxException ENOMEM beyond RLIMIT_MEMLOCK
-  public Mapping lock() {
+  Mapping lock() {
     Linux.check(Linux.mlock(address, length), "mlock", "keep " + length + " bytes in RAM");
     return this;
   }

@@ -1,6 +1,6 @@
 package braid.kernel;
 
-import braid.port.Failures;
+import braid.port.text.Failures;
 
 /// What an error number means at one of our calls, where the same number has different meanings at
 /// different calls; for all other calls [Failures#meaning].

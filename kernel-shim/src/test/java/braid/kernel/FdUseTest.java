@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import braid.kernel.jextract.Sys;
+import braid.kernel.socket.UnixSocket;
 import braid.kernel.uring.IoUring;
 import java.io.IOException;
 import java.lang.foreign.Arena;

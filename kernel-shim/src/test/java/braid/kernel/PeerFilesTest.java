@@ -3,6 +3,8 @@ package braid.kernel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.kernel.jextract.Sys;
+import braid.kernel.socket.LinuxSocket;
+import braid.kernel.socket.UnixSocket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -50,10 +50,10 @@ public final class Frame {
   private static final int NEEDS_CSUM = 1;
 
   /// Offsets in the header.
-  static final int HDR_LEN = 2;
+  public static final int HDR_LEN = 2;
 
   static final int GSO_SIZE = 4;
-  static final int CSUM_START = 6;
+  public static final int CSUM_START = 6;
   static final int CSUM_OFFSET = 8;
 
   private static final long[] NO_ADDRESSES = {};
@@ -150,8 +150,8 @@ public final class Frame {
     return source;
   }
 
-  /// It is held, and its release goes to `next`; for a [FrameChannel].
-  void returnTo(FrameSource next) {
+  /// It is held, and its release goes to `next`; for a `FrameChannel`.
+  public void returnTo(FrameSource next) {
     source = next;
     held = true;
   }

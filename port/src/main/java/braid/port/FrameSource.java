@@ -4,7 +4,7 @@ package braid.port;
 public interface FrameSource {
   /// The holder is done with `frame`: its buffers are the maker's again. For a guest's transmit
   /// chain this is what puts the head on the used ring. Called on the holder's worker, which is the
-  /// maker's but for a [ThreadPipe].
+  /// maker's but for a `ThreadPipe`.
   void reclaim(Frame frame);
 
   /// The holder is done with `frames[from..to)`, the first of which is of this maker.

@@ -1,5 +1,6 @@
 package braid.port;
 
+import braid.port.thread.Threads;
 import braid.port.wake.LostWakeUps;
 import braid.port.wake.Sleeper;
 import java.util.ArrayList;

@@ -2,8 +2,7 @@
 /// them, a [Worker] is the one thread that pumps cables.
 ///
 /// **Reading order**: [Port] (its methods and the ownership rule), [Frame] (what moves), [Cable],
-/// [Worker], then the ports that wrap ports ([CapturePort], [FaultyPort]) and the pipe in memory
-/// ([PipePort]). [ThreadPipe] leads from one worker to another.
+/// [Worker]. Ports that wrap ports are in `wrap`, and pipes in memory in `pipe`.
 ///
 /// **Threads**: a port, a cable and the frames in them belong to one worker thread. Control threads
 /// never touch them: they post commands with [Worker#submit], which run between two batches.

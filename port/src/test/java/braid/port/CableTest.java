@@ -2,6 +2,7 @@ package braid.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import braid.port.pipe.PipePort;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

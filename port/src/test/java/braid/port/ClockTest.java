@@ -3,6 +3,7 @@ package braid.port;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import braid.port.time.SimClock;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 

@@ -3,6 +3,7 @@ package braid.port;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import braid.port.time.SimClock;
 import braid.port.wake.LostWakeUps;
 import braid.port.wake.Sleeper;
 import java.util.List;

@@ -3,6 +3,8 @@ package braid.port;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import braid.port.pipe.PipePort;
+import braid.port.time.SimClock;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -18,7 +18,7 @@ import java.util.List;
 /// | flowlet | the least loaded, chosen for each flow, local ones first | all | kept |
 ///
 /// "All" in the receiving column is limited unless the switch aggregates the members: see
-/// [BondConfig.Balance#lag].
+/// `BondConfig.Balance#lag`.
 public enum BondMode {
   /// One member carries everything, the others wait.
   ACTIVE_BACKUP("active-backup"),
@@ -70,12 +70,12 @@ public enum BondMode {
   }
 
   /// Several members carry traffic at a time.
-  boolean balances() {
+  public boolean balances() {
     return this != ACTIVE_BACKUP;
   }
 
   /// Frames for the hosts may come in on any member in use.
-  boolean receivesOnAll() {
+  public boolean receivesOnAll() {
     return this != ACTIVE_BACKUP && this != BALANCE_TLB;
   }
 

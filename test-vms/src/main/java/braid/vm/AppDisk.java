@@ -44,7 +44,7 @@ public final class AppDisk {
   /// @param files where the guest's parts are, and where the disk will be
   /// @param rootModule of the application: braid.cli
   /// @param mainClass in that module
-  public AppDisk(GuestFiles files, String rootModule, String mainClass) {
+  AppDisk(GuestFiles files, String rootModule, String mainClass) {
     this.files = files;
     this.rootModule = rootModule;
     this.mainClass = mainClass;
@@ -60,7 +60,7 @@ public final class AppDisk {
   /// Makes the disk, or finds the one made earlier from the same classes.
   ///
   /// @return a squashfs image
-  public Path make() {
+  Path make() {
     try {
       List<Path> entries = applicationEntries();
       Path directory = files.cache().resolve("app");

@@ -39,7 +39,7 @@ public record GuestFiles(Path cache) {
   }
 
   /// The program that shows which slave the kernel's bonding driver picks, static.
-  public Path bondChoices() {
+  Path bondChoices() {
     return present("guest/bond-choices");
   }
 
@@ -59,24 +59,24 @@ public record GuestFiles(Path cache) {
   }
 
   /// The first program of a user-mode Linux guest.
-  public Path umlInit() {
+  Path umlInit() {
     return present("guest/uml-init");
   }
 
   /// LD_PRELOAD for user-mode Linux: each library mends one of its faults.
-  public String umlPreload() {
+  String umlPreload() {
     return Stream.of("xstate", "timer", "idle")
         .map(name -> present("guest/uml-" + name + ".so").toString())
         .collect(Collectors.joining(":"));
   }
 
   /// User-mode Linux of Debian 13, independent of the distribution's version.
-  public Path newUml() {
+  Path newUml() {
     return present("uml13/linux.uml");
   }
 
   /// Its modules.
-  public Path newUmlModules() {
+  Path newUmlModules() {
     return present("uml13/modules");
   }
 
@@ -96,17 +96,17 @@ public record GuestFiles(Path cache) {
   }
 
   /// The root under which libvirt was unpacked.
-  public Path libvirt() {
+  Path libvirt() {
     return present("libvirt/root");
   }
 
   /// The root under which virt-install was unpacked.
-  public Path virtinst() {
+  Path virtinst() {
     return present("virtinst/root");
   }
 
   /// The files of ifupdown2 and podman, as their packages have them.
-  public Path bridgeUsers() {
+  Path bridgeUsers() {
     return present("bridge-users/root");
   }
 
@@ -118,7 +118,7 @@ public record GuestFiles(Path cache) {
   }
 
   /// The directory with `prometheus` and `promtool`.
-  public Path prometheus() {
+  Path prometheus() {
     return present("prometheus");
   }
 

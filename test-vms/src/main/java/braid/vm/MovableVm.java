@@ -54,7 +54,7 @@ public final class MovableVm implements Guest {
   }
 
   /// Begins to go on at another place, slowly, and is stopped.
-  public void hesitate(Function<String, QemuVm.Builder> place) {
+  void hesitate(Function<String, QemuVm.Builder> place) {
     limit(1 << 20);
     QemuVm there = begin(place, false);
     awaitStatus("active");

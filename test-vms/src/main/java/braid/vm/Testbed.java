@@ -165,7 +165,7 @@ public final class Testbed implements AutoCloseable {
   }
 
   /// Times are measured on it: [#endsFirst] was called.
-  boolean measures() {
+  public boolean measures() {
     return endsFirst;
   }
 
@@ -182,7 +182,7 @@ public final class Testbed implements AutoCloseable {
   /// The same for a program that sleeps between two packets: in the real-time class. A nice value
   /// would let it wait for the kernel's next tick, and counts for nothing in a session of its own,
   /// which user-mode Linux makes (`sched_autogroup_enabled`).
-  List<String> first(List<String> command) {
+  public List<String> first(List<String> command) {
     return realTime ? before(REAL_TIME, command) : ahead(command);
   }
 

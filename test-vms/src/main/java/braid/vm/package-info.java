@@ -4,8 +4,7 @@
 /// **Reading order**: [Testbed] (owns all that a run starts), [Child] and [Console] (a process and
 /// its output), [Namespace] and [Lan] (virtual networks), [GuestFiles] (made by `./dev setup`),
 /// [QemuVm] and [UmlVm] (two kinds of [Guest]), [Agent] (runs commands in a guest), [Qmp] (talks to
-/// QEMU), [AppDisk] (this application as a disk for a guest), [UdpReport] and [TcpReport] (results
-/// of the traffic program).
+/// QEMU), [AppDisk] (this application as a disk for a guest).
 ///
 /// **Threads**: a test thread calls; each process and each agent has one reader thread of its own,
 /// which only stores lines and wakes waiting threads.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.vm.demo.ClusterScene;
 import braid.vm.demo.LagSwitch;
+import braid.vm.measure.Iperf;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;

@@ -2,6 +2,7 @@ package braid.vm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import braid.vm.measure.Iperf;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,9 @@ package braid.vm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import braid.vm.measure.Iperf;
+import braid.vm.measure.UdpProbe;
+import braid.vm.measure.UdpReport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

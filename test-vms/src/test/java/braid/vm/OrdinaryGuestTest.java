@@ -3,6 +3,7 @@ package braid.vm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import braid.vm.measure.Iperf;
 import braid.vm.wiring.Machine;
 import braid.vm.wiring.Topology;
 import java.time.Duration;

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import braid.vm.debian.DebianPackage;
+import braid.vm.measure.Traffic;
+import braid.vm.measure.UdpProbe;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

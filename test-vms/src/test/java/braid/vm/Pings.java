@@ -2,6 +2,7 @@ package braid.vm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import braid.vm.measure.EchoRequests;
 import java.util.List;
 
 /// Asserts that each of some [EchoRequests] is answered.

@@ -3,6 +3,8 @@ package braid.vm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import braid.vm.measure.TcpReport;
+import braid.vm.measure.UdpReport;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,6 +2,8 @@ package braid.vm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import braid.vm.measure.Traffic;
+import braid.vm.measure.UdpProbe;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,6 +2,9 @@ package braid.vm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import braid.vm.measure.TcpReport;
+import braid.vm.measure.Traffic;
+import braid.vm.measure.UdpReport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

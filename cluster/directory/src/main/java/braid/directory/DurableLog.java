@@ -1,7 +1,7 @@
 package braid.directory;
 
 import braid.directory.storage.LogImage;
-import braid.port.Failures;
+import braid.port.text.Failures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

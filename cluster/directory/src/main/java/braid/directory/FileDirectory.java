@@ -2,8 +2,8 @@ package braid.directory;
 
 import braid.directory.DirectoryException.Reason;
 import braid.port.Clock;
-import braid.port.Failures;
-import braid.port.Threads;
+import braid.port.text.Failures;
+import braid.port.thread.Threads;
 import java.io.IOException;
 import java.nio.file.ClosedWatchServiceException;
 import java.nio.file.Files;

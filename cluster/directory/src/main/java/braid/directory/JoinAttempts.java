@@ -2,7 +2,7 @@ package braid.directory;
 
 import braid.directory.DirectoryException.Reason;
 import braid.port.Clock;
-import braid.port.Failures;
+import braid.port.text.Failures;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

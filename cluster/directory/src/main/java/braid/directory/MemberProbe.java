@@ -2,7 +2,7 @@ package braid.directory;
 
 import braid.pki.NodeIdentity;
 import braid.pki.SubjectNames;
-import braid.port.Failures;
+import braid.port.text.Failures;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;

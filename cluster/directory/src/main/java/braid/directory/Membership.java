@@ -2,7 +2,7 @@ package braid.directory;
 
 import braid.directory.DirectoryException.Reason;
 import braid.port.Clock;
-import braid.port.Failures;
+import braid.port.text.Failures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;

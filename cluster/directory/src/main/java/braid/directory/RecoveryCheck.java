@@ -1,7 +1,7 @@
 package braid.directory;
 
 import braid.directory.DirectoryException.Reason;
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

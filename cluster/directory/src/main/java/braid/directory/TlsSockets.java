@@ -4,7 +4,7 @@ import braid.pki.NodeIdentity;
 import braid.pki.RefusedPeer;
 import braid.pki.Revocations;
 import braid.pki.SubjectNames;
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;

@@ -6,7 +6,7 @@ import braid.directory.table.BoundedMaps;
 import braid.pki.NodeIdentity;
 import braid.pki.RefusedPeer;
 import braid.port.Clock;
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

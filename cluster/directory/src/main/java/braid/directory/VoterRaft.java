@@ -3,7 +3,7 @@ package braid.directory;
 import braid.directory.generation.Generations;
 import braid.directory.generation.LogPosition;
 import braid.port.Clock;
-import braid.port.Failures;
+import braid.port.text.Failures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -9,7 +9,7 @@ import braid.pki.PemFiles;
 import braid.pki.TlsFiles;
 import braid.pki.Validity;
 import braid.port.Clock;
-import braid.port.loopback.LoopbackPorts;
+import braid.port.pipe.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;

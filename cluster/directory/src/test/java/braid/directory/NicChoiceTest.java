@@ -2,7 +2,7 @@ package braid.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.port.SimClock;
+import braid.port.time.SimClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

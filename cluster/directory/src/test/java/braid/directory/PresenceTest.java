@@ -3,7 +3,7 @@ package braid.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import braid.port.SimClock;
+import braid.port.time.SimClock;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

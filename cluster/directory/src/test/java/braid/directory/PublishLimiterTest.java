@@ -3,7 +3,7 @@ package braid.directory;
 import static braid.directory.Nics.nic;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.port.SimClock;
+import braid.port.time.SimClock;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

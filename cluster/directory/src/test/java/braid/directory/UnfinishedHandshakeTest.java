@@ -2,7 +2,7 @@ package braid.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.port.SimClock;
+import braid.port.time.SimClock;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;

@@ -1,6 +1,6 @@
 package braid.fabric;
 
-import braid.port.Failures;
+import braid.port.text.Failures;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

@@ -3,7 +3,7 @@ package braid.fabric;
 import braid.fabric.shm.LanePair;
 import braid.fabric.shm.SharedMemory;
 import braid.fabric.shm.SharedMemory.Place;
-import braid.kernel.uring.Futex;
+import braid.kernel.process.Futex;
 import braid.kernel.uring.IoUring;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

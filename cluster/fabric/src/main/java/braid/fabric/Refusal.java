@@ -1,7 +1,7 @@
 package braid.fabric;
 
 import braid.pki.Revocations;
-import braid.port.Failures;
+import braid.port.text.Failures;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package braid.fabric;
 import braid.pki.NodeIdentity;
 import braid.pki.Revocations;
 import braid.pki.SubjectNames;
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;

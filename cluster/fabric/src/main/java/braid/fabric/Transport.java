@@ -1,6 +1,6 @@
 package braid.fabric;
 
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;

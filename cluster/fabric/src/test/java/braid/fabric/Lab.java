@@ -8,7 +8,7 @@ import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.LinkState;
 import braid.port.Memory;
-import braid.port.SimClock;
+import braid.port.time.SimClock;
 import java.lang.foreign.Arena;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

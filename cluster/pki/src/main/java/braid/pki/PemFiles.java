@@ -1,7 +1,7 @@
 package braid.pki;
 
-import braid.port.Failures;
 import braid.port.file.FileReplacement;
+import braid.port.text.Failures;
 import braid.port.text.ShellWord;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

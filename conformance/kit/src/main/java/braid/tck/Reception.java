@@ -1,8 +1,8 @@
 package braid.tck;
 
 import braid.kernel.LinuxException;
-import braid.kernel.UnixListener;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixListener;
+import braid.kernel.socket.UnixSocket;
 import braid.tck.report.Connector;
 import java.nio.file.Path;
 import java.util.List;

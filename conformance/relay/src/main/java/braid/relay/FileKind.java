@@ -3,7 +3,7 @@ package braid.relay;
 import braid.kernel.EventFd;
 import braid.kernel.Fd;
 import braid.kernel.MemFd;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 
 /// What a descriptor is, as far as a back-end cares: told in a trace, and made again from that.
 final class FileKind {

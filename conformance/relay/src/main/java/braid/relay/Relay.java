@@ -1,10 +1,10 @@
 package braid.relay;
 
 import braid.kernel.LinuxException;
-import braid.kernel.UnixListener;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixListener;
+import braid.kernel.socket.UnixSocket;
 import braid.port.Clock;
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package braid.relay;
 
 import braid.kernel.Fd;
-import braid.kernel.UnixSocket;
-import braid.port.Threads;
+import braid.kernel.socket.UnixSocket;
+import braid.port.thread.Threads;
 import braid.virtio.vhostuser.VhostUserRequest;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package braid.relay;
 
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import braid.virtio.ProtocolException;
 import braid.virtio.vhostuser.VhostUserHeader;
 import braid.virtio.vhostuser.VhostUserRequest;

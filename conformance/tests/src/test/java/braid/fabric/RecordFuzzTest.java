@@ -5,7 +5,7 @@ import braid.port.FramePool;
 import braid.port.LinkState;
 import braid.port.Memory;
 import braid.port.PortCounters;
-import braid.port.SimClock;
+import braid.port.time.SimClock;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

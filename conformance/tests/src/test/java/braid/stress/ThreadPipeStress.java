@@ -2,9 +2,9 @@ package braid.stress;
 
 import braid.port.Frame;
 import braid.port.Memory;
-import braid.port.PipePort;
 import braid.port.Port;
-import braid.port.ThreadPipe;
+import braid.port.pipe.PipePort;
+import braid.port.pipe.ThreadPipe;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.openjdk.jcstress.annotations.Actor;

@@ -1,9 +1,9 @@
 package braid.bench;
 
 import braid.vm.Deadline;
-import braid.vm.Environment;
-import braid.vm.ResultFile;
 import braid.vm.Testbed;
+import braid.vm.measure.Environment;
+import braid.vm.measure.ResultFile;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package braid.bench;
 
-import braid.vm.Traffic;
-import braid.vm.UdpProbe;
 import braid.vm.demo.FaultKind;
+import braid.vm.measure.Traffic;
+import braid.vm.measure.UdpProbe;
 import java.util.Set;
 
 /// One way to make one interface of two NICs, running, with the probe's traffic on it: path 0 is

@@ -2,7 +2,7 @@ package braid.bench;
 
 import braid.bench.PairStatistics.Pair;
 import braid.vm.HugePages;
-import braid.vm.ResultFile;
+import braid.vm.measure.ResultFile;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

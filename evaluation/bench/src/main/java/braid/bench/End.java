@@ -1,6 +1,6 @@
 package braid.bench;
 
-import braid.vm.UdpProbe;
+import braid.vm.measure.UdpProbe;
 
 /// The user of a contender's interface: a guest, or a substitute, with one end of the traffic.
 interface End extends AutoCloseable {

@@ -1,14 +1,14 @@
 package braid.bench;
 
 import braid.vm.Child;
-import braid.vm.Environment;
-import braid.vm.ProcessorTime;
-import braid.vm.ResultFile;
 import braid.vm.Testbed;
 import braid.vm.TestbedException;
-import braid.vm.Traffic;
-import braid.vm.UdpProbe;
 import braid.vm.demo.FaultKind;
+import braid.vm.measure.Environment;
+import braid.vm.measure.ProcessorTime;
+import braid.vm.measure.ResultFile;
+import braid.vm.measure.Traffic;
+import braid.vm.measure.UdpProbe;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package braid.bench;
 
 import braid.vm.Deadline;
 import braid.vm.Guest;
-import braid.vm.Iperf;
 import braid.vm.Testbed;
-import braid.vm.UdpProbe;
 import braid.vm.demo.Scene;
+import braid.vm.measure.Iperf;
+import braid.vm.measure.UdpProbe;
 import braid.vm.wiring.DefaultCluster;
 import braid.vm.wiring.FrontEndVm;
 import braid.vm.wiring.Topology;

@@ -4,8 +4,8 @@ import braid.vm.Guest;
 import braid.vm.Lan;
 import braid.vm.QemuVm;
 import braid.vm.Testbed;
-import braid.vm.UdpProbe;
 import braid.vm.demo.Scene;
+import braid.vm.measure.UdpProbe;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /// A guest and its traffic with the peer on the LAN.

@@ -1,11 +1,11 @@
 package braid.bench;
 
 import braid.vm.Deadline;
-import braid.vm.Environment;
-import braid.vm.ResultFile;
 import braid.vm.Testbed;
-import braid.vm.Traffic;
-import braid.vm.UdpProbe;
+import braid.vm.measure.Environment;
+import braid.vm.measure.ResultFile;
+import braid.vm.measure.Traffic;
+import braid.vm.measure.UdpProbe;
 import braid.vm.wiring.BridgeCluster;
 import braid.vm.wiring.Machine;
 import braid.vm.wiring.Topology;

@@ -2,12 +2,12 @@ package braid.bench;
 
 import braid.vm.BraidProgram;
 import braid.vm.Child;
-import braid.vm.Environment;
 import braid.vm.Guest;
 import braid.vm.Namespace;
-import braid.vm.ResultFile;
 import braid.vm.Testbed;
 import braid.vm.UmlVm;
+import braid.vm.measure.Environment;
+import braid.vm.measure.ResultFile;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.StandardProtocolFamily;

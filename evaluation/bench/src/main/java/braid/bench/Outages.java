@@ -1,8 +1,8 @@
 package braid.bench;
 
-import braid.vm.Traffic;
-import braid.vm.UdpProbe;
-import braid.vm.UdpReport;
+import braid.vm.measure.Traffic;
+import braid.vm.measure.UdpProbe;
+import braid.vm.measure.UdpReport;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;

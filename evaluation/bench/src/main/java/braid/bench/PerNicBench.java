@@ -2,13 +2,13 @@ package braid.bench;
 
 import braid.vm.Child;
 import braid.vm.Deadline;
-import braid.vm.Environment;
 import braid.vm.Namespace;
-import braid.vm.ResultFile;
 import braid.vm.Testbed;
 import braid.vm.TestbedException;
-import braid.vm.Traffic;
-import braid.vm.UdpProbe;
+import braid.vm.measure.Environment;
+import braid.vm.measure.ResultFile;
+import braid.vm.measure.Traffic;
+import braid.vm.measure.UdpProbe;
 import braid.vm.wiring.DefaultCluster;
 import braid.vm.wiring.Machine;
 import braid.vm.wiring.NamespaceGuest;

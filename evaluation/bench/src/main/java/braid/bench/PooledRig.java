@@ -1,9 +1,9 @@
 package braid.bench;
 
 import braid.vm.Guest;
-import braid.vm.Iperf;
 import braid.vm.Testbed;
 import braid.vm.demo.FaultKind;
+import braid.vm.measure.Iperf;
 import braid.vm.wiring.DefaultCluster;
 import braid.vm.wiring.Topology;
 import java.util.EnumSet;

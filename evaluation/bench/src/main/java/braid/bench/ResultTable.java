@@ -1,7 +1,7 @@
 package braid.bench;
 
-import braid.vm.Environment;
-import braid.vm.ResultFile;
+import braid.vm.measure.Environment;
+import braid.vm.measure.ResultFile;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package braid.bench;
 
-import braid.vm.Iperf;
 import braid.vm.demo.Scene;
+import braid.vm.measure.Iperf;
 import braid.vm.wiring.FrontEndVm;
 import braid.vm.wiring.Topology;
 import java.io.PrintStream;

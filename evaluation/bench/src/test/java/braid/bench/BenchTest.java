@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import braid.bench.PairStatistics.Pair;
-import braid.vm.ResultFile;
+import braid.vm.measure.ResultFile;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

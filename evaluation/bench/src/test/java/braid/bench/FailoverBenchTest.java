@@ -3,9 +3,9 @@ package braid.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import braid.vm.Traffic;
-import braid.vm.UdpProbe;
-import braid.vm.UdpReport;
+import braid.vm.measure.Traffic;
+import braid.vm.measure.UdpProbe;
+import braid.vm.measure.UdpReport;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.FramePool;
-import braid.port.PipePort;
+import braid.port.pipe.PipePort;
 import java.lang.foreign.Arena;
 import java.util.HashSet;
 import java.util.Set;

@@ -3,7 +3,7 @@ package braid.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.bench.Outages.Window;
-import braid.vm.UdpProbe.Mark;
+import braid.vm.measure.UdpProbe.Mark;
 import org.junit.jupiter.api.Test;
 
 class OutagesTest {

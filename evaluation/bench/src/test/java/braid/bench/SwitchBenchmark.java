@@ -4,7 +4,7 @@ import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Port;
-import braid.port.SimClock;
+import braid.port.time.SimClock;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchConfig;
 import braid.ssi.vswitch.SwitchPortConfig;

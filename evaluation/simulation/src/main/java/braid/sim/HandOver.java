@@ -2,7 +2,7 @@ package braid.sim;
 
 import braid.port.Frame;
 import braid.port.Port;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 
 /// Between a bond and one of its members: records the frames that pass.
 final class HandOver extends ThroughPort {

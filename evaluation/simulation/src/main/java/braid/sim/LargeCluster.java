@@ -3,7 +3,7 @@ package braid.sim;
 import braid.directory.NicRecord;
 import braid.fabric.Timing;
 import braid.fabric.Window;
-import braid.ssi.BondConfig;
+import braid.ssi.bond.BondConfig;
 import braid.ssi.monitor.CcmInterval;
 import braid.ssi.monitor.Continuity;
 import java.util.ArrayList;

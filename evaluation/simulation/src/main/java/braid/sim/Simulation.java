@@ -1,10 +1,10 @@
 package braid.sim;
 
 import braid.sim.segment.SegmentRun;
-import braid.ssi.Bond;
-import braid.ssi.MemberState;
-import braid.ssi.MemberStatus;
-import braid.ssi.Reason;
+import braid.ssi.bond.Bond;
+import braid.ssi.bond.MemberState;
+import braid.ssi.bond.MemberStatus;
+import braid.ssi.bond.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

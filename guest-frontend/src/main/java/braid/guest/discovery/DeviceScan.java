@@ -6,7 +6,7 @@ import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
 import braid.kernel.vfio.PciFunction;
 import braid.port.Clock;
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import braid.ssi.view.NicList;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package braid.guest.discovery;
 
 import braid.kernel.net.Link;
-import braid.port.Failures;
+import braid.port.text.Failures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -2,7 +2,7 @@ package braid.guest.member;
 
 import braid.port.Clock;
 import braid.port.Port;
-import braid.ssi.MemberConfig;
+import braid.ssi.bond.MemberConfig;
 import braid.ssi.pool.PortLoad;
 import braid.ssi.view.NicList;
 import braid.ssi.view.ViewClientPort;

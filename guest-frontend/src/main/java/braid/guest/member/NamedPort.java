@@ -2,7 +2,7 @@ package braid.guest.member;
 
 import braid.port.LinkState;
 import braid.port.Port;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 
 /// Gives a device's port its name in the bond, and the speed of the NICs behind it.
 ///

@@ -5,7 +5,7 @@ import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Port;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 import braid.ssi.monitor.Continuity;
 import braid.ssi.monitor.Mep;
 import java.lang.foreign.Arena;

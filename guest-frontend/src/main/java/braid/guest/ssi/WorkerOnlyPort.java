@@ -2,8 +2,8 @@ package braid.guest.ssi;
 
 import braid.port.Frame;
 import braid.port.Port;
-import braid.port.ThroughPort;
 import braid.port.Worker;
+import braid.port.wrap.ThroughPort;
 
 /// Refuses the calls that move frames on any thread but the worker's, where they would corrupt the
 /// rings.

@@ -3,7 +3,7 @@ package braid.guest.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.kernel.net.Link;
-import braid.port.SimClock;
+import braid.port.time.SimClock;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;

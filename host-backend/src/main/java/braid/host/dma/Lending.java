@@ -1,8 +1,8 @@
 package braid.host.dma;
 
 import braid.host.memory.Region;
-import braid.port.Threads;
 import braid.port.Worker;
+import braid.port.thread.Threads;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Semaphore;

@@ -3,7 +3,7 @@ package braid.host.memory;
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
 import braid.kernel.Mapping;
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import braid.virtio.ProtocolException;
 import braid.virtio.vhostuser.MemoryRegion;
 import java.lang.foreign.MemorySegment;

@@ -2,8 +2,8 @@ package braid.host.session;
 
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
-import braid.kernel.UnixSocket;
-import braid.port.Threads;
+import braid.kernel.socket.UnixSocket;
+import braid.port.thread.Threads;
 import braid.virtio.SpecLimits;
 import braid.virtio.vhostuser.BackendMessage;
 import braid.virtio.vhostuser.VhostUserCodec;

@@ -1,6 +1,6 @@
 package braid.host.session;
 
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// [#start], and [#leave].
 ///
 /// **Thread**: one control thread; the session's own calls [#share].
+@SuppressWarnings("exports") // only the node uses the members with internal types
 public final class Departure {
   private static final long PATIENCE_SECONDS = 2;
 

@@ -1,8 +1,8 @@
 package braid.host.session;
 
 import braid.kernel.Fd;
-import braid.kernel.UnixSocket;
 import braid.kernel.process.FastCloseRelay;
+import braid.kernel.socket.UnixSocket;
 import braid.virtio.ProtocolException;
 import braid.virtio.SpecLimits;
 import braid.virtio.vhostuser.VhostUserHeader;

@@ -1,6 +1,6 @@
 package braid.host.session;
 
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -12,5 +12,6 @@ import java.util.function.Supplier;
 /// @param connection the front-end's
 /// @param orders     of the guest's driver that hold; waits until the old process has said them
 /// @param ours       whether this process has the session now; waits until that is decided
+@SuppressWarnings("exports") // only the node uses the members with internal types
 public record Inherited(
     UnixSocket told, UnixSocket connection, Supplier<List<byte[]>> orders, BooleanSupplier ours) {}

@@ -1,6 +1,6 @@
 package braid.host.session;
 
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,7 @@
 package braid.host.session;
 
 import braid.kernel.Fd;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import braid.virtio.ProtocolException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

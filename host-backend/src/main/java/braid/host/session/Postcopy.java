@@ -5,7 +5,7 @@ import braid.host.memory.GuestMemory;
 import braid.host.memory.Iotlb;
 import braid.host.memory.Region;
 import braid.kernel.Fd;
-import braid.kernel.PageFaults;
+import braid.kernel.process.PageFaults;
 import braid.virtio.Feature;
 import braid.virtio.ProtocolException;
 import braid.virtio.vhostuser.FrontendMessage;

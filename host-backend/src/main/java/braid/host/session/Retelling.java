@@ -2,7 +2,7 @@ package braid.host.session;
 
 import braid.host.memory.Region;
 import braid.kernel.Fd;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import braid.virtio.vhostuser.FrontendMessage;
 import braid.virtio.vhostuser.FrontendMessage.*;
 import braid.virtio.vhostuser.MemoryRegion;

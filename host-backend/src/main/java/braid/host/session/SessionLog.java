@@ -1,7 +1,7 @@
 package braid.host.session;
 
 import braid.port.Clock;
-import braid.port.LimitedLog;
+import braid.port.time.LimitedLog;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;

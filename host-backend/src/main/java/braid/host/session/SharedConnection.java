@@ -1,8 +1,8 @@
 package braid.host.session;
 
-import braid.kernel.LinuxSocket;
 import braid.kernel.Poll;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.LinuxSocket;
+import braid.kernel.socket.UnixSocket;
 import braid.virtio.ProtocolException;
 import braid.virtio.vhostuser.VhostUserHeader;
 import braid.virtio.vhostuser.VhostUserRequest;

@@ -6,15 +6,15 @@ import braid.host.NoMemoryException;
 import braid.host.SpreadDevice;
 import braid.host.VhostNetDevice;
 import braid.kernel.LinuxException;
-import braid.kernel.SocketAccess;
-import braid.kernel.UnixListener;
-import braid.kernel.UnixSocket;
 import braid.kernel.process.OtherProcess;
+import braid.kernel.socket.SocketAccess;
+import braid.kernel.socket.UnixListener;
+import braid.kernel.socket.UnixSocket;
 import braid.port.Clock;
 import braid.port.Counter;
 import braid.port.LinkState;
-import braid.port.Threads;
 import braid.port.Worker;
+import braid.port.thread.Threads;
 import braid.virtio.ProtocolException;
 import java.nio.file.Path;
 import java.util.List;
@@ -48,6 +48,7 @@ import org.slf4j.event.Level;
 /// caused it.
 ///
 /// **Threads**: [#start], [#link], [#announce], [#close] any; what [MemoryFaults] calls the worker.
+@SuppressWarnings("exports") // only the node uses the members with internal types
 public final class VhostUserEndpoint implements AutoCloseable {
   /// Where front-ends are, and what they are offered.
   ///

@@ -9,7 +9,7 @@ import braid.host.TestIommu;
 import braid.kernel.Mapping;
 import braid.port.Memory;
 import braid.port.PortCounters;
-import braid.port.SimClock;
+import braid.port.time.SimClock;
 import braid.virtio.Feature;
 import braid.virtio.Features;
 import braid.virtio.ProtocolException;

@@ -1,9 +1,9 @@
 package braid.kernel.filter;
 
 import braid.kernel.Fd;
-import braid.kernel.LinuxSocket;
 import braid.kernel.bpf.HostUnicastFilter;
 import braid.kernel.jextract.Sys;
+import braid.kernel.socket.LinuxSocket;
 import braid.kernel.sys.Linux;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -2,11 +2,11 @@ package braid.kernel.net;
 
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
-import braid.kernel.LinuxSocket;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.ethtool_channels;
 import braid.kernel.jextract.ethtool_value;
 import braid.kernel.jextract.ifreq;
+import braid.kernel.socket.LinuxSocket;
 import braid.kernel.sys.Linux;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

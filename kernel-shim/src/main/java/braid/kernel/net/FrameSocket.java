@@ -1,13 +1,13 @@
 package braid.kernel.net;
 
 import braid.kernel.Fd;
-import braid.kernel.LinuxSocket;
 import braid.kernel.Poll;
 import braid.kernel.bpf.HostUnicastFilter;
 import braid.kernel.bpf.StationPrograms;
 import braid.kernel.bpf.StationPrograms.Station;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.sockaddr_ll;
+import braid.kernel.socket.LinuxSocket;
 import braid.kernel.sys.Linux;
 import braid.port.Frame;
 import java.lang.foreign.Arena;

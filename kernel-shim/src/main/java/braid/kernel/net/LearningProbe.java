@@ -1,8 +1,8 @@
 package braid.kernel.net;
 
-import braid.kernel.LinuxSocket;
 import braid.kernel.Poll;
 import braid.kernel.jextract.Sys;
+import braid.kernel.socket.LinuxSocket;
 import braid.port.Clock;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -8,7 +8,7 @@ import braid.kernel.jextract.nlmsghdr;
 import braid.kernel.netlink.NetlinkMessage;
 import braid.kernel.netlink.NetlinkSocket;
 import braid.kernel.process.ThreadPriority;
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,12 +2,12 @@ package braid.kernel.net;
 
 import braid.kernel.EventFd;
 import braid.kernel.Fd;
-import braid.kernel.LinuxSocket;
 import braid.kernel.Poll;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.iovec;
 import braid.kernel.jextract.msghdr;
 import braid.kernel.jextract.sockaddr_ll;
+import braid.kernel.socket.LinuxSocket;
 import braid.kernel.sys.Linux;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

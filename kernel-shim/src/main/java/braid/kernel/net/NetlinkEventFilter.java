@@ -5,11 +5,11 @@ import static braid.kernel.netlink.NeighbourMessages.RTM_DELNEIGH;
 import static braid.kernel.netlink.NeighbourMessages.RTM_NEWNEIGH;
 
 import braid.kernel.Fd;
-import braid.kernel.LinuxSocket;
 import braid.kernel.bpf.HostUnicastFilter;
 import braid.kernel.jextract.Sys;
 import braid.kernel.netlink.NetlinkMessage;
 import braid.kernel.netlink.TcMessages;
+import braid.kernel.socket.LinuxSocket;
 import braid.kernel.sys.Linux;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

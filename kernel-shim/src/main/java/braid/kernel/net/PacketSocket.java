@@ -2,7 +2,6 @@ package braid.kernel.net;
 
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
-import braid.kernel.LinuxSocket;
 import braid.kernel.bpf.HostUnicastFilter;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.cmsghdr;
@@ -11,6 +10,7 @@ import braid.kernel.jextract.msghdr;
 import braid.kernel.jextract.packet_mreq;
 import braid.kernel.jextract.sockaddr_ll;
 import braid.kernel.jextract.tpacket_auxdata;
+import braid.kernel.socket.LinuxSocket;
 import braid.kernel.sys.Linux;
 import braid.kernel.uring.IoUring;
 import braid.port.Ethernet;

@@ -1,8 +1,8 @@
 package braid.kernel.net;
 
 import braid.kernel.Fd;
-import braid.kernel.LinuxSocket;
 import braid.kernel.jextract.Sys;
+import braid.kernel.socket.LinuxSocket;
 import java.lang.foreign.Arena;
 import java.lang.foreign.ValueLayout;
 

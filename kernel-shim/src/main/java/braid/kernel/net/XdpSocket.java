@@ -2,7 +2,6 @@ package braid.kernel.net;
 
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
-import braid.kernel.LinuxSocket;
 import braid.kernel.Mapping;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.sockaddr_xdp;
@@ -12,6 +11,7 @@ import braid.kernel.jextract.xdp_options;
 import braid.kernel.jextract.xdp_ring_offset;
 import braid.kernel.jextract.xdp_statistics;
 import braid.kernel.jextract.xdp_umem_reg;
+import braid.kernel.socket.LinuxSocket;
 import braid.kernel.sys.Linux;
 import braid.port.Memory;
 import java.lang.foreign.Arena;

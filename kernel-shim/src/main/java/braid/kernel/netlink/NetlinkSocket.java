@@ -1,10 +1,10 @@
 package braid.kernel.netlink;
 
 import braid.kernel.Fd;
-import braid.kernel.LinuxSocket;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.nlmsghdr;
 import braid.kernel.jextract.sockaddr_nl;
+import braid.kernel.socket.LinuxSocket;
 import braid.kernel.sys.Linux;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

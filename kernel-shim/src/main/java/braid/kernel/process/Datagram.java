@@ -2,9 +2,9 @@ package braid.kernel.process;
 
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
-import braid.kernel.LinuxSocket;
-import braid.kernel.UnixSocket;
 import braid.kernel.jextract.Sys;
+import braid.kernel.socket.LinuxSocket;
+import braid.kernel.socket.UnixSocket;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

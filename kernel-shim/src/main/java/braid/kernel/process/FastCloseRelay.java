@@ -2,9 +2,9 @@ package braid.kernel.process;
 
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
-import braid.kernel.UnixSocket;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.pollfd;
+import braid.kernel.socket.UnixSocket;
 import braid.kernel.sys.Linux;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -1,9 +1,9 @@
 package braid.kernel.process;
 
 import braid.kernel.Fd;
-import braid.kernel.LinuxSocket;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.sockaddr_un;
+import braid.kernel.socket.LinuxSocket;
 import braid.kernel.sys.Linux;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

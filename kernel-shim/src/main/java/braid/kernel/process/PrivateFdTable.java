@@ -1,6 +1,6 @@
 package braid.kernel.process;
 
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.util.concurrent.CountDownLatch;
 
 /// Threads with a table of file descriptors of their own, for [FastCloseRelay] and

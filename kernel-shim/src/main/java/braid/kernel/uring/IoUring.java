@@ -6,6 +6,7 @@ import braid.kernel.LinuxException;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.io_uring_cqe;
 import braid.kernel.jextract.io_uring_sqe;
+import braid.kernel.process.Futex;
 import braid.port.Cable;
 import braid.port.Memory;
 import braid.port.Waiter;
@@ -241,7 +242,7 @@ public final class IoUring implements Waiter {
   /// Queues a read into `count` structs iovec at `vectors`, which live until the completion.
   ///
   /// @return the operation, or [#NONE]
-  public long readv(Fd fd, long vectors, int count, Completion completion) {
+  long readv(Fd fd, long vectors, int count, Completion completion) {
     return queue(Sys.IORING_OP_READV(), fd, vectors, count, completion);
   }
 

@@ -2,7 +2,7 @@ package braid.kernel.vfio;
 
 import braid.kernel.LinuxException;
 import braid.kernel.jextract.Sys;
-import braid.port.Failures;
+import braid.port.text.Failures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,10 +3,10 @@ package braid.kernel.bpf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.kernel.Fd;
-import braid.kernel.LinuxSocket;
 import braid.kernel.bpf.StationPrograms.Station;
 import braid.kernel.jextract.Sys;
 import braid.kernel.net.PacketSocket;
+import braid.kernel.socket.LinuxSocket;
 import braid.kernel.sys.Linux;
 import braid.port.Ethernet;
 import java.lang.foreign.Arena;

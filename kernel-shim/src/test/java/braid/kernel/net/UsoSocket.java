@@ -1,10 +1,10 @@
 package braid.kernel.net;
 
 import braid.kernel.Fd;
-import braid.kernel.LinuxSocket;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.iovec;
 import braid.kernel.jextract.msghdr;
+import braid.kernel.socket.LinuxSocket;
 import braid.kernel.sys.Linux;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

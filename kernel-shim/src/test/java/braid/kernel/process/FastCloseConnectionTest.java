@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.kernel.Fd;
 import braid.kernel.Poll;
-import braid.kernel.UnixListener;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixListener;
+import braid.kernel.socket.UnixSocket;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Files;

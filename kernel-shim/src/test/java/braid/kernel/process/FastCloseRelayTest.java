@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import braid.kernel.EventFd;
 import braid.kernel.Fd;
 import braid.kernel.Poll;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

@@ -3,7 +3,7 @@ package braid.kernel.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.kernel.Fd;
-import braid.kernel.LinuxSocket;
+import braid.kernel.socket.LinuxSocket;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;

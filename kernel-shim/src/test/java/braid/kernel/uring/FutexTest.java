@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import braid.kernel.Mapping;
 import braid.kernel.MemFd;
+import braid.kernel.process.Futex;
 import braid.port.Memory;
 import java.util.ArrayList;
 import java.util.List;

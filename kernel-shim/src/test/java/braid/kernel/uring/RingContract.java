@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import braid.kernel.EventFd;
-import braid.kernel.UnixSocket;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.iovec;
+import braid.kernel.socket.UnixSocket;
 import braid.kernel.sys.Linux;
 import braid.port.Clock;
 import braid.port.Worker;

@@ -1,6 +1,6 @@
 package braid.cli;
 
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;

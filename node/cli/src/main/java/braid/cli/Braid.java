@@ -32,7 +32,7 @@ import braid.guest.TransportException;
 import braid.kernel.LinuxException;
 import braid.kernel.process.Journal;
 import braid.pki.PkiException;
-import braid.port.Failures;
+import braid.port.text.Failures;
 import braid.tck.program.StartException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;

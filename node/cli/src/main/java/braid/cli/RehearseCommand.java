@@ -1,7 +1,7 @@
 package braid.cli;
 
 import braid.daemon.ClusterRehearsal;
-import braid.daemon.host.uring.Rings;
+import braid.daemon.host.Rings;
 import braid.daemon.warmup.GuestRehearsal;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -4,7 +4,7 @@ import braid.control.EventHub;
 import braid.control.NodeView;
 import braid.daemon.Node;
 import braid.kernel.process.Supervisor;
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

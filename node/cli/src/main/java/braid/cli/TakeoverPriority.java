@@ -1,7 +1,7 @@
 package braid.cli;
 
 import braid.kernel.process.ThreadPriority;
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CountDownLatch;

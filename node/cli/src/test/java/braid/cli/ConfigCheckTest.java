@@ -6,7 +6,7 @@ import braid.control.ControlServer;
 import braid.control.TestNode;
 import braid.daemon.config.MacAddresses;
 import braid.directory.FileDirectory;
-import braid.kernel.UnixListener;
+import braid.kernel.socket.UnixListener;
 import braid.pki.Certificates;
 import braid.pki.Identity;
 import braid.pki.PemFiles;

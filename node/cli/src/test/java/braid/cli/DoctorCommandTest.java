@@ -15,7 +15,7 @@ import braid.pki.Identity;
 import braid.pki.PemFiles;
 import braid.pki.Validity;
 import braid.port.Checkout;
-import braid.port.loopback.LoopbackPorts;
+import braid.port.pipe.LoopbackPorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -9,7 +9,7 @@ import braid.directory.Endpoint;
 import braid.directory.JGroupsDirectory;
 import braid.directory.Ownership;
 import braid.port.Clock;
-import braid.port.loopback.LoopbackPorts;
+import braid.port.pipe.LoopbackPorts;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +80,30 @@ class TidyTest {
             "a/Dead.java", "class Dead { Dead next; }");
 
     assertThat(DeadFiles.among(texts, "Make a `Taught`.")).containsExactly("a/Dead.java");
+  }
+
+  @Test
+  void onlyWhatTheGuidesTeachIsExportedToAll() throws IOException {
+    Pattern export = Pattern.compile("exports (\\S+);");
+    List<String> exported = new ArrayList<>();
+    for (Path module : Checkout.modules()) {
+      Path descriptor = module.resolve("src/main/java/module-info.java");
+      if (Files.exists(descriptor)) {
+        export
+            .matcher(Files.readString(descriptor))
+            .results()
+            .forEach(it -> exported.add(it.group(1)));
+      }
+    }
+    Stream<String> library =
+        Files.readString(Checkout.file("docs/library.md"))
+            .lines()
+            .filter(line -> line.startsWith("| `braid."))
+            .flatMap(line -> Stream.of(line.split("\\|")[1].replaceAll("[` ]", "").split(",")));
+
+    assertThat(exported)
+        .containsExactlyInAnyOrderElementsOf(
+            Stream.concat(library, Stream.of("braid.vm", "braid.vm.cluster")).toList());
   }
 
   /// The system calls and what they return belong together; in a package of their own they are not

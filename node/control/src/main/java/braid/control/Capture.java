@@ -1,8 +1,8 @@
 package braid.control;
 
-import braid.port.CapturePort;
-import braid.port.CaptureRing;
 import braid.port.Clock;
+import braid.port.wrap.CapturePort;
+import braid.port.wrap.CaptureRing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;

@@ -1,9 +1,9 @@
 package braid.control;
 
-import braid.port.CapturePort;
-import braid.port.Failures;
 import braid.port.Frame;
-import braid.port.Threads;
+import braid.port.text.Failures;
+import braid.port.thread.Threads;
+import braid.port.wrap.CapturePort;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -3,7 +3,7 @@ package braid.control;
 import static braid.control.RefusedException.Kind.FAILED;
 import static braid.control.RefusedException.Kind.INVALID;
 
-import braid.port.Failures;
+import braid.port.text.Failures;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnixDomainSocketAddress;

@@ -4,9 +4,9 @@ import static braid.control.RefusedException.Kind.CONFLICT;
 import static braid.control.RefusedException.Kind.FAILED;
 import static braid.control.RefusedException.Kind.INVALID;
 
-import braid.kernel.SocketFolder;
-import braid.port.Failures;
-import braid.port.Threads;
+import braid.kernel.socket.SocketFolder;
+import braid.port.text.Failures;
+import braid.port.thread.Threads;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.StandardProtocolFamily;

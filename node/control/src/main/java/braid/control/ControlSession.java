@@ -5,7 +5,7 @@ import static braid.control.RefusedException.Kind.FAILED;
 import static braid.control.RefusedException.Kind.INVALID;
 
 import braid.kernel.LinuxException;
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;

@@ -1,6 +1,6 @@
 package braid.control;
 
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package braid.control;
 
 import braid.kernel.process.Journal;
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

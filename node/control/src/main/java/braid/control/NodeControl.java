@@ -1,6 +1,6 @@
 package braid.control;
 
-import braid.port.CapturePort;
+import braid.port.wrap.CapturePort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

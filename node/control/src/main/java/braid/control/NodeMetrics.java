@@ -1,7 +1,7 @@
 package braid.control;
 
 import braid.control.health.Health;
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import braid.port.wake.LostWakeUps;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;

@@ -3,8 +3,8 @@ package braid.control;
 import static braid.control.RefusedException.Kind.CONFLICT;
 import static braid.control.RefusedException.Kind.INVALID;
 
-import braid.port.CapturePort;
 import braid.port.Frame;
+import braid.port.wrap.CapturePort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

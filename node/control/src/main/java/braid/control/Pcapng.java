@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// The blocks of a pcapng file that are not packets (draft-ietf-opsawg-pcapng), little-endian. The
-/// packets come from [braid.port.CaptureRing].
+/// packets come from [braid.port.wrap.CaptureRing].
 final class Pcapng {
   private static final int SECTION_HEADER_BLOCK = 0x0a0d_0d0a;
   private static final int INTERFACE_DESCRIPTION_BLOCK = 1;

@@ -2,8 +2,8 @@ package braid.control;
 
 import static braid.control.RefusedException.Kind.FAILED;
 
-import braid.port.Failures;
-import braid.port.Threads;
+import braid.port.text.Failures;
+import braid.port.thread.Threads;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import braid.port.CapturePort;
-import braid.port.CaptureRing;
 import braid.port.Frame;
+import braid.port.wrap.CapturePort;
+import braid.port.wrap.CaptureRing;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -3,7 +3,7 @@ package braid.control;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;

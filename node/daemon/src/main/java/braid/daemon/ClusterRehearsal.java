@@ -10,7 +10,7 @@ import braid.pki.Certificates;
 import braid.pki.Identity;
 import braid.pki.PemFiles;
 import braid.pki.Validity;
-import braid.port.loopback.LoopbackPorts;
+import braid.port.pipe.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import braid.guest.DriverPort;
 import braid.guest.Lent;
 import braid.guest.TransportException;
 import braid.guest.VfioNics;
-import braid.kernel.log.KernelLog;
+import braid.kernel.process.KernelLog;
 import braid.kernel.vfio.PciFunction;
 import braid.port.Clock;
 import braid.port.Ethernet;

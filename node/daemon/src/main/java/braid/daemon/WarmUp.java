@@ -5,7 +5,7 @@ import braid.control.health.Resources;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.warmup.GuestRehearsal;
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;

@@ -8,7 +8,7 @@ import braid.daemon.host.PathMtu;
 import braid.directory.Endpoint;
 import braid.fabric.PeerClock;
 import braid.port.Checkout;
-import braid.port.loopback.LoopbackPorts;
+import braid.port.pipe.LoopbackPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

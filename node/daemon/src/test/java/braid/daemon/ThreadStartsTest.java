@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Every thread of the program starts through [braid.port.Threads], which reports its failure.
+/// Every thread of the program starts through [braid.port.thread.Threads], which reports its failure.
 class ThreadStartsTest {
   private static final Pattern START =
       Pattern.compile(

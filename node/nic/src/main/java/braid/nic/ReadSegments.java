@@ -3,10 +3,10 @@ package braid.nic;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Memory;
-import braid.port.VlanTag;
 import braid.port.offload.SegmentMemory;
 import braid.port.offload.Segmenter;
 import braid.port.offload.Tunnel;
+import braid.port.wire.VlanTag;
 import braid.virtio.net.NetHeader;
 
 /// Cuts received frames that the kernel merged and a virtio_net_hdr cannot describe, as a Linux

@@ -3,8 +3,8 @@ package braid.nic;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Memory;
-import braid.port.VlanTag;
 import braid.port.offload.Checksum;
+import braid.port.wire.VlanTag;
 import braid.virtio.net.NetHeader;
 
 /// Generic receive offload (GRO): finds adjacent TCP segments that can enter the kernel as one GSO

@@ -6,7 +6,7 @@ import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Port;
 import braid.port.PortCounters;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,6 +17,7 @@ import java.util.function.Predicate;
 /// counts what each got.
 ///
 /// **Thread**: a [Port]'s.
+@SuppressWarnings("exports") // its superclass only forwards
 public class MultiQueuePort extends ThroughPort {
   private static final int BUCKETS = 256;
 

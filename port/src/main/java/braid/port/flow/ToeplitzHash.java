@@ -2,7 +2,7 @@ package braid.port.flow;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
-import braid.port.VlanTag;
+import braid.port.wire.VlanTag;
 
 /// The hash by which network cards spread what they receive over their queues (receive-side
 /// scaling; VIRTIO 1.3, 5.1.6.4.3), with the key and the types that a driver has chosen.

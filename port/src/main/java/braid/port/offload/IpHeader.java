@@ -3,7 +3,7 @@ package braid.port.offload;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Memory;
-import braid.port.VlanTag;
+import braid.port.wire.VlanTag;
 
 /// Where the IP header of a frame is, and how the parts that it is cut into change it. One thread;
 /// allocates nothing.

@@ -3,7 +3,7 @@ package braid.port.offload;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Memory;
-import braid.port.VlanTag;
+import braid.port.wire.VlanTag;
 
 /// The outer headers of a GSO frame whose TCP or UDP lies inside a tunnel.
 ///

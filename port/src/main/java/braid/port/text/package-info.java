@@ -1,2 +1,2 @@
-/// Puts names and paths into the commands that messages suggest.
+/// Words for messages: the cause of a failure, and names and paths in suggested commands.
 package braid.port.text;

@@ -2,7 +2,7 @@ package braid.ssi.beacon;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
-import braid.port.VlanTag;
+import braid.port.wire.VlanTag;
 import braid.ssi.plan.BeaconPeer;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;

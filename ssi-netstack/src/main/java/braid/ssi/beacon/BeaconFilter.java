@@ -4,7 +4,7 @@ import braid.port.Counter;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Port;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 import org.jspecify.annotations.Nullable;
 
 /// Wraps a NIC: its users neither see nor send beacons, whether or not it has a monitor. It also

@@ -3,8 +3,8 @@ package braid.ssi.beacon;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Port;
-import braid.port.ThroughPort;
-import braid.port.VlanTag;
+import braid.port.wire.VlanTag;
+import braid.port.wrap.ThroughPort;
 import java.util.BitSet;
 import java.util.List;
 

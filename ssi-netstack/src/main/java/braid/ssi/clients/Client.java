@@ -2,7 +2,7 @@ package braid.ssi.clients;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
-import braid.port.VlanTag;
+import braid.port.wire.VlanTag;
 import braid.ssi.placement.Flow;
 import braid.ssi.wire.NeighbourDiscovery;
 

@@ -2,7 +2,7 @@ package braid.ssi.clients;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
-import braid.port.VlanTag;
+import braid.port.wire.VlanTag;
 import braid.ssi.wire.NeighbourDiscovery;
 
 /// What a frame of ARP or IPv6 neighbour discovery states: the MAC that belongs to an IP address of

@@ -4,7 +4,7 @@ import braid.port.Clock;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.FramePool;
-import braid.port.VlanTag;
+import braid.port.wire.VlanTag;
 import braid.ssi.clients.Statement;
 import braid.ssi.vswitch.PortHooks;
 import braid.ssi.vswitch.Switch;

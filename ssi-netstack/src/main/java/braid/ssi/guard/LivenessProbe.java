@@ -2,7 +2,7 @@ package braid.ssi.guard;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
-import braid.port.VlanTag;
+import braid.port.wire.VlanTag;
 import braid.ssi.wire.NeighbourDiscovery;
 
 /// Writes the question whether a station is still on the LAN: an ARP probe (RFC 5227) or a

@@ -7,7 +7,7 @@ import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Port;
 import braid.port.PortCounters;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 import org.jspecify.annotations.Nullable;
 
 /// Wraps a NIC, and keeps the ARP probes of all its users, on any node, to 10 in any second.

@@ -2,7 +2,7 @@ package braid.ssi.monitor;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
-import braid.port.VlanTag;
+import braid.port.wire.VlanTag;
 
 /// Asks one IPv4 host for its MAC.
 ///

@@ -8,7 +8,7 @@ import braid.port.FramePool;
 import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.PortCounters;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 import braid.ssi.silence.StallMeter;
 import braid.ssi.wire.Macs;
 

@@ -2,7 +2,7 @@ package braid.ssi.monitor;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
-import braid.port.VlanTag;
+import braid.port.wire.VlanTag;
 import braid.ssi.wire.NeighbourDiscovery;
 
 /// Asks one IPv6 host for its MAC.

@@ -1,7 +1,7 @@
 package braid.ssi.monitor;
 
 import braid.port.Frame;
-import braid.port.VlanTag;
+import braid.port.wire.VlanTag;
 
 /// The one 802.1Q tag that a probe or its answer may have.
 final class ProbeVlan {

@@ -1,7 +1,7 @@
 package braid.ssi.plan;
 
-import braid.ssi.BondConfig;
-import braid.ssi.Fitness;
+import braid.ssi.bond.BondConfig;
+import braid.ssi.bond.Fitness;
 import braid.ssi.monitor.ArpTarget;
 import braid.ssi.monitor.NsTarget;
 import java.util.List;

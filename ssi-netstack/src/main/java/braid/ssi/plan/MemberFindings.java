@@ -1,6 +1,6 @@
 package braid.ssi.plan;
 
-import braid.ssi.Standing;
+import braid.ssi.bond.Standing;
 import braid.ssi.plan.BondFacts.Use;
 import braid.ssi.plan.LanRules.Relation;
 import braid.ssi.plan.PlanFinding.Kind;

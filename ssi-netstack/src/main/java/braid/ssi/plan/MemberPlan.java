@@ -1,7 +1,7 @@
 package braid.ssi.plan;
 
-import braid.ssi.Bond;
-import braid.ssi.Standing;
+import braid.ssi.bond.Bond;
+import braid.ssi.bond.Standing;
 
 /// What the plan has decided for one member of a bond.
 ///

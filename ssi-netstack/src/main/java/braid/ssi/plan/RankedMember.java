@@ -1,6 +1,6 @@
 package braid.ssi.plan;
 
-import braid.ssi.Standing;
+import braid.ssi.bond.Standing;
 import java.util.List;
 
 /// A member with everything that the rules have found out about it.

@@ -1,7 +1,7 @@
 package braid.ssi.plan;
 
-import braid.ssi.Fitness;
-import braid.ssi.Standing;
+import braid.ssi.bond.Fitness;
+import braid.ssi.bond.Standing;
 import braid.ssi.plan.BondFacts.Use;
 import braid.ssi.plan.PlanHistory.Topic;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package braid.ssi.station;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
-import braid.port.VlanTag;
 import braid.port.offload.Checksum;
+import braid.port.wire.VlanTag;
 import braid.ssi.wire.NeighbourDiscovery;
 import java.util.BitSet;
 

@@ -2,7 +2,7 @@ package braid.ssi.station;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
-import braid.port.VlanTag;
+import braid.port.wire.VlanTag;
 
 /// Numbers the broadcast domains in which MAC addresses are learned separately.
 ///

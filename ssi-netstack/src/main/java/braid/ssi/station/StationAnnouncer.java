@@ -4,7 +4,7 @@ import braid.port.Counter;
 import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Port;
-import braid.port.Rarp;
+import braid.port.wire.Rarp;
 import braid.ssi.announce.AnnounceConfig;
 import braid.ssi.wire.LocalAddresses;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import braid.port.Clock;
 import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Port;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 import java.lang.foreign.Arena;
 import org.jspecify.annotations.Nullable;
 

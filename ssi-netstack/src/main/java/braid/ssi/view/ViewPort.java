@@ -5,7 +5,7 @@ import braid.port.Counter;
 import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Port;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 import java.lang.foreign.Arena;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

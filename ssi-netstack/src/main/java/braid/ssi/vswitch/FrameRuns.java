@@ -6,7 +6,7 @@ import static braid.ssi.vswitch.SourceGuard.IPV6_NEXT;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Memory;
-import braid.port.VlanTag;
+import braid.port.wire.VlanTag;
 
 /// Finds *runs*: consecutive frames for which a [Switch] would decide as for the first.
 ///

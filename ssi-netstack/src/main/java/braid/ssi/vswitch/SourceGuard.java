@@ -2,7 +2,7 @@ package braid.ssi.vswitch;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
-import braid.port.VlanTag;
+import braid.port.wire.VlanTag;
 import braid.ssi.wire.NeighbourDiscovery;
 
 /// Checks that a frame carries only the sender's own addresses as its source.

@@ -3,7 +3,7 @@ package braid.ssi.vswitch;
 import braid.port.Counter;
 import braid.port.Ethernet;
 import braid.port.Frame;
-import braid.port.VlanTag;
+import braid.port.wire.VlanTag;
 import braid.ssi.station.StationTable;
 import java.util.List;
 import java.util.stream.Stream;

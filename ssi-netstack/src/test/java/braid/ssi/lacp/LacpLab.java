@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.port.Frame;
 import braid.port.LinkState;
-import braid.port.SimClock;
-import braid.ssi.Pools;
+import braid.port.time.SimClock;
+import braid.ssi.bond.Pools;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -3,7 +3,7 @@ package braid.ssi.lacp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.port.LinkState;
-import braid.ssi.Pools;
+import braid.ssi.bond.Pools;
 import braid.ssi.lacp.LacpLab.Cable;
 import braid.ssi.lacp.LacpLab.System;
 import java.util.ArrayList;

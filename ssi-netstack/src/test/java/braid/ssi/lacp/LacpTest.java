@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.port.Frame;
 import braid.port.LinkState;
-import braid.ssi.Pools;
+import braid.ssi.bond.Pools;
 import braid.ssi.lacp.LacpLab.Cable;
 import braid.ssi.lacp.LacpLab.System;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package braid.ssi.lacp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.port.Frame;
-import braid.ssi.Pools;
+import braid.ssi.bond.Pools;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

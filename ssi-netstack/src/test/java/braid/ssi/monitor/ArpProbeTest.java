@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
-import braid.ssi.Packets;
-import braid.ssi.Pools;
+import braid.ssi.bond.Packets;
+import braid.ssi.bond.Pools;
 import braid.ssi.wire.LocalAddresses;
 import braid.ssi.wire.Macs;
 import java.util.HexFormat;

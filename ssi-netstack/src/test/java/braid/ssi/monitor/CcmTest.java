@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.port.Frame;
 import braid.port.Memory;
-import braid.ssi.Pools;
+import braid.ssi.bond.Pools;
 import java.util.HexFormat;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

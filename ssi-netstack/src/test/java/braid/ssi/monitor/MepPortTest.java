@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.port.Frame;
 import braid.port.LinkState;
-import braid.port.PipePort;
-import braid.port.SimClock;
-import braid.port.ThroughPort;
-import braid.ssi.Packets;
-import braid.ssi.Pools;
+import braid.port.pipe.PipePort;
+import braid.port.time.SimClock;
+import braid.port.wrap.ThroughPort;
+import braid.ssi.bond.Packets;
+import braid.ssi.bond.Pools;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -3,9 +3,9 @@ package braid.ssi.monitor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.port.Frame;
-import braid.port.PipePort;
-import braid.port.ThroughPort;
-import braid.ssi.Pools;
+import braid.port.pipe.PipePort;
+import braid.port.wrap.ThroughPort;
+import braid.ssi.bond.Pools;
 import braid.ssi.monitor.Mep.Verdict;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

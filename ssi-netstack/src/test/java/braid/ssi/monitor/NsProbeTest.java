@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
-import braid.ssi.Lab;
-import braid.ssi.Packets;
-import braid.ssi.Pools;
+import braid.ssi.bond.Lab;
+import braid.ssi.bond.Packets;
+import braid.ssi.bond.Pools;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import braid.ssi.Fitness;
+import braid.ssi.bond.Fitness;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;

@@ -1,6 +1,6 @@
 package braid.ssi.station;
 
-import static braid.ssi.Packets.numbered;
+import static braid.ssi.bond.Packets.numbered;
 import static braid.ssi.station.StationLab.ALL;
 import static braid.ssi.station.StationLab.CLIENT;
 import static braid.ssi.station.StationLab.CONFIG;
@@ -14,8 +14,8 @@ import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Port;
 import braid.ssi.BondMode;
-import braid.ssi.Packets;
-import braid.ssi.Pools;
+import braid.ssi.bond.Packets;
+import braid.ssi.bond.Pools;
 import braid.ssi.station.StationLab.Sent;
 import braid.ssi.vswitch.SwitchPortConfig;
 import com.sun.management.ThreadMXBean;

@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.port.Frame;
 import braid.port.Port;
-import braid.ssi.Pools;
+import braid.ssi.bond.Pools;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

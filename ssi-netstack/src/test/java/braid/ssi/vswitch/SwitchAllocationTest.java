@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.port.Frame;
 import braid.port.Port;
-import braid.ssi.Pools;
+import braid.ssi.bond.Pools;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;

@@ -13,7 +13,7 @@ import braid.port.Memory;
 import braid.port.ParkWaiter;
 import braid.port.Port;
 import braid.port.Worker;
-import braid.ssi.Pools;
+import braid.ssi.bond.Pools;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;

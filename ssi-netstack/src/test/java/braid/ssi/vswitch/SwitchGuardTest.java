@@ -13,8 +13,8 @@ import static braid.ssi.vswitch.SwitchRig.tagged;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.port.Port;
-import braid.ssi.Packets;
-import braid.ssi.Pools;
+import braid.ssi.bond.Packets;
+import braid.ssi.bond.Pools;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

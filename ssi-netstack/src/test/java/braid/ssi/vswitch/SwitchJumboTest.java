@@ -6,7 +6,7 @@ import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Memory;
 import braid.port.Port;
-import braid.ssi.Pools;
+import braid.ssi.bond.Pools;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;

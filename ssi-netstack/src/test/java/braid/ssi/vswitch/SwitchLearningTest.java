@@ -11,7 +11,7 @@ import static braid.ssi.vswitch.SwitchRig.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.port.Port;
-import braid.ssi.Pools;
+import braid.ssi.bond.Pools;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

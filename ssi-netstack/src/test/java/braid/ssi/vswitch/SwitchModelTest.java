@@ -8,7 +8,7 @@ import static braid.ssi.vswitch.SwitchRig.tagged;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.port.Port;
-import braid.ssi.Pools;
+import braid.ssi.bond.Pools;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import braid.port.Frame;
 import braid.port.LinkState;
 import braid.port.Port;
-import braid.ssi.Pools;
+import braid.ssi.bond.Pools;
 import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;

@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import braid.port.Frame;
 import braid.port.Memory;
 import braid.port.Port;
-import braid.ssi.Pools;
+import braid.ssi.bond.Pools;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

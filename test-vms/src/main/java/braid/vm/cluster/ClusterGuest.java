@@ -20,7 +20,7 @@ public final class ClusterGuest extends Computer {
     return address;
   }
 
-  /// Returns the machine itself, for tools such as [braid.vm.Iperf]. The front-end logs to the
+  /// Returns the machine itself, for tools such as [braid.vm.measure.Iperf]. The front-end logs to the
   /// console of its process.
   public Guest vm() {
     return vm;

@@ -1,9 +1,9 @@
 package braid.vm.cluster;
 
-import braid.vm.Iperf;
 import braid.vm.Job;
 import braid.vm.TestbedException;
 import braid.vm.exec.Launcher;
+import braid.vm.measure.Iperf;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package braid.vm.cluster;
 
 import braid.vm.Job;
-import braid.vm.UdpReport;
+import braid.vm.measure.UdpReport;
 import java.time.Duration;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;

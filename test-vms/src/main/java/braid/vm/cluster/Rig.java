@@ -15,7 +15,7 @@ interface Rig {
   String NETWORK = "10.77.0.";
 
   /// What each [LanClient] runs, and the line with which that is ready. For the timeout, see
-  /// [braid.vm.Iperf#serve].
+  /// [braid.vm.measure.Iperf#serve].
   List<String> IPERF_SERVER =
       List.of("iperf3", "-s", "-i", "0", "--rcv-timeout", "86400000", "--forceflush");
 

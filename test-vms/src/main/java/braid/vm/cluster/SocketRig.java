@@ -1,6 +1,6 @@
 package braid.vm.cluster;
 
-import braid.port.loopback.LoopbackPorts;
+import braid.port.pipe.LoopbackPorts;
 import braid.vm.BraidProgram;
 import braid.vm.Nic;
 import braid.vm.QemuVm;

@@ -2,10 +2,10 @@ package braid.vm.demo;
 
 import braid.vm.Accelerator;
 import braid.vm.QemuVm;
-import braid.vm.ResultFile;
 import braid.vm.Testbed;
 import braid.vm.TestbedException;
 import braid.vm.cluster.ClusterWiring;
+import braid.vm.measure.ResultFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import tools.jackson.databind.node.ObjectNode;

@@ -1,10 +1,10 @@
 package braid.vm.demo;
 
-import braid.vm.Environment;
 import braid.vm.Testbed;
 import braid.vm.TestbedException;
-import braid.vm.Traffic;
-import braid.vm.UdpProbe;
+import braid.vm.measure.Environment;
+import braid.vm.measure.Traffic;
+import braid.vm.measure.UdpProbe;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package braid.vm.demo;
 
-import braid.vm.ResultFile;
-import braid.vm.UdpReport;
+import braid.vm.measure.ResultFile;
+import braid.vm.measure.UdpReport;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

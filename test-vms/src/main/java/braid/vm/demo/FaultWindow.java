@@ -1,7 +1,7 @@
 package braid.vm.demo;
 
-import braid.vm.Traffic;
-import braid.vm.UdpProbe;
+import braid.vm.measure.Traffic;
+import braid.vm.measure.UdpProbe;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 

@@ -1,13 +1,13 @@
 package braid.vm.demo;
 
 import braid.vm.Deadline;
-import braid.vm.Environment;
 import braid.vm.Guest;
 import braid.vm.MovableVm;
 import braid.vm.QemuVm;
 import braid.vm.Testbed;
-import braid.vm.Traffic;
-import braid.vm.UdpProbe;
+import braid.vm.measure.Environment;
+import braid.vm.measure.Traffic;
+import braid.vm.measure.UdpProbe;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package braid.vm.demo;
 
 import braid.vm.Deadline;
 import braid.vm.TestbedException;
-import braid.vm.Traffic;
-import braid.vm.UdpProbe;
-import braid.vm.UdpReport;
+import braid.vm.measure.Traffic;
+import braid.vm.measure.UdpProbe;
+import braid.vm.measure.UdpReport;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

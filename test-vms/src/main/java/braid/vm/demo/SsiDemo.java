@@ -1,15 +1,15 @@
 package braid.vm.demo;
 
 import braid.vm.Accelerator;
-import braid.vm.Environment;
-import braid.vm.ResultFile;
 import braid.vm.TestbedException;
-import braid.vm.Traffic;
 import braid.vm.cluster.ClusterGuest;
 import braid.vm.cluster.ClusterHost;
 import braid.vm.cluster.ClusterWiring;
 import braid.vm.cluster.CommandResult;
 import braid.vm.cluster.TestCluster;
+import braid.vm.measure.Environment;
+import braid.vm.measure.ResultFile;
+import braid.vm.measure.Traffic;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;

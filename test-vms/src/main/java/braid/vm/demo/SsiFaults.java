@@ -1,11 +1,11 @@
 package braid.vm.demo;
 
 import braid.vm.Console;
-import braid.vm.Traffic;
-import braid.vm.UdpProbe;
 import braid.vm.cluster.ClusterFault;
 import braid.vm.cluster.ClusterHost;
 import braid.vm.cluster.TestCluster;
+import braid.vm.measure.Traffic;
+import braid.vm.measure.UdpProbe;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

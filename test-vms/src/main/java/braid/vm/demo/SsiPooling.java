@@ -1,9 +1,9 @@
 package braid.vm.demo;
 
 import braid.vm.Job;
-import braid.vm.ResultFile;
 import braid.vm.cluster.ClusterGuest;
 import braid.vm.cluster.TestCluster;
+import braid.vm.measure.ResultFile;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Locale;

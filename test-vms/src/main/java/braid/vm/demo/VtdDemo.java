@@ -2,15 +2,15 @@ package braid.vm.demo;
 
 import braid.vm.Agent;
 import braid.vm.AppDisk;
-import braid.vm.EchoRequests;
-import braid.vm.Environment;
 import braid.vm.Guest;
-import braid.vm.Iperf;
 import braid.vm.Namespace;
 import braid.vm.Nic;
 import braid.vm.QemuVm;
 import braid.vm.Testbed;
 import braid.vm.TestbedException;
+import braid.vm.measure.EchoRequests;
+import braid.vm.measure.Environment;
+import braid.vm.measure.Iperf;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;

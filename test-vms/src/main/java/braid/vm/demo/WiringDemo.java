@@ -1,8 +1,8 @@
 package braid.vm.demo;
 
-import braid.vm.Environment;
 import braid.vm.Testbed;
 import braid.vm.TestbedException;
+import braid.vm.measure.Environment;
 import braid.vm.wiring.DefaultCluster;
 import braid.vm.wiring.Topology;
 import java.io.PrintStream;

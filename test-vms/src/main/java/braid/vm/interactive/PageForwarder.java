@@ -1,6 +1,6 @@
 package braid.vm.interactive;
 
-import braid.port.loopback.LoopbackPorts;
+import braid.port.pipe.LoopbackPorts;
 import braid.vm.Testbed;
 import braid.vm.cluster.ClusterWiring;
 import braid.vm.cluster.TestCluster;

@@ -3,10 +3,10 @@ package braid.vm.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import braid.vm.Iperf;
 import braid.vm.Job;
 import braid.vm.TestbedException;
 import braid.vm.cluster.ClusterFault.Kind;
+import braid.vm.measure.Iperf;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

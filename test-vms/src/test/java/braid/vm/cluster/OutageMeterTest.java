@@ -2,8 +2,8 @@ package braid.vm.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.vm.UdpReport;
 import braid.vm.cluster.OutageMeter.Progress;
+import braid.vm.measure.UdpReport;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,10 +2,10 @@ package braid.vm.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.vm.Traffic;
-import braid.vm.UdpProbe.Mark;
-import braid.vm.UdpReport;
-import braid.vm.UdpReport.Range;
+import braid.vm.measure.Traffic;
+import braid.vm.measure.UdpProbe.Mark;
+import braid.vm.measure.UdpReport;
+import braid.vm.measure.UdpReport.Range;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package braid.directory.transport;
 
 import braid.directory.table.BoundedMaps;
 import braid.port.Clock;
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;

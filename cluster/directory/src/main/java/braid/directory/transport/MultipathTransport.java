@@ -2,7 +2,7 @@ package braid.directory.transport;
 
 import braid.directory.transport.AddressBook.Entry;
 import braid.port.Clock;
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.io.DataInput;
 import java.io.IOException;
 import java.net.ConnectException;

@@ -1,6 +1,6 @@
 package braid.directory.transport;
 
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;

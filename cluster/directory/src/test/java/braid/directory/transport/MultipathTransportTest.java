@@ -13,7 +13,7 @@ import braid.pki.PemFiles;
 import braid.pki.TlsFiles;
 import braid.pki.Validity;
 import braid.port.Clock;
-import braid.port.loopback.LoopbackPorts;
+import braid.port.pipe.LoopbackPorts;
 import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import braid.kernel.Fd;
 import braid.kernel.LinuxException;
 import braid.kernel.Mapping;
 import braid.kernel.MemFd;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import braid.tck.wire.Bits;
 import braid.tck.wire.MessageSocket;
 import braid.tck.wire.Packet;

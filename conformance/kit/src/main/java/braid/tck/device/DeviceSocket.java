@@ -1,8 +1,8 @@
 package braid.tck.device;
 
 import braid.kernel.LinuxException;
-import braid.kernel.UnixListener;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixListener;
+import braid.kernel.socket.UnixSocket;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

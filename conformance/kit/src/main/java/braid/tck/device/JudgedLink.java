@@ -1,6 +1,6 @@
 package braid.tck.device;
 
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import braid.tck.peer.WireHost;
 import braid.tck.program.BootPlan;
 import braid.tck.wire.Bits;

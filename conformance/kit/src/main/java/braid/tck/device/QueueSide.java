@@ -2,7 +2,7 @@ package braid.tck.device;
 
 import braid.kernel.EventFd;
 import braid.kernel.Fd;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import braid.tck.wire.Libc;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package braid.tck.device;
 
-import braid.kernel.UnixListener;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixListener;
+import braid.kernel.socket.UnixSocket;
 import braid.tck.wire.Packet;
 import java.nio.file.Path;
 import java.util.Queue;

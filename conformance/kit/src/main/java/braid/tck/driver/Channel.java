@@ -1,6 +1,6 @@
 package braid.tck.driver;
 
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import braid.tck.wire.FrontEnd;
 import braid.tck.wire.MessageSocket;
 import braid.tck.wire.PayloadBytes;

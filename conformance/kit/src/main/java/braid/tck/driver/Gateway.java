@@ -1,7 +1,7 @@
 package braid.tck.driver;
 
 import braid.kernel.LinuxException;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import braid.tck.report.Broken;
 import braid.tck.report.Connector;
 import braid.tck.report.LeftOut;

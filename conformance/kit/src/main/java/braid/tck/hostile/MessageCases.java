@@ -7,7 +7,7 @@ import static braid.tck.report.Outcome.STOPPED;
 
 import braid.kernel.EventFd;
 import braid.kernel.Fd;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import braid.tck.report.Case;
 import braid.tck.report.LeftOut;
 import braid.tck.report.Outcome;

@@ -2,7 +2,7 @@ package braid.tck.hostile;
 
 import braid.kernel.EventFd;
 import braid.kernel.Fd;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
 import braid.tck.wire.FrontEnd;

@@ -4,7 +4,7 @@ import static braid.tck.report.Outcome.BORNE;
 import static braid.tck.report.Outcome.ENDED;
 
 import braid.kernel.Fd;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import braid.tck.report.Case;
 import braid.tck.report.Outcome;
 import braid.tck.report.Subject;

@@ -1,6 +1,6 @@
 package braid.tck.report;
 
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import java.nio.file.Path;
 
 /// How a session with a back-end begins.

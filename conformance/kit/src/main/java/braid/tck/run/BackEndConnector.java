@@ -2,7 +2,7 @@ package braid.tck.run;
 
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import braid.tck.program.Restartable;
 import braid.tck.program.StartException;
 import braid.tck.report.Broken;

@@ -2,7 +2,7 @@ package braid.tck.wire;
 
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

@@ -2,7 +2,7 @@ package braid.tck.wire;
 
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
-import braid.kernel.LinuxSocket;
+import braid.kernel.socket.LinuxSocket;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

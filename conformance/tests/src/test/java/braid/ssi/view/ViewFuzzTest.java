@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.port.Frame;
 import braid.port.FramePool;
-import braid.port.PipePort;
 import braid.port.Port;
-import braid.port.SimClock;
+import braid.port.pipe.PipePort;
+import braid.port.time.SimClock;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;

@@ -2,8 +2,8 @@ package braid.tck.hostile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.kernel.UnixListener;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixListener;
+import braid.kernel.socket.UnixSocket;
 import braid.tck.Conformance;
 import braid.tck.Reception;
 import braid.tck.report.Case;

@@ -5,7 +5,7 @@ import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.doCallRealMethod;
 import static org.mockito.Mockito.spy;
 
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import braid.tck.device.ReferenceDevice;
 import braid.tck.program.Restartable;
 import braid.tck.report.Case;

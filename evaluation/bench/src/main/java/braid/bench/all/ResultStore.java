@@ -1,6 +1,6 @@
 package braid.bench.all;
 
-import braid.vm.ResultFile;
+import braid.vm.measure.ResultFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package braid.bench.all;
 
 import braid.bench.all.ResultStore.Origin;
-import braid.vm.Environment;
+import braid.vm.measure.Environment;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

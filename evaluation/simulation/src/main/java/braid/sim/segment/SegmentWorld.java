@@ -1,7 +1,7 @@
 package braid.sim.segment;
 
 import braid.port.FramePool;
-import braid.port.SimClock;
+import braid.port.time.SimClock;
 import braid.ssi.beacon.BeaconMonitor;
 import java.lang.foreign.Arena;
 import java.util.ArrayList;

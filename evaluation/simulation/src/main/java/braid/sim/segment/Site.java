@@ -1,6 +1,6 @@
 package braid.sim.segment;
 
-import braid.ssi.Reselect;
+import braid.ssi.bond.Reselect;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;

@@ -3,7 +3,7 @@ package braid.sim.segment;
 import braid.sim.segment.Site.Address;
 import braid.sim.segment.Site.Place;
 import braid.sim.segment.SwitchedLans.Jack;
-import braid.ssi.Reselect;
+import braid.ssi.bond.Reselect;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -6,7 +6,7 @@ import braid.sim.segment.Site.Host;
 import braid.sim.segment.Site.Pc;
 import braid.sim.segment.Site.Place;
 import braid.sim.segment.SiteFault.Kind;
-import braid.ssi.Reselect;
+import braid.ssi.bond.Reselect;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

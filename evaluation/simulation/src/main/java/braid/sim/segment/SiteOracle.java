@@ -4,8 +4,8 @@ import static braid.sim.segment.SegmentWorld.SECOND;
 import static braid.sim.segment.SegmentWorld.require;
 
 import braid.sim.segment.SiteFault.Kind;
-import braid.ssi.MemberState;
-import braid.ssi.Reselect;
+import braid.ssi.bond.MemberState;
+import braid.ssi.bond.Reselect;
 import braid.ssi.plan.BondPlan;
 import braid.ssi.plan.PlanFinding;
 import braid.ssi.plan.PlanRule;

@@ -5,7 +5,7 @@ import braid.sim.segment.Site.Gateway;
 import braid.sim.segment.Site.Host;
 import braid.sim.segment.Site.Pc;
 import braid.sim.segment.SiteFault.Target;
-import braid.ssi.Reselect;
+import braid.ssi.bond.Reselect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.sim.segment.SwitchedLans.Jack;
-import braid.ssi.Standing;
+import braid.ssi.bond.Standing;
 import braid.ssi.plan.BondFacts;
 import braid.ssi.plan.MemberPlan;
 import braid.ssi.plan.Reach;

@@ -8,7 +8,7 @@ import braid.sim.segment.Site.Host;
 import braid.sim.segment.Site.Pc;
 import braid.sim.segment.Site.Place;
 import braid.sim.segment.SiteFault.Kind;
-import braid.ssi.Reselect;
+import braid.ssi.bond.Reselect;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -8,7 +8,7 @@ import braid.control.RefusedException;
 import braid.control.RefusedException.Kind;
 import braid.pki.JoinTls;
 import braid.pki.JoinToken;
-import braid.port.Failures;
+import braid.port.text.Failures;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;

@@ -1,7 +1,7 @@
 package braid.cli.conformance;
 
 import braid.daemon.config.ConfigException;
-import braid.port.Failures;
+import braid.port.text.Failures;
 import braid.tck.report.Case;
 import braid.tck.report.Verdict;
 import java.io.IOException;

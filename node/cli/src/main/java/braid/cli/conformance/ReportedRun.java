@@ -1,6 +1,6 @@
 package braid.cli.conformance;
 
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import braid.tck.report.Column;
 import braid.tck.report.Findings;
 import java.util.List;

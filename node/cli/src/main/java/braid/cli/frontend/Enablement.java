@@ -7,8 +7,8 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import braid.cli.frontend.MemberChoice.Candidate;
 import braid.control.RefusedException;
-import braid.port.Failures;
 import braid.port.file.FileReplacement;
+import braid.port.text.Failures;
 import braid.ssi.BondMode;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -2,7 +2,7 @@ package braid.cli.frontend;
 
 import braid.control.RefusedException;
 import braid.control.RefusedException.Kind;
-import braid.port.Failures;
+import braid.port.text.Failures;
 import braid.ssi.BondMode;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package braid.cli.libvirt;
 import static braid.control.RefusedException.Kind.FAILED;
 
 import braid.control.RefusedException;
-import braid.port.Failures;
 import braid.port.file.FileReplacement;
+import braid.port.text.Failures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

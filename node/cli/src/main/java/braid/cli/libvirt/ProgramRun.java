@@ -3,7 +3,7 @@ package braid.cli.libvirt;
 import static braid.control.RefusedException.Kind.FAILED;
 
 import braid.control.RefusedException;
-import braid.port.Failures;
+import braid.port.text.Failures;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import braid.control.ControlClient;
 import braid.control.Json;
 import braid.control.RefusedException;
 import braid.control.Version;
-import braid.port.Failures;
+import braid.port.text.Failures;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

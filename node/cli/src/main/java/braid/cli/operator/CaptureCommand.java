@@ -6,7 +6,7 @@ import static braid.control.RefusedException.Kind.INVALID;
 import braid.control.ControlClient;
 import braid.control.Json;
 import braid.control.RefusedException;
-import braid.port.Failures;
+import braid.port.text.Failures;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

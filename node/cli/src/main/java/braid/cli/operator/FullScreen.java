@@ -1,7 +1,7 @@
 package braid.cli.operator;
 
 import braid.control.RefusedException;
-import braid.port.Failures;
+import braid.port.text.Failures;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;

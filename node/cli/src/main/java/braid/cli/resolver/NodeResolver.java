@@ -1,6 +1,6 @@
 package braid.cli.resolver;
 
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.net.spi.InetAddressResolver;

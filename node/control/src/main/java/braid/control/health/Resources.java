@@ -1,6 +1,6 @@
 package braid.control.health;
 
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.File;
 import java.lang.management.ManagementFactory;

@@ -7,7 +7,7 @@ import braid.control.NodeView;
 import braid.control.RefusedException;
 import braid.control.WebServer;
 import braid.port.Clock;
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;

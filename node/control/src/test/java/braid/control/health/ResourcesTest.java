@@ -2,7 +2,7 @@ package braid.control.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

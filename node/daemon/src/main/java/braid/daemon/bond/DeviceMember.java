@@ -1,8 +1,8 @@
 package braid.daemon.bond;
 
-import braid.port.CapturePort;
 import braid.port.Port;
-import braid.ssi.MemberConfig;
+import braid.port.wrap.CapturePort;
+import braid.ssi.bond.MemberConfig;
 
 /// A device of a guest's front-end in a bond. The front-end adds and removes it, and owns its port.
 ///

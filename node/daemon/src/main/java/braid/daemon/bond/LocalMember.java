@@ -1,9 +1,9 @@
 package braid.daemon.bond;
 
 import braid.daemon.nic.uplink.NicUnit;
-import braid.port.CapturePort;
 import braid.port.Port;
-import braid.ssi.MemberConfig;
+import braid.port.wrap.CapturePort;
+import braid.ssi.bond.MemberConfig;
 import braid.ssi.vswitch.SwitchPortConfig;
 import org.jspecify.annotations.Nullable;
 

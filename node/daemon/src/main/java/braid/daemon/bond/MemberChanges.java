@@ -5,7 +5,7 @@ import braid.daemon.config.MacAddresses;
 import braid.directory.NicMap;
 import braid.directory.NicRecord;
 import braid.fabric.RemoteNic;
-import braid.ssi.MemberConfig;
+import braid.ssi.bond.MemberConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package braid.daemon.bond;
 
 import braid.daemon.runtime.NodeThreads;
-import braid.port.CapturePort;
 import braid.port.Port;
-import braid.ssi.MemberConfig;
+import braid.port.wrap.CapturePort;
+import braid.ssi.bond.MemberConfig;
 
 /// A NIC as a member of a bond.
 public sealed interface MemberUnit permits DeviceMember, LocalMember, RemoteMember, UplinkMember {

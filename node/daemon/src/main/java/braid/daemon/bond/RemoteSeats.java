@@ -6,7 +6,7 @@ import braid.directory.NicChoice;
 import braid.directory.NicMap;
 import braid.directory.NicRecord;
 import braid.port.Clock;
-import braid.ssi.MemberState;
+import braid.ssi.bond.MemberState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

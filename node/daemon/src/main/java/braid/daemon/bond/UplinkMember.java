@@ -3,11 +3,11 @@ package braid.daemon.bond;
 import braid.daemon.config.MacAddresses;
 import braid.daemon.nic.uplink.AbsentPort;
 import braid.daemon.nic.uplink.NicUnit;
-import braid.port.CapturePort;
 import braid.port.LinkState;
 import braid.port.Port;
-import braid.port.ThroughPort;
-import braid.ssi.MemberConfig;
+import braid.port.wrap.CapturePort;
+import braid.port.wrap.ThroughPort;
+import braid.ssi.bond.MemberConfig;
 import org.jspecify.annotations.Nullable;
 
 /// The uplink of a protected bridge in that bridge's bond. It takes part in the election with its

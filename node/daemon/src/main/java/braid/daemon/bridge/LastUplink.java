@@ -1,8 +1,8 @@
 package braid.daemon.bridge;
 
 import braid.kernel.net.BridgePorts.Vlans;
-import braid.port.Failures;
 import braid.port.file.FileReplacement;
+import braid.port.text.Failures;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -12,7 +12,7 @@ import braid.kernel.net.Netlink;
 import braid.kernel.net.Tap;
 import braid.nic.KernelPort;
 import braid.port.Cable;
-import braid.port.CapturePort;
+import braid.port.wrap.CapturePort;
 import braid.ssi.vswitch.RateLimit;
 import braid.ssi.vswitch.SwitchPortConfig;
 import java.lang.foreign.MemorySegment;

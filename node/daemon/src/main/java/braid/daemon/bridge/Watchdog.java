@@ -3,7 +3,7 @@ package braid.daemon.bridge;
 import braid.daemon.config.BridgeSpec;
 import braid.daemon.config.ConfigException;
 import braid.kernel.MemFd;
-import braid.port.Failures;
+import braid.port.text.Failures;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

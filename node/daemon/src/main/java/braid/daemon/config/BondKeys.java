@@ -1,10 +1,10 @@
 package braid.daemon.config;
 
 import braid.port.flow.HashPolicy;
-import braid.ssi.BondConfig;
 import braid.ssi.BondMode;
-import braid.ssi.Reselect;
 import braid.ssi.announce.AnnounceConfig;
+import braid.ssi.bond.BondConfig;
+import braid.ssi.bond.Reselect;
 import braid.ssi.lacp.AdSelect;
 import braid.ssi.lacp.LacpConfig;
 import braid.ssi.lacp.LacpRate;

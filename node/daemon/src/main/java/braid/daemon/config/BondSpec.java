@@ -1,7 +1,7 @@
 package braid.daemon.config;
 
-import braid.ssi.BondConfig;
 import braid.ssi.BondMode;
+import braid.ssi.bond.BondConfig;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

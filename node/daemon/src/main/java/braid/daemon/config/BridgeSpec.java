@@ -1,6 +1,6 @@
 package braid.daemon.config;
 
-import braid.ssi.BondConfig;
+import braid.ssi.bond.BondConfig;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package braid.daemon.config;
 
-import braid.port.Failures;
 import braid.port.file.FileReplacement;
+import braid.port.text.Failures;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package braid.daemon.config;
 
-import braid.port.Failures;
+import braid.port.text.Failures;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package braid.daemon.config;
 
-import braid.kernel.SocketAccess;
+import braid.kernel.socket.SocketAccess;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.attribute.GroupPrincipal;

@@ -3,7 +3,7 @@ package braid.daemon.datapath;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Port;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 import java.util.function.Consumer;
 
 /// Wraps a member of a bond, so that a check can exchange frames through that member whether or not

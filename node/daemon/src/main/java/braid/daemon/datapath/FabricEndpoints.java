@@ -2,7 +2,7 @@ package braid.daemon.datapath;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
-import braid.port.VlanTag;
+import braid.port.wire.VlanTag;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Collection;

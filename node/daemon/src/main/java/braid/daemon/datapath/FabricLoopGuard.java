@@ -3,7 +3,7 @@ package braid.daemon.datapath;
 import braid.port.Counter;
 import braid.port.Frame;
 import braid.port.Port;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 
 /// Keeps the fabric's own TCP segments out of a fabric session. Each one that entered would cause
 /// another, without end. They get here when a switch or bridge floods them, or when a host routes

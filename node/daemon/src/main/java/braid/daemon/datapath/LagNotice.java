@@ -5,7 +5,7 @@ import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Port;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 import java.util.function.BooleanSupplier;
 
 /// Tells the lender of a NIC that a session's bond is a link aggregation group. The LAN's switch

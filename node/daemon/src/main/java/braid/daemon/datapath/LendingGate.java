@@ -4,7 +4,7 @@ import braid.port.Clock;
 import braid.port.Counter;
 import braid.port.Frame;
 import braid.port.Port;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 import java.util.function.BooleanSupplier;
 
 /// Wraps another node's session on a NIC, and drops its frames while they would harm the LAN.

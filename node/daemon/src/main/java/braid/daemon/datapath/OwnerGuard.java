@@ -7,7 +7,7 @@ import braid.port.Counter;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Port;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;

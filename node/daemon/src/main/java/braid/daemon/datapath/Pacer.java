@@ -4,8 +4,8 @@ import braid.port.Clock;
 import braid.port.Counter;
 import braid.port.Frame;
 import braid.port.Port;
-import braid.port.ThroughPort;
 import braid.port.offload.WireLength;
+import braid.port.wrap.ThroughPort;
 
 /// Lowers a NIC's [Port#byteRoom] to a rate, by a token bucket. It holds and drops no frame.
 ///

@@ -6,7 +6,7 @@ import braid.port.Counter;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Port;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 
 /// Wraps the standby TAP of a bridge: frames pass only until a time that the lease's holder sets.
 /// So frames that waited during a stall of the node are not forwarded after the lease has expired.

@@ -7,7 +7,7 @@ import braid.control.health.Kind;
 import braid.control.health.Level;
 import braid.daemon.bridge.BridgeUnit;
 import braid.daemon.bridge.VlanBridges;
-import braid.ssi.ActiveChange;
+import braid.ssi.bond.ActiveChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -29,9 +29,9 @@ import braid.daemon.wiring.Nics;
 import braid.daemon.wiring.Wiring;
 import braid.port.Ethernet;
 import braid.port.Frame;
-import braid.ssi.BondPassage;
-import braid.ssi.MemberStatus;
-import braid.ssi.SendingRule;
+import braid.ssi.bond.BondPassage;
+import braid.ssi.bond.MemberStatus;
+import braid.ssi.bond.SendingRule;
 import braid.ssi.vswitch.ForwardingRule;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchPassage;
@@ -47,7 +47,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Follows one frame through the running wiring without sending it: asks each switch and each bond
-/// on its way ([Switch#ask], [braid.ssi.Bond#ask]), and these answer by the methods that decide for
+/// on its way ([Switch#ask], [braid.ssi.bond.Bond#ask]), and these answer by the methods that decide for
 /// real frames. [TraceWords] has the sentences.
 ///
 /// **Thread**: the worker's, so that the whole way is of one moment. An object follows one frame.

@@ -4,9 +4,9 @@ import braid.daemon.bond.BondUnit;
 import braid.daemon.bond.DeviceMember;
 import braid.guest.member.Device;
 import braid.guest.member.Members;
-import braid.port.CapturePort;
-import braid.ssi.Bond;
-import braid.ssi.MemberConfig;
+import braid.port.wrap.CapturePort;
+import braid.ssi.bond.Bond;
+import braid.ssi.bond.MemberConfig;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,12 +1,12 @@
 package braid.daemon.frontend;
 
 import braid.daemon.runtime.NodeThreads;
-import braid.kernel.sched.RealTimeClass;
+import braid.kernel.process.RealTimeClass;
 import braid.kernel.uring.IoUring;
 import braid.port.Clock;
 import braid.port.Frame;
 import braid.port.Port;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 
 /// Writes a burst of frames into the TAP of a machine with one processor without being preempted,
 /// as a kernel's driver does in a software interrupt.

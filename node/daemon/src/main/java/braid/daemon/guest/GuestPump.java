@@ -5,9 +5,9 @@ import braid.nic.KernelPort;
 import braid.port.Cable;
 import braid.port.Port;
 import braid.port.Pump;
-import braid.port.ThroughPort;
 import braid.port.wake.Sleeper;
 import braid.port.wake.WakeSource;
+import braid.port.wrap.ThroughPort;
 import org.jspecify.annotations.Nullable;
 
 /// A guest's cable and the watch of its link, as one pump that sleeps while the guest is idle.

@@ -11,13 +11,13 @@ import braid.host.SentLedger;
 import braid.host.SpreadDevice;
 import braid.host.memory.Region;
 import braid.host.session.VhostUserEndpoint;
-import braid.kernel.SocketAccess;
-import braid.kernel.SocketFolder;
+import braid.kernel.socket.SocketAccess;
+import braid.kernel.socket.SocketFolder;
 import braid.port.Clock;
 import braid.port.Counter;
-import braid.port.Failures;
 import braid.port.LinkState;
 import braid.port.Port;
+import braid.port.text.Failures;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /// A guest on a vhost-user socket: its virtio-net device and the endpoint for its front-end.
 ///
 /// The device's queues may have other workers than the switch ([SpreadDevice]); a
-/// [braid.port.ThreadPipe] is between them then.
+/// [braid.port.pipe.ThreadPipe] is between them then.
 ///
 /// **Thread**: the control thread, except where a method names another.
 public final class VhostAttachment implements Attachment {

@@ -1,7 +1,7 @@
 package braid.daemon.host;
 
 import braid.kernel.LinuxException;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.net.UnixDomainSocketAddress;

@@ -4,7 +4,7 @@ import braid.control.health.Condition;
 import braid.control.health.Kind;
 import braid.control.health.Level;
 import braid.daemon.config.SocketSpec;
-import braid.kernel.SocketAccess;
+import braid.kernel.socket.SocketAccess;
 import braid.port.text.ShellWord;
 import java.io.IOException;
 import java.nio.file.Files;

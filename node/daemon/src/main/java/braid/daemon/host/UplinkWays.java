@@ -4,7 +4,7 @@ import braid.daemon.config.NicSpec;
 import braid.kernel.LinuxException;
 import braid.kernel.net.Link;
 import braid.kernel.net.XdpSocket;
-import braid.port.Failures;
+import braid.port.text.Failures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package braid.daemon.runtime;
 
-import braid.daemon.host.uring.Rings;
+import braid.daemon.host.Rings;
 import braid.host.GuestPool;
 import braid.kernel.uring.IoUring;
 import braid.port.Clock;

@@ -3,7 +3,7 @@ package braid.daemon.runtime;
 import braid.kernel.LinuxException;
 import braid.kernel.process.ThreadPriority;
 import braid.port.Clock;
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;

@@ -6,7 +6,7 @@ import braid.daemon.config.GuestSpec;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.config.PerNicSpec;
 import braid.daemon.host.SocketFiles;
-import braid.port.Failures;
+import braid.port.text.Failures;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -13,7 +13,7 @@ import braid.daemon.config.NodeConfig;
 import braid.daemon.config.Value;
 import braid.daemon.nic.uplink.NicUnit;
 import braid.daemon.runtime.NodeThreads;
-import braid.ssi.MemberState;
+import braid.ssi.bond.MemberState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

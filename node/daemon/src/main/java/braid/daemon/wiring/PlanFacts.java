@@ -16,7 +16,7 @@ import braid.daemon.nic.uplink.NicUnit;
 import braid.daemon.runtime.NodeThreads;
 import braid.directory.NicMap;
 import braid.directory.NicRecord;
-import braid.ssi.MemberStatus;
+import braid.ssi.bond.MemberStatus;
 import braid.ssi.plan.BondFacts;
 import braid.ssi.plan.NicFacts;
 import braid.ssi.plan.NodeFacts;

@@ -13,7 +13,7 @@ import braid.directory.NicMap;
 import braid.directory.NicRecord;
 import braid.directory.Staleness;
 import braid.fabric.RemoteNic;
-import braid.ssi.MemberConfig;
+import braid.ssi.bond.MemberConfig;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;

@@ -4,8 +4,8 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import braid.ssi.BondConfig;
 import braid.ssi.BondMode;
+import braid.ssi.bond.BondConfig;
 import braid.ssi.monitor.ArpTarget;
 import braid.ssi.monitor.Carrier;
 import braid.ssi.monitor.CcmInterval;

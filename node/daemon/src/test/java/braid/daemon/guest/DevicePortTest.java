@@ -10,7 +10,7 @@ import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.LinkState;
 import braid.port.Port;
-import braid.port.SimClock;
+import braid.port.time.SimClock;
 import braid.ssi.guard.GuardPort;
 import braid.ssi.guard.LanStations;
 import braid.ssi.guard.NodeAddresses;

@@ -12,7 +12,7 @@ import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.SwitchUsers;
 import braid.port.LinkState;
 import braid.port.Port;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchConfig;
 import java.time.InstantSource;

@@ -11,7 +11,7 @@ import braid.daemon.nic.uplink.AbsentPort;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.SwitchUsers;
 import braid.port.LinkState;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 import braid.ssi.guard.SourceAddresses;
 import braid.ssi.station.StationSnapshot;
 import braid.ssi.vswitch.Switch;

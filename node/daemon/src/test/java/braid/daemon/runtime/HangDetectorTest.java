@@ -2,7 +2,7 @@ package braid.daemon.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.port.SimClock;
+import braid.port.time.SimClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

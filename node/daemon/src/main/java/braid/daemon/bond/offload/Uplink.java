@@ -7,7 +7,7 @@ import braid.daemon.nic.uplink.NicUnit;
 import braid.kernel.filter.Redirect.End;
 import braid.kernel.net.Link;
 import braid.kernel.net.PacketSocket;
-import braid.port.CapturePort;
+import braid.port.wrap.CapturePort;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

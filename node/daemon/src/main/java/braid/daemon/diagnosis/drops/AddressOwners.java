@@ -6,7 +6,7 @@ import braid.kernel.LinuxException;
 import braid.kernel.link.ArpCache;
 import braid.kernel.net.IpAddress;
 import braid.kernel.net.Netlink;
-import braid.port.Failures;
+import braid.port.text.Failures;
 import braid.ssi.guard.AddressConflict;
 import braid.ssi.guard.RefusedAddress;
 import java.net.Inet4Address;

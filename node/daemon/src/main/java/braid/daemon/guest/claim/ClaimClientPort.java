@@ -7,7 +7,7 @@ import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.LinkState;
 import braid.port.Port;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 
 /// The guest's end of a claim: wraps the port of an added device, and makes the round trips for a
 /// [PathLease]. It has no link unless the device belongs to the interface that the front-end

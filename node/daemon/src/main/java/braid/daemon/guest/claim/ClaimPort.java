@@ -5,7 +5,7 @@ import braid.port.Counter;
 import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Port;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 
 /// The node's end of the claims: wraps the port of one device of a [TransparentGuest].
 ///

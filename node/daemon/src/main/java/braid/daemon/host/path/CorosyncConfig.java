@@ -1,7 +1,7 @@
 package braid.daemon.host.path;
 
 import braid.daemon.config.FabricSpec;
-import braid.port.Failures;
+import braid.port.text.Failures;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

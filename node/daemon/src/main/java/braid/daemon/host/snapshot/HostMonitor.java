@@ -6,7 +6,7 @@ import braid.kernel.Poll;
 import braid.kernel.net.BridgeDatabase;
 import braid.kernel.net.Netlink;
 import braid.kernel.net.NetlinkEvents;
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

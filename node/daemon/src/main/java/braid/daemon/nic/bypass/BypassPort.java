@@ -8,7 +8,7 @@ import braid.port.Counter;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Port;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 import braid.ssi.vswitch.PortHooks;
 import braid.ssi.vswitch.Switch;
 import java.util.List;

@@ -13,7 +13,7 @@ import braid.port.Clock;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Port;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;

@@ -3,7 +3,7 @@ package braid.daemon.nic.bypass;
 import braid.port.Cable;
 import braid.port.Frame;
 import braid.port.Port;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 

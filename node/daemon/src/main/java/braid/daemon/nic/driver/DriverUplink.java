@@ -9,7 +9,7 @@ import braid.kernel.net.Wire;
 import braid.nic.UplinkPort;
 import braid.port.FramePool;
 import braid.port.LinkState;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.function.Consumer;

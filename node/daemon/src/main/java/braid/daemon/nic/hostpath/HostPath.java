@@ -5,7 +5,7 @@ import braid.port.Counter;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Port;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 import braid.ssi.vswitch.Switch;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

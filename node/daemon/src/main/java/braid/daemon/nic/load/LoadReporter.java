@@ -9,7 +9,7 @@ import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Port;
 import braid.port.PortCounters;
-import braid.port.ThroughPort;
+import braid.port.wrap.ThroughPort;
 import braid.ssi.pool.PortLoad;
 import java.util.concurrent.atomic.AtomicReference;
 

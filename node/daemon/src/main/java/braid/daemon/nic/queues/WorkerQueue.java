@@ -3,8 +3,8 @@ package braid.daemon.nic.queues;
 import braid.daemon.runtime.NodeWorker;
 import braid.nic.UplinkPort;
 import braid.port.Cable;
-import braid.port.FrameChannel;
 import braid.port.Worker;
+import braid.port.pipe.FrameChannel;
 
 /// A queue of an interface other than the first, on its worker.
 ///

@@ -4,7 +4,7 @@ import braid.kernel.LinuxException;
 import braid.kernel.net.Link;
 import braid.kernel.net.LoopProbe;
 import braid.kernel.process.ThreadPriority;
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

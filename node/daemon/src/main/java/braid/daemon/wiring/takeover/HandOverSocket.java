@@ -3,7 +3,7 @@ package braid.daemon.wiring.takeover;
 import braid.control.RefusedException;
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
-import braid.kernel.UnixSocket;
+import braid.kernel.socket.UnixSocket;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

@@ -1,7 +1,7 @@
 package braid.daemon.wiring.takeover;
 
 import braid.kernel.process.Supervisor;
-import braid.port.Threads;
+import braid.port.thread.Threads;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 

@@ -1,7 +1,7 @@
 package braid.daemon.wiring.view;
 
 import braid.directory.NicRecord;
-import braid.ssi.MemberStatus;
+import braid.ssi.bond.MemberStatus;
 import braid.ssi.view.NicList;
 import braid.ssi.view.NicList.Cause;
 import braid.ssi.view.NicList.State;

@@ -1,4 +1,0 @@
-package braid.ssi;
-
-/// The member that a [Steering] would choose, and by which rule.
-record Pick(Member member, SendingRule rule) {}
