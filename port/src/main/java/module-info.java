@@ -45,8 +45,11 @@ module braid.port {
       braid.kernel,
       braid.relay;
   exports braid.port.time to
+      braid.daemon,
+      braid.fabric,
       braid.host,
-      braid.sim;
+      braid.sim,
+      braid.ssi;
   exports braid.port.wake to
       braid.control,
       braid.daemon,

@@ -87,20 +87,6 @@ public interface Port {
     return false;
   }
 
-  /// [#excuse]: nothing speaks for the far end.
-  long NO_EXCUSE = Long.MIN_VALUE;
-
-  /// Until when silence of the far end is no sign of a dead path: a process that gets no processor
-  /// is silent, too. A port that can looks for evidence that only the process is late (the far
-  /// machine's kernel answers) or our own threads in between. To be called every third of
-  /// `patience` while a message is missing.
-  ///
-  /// @param patience for the kernel's answer, in nanoseconds
-  /// @return a time on the worker's clock, or [#NO_EXCUSE]
-  default long excuse(long patience) {
-    return NO_EXCUSE;
-  }
-
   /// Frames, bytes and drops by reason.
   PortCounters counters();
 }

@@ -1,5 +1,6 @@
 package braid.fabric;
 
+import braid.port.time.GraceSource;
 import java.lang.invoke.VarHandle;
 import java.net.SocketAddress;
 import java.util.Set;
@@ -196,9 +197,9 @@ public final class Connection {
 
   /// Looks for a reason why the peer is silent.
   ///
-  /// @return as [braid.port.Port#excuse]
-  long excuse(long patience, long now) {
-    long until = witness.excuse(patience, incoming.taken(), now);
+  /// @return as [GraceSource#graceUntil]
+  long graceUntil(long patience, long now) {
+    long until = witness.graceUntil(patience, incoming.taken(), now);
     call();
     return until;
   }

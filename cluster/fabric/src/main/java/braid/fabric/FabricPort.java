@@ -4,6 +4,7 @@ import braid.port.Frame;
 import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.PortCounters;
+import braid.port.time.GraceSource;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread**: the worker's, also for the methods that [Port] does not have; [#name] and
 /// [#counters] any.
-public final class FabricPort implements Port, PathDialer.Outcome {
+public final class FabricPort implements Port, GraceSource, PathDialer.Outcome {
   private final String name;
   private final PortCounters counters;
   private final SessionContext context;
@@ -338,8 +339,8 @@ public final class FabricPort implements Port, PathDialer.Outcome {
   }
 
   @Override
-  public long excuse(long patience) {
-    return session.excuse(patience);
+  public long graceUntil(long patience) {
+    return session.graceUntil(patience);
   }
 
   @Override

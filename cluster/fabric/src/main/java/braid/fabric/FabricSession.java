@@ -7,6 +7,7 @@ import braid.port.Port;
 import braid.port.PortCounters;
 import braid.port.hold.CopyPool;
 import braid.port.hold.HoldLimit;
+import braid.port.time.GraceSource;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
@@ -166,15 +167,15 @@ final class FabricSession implements Port {
     return link;
   }
 
-  @Override
-  public long excuse(long patience) {
+  /// See [GraceSource#graceUntil].
+  long graceUntil(long patience) {
     Connection at = connection;
     long now = clock.nanos();
     if (at == null) {
-      return Port.NO_EXCUSE;
+      return GraceSource.NO_GRACE;
     }
     boolean moving = left != null || (paths != null && paths.leaving());
-    return moving || now < graceUntil ? now + patience : at.excuse(patience, now);
+    return moving || now < graceUntil ? now + patience : at.graceUntil(patience, now);
   }
 
   /// Writes the records that are due into the ring and calls the I/O thread, once.

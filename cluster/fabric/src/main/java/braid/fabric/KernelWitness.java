@@ -1,6 +1,6 @@
 package braid.fabric;
 
-import braid.port.Port;
+import braid.port.time.GraceSource;
 import org.jspecify.annotations.Nullable;
 
 /// Finds out why a peer is silent: its process may get no processor while its node and the network
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// **Our own I/O thread** may be late as well: until it has looked, what the peer sent may wait in
 /// its socket, and silence means nothing.
 ///
-/// **Thread**: [#excuse] the worker's, the others the I/O thread's, or a [WorkerWire]'s.
+/// **Thread**: [#graceUntil] the worker's, the others the I/O thread's, or a [WorkerWire]'s.
 final class KernelWitness {
   /// A kernel acknowledges 16 bytes at once, and further ones after 40 ms, until nothing came for
   /// as long as its retransmission timeout.
@@ -64,8 +64,8 @@ final class KernelWitness {
   /// @param least    patience with the kernel; a new silence begins after as long without a call
   /// @param received bytes from the peer so far. Without new ones the silence is the same, and it
   ///                 was the worker that paused
-  /// @return as [Port#excuse]
-  long excuse(long least, long received, long now) {
+  /// @return as [GraceSource#graceUntil]
+  long graceUntil(long least, long received, long now) {
     fresh |= now - silenceAt > least && received != receivedThen;
     receivedThen = received;
     silenceAt = now;
@@ -91,7 +91,7 @@ final class KernelWitness {
     if (sentAt == UNSENT || proven || known - sentAt < patience) {
       return now + least;
     }
-    return kernel == null ? Port.NO_EXCUSE : now;
+    return kernel == null ? GraceSource.NO_GRACE : now;
   }
 
   /// The peer's kernel can be asked from now on.

@@ -2,7 +2,7 @@ package braid.fabric;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.port.Port;
+import braid.port.time.GraceSource;
 import org.junit.jupiter.api.Test;
 
 /// What the worker concludes from the answers of its I/O thread and of the peer's kernel.
@@ -35,7 +35,7 @@ class KernelWitnessTest {
   /// @return how long there was one, at most 200 ms
   private long excused(boolean runs) {
     long began = now;
-    while (now < began + 200 * MS && witness.excuse(PATIENCE, received, now) > now) {
+    while (now < began + 200 * MS && witness.graceUntil(PATIENCE, received, now) > now) {
       if (runs) {
         witness.look();
       }
@@ -62,7 +62,7 @@ class KernelWitnessTest {
   @Test
   void anAnswerThatOurOwnThreadHasNotSeenMayBeThere() {
     witness.kernel(kernel);
-    assertThat(witness.excuse(PATIENCE, received, now)).isGreaterThan(now);
+    assertThat(witness.graceUntil(PATIENCE, received, now)).isGreaterThan(now);
     witness.look();
     now += PATIENCE / 3;
     assertThat(excused(false)).isGreaterThanOrEqualTo(200 * MS);
@@ -74,7 +74,7 @@ class KernelWitnessTest {
   void oneThatDiesWhileItsProcessIsSilentIsFoundOut() {
     witness.kernel(kernel);
     for (int i = 0; i < 20; i++) {
-      assertThat(witness.excuse(PATIENCE, received, now)).isGreaterThan(now);
+      assertThat(witness.graceUntil(PATIENCE, received, now)).isGreaterThan(now);
       witness.look();
       now += PATIENCE / 3;
     }
@@ -87,7 +87,7 @@ class KernelWitnessTest {
     witness.kernel(kernel);
     lives = false;
     for (int call = 0; call < 3; call++) {
-      assertThat(witness.excuse(PATIENCE, received, now)).isGreaterThan(now);
+      assertThat(witness.graceUntil(PATIENCE, received, now)).isGreaterThan(now);
       witness.look();
       now += 2 * PATIENCE;
     }
@@ -101,14 +101,14 @@ class KernelWitnessTest {
     witness.look();
     assertThat(excused(true)).isLessThanOrEqualTo(2 * PATIENCE);
     witness.look();
-    assertThat(witness.excuse(PATIENCE, received, now)).isEqualTo(Port.NO_EXCUSE);
+    assertThat(witness.graceUntil(PATIENCE, received, now)).isEqualTo(GraceSource.NO_GRACE);
   }
 
   @Test
   void shortSilencesWithRestsBetweenThemDoNotAddUp() {
     witness.kernel(kernel);
     for (int silence = 0; silence < 20; silence++) {
-      assertThat(witness.excuse(PATIENCE, received, now)).isGreaterThan(now);
+      assertThat(witness.graceUntil(PATIENCE, received, now)).isGreaterThan(now);
       witness.look();
       received++;
       now += 300 * MS;
@@ -121,7 +121,7 @@ class KernelWitnessTest {
   void afterManyQuestionsWithoutARestTheKernelMayTakeItsTime() {
     witness.kernel(kernel);
     for (int silence = 0; silence < 20; silence++) {
-      assertThat(witness.excuse(PATIENCE, received, now)).isGreaterThan(now);
+      assertThat(witness.graceUntil(PATIENCE, received, now)).isGreaterThan(now);
       witness.look();
       received++;
       now += 2 * PATIENCE;

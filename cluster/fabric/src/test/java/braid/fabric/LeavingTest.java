@@ -2,7 +2,7 @@ package braid.fabric;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.port.Port;
+import braid.port.time.GraceSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -80,7 +80,7 @@ class LeavingTest {
 
   private boolean excusesASilence() {
     for (int millis = 0; millis < 100; millis++) {
-      if (lab.a.excuse(5 * Lab.MS) == Port.NO_EXCUSE) {
+      if (lab.a.graceUntil(5 * Lab.MS) == GraceSource.NO_GRACE) {
         return false;
       }
       lab.pass(Lab.MS);

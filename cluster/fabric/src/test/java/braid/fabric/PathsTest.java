@@ -159,7 +159,7 @@ class PathsTest {
 
     peerStalls = true;
     for (int millis = 0; millis < 100; millis++) {
-      assertThat(port.excuse(5 * MS)).isGreaterThan(lab.clock.nanos());
+      assertThat(port.graceUntil(5 * MS)).isGreaterThan(lab.clock.nanos());
       pass(1, false);
     }
   }

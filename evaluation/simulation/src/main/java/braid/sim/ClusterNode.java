@@ -268,7 +268,7 @@ final class ClusterNode implements FabricEnd {
             memory.allocate(LargeCluster.WINDOW.memoryBytes(), 64),
             cluster.network().dialer(this));
     seats.put(nic.name(), new Seat(port, memory));
-    bond.add(port, new MemberConfig(nic.name(), mac(nic.name()), 0, 1, true));
+    bond.add(port, new MemberConfig(nic.name(), mac(nic.name()), 0, 1, true), port);
   }
 
   private void drop(String name) {
@@ -365,7 +365,8 @@ final class ClusterNode implements FabricEnd {
       long mac = mac(peer.node() + peer.user());
       MepPort mep =
           new MepPort(session, Continuity.NODE.every(LargeCluster.CCM), mac, control, host.clock())
-              .reflecting();
+              .reflecting()
+              .withGrace(session);
       NicWire wire = new NicWire(nicName(nic), carriers[nic]);
       Cable cable = new Cable(mep, wire);
       host.add(cable);

@@ -6,6 +6,7 @@ import braid.port.Cable;
 import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.Pump;
+import braid.port.time.GraceSource;
 import braid.ssi.bond.ActiveChange;
 import braid.ssi.bond.Bond;
 import braid.ssi.bond.BondListener;
@@ -52,7 +53,10 @@ final class GuestWiring implements BondListener {
       Port port = local ? local() : remote(nic);
       MemberConfig member =
           new MemberConfig(nic.name(), 0x0200_0000_dd00L + nic.index(), 0, local ? 0 : 1, !local);
-      bond.add(new HandOver(port, guest.account(), nic), member);
+      bond.add(
+          new HandOver(port, guest.account(), nic),
+          member,
+          port instanceof GraceSource far ? far : GraceSource.NONE);
     }
     host.add(new Cable(hub.uplink(), bond));
     host.add(new LinkWatch());

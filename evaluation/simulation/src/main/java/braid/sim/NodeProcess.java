@@ -139,7 +139,8 @@ final class NodeProcess implements SessionHandler, FabricEnd {
     long mac = 0x0200_0000_ee00L + Plan.nodeIndex(peer.node()) * 16L + nic.index();
     MepPort mep =
         new MepPort(session, Continuity.NODE.every(plan().interval()), mac, control, host.clock())
-            .reflecting();
+            .reflecting()
+            .withGrace(session);
     Port plugged = nicSwitch.attach(end, SwitchPortConfig.OPEN.reserved(true));
     Cable cable = new Cable(mep, plugged);
     host.add(cable);

@@ -1,4 +1,5 @@
-/// What runs on a [braid.port.Clock]: [SimClock] is virtual time, and [LimitedLog] spaces log lines.
+/// What runs on a [braid.port.Clock]: [SimClock] is virtual time, [LimitedLog] spaces log
+/// lines, and a [GraceSource] delays the verdict on a silent peer.
 ///
 /// **Threads**: see each class.
 @org.jspecify.annotations.NullMarked

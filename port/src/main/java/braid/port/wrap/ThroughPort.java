@@ -91,11 +91,6 @@ public class ThroughPort implements Port {
   }
 
   @Override
-  public long excuse(long patience) {
-    return inner.excuse(patience);
-  }
-
-  @Override
   public PortCounters counters() {
     return inner.counters();
   }

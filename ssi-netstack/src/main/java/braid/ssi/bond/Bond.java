@@ -7,6 +7,7 @@ import braid.port.FramePool;
 import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.PortCounters;
+import braid.port.time.GraceSource;
 import braid.ssi.lacp.LacpStatus;
 import braid.ssi.monitor.TargetWatch;
 import braid.ssi.pool.Pooling;
@@ -129,6 +130,13 @@ public final class Bond implements Port, AutoCloseable {
   /// @throws IllegalArgumentException when the name or a MAC is taken, the bond is full, or the
   ///     control pool too small
   public void add(Port port, MemberConfig member) {
+    add(port, member, GraceSource.NONE);
+  }
+
+  /// The same for a member whose far end is another process.
+  ///
+  /// @param grace knows when that process is only late
+  public void add(Port port, MemberConfig member, GraceSource grace) {
     long probeMac = Macs.probe(member.mac(), hosts);
     for (Member other : members) {
       if (other.name().equals(member.name())) {
@@ -146,6 +154,7 @@ public final class Bond implements Port, AutoCloseable {
         new Member(
             Member.freeSlot(members),
             port,
+            grace,
             member,
             config.health(),
             probeMac,

@@ -4,6 +4,7 @@ import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Port;
+import braid.port.time.GraceSource;
 import braid.ssi.monitor.ArpTarget;
 import braid.ssi.monitor.Carrier;
 import braid.ssi.monitor.Continuity;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// draws the conclusions.
 final class Checks implements TargetProbe.User {
   private final Port port;
+  private final GraceSource grace;
   private final MemberConfig config;
   private final long probeMac;
   private final BondCounters counters;
@@ -53,12 +55,14 @@ final class Checks implements TargetProbe.User {
   /// @param pool where frames for probes are borrowed
   Checks(
       Port port,
+      GraceSource grace,
       MemberConfig config,
       long probeMac,
       BondCounters counters,
       FramePool pool,
       TargetWatch targets) {
     this.port = port;
+    this.grace = grace;
     this.config = config;
     this.probeMac = probeMac;
     this.counters = counters;
@@ -141,7 +145,7 @@ final class Checks implements TargetProbe.User {
     if (mep == null) {
       return Mep.Verdict.HEALTHY;
     }
-    mep.ask(port, now);
+    mep.ask(grace, now);
     long excuses = mep.excuses();
     if (mep.lost(drained, now)) {
       // Tells the far end at once that we do not hear it.

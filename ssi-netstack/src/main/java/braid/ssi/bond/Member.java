@@ -5,6 +5,7 @@ import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.LinkState;
 import braid.port.Port;
+import braid.port.time.GraceSource;
 import braid.ssi.clients.RequestLimit;
 import braid.ssi.lacp.LacpPort;
 import braid.ssi.monitor.Mep;
@@ -55,6 +56,7 @@ final class Member {
   Member(
       int slot,
       Port port,
+      GraceSource grace,
       MemberConfig config,
       BondConfig.Health health,
       long probeMac,
@@ -70,7 +72,7 @@ final class Member {
     this.probeMac = probeMac;
     this.health = health;
     this.hold = HoldDown.none(health);
-    this.checks = new Checks(port, config, probeMac, counters, pool, targets);
+    this.checks = new Checks(port, grace, config, probeMac, counters, pool, targets);
     checks.watch(health);
   }
 

@@ -2,7 +2,7 @@ package braid.ssi.monitor;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
-import braid.port.Port;
+import braid.port.time.GraceSource;
 import braid.ssi.silence.Silence;
 
 /// One end of a continuity check (a maintenance end point). No I/O; time is an argument.
@@ -12,10 +12,10 @@ import braid.ssi.silence.Silence;
 /// to notice loss: earlier messages may only report a pause of our own. Nor does it count while
 /// frames wait to be read, because the message that withdraws it may be among them.
 ///
-/// **Excuses.** A process that gets no processor is silent, and alive. So silence and RDI do not
-/// count as long as the port has an excuse for them ([Port#excuse]). Where a port can have none,
-/// the far end is given the time by which its messages lately were late, which they tell. After
-/// [#HUNG_NANOS] nothing is excused.
+/// **Grace.** A process that gets no processor is silent, and alive. So silence and RDI do not
+/// count as long as a [GraceSource] has evidence of that. Where it can have none, the far end is
+/// given the time by which its messages lately were late, which they tell. No grace lasts longer
+/// than [#HUNG_NANOS].
 public final class Mep {
   /// The result of the check.
   public enum Verdict {
@@ -71,14 +71,14 @@ public final class Mep {
 
   private long peerLateness;
 
-  /// As the port said last.
-  private long excusedUntil = Port.NO_EXCUSE;
+  /// As the source said last.
+  private long graceUntil = GraceSource.NO_GRACE;
 
   private long askedAt;
   private long defectSince;
   private long lastMessageAt;
 
-  /// The present silence would count as loss without an excuse.
+  /// The present silence would count as loss without grace.
   private boolean excused;
 
   private long excuses;
@@ -136,7 +136,7 @@ public final class Mep {
     asking = false;
     peerStatus = Ccm.STATUS_ABSENT;
     peerLateness = 0;
-    excusedUntil = Port.NO_EXCUSE;
+    graceUntil = GraceSource.NO_GRACE;
     askedAt = now;
     excused = false;
     sendingSince = now;
@@ -187,14 +187,14 @@ public final class Mep {
         : Long.MAX_VALUE;
   }
 
-  /// Looks for an excuse while something is missing. To be called each turn, before [#lost] and
+  /// Asks for grace while something is missing. To be called each turn, before [#lost] and
   /// [#verdict].
   ///
-  /// @param port to the far end
-  public void ask(Port port, long now) {
+  /// @param source knows the far end
+  public void ask(GraceSource source, long now) {
     if (now >= asksAt()) {
       askedAt = now;
-      excusedUntil = port.excuse(beat.everyNanos());
+      graceUntil = source.graceUntil(beat.everyNanos());
     }
   }
 
@@ -220,8 +220,8 @@ public final class Mep {
       return Silence.NONE;
     }
     long last = beat.lossAt() - beat.lossNanos();
-    boolean told = excusedUntil == Port.NO_EXCUSE;
-    long until = told ? last + 2 * beat.everyNanos() + peerLateness : excusedUntil;
+    boolean told = graceUntil == GraceSource.NO_GRACE;
+    long until = told ? last + 2 * beat.everyNanos() + peerLateness : graceUntil;
     return Math.min(until, last + HUNG_NANOS);
   }
 
@@ -331,10 +331,10 @@ public final class Mep {
       return Long.MAX_VALUE;
     }
     long latest = defectSince + HUNG_NANOS;
-    return Math.max(countsAt(), unread ? latest : Math.min(excusedUntil, latest));
+    return Math.max(countsAt(), unread ? latest : Math.min(graceUntil, latest));
   }
 
-  /// The same without an excuse.
+  /// The same without grace.
   private long countsAt() {
     return Math.max(sendingSince + interval.lossNanos(), defectSince);
   }

@@ -8,6 +8,7 @@ import braid.port.FramePool;
 import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.PortCounters;
+import braid.port.time.GraceSource;
 import braid.port.wrap.ThroughPort;
 import braid.ssi.silence.StallMeter;
 import braid.ssi.wire.Macs;
@@ -40,6 +41,7 @@ public final class MepPort extends ThroughPort {
   private final Counter wrong;
   private final Counter dropForeign;
   private final Counter noFrame;
+  private GraceSource grace = GraceSource.NONE;
   private boolean reflects;
   private boolean speaking;
   private long heardAt;
@@ -75,6 +77,12 @@ public final class MepPort extends ThroughPort {
   /// another node sends. Otherwise they count as wrong.
   public MepPort reflecting() {
     reflects = true;
+    return this;
+  }
+
+  /// Lets `source` delay the verdict on a far end that is another node's process.
+  public MepPort withGrace(GraceSource source) {
+    grace = source;
     return this;
   }
 
@@ -168,7 +176,7 @@ public final class MepPort extends ThroughPort {
       sessionStarted();
       return;
     }
-    mep.ask(inner(), now);
+    mep.ask(grace, now);
     if (mep.lost(drained, now)) {
       mep.beat().sendAt(now);
     }

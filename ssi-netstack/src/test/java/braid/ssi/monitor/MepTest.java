@@ -3,8 +3,7 @@ package braid.ssi.monitor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.port.Frame;
-import braid.port.pipe.PipePort;
-import braid.port.wrap.ThroughPort;
+import braid.port.time.GraceSource;
 import braid.ssi.bond.Pools;
 import braid.ssi.monitor.Mep.Verdict;
 import org.junit.jupiter.api.BeforeEach;
@@ -200,28 +199,23 @@ class MepTest {
     assertThat(mep.beat().nextSend()).as("no burst").isEqualTo(10 * INTERVAL);
   }
 
-  /// A port that has excuses.
-  private static final class Excusing extends ThroughPort {
-    private long until = NO_EXCUSE;
+  private static final class Grace implements GraceSource {
+    private long until = NO_GRACE;
     private int asked;
 
-    private Excusing() {
-      super(new PipePort("a", "b", 4));
-    }
-
     @Override
-    public long excuse(long patience) {
+    public long graceUntil(long patience) {
       asked++;
       return until;
     }
   }
 
-  private final Excusing port = new Excusing();
+  private final Grace source = new Grace();
 
   /// Runs until the peer is lost, a turn at each time that the check names.
   private long lostAt(long from) {
     for (long now = from; ; now = Math.min(mep.asksAt(), mep.changesAt(now))) {
-      mep.ask(port, now);
+      mep.ask(source, now);
       if (mep.lost(now)) {
         return now;
       }
@@ -229,13 +223,13 @@ class MepTest {
   }
 
   @Test
-  void theFarEndIsAskedForAnExcuseOnlyWhenAMessageIsMissing() {
+  void theFarEndIsAskedForGraceOnlyWhenAMessageIsMissing() {
     hear(0);
-    mep.ask(port, INTERVAL * 3 / 2 - 1);
-    assertThat(port.asked).isZero();
+    mep.ask(source, INTERVAL * 3 / 2 - 1);
+    assertThat(source.asked).isZero();
     assertThat(mep.asksAt()).isEqualTo(INTERVAL * 3 / 2);
     assertThat(lostAt(INTERVAL * 3 / 2)).isEqualTo(LOSS);
-    assertThat(port.asked).isBetween(6, 8);
+    assertThat(source.asked).isBetween(6, 8);
     assertThat(mep.excuses()).isZero();
     assertThat(mep.asksAt()).as("a lost one is not asked").isEqualTo(Long.MAX_VALUE);
   }
@@ -243,19 +237,19 @@ class MepTest {
   @Test
   void silenceIsExcusedAsLongAsThePortSaysAndNotForever() {
     hear(0);
-    port.until = 2 * LOSS;
+    source.until = 2 * LOSS;
     assertThat(lostAt(INTERVAL)).isEqualTo(2 * LOSS);
     assertThat(mep.excuses()).isEqualTo(1);
     long again = 10 * LOSS;
     hear(again);
-    port.until = Long.MAX_VALUE;
+    source.until = Long.MAX_VALUE;
     assertThat(lostAt(again)).isEqualTo(again + Mep.HUNG_NANOS);
     assertThat(mep.verdict(again + Mep.HUNG_NANOS)).isEqualTo(Verdict.LOST);
     assertThat(mep.excuses()).isEqualTo(2);
   }
 
   @Test
-  void whereNobodyHasAnExcuseAPeerThatWasLateMayBeSoAgain() {
+  void whereNobodyHasGraceAPeerThatWasLateMayBeSoAgain() {
     Mep late = new Mep(Continuity.NODE);
     late.reset(0);
     Frame frame = pools.data.take();
@@ -276,9 +270,9 @@ class MepTest {
   @Test
   void aRemoteDefectIsExcusedLikeSilence() {
     hear(LOSS);
-    port.until = 2 * LOSS;
+    source.until = 2 * LOSS;
     assertThat(hear(LOSS + 1, Continuity.NODE, true, 1)).isTrue();
-    mep.ask(port, LOSS + 1);
+    mep.ask(source, LOSS + 1);
     assertThat(mep.verdict(LOSS + 1)).isEqualTo(Verdict.HEALTHY);
     assertThat(mep.changesAt(LOSS + 1)).isEqualTo(2 * LOSS);
     assertThat(mep.verdict(2 * LOSS)).isEqualTo(Verdict.REMOTE_DEFECT);

@@ -306,7 +306,10 @@ public final class BondUnit implements BondListener {
         Port port = member.plug();
         LoadSource load = loadOf(member, port);
         try {
-          bond.add(wrap(member, load instanceof Port asking ? asking : port), member.config());
+          bond.add(
+              wrap(member, load instanceof Port asking ? asking : port),
+              member.config(),
+              member.grace());
           bond.pooling().watch(member.name(), load);
         } catch (IllegalArgumentException e) {
           member.unplug();

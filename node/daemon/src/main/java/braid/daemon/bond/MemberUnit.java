@@ -2,6 +2,7 @@ package braid.daemon.bond;
 
 import braid.daemon.runtime.NodeThreads;
 import braid.port.Port;
+import braid.port.time.GraceSource;
 import braid.port.wrap.CapturePort;
 import braid.ssi.bond.MemberConfig;
 
@@ -15,6 +16,11 @@ public sealed interface MemberUnit permits DeviceMember, LocalMember, RemoteMemb
 
   /// Makes the port for the bond; the worker.
   Port plug();
+
+  /// Knows when the far end of that port is only late; the worker, after [#plug].
+  default GraceSource grace() {
+    return GraceSource.NONE;
+  }
 
   /// Releases the port of [#plug], after the bond has removed it; the worker.
   void unplug();

@@ -11,6 +11,7 @@ import braid.fabric.FabricPort;
 import braid.fabric.RemoteNic;
 import braid.kernel.Mapping;
 import braid.port.Port;
+import braid.port.time.GraceSource;
 import braid.port.wrap.CapturePort;
 import braid.ssi.bond.MemberConfig;
 import java.util.List;
@@ -75,6 +76,11 @@ public final class RemoteMember implements MemberUnit {
     CapturePort watched = new CapturePort(new FabricLoopGuard(made, endpoints));
     point = watched;
     return watched;
+  }
+
+  @Override
+  public GraceSource grace() {
+    return Objects.requireNonNull(port);
   }
 
   /// Sets the paths that its session may use, see [FabricPort#paths(List)]; the control thread.

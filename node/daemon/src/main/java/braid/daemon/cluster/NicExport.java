@@ -79,7 +79,8 @@ final class NicExport implements SessionHandler {
     MepPort mep =
         new MepPort(
                 reporter, Continuity.NODE, MacAddresses.of(end), control.pool(), threads.clock())
-            .reflecting();
+            .reflecting()
+            .withGrace(session);
     OwnerGuard guard =
         new OwnerGuard(
             new LendingGate(mep, nic::borrowing, threads.clock()), peer.node(), threads.clock());
