@@ -15,10 +15,10 @@ public interface DriverPort extends Port, AutoCloseable {
 
   /// Lets the device read memory of others in place, instead of what it could before. It may still
   /// have frames that lie in what goes ([#reads]).
-  void lend(List<Lent> all);
+  void lend(List<DmaMapping> all);
 
   /// The device has a frame that lies there. Looks at all of its frames: control path.
-  boolean reads(Lent range);
+  boolean reads(DmaMapping range);
 
   /// The work on frames that the device can do; any thread.
   Offloads offloads();

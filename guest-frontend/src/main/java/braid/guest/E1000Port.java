@@ -203,12 +203,12 @@ public final class E1000Port implements DriverPort {
   }
 
   @Override
-  public void lend(List<Lent> all) {
+  public void lend(List<DmaMapping> all) {
     sender.places().lend(all);
   }
 
   @Override
-  public boolean reads(Lent range) {
+  public boolean reads(DmaMapping range) {
     return sender.reads(range);
   }
 

@@ -112,7 +112,7 @@ final class E1000Sender {
   }
 
   /// The device has a frame that lies there.
-  boolean reads(Lent range) {
+  boolean reads(DmaMapping range) {
     for (Frame sent : frames) {
       if (sent != null && range.has(sent)) {
         return true;

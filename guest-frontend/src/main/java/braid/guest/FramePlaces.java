@@ -11,7 +11,7 @@ import java.util.List;
 ///
 /// | header and head | pieces | |
 /// |---|---|---|
-/// | in our [DmaMemory] or [Lent] | the same | all of it stays where it is |
+/// | in our [DmaMemory] or [DmaMapping] | the same | all of it stays where it is |
 /// | elsewhere, short | none, or as above | the first is copied to memory of its slot |
 /// | | elsewhere | all of it is copied to [BounceBuffers] |
 ///
@@ -36,7 +36,7 @@ final class FramePlaces {
   private final Counter copied;
   private final long[] addresses = new long[Frame.PIECES_MAX + 2];
   private final int[] lengths = new int[Frame.PIECES_MAX + 2];
-  private Lent[] lent = {};
+  private DmaMapping[] lent = {};
   private long delta;
   private long head;
 
@@ -66,8 +66,8 @@ final class FramePlaces {
   }
 
   /// Replaces what is lent to the device. Of the frames that it has none lies in what goes.
-  void lend(List<Lent> all) {
-    lent = all.toArray(Lent[]::new);
+  void lend(List<DmaMapping> all) {
+    lent = all.toArray(DmaMapping[]::new);
   }
 
   /// Finds or makes a place for a frame that the device can read.
@@ -115,7 +115,7 @@ final class FramePlaces {
     if (memory.contains(address, length)) {
       return address + delta;
     }
-    for (Lent each : lent) {
+    for (DmaMapping each : lent) {
       long offset = address - each.address();
       if (offset >= 0 && offset + length <= each.bytes()) {
         return each.iova() + offset;

@@ -176,7 +176,7 @@ final class TransmitQueue {
   }
 
   /// The device has a frame that lies there.
-  boolean reads(Lent range) {
+  boolean reads(DmaMapping range) {
     for (int slot = 0; slot < slots; slot++) {
       Frame sent = frame[slot];
       if (sent != null && state[slot] != VIEW && range.has(sent)) {

@@ -204,7 +204,7 @@ public final class VfioNics implements AutoCloseable {
   /// @param memory whole pages; it stays mapped until [#takeBack] or [#close]
   /// @throws LinuxException     when the kernel refuses, as beyond the limit for locked memory
   /// @throws TransportException when the IOMMU has no addresses left
-  public synchronized Lent lend(MemorySegment memory) {
+  public synchronized DmaMapping lend(MemorySegment memory) {
     VfioContainer container = space;
     if (container == null) {
       throw new IllegalStateException("the NICs were given back");
@@ -216,7 +216,7 @@ public final class VfioNics implements AutoCloseable {
     }
     try {
       container.mapToRead(memory, iova);
-      return new Lent(memory.address(), memory.byteSize(), iova);
+      return new DmaMapping(memory.address(), memory.byteSize(), iova);
     } catch (LinuxException e) {
       free.free(iova);
       throw e;
@@ -224,7 +224,7 @@ public final class VfioNics implements AutoCloseable {
   }
 
   /// Ends what [#lend] began, after the ports were told.
-  public synchronized void takeBack(Lent lent) {
+  public synchronized void takeBack(DmaMapping lent) {
     VfioContainer container = space;
     if (container != null) {
       container.unmap(lent.iova(), lent.bytes());

@@ -215,12 +215,12 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
   }
 
   @Override
-  public void lend(List<Lent> all) {
+  public void lend(List<DmaMapping> all) {
     transmitter.places().lend(all);
   }
 
   @Override
-  public boolean reads(Lent range) {
+  public boolean reads(DmaMapping range) {
     return transmitter.reads(range);
   }
 
@@ -418,7 +418,7 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
   }
 
   /// The reset after a lost link is due.
-  private void mend() {
+  private void resetAfterLinkLoss() {
     if (state == State.RUNNING && clock.nanos() >= mendAt) {
       restart("link down");
     }
@@ -475,7 +475,7 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
   @Override
   public int receive(Frame[] into, int max) {
     if (mendAt != Long.MAX_VALUE) {
-      mend();
+      resetAfterLinkLoss();
     }
     ControlRing control = awaited;
     if (control != null && state == State.RUNNING) {

@@ -8,7 +8,7 @@
 /// devices may access; [VfioNics] takes functions over from the kernel and gives them back.
 ///
 /// [E1000Port] is the driver of another device, an Intel 82574L. Both can read memory of others in
-/// place ([Lent], [FramePlaces]): a node drives the NICs of its host with them.
+/// place ([DmaMapping], [FramePlaces]): a node drives the NICs of its host with them.
 ///
 /// **Threads**: everything is set up on a control thread; then a port and its transport belong to
 /// one worker.

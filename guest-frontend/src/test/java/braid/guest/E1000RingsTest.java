@@ -55,7 +55,7 @@ class E1000RingsTest {
   E1000RingsTest() {
     sender.start(registers);
     receiver.start(registers);
-    sender.places().lend(List.of(new Lent(guest.address(), guest.byteSize(), GUEST_IOVA)));
+    sender.places().lend(List.of(new DmaMapping(guest.address(), guest.byteSize(), GUEST_IOVA)));
   }
 
   @AfterEach
@@ -129,8 +129,8 @@ class E1000RingsTest {
   void aGuestsPagesAreReadInPlaceAndNoEntryReachesIntoAnotherPage() {
     byte[] bytes = random(1400);
     sender.give(frame(bytes, 4000));
-    assertThat(sender.reads(new Lent(guest.address(), 4000, GUEST_IOVA))).isFalse();
-    assertThat(sender.reads(new Lent(guest.address() + 4000, 4096, GUEST_IOVA))).isTrue();
+    assertThat(sender.reads(new DmaMapping(guest.address(), 4000, GUEST_IOVA))).isFalse();
+    assertThat(sender.reads(new DmaMapping(guest.address() + 4000, 4096, GUEST_IOVA))).isTrue();
     List<Entry> entries = sent();
     assertThat(entries).hasSize(3).extracting(Entry::end).containsExactly(false, false, true);
     assertThat(entries.get(1).first).isEqualTo(GUEST_IOVA + 4000);

@@ -35,7 +35,7 @@ final class InProcessDevice implements VirtioTransport {
   boolean resetWorks = true;
   boolean configFails;
   int kicks;
-  @Nullable Lent lent;
+  @Nullable DmaMapping lent;
   int pairs = 1;
   int speed = NetConfig.UNKNOWN_SPEED;
   boolean announce;

@@ -401,7 +401,7 @@ class VirtioNetPortTest extends DriverFixture {
     port.open();
     Frame frame = foreign.take();
     frame.write(bytes(1, 60_000));
-    Lent lent = new Lent(frame.base(), 66_000, 1L << 40);
+    DmaMapping lent = new DmaMapping(frame.base(), 66_000, 1L << 40);
     device.lent = lent;
     port.lend(List.of(lent));
     batch[0] = frame;

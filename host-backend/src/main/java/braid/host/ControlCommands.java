@@ -75,7 +75,7 @@ final class ControlCommands {
   private final Counter all;
   private final Counter refused;
   private final DeviceStatistics statistics;
-  private final StandingOrders orders = new StandingOrders();
+  private final ControlCommandLog orders = new ControlCommandLog();
   private LongPredicate addresses = _ -> true;
   private long features;
 

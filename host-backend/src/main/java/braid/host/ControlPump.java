@@ -9,7 +9,7 @@ import braid.port.Pump;
 record ControlPump(VhostNetDevice device) implements Pump {
   @Override
   public int pump() {
-    device.tend();
+    device.runDueWork();
     return 0;
   }
 

@@ -53,7 +53,7 @@ final class ControlQueue implements QueuePath {
   /// How many commands were for others; tells a late answer from the present one.
   private int passedOn;
 
-  private int trouble;
+  private int lastResult;
   private boolean pending;
 
   /// A control queue, which works while `state` is live and enabled.
@@ -114,7 +114,7 @@ final class ControlQueue implements QueuePath {
   void serve() {
     DeviceQueue queue = state.device;
     pending = false;
-    trouble = DeviceQueue.EMPTY;
+    lastResult = DeviceQueue.EMPTY;
     if (queue == null || !state.live() || !state.enabled) {
       return;
     }
@@ -122,7 +122,7 @@ final class ControlQueue implements QueuePath {
     boolean more = open < 0 && (work(queue) || queue.arm());
     state.publish();
     // Not at once: a guest that never stops would keep the worker.
-    pending = more && trouble >= 0;
+    pending = more && lastResult >= 0;
   }
 
   /// There may be more to do.
@@ -132,8 +132,8 @@ final class ControlQueue implements QueuePath {
 
   private boolean work(DeviceQueue queue) {
     for (int i = 0; i < COMMANDS_MAX; i++) {
-      trouble = queue.next(chain);
-      if (trouble != DeviceQueue.TAKEN) {
+      lastResult = queue.next(chain);
+      if (lastResult != DeviceQueue.TAKEN) {
         return false;
       }
       int bytes = serveOne();
@@ -182,8 +182,8 @@ final class ControlQueue implements QueuePath {
   }
 
   /// What the last [#serve] ended with.
-  int trouble() {
-    return trouble;
+  int lastResult() {
+    return lastResult;
   }
 
   /// Copies the command: the guest may change its own at any time.

@@ -68,7 +68,7 @@ final class GuestReceiveQueue {
   /// Most descriptors read for one frame that takes several buffers: as many as one may have.
   private static final int DESCRIPTORS_MAX = SpecLimits.QUEUE_SIZE_MAX;
 
-  /// Most pages that a frame is scattered over; see [Effort#PAGE].
+  /// Most pages that a frame is scattered over; see [CpuThrottle#PAGE].
   private static final int PAGES_MAX = 1024;
 
   private static final int PAGE_BITS = 12;
@@ -110,7 +110,7 @@ final class GuestReceiveQueue {
 
   private int pages;
   private long page;
-  private final Effort effort;
+  private final CpuThrottle effort;
 
   /// A queue over a ring that has just been started.
   ///
@@ -118,7 +118,7 @@ final class GuestReceiveQueue {
   /// @param device   the guest's
   /// @param clock    the worker's
   GuestReceiveQueue(DeviceQueue queue, long features, VhostNetDevice device, Clock clock) {
-    this.effort = new Effort(clock);
+    this.effort = new CpuThrottle(clock);
     this.queue = queue;
     this.header = new VirtioHeader(features);
     this.before = header.bytes();
@@ -158,7 +158,7 @@ final class GuestReceiveQueue {
     }
     int done = plain.enqueue(frames, from, to, longest);
     descriptors = 0;
-    effort.add(done, Effort.DESCRIPTOR);
+    effort.add(done, CpuThrottle.DESCRIPTOR);
     return done;
   }
 
@@ -256,7 +256,7 @@ final class GuestReceiveQueue {
   }
 
   /// The expensive work that the guest causes.
-  Effort effort() {
+  CpuThrottle effort() {
     return effort;
   }
 
@@ -424,7 +424,7 @@ final class GuestReceiveQueue {
     piece = 0;
     pieceDone = 0;
     descriptors += chain.descriptors();
-    effort.add(chain.descriptors(), Effort.DESCRIPTOR);
+    effort.add(chain.descriptors(), CpuThrottle.DESCRIPTOR);
     if (chains > 1 && descriptors > DESCRIPTORS_MAX) {
       trouble = TOO_LARGE;
       return false;

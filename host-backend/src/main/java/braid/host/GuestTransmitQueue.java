@@ -45,7 +45,7 @@ final class GuestTransmitQueue {
   /// long as copying many frames.
   private static final int PAGES_MAX = 1024;
 
-  /// One segment for each of so many bytes is ordinary; more are [Effort].
+  /// One segment for each of so many bytes is ordinary; more are [CpuThrottle].
   private static final int SEGMENT_BYTES = 512;
 
   /// How soon chains that found no frame are looked at again.
@@ -68,7 +68,7 @@ final class GuestTransmitQueue {
   private final FramesOut out;
   private final Chain[] chains;
   private final Clock clock;
-  private final Effort effort;
+  private final CpuThrottle effort;
 
   /// The stock whose memory the next chain waits for; null when it does not wait.
   private @Nullable GatherStock gatherWanted;
@@ -76,7 +76,7 @@ final class GuestTransmitQueue {
   /// The guest is behind an IOMMU.
   private final boolean translated;
 
-  private int trouble;
+  private int lastResult;
 
   /// Bytes of the frames that this call of [#dequeue] has made.
   private long frameBytes;
@@ -101,7 +101,7 @@ final class GuestTransmitQueue {
       GuestPool pool,
       Clock clock) {
     this.clock = clock;
-    this.effort = new Effort(clock);
+    this.effort = new CpuThrottle(clock);
     this.queue = queue;
     this.header = new VirtioHeader(features);
     this.before = header.bytes();
@@ -121,10 +121,10 @@ final class GuestTransmitQueue {
   /// are touched before any is copied: the fetches then overlap.
   ///
   /// @param memory what the frames will point into
-  /// @return how many; [#trouble] is what ended the batch early
+  /// @return how many; [#lastResult] is what ended the batch early
   int dequeue(Frame[] into, int max, GuestMemory memory) {
     out.throwLost();
-    trouble = DeviceQueue.EMPTY;
+    lastResult = DeviceQueue.EMPTY;
     gatherWanted = null;
     return effort.resting() || !queue.busy() ? 0 : dequeueOffered(into, max, memory);
   }
@@ -188,10 +188,10 @@ final class GuestTransmitQueue {
     }
     long sum = 0;
     for (int i = 0; i < taken; i++) {
-      sum += Lines.read(burst.address(i), burst.length(i));
+      sum += CachePrefetch.read(burst.address(i), burst.length(i));
     }
     touched = sum;
-    effort.add(taken, Effort.DESCRIPTOR);
+    effort.add(taken, CpuThrottle.DESCRIPTOR);
     int count = 0;
     int done = 0;
     boolean whole = false;
@@ -306,7 +306,7 @@ final class GuestTransmitQueue {
   private void made(Frame frame, int bytes) {
     frameBytes += bytes - before;
     int segments = header.segments(frame);
-    effort.add(Math.max(0, segments - bytes / SEGMENT_BYTES), Effort.SEGMENT);
+    effort.add(Math.max(0, segments - bytes / SEGMENT_BYTES), CpuThrottle.SEGMENT);
   }
 
   /// The guest's memory is gone: these frames are not passed on.
@@ -326,7 +326,7 @@ final class GuestTransmitQueue {
     while (taken < Math.max(1, wanted)) {
       int result = queue.next(chains[taken]);
       if (result != DeviceQueue.TAKEN) {
-        trouble = result;
+        lastResult = result;
         break;
       }
       if (chains[taken++].descriptors() > LONG_CHAIN) {
@@ -350,23 +350,23 @@ final class GuestTransmitQueue {
 
   /// What the last [#dequeue] ended with: [DeviceQueue#EMPTY], [DeviceQueue#MISS] or
   /// [DeviceQueue#BROKEN].
-  int trouble() {
-    return trouble;
+  int lastResult() {
+    return lastResult;
   }
 
   /// Takes and throws away what the guest sends while the queue is disabled (vhost-user "Ring
   /// states": process without side effects).
   void discard() {
-    trouble = DeviceQueue.EMPTY;
+    lastResult = DeviceQueue.EMPTY;
     if (effort.resting()) {
       return;
     }
     for (int i = 0; i < DROPS_MAX && !effort.much(); i++) {
-      trouble = queue.next(chains[0]);
-      if (trouble != DeviceQueue.TAKEN) {
+      lastResult = queue.next(chains[0]);
+      if (lastResult != DeviceQueue.TAKEN) {
         break;
       }
-      effort.add(chains[0].descriptors(), Effort.DESCRIPTOR);
+      effort.add(chains[0].descriptors(), CpuThrottle.DESCRIPTOR);
       drop(chains[0], drops.disabled);
     }
     effort.settle();
@@ -374,7 +374,7 @@ final class GuestTransmitQueue {
 
   /// The chain as a frame, null when it was dropped or has to wait.
   private @Nullable Frame take(Chain chain, GuestMemory memory) {
-    effort.add(chain.descriptors(), Effort.DESCRIPTOR);
+    effort.add(chain.descriptors(), CpuThrottle.DESCRIPTOR);
     long bytes = chain.readableBytes();
     if (bytes < before + Ethernet.HEADER_BYTES || chain.writableBytes() > 0) {
       return drop(chain, bytes < before + Ethernet.HEADER_BYTES ? drops.tooShort : drops.writable);

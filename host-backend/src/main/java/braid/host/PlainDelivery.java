@@ -94,7 +94,7 @@ final class PlainDelivery {
       // The header is often left as it is, so its line is only read.
       sum += Memory.getByte(at);
       if (burst.length(i) >= bytes) {
-        Lines.write(at, bytes);
+        CachePrefetch.write(at, bytes);
       }
     }
     touched = sum;

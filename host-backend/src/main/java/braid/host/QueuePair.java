@@ -69,7 +69,8 @@ public final class QueuePair implements Port {
     Drops drops = new Drops(own);
     this.out = new TransmitPath(clock, own, drops, device.pool());
     this.into =
-        new ReceivePath(clock, own, drops, device, () -> device.trouble(receive, DeviceQueue.MISS));
+        new ReceivePath(
+            clock, own, drops, device, () -> device.queueFailed(receive, DeviceQueue.MISS));
     receive.path = into;
     transmit.path = out;
     this.received = new Coalescing(receive, clock);
@@ -82,7 +83,7 @@ public final class QueuePair implements Port {
   @Override
   public int receive(Frame[] frames, int max) {
     inside = true;
-    device.tend();
+    device.runDueWork();
     if (armed) {
       armed = false;
       receive.disarm();
@@ -93,8 +94,8 @@ public final class QueuePair implements Port {
       transmit.passOn();
       transmitted.add(count);
     }
-    if (out.trouble() < 0) {
-      device.trouble(transmit, out.trouble());
+    if (out.lastResult() < 0) {
+      device.queueFailed(transmit, out.lastResult());
     }
     leave();
     return count;
@@ -102,8 +103,8 @@ public final class QueuePair implements Port {
 
   /// What failed in here is thrown in here, while it is known whose it is.
   private void leave() {
-    if (into.trouble() == GuestReceiveQueue.BROKEN) {
-      device.trouble(receive, DeviceQueue.BROKEN);
+    if (into.lastResult() == GuestReceiveQueue.BROKEN) {
+      device.queueFailed(receive, DeviceQueue.BROKEN);
     }
     Memory.settle();
     inside = false;
@@ -221,7 +222,7 @@ public final class QueuePair implements Port {
       @Override
       public boolean idle() {
         return out.outstanding() == 0
-            && out.trouble() != DeviceQueue.MISS
+            && out.lastResult() != DeviceQueue.MISS
             && !into.stuck()
             && !receive.owesCall()
             && !transmit.owesCall()

@@ -57,7 +57,7 @@ final class ReceivePath implements QueuePath {
   /// was missing.
   private long excused;
 
-  private int trouble = GuestReceiveQueue.DONE;
+  private int lastResult = GuestReceiveQueue.DONE;
 
   /// The rest of the oldest frame can be given at once.
   private boolean more;
@@ -90,7 +90,7 @@ final class ReceivePath implements QueuePath {
     suspended = null;
     paused = false;
     excused = clock.nanos();
-    trouble = GuestReceiveQueue.DONE;
+    lastResult = GuestReceiveQueue.DONE;
   }
 
   /// Waiting frames are dropped.
@@ -193,8 +193,8 @@ final class ReceivePath implements QueuePath {
   }
 
   /// [GuestReceiveQueue#BROKEN] when the guest broke the ring.
-  int trouble() {
-    return trouble;
+  int lastResult() {
+    return lastResult;
   }
 
   /// Takes frames; see [braid.port.Port#send].
@@ -322,7 +322,7 @@ final class ReceivePath implements QueuePath {
       case GuestReceiveQueue.BAD_OFFLOAD -> drops.offload.add(1);
       default -> {
         drops.linkDown.add(1);
-        trouble = result;
+        lastResult = result;
         enabled = false;
       }
     }

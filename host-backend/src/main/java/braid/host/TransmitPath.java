@@ -22,7 +22,7 @@ final class TransmitPath implements QueuePath {
   private boolean usable;
   private boolean enabled;
   private boolean draining;
-  private int trouble = DeviceQueue.EMPTY;
+  private int lastResult = DeviceQueue.EMPTY;
 
   /// The guest's address, to be announced before its next frame; or 0.
   private long announced;
@@ -62,7 +62,7 @@ final class TransmitPath implements QueuePath {
   /// @param memory what they will point into
   int receive(Frame[] frames, int max, GuestMemory memory) {
     GuestTransmitQueue from = queue;
-    trouble = DeviceQueue.EMPTY;
+    lastResult = DeviceQueue.EMPTY;
     if (from == null || !usable || (enabled && draining)) {
       return 0;
     }
@@ -76,7 +76,7 @@ final class TransmitPath implements QueuePath {
       // A started but disabled queue is processed without effect.
       from.discard();
     }
-    trouble = from.trouble();
+    lastResult = from.lastResult();
     return count;
   }
 
@@ -96,9 +96,9 @@ final class TransmitPath implements QueuePath {
     return 1;
   }
 
-  /// What the last [#receive] ended with, as [GuestTransmitQueue#trouble].
-  int trouble() {
-    return trouble;
+  /// What the last [#receive] ended with, as [GuestTransmitQueue#lastResult].
+  int lastResult() {
+    return lastResult;
   }
 
   /// Before the worker sleeps: the guest must kick for its next chain.

@@ -271,7 +271,7 @@ public final class VhostNetDevice {
   }
 
   /// Does what is due for all queues.
-  void tend() {
+  void runDueWork() {
     long now = clock.nanos();
     if (now >= pauses.deadline()) {
       pauses.end();
@@ -285,7 +285,7 @@ public final class VhostNetDevice {
     }
   }
 
-  /// When to call [#tend].
+  /// When to call [#runDueWork].
   long deadline() {
     long soonest = Math.min(pauses.deadline(), addresses.again());
     return orders().polled() ? Math.min(soonest, clock.nanos() + POLLED_NANOS) : soonest;
@@ -309,7 +309,7 @@ public final class VhostNetDevice {
   /// A queue could not be worked on.
   ///
   /// @param result [DeviceQueue#MISS] or [DeviceQueue#BROKEN]
-  void trouble(QueueState queue, int result) {
+  void queueFailed(QueueState queue, int result) {
     Memory.settle();
     DeviceQueue device = queue.device;
     if (device == null || queue.broken) {
@@ -331,8 +331,8 @@ public final class VhostNetDevice {
     wake();
     if (served) {
       control.serve();
-      if (control.trouble() < 0) {
-        trouble(orders(), control.trouble());
+      if (control.lastResult() < 0) {
+        queueFailed(orders(), control.lastResult());
       }
     }
   }

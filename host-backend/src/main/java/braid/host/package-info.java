@@ -4,7 +4,7 @@
 /// **Reading order**: [SpreadDevice] and [VhostNetDevice] (what a session talks to), [QueuePair]
 /// (the port), [GuestTransmitQueue] (frames that the guest sends), [ReceivePath] and
 /// [GuestReceiveQueue] (frames for the guest), [ControlQueue] and [ControlCommands] (what the
-/// guest's driver sets), [ReceiveFilter], [Effort] (what a guest pays for expensive work),
+/// guest's driver sets), [ReceiveFilter], [CpuThrottle] (what a guest pays for expensive work),
 /// [SentLedger] (what the next process must not send again).
 ///
 /// **Threads**: the data path is the worker's. A session changes it only by commands on the worker.

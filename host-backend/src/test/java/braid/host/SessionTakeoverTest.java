@@ -3,8 +3,8 @@ package braid.host;
 import static braid.host.VhostUserSessionTest.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.host.session.Departure;
-import braid.host.session.Inherited;
+import braid.host.session.IncomingSession;
+import braid.host.session.OutgoingSession;
 import braid.host.session.VhostUserEndpoint;
 import braid.kernel.socket.UnixSocket;
 import braid.port.Clock;
@@ -111,12 +111,12 @@ class SessionTakeoverTest {
 
   /// @param meanwhile runs when the new back-end has been told, and the old one's rings still run
   private void takeOver(Runnable meanwhile, FrontendMessage... more) {
-    Departure session = endpoint.depart().orElseThrow();
+    OutgoingSession session = endpoint.depart().orElseThrow();
     UnixSocket connection = UnixSocket.of(session.connection().orElseThrow().fd().duplicate());
     List<UnixSocket> ends = UnixSocket.pair();
     CompletableFuture<List<byte[]>> orders = new CompletableFuture<>();
     makeBackEnd();
-    endpoint.inherit(new Inherited(ends.getLast(), connection, orders::join, () -> true));
+    endpoint.inherit(new IncomingSession(ends.getLast(), connection, orders::join, () -> true));
     endpoint.start();
     try (UnixSocket to = ends.getFirst()) {
       assertThat(session.tell(to)).isTrue();

@@ -36,7 +36,7 @@ public final class LinuxException extends RuntimeException {
   }
 
   private static String sentence(String call, String name, String tried) {
-    return "cannot " + tried + ": " + Meaning.of(call, name) + " [" + call + ": " + name + "]";
+    return "cannot " + tried + ": " + ErrnoText.of(call, name) + " [" + call + ": " + name + "]";
   }
 
   /// The error number, positive.

@@ -64,11 +64,11 @@ public final class AddressRegistry {
   /// The membership changed.
   ///
   /// @param seen       all present nodes, this one included
-  /// @param strangers  the others that are new, restarted, or back after a partition
+  /// @param arrivals  the others that are new, restarted, or back after a partition
   /// @param noMajority why there is none; null when there is one
   public void members(
-      Collection<String> seen, Collection<String> strangers, @Nullable String noMajority) {
-    holders.members(seen, strangers);
+      Collection<String> seen, Collection<String> arrivals, @Nullable String noMajority) {
+    holders.members(seen, arrivals);
     claims.members(seen, noMajority);
     environment.ownersChanged();
   }

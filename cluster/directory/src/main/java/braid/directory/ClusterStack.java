@@ -57,7 +57,7 @@ final class ClusterStack {
   /// @param seeds    where to look for the group
   /// @param sockets  with certificates; null: no TLS
   /// @param host     for a node that uses every path; null: it listens at `bind` only
-  /// @param nonsense gets a node's name and what is wrong with its message
+  /// @param malformed gets a node's name and what is wrong with its message
   /// @param unmarked gets the name of a node that [CapabilityFilter] refuses
   static JChannel channel(
       ClusterSettings settings,
@@ -66,7 +66,7 @@ final class ClusterStack {
       List<Endpoint> seeds,
       @Nullable TlsSockets sockets,
       @Nullable HostAddresses host,
-      BiConsumer<String, String> nonsense,
+      BiConsumer<String, String> malformed,
       Consumer<String> unmarked)
       throws Exception {
     ClusterTimings timings = settings.timings();
@@ -103,7 +103,7 @@ final class ClusterStack {
             .setLeaveTimeout(timings.join().toMillis())
             .printLocalAddress(false)
             .printPhysicalAddress(false));
-    stack.add(new BoundedFragments(nonsense));
+    stack.add(new BoundedFragments(malformed));
     stack.add(new VoterElection(abstentions::abstains));
     stack.add(raft);
     stack.add(new REDIRECT());

@@ -102,7 +102,7 @@ public interface Directory extends AutoCloseable {
   }
 
   /// A node that tries to join and is refused, why, and the remedy; not for members.
-  default Optional<String> stranger() {
+  default Optional<String> refusedNode() {
     return Optional.empty();
   }
 

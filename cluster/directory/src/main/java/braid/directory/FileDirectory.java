@@ -354,7 +354,7 @@ public final class FileDirectory implements Directory {
       nodes.known(name);
       return true;
     } catch (IllegalArgumentException e) {
-      nodes.stranger(name + ".json", "it cannot be read: " + e.getMessage());
+      nodes.ignoreFile(name + ".json", "it cannot be read: " + e.getMessage());
       return false;
     }
   }
@@ -375,7 +375,7 @@ public final class FileDirectory implements Directory {
               JsonFields.get(owner, "node", String.class),
               JsonFields.get(owner, "token", Long.class)));
     } catch (RuntimeException e) {
-      owners.stranger(name + ".json", "it cannot be read: " + e.getMessage());
+      owners.ignoreFile(name + ".json", "it cannot be read: " + e.getMessage());
       return Optional.empty();
     }
   }

@@ -26,7 +26,7 @@ final class FileFolder {
   private static final int STRANGERS_MAX = 1000;
 
   private final Path folder;
-  private final Set<String> strangers = new HashSet<>();
+  private final Set<String> arrivals = new HashSet<>();
   private final Counter ignored = new Counter("directory_files_ignored");
 
   FileFolder(Path folder) throws IOException {
@@ -62,7 +62,7 @@ final class FileFolder {
           living.add(name);
         }
       } else if (!file.endsWith(LOCK) && !file.endsWith(TEMPORARY)) {
-        stranger(file, "it is not one of Braid's");
+        ignoreFile(file, "it is not one of Braid's");
       }
     }
     living.sort(null);
@@ -73,7 +73,7 @@ final class FileFolder {
     try {
       return LifeLock.held(lock(name));
     } catch (IOException e) {
-      stranger(name + LOCK, "it cannot be read: " + e); // one bad file must not hide the others
+      ignoreFile(name + LOCK, "it cannot be read: " + e); // one bad file must not hide the others
       return false;
     }
   }
@@ -83,7 +83,7 @@ final class FileFolder {
     Path file = folder.resolve(name + TEXT);
     try {
       if (Files.size(file) > max) {
-        stranger(name + TEXT, "it is longer than " + max + " bytes");
+        ignoreFile(name + TEXT, "it is longer than " + max + " bytes");
         return null;
       }
       return Files.readAllBytes(file);
@@ -111,12 +111,12 @@ final class FileFolder {
 
   /// The data of `name` is valid: its next fault is reported again.
   void known(String name) {
-    strangers.remove(name + TEXT);
+    arrivals.remove(name + TEXT);
   }
 
   /// A file that cannot be used: counted and reported once.
-  void stranger(String file, String why) {
-    if (strangers.size() < STRANGERS_MAX && strangers.add(file)) {
+  void ignoreFile(String file, String why) {
+    if (arrivals.size() < STRANGERS_MAX && arrivals.add(file)) {
       ignored.add(1);
       LOG.warn(
           "{}: ignored, {}. Remove it, or correct the program that wrote it",

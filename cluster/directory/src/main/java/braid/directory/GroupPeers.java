@@ -54,7 +54,7 @@ final class GroupPeers implements NicExchange.Group {
             Utils.extractRaftId(member));
       }
     }
-    Set<String> strangers = new HashSet<>();
+    Set<String> arrivals = new HashSet<>();
     for (Map.Entry<String, Address> member : now.entrySet()) {
       Address before = processes.put(member.getKey(), member.getValue());
       if (before != null && !before.equals(member.getValue())) {
@@ -63,12 +63,12 @@ final class GroupPeers implements NicExchange.Group {
       if (!members.contains(member.getKey())
           || !member.getValue().equals(before)
           || apart(view, member.getValue())) {
-        strangers.add(member.getKey());
+        arrivals.add(member.getKey());
       }
     }
-    strangers.remove(self);
+    arrivals.remove(self);
     members = now.keySet();
-    return strangers;
+    return arrivals;
   }
 
   /// After a cut of the network, or a pause of a process: a group that is merged had one of this

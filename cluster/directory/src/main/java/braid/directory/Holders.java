@@ -108,13 +108,13 @@ final class Holders {
 
   /// The membership changed.
   ///
-  /// @param strangers present nodes that are new, restarted, or back after a partition
-  void members(Collection<String> seen, Collection<String> strangers) {
+  /// @param arrivals present nodes that are new, restarted, or back after a partition
+  void members(Collection<String> seen, Collection<String> arrivals) {
     present.keySet().retainAll(seen);
-    strangers.forEach(other -> present.put(other, clock.nanos()));
+    arrivals.forEach(other -> present.put(other, clock.nanos()));
     reports.replaceAll((other, report) ->
-        present.containsKey(other) && !strangers.contains(other) ? report : doubted(report));
-    strangers.forEach(this::report);
+        present.containsKey(other) && !arrivals.contains(other) ? report : doubted(report));
+    arrivals.forEach(this::report);
   }
 
   private Report doubted(Report report) {

@@ -74,7 +74,7 @@ public final class JGroupsDirectory implements Directory {
   private final Notices notices = new Notices(Clock.SYSTEM);
   private final Counter rejected = new Counter("directory_messages_rejected");
   private final Counter refusals = new Counter("directory_certificates_refused");
-  private final Troubles troubles;
+  private final JoinDiagnosis diagnosis;
   private final Goodbyes goodbyes = new Goodbyes();
   private final @Nullable TlsSockets sockets;
   private @Nullable HostAddresses host;
@@ -104,7 +104,7 @@ public final class JGroupsDirectory implements Directory {
     this.table = new NicTable(settings.voters().size());
     this.exchange = new NicExchange(settings.node(), incarnation, table, peers);
     this.addresses = new AddressRegistry(settings.node(), settings.timings(), clock, new Others());
-    this.troubles = new Troubles(settings, Clock.SYSTEM, told);
+    this.diagnosis = new JoinDiagnosis(settings, Clock.SYSTEM, told);
     NodeIdentity identity = settings.identity();
     this.sockets = identity == null ? null : new TlsSockets(identity, this::refused);
     Changes changes = new Changes(told);
@@ -147,14 +147,14 @@ public final class JGroupsDirectory implements Directory {
       throw e;
     }
     directory.host = host;
-    JGroupsLog.install(directory.troubles::heard);
+    JGroupsLog.install(directory.diagnosis::heard);
     try {
       if (directory.thread.call(directory.removals::admitted).join()) {
         new JoinAttempts(settings, clock, directory.thread).join(directory::connect);
       }
-      directory.thread.every(Troubles.AGAIN, directory::repairMembership);
-      directory.thread.every(Troubles.AGAIN, directory.troubles::ask);
-      directory.thread.every(Troubles.AGAIN, directory.exchange::repair);
+      directory.thread.every(JoinDiagnosis.AGAIN, directory::repairMembership);
+      directory.thread.every(JoinDiagnosis.AGAIN, directory.diagnosis::ask);
+      directory.thread.every(JoinDiagnosis.AGAIN, directory.exchange::repair);
       return directory;
     } catch (RuntimeException e) {
       directory.close();
@@ -175,8 +175,8 @@ public final class JGroupsDirectory implements Directory {
             keeper.seeds(),
             sockets,
             host,
-            this::nonsense,
-            troubles::unmarked);
+            this::malformedMessage,
+            diagnosis::unmarked);
     if (joining.getProtocolStack().getTransport() instanceof MultipathTransport paths) {
       paths.onDuplicate(duplicate -> thread.execute(() -> duplicate(duplicate)));
     }
@@ -256,18 +256,18 @@ public final class JGroupsDirectory implements Directory {
 
   @Override
   public Optional<String> missing(String node) {
-    return troubles.why(node);
+    return diagnosis.why(node);
   }
 
   @Override
   public boolean majorityUnreachable() {
     Set<String> voters = keeper.roster().voters();
-    return voters.stream().filter(voter -> !troubles.isSilent(voter)).count() <= voters.size() / 2;
+    return voters.stream().filter(voter -> !diagnosis.isSilent(voter)).count() <= voters.size() / 2;
   }
 
   @Override
-  public Optional<String> stranger() {
-    return troubles.stranger();
+  public Optional<String> refusedNode() {
+    return diagnosis.refusedNode();
   }
 
   @Override
@@ -304,7 +304,7 @@ public final class JGroupsDirectory implements Directory {
   public void renew(NodeIdentity identity) {
     if (sockets != null) {
       sockets.renew(identity);
-      troubles.renew(identity);
+      diagnosis.renew(identity);
     }
   }
 
@@ -343,7 +343,7 @@ public final class JGroupsDirectory implements Directory {
 
   private void refused(RefusedPeer peer) {
     thread.execute(() -> refusals.add(1));
-    troubles.refused(peer);
+    diagnosis.refused(peer);
   }
 
   /// The group has changed; on the directory's thread.
@@ -351,23 +351,23 @@ public final class JGroupsDirectory implements Directory {
     if (channel == null || keptOut != null) {
       return; // it comes late
     }
-    Set<String> strangers = peers.enter(view, table::forget);
+    Set<String> arrivals = peers.enter(view, table::forget);
     Set<String> members = peers.members();
     abstentions.retain(members);
-    tellAbstention(strangers);
-    count(strangers);
-    keeper.members(members, strangers);
-    logs.comparison().members(members, strangers);
-    thread.once(Troubles.SETTLING, troubles::ask);
+    tellAbstention(arrivals);
+    count(arrivals);
+    keeper.members(members, arrivals);
+    logs.comparison().members(members, arrivals);
+    thread.once(JoinDiagnosis.SETTLING, diagnosis::ask);
     // After a merge, JGroups no longer repeats a lost message to all, not even within one part.
-    exchange.members(members, view instanceof MergeView ? members : strangers);
+    exchange.members(members, view instanceof MergeView ? members : arrivals);
     limiter.gap(
         Math.max(DirectoryThread.LOAD_GAP.toNanos(), LOAD_SHARE.toNanos() * members.size()));
     showNow();
   }
 
   /// The members or the voters have changed: finds out whether there is a majority.
-  private void count(Set<String> strangers) {
+  private void count(Set<String> arrivals) {
     if (keptOut != null) {
       return;
     }
@@ -383,8 +383,8 @@ public final class JGroupsDirectory implements Directory {
     }
     table.expect(voters.size());
     table.members(members, reason, now());
-    addresses.members(members, strangers, reason == null ? tooManyAbstain(voters) : reason);
-    troubles.members(members);
+    addresses.members(members, arrivals, reason == null ? tooManyAbstain(voters) : reason);
+    diagnosis.members(members);
   }
 
   /// Why the present voters are no majority; null when they are.
@@ -421,7 +421,7 @@ public final class JGroupsDirectory implements Directory {
 
   private void locateVoters() {
     keeper.locateVoters(new ChannelMembers(channel)::address);
-    troubles.voters(keeper.roster().addresses());
+    diagnosis.voters(keeper.roster().addresses());
   }
 
   private void repairMembership() {
@@ -442,7 +442,7 @@ public final class JGroupsDirectory implements Directory {
     table.members(members, null, now()); // a current map forgets the others
     table.members(members, reason, now());
     addresses.members(members, Set.of(), reason);
-    troubles.voters(Map.of());
+    diagnosis.voters(Map.of());
     showNow();
   }
 
@@ -500,13 +500,13 @@ public final class JGroupsDirectory implements Directory {
       }
       show();
     } catch (IllegalArgumentException e) {
-      nonsense(String.valueOf(sender), String.valueOf(e.getMessage()));
+      malformedMessage(String.valueOf(sender), String.valueOf(e.getMessage()));
     }
   }
 
-  private void nonsense(String sender, String why) {
+  private void malformedMessage(String sender, String why) {
     thread.execute(() -> rejected.add(1));
-    troubles.nonsense(sender, why);
+    diagnosis.malformedMessage(sender, why);
   }
 
   /// What [AddressRegistry] needs; on the directory's thread.
@@ -573,7 +573,7 @@ public final class JGroupsDirectory implements Directory {
 
     @Override
     public MemberProbe probe() {
-      return troubles.probe();
+      return diagnosis.probe();
     }
 
     @Override

@@ -1,6 +1,6 @@
 package braid.directory;
 
-import braid.directory.ClusterTrouble.Told;
+import braid.directory.JGroupsLogText.Explanation;
 import java.util.function.Consumer;
 import org.jgroups.logging.CustomLogFactory;
 import org.jgroups.logging.Log;
@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes JGroups' log lines: explains warnings and errors ([ClusterTrouble]) to [Troubles], and
+/// Takes JGroups' log lines: explains warnings and errors ([JGroupsLogText]) to [JoinDiagnosis], and
 /// logs all lines unchanged at debug level.
 final class JGroupsLog implements Log {
   private final Logger log;
-  private final Consumer<Told> told;
+  private final Consumer<Explanation> told;
 
-  private JGroupsLog(String category, Consumer<Told> told) {
+  private JGroupsLog(String category, Consumer<Explanation> told) {
     this.log = LoggerFactory.getLogger(category);
     this.told = told;
   }
@@ -24,7 +24,7 @@ final class JGroupsLog implements Log {
   /// until this is called again.
   ///
   /// @param told gets the meaning of each warning; any thread
-  static void install(Consumer<Told> told) {
+  static void install(Consumer<Explanation> told) {
     LogFactory.setCustomLogFactory(
         new CustomLogFactory() {
           @Override
@@ -44,7 +44,7 @@ final class JGroupsLog implements Log {
   }
 
   private void warned(String format, String text, @Nullable Object[] args) {
-    Told meaning = ClusterTrouble.told(format, text, args);
+    Explanation meaning = JGroupsLogText.explain(format, text, args);
     if (meaning != null) {
       told.accept(meaning);
     }

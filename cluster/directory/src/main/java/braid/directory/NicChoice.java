@@ -50,7 +50,7 @@ public final class NicChoice {
   /// @param dropped names (`NODE/NIC`) of those to be used no longer
   public record Change(List<NicRecord> taken, Set<String> dropped) {}
 
-  private enum Standing {
+  private enum Condition {
     /// Unfit for too long.
     FAILED,
     /// Unfit for a moment, or new.
@@ -96,11 +96,11 @@ public final class NicChoice {
       }
     }
     // A stale map may lack NICs that are still there.
-    Map<String, Standing> left = judge(used, map.stale() ? used.keySet() : listed, now);
+    Map<String, Condition> left = judge(used, map.stale() ? used.keySet() : listed, now);
     left.keySet().removeAll(excess(left, most));
     List<String> failed =
-        left.keySet().stream().filter(name -> left.get(name) == Standing.FAILED).toList();
-    boolean near = !left.containsValue(Standing.FIT);
+        left.keySet().stream().filter(name -> left.get(name) == Condition.FAILED).toList();
+    boolean near = !left.containsValue(Condition.FIT);
     int replaceable = near && now - replacedAt < PATIENCE.toNanos() ? 0 : near ? 1 : most;
     int free = most - left.size();
     Map<String, Integer> seats = new HashMap<>();
@@ -123,22 +123,22 @@ public final class NicChoice {
   }
 
   /// Those that are not gone.
-  private Map<String, Standing> judge(Map<String, Boolean> used, Set<String> listed, long now) {
-    Map<String, Standing> left = new LinkedHashMap<>();
+  private Map<String, Condition> judge(Map<String, Boolean> used, Set<String> listed, long now) {
+    Map<String, Condition> left = new LinkedHashMap<>();
     used.forEach((name, fit) -> {
       if (fit) {
         unfitSince.remove(name);
-        left.put(name, Standing.FIT);
+        left.put(name, Condition.FIT);
       } else if (listed.contains(name)) {
         long since = unfitSince.computeIfAbsent(name, _ -> now);
-        left.put(name, now - since < PATIENCE.toNanos() ? Standing.UNSETTLED : Standing.FAILED);
+        left.put(name, now - since < PATIENCE.toNanos() ? Condition.UNSETTLED : Condition.FAILED);
       }
     });
     return left;
   }
 
   /// Those above the limit, the least fit.
-  private static List<String> excess(Map<String, Standing> used, int most) {
+  private static List<String> excess(Map<String, Condition> used, int most) {
     return used.keySet().stream()
         .sorted(Comparator.comparing(used::get))
         .limit(Math.max(0, used.size() - most))

@@ -61,18 +61,18 @@ public final class NicExchange {
   /// The membership changed.
   ///
   /// @param seen      all nodes that are seen
-  /// @param strangers those that may know nothing of this node, or something old
-  public void members(Collection<String> seen, Collection<String> strangers) {
+  /// @param arrivals those that may know nothing of this node, or something old
+  public void members(Collection<String> seen, Collection<String> arrivals) {
     missed.keySet().retainAll(seen);
     Publication now = own;
-    if (now == null || strangers.isEmpty()) {
+    if (now == null || arrivals.isEmpty()) {
       return;
     }
     byte[] bytes = now.bytes();
-    if (strangers.size() >= seen.size() - 1) {
+    if (arrivals.size() >= seen.size() - 1) {
       group.tellAll(bytes);
     } else {
-      strangers.forEach(stranger -> group.tell(stranger, bytes));
+      arrivals.forEach(arrival -> group.tell(arrival, bytes));
     }
   }
 

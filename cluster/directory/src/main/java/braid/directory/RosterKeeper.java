@@ -144,11 +144,11 @@ final class RosterKeeper {
 
   /// The membership changed.
   ///
-  /// @param strangers present nodes that are new, restarted, or back after a partition
-  void members(Collection<String> seen, Collection<String> strangers) {
+  /// @param arrivals present nodes that are new, restarted, or back after a partition
+  void members(Collection<String> seen, Collection<String> arrivals) {
     present.retainAll(seen);
-    present.addAll(strangers);
-    informed.removeAll(strangers);
+    present.addAll(arrivals);
+    informed.removeAll(arrivals);
     repair();
   }
 

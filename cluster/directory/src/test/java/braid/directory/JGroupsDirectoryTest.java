@@ -253,7 +253,7 @@ class JGroupsDirectoryTest {
       soon().until(() -> a.missing("b").orElse("").contains("is of another CA"));
       soon().until(() -> a.missing("c").orElse("").startsWith("it is of cluster 'lab', this node"));
       // The members' own problems are not refusals.
-      assertThat(a.stranger()).isEmpty();
+      assertThat(a.refusedNode()).isEmpty();
       assertThat(a.map().members()).containsExactly("a");
 
       cluster.stop("b");

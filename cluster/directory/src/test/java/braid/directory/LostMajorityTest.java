@@ -137,7 +137,7 @@ class LostMajorityTest {
     await()
         .atMost(Duration.ofMinutes(1))
         .untilAsserted(() -> {
-          assertThat(hosts.get("a").stranger().orElse(""))
+          assertThat(hosts.get("a").refusedNode().orElse(""))
               .contains("node c runs a release that is too old", "release 3429368a first");
           assertThat(new ChannelMembers(hosts.get("a").channel()).present())
               .containsExactly("a", "b");

@@ -208,7 +208,7 @@ class MembershipTest {
     await().until(() -> at("b").roster().revocations().cutoffs().containsKey("c"));
 
     open("c");
-    await().until(() -> cluster.get("a").stranger().orElse("").contains("was removed"));
+    await().until(() -> cluster.get("a").refusedNode().orElse("").contains("was removed"));
     assertThat(cluster.get("c").map().members()).containsExactly("c");
     assertThat(cluster.get("a").map().members()).containsExactly("a", "b");
 

@@ -34,45 +34,45 @@ class UnfinishedHandshakeTest {
       try (Socket slow = new Socket(port.host(), port.port())) {
         byte[] _ = slow.getInputStream().readAllBytes();
       }
-      assertThat(node.stranger()).isEmpty();
+      assertThat(node.refusedNode()).isEmpty();
     }
   }
 
   @Test
   void handshakesThatFailForAMinuteAreReported() throws IOException {
-    Troubles troubles = troubles();
+    JoinDiagnosis diagnosis = diagnosis();
     for (int second = 0; second < 60; second += 5) {
-      timeOut(troubles, "10.0.0.2", Duration.ofSeconds(5));
+      timeOut(diagnosis, "10.0.0.2", Duration.ofSeconds(5));
     }
     assertThat(log).isEmpty();
 
-    timeOut(troubles, "10.0.0.3", Duration.ZERO);
-    timeOut(troubles, "10.0.0.2", Duration.ZERO);
+    timeOut(diagnosis, "10.0.0.3", Duration.ZERO);
+    timeOut(diagnosis, "10.0.0.2", Duration.ZERO);
 
     assertThat(log).singleElement().asString().contains("10.0.0.2").doesNotContain("CA");
-    assertThat(troubles.stranger()).contains(log.getFirst());
+    assertThat(diagnosis.refusedNode()).contains(log.getFirst());
   }
 
   @Test
   void rareOnesDoNotAddUp() throws IOException {
-    Troubles troubles = troubles();
+    JoinDiagnosis diagnosis = diagnosis();
     for (int i = 0; i < 100; i++) {
-      timeOut(troubles, "10.0.0.2", Duration.ofMinutes(1));
+      timeOut(diagnosis, "10.0.0.2", Duration.ofMinutes(1));
     }
     assertThat(log).isEmpty();
   }
 
-  private Troubles troubles() throws IOException {
+  private JoinDiagnosis diagnosis() throws IOException {
     try (Cluster cluster = new Cluster(null, null, "a")) {
-      return new Troubles(cluster.settings("a", cluster.voter("a"), null), clock, log::add);
+      return new JoinDiagnosis(cluster.settings("a", cluster.voter("a"), null), clock, log::add);
     }
   }
 
-  private void timeOut(Troubles troubles, String host, Duration pause) {
+  private void timeOut(JoinDiagnosis diagnosis, String host, Duration pause) {
     String format = Util.getMessage("AcceptError");
     Object[] args = {"us", "/" + host + ":7441", new SocketTimeoutException()};
-    troubles.heard(
-        Objects.requireNonNull(ClusterTrouble.told(format, String.format(format, args), args)));
+    diagnosis.heard(
+        Objects.requireNonNull(JGroupsLogText.explain(format, String.format(format, args), args)));
     clock.advance(pause.toNanos());
   }
 }

@@ -42,7 +42,7 @@ public final class Connection {
   private final Runnable freed;
   private final AtomicInteger holders = new AtomicInteger(2);
   private final AtomicBoolean called = new AtomicBoolean();
-  private final KernelWitness witness = new KernelWitness();
+  private final PeerKernelProbe kernelProbe = new PeerKernelProbe();
   private volatile Runnable callCarrier = () -> {};
   private volatile LongConsumer established = _ -> {};
 
@@ -192,14 +192,14 @@ public final class Connection {
 
   /// The peer is silent, and the carrier has not looked since the worker wondered why.
   boolean doubted() {
-    return witness.waiting();
+    return kernelProbe.waiting();
   }
 
   /// Looks for a reason why the peer is silent.
   ///
   /// @return as [GraceSource#graceUntil]
   long graceUntil(long patience, long now) {
-    long until = witness.graceUntil(patience, incoming.taken(), now);
+    long until = kernelProbe.graceUntil(patience, incoming.taken(), now);
     call();
     return until;
   }
@@ -249,12 +249,12 @@ public final class Connection {
   public void look() {
     called.set(false);
     VarHandle.fullFence();
-    witness.look();
+    kernelProbe.look();
   }
 
   /// The peer's kernel can be asked whether it lives.
   public void kernel(PeerKernel peer) {
-    witness.kernel(peer);
+    kernelProbe.kernel(peer);
   }
 
   /// Publishes incoming bytes, and wakes the worker if it sleeps.

@@ -29,9 +29,9 @@ public final class FabricSessions implements Pump {
   private final SessionContext context;
   private final int sessionsMax;
   private final Map<String, SessionHandler> served = new HashMap<>();
-  private final List<Lodging> lodgings = new ArrayList<>();
-  private final List<Stranger> strangers = new ArrayList<>();
-  private final List<Lodging> leaving = new ArrayList<>();
+  private final List<AcceptedSession> lodgings = new ArrayList<>();
+  private final List<PendingConnection> pending = new ArrayList<>();
+  private final List<AcceptedSession> leaving = new ArrayList<>();
   private final Outbox outbox = new Outbox();
   private final MemorySegment scratch = Arena.ofAuto().allocate(Records.HELLO_MAX, Long.BYTES);
 
@@ -39,13 +39,13 @@ public final class FabricSessions implements Pump {
   private boolean closed;
 
   /// A session with its memory.
-  private static final class Lodging {
+  private static final class AcceptedSession {
     final PeerInfo peer;
     final SessionHandler handler;
     final FabricPort port;
     private final Mapping memory;
 
-    Lodging(PeerInfo peer, SessionHandler handler, SessionContext context) {
+    AcceptedSession(PeerInfo peer, SessionHandler handler, SessionContext context) {
       this.peer = peer;
       this.handler = handler;
       // An arena would write zeroes into every page, and frames wait meanwhile.
@@ -88,7 +88,7 @@ public final class FabricSessions implements Pump {
   }
 
   /// A connection without a greeting so far.
-  private static final class Stranger {
+  private static final class PendingConnection {
     final Connection connection;
     final RecordReader reader;
     long until;
@@ -96,7 +96,7 @@ public final class FabricSessions implements Pump {
     /// It has sent a probe: it waits until its session needs another path, and may end silently.
     boolean standby;
 
-    Stranger(Connection connection, long until) {
+    PendingConnection(Connection connection, long until) {
       this.connection = connection;
       this.reader = new RecordReader(connection);
       this.until = until;
@@ -158,10 +158,10 @@ public final class FabricSessions implements Pump {
     for (String nic : List.copyOf(served.keySet())) {
       boolean _ = withdraw(nic, bye);
     }
-    for (Stranger stranger : strangers) {
-      stranger.connection.abort();
+    for (PendingConnection waiting : pending) {
+      waiting.connection.abort();
     }
-    strangers.clear();
+    pending.clear();
   }
 
   /// Another node has connected and TLS has proven its names.
@@ -170,20 +170,21 @@ public final class FabricSessions implements Pump {
       connection.abort();
       return;
     }
-    if (strangers.size() - standbys >= STRANGERS_MAX) {
+    if (pending.size() - standbys >= STRANGERS_MAX) {
       connection.abort();
       refused(connection, "", "", "too many connections without a greeting");
       return;
     }
-    strangers.add(new Stranger(connection, context.clock().nanos() + context.timing().hello()));
+    pending.add(
+        new PendingConnection(connection, context.clock().nanos() + context.timing().hello()));
   }
 
   @Override
   public int pump() {
     int moved = 0;
-    for (int i = strangers.size() - 1; i >= 0; i--) {
-      if (settled(strangers.get(i))) {
-        standbys -= strangers.remove(i).standby ? 1 : 0;
+    for (int i = pending.size() - 1; i >= 0; i--) {
+      if (settled(pending.get(i))) {
+        standbys -= pending.remove(i).standby ? 1 : 0;
         moved++;
       }
     }
@@ -195,7 +196,7 @@ public final class FabricSessions implements Pump {
       }
     }
     if (!leaving.isEmpty()) {
-      leaving.removeIf(Lodging::emptied);
+      leaving.removeIf(AcceptedSession::emptied);
     }
     return moved;
   }
@@ -203,21 +204,21 @@ public final class FabricSessions implements Pump {
   /// Reads a greeting if it is there.
   ///
   /// @return true when the connection belongs to a session, or was ended
-  private boolean settled(Stranger stranger) {
-    Connection connection = stranger.connection;
+  private boolean settled(PendingConnection waiting) {
+    Connection connection = waiting.connection;
     connection.awake();
     CloseReason ending = connection.ending();
-    stranger.reader.look();
-    int type = stranger.reader.next();
-    for (; type == Records.PROBE; type = stranger.reader.next()) {
-      if (!keep(stranger)) {
+    waiting.reader.look();
+    int type = waiting.reader.next();
+    for (; type == Records.PROBE; type = waiting.reader.next()) {
+      if (!keep(waiting)) {
         connection.abort();
         return true;
       }
     }
     if (type == RecordReader.NONE) {
-      stranger.reader.done();
-      if (stranger.standby && (ending != null || context.clock().nanos() >= stranger.until)) {
+      waiting.reader.done();
+      if (waiting.standby && (ending != null || context.clock().nanos() >= waiting.until)) {
         connection.abort();
         return true;
       }
@@ -226,7 +227,7 @@ public final class FabricSessions implements Pump {
         event(ending.kind(), connection, "", "", ending.detail());
         return true;
       }
-      if (context.clock().nanos() >= stranger.until) {
+      if (context.clock().nanos() >= waiting.until) {
         connection.abort();
         event(FabricEvent.Kind.HUNG, connection, "", "", "connected and sent no greeting");
         return true;
@@ -238,13 +239,13 @@ public final class FabricSessions implements Pump {
           connection, "", "", new Goodbye(Goodbye.PROTOCOL, "the first record is not a greeting"));
       return true;
     }
-    connection.incoming().copy(stranger.reader.body(), scratch.address(), stranger.reader.length());
-    Hello hello = Hello.read(scratch.address(), stranger.reader.length());
-    stranger.reader.done();
+    connection.incoming().copy(waiting.reader.body(), scratch.address(), waiting.reader.length());
+    Hello hello = Hello.read(scratch.address(), waiting.reader.length());
+    waiting.reader.done();
     if (hello == null) {
       refuse(connection, "", "", new Goodbye(Goodbye.PROTOCOL, "a malformed greeting"));
     } else {
-      greeted(connection, hello, stranger.standby);
+      greeted(connection, hello, waiting.standby);
     }
     return true;
   }
@@ -252,17 +253,17 @@ public final class FabricSessions implements Pump {
   /// Answers a probe, and keeps its connection as a standby.
   ///
   /// @return false when there are too many
-  private boolean keep(Stranger stranger) {
-    if (!stranger.standby) {
+  private boolean keep(PendingConnection waiting) {
+    if (!waiting.standby) {
       if (standbys == STANDBYS_MAX) {
         return false;
       }
-      stranger.standby = true;
+      waiting.standby = true;
       standbys++;
     }
     Timing timing = context.timing();
-    stranger.until = context.clock().nanos() + timing.hung() + timing.hello() + timing.session();
-    Probes.send(stranger.connection, stranger.reader.length());
+    waiting.until = context.clock().nanos() + timing.hung() + timing.hello() + timing.session();
+    Probes.send(waiting.connection, waiting.reader.length());
     return true;
   }
 
@@ -273,7 +274,7 @@ public final class FabricSessions implements Pump {
       refuse(connection, hello.user(), hello.nic(), refusal);
       return;
     }
-    Lodging old = find(hello);
+    AcceptedSession old = find(hello);
     if (old != null) {
       FabricSession session = old.port.session();
       if (session.id() == hello.session() && session.over() == null) {
@@ -289,7 +290,7 @@ public final class FabricSessions implements Pump {
       replace(old, connection);
     }
     PeerInfo peer = new PeerInfo(hello.node(), hello.user(), hello.nic(), connection.address());
-    Lodging lodging = new Lodging(peer, handler, context);
+    AcceptedSession lodging = new AcceptedSession(peer, handler, context);
     lodgings.add(lodging);
     FabricPort port = lodging.port;
     handler.opened(port, peer);
@@ -302,7 +303,7 @@ public final class FabricSessions implements Pump {
 
   private @Nullable SessionHandler handlerOf(Hello hello) {
     int number = SessionQueues.number(hello.nic());
-    for (Lodging first : lodgings) {
+    for (AcceptedSession first : lodgings) {
       PeerInfo peer = first.peer;
       if (number > 0
           && served.containsKey(peer.nic())
@@ -315,8 +316,8 @@ public final class FabricSessions implements Pump {
     return served.get(hello.nic());
   }
 
-  private @Nullable Lodging find(Hello hello) {
-    for (Lodging lodging : lodgings) {
+  private @Nullable AcceptedSession find(Hello hello) {
+    for (AcceptedSession lodging : lodgings) {
       if (lodging.of(hello)) {
         return lodging;
       }
@@ -351,7 +352,7 @@ public final class FabricSessions implements Pump {
         : null;
   }
 
-  private void replace(Lodging old, Connection by) {
+  private void replace(AcceptedSession old, Connection by) {
     event(
         FabricEvent.Kind.REPLACED,
         by,
@@ -365,9 +366,9 @@ public final class FabricSessions implements Pump {
     end(old, new Goodbye(Goodbye.REPLACED, "replaced by a newer session"));
   }
 
-  private void end(Lodging lodging, Goodbye bye) {
+  private void end(AcceptedSession lodging, Goodbye bye) {
     // Its further queues came later, so the indices before its own stay.
-    for (Lodging other : List.copyOf(lodgings)) {
+    for (AcceptedSession other : List.copyOf(lodgings)) {
       if (other.handler instanceof FurtherQueue queue && queue.first.equals(lodging.port)) {
         end(other, bye);
       }
@@ -379,7 +380,7 @@ public final class FabricSessions implements Pump {
   }
 
   /// Why a session has to end, null when it need not.
-  private @Nullable Goodbye why(Lodging lodging) {
+  private @Nullable Goodbye why(AcceptedSession lodging) {
     FabricSession session = lodging.port.session();
     if (session.state() == SessionState.UP) {
       return null;
@@ -426,8 +427,8 @@ public final class FabricSessions implements Pump {
   @Override
   public boolean arm() {
     boolean more = false;
-    for (int i = 0; i < strangers.size(); i++) {
-      more |= strangers.get(i).connection.arm(strangers.get(i).reader.rest(), false);
+    for (int i = 0; i < pending.size(); i++) {
+      more |= pending.get(i).connection.arm(pending.get(i).reader.rest(), false);
     }
     return more;
   }
@@ -435,8 +436,8 @@ public final class FabricSessions implements Pump {
   @Override
   public long deadline() {
     long at = Long.MAX_VALUE;
-    for (int i = 0; i < strangers.size(); i++) {
-      at = Math.min(at, strangers.get(i).until);
+    for (int i = 0; i < pending.size(); i++) {
+      at = Math.min(at, pending.get(i).until);
     }
     for (int i = 0; i < lodgings.size(); i++) {
       FabricSession session = lodgings.get(i).port.session();

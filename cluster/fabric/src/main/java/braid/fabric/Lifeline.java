@@ -34,7 +34,7 @@ import java.util.function.IntPredicate;
 /// which cutting the session's own connection does as well.
 ///
 /// After it, single bytes follow that the process reads and ignores: its kernel's acknowledgement
-/// shows that the node lives while its process is silent ([KernelWitness]).
+/// shows that the node lives while its process is silent ([PeerKernelProbe]).
 ///
 /// **Session [#CLOCK]** is none: it asks for the time, and gets, in the clear as well, the greeting
 /// and the microseconds since 1970 UTC, 8 bytes each ([PeerClock]).
@@ -106,7 +106,7 @@ final class Lifeline {
   }
 
   /// Comes before TLS on a connection that was made to us, and filters out lifelines.
-  static final class Door extends ByteToMessageDecoder {
+  static final class Decoder extends ByteToMessageDecoder {
     private final Register register;
     private final IntPredicate keeper;
     private final InstantSource date;
@@ -114,7 +114,7 @@ final class Lifeline {
 
     /// @param date  told to those who ask for it
     /// @param taken run when the connection turns out to be a lifeline
-    Door(Register register, IntPredicate keeper, InstantSource date, Runnable taken) {
+    Decoder(Register register, IntPredicate keeper, InstantSource date, Runnable taken) {
       this.register = register;
       this.keeper = keeper;
       this.date = date;

@@ -73,16 +73,16 @@ final class MemoryLinks {
       return;
     }
     ChannelHandlerContext pump = channel.pipeline().context(SocketPump.class);
-    MemoryTalk.Asking asking =
-        new MemoryTalk.Asking(
-            new MemoryTalk.Words(null, own, ownKernel()),
+    ShmHandshake.Asking asking =
+        new ShmHandshake.Asking(
+            new ShmHandshake.Words(null, own, ownKernel()),
             patienceNanos,
             words -> done.accept(answered(channel, node, to, own, words)));
     channel.pipeline().addBefore(pump.name(), null, asking);
   }
 
   private @Nullable CloseReason answered(
-      Channel channel, String node, Connection to, Place own, MemoryTalk.@Nullable Words words) {
+      Channel channel, String node, Connection to, Place own, ShmHandshake.@Nullable Words words) {
     if (words == null) {
       memory.close(own);
       return new CloseReason(
@@ -109,23 +109,23 @@ final class MemoryLinks {
   }
 
   /// Answers a node that asks.
-  MemoryTalk.Words answer(Channel channel, Connection to, MemoryTalk.Words asked) {
+  ShmHandshake.Words answer(Channel channel, Connection to, ShmHandshake.Words asked) {
     if (to.names().stream().anyMatch(node -> settings.to(node) == PeerTransport.TCP)) {
-      return MemoryTalk.Words.refuse(MemoryTalk.Refusal.UNWANTED);
+      return ShmHandshake.Words.refuse(ShmHandshake.Refusal.UNWANTED);
     }
     Place own = memory.open();
     if (own == null) {
-      return MemoryTalk.Words.refuse(MemoryTalk.Refusal.FULL);
+      return ShmHandshake.Words.refuse(ShmHandshake.Refusal.FULL);
     }
     if (!link(channel, to, own, asked)) {
       memory.close(own);
-      return MemoryTalk.Words.refuse(MemoryTalk.Refusal.OTHER);
+      return ShmHandshake.Words.refuse(ShmHandshake.Refusal.OTHER);
     }
-    return new MemoryTalk.Words(null, own, ownKernel());
+    return new ShmHandshake.Words(null, own, ownKernel());
   }
 
   /// Joins both lanes and gives them to the worker.
-  private boolean link(Channel channel, Connection to, Place own, MemoryTalk.Words far) {
+  private boolean link(Channel channel, Connection to, Place own, ShmHandshake.Words far) {
     LanePair lanes = memory.join(own, far.place());
     SocketPump pump = channel.pipeline().get(SocketPump.class);
     if (lanes == null || pump == null) {

@@ -205,9 +205,9 @@ final class Sockets implements AutoCloseable {
         .addBefore(
             channel.pipeline().context(SocketPump.class).name(),
             null,
-            new MemoryTalk.Answering(asked -> guest.answer(channel, asked)))
+            new ShmHandshake.Answering(asked -> guest.answer(channel, asked)))
         .addFirst(
-            new Lifeline.Door(
+            new Lifeline.Decoder(
                 landing::lifeline, settings.keeper(), InstantSource.system(), guest::isLifeline));
   }
 
@@ -400,9 +400,9 @@ final class Sockets implements AutoCloseable {
     private @Nullable Connection made;
 
     /// The peer asks to use shared memory.
-    MemoryTalk.Words answer(Channel channel, MemoryTalk.Words asked) {
+    ShmHandshake.Words answer(Channel channel, ShmHandshake.Words asked) {
       return links == null || made == null
-          ? MemoryTalk.Words.refuse(MemoryTalk.Refusal.NONE)
+          ? ShmHandshake.Words.refuse(ShmHandshake.Refusal.NONE)
           : links.answer(channel, made, asked);
     }
 

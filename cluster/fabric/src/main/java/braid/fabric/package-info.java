@@ -4,9 +4,9 @@
 /// [FabricSession] with its halves [Transmitter] and [Receiver], [ByteRing] and [Connection] (the
 /// border to the I/O threads), [FabricSessions] (the end that answers), [PathSet] (which of
 /// several paths a session uses). Then the sockets:
-/// [SocketPump], [Sockets], [Lifeline] with [KernelWitness], [Tls]; and [Fabric], which joins both.
+/// [SocketPump], [Sockets], [Lifeline] with [PeerKernelProbe], [Tls]; and [Fabric], which joins both.
 /// Where the worker carries the bytes itself ([WorkerWire]): [SocketWire], [RingCipher],
-/// [SocketHandover]; and between nodes that share memory [SharedWire], [MemoryTalk], [MemoryLinks],
+/// [SocketHandover]; and between nodes that share memory [SharedWire], [ShmHandshake], [MemoryLinks],
 /// and the package `shm`.
 ///
 /// **Threads**: the whole protocol runs on the worker and takes its time from a clock, so a

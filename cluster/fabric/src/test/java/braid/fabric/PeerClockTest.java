@@ -43,7 +43,7 @@ class PeerClockTest {
     AtomicBoolean taken = new AtomicBoolean();
     EmbeddedChannel channel =
         new EmbeddedChannel(
-            new Lifeline.Door(
+            new Lifeline.Decoder(
                 (_, _) -> {
                   throw new AssertionError("no session is asked for");
                 },

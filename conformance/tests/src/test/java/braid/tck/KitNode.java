@@ -1,8 +1,8 @@
 package braid.tck;
 
 import braid.daemon.Node;
+import braid.daemon.config.LocatedConfig;
 import braid.daemon.config.NodeYaml;
-import braid.daemon.config.Written;
 import braid.tck.report.Subject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -53,8 +53,8 @@ final class KitNode implements AutoCloseable {
     }
   }
 
-  private Written read() {
-    return NodeYaml.written(dir.resolve("braid.yaml"));
+  private LocatedConfig read() {
+    return NodeYaml.located(dir.resolve("braid.yaml"));
   }
 
   Subject subject() {

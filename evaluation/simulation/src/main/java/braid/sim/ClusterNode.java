@@ -57,8 +57,8 @@ final class ClusterNode implements FabricEnd {
   private final NicWire[] nics = new NicWire[NICS];
   private final boolean[] carriers;
   private final List<Lent> lent = new ArrayList<>();
-  private final Map<String, Seat> seats = new LinkedHashMap<>();
-  private final List<Seat> leaving = new ArrayList<>();
+  private final Map<String, RemoteMember> seats = new LinkedHashMap<>();
+  private final List<RemoteMember> leaving = new ArrayList<>();
   private final NicTable table = new NicTable(LargeCluster.VOTERS);
   private final NicExchange exchange;
   private final NicChoice choice;
@@ -73,7 +73,7 @@ final class ClusterNode implements FabricEnd {
   private record Lent(FabricPort session, int nic, MepPort mep, NicWire wire, Cable cable) {}
 
   /// A NIC of another node that the bond uses.
-  private record Seat(FabricPort port, Arena memory) {}
+  private record RemoteMember(FabricPort port, Arena memory) {}
 
   /// @param carriers the state of its NICs, which outlives the process
   ClusterNode(LargeCluster cluster, int index, long life, boolean[] carriers) {
@@ -267,12 +267,12 @@ final class ClusterNode implements FabricEnd {
             context,
             memory.allocate(LargeCluster.WINDOW.memoryBytes(), 64),
             cluster.network().dialer(this));
-    seats.put(nic.name(), new Seat(port, memory));
+    seats.put(nic.name(), new RemoteMember(port, memory));
     bond.add(port, new MemberConfig(nic.name(), mac(nic.name()), 0, 1, true), port);
   }
 
   private void drop(String name) {
-    Seat seat = seats.remove(name);
+    RemoteMember seat = seats.remove(name);
     if (seat != null) {
       replaced++;
       boolean _ = bond.remove(name);
@@ -401,7 +401,7 @@ final class ClusterNode implements FabricEnd {
     if (!control.balanced() || !guest.balanced()) {
       throw new Violation("node " + name() + ": frames are missing");
     }
-    for (Seat seat : leaving) {
+    for (RemoteMember seat : leaving) {
       if (seat.port.outstanding() > 0 || seat.port.inFlight() > 0) {
         throw new Violation("frames of " + seat.port + " are missing");
       }

@@ -51,7 +51,7 @@ public final class Device {
     Port asking =
         backend == Members.Backend.OTHER
             ? wrapped
-            : new ViewClientPort(wrapped, mac(), clock, this::told);
+            : new ViewClientPort(wrapped, mac(), clock, this::onList);
     this.port = new NamedPort(asking);
     this.answers = backend != Members.Backend.UNKNOWN;
     if (!answers) {
@@ -69,7 +69,7 @@ public final class Device {
   /// On the worker, which gets at most 20 changed lists a second. A dedicated device keeps its last
   /// list while its node sends none, as during a takeover: it still stands for that NIC, whose
   /// state the guest's own bond knows.
-  private void told(byte @Nullable [] encoded) {
+  private void onList(byte @Nullable [] encoded) {
     NicList next = Optional.ofNullable(encoded).flatMap(NicList::decode).orElse(null);
     NicList last = list;
     if (next != null || last == null || !last.dedicated()) {

@@ -1,7 +1,7 @@
 package braid.guest.member;
 
+import braid.guest.DmaMapping;
 import braid.guest.DmaMemory;
-import braid.guest.Lent;
 import braid.guest.Offloads;
 import braid.guest.TransportException;
 import braid.guest.VfioNics;
@@ -58,7 +58,7 @@ public final class VirtioDriver implements DeviceDriver {
   private final @Nullable VfioNics owner;
 
   /// The keys keep the memory mapped while the device may read it.
-  private final Map<MemorySegment, Lent> lent = new HashMap<>();
+  private final Map<MemorySegment, DmaMapping> lent = new HashMap<>();
 
   /// The kernel waits for the device, because it is being unplugged.
   private volatile boolean requested;
@@ -182,10 +182,10 @@ public final class VirtioDriver implements DeviceDriver {
     if (owner == null || (lent.size() == frames.size() && lent.keySet().containsAll(frames))) {
       return;
     }
-    List<Lent> current =
+    List<DmaMapping> current =
         frames.stream().map(memory -> lent.computeIfAbsent(memory, owner::lend)).toList();
     worker.run(() -> port.lend(current));
-    for (Map.Entry<MemorySegment, Lent> old : Map.copyOf(lent).entrySet()) {
+    for (Map.Entry<MemorySegment, DmaMapping> old : Map.copyOf(lent).entrySet()) {
       if (!frames.contains(old.getKey()) && !worker.call(() -> port.reads(old.getValue()))) {
         owner.takeBack(old.getValue());
         lent.remove(old.getKey());

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Two processes.** When a node is replaced while its guests run, the stream ends in the old
 /// process between two messages ([#part]), and the connection goes to the new one. There the stream
-/// begins with what the old process tells ([Inherited]) and goes on with the connection. While
+/// begins with what the old process tells ([IncomingSession]) and goes on with the connection. While
 /// both have the connection, the old one still reads IOTLB messages ([SharedConnection]).
 ///
 /// **Thread**: the session's control thread; [#hangUp] and [#part] any.
@@ -35,8 +35,8 @@ final class FrontEndStream implements AutoCloseable {
   private int payloadBytes;
   private volatile UnixSocket socket;
   private volatile @Nullable FastCloseRelay relay;
-  private @Nullable Inherited inherited;
-  private volatile @Nullable Departure parting;
+  private @Nullable IncomingSession inherited;
+  private volatile @Nullable OutgoingSession parting;
   private @Nullable SharedConnection shared;
   private volatile boolean over;
   private Runnable takenOver = () -> {};
@@ -61,7 +61,7 @@ final class FrontEndStream implements AutoCloseable {
   }
 
   /// The stream of a session that began in another process.
-  static FrontEndStream of(String name, Inherited from) {
+  static FrontEndStream of(String name, IncomingSession from) {
     FrontEndStream stream = new FrontEndStream(name, from.told());
     stream.inherited = from;
     return stream;
@@ -126,8 +126,8 @@ final class FrontEndStream implements AutoCloseable {
       kept.ifPresent(this::hold);
       return kept.isPresent();
     }
-    Inherited from = inherited;
-    Departure leaving = parting;
+    IncomingSession from = inherited;
+    OutgoingSession leaving = parting;
     FastCloseRelay before = relay;
     if (over || (from != null && !from.ours().getAsBoolean())) {
       return false;
@@ -161,7 +161,7 @@ final class FrontEndStream implements AutoCloseable {
 
   /// Whether the present message comes from the process that had the session before, and not from
   /// the front-end.
-  boolean retold() {
+  boolean replayed() {
     return inherited != null;
   }
 
@@ -201,12 +201,12 @@ final class FrontEndStream implements AutoCloseable {
   /// Lets the stream end behind the present message, so that another process can go on with it.
   ///
   /// @return empty when that cannot be
-  Optional<Departure> part(VhostUserSession session) {
+  Optional<OutgoingSession> part(VhostUserSession session) {
     FastCloseRelay now = relay;
     if (now == null || over) {
       return Optional.empty();
     }
-    Departure begun = new Departure(session);
+    OutgoingSession begun = new OutgoingSession(session);
     parting = begun;
     return now.part() ? Optional.of(begun) : Optional.empty();
   }
@@ -220,7 +220,7 @@ final class FrontEndStream implements AutoCloseable {
   @Override
   public void close() {
     closeFds();
-    Inherited unused = inherited;
+    IncomingSession unused = inherited;
     if (unused != null) {
       unused.connection().close();
     }

@@ -114,14 +114,14 @@ final class GuestRings {
   /// Stops rings, to be started in another process.
   ///
   /// @param sending those that the guest transmits to, or the others
-  List<Retelling.Halted> halt(boolean sending) {
-    List<Retelling.Halted> halted = new ArrayList<>();
+  List<SessionReplay.Halted> halt(boolean sending) {
+    List<SessionReplay.Halted> halted = new ArrayList<>();
     // The session's thread may be taking a translation.
     lock().lock();
     try {
       for (Vring ring : rings) {
         if (ring.kicked() && device.transmits(ring.index()) == sending) {
-          halted.add(new Retelling.Halted(vrings.number(ring), base(ring), ring.kick()));
+          halted.add(new SessionReplay.Halted(vrings.number(ring), base(ring), ring.kick()));
         }
       }
     } finally {

@@ -78,9 +78,9 @@ final class InflightBuffer implements AutoCloseable {
   }
 
   /// Another back-end goes on with the session: it gets the buffer too.
-  void tell(Retelling to) {
+  void tell(SessionReplay to) {
     if (used != null) {
-      to.say(used.message, used.file);
+      to.send(used.message, used.file);
     }
   }
 

@@ -1,6 +1,6 @@
 package braid.host.session;
 
-import braid.host.MemorySigns;
+import braid.host.MemoryFaultEvidence;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -38,16 +38,16 @@ public final class MemoryFaults {
     }
     // All guests are examined for every sign, so that the state remembered for the next fault is of
     // the same time.
-    List<VhostUserEndpoint> shorter = all(servers, MemorySigns::shrunk);
+    List<VhostUserEndpoint> shorter = all(servers, MemoryFaultEvidence::shrunk);
     List<VhostUserEndpoint> changed = all(servers, each -> each.changed() && each.inUse());
-    List<VhostUserEndpoint> inside = all(servers, MemorySigns::leftInside);
+    List<VhostUserEndpoint> inside = all(servers, MemoryFaultEvidence::leftInside);
     if (!shorter.isEmpty()) {
       String why = "session ended: the front-end made the guest's memory file shorter";
-      all(shorter, MemorySigns::present).forEach(each -> each.lost(why));
+      all(shorter, MemoryFaultEvidence::present).forEach(each -> each.lost(why));
       return true;
     }
-    List<VhostUserEndpoint> lost = all(servers, MemorySigns::lostPieces);
-    List<VhostUserEndpoint> able = all(servers, MemorySigns::canShrink);
+    List<VhostUserEndpoint> lost = all(servers, MemoryFaultEvidence::lostPieces);
+    List<VhostUserEndpoint> able = all(servers, MemoryFaultEvidence::canShrink);
     for (List<VhostUserEndpoint> sign : List.of(lost, changed, inside, able)) {
       if (!sign.isEmpty()) {
         sign.forEach(VhostUserEndpoint::blame);
@@ -58,7 +58,7 @@ public final class MemoryFaults {
   }
 
   private static List<VhostUserEndpoint> all(
-      List<VhostUserEndpoint> servers, Predicate<MemorySigns> sign) {
+      List<VhostUserEndpoint> servers, Predicate<MemoryFaultEvidence> sign) {
     return servers.stream().filter(each -> sign.test(each.memory())).toList();
   }
 }

@@ -1,6 +1,6 @@
 package braid.host.session;
 
-import braid.host.MemorySigns;
+import braid.host.MemoryFaultEvidence;
 import braid.host.NetDevice;
 import braid.host.NoMemoryException;
 import braid.host.SpreadDevice;
@@ -102,7 +102,7 @@ public final class VhostUserEndpoint implements AutoCloseable {
   private final PageFetchers fetchers;
 
   /// A session that began in another process, to be served first.
-  private @Nullable Inherited inherited;
+  private @Nullable IncomingSession inherited;
 
   /// Another process is taking the guest over: no new front-end is wanted here.
   private volatile boolean leaving;
@@ -210,7 +210,7 @@ public final class VhostUserEndpoint implements AutoCloseable {
   }
 
   /// Sets a session that this endpoint goes on with, before [#start].
-  public void inherit(Inherited session) {
+  public void inherit(IncomingSession session) {
     inherited = session;
   }
 
@@ -228,7 +228,7 @@ public final class VhostUserEndpoint implements AutoCloseable {
   private void run() {
     while (!closed) {
       try {
-        Inherited first = inherited;
+        IncomingSession first = inherited;
         inherited = null;
         if (first != null) {
           frontEnd = new OtherProcess(first.connection().peerProcess());
@@ -314,7 +314,7 @@ public final class VhostUserEndpoint implements AutoCloseable {
   }
 
   /// @param from null for a session that begins here
-  private void serve(FrontEndStream stream, @Nullable Inherited from) {
+  private void serve(FrontEndStream stream, @Nullable IncomingSession from) {
     sessions.add(1);
     hangingUp = false;
     GuestRings rings =
@@ -455,7 +455,7 @@ public final class VhostUserEndpoint implements AutoCloseable {
   /// present session stands still soon. [#stay] undoes that.
   ///
   /// @return empty when there is no session that can go
-  public Optional<Departure> depart() {
+  public Optional<OutgoingSession> depart() {
     lock.lock();
     try {
       leaving = true;
@@ -523,8 +523,8 @@ public final class VhostUserEndpoint implements AutoCloseable {
   }
 
   /// What the calling worker can find out about the guest's memory.
-  MemorySigns memory() {
-    return new MemorySigns(device.here());
+  MemoryFaultEvidence memory() {
+    return new MemoryFaultEvidence(device.here());
   }
 
   /// This guest caused a fault that is over. Its session ends when that happens again and again. A

@@ -300,7 +300,7 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
       }
       case SetVringKick(_, boolean hasFd) -> {
         postcopy.require(ring);
-        if (stream.retold()) {
+        if (stream.replayed()) {
           rings.expectTranslations();
         }
         rings.kick(ring, PeerFds.eventFd(fds, hasFd, clause));
@@ -350,7 +350,7 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
   private void newDriver() {
     config.announcing(false);
     rings.newDriver(owner.device().mac());
-    if (!stream.retold()) {
+    if (!stream.replayed()) {
       rings.forgetInheritedOrders();
     }
   }
@@ -474,25 +474,25 @@ public final class VhostUserSession implements PortListener, AutoCloseable {
   }
 
   /// Lets another process go on with the session, if that is possible. Any thread.
-  Optional<Departure> part() {
+  Optional<OutgoingSession> part() {
     return stream.part(this);
   }
 
   /// Tells another back-end what the front-end has told this one, but for where the rings stand.
   ///
   /// @return false while the guest is being migrated, which only this process can go on with
-  boolean tell(Retelling to) {
+  boolean tell(SessionReplay to) {
     if (rings.logging() || postcopy.arriving()) {
       return false;
     }
     BackendChannel open = channel;
     to.session(rings, protocolSet ? protocolFeatures : null, open == null ? null : open.fd());
     if (config.mtu() != owner.device().mtu()) {
-      to.say(new NetSetMtu(config.mtu()));
+      to.send(new NetSetMtu(config.mtu()));
     }
     inflight.tell(to);
     if (ProtocolFeature.STATUS.in(protocolFeatures)) {
-      to.say(new SetStatus(status));
+      to.send(new SetStatus(status));
     }
     return true;
   }

@@ -8,7 +8,7 @@
 /// **What a session keeps.** A *stop* is GET_VRING_BASE. A *reset* is SET_STATUS 0 or RESET_DEVICE,
 /// and stops all rings; without STATUS the next SET_FEATURES is the only sign of one. A *reconnect*
 /// is a new session, which inherits nothing but what the table names. In a *takeover* the old
-/// process tells the new one ([Retelling]). New state needs a row here, and a test in
+/// process tells the new one ([SessionReplay]). New state needs a row here, and a test in
 /// `SessionStateTest` and `SessionTakeoverTest`.
 ///
 /// | state | stop | reset | reconnect | takeover |

@@ -59,7 +59,7 @@ public final class AddressMove {
     List<MemorySegment> addresses =
         netlink.dump(Sys.RTM_GETADDR(), ifaddrmsg.sizeof(), "list addresses").stream()
             .filter(body -> ifaddrmsg.ifa_index(body) == from.index())
-            .filter(body -> IpAddress.told(body).reachable())
+            .filter(body -> IpAddress.parse(body).reachable())
             .filter(body -> (flags(body) & Sys.IFA_F_TEMPORARY()) == 0 || !version6(body))
             .toList();
     List<MemorySegment> routes = netlink.toldRoutes(link -> link == from.index());
@@ -69,7 +69,7 @@ public final class AddressMove {
     routes.stream().filter(AddressMove::beyond).forEach(this::lead);
     // The last first: removing a network's first IPv4 address removes its others too.
     addresses.reversed().forEach(this::take);
-    return addresses.stream().map(IpAddress::told).toList();
+    return addresses.stream().map(IpAddress::parse).toList();
   }
 
   /// Notes the IPv6 addresses and the routes that interfaces lose when they are set down. What
@@ -91,7 +91,7 @@ public final class AddressMove {
     }
     for (MemorySegment route : netlink.toldRoutes(inPlace::containsKey)) {
       if (rtmsg.rtm_protocol(route) != ADVERTISED) {
-        IpRoute.told(route)
+        IpRoute.parse(route)
             .map(hop -> inPlace.get(hop.link()))
             .filter(Objects::nonNull)
             .findFirst()
@@ -104,7 +104,7 @@ public final class AddressMove {
   }
 
   private static boolean beyond(MemorySegment route) {
-    return IpRoute.told(route).anyMatch(IpRoute::beyond);
+    return IpRoute.parse(route).anyMatch(IpRoute::beyond);
   }
 
   // Addresses
@@ -144,7 +144,7 @@ public final class AddressMove {
         });
     netlink.request(
         message.attribute(Sys.IFA_FLAGS(), flags),
-        "give " + to.name() + " the address " + IpAddress.told(address));
+        "give " + to.name() + " the address " + IpAddress.parse(address));
   }
 
   private void take(MemorySegment address) {
@@ -160,7 +160,7 @@ public final class AddressMove {
     unless(
         Sys.EADDRNOTAVAIL(),
         message,
-        "take the address " + IpAddress.told(address) + " from " + from.name());
+        "take the address " + IpAddress.parse(address) + " from " + from.name());
   }
 
   // Routes

@@ -30,7 +30,7 @@ public record IpAddress(int link, InetAddress address, int prefix) {
   /// Reads an RTM_NEWADDR.
   ///
   /// @param body what follows the netlink header
-  static IpAddress told(MemorySegment body) {
+  static IpAddress parse(MemorySegment body) {
     MemorySegment attributes = body.asSlice(ifaddrmsg.sizeof());
     MemorySegment own = NetlinkMessage.find(attributes, Sys.IFA_LOCAL());
     MemorySegment value =

@@ -41,7 +41,7 @@ public record IpRoute(int link, int prefix, boolean beyond) {
   }
 
   /// Reads an RTM_NEWROUTE: one for each interface that it names.
-  static Stream<IpRoute> told(MemorySegment body) {
+  static Stream<IpRoute> parse(MemorySegment body) {
     MemorySegment attributes = body.asSlice(rtmsg.sizeof());
     int prefix = rtmsg.rtm_dst_len(body) & 0xff;
     MemorySegment out = NetlinkMessage.find(attributes, Sys.RTA_OIF());

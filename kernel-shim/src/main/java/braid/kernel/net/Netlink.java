@@ -175,7 +175,7 @@ public final class Netlink extends NetlinkClient.Owner implements AutoCloseable 
   /// All IP addresses of this host.
   public List<IpAddress> addresses() {
     return dump(Sys.RTM_GETADDR(), ifaddrmsg.sizeof(), "list addresses").stream()
-        .map(IpAddress::told)
+        .map(IpAddress::parse)
         .toList();
   }
 
@@ -192,7 +192,7 @@ public final class Netlink extends NetlinkClient.Owner implements AutoCloseable 
               LinkedHashSet<IpRoute>::new,
               (routes, body) -> {
                 if (IpRoute.leadsOut(body)) {
-                  IpRoute.told(body).forEach(routes::add);
+                  IpRoute.parse(body).forEach(routes::add);
                 }
               }));
     }
@@ -206,7 +206,7 @@ public final class Netlink extends NetlinkClient.Owner implements AutoCloseable 
         rtmsg.sizeof(),
         "list routes",
         body ->
-            IpRoute.leadsOut(body) && IpRoute.told(body).anyMatch(one -> links.test(one.link())));
+            IpRoute.leadsOut(body) && IpRoute.parse(body).anyMatch(one -> links.test(one.link())));
   }
 
   /// All objects of a type, of IPv4 and IPv6, each as the body of its message.

@@ -143,7 +143,7 @@ public final class NetlinkEvents implements AutoCloseable {
         listener.link(link.getKey(), link.getValue(), type == Sys.RTM_NEWLINK());
       }
     } else if (type == Sys.RTM_NEWADDR() || type == Sys.RTM_DELADDR()) {
-      listener.address(IpAddress.told(body), type == Sys.RTM_NEWADDR());
+      listener.address(IpAddress.parse(body), type == Sys.RTM_NEWADDR());
     } else if (type == Sys.RTM_NEWROUTE() || type == Sys.RTM_DELROUTE()) {
       listener.defaultRoute();
     } else if (type == RTM_NEWNEIGH || type == RTM_DELNEIGH) {

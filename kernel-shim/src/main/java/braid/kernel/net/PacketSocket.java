@@ -453,12 +453,12 @@ public final class PacketSocket implements FrameFile {
       if (length > Memory.getLong(vectors + VECTOR_BYTES + LENGTH)) {
         return -Sys.EMSGSIZE();
       }
-      told();
+      parseControl();
       return HEADER_BYTES + length;
     }
 
     /// Reads the messages that came with a frame.
-    private void told() {
+    private void parseControl() {
       long end = control + Memory.getLong(memory.address() + CONTROL_LENGTH);
       long at = control;
       while (at + MESSAGE_HEADER < end) {

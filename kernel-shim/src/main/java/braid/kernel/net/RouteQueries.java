@@ -62,7 +62,7 @@ public final class RouteQueries {
           1,
           body -> {
             if (IpRoute.leadsOut(body)
-                && IpRoute.told(body).anyMatch(new IpRoute(link.index(), 0, true)::equals)) {
+                && IpRoute.parse(body).anyMatch(new IpRoute(link.index(), 0, true)::equals)) {
               MemorySegment metric = NetlinkMessage.find(body.asSlice(rtmsg.sizeof()), PRIORITY);
               found.add(
                   new Default(link, Integer.toUnsignedLong(NetlinkMessage.number(metric, 0))));
@@ -90,7 +90,7 @@ public final class RouteQueries {
             ROUTES_MAX,
             body -> {
               if (IpRoute.leadsOut(body)) {
-                IpRoute.told(body).filter(route -> route.link() == link).forEach(found::add);
+                IpRoute.parse(body).filter(route -> route.link() == link).forEach(found::add);
               }
             });
       }

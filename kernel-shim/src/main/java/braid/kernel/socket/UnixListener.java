@@ -70,7 +70,7 @@ public final class UnixListener implements AutoCloseable {
       throw inUse(tried, "another process was faster; end one of the two");
     } catch (IOException e) {
       fd.close();
-      throw trouble(tried, e);
+      throw failure(tried, e);
     } catch (RuntimeException e) {
       fd.close();
       throw e;
@@ -95,7 +95,7 @@ public final class UnixListener implements AutoCloseable {
     try {
       Files.deleteIfExists(unready);
     } catch (IOException e) {
-      throw trouble(tried, e);
+      throw failure(tried, e);
     }
   }
 
@@ -117,11 +117,11 @@ public final class UnixListener implements AutoCloseable {
       }
       Files.deleteIfExists(path);
     } catch (IOException e) {
-      throw trouble(tried, e);
+      throw failure(tried, e);
     }
   }
 
-  private static LinuxException trouble(String tried, IOException e) {
+  private static LinuxException failure(String tried, IOException e) {
     LinuxException failure =
         LinuxException.because("bind", Sys.EIO(), "cannot " + tried + ": " + Failures.words(e));
     failure.initCause(e);
@@ -173,7 +173,7 @@ public final class UnixListener implements AutoCloseable {
         Files.deleteIfExists(path);
       }
     } catch (IOException e) {
-      throw trouble("remove " + path, e);
+      throw failure("remove " + path, e);
     } finally {
       LinuxSocket.shutdown(fd, Sys.SHUT_RDWR());
       fd.close();

@@ -1,12 +1,12 @@
 package braid.cli;
 
-import braid.cli.operator.Printing;
+import braid.cli.operator.OutputOption;
 import braid.control.Json;
+import braid.daemon.host.HostCleanup;
 import braid.daemon.host.HostLock;
 import braid.daemon.host.HostMark;
 import braid.daemon.host.HostView;
-import braid.daemon.host.Leftovers;
-import braid.daemon.host.TakeBack;
+import braid.daemon.host.StaleChanges;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
 import braid.kernel.process.HeldName;
@@ -50,14 +50,14 @@ final class CleanCommand implements Callable<Integer> {
   @Option(names = "--dry-run", description = "Show what would be done, and change nothing.")
   private boolean dryRun;
 
-  @Mixin private final Printing printing = new Printing();
+  @Mixin private final OutputOption printing = new OutputOption();
 
   /// Made by picocli.
   CleanCommand() {}
 
   @Override
   public Integer call() {
-    Leftovers leftovers;
+    StaleChanges leftovers;
     Map<Link, String> problems;
     List<PciFunction> functions =
         PciFunction.lent(PciFunction.SYSFS_PCI).stream().filter(one -> !one.inUse()).toList();
@@ -68,7 +68,7 @@ final class CleanCommand implements Callable<Integer> {
       } else {
         try (HeldName _ = HostLock.take()) {
           leftovers = find(netlink);
-          problems = TakeBack.run(netlink, leftovers.undone());
+          problems = HostCleanup.run(netlink, leftovers.undone());
           functions.forEach(PciFunction::takeBack);
         }
       }
@@ -80,19 +80,19 @@ final class CleanCommand implements Callable<Integer> {
     return problems.isEmpty() ? 0 : 1;
   }
 
-  private static Leftovers find(Netlink netlink) {
-    return Leftovers.find(netlink.links(), (_, mark) -> HostView.living(mark));
+  private static StaleChanges find(Netlink netlink) {
+    return StaleChanges.find(netlink.links(), (_, mark) -> HostView.living(mark));
   }
 
   private String text(
-      Leftovers leftovers, Map<Link, String> problems, List<PciFunction> functions) {
+      StaleChanges leftovers, Map<Link, String> problems, List<PciFunction> functions) {
     StringBuilder lines = new StringBuilder();
-    for (Leftovers.Undo undo : leftovers.undone()) {
+    for (StaleChanges.Undo undo : leftovers.undone()) {
       String problem = problems.get(undo.link());
       String done = dryRun ? "would be " + undo.text() : undo.text();
       line(lines, undo.link(), undo.nodes(), problem == null ? done : "stays: " + problem);
     }
-    for (Leftovers.Kept kept : leftovers.kept()) {
+    for (StaleChanges.Kept kept : leftovers.kept()) {
       line(lines, kept.link(), kept.nodes(), "stays: " + kept.why());
     }
     for (PciFunction function : functions) {
@@ -110,12 +110,12 @@ final class CleanCommand implements Callable<Integer> {
   }
 
   private ObjectNode json(
-      Leftovers leftovers, Map<Link, String> problems, List<PciFunction> functions) {
+      StaleChanges leftovers, Map<Link, String> problems, List<PciFunction> functions) {
     ObjectNode json = Json.object().put("dry_run", dryRun);
     ArrayNode undone = json.putArray("undone");
     ArrayNode failed = json.putArray("failed");
     ArrayNode kept = json.putArray("kept");
-    for (Leftovers.Undo undo : leftovers.undone()) {
+    for (StaleChanges.Undo undo : leftovers.undone()) {
       String problem = problems.get(undo.link());
       ObjectNode entry =
           entry(problem == null ? undone : failed, undo.link(), undo.marks())

@@ -7,9 +7,9 @@ import braid.control.health.Finding;
 import braid.control.health.Level;
 import braid.daemon.config.DidYouMean;
 import braid.daemon.config.GuestSpec;
+import braid.daemon.config.LocatedConfig;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.config.NodeYaml;
-import braid.daemon.config.Written;
 import braid.daemon.host.HostChecks;
 import braid.daemon.host.Preflight;
 import braid.daemon.host.SocketFiles;
@@ -61,13 +61,13 @@ final class ConfigCommand implements Runnable {
   void check(
       @Parameters(paramLabel = "FILE", description = "YAML file, as for 'braid node --config'.")
           Path file) {
-    Written written = NodeYaml.written(file);
+    LocatedConfig written = NodeYaml.located(file);
     NodeConfig config = written.config();
     HostChecks.requireIoUring();
     if (runs(config)) {
       Preflight.checkBeside(config, written.places());
     } else {
-      Preflight.check(config, config.nothing(), written.places());
+      Preflight.check(config, config.beforeStart(), written.places());
     }
     Preflight.requireAddresses(config, written.places());
     PrintWriter out =

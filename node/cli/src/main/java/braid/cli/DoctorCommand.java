@@ -1,6 +1,6 @@
 package braid.cli;
 
-import braid.cli.operator.Printing;
+import braid.cli.operator.OutputOption;
 import braid.cli.operator.Problems;
 import braid.cli.operator.Table;
 import braid.cli.operator.Table.Mood;
@@ -79,7 +79,7 @@ final class DoctorCommand implements Callable<Integer> {
 
   private static final long CONNECT_SECONDS = 15;
 
-  @Mixin private final Printing printing = new Printing();
+  @Mixin private final OutputOption printing = new OutputOption();
 
   @Option(
       names = "--test-iommu",

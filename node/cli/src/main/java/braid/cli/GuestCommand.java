@@ -3,7 +3,7 @@ package braid.cli;
 import braid.cli.frontend.DisableCommand;
 import braid.cli.frontend.EnableCommand;
 import braid.daemon.config.ConfigException;
-import braid.daemon.config.Spelling;
+import braid.daemon.config.ValueParser;
 import braid.daemon.frontend.ForegroundStack;
 import braid.ssi.BondMode;
 import braid.ssi.bond.BondConfig;
@@ -164,7 +164,7 @@ final class GuestCommand implements Callable<Integer> {
       range("--arp-interval", arpInterval, 1, 60_000);
     }
     List<Monitor> monitors = new ArrayList<>();
-    if (!Spelling.same(ccm, "off")) {
+    if (!ValueParser.same(ccm, "off")) {
       monitors.add(Continuity.GUEST.every(interval()));
     }
     if (arpTarget != null) {
@@ -178,7 +178,7 @@ final class GuestCommand implements Callable<Integer> {
         BondConfig.DEFAULT
             .withMode(mode())
             .withMonitors(monitors)
-            .withPrimary(Spelling.same(primary, "none") ? "" : primary)
+            .withPrimary(ValueParser.same(primary, "none") ? "" : primary)
             .withHold(
                 holdNanos,
                 Math.max(holdNanos, holdMax * 1_000_000L),
@@ -206,7 +206,7 @@ final class GuestCommand implements Callable<Integer> {
 
   private BondMode mode() {
     return Stream.of(BondMode.ACTIVE_BACKUP, BondMode.BALANCE_ALB, BondMode.BALANCE_TLB)
-        .filter(each -> Spelling.same(mode, each.text()))
+        .filter(each -> ValueParser.same(mode, each.text()))
         .findFirst()
         .orElseThrow(() ->
             new ConfigException(
@@ -217,7 +217,7 @@ final class GuestCommand implements Callable<Integer> {
 
   private CcmInterval interval() {
     String micros =
-        Spelling.nanos(ccm, 1_000_000)
+        ValueParser.nanos(ccm, 1_000_000)
             .map(nanos -> nanos.movePointLeft(3).stripTrailingZeros().toPlainString())
             .orElse("");
     return switch (micros) {
@@ -236,7 +236,7 @@ final class GuestCommand implements Callable<Integer> {
   private ArpTarget target(String text) {
     try {
       ArpTarget target =
-          ArpTarget.limited(Spelling.list(text).stream().map(ArpTarget::parse).toList(), 3);
+          ArpTarget.limited(ValueParser.list(text).stream().map(ArpTarget::parse).toList(), 3);
       return arpInterval == null ? target : target.every(arpInterval * 1_000_000L);
     } catch (IllegalArgumentException e) {
       throw new ConfigException(

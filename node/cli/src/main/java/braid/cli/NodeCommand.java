@@ -5,9 +5,9 @@ import braid.cli.resolver.NodeResolver;
 import braid.daemon.Node;
 import braid.daemon.Standby;
 import braid.daemon.config.ConfigException;
+import braid.daemon.config.LocatedConfig;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.config.NodeYaml;
-import braid.daemon.config.Written;
 import braid.daemon.host.HostChecks;
 import braid.daemon.host.Rings;
 import braid.kernel.process.Supervisor;
@@ -129,7 +129,7 @@ final class NodeCommand implements Callable<Integer> {
           var _ = started.thenAccept(Node::reloadQuietly);
         };
     boolean reloads = Signals.each("HUP", reload);
-    Written settings = settings();
+    LocatedConfig settings = settings();
     if (settings.config().directoryBind() != null) {
       NodeResolver.prefetchOwnName();
     }
@@ -193,7 +193,7 @@ final class NodeCommand implements Callable<Integer> {
     }
   }
 
-  private static void await(Written settings, CompletableFuture<Boolean> vacant) {
+  private static void await(LocatedConfig settings, CompletableFuture<Boolean> vacant) {
     try {
       Standby.await(settings);
       vacant.complete(true);
@@ -202,8 +202,8 @@ final class NodeCommand implements Callable<Integer> {
     }
   }
 
-  private Written settings() {
-    Written read;
+  private LocatedConfig settings() {
+    LocatedConfig read;
     if (config == null) {
       read = options.written();
     } else if (options.given()) {
@@ -212,7 +212,7 @@ final class NodeCommand implements Callable<Integer> {
           "options that describe the node are given as well",
           "Use the file or the options, not both; --spin and --workers go with either");
     } else {
-      read = NodeYaml.written(config);
+      read = NodeYaml.located(config);
     }
     NodeConfig changed = read.config();
     if (spin != null) {
@@ -221,7 +221,7 @@ final class NodeCommand implements Callable<Integer> {
     if (workers != null) {
       changed = changed.workers(within("--workers", workers, 1, NodeConfig.WORKERS_MAX, "threads"));
     }
-    return new Written(changed, read.places());
+    return new LocatedConfig(changed, read.places());
   }
 
   private static int within(String option, int value, int least, int most, String unit) {

@@ -6,12 +6,12 @@ import braid.daemon.config.FabricSpec;
 import braid.daemon.config.Field;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.config.HostName;
+import braid.daemon.config.LocatedConfig;
 import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeChecks;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.config.SourceLocations;
 import braid.daemon.config.Value;
-import braid.daemon.config.Written;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,7 +117,7 @@ final class NodeOptions {
   }
 
   /// The same, with the places for later checks.
-  Written written() {
+  LocatedConfig written() {
     SourceLocations places = new SourceLocations("command line");
     NodeConfig config =
         new NodeConfig(
@@ -132,7 +132,7 @@ final class NodeOptions {
             ui == null ? null : single("--ui", ui).hostPort("--ui"),
             1,
             NodeConfig.SPIN_DEFAULT_MICROS);
-    return new Written(NodeChecks.checked(config, places), places);
+    return new LocatedConfig(NodeChecks.checked(config, places), places);
   }
 
   private String name() {

@@ -1,6 +1,6 @@
 package braid.cli;
 
-import braid.daemon.config.Spelling;
+import braid.daemon.config.ValueParser;
 import java.math.BigDecimal;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -32,7 +32,7 @@ abstract sealed class TimeOption implements ITypeConverter<Integer> {
 
   @Override
   public Integer convert(String text) {
-    BigDecimal nanos = Spelling.nanos(text.strip(), unitNanos).orElseThrow(() -> wrong(text));
+    BigDecimal nanos = ValueParser.nanos(text.strip(), unitNanos).orElseThrow(() -> wrong(text));
     try {
       return nanos.divide(BigDecimal.valueOf(unitNanos)).intValueExact();
     } catch (ArithmeticException _) {
@@ -41,7 +41,7 @@ abstract sealed class TimeOption implements ITypeConverter<Integer> {
   }
 
   private TypeConversionException wrong(String text) {
-    String cause = Spelling.invisible(text).map(odd -> ": it has " + odd).orElse("");
+    String cause = ValueParser.invisible(text).map(odd -> ": it has " + odd).orElse("");
     return new TypeConversionException(
         "'%s' is not a time in whole %s, such as 500 or 1s%s".formatted(text, unit, cause));
   }

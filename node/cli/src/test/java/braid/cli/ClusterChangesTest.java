@@ -117,7 +117,7 @@ class ClusterChangesTest {
     Files.writeString(
         file(host), text.replace("\n  kind: jgroups", "\n  raft: raft\n  kind:  jgroups"));
     nodes.put(
-        host, Node.start(NodeYaml.written(file(host)), new Node.Source(host, null), () -> {}));
+        host, Node.start(NodeYaml.located(file(host)), new Node.Source(host, null), () -> {}));
   }
 
   private void stop(String host) {

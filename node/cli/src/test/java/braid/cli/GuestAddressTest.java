@@ -73,7 +73,7 @@ class GuestAddressTest {
                 .replace("ID", ID)
                 .replace("tap: " + ID + "NAME", "tap: " + ID + name.charAt(0))
                 .replace("NAME", name));
-    return Node.start(NodeYaml.written(file), new Node.Source(file.toString(), null), () -> {});
+    return Node.start(NodeYaml.located(file), new Node.Source(file.toString(), null), () -> {});
   }
 
   private TestGuest guest(String socket) {

@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import braid.control.ClusterEvent;
 import braid.control.ControlServer;
-import braid.control.FrameQuestion;
-import braid.control.FrameWay;
 import braid.control.Json;
 import braid.control.NodeEvent;
 import braid.control.TestNode;
+import braid.control.TraceRequest;
+import braid.control.TraceResult;
 import braid.control.health.Condition;
 import braid.control.health.Kind;
 import braid.control.health.Level;
@@ -273,17 +273,17 @@ class OperatorCommandsTest {
   @Test
   void trace() {
     node.way =
-        new FrameWay(
+        new TraceResult(
             "vm1's frame",
             List.of("source port 49152"),
             List.of(
-                new FrameWay.Step(
-                    FrameWay.Place.BOND,
+                new TraceResult.Step(
+                    TraceResult.Place.BOND,
                     "bond0",
                     "hash",
                     "balance-xor: a1",
-                    List.of(new FrameWay.Choice("a1", true, true, "in use")))),
-            FrameWay.Outcome.SENT,
+                    List.of(new TraceResult.Choice("a1", true, true, "in use")))),
+            TraceResult.Outcome.SENT,
             List.of("a1"),
             "sent: it goes to a1");
     assertThat(table("trace", "vm1", "--to", "10.0.0.9:53", "--proto", "udp", "--vlan", "7"))
@@ -295,7 +295,7 @@ class OperatorCommandsTest {
                     > a1   in use
             result         sent: it goes to a1
             """);
-    assertThat(node.asked.payload()).isEqualTo(FrameQuestion.Payload.UDP);
+    assertThat(node.asked.payload()).isEqualTo(TraceRequest.Payload.UDP);
     assertThat(node.asked.vlan()).isEqualTo(7);
     assertThat(json("trace", "vm1", "--to", "::1").path("outcome").stringValue(""))
         .isEqualTo("sent");

@@ -59,10 +59,10 @@ final class Tidy {
         LinkMonitor: looks at carriers in real time, on a thread of its own
         ControlServer ControlSession: clients have a limited time
         NicLoads Nics: measure real NICs, and wait until they are drained
-        BridgeWiring LoopWatch: look for loops in real bridges
+        NicInterfaces LoopWatch: look for loops in real bridges
         GuestRehearsal VhostUserEndpoint: wait for another thread, not without end
         Sim: says how long it took
-        Courier KitGuest GreedyCases: are the far end of a real socket
+        CanaryPair KitGuest GreedyCases: are the far end of a real socket
         Session Ends ProbeTraffic KickWatch RingPlaces: the same
       System.currentTimeMillis
         BackgroundHandler: the last lines of the log have a limited time
@@ -80,11 +80,11 @@ final class Tidy {
         BridgeRecovery Drill LenderPath Provisioner ProtectCommand: wait for the LAN or the cluster
         Capture ControlServer GuestRehearsal: look again after a while, on their own thread
         VhostUserTransport VirtioPciTransport E1000Port: a device changes its registers without a word
-        Courier KitGuest Session RingPump: are the far end of a real socket
+        CanaryPair KitGuest Session RingPump: are the far end of a real socket
       new Random
         Cluster GuestUnit: are where the seed of a running node comes from
         Soak ConformanceFuzz: the same, and print it
-        Fuzz Script Mixture: each step has a seed of its own
+        Fuzz Script RandomSession: each step has a seed of its own
       reinterpret(Long.MAX_VALUE)
         Memory: is the place for it
         DescriptorWalk: reads a guest's descriptors, and virtio-spec does not know Memory

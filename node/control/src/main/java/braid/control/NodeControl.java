@@ -33,7 +33,7 @@ public interface NodeControl {
   Watch watchNics(Consumer<NodeView.NicMap> listener);
 
   /// For questions about the ways of frames.
-  WayFinder ways();
+  Tracer ways();
 
   /// Makes `member` the active one as long as it is healthy.
   ///

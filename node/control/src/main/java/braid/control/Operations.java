@@ -74,7 +74,7 @@ final class Operations {
     ask("status", List.of(), args -> Json.of(node.status()));
     ask("bonds", List.of("bond"), this::bonds);
     ask("nics", List.of(), args -> Json.of(node.nics()));
-    ask("trace", FrameQuestion.KEYS, args -> Json.of(node.ways().trace(FrameQuestion.of(args))));
+    ask("trace", TraceRequest.KEYS, args -> Json.of(node.ways().trace(TraceRequest.of(args))));
     ask("ping", List.of("target"), args -> Json.of(node.ways().ping(args.text("target"))));
     ask("peers.check", List.of(), args -> Json.of(node.ways().checkPeers()));
     flow("nics.watch", List.of(), this::watchNics);

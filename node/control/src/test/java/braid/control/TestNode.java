@@ -46,7 +46,7 @@ import java.util.function.Consumer;
 
 /// A small node of real parts: a guest's pipe, a bond and two NICs in memory, on one worker. What
 /// it cannot do (other nodes, files) is plain state that tests set.
-public final class TestNode implements NodeControl, WayFinder, BondListener, AutoCloseable {
+public final class TestNode implements NodeControl, Tracer, BondListener, AutoCloseable {
   public static final Instant START = Instant.parse("2026-01-02T03:04:05Z");
   private static final long GUEST_MAC = 0x0200_0000_0001L;
 
@@ -60,11 +60,12 @@ public final class TestNode implements NodeControl, WayFinder, BondListener, Aut
   public volatile List<String> reloadChanges = List.of("nic a2: added", "bond bond0: hold 1000");
   public volatile boolean reloadRefuses;
   public volatile Path handedTo = Path.of("");
-  public volatile FrameQuestion asked;
+  public volatile TraceRequest asked;
   public final List<Long> pings = new CopyOnWriteArrayList<>();
   public final List<Finding> between = new CopyOnWriteArrayList<>();
-  public volatile FrameWay way =
-      new FrameWay("a frame", List.of(), List.of(), FrameWay.Outcome.SENT, List.of("a0"), "sent");
+  public volatile TraceResult way =
+      new TraceResult(
+          "a frame", List.of(), List.of(), TraceResult.Outcome.SENT, List.of("a0"), "sent");
   public volatile boolean neverDrained;
   public final CountDownLatch hang = new CountDownLatch(1);
   public volatile boolean hangs;
@@ -300,7 +301,7 @@ public final class TestNode implements NodeControl, WayFinder, BondListener, Aut
   }
 
   @Override
-  public WayFinder ways() {
+  public Tracer ways() {
     return this;
   }
 
@@ -321,7 +322,7 @@ public final class TestNode implements NodeControl, WayFinder, BondListener, Aut
   }
 
   @Override
-  public FrameWay trace(FrameQuestion question) {
+  public TraceResult trace(TraceRequest question) {
     if (!question.guest().equals("vm1")) {
       throw new RefusedException(
           INVALID, "there is no guest '" + question.guest() + "'", "Known: vm1");

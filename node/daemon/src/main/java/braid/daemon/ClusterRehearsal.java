@@ -5,7 +5,7 @@ import braid.control.Json;
 import braid.control.NodeView;
 import braid.daemon.config.NodeYaml;
 import braid.daemon.runtime.PrivateFolder;
-import braid.daemon.warmup.Hush;
+import braid.daemon.warmup.MutedLogger;
 import braid.pki.Certificates;
 import braid.pki.Identity;
 import braid.pki.PemFiles;
@@ -46,8 +46,8 @@ public final class ClusterRehearsal {
   /// The same, and calls `client` once with the control socket of a node that runs meanwhile.
   public static void run(Consumer<Path> client) throws IOException {
     // Nodes without NICs log many warnings, which are irrelevant here.
-    try (Hush _ = Hush.of("braid", Level.OFF);
-        Hush _ = Hush.of("braid.rehearsal", Level.WARNING)) {
+    try (MutedLogger _ = MutedLogger.of("braid", Level.OFF);
+        MutedLogger _ = MutedLogger.of("braid.rehearsal", Level.WARNING)) {
       perform(client);
     }
   }
@@ -102,6 +102,6 @@ public final class ClusterRehearsal {
         """
             .replace("NAME", name)
             .replace("DIRECTORY", directory));
-    return Node.start(NodeYaml.written(file), new Node.Source(file.toString(), null), () -> {});
+    return Node.start(NodeYaml.located(file), new Node.Source(file.toString(), null), () -> {});
   }
 }

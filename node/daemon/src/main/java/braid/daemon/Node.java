@@ -11,7 +11,7 @@ import braid.control.NodeEvent;
 import braid.control.NodeView;
 import braid.control.Provisioning;
 import braid.control.RefusedException;
-import braid.control.WayFinder;
+import braid.control.Tracer;
 import braid.control.health.Condition;
 import braid.control.health.Health;
 import braid.control.health.Level;
@@ -19,10 +19,10 @@ import braid.daemon.bond.BondUnit;
 import braid.daemon.cluster.Cluster;
 import braid.daemon.cluster.MapWatchers;
 import braid.daemon.config.ConfigException;
+import braid.daemon.config.LocatedConfig;
 import braid.daemon.config.NodeChecks;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.config.SourceLocations;
-import braid.daemon.config.Written;
 import braid.daemon.diagnosis.Diagnosis;
 import braid.daemon.diagnosis.HealthEvents;
 import braid.daemon.diagnosis.NodeViews;
@@ -36,7 +36,7 @@ import braid.daemon.guest.GuestUnit;
 import braid.daemon.guest.VhostAttachment;
 import braid.daemon.host.Preflight;
 import braid.daemon.host.SocketFiles;
-import braid.daemon.nic.uplink.BridgeWiring;
+import braid.daemon.nic.uplink.NicInterfaces;
 import braid.daemon.nic.uplink.NicLoads;
 import braid.daemon.nic.uplink.NicUnit;
 import braid.daemon.runtime.ClosingStack;
@@ -110,7 +110,7 @@ public final class Node implements NodeControl, AutoCloseable {
   private final EventHub events = new EventHub(InstantSource.system());
   private final ClosingStack undo = new ClosingStack(LOG);
   final NodeThreads threads;
-  private final BridgeWiring bridges;
+  private final NicInterfaces bridges;
   private final Cluster cluster;
   final Wiring wiring;
   private final NicLoads loads;
@@ -147,7 +147,7 @@ public final class Node implements NodeControl, AutoCloseable {
   ///
   /// @param name  the file, or "command line"
   /// @param again reads it again; null when it cannot be
-  public record Source(String name, @Nullable Supplier<Written> again) {}
+  public record Source(String name, @Nullable Supplier<LocatedConfig> again) {}
 
   /// @param apart the cluster is joined later
   private Node(NodeConfig config, Source source, Runnable over, boolean apart) {
@@ -161,7 +161,7 @@ public final class Node implements NodeControl, AutoCloseable {
     threads.start(this::onFault);
     this.storedTap = undo.own(StoredTap.of(config));
     try {
-      this.bridges = undo.own(new BridgeWiring(threads, config.node(), storedTap.inherited()));
+      this.bridges = undo.own(new NicInterfaces(threads, config.node(), storedTap.inherited()));
       this.cluster = undo.own(new Cluster(threads, config));
       if (!apart) {
         cluster.join(config);
@@ -180,7 +180,12 @@ public final class Node implements NodeControl, AutoCloseable {
     wiring.planning().onPlan(this::publishRecords);
     this.changes =
         new Reconfiguration(
-            config.empty(), startedAt, wiring, events, this::publish, () -> links().settle());
+            config.withoutUnits(),
+            startedAt,
+            wiring,
+            events,
+            this::publish,
+            () -> links().settle());
     this.layers =
         new LayeredConfig(
             config, changes, new WaitingGuests(changes, waiting, source.name, storedTap::holds));
@@ -201,11 +206,11 @@ public final class Node implements NodeControl, AutoCloseable {
   /// @param over   called when the node can no longer work, or another process has taken over
   /// @throws LinuxException  when the kernel refuses
   /// @throws ConfigException when another process holds its sockets or TAPs
-  public static Node start(Written wanted, Source source, Runnable over) {
+  public static Node start(LocatedConfig wanted, Source source, Runnable over) {
     NodeConfig config = wanted.config();
     Preflight.checkStart(config, wanted.places());
     Optional<ConfigException> alone = clusterObstacle(wanted);
-    try (WarmUp warmUp = WarmUp.begin(alone.isEmpty() ? config : config.nothing())) {
+    try (WarmUp warmUp = WarmUp.begin(alone.isEmpty() ? config : config.beforeStart())) {
       Node node = new Node(config, source, over, alone.isPresent());
       alone.ifPresent(
           why -> node.waiting.postpone(CLUSTER, Level.FAULT, why, () -> node.join(wanted)));
@@ -213,7 +218,7 @@ public final class Node implements NodeControl, AutoCloseable {
     }
   }
 
-  private static Optional<ConfigException> clusterObstacle(Written wanted) {
+  private static Optional<ConfigException> clusterObstacle(LocatedConfig wanted) {
     try {
       Preflight.checkCluster(wanted.config(), wanted.places());
       return Optional.empty();
@@ -227,7 +232,7 @@ public final class Node implements NodeControl, AutoCloseable {
   /// ordinary start.
   ///
   /// @throws RefusedException when that one cannot hand everything on; it goes on then
-  public static Node takeOver(Written wanted, Source source, Runnable over) {
+  public static Node takeOver(LocatedConfig wanted, Source source, Runnable over) {
     NodeConfig config = wanted.config();
     Path control = Predecessor.control(config);
     if (!SocketFiles.answers(control)) {
@@ -264,7 +269,7 @@ public final class Node implements NodeControl, AutoCloseable {
     }
   }
 
-  private void open(Written written, WarmUp warmUp, @Nullable Predecessor before) {
+  private void open(LocatedConfig written, WarmUp warmUp, @Nullable Predecessor before) {
     NodeConfig wanted = layers.first(written, before);
     links = undo.own(new LinkReports(wiring, this::linksChanged));
     undo.own(() -> threads.onControl(this::takeDown));
@@ -304,7 +309,7 @@ public final class Node implements NodeControl, AutoCloseable {
     events.publish(new NodeEvent.NodeChanged(wanted.node(), "ready", ""));
   }
 
-  private void replace(Predecessor before, Written wanted) {
+  private void replace(Predecessor before, LocatedConfig wanted) {
     events.publish(new NodeEvent.NodeChanged(wanted.config().node(), "taking over", ""));
     before.go();
     threads.onControl(() -> {
@@ -320,7 +325,7 @@ public final class Node implements NodeControl, AutoCloseable {
   }
 
   /// Joins the cluster after the wiring was opened; the control thread.
-  private void join(Written wanted) {
+  private void join(LocatedConfig wanted) {
     if (cluster.listening()) {
       Preflight.checkDirectory(wanted.config(), wanted.places());
     } else {
@@ -426,7 +431,7 @@ public final class Node implements NodeControl, AutoCloseable {
     layers.followDomains();
     links().watch();
     wiring.guests().forEach(GuestUnit::settle);
-    cluster.again();
+    cluster.reconcile();
     wiring.tick();
     wiring.follow();
     wiring.followGuests();
@@ -442,7 +447,7 @@ public final class Node implements NodeControl, AutoCloseable {
 
   /// Once a second; one reading of the counters serves the events and the warnings.
   private List<NodeView.Port> sampleDrops() {
-    List<NodeView.Port> ports = views.troubles();
+    List<NodeView.Port> ports = views.portsWithFaults();
     drops.monitor().sample(ports);
     return ports;
   }
@@ -498,13 +503,13 @@ public final class Node implements NodeControl, AutoCloseable {
     threads.onRequest(() -> {
       NodeConfig next = change.apply(changes.config());
       SourceLocations places = new SourceLocations(what);
-      return changes.apply(new Written(NodeChecks.consistent(next, places), places), what);
+      return changes.apply(new LocatedConfig(NodeChecks.consistent(next, places), places), what);
     });
   }
 
   @Override
   public List<String> reload() {
-    Supplier<Written> again = source.again;
+    Supplier<LocatedConfig> again = source.again;
     if (again == null) {
       throw new RefusedException(
           RefusedException.Kind.CONFLICT,
@@ -616,8 +621,8 @@ public final class Node implements NodeControl, AutoCloseable {
   }
 
   @Override
-  public WayFinder ways() {
-    return new NodeWays(threads, wiring, cluster, config());
+  public Tracer ways() {
+    return new NodeTracer(threads, wiring, cluster, config());
   }
 
   @Override

@@ -4,8 +4,8 @@ import braid.control.ControlClient;
 import braid.control.Json;
 import braid.control.RefusedException;
 import braid.daemon.config.ConfigException;
+import braid.daemon.config.LocatedConfig;
 import braid.daemon.config.NodeConfig;
-import braid.daemon.config.Written;
 import braid.daemon.host.Preflight;
 import braid.daemon.host.SocketFiles;
 import braid.daemon.wiring.takeover.Predecessor;
@@ -24,7 +24,7 @@ public final class Standby {
   /// Checks the configuration, and waits until no node runs.
   ///
   /// @throws ConfigException when it is wrong
-  public static void await(Written wanted) {
+  public static void await(LocatedConfig wanted) {
     NodeConfig config = wanted.config();
     Path control = Predecessor.control(config);
     if (SocketFiles.answers(control)) {

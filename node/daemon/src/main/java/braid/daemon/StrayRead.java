@@ -1,9 +1,9 @@
 package braid.daemon;
 
 import braid.daemon.runtime.ClosingStack;
+import braid.guest.DmaMapping;
 import braid.guest.DmaMemory;
 import braid.guest.DriverPort;
-import braid.guest.Lent;
 import braid.guest.TransportException;
 import braid.guest.VfioNics;
 import braid.kernel.process.KernelLog;
@@ -26,7 +26,7 @@ public final class StrayRead {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
 
   /// I/O addresses at which nothing is mapped.
-  private static final Lent NOTHING = new Lent(0x1000, 4096, 0x7ead_0000L);
+  private static final DmaMapping NOTHING = new DmaMapping(0x1000, 4096, 0x7ead_0000L);
 
   private static final int FRAME_BYTES = 128;
   private static final int HEAD_BYTES = 60;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import braid.control.NodeView;
+import braid.daemon.config.LocatedConfig;
 import braid.daemon.config.NodeYaml;
-import braid.daemon.config.Written;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,10 +41,10 @@ class BlockedControlThreadTest {
     sh("for link in lan e0 e1 e2; do ip link delete ID$link; done");
   }
 
-  private Written readSlowly(Path file) {
+  private LocatedConfig readSlowly(Path file) {
     reloading.complete(null);
     released.join();
-    return NodeYaml.written(file);
+    return NodeYaml.located(file);
   }
 
   private static NodeView.Bond bond(Node node) {
@@ -68,7 +68,7 @@ class BlockedControlThreadTest {
         """
             .replace("ID", ID));
     var source = new Node.Source("node.yaml", () -> readSlowly(file));
-    try (Node node = Node.start(NodeYaml.written(file), source, () -> {})) {
+    try (Node node = Node.start(NodeYaml.located(file), source, () -> {})) {
       await()
           .atMost(PATIENCE)
           .until(() ->

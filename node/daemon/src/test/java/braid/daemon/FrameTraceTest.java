@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import braid.control.FrameQuestion;
-import braid.control.FrameQuestion.End;
-import braid.control.FrameQuestion.Payload;
-import braid.control.FrameWay;
-import braid.control.FrameWay.Outcome;
 import braid.control.NodeView;
 import braid.control.RefusedException;
+import braid.control.TraceRequest;
+import braid.control.TraceRequest.End;
+import braid.control.TraceRequest.Payload;
+import braid.control.TraceResult;
+import braid.control.TraceResult.Outcome;
 import braid.daemon.config.MacAddresses;
 import braid.daemon.config.NodeYaml;
 import java.io.IOException;
@@ -65,7 +65,7 @@ class FrameTraceTest {
         control: node.sock
         """
             .replace("ID", ID));
-    node = Node.start(NodeYaml.written(file), new Node.Source(file.toString(), null), () -> {});
+    node = Node.start(NodeYaml.located(file), new Node.Source(file.toString(), null), () -> {});
     guest = new TestGuest(dir.resolve("vm1.sock"));
     await().until(() -> bond().members().stream().allMatch(member -> member.state().equals("up")));
     await().until(() -> guest.up() && node.status().guests().getFirst().attached());
@@ -119,9 +119,9 @@ class FrameTraceTest {
     return new End(InetAddress.ofLiteral(address), port);
   }
 
-  private FrameWay trace(String from, long mac, int vlan) {
+  private TraceResult trace(String from, long mac, int vlan) {
     return node.ways()
-        .trace(new FrameQuestion(from, end("10.0.0.9", 53), null, mac, Payload.UDP, vlan));
+        .trace(new TraceRequest(from, end("10.0.0.9", 53), null, mac, Payload.UDP, vlan));
   }
 
   @Test
@@ -139,7 +139,7 @@ class FrameTraceTest {
           guest.send(udp(from, to));
           await().until(() -> frames() == before + 1);
         }
-        FrameWay way = node.ways().trace(new FrameQuestion("vm1", to, from, FAR, Payload.UDP, 0));
+        TraceResult way = node.ways().trace(new TraceRequest("vm1", to, from, FAR, Payload.UDP, 0));
         assertThat(way.outcome()).isEqualTo(Outcome.SENT);
         assertThat(way.assumed()).isEmpty();
         Map<String, Long> expected = sent();
@@ -159,7 +159,7 @@ class FrameTraceTest {
     for (int i = 0; i < 100; i++) {
       assertThat(trace("vm1", 0, 0).ends()).isEqualTo(List.of("a0"));
     }
-    FrameWay way = node.ways().trace(new FrameQuestion("", null, null, FAR, Payload.ICMP, 0));
+    TraceResult way = node.ways().trace(new TraceRequest("", null, null, FAR, Payload.ICMP, 0));
     assertThat(way.outcome()).isEqualTo(Outcome.DROPPED);
     assertThat(counted()).isEqualTo(before);
   }
@@ -178,14 +178,14 @@ class FrameTraceTest {
 
   @Test
   void theWayBetweenGuestsAndFromTheLan() {
-    FrameWay way = trace("vm1", 0x0200_0000_0003L, 0);
+    TraceResult way = trace("vm1", 0x0200_0000_0003L, 0);
     assertThat(way.ends()).as("through the LAN, a0 knows no vm3").isEqualTo(List.of("a0"));
     node.setActive("bond0", "a2");
     way = trace("vm1", 0x0200_0000_0003L, 0);
     assertThat(way.ends()).as("vm3 is absent, and may have migrated").isEqualTo(List.of("a2"));
     assertThat(trace("vm1", 0xffff_ffff_ffffL, 0).steps())
         .filteredOn(step -> step.rule().equals("absent"))
-        .extracting(FrameWay.Step::text)
+        .extracting(TraceResult.Step::text)
         .containsExactly("no driver is there to take the frame");
     // Now a2's switch learns where vm1 is.
     long before = sent().get("a2");
@@ -196,14 +196,14 @@ class FrameTraceTest {
       assertThat(trace("vm1", 0x0200_0000_0003L, 0).ends()).isEqualTo(List.of("vm3"));
       assertThat(trace("vm3", guest.offered(), 0).ends()).isEqualTo(List.of("vm1"));
     }
-    way = node.ways().trace(new FrameQuestion("", null, null, guest.offered(), Payload.ICMP, 0));
+    way = node.ways().trace(new TraceRequest("", null, null, guest.offered(), Payload.ICMP, 0));
     assertThat(way.outcome()).isEqualTo(Outcome.DELIVERED);
     assertThat(way.ends()).isEqualTo(List.of("vm1"));
   }
 
   @Test
   void aFrameThatItsGuestMayNotSendIsStoppedAtItsPort() {
-    FrameWay way = trace("vm2", FAR, 9);
+    TraceResult way = trace("vm2", FAR, 9);
     assertThat(way.outcome()).isEqualTo(Outcome.DROPPED);
     assertThat(way.steps()).hasSize(1);
     assertThat(way.result()).contains("VLAN 7", "tx_drop_tagged");

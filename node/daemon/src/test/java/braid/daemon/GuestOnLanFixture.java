@@ -46,8 +46,8 @@ abstract class GuestOnLanFixture {
   @BeforeEach
   void start() throws IOException {
     Path file = Files.writeString(folder.resolve("braid.yaml"), FILE);
-    Node.Source source = new Node.Source(file.toString(), () -> NodeYaml.written(file));
-    node = Node.start(NodeYaml.written(file), source, () -> {});
+    Node.Source source = new Node.Source(file.toString(), () -> NodeYaml.located(file));
+    node = Node.start(NodeYaml.located(file), source, () -> {});
     lan = connect("lan");
   }
 

@@ -59,6 +59,6 @@ class IdleThreadsTest {
       yaml.append("  g%d: {socket: g%<d.sock, bond: all}\n".formatted(i));
     }
     Path file = Files.writeString(folder.resolve("node.yaml"), yaml);
-    return Node.start(NodeYaml.written(file), new Node.Source("node.yaml", null), () -> {});
+    return Node.start(NodeYaml.located(file), new Node.Source("node.yaml", null), () -> {});
   }
 }

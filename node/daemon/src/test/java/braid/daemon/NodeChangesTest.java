@@ -53,8 +53,8 @@ class NodeChangesTest {
     write(base());
     node =
         Node.start(
-            NodeYaml.written(file),
-            new Node.Source(file.toString(), () -> NodeYaml.written(file)),
+            NodeYaml.located(file),
+            new Node.Source(file.toString(), () -> NodeYaml.located(file)),
             () -> {});
   }
 
@@ -266,7 +266,7 @@ class NodeChangesTest {
     Path other = dir.resolve("other.yaml");
     Files.writeString(other, Files.readString(file).replace("node.sock", "other.sock"));
     assertThatThrownBy(() ->
-            Node.start(NodeYaml.written(other), new Node.Source(other.toString(), null), () -> {}))
+            Node.start(NodeYaml.located(other), new Node.Source(other.toString(), null), () -> {}))
         .isInstanceOf(ConfigException.class)
         .hasMessageStartingWith(other + ":3: the TAP of nic 'a0' is " + ID + "0")
         .hasMessageContaining("another process holds");

@@ -59,8 +59,8 @@ class NodeHealthTest {
     Files.writeString(file, text.replace("ID", ID));
     Node started =
         Node.start(
-            NodeYaml.written(file),
-            new Node.Source(file.toString(), () -> NodeYaml.written(file)),
+            NodeYaml.located(file),
+            new Node.Source(file.toString(), () -> NodeYaml.located(file)),
             () -> {});
     node = started;
     return started;

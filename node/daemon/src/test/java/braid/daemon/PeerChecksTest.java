@@ -16,7 +16,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/// What is said about ports, clocks and ways between nodes. [NodeWaysTest] asks a real one.
+/// What is said about ports, clocks and ways between nodes. [NodeTracerTest] asks a real one.
 class PeerChecksTest {
   private static final Duration MILLI = Duration.ofMillis(1);
 

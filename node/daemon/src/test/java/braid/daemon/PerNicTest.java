@@ -73,11 +73,11 @@ class PerNicTest {
   }
 
   private Node.Source source() {
-    return new Node.Source(file.toString(), () -> NodeYaml.written(file));
+    return new Node.Source(file.toString(), () -> NodeYaml.located(file));
   }
 
   private void open() {
-    node = Node.start(NodeYaml.written(file), source(), over::countDown);
+    node = Node.start(NodeYaml.located(file), source(), over::countDown);
   }
 
   private TestGuest connect(String socket) {
@@ -100,7 +100,7 @@ class PerNicTest {
   }
 
   private void awaitLink(String device, boolean up) {
-    await().until(() -> node.wiring.bondOf(unit(device)).outlet().link().up() == up);
+    await().until(() -> node.wiring.bondOf(unit(device)).switchUsers().link().up() == up);
   }
 
   private static void awaitFrame(TestGuest from, TestGuest to, long source) {
@@ -124,7 +124,7 @@ class PerNicTest {
       awaitFrame(peer, second, PEER);
       awaitFrame(first, peer, GUEST);
 
-      Port end = node.wiring.bondOf(unit("vm1:2")).outlet().hub().ports().getFirst();
+      Port end = node.wiring.bondOf(unit("vm1:2")).switchUsers().hub().ports().getFirst();
       await().until(() -> end.counters().shared("rx_drop_own").get() > 0);
       assertThat(second.received(GUEST)).isZero();
       awaitFrame(second, peer, MacAddresses.ofMember(second.offered()));
@@ -252,7 +252,7 @@ class PerNicTest {
           });
       Thread.ofPlatform().start(old);
 
-      node = Node.takeOver(NodeYaml.written(file), source(), () -> {});
+      node = Node.takeOver(NodeYaml.located(file), source(), () -> {});
 
       assertThat(old.get()).isTrue();
       assertThat(unit("vm1:2").saveGuard().addresses().learned()).containsExactly(GUEST);

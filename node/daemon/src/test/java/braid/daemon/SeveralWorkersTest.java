@@ -58,8 +58,8 @@ class SeveralWorkersTest {
     Path file = write("a1");
     node =
         Node.start(
-            NodeYaml.written(file),
-            new Node.Source("test", () -> NodeYaml.written(file)),
+            NodeYaml.located(file),
+            new Node.Source("test", () -> NodeYaml.located(file)),
             () -> {});
     for (String name : List.of("vm1", "vm2", "vm3")) {
       guests.add(new TestGuest(dir.resolve(name + ".sock")));

@@ -45,7 +45,7 @@ class SharedBridgeTest {
         """
             .replace("ID", ID)
             .replace("NAME", name));
-    return Node.start(NodeYaml.written(file), new Node.Source(name, null), () -> {});
+    return Node.start(NodeYaml.located(file), new Node.Source(name, null), () -> {});
   }
 
   private boolean inBridge(String tap) {

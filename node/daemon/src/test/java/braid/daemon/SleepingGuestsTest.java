@@ -88,6 +88,6 @@ class SleepingGuestsTest {
           "  g%d: {socket: g%<d.sock, nic: a0, mac: '02:00:00:00:01:%<02x'}\n".formatted(i));
     }
     Path file = Files.writeString(folder.resolve("node.yaml"), yaml);
-    return Node.start(NodeYaml.written(file), new Node.Source("node.yaml", null), () -> {});
+    return Node.start(NodeYaml.located(file), new Node.Source("node.yaml", null), () -> {});
   }
 }

@@ -257,7 +257,7 @@ class StalledConsumersTest {
         """
             .formatted(name, workers);
     Path file = Files.writeString(dir.resolve(name + ".yaml"), common + wiring.replace("ID", ID));
-    nodes.add(Node.start(NodeYaml.written(file), new Node.Source(name, null), () -> {}));
+    nodes.add(Node.start(NodeYaml.located(file), new Node.Source(name, null), () -> {}));
     return nodes.getLast();
   }
 

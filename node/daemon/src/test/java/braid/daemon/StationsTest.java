@@ -58,7 +58,7 @@ class StationsTest {
   @BeforeEach
   void start() throws IOException {
     file = Files.writeString(dir.resolve("braid.yaml"), CONFIG);
-    node = Node.start(NodeYaml.written(file), source(), () -> replaced.complete(true));
+    node = Node.start(NodeYaml.located(file), source(), () -> replaced.complete(true));
     open = guest("open");
     lan0 = guest("lan0");
     lan1 = guest("lan1");
@@ -74,7 +74,7 @@ class StationsTest {
   }
 
   private Node.Source source() {
-    return new Node.Source(file.toString(), () -> NodeYaml.written(file));
+    return new Node.Source(file.toString(), () -> NodeYaml.located(file));
   }
 
   private TestGuest guest(String name) {
@@ -109,7 +109,7 @@ class StationsTest {
   void quietStationsAreAnnouncedAfterATakeover() {
     stationsSpeakOnce();
     CompletableFuture<Void> ended = replaced.thenRunAsync(node::close);
-    node = Node.takeOver(NodeYaml.written(file), source(), () -> {});
+    node = Node.takeOver(NodeYaml.located(file), source(), () -> {});
     ended.join();
     assertThatFailoversAnnounceThem();
   }

@@ -66,7 +66,7 @@ class TakeOverTest {
   void start() throws IOException {
     file = dir.resolve("braid.yaml");
     write("{tap: ID0}");
-    node = Node.start(NodeYaml.written(file), source(), over::countDown);
+    node = Node.start(NodeYaml.located(file), source(), over::countDown);
   }
 
   private void write(String nic) throws IOException {
@@ -87,7 +87,7 @@ class TakeOverTest {
   }
 
   private Node.Source source() {
-    return new Node.Source(file.toString(), () -> NodeYaml.written(file));
+    return new Node.Source(file.toString(), () -> NodeYaml.located(file));
   }
 
   @AfterEach
@@ -131,7 +131,7 @@ class TakeOverTest {
                 throw new AssertionError(e);
               }
             });
-    node = Node.takeOver(NodeYaml.written(file), source(), () -> {});
+    node = Node.takeOver(NodeYaml.located(file), source(), () -> {});
     old.join();
   }
 
@@ -169,7 +169,7 @@ class TakeOverTest {
   private void assertThatNoFrameIsLost(int workers, Runnable before) throws Exception {
     node.close();
     Files.writeString(file, "workers: " + workers + "\n", StandardOpenOption.APPEND);
-    node = Node.start(NodeYaml.written(file), source(), over::countDown);
+    node = Node.start(NodeYaml.located(file), source(), over::countDown);
     try (TestGuest one = new TestGuest(dir.resolve("vm1.sock"));
         TestGuest other = new TestGuest(dir.resolve("vm2.sock"))) {
       exchange(one, other);
@@ -256,7 +256,7 @@ class TakeOverTest {
               .start(() -> {
                 try (HandOverSocket from =
                     new HandOverSocket(Objects.requireNonNull(listener.accept()))) {
-                  while (!from.hear().kind().equals("ready")) {
+                  while (!from.receive().kind().equals("ready")) {
                     // what it says is of no use any more
                   }
                 }
@@ -276,7 +276,7 @@ class TakeOverTest {
     node.close();
     String text = Files.readString(file);
     Files.writeString(file, text.replace("socket: vm1.sock,", "socket: vm1.sock, queues: 2,"));
-    node = Node.start(NodeYaml.written(file), source(), over::countDown);
+    node = Node.start(NodeYaml.located(file), source(), over::countDown);
     try (TestGuest broken = new TestGuest(dir.resolve("vm1.sock"));
         TestGuest one = new TestGuest(dir.resolve("vm2.sock"));
         TestGuest other = new TestGuest(dir.resolve("vm3.sock"))) {
@@ -299,16 +299,18 @@ class TakeOverTest {
         hearUntil(from, "ready");
         operation.cancel(true);
         caller.join();
-        from.say(List.of(), List.of("go"));
+        from.send(List.of(), List.of("go"));
         hearUntil(from, "yours");
-        from.say(List.of(), List.of("running"));
+        from.send(List.of(), List.of("running"));
         assertThat(over.await(30, TimeUnit.SECONDS)).as("the old node ends").isTrue();
       }
     }
   }
 
   private static void hearUntil(HandOverSocket from, String kind) {
-    for (HandOverSocket.Line line = from.hear(); !line.kind().equals(kind); line = from.hear()) {
+    for (HandOverSocket.Line line = from.receive();
+        !line.kind().equals(kind);
+        line = from.receive()) {
       line.fds().forEach(Fd::close);
     }
   }
@@ -330,7 +332,7 @@ class TakeOverTest {
         """
             .replace("PORT", Integer.toString(LoopbackPorts.reserve())),
         StandardOpenOption.APPEND);
-    node = Node.start(NodeYaml.written(file), source(), over::countDown);
+    node = Node.start(NodeYaml.located(file), source(), over::countDown);
     await().until(() -> node.nics().nics().size() == 1);
     String before = node.nics().nics().toString();
     takeOver();
@@ -340,7 +342,7 @@ class TakeOverTest {
   @Test
   void whereNoneRunsItIsAnOrdinaryStart() {
     node.close();
-    node = Node.takeOver(NodeYaml.written(file), source(), () -> {});
+    node = Node.takeOver(NodeYaml.located(file), source(), () -> {});
     assertThat(dir.resolve("vm1.sock")).exists();
   }
 }

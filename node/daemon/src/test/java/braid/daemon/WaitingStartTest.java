@@ -40,7 +40,7 @@ class WaitingStartTest {
   private Node start(String yaml) throws IOException {
     Path file = write(yaml);
     return Node.start(
-        NodeYaml.written(file), new Node.Source("file", () -> NodeYaml.written(file)), () -> {});
+        NodeYaml.located(file), new Node.Source("file", () -> NodeYaml.located(file)), () -> {});
   }
 
   private static List<String> conditions(Node node, String kind) {

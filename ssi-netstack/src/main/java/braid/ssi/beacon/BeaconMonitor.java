@@ -93,7 +93,7 @@ public final class BeaconMonitor implements Pump {
   private final HostWitnesses hosts;
   private final Congestion congestion;
   private final TrafficMeter traffic;
-  private final Judge judge;
+  private final WitnessState judge;
   private final Segment segment;
   private final PathChecks checks = new PathChecks(this::probe);
   private final Callers callers = new Callers(this::probe, this::reply);
@@ -141,7 +141,7 @@ public final class BeaconMonitor implements Pump {
     this.peers = new PeerTable(this::probe, random, congestion);
     this.hosts = new HostWitnesses(this::askHost, parts.budget, this::inCluster, congestion);
     this.segment = new Segment(random);
-    this.judge = new Judge(peers, hosts, segment, congestion);
+    this.judge = new WitnessState(peers, hosts, segment, congestion);
     this.stalls = new StallMeter(clock.nanos());
     configure(settings);
   }
@@ -417,7 +417,7 @@ public final class BeaconMonitor implements Pump {
     }
     Witness host = hosts.heard(frame, asHost() ? settings.host().mac() : settings.mac(), now);
     if (host != null) {
-      if (judge.reach() == Reach.SILENT && hosts.stranger()) {
+      if (judge.reach() == Reach.SILENT && hosts.newResponder()) {
         segment.forget(); // the cable may lead to another LAN now
       }
       judge.confirmed(host.confirmedAt(), now);

@@ -103,7 +103,7 @@ final class HostWitnesses {
   private int unconfirmedLoss;
 
   private int changes;
-  private boolean stranger;
+  private boolean newResponder;
 
   /// @param inCluster whether a MAC address is behind a NIC of the cluster
   HostWitnesses(Prober prober, ProbeBudget budget, LongPredicate inCluster, Congestion congestion) {
@@ -333,7 +333,7 @@ final class HostWitnesses {
       slot.set(address, mac);
       slot.witness.asked(contacts.askedAt(), BeaconSender.LEFT);
       Witness witness = replied(slot, mac, now);
-      stranger = false;
+      newResponder = false;
       return witness;
     }
     if (reply) {
@@ -359,8 +359,8 @@ final class HostWitnesses {
       }
       return null;
     }
-    stranger = mac != host.mac || !witness.known();
-    if (stranger) {
+    newResponder = mac != host.mac || !witness.known();
+    if (newResponder) {
       host.mac = mac;
       host.knownSince = now;
       changes++;
@@ -404,8 +404,8 @@ final class HostWitnesses {
   }
 
   /// Whether the last reply came from a host that had not answered before, and is no contact.
-  boolean stranger() {
-    return stranger;
+  boolean newResponder() {
+    return newResponder;
   }
 
   private @Nullable Host freeSlot() {

@@ -334,10 +334,10 @@ public final class Bond implements Port, AutoCloseable {
   }
 
   /// Sets what is known of the LAN behind a member, from the next turn on; a new member is
-  /// [Standing#NORMAL]. No standing makes a member unusable.
+  /// [LanRank#NORMAL]. No standing makes a member unusable.
   ///
   /// @return false when there is none of this name
-  public boolean standing(String memberName, Standing standing) {
+  public boolean lanRank(String memberName, LanRank standing) {
     Member member = find(memberName);
     if (member != null) {
       member.standing(standing);
@@ -416,7 +416,7 @@ public final class Bond implements Port, AutoCloseable {
   /// Where `frame` would go if a host sent it now. The bond stays as it is.
   ///
   /// @param frame the caller's own
-  public BondPassage ask(Frame frame) {
+  public BondTrace ask(Frame frame) {
     return forwarder.sender().ask(frame, clock.nanos());
   }
 

@@ -146,22 +146,22 @@ final class BondSender {
   }
 
   /// Where [#send] would send `frame`, and why. Nothing is sent, noted or counted.
-  BondPassage ask(Frame frame, long now) {
+  BondTrace ask(Frame frame, long now) {
     if (control(frame, Ethernet.type(frame))) {
-      return BondPassage.dropped(SendingRule.CONTROL);
+      return BondTrace.dropped(SendingRule.CONTROL);
     }
     if (inUse.size() == 0) {
-      return BondPassage.dropped(SendingRule.NO_MEMBER);
+      return BondTrace.dropped(SendingRule.NO_MEMBER);
     }
     members.forEach(member -> member.out().look());
     BroadcastCopies made = copies;
     if (made != null && inUse.size() > 1 && made.enough(frame, inUse.size())) {
       List<String> all = members.stream().filter(Member::inUse).map(Member::name).toList();
-      return new BondPassage(SendingRule.BROADCAST, all, resends.size() > 0);
+      return new BondTrace(SendingRule.BROADCAST, all, resends.size() > 0);
     }
     Pick pick = steering.ask(frame, inUse, now);
     boolean waits = resends.size() > 0 || pick.member().out().spare() <= 0;
-    return new BondPassage(pick.rule(), List.of(pick.member().name()), waits);
+    return new BondTrace(pick.rule(), List.of(pick.member().name()), waits);
   }
 
   private void route(Frame frame, long now) {

@@ -6,7 +6,7 @@ public enum Fitness {
   UP,
   /// Healthy, still held down.
   HOLDING,
-  /// Healthy, but it may lead to another LAN, or lacks an MTU or a VLAN ([Standing#LAST]).
+  /// Healthy, but it may lead to another LAN, or lacks an MTU or a VLAN ([LanRank#LAST]).
   LAST,
   /// Healthy, but an operator drains it. Better than a path that may lose frames.
   DRAINING,

@@ -36,7 +36,7 @@ final class Member {
   private HoldDown hold;
   private LinkState link = LinkState.DOWN;
 
-  private Standing standing = Standing.NORMAL;
+  private LanRank standing = LanRank.NORMAL;
   private boolean draining;
   private boolean leaving;
   private long leaveBy;
@@ -87,7 +87,7 @@ final class Member {
     }
   }
 
-  void standing(Standing next) {
+  void standing(LanRank next) {
     standing = next;
   }
 
@@ -341,10 +341,10 @@ final class Member {
   }
 
   private boolean beacons() {
-    if (standing == Standing.LOSSY) {
+    if (standing == LanRank.LOSSY) {
       return unhealthy(Reason.LOSS, 0);
     }
-    return standing != Standing.SILENT || unhealthy(Reason.BEACONS, 0);
+    return standing != LanRank.SILENT || unhealthy(Reason.BEACONS, 0);
   }
 
   private boolean unhealthy(Reason reason, long silence) {
@@ -378,7 +378,7 @@ final class Member {
   Fitness fitness() {
     Fitness judged = judged();
     if (!draining) {
-      return standing == Standing.LAST && judged.healthy() ? Fitness.LAST : judged;
+      return standing == LanRank.LAST && judged.healthy() ? Fitness.LAST : judged;
     }
     return switch (judged) {
       case UP, HOLDING -> Fitness.DRAINING;

@@ -5,9 +5,9 @@ import braid.port.Frame;
 import braid.port.FramePool;
 import braid.ssi.clients.Client;
 import braid.ssi.clients.ClientTable;
+import braid.ssi.clients.NeighbourMessage;
 import braid.ssi.clients.Pace;
 import braid.ssi.clients.Sampler;
-import braid.ssi.clients.Statement;
 import braid.ssi.station.Segments;
 import braid.ssi.wire.LocalAddresses;
 import java.util.List;
@@ -44,7 +44,7 @@ final class ReceiveBalance {
   private final BondCounters counters;
   private final BondListener listener;
   private final Aliases aliases;
-  private final Statement said = new Statement();
+  private final NeighbourMessage said = new NeighbourMessage();
   private final Sampler sampler = new Sampler();
 
   /// Limits the unknown users of aliases that are corrected, because anybody can invent them.
@@ -296,7 +296,7 @@ final class ReceiveBalance {
     if (client == null || client.host() != host) {
       return false;
     }
-    boolean stranger = client.stranger();
+    boolean stranger = client.usesUnknownAlias();
     boolean ours = client.answered(alias.address(host), now);
     // A stranger that answers is not invented, so it has followed an earlier process.
     if (ours && (stranger || client.follows()) && inUse.size() > 0) {

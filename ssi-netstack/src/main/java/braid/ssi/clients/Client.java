@@ -65,7 +65,7 @@ public final class Client extends Flow {
   Client() {}
 
   /// Begins again as the station of a statement, which sends to the host's own address.
-  void begin(Statement said, long ofHost, long now) {
+  void begin(NeighbourMessage said, long ofHost, long now) {
     clear();
     vlan = said.vlan;
     hostHigh = said.hostHigh;
@@ -82,7 +82,7 @@ public final class Client extends Flow {
   }
 
   /// It is the station of a statement: by its MAC or its IP address, some have several of one.
-  boolean is(Statement said) {
+  boolean is(NeighbourMessage said) {
     return sendsTo(said.vlan, said.hostHigh, said.hostLow)
         && (mac == said.mac || (low == said.low && high == said.high));
   }
@@ -92,7 +92,7 @@ public final class Client extends Flow {
   }
 
   /// Takes its addresses as they are in its latest statement.
-  public void met(Statement said) {
+  public void met(NeighbourMessage said) {
     high = said.high;
     low = said.low;
     mac = said.mac;
@@ -120,7 +120,7 @@ public final class Client extends Flow {
 
   /// It sends to an IPv6 address.
   boolean ipv6() {
-    return Statement.ipv6(hostHigh, hostLow);
+    return NeighbourMessage.ipv6(hostHigh, hostLow);
   }
 
   /// Returns the MAC address that it is to send to.
@@ -144,7 +144,7 @@ public final class Client extends Flow {
   }
 
   /// Whether it uses an alias that this bond has not told it.
-  public boolean stranger() {
+  public boolean usesUnknownAlias() {
     return held != 0 && !moved;
   }
 
@@ -232,7 +232,7 @@ public final class Client extends Flow {
     if (!orphan) {
       orphan = true;
       follows = false;
-      urgent |= stranger();
+      urgent |= usesUnknownAlias();
       pin(NEVER);
       wanted = host;
       tell(now);
@@ -283,9 +283,9 @@ public final class Client extends Flow {
     } else {
       Ethernet.write(frame, Ethernet.SHORTEST_BYTES, mac, source, Ethernet.TYPE_ARP);
       Ethernet.arp(frame, at, ARP_REQUEST);
-      frame.putMac(at + Statement.ARP_SENDER_MAC, wanted);
-      frame.put32(at + Statement.ARP_SENDER_IP, (int) hostLow);
-      frame.put32(at + Statement.ARP_TARGET_IP, (int) low);
+      frame.putMac(at + NeighbourMessage.ARP_SENDER_MAC, wanted);
+      frame.put32(at + NeighbourMessage.ARP_SENDER_IP, (int) hostLow);
+      frame.put32(at + NeighbourMessage.ARP_TARGET_IP, (int) low);
     }
     VlanTag.tag(frame, vlan);
   }

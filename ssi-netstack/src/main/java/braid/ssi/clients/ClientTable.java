@@ -37,7 +37,7 @@ public final class ClientTable {
   }
 
   /// The station of a statement, null when it is not known.
-  public @Nullable Client find(Statement said) {
+  public @Nullable Client find(NeighbourMessage said) {
     for (int i = 0; i < size; i++) {
       if (clients[i].is(said)) {
         return clients[i];
@@ -49,7 +49,7 @@ public final class ClientTable {
   /// Returns the sender of an IP packet to `host`; null if it is not known.
   ///
   /// @param routed the packet may be for a network behind the host, so any of its addresses matches
-  public @Nullable Client sender(Statement packet, long host, boolean routed) {
+  public @Nullable Client sender(NeighbourMessage packet, long host, boolean routed) {
     Client other = null;
     for (int i = 0; i < size; i++) {
       Client client = clients[i];
@@ -57,7 +57,8 @@ public final class ClientTable {
         if (client.sendsTo(packet.vlan, packet.hostHigh, packet.hostLow)) {
           return client;
         }
-        boolean sameFamily = client.ipv6() == Statement.ipv6(packet.hostHigh, packet.hostLow);
+        boolean sameFamily =
+            client.ipv6() == NeighbourMessage.ipv6(packet.hostHigh, packet.hostLow);
         other = routed && other == null && sameFamily ? client : other;
       }
     }
@@ -68,7 +69,7 @@ public final class ClientTable {
   ///
   /// @param host the MAC of the host that it sends to
   /// @return null when there is no place
-  public @Nullable Client add(Statement said, long host, long now) {
+  public @Nullable Client add(NeighbourMessage said, long host, long now) {
     Client client = size < capacity ? free() : replaceable();
     if (client != null) {
       client.begin(said, host, now);
@@ -108,7 +109,7 @@ public final class ClientTable {
   /// that they are told nothing more about it.
   ///
   /// @param said was read from its speaker's view
-  public void claimed(Statement said) {
+  public void claimed(NeighbourMessage said) {
     for (int i = size - 1; i >= 0; i--) {
       Client client = clients[i];
       if (client.sendsTo(said.vlan, said.high, said.low) && client.host() != said.stated()) {

@@ -1,4 +1,4 @@
 /// The stations of the LAN that send to hosts behind a bond, and what these tell them in ARP and
-/// IPv6 neighbour discovery: [Statement] reads and changes such a frame, [Client] is one station,
+/// IPv6 neighbour discovery: [NeighbourMessage] reads and changes such a frame, [Client] is one station,
 /// [ClientTable] all of them.
 package braid.ssi.clients;

@@ -8,7 +8,7 @@ import braid.port.Frame;
 import braid.port.Port;
 import braid.port.wire.VlanTag;
 import braid.port.wrap.ThroughPort;
-import braid.ssi.clients.Statement;
+import braid.ssi.clients.NeighbourMessage;
 import braid.ssi.vswitch.PortHooks;
 import braid.ssi.wire.Macs;
 import java.util.ArrayDeque;
@@ -30,7 +30,7 @@ public final class GuardPort extends ThroughPort {
   private final Counter reserved;
   private final Counter neighbour;
   private final Counter tagged;
-  private final Statement statement = new Statement();
+  private final NeighbourMessage statement = new NeighbourMessage();
   private final ArrayDeque<Frame> waiting = new ArrayDeque<>(Cable.BATCH);
   private final Frame[] one = new Frame[1];
 

@@ -5,7 +5,7 @@ import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.wire.VlanTag;
-import braid.ssi.clients.Statement;
+import braid.ssi.clients.NeighbourMessage;
 import braid.ssi.vswitch.PortHooks;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.wire.Macs;
@@ -48,7 +48,7 @@ public final class LanStations {
   /// Of the hash; unknown to guests, so that none can choose addresses that displace a station.
   private final long multiplier;
 
-  private final Statement said = new Statement();
+  private final NeighbourMessage said = new NeighbourMessage();
   private final List<SourceAddresses> learners = new ArrayList<>();
   private final List<SourceAddresses> configured = new ArrayList<>();
   private final @Nullable LanStation[] table = new LanStation[WAYS << SET_BITS];

@@ -1,6 +1,6 @@
 package braid.ssi.plan;
 
-import braid.ssi.bond.Standing;
+import braid.ssi.bond.LanRank;
 import braid.ssi.plan.BondFacts.Use;
 import braid.ssi.plan.LanRules.Relation;
 import braid.ssi.plan.PlanFinding.Kind;
@@ -12,7 +12,7 @@ final class MemberFindings {
 
   static PlanFinding of(BondFacts bond, RankedMember member, LanRules lans) {
     NicFacts nic = member.nic();
-    boolean last = member.standing() == Standing.LAST;
+    boolean last = member.standing() == LanRank.LAST;
     String effect = last ? ", so it is used last" : "";
     if (nic.carrier() && member.silent()) {
       return PlanFinding.note(
@@ -27,7 +27,7 @@ final class MemberFindings {
     if (!nic.carrier()) {
       return PlanFinding.NONE;
     }
-    if (member.standing() == Standing.LOSSY || (bond.use() != Use.NONE && losing(nic.port()))) {
+    if (member.standing() == LanRank.LOSSY || (bond.use() != Use.NONE && losing(nic.port()))) {
       return loss(member);
     }
     if (nic.withheld()) {

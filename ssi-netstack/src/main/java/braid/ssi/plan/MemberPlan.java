@@ -1,7 +1,7 @@
 package braid.ssi.plan;
 
 import braid.ssi.bond.Bond;
-import braid.ssi.bond.Standing;
+import braid.ssi.bond.LanRank;
 
 /// What the plan has decided for one member of a bond.
 ///
@@ -10,7 +10,7 @@ import braid.ssi.bond.Standing;
 /// @param confirmed   the LAN answers through its NIC
 /// @param lossPercent the share of probes that are lost through its NIC
 public record MemberPlan(
-    Standing standing,
+    LanRank standing,
     PlanRule rule,
     boolean drained,
     boolean confirmed,
@@ -18,7 +18,7 @@ public record MemberPlan(
     PlanFinding finding) {
   /// For a member of which nothing is known.
   public static final MemberPlan NONE =
-      new MemberPlan(Standing.NORMAL, PlanRule.NO_OBJECTION, false, false, 0, PlanFinding.NONE);
+      new MemberPlan(LanRank.NORMAL, PlanRule.NO_OBJECTION, false, false, 0, PlanFinding.NONE);
 
   /// Whether a bond need not be told of the difference.
   public boolean ranksLike(MemberPlan other) {
@@ -29,7 +29,7 @@ public record MemberPlan(
   ///
   /// @return false if nothing differs, or the bond has no such member
   public boolean applyTo(Bond bond, String member, MemberPlan before) {
-    if (ranksLike(before) || !bond.standing(member, standing)) {
+    if (ranksLike(before) || !bond.lanRank(member, standing)) {
       return false;
     }
     if (drained != before.drained) {

@@ -1,6 +1,6 @@
 package braid.ssi.plan;
 
-import braid.ssi.bond.Standing;
+import braid.ssi.bond.LanRank;
 import java.util.List;
 
 /// A member with everything that the rules have found out about it.
@@ -27,12 +27,12 @@ record RankedMember(
     return new RankedMember(member, nic, lan, relation, silent, small, missingVlans, next);
   }
 
-  Standing standing() {
+  LanRank standing() {
     return switch (rule) {
-      case NO_OBJECTION -> Standing.NORMAL;
-      case CARRIES_LESS -> Standing.LAST;
-      case LOSSY, LOSSY_AGAIN -> Standing.LOSSY;
-      default -> Standing.SILENT;
+      case NO_OBJECTION -> LanRank.NORMAL;
+      case CARRIES_LESS -> LanRank.LAST;
+      case LOSSY, LOSSY_AGAIN -> LanRank.LOSSY;
+      default -> LanRank.SILENT;
     };
   }
 

@@ -1,7 +1,7 @@
 package braid.ssi.plan;
 
 import braid.ssi.bond.Fitness;
-import braid.ssi.bond.Standing;
+import braid.ssi.bond.LanRank;
 import braid.ssi.plan.BondFacts.Use;
 import braid.ssi.plan.PlanHistory.Topic;
 import java.time.Duration;
@@ -81,7 +81,7 @@ final class StatusRules {
       return false;
     }
     NicFacts lender = active.nic();
-    return uplink.standing() == Standing.NORMAL
+    return uplink.standing() == LanRank.NORMAL
         && lender.beacons()
         && !(lender.confirmed() && lender.current());
   }
@@ -92,7 +92,7 @@ final class StatusRules {
     boolean reaches = nic.confirmed() ? !lacksGateway(nic) : vouchedFor(member);
     return !bond.isUplink(member.name())
         && (fitness == Fitness.UP || fitness == Fitness.HOLDING)
-        && member.standing() == Standing.NORMAL
+        && member.standing() == LanRank.NORMAL
         && member.member().independent()
         && !member.member().check().failed()
         && !member.silent()

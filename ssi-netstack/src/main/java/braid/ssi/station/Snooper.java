@@ -2,7 +2,7 @@ package braid.ssi.station;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
-import braid.ssi.clients.Statement;
+import braid.ssi.clients.NeighbourMessage;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -15,7 +15,7 @@ import java.util.List;
 /// **Thread**: the worker's.
 public final class Snooper {
   private final StationTable table;
-  private final Statement said = new Statement();
+  private final NeighbourMessage said = new NeighbourMessage();
 
   /// For the stations of `table`.
   public Snooper(StationTable table) {

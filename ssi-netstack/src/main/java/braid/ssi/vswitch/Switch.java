@@ -317,9 +317,9 @@ public final class Switch implements LocalAddresses {
   /// @param frame    the caller's own, with a plain header and room for a tag; gets the tag that
   ///                 the first port of the answer wants, or loses it
   /// @throws IllegalArgumentException when there is no such port
-  public SwitchPassage ask(String portName, Frame frame) {
+  public SwitchTrace ask(String portName, Frame frame) {
     SwitchPort from = portName.equals(name) ? top : require(portName);
-    return new SwitchQuestion(this, filter, stations).ask(from, frame, clock.nanos());
+    return new SwitchTracer(this, filter, stations).ask(from, frame, clock.nanos());
   }
 
   /// The ports as they were attached, the uplink not among them.

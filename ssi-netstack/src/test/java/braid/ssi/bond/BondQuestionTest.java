@@ -54,9 +54,9 @@ class BondQuestionTest {
     return rig;
   }
 
-  private BondPassage ask(Rig rig, byte[] bytes) {
+  private BondTrace ask(Rig rig, byte[] bytes) {
     Frame frame = pools.frame(bytes);
-    BondPassage answer = rig.bond.ask(frame);
+    BondTrace answer = rig.bond.ask(frame);
     frame.release();
     answers.add(answer.rule());
     return answer;
@@ -101,7 +101,7 @@ class BondQuestionTest {
         }
       } else {
         ask(asked, Rig.tcp(random.nextInt(FLOWS), 0x02, 60, 0));
-        BondPassage answer = ask(asked, frame);
+        BondTrace answer = ask(asked, frame);
         assertThat(send(asked, frame)).as("step %d: %s", step, answer).isEqualTo(answer.members());
         assertThat(send(quiet, frame)).as("unasked, step %d", step).isEqualTo(answer.members());
       }
@@ -134,8 +134,8 @@ class BondQuestionTest {
     rig.close();
   }
 
-  private static BondPassage passage(SendingRule rule, boolean waits) {
-    return new BondPassage(rule, List.of("m0"), waits);
+  private static BondTrace passage(SendingRule rule, boolean waits) {
+    return new BondTrace(rule, List.of("m0"), waits);
   }
 
   @Test

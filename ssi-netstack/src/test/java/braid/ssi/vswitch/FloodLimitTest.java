@@ -69,7 +69,7 @@ class FloodLimitTest {
   void aQuestionKnowsWhatIsExcludedFromFlooding() {
     rig.hub.excludeFromFlooding(_ -> true);
     Frame frame = pools.frame(frame(C, FAR, 0));
-    SwitchPassage passage = rig.hub.ask("sw", frame);
+    SwitchTrace passage = rig.hub.ask("sw", frame);
     frame.release();
     assertThat(passage.drop()).isEqualTo("tx_drop_not_flooded");
     assertThat(passage.to()).isEmpty();

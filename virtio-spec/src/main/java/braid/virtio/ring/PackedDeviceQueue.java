@@ -519,11 +519,11 @@ public final class PackedDeviceQueue implements DeviceQueue {
 
   @Override
   public int base() {
-    return PackedRing.told(oldest, size);
+    return PackedRing.encodePosition(oldest, size);
   }
 
   @Override
   public int position() {
-    return PackedRing.told(next, size);
+    return PackedRing.encodePosition(next, size);
   }
 }

@@ -65,7 +65,7 @@ final class PackedRestart {
       return base;
     }
     int position = restart.hole >= 0 ? restart.closeHole() : restart.end;
-    return position >= 0 ? PackedRing.told(position, ring.size()) : base;
+    return position >= 0 ? PackedRing.encodePosition(position, ring.size()) : base;
   }
 
   private int only(IntPredicate test) {

@@ -126,7 +126,7 @@ public record PackedRing(
   }
 
   /// A position as it is told the peer: the entry, and the wrap counter in bit 15.
-  static int told(int position, int size) {
+  static int encodePosition(int position, int size) {
     return position < size ? position | WRAP_BIT : position - size;
   }
 
@@ -150,7 +150,7 @@ public record PackedRing(
   /// @param own      our event suppression
   /// @param position when the entry there changes; without EVENT_IDX at any change
   static void ask(MemorySegment own, boolean eventIdx, int position, int size) {
-    int word = eventIdx ? told(position, size) | AT_ENTRY << 16 : ALWAYS;
+    int word = eventIdx ? encodePosition(position, size) | AT_ENTRY << 16 : ALWAYS;
     VarHandle.releaseFence();
     own.set(SplitRing.U32, 0, word);
   }

@@ -169,7 +169,7 @@ class PackedRestartTest {
         for (int i = 0; i < batch; i++) {
           assertThat(driver.poll()).isEqualTo(DriverQueue.TAKEN);
         }
-        int base = PackedRing.told(position, size);
+        int base = PackedRing.encodePosition(position, size);
         assertThat(start(ring, features, guest, base).base()).as("round " + round).isEqualTo(base);
       }
     }

@@ -64,12 +64,12 @@ public final class LogComparison {
 
   /// The membership changed.
   ///
-  /// @param strangers present nodes that are new, restarted, or back after a partition
-  public void members(Collection<String> seen, Collection<String> strangers) {
+  /// @param arrivals present nodes that are new, restarted, or back after a partition
+  public void members(Collection<String> seen, Collection<String> arrivals) {
     present.retainAll(seen);
-    present.addAll(strangers);
+    present.addAll(arrivals);
     reports.keySet().retainAll(present);
-    strangers.forEach(reports::remove);
+    arrivals.forEach(reports::remove);
     repair();
   }
 

@@ -102,22 +102,22 @@ final class PathHandshake {
     if (!PROTOCOL.equals(secure.getApplicationProtocol())) {
       requireAdmitted(!duplicates.yielded());
     } else if (secure.getUseClientMode()) {
-      tell(made, "");
-      List<Entry> entries = hear(made, secure);
+      send(made, "");
+      List<Entry> entries = receive(made, secure);
       requireAdmitted(duplicates.judge(entries.getFirst(), made.process()).admitted());
       learn(entries);
     } else {
       // In this order, of two nodes that connect at once at least one learns of the other.
-      List<Entry> entries = hear(made, secure);
+      List<Entry> entries = receive(made, secure);
       Verdict verdict = duplicates.judgeCaller(entries.getFirst(), made.process());
       if (!verdict.yieldTo().isEmpty()) {
-        tell(made, verdict.yieldTo());
+        send(made, verdict.yieldTo());
         int _ = made.getInputStream().read(); // closing first would discard the answer
       }
       requireAdmitted(verdict.admitted());
       learn(entries);
       dialledBy.accept(entries.getFirst());
-      tell(made, "");
+      send(made, "");
     }
     return made;
   }
@@ -128,7 +128,7 @@ final class PathHandshake {
     }
   }
 
-  private void tell(PathSocket to, String yieldTo) throws IOException {
+  private void send(PathSocket to, String yieldTo) throws IOException {
     List<Entry> entries = new ArrayList<>(book.newest(OTHERS_MAX));
     entries.addFirst(own.get());
     to.told = entries.getFirst();
@@ -147,7 +147,7 @@ final class PathHandshake {
   }
 
   /// @return the other end's entries, itself first
-  private List<Entry> hear(PathSocket from, SSLSocket secure) throws IOException {
+  private List<Entry> receive(PathSocket from, SSLSocket secure) throws IOException {
     DataInputStream in = new DataInputStream(from.getInputStream());
     int length = in.readInt();
     if (length < 0 || length > TEXT_MAX) {

@@ -61,7 +61,7 @@ public final class SharedMemory implements AutoCloseable {
   private static final int NAME_MAX = 256;
 
   /// Locked while a node chooses its part.
-  private static final long DOOR = Long.MAX_VALUE - 1;
+  private static final long SETUP_LOCK = Long.MAX_VALUE - 1;
 
   /// Some seconds of attempts.
   private static final int TRIES = 5_000_000;
@@ -197,7 +197,7 @@ public final class SharedMemory implements AutoCloseable {
 
   /// Chooses a part: that with our name, otherwise a free one, otherwise a dead node's.
   private int claim(String node) {
-    for (int i = 0; !file.lock(DOOR); i++) {
+    for (int i = 0; !file.lock(SETUP_LOCK); i++) {
       if (i == TRIES) {
         throw new ShmException(path + " is locked by another process, which should not", null);
       }
@@ -236,7 +236,7 @@ public final class SharedMemory implements AutoCloseable {
       sign(best, node);
       return best;
     } finally {
-      file.unlock(DOOR);
+      file.unlock(SETUP_LOCK);
     }
   }
 

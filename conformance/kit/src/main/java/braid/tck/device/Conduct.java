@@ -75,7 +75,7 @@ final class Conduct {
   volatile long undefined;
 
   /// To do once, with the next frame for the driver.
-  final AtomicReference<@Nullable Misdeed> misdeed = new AtomicReference<>();
+  final AtomicReference<@Nullable DeviceFault> misdeed = new AtomicReference<>();
 
   Conduct() {}
 

@@ -1,12 +1,12 @@
 package braid.tck.device;
 
-import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
+import braid.tck.report.RuleViolation;
 import braid.tck.wire.Bits;
 import java.util.stream.IntStream;
 
 /// Uses a driver's further queue pairs and changes the device's configuration. Each phase returns
-/// if the driver has passed, and throws [Broken] or [LeftOut] otherwise.
+/// if the driver has passed, and throws [RuleViolation] or [NotApplicable] otherwise.
 record ControlPhases(JudgedLink link, ProbeTraffic traffic) {
   private static final int QUIET_ANNOUNCEMENTS = 6;
 
@@ -14,7 +14,7 @@ record ControlPhases(JudgedLink link, ProbeTraffic traffic) {
   void eachPair() {
     int[] pairs = link.locked(this::receivingPairs, new int[0]);
     if (pairs.length < 2) {
-      throw new LeftOut("the driver uses one queue pair");
+      throw new NotApplicable("the driver uses one queue pair");
     }
     RingPhases rings = new RingPhases(link, traffic);
     for (int pair : pairs) {
@@ -22,8 +22,8 @@ record ControlPhases(JudgedLink link, ProbeTraffic traffic) {
       try {
         rings.ordinary();
         rings.suppressedNotifications();
-      } catch (Broken e) {
-        throw new Broken("on pair " + pair + ": " + e.getMessage());
+      } catch (RuleViolation e) {
+        throw new RuleViolation("on pair " + pair + ": " + e.getMessage());
       } finally {
         link.card.forcePair(-1);
       }
@@ -44,7 +44,7 @@ record ControlPhases(JudgedLink link, ProbeTraffic traffic) {
   private void change(long features, String name, Runnable change) {
     BackEnd open = link.session();
     if (open == null || !open.canChange(features)) {
-      throw new LeftOut(
+      throw new NotApplicable(
           "it needs " + name + ", and a front-end that passes configuration changes on");
     }
     open.change(change);
@@ -53,7 +53,7 @@ record ControlPhases(JudgedLink link, ProbeTraffic traffic) {
   void speed() {
     change(Bits.SPEED_DUPLEX, "SPEED_DUPLEX", link.card::slowDown);
     if (!traffic.await(link.card::speedWasRead, traffic.stallMillis)) {
-      throw new Broken("bytes 12 to 16 of the configuration were not read again");
+      throw new RuleViolation("bytes 12 to 16 of the configuration were not read again");
     }
   }
 
@@ -61,7 +61,7 @@ record ControlPhases(JudgedLink link, ProbeTraffic traffic) {
     int before = link.host.announced();
     boolean acknowledged = requestAnnouncement();
     if (!traffic.await(() -> link.host.announced() > before, traffic.stallMillis)) {
-      throw new Broken("no ARP about the guest's own address");
+      throw new RuleViolation("no ARP about the guest's own address");
     }
     // Acknowledgements are the only commands that a device can provoke, so they serve to test the
     // suppression of notifications on the control queue.

@@ -56,7 +56,7 @@ public final class DriverJudge implements AutoCloseable {
   public static List<Case> cases() {
     return Stream.concat(
             Stream.of(DriverRule.values()).map(DriverRule::shape),
-            Stream.of(Misdeed.values()).map(Misdeed::shape))
+            Stream.of(DeviceFault.values()).map(DeviceFault::shape))
         .toList();
   }
 

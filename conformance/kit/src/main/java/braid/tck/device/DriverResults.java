@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// passes if it passed in any. Any thread may call it.
 final class DriverResults {
   private final Map<DriverRule, Verdict> rules = new EnumMap<>(DriverRule.class);
-  private final Map<Misdeed, Verdict> hostile = new EnumMap<>(Misdeed.class);
+  private final Map<DeviceFault, Verdict> hostile = new EnumMap<>(DeviceFault.class);
   private final PhaseSchedule schedule;
 
   DriverResults(PhaseSchedule schedule) {
@@ -26,7 +26,7 @@ final class DriverResults {
     }
   }
 
-  synchronized void add(Misdeed misdeed, Verdict verdict) {
+  synchronized void add(DeviceFault misdeed, Verdict verdict) {
     hostile.put(misdeed, verdict);
   }
 
@@ -61,7 +61,7 @@ final class DriverResults {
     }
     String unrun =
         obstacle.isEmpty() ? "the kit has not acted as a broken device (--broken)" : obstacle;
-    for (Misdeed misdeed : Misdeed.values()) {
+    for (DeviceFault misdeed : DeviceFault.values()) {
       verdicts.add(hostile.getOrDefault(misdeed, misdeed.verdict(Outcome.LEFT_OUT, unrun)));
     }
     return verdicts;

@@ -1,8 +1,8 @@
 package braid.tck.device;
 
 import braid.tck.peer.Prober;
-import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
+import braid.tck.report.RuleViolation;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Packet;
 import braid.tck.wire.TestFrames;
@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Gives a driver frames of every size and with every negotiated offload. Each phase returns if the
-/// driver has passed, and throws [Broken] or [LeftOut] otherwise.
+/// driver has passed, and throws [RuleViolation] or [NotApplicable] otherwise.
 final class FramePhases {
   private static final int ORDINARY = 1514;
   private static final int GSO_UDP = 3;
@@ -72,7 +72,7 @@ final class FramePhases {
 
   void checksums() {
     if (!link.has(Bits.GUEST_CSUM)) {
-      throw new LeftOut("GUEST_CSUM was not negotiated");
+      throw new NotApplicable("GUEST_CSUM was not negotiated");
     }
     if (resets()) {
       for (int data : new int[] {6, 101, Math.max(6, traffic.mostData() - 12)}) {
@@ -85,7 +85,7 @@ final class FramePhases {
     traffic.require(() -> prober.ping(ProbeTraffic.SMALL), "pings with DATA_VALID");
     traffic.pings();
     if (!resets()) {
-      throw new LeftOut(
+      throw new NotApplicable(
           "the guest resets no TCP segment, and a ping cannot show that NEEDS_CSUM is ignored");
     }
   }
@@ -121,10 +121,10 @@ final class FramePhases {
   /// enough frames to empty the ring of a driver that loses a buffer with each.
   void mergedBuffers() {
     if (!link.has(Bits.MRG_RXBUF)) {
-      throw new LeftOut("MRG_RXBUF was not negotiated");
+      throw new NotApplicable("MRG_RXBUF was not negotiated");
     }
     if (!link.has(LARGE) && link.bufferRoom() >= ORDINARY) {
-      throw new LeftOut(
+      throw new NotApplicable(
           "without a segmentation offload every frame fits one of the driver's buffers");
     }
     String fault = "the driver took a later buffer of a merged frame for a new frame";
@@ -143,13 +143,13 @@ final class FramePhases {
       traffic.ping(traffic.mostData());
     }
     if (link.receive(queue -> queue.mergedFrames) == before) {
-      throw new LeftOut("every frame fitted one of the driver's buffers");
+      throw new NotApplicable("every frame fitted one of the driver's buffers");
     }
   }
 
   void largeFramesArriveWhole() {
     if (!link.has(LARGE)) {
-      throw new LeftOut("no segmentation offload for received frames was negotiated");
+      throw new NotApplicable("no segmentation offload for received frames was negotiated");
     }
     int one = link.bufferRoom();
     int most = link.frameRoom();
@@ -171,7 +171,7 @@ final class FramePhases {
       }
     }
     if (!largePings(sizes, one) && !byTcp) {
-      throw new LeftOut(
+      throw new NotApplicable(
           "the guest neither acknowledges TCP segments in its resets nor answers a ping above its MTU");
     }
   }

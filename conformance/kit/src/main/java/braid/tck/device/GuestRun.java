@@ -162,7 +162,7 @@ final class GuestRun implements AutoCloseable {
 
   /// Goes through the hostile cases.
   void misbehave(Consumer<String> told) {
-    for (Misdeed misdeed : Misdeed.values()) {
+    for (DeviceFault misdeed : DeviceFault.values()) {
       String skipped =
           schedule.selected.test(misdeed.shape()) ? obstacle : PhaseSchedule.NOT_SELECTED;
       if (skipped.isEmpty() && !lost) {

@@ -2,9 +2,9 @@ package braid.tck.device;
 
 import braid.tck.program.BootPlan;
 import braid.tck.program.JudgedMachine;
-import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
 import braid.tck.report.Outcome;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Verdict;
 import braid.tck.wire.Bits;
 import java.util.List;
@@ -69,10 +69,10 @@ final class JudgedBoot {
     try {
       awaitGuest(millis, hopeless);
       watch.see(DriverRule.THE_GUEST_ANSWERS, true, () -> "");
-    } catch (Broken e) {
+    } catch (RuleViolation e) {
       blame(DriverRule.THE_GUEST_ANSWERS, e, Stream.ofNullable(watch.fatal()));
       ended = "the guest never answered";
-    } catch (LeftOut e) {
+    } catch (NotApplicable e) {
       ended = ProbeTraffic.CANCELLED;
     }
     return ended.isEmpty();
@@ -95,7 +95,7 @@ final class JudgedBoot {
         if (!known && hint.isEmpty()) {
           tryOtherHeaderSize();
         }
-        throw new Broken(evidence);
+        throw new RuleViolation(evidence);
       }
       if (link.toGuest.isEmpty()) {
         link.toGuest.addAll(link.host.arpRequests());
@@ -125,7 +125,7 @@ final class JudgedBoot {
   /// Fails a test, unless a selected one among `causes` has already reported the fault.
   ///
   /// @return the test that has the finding
-  private DriverRule blame(DriverRule rule, Broken failure, Stream<DriverRule> causes) {
+  private DriverRule blame(DriverRule rule, RuleViolation failure, Stream<DriverRule> causes) {
     Optional<DriverRule> cause = causes.filter(schedule::isSelected).findFirst();
     if (cause.isPresent()) {
       watch.leaveOut(rule, PhaseSchedule.after(cause.get()) + ": " + failure.getMessage());
@@ -169,9 +169,9 @@ final class JudgedBoot {
     try {
       runWithoutReset(phase);
       watch.see(phase.rule(), true, () -> "");
-    } catch (LeftOut e) {
+    } catch (NotApplicable e) {
       watch.leaveOut(phase.rule(), String.valueOf(e.getMessage()));
-    } catch (Broken e) {
+    } catch (RuleViolation e) {
       Stream<DriverRule> causes =
           Stream.concat(
               Stream.ofNullable(watch.fatal()),
@@ -198,7 +198,7 @@ final class JudgedBoot {
       int starts = link.conduct.starts.get();
       try {
         phase.body().run();
-      } catch (LeftOut e) {
+      } catch (NotApplicable e) {
         if (starts == link.conduct.starts.get()) {
           throw e;
         }
@@ -209,7 +209,7 @@ final class JudgedBoot {
         return;
       }
     }
-    throw new Broken("the driver reset the device in each of " + ATTEMPTS + " attempts");
+    throw new RuleViolation("the driver reset the device in each of " + ATTEMPTS + " attempts");
   }
 
   /// Whether the driver works again after a failure, so that a later one would be another fault.
@@ -222,7 +222,7 @@ final class JudgedBoot {
       }
       traffic.stream(2 * traffic.lap(), _ -> ProbeTraffic.SMALL);
       return true;
-    } catch (Broken | LeftOut e) {
+    } catch (RuleViolation | NotApplicable e) {
       return false;
     }
   }
@@ -232,7 +232,7 @@ final class JudgedBoot {
     try {
       return ended.isEmpty()
           && traffic.answers(() -> traffic.prober.ping(ProbeTraffic.SMALL), traffic.stallMillis);
-    } catch (Broken | LeftOut e) {
+    } catch (RuleViolation | NotApplicable e) {
       return false;
     }
   }
@@ -249,7 +249,7 @@ final class JudgedBoot {
   }
 
   /// Runs a hostile case on a guest that answers. The boot has ended unless the driver bears it.
-  Verdict commit(Misdeed misdeed, Consumer<String> told) {
+  Verdict commit(DeviceFault misdeed, Consumer<String> told) {
     activity = "a broken device: " + misdeed;
     begin("the device returned " + misdeed);
     Verdict verdict = attempt(misdeed);
@@ -267,18 +267,18 @@ final class JudgedBoot {
         verdict.outcome(), verdict.detail() + link.circumstances.of(expected, true));
   }
 
-  private Verdict attempt(Misdeed misdeed) {
+  private Verdict attempt(DeviceFault misdeed) {
     try {
-      if (misdeed == Misdeed.NUM_BUFFERS_BEYOND_WHAT_CAME && !link.has(Bits.MRG_RXBUF)) {
-        throw new LeftOut("MRG_RXBUF was not negotiated");
+      if (misdeed == DeviceFault.NUM_BUFFERS_BEYOND_WHAT_CAME && !link.has(Bits.MRG_RXBUF)) {
+        throw new NotApplicable("MRG_RXBUF was not negotiated");
       }
       link.conduct.misdeed.set(misdeed);
       traffic.send(traffic.prober.ping(ProbeTraffic.SMALL));
       if (!traffic.await(() -> link.conduct.misdeed.get() == null, traffic.stallMillis)) {
-        throw new LeftOut("the driver offered no receive buffer for it");
+        throw new NotApplicable("the driver offered no receive buffer for it");
       }
       // A driver may wait for the buffers that a wrong num_buffers has promised.
-      link.burst(Stream.generate(link.host::arpRequest).limit(Misdeed.BUFFERS).toList());
+      link.burst(Stream.generate(link.host::arpRequest).limit(DeviceFault.BUFFERS).toList());
       if (traffic.answers(() -> traffic.prober.ping(ProbeTraffic.SMALL), traffic.stallMillis)) {
         // One processor may still answer while another reports a panic.
         traffic.await(() -> machine == null, traffic.patienceMillis / 2);
@@ -286,9 +286,9 @@ final class JudgedBoot {
       }
       boolean stopped = link.session() != null || watch.refusedSinceClose();
       return misdeed.verdict(stopped ? Outcome.STOPPED : Outcome.ENDED, link.state());
-    } catch (Broken e) {
+    } catch (RuleViolation e) {
       return misdeed.verdict(Outcome.ENDED, String.valueOf(e.getMessage()));
-    } catch (LeftOut e) {
+    } catch (NotApplicable e) {
       return misdeed.verdict(Outcome.LEFT_OUT, String.valueOf(e.getMessage()));
     } finally {
       link.conduct.misdeed.set(null);

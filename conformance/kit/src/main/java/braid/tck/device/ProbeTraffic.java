@@ -2,8 +2,8 @@ package braid.tck.device;
 
 import braid.tck.peer.Probe;
 import braid.tck.peer.Prober;
-import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
+import braid.tck.report.RuleViolation;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends requests to the guest, and waits for as long as it makes progress.
 ///
-/// Every wait throws [Broken] after a wrong reply, a fatal violation or [#abort], and [LeftOut]
+/// Every wait throws [RuleViolation] after a wrong reply, a fatal violation or [#abort], and [NotApplicable]
 /// after [#cancel]. Any thread may call those two; the rest belongs to the judging thread.
 final class ProbeTraffic {
   /// Bytes of data in an ordinary ping.
@@ -75,19 +75,20 @@ final class ProbeTraffic {
 
   private void check() {
     if (cancelled) {
-      throw new LeftOut(CANCELLED);
+      throw new NotApplicable(CANCELLED);
     }
     String reason = aborted.get();
     if (reason != null) {
-      throw new Broken(reason);
+      throw new RuleViolation(reason);
     }
     DriverRule fatal = link.watch.fatal();
     if (fatal != null) {
-      throw new Broken("the device cannot go on after a violation of '" + fatal.sentence() + "'");
+      throw new RuleViolation(
+          "the device cannot go on after a violation of '" + fatal.sentence() + "'");
     }
     String damage = prober.takeDamage();
     if (!damage.isEmpty() && !lenient) {
-      throw new Broken(damage);
+      throw new RuleViolation(damage);
     }
   }
 
@@ -151,7 +152,7 @@ final class ProbeTraffic {
   /// Requires a reply to a request, which `what` names in the evidence.
   void require(Supplier<Probe> request, String what) {
     if (!answers(request, stallMillis)) {
-      throw new Broken(
+      throw new RuleViolation(
           "after %d replies the guest did not answer %s for %d ms; %s"
               .formatted(prober.answers(), what, stallMillis, link.state()));
     }

@@ -1,8 +1,8 @@
 package braid.tck.device;
 
 import braid.tck.peer.Probe;
-import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
+import braid.tck.report.RuleViolation;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Packet;
 import java.util.Collections;
@@ -13,7 +13,7 @@ import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
 /// Takes a driver's virtqueues to their limits. Each phase returns if the driver has passed, and
-/// throws [Broken] or [LeftOut] otherwise.
+/// throws [RuleViolation] or [NotApplicable] otherwise.
 final class RingPhases {
   private static final int WRAP = 1 << 16;
   private static final int ROUNDS = 3;
@@ -83,7 +83,7 @@ final class RingPhases {
       traffic.ping(ProbeTraffic.SMALL);
       String lost = twoLosses(PACE_MILLIS, traffic.stallMillis);
       if (!lost.isEmpty()) {
-        throw new Broken(lost + " were each sent alone, and got no reply; " + link.state());
+        throw new RuleViolation(lost + " were each sent alone, and got no reply; " + link.state());
       }
     }
   }
@@ -142,7 +142,7 @@ final class RingPhases {
       fewestStuck = Math.min(fewestStuck, answered.getAsInt() - unprompted);
     }
     if (fewestStuck > 0) {
-      throw new Broken(
+      throw new RuleViolation(
           "in each of %d bursts, at least %d pings were answered only after a later frame"
               .formatted(ROUNDS, fewestStuck));
     }
@@ -168,7 +168,7 @@ final class RingPhases {
     if (!traffic.await(() -> backlog.getAsInt() > 0, traffic.stallMillis)) {
       conduct.stalls = false;
       traffic.ping(ProbeTraffic.SMALL);
-      throw new LeftOut("the guest dropped a whole burst of requests");
+      throw new NotApplicable("the guest dropped a whole burst of requests");
     }
     // The first replies show how long the guest's turns are now.
     settle(
@@ -199,20 +199,20 @@ final class RingPhases {
   private void requirePace(long startMillis) {
     if (ProbeTraffic.millis() - startMillis > LAP_MAX_MILLIS) {
       link.toGuest.clear();
-      throw new LeftOut("the guest needs over a minute for one lap of its ring");
+      throw new NotApplicable("the guest needs over a minute for one lap of its ring");
     }
   }
 
   private void requireAnyOrder() {
     if (link.has(Bits.IN_ORDER)) {
-      throw new LeftOut("IN_ORDER was negotiated");
+      throw new NotApplicable("IN_ORDER was negotiated");
     }
   }
 
   void receiveOutOfOrder() {
     requireAnyOrder();
     if (link.receive(queue -> queue.mostBuffers) < 2) {
-      throw new LeftOut("the driver offers one receive buffer at a time");
+      throw new NotApplicable("the driver offers one receive buffer at a time");
     }
     overtake(0);
   }
@@ -225,20 +225,21 @@ final class RingPhases {
   /// Keeps one buffer of the receive (0) or transmit (1) queues while later ones are used.
   private void overtake(int parity) {
     if (watchdog) {
-      throw new LeftOut("the driver resets a device that keeps a buffer for a whole lap");
+      throw new NotApplicable("the driver resets a device that keeps a buffer for a whole lap");
     }
     Set<Integer> stops = new HashSet<>();
     for (int round = 0; round < ROUNDS; round++) {
       int overtaken = keepOne(parity);
       traffic.pings();
       if (overtaken == 0) {
-        throw new LeftOut("the driver offered no second buffer while the device kept the first");
+        throw new NotApplicable(
+            "the driver offered no second buffer while the device kept the first");
       }
       stops.add(Math.min(overtaken, traffic.lap()));
     }
     // A driver that waits for the kept buffer stops at the same place in each round.
     if (!stops.contains(traffic.lap()) && Collections.max(stops) - Collections.min(stops) > 2) {
-      throw new LeftOut("the guest paused before it had gone round its ring");
+      throw new NotApplicable("the guest paused before it had gone round its ring");
     }
   }
 
@@ -275,7 +276,7 @@ final class RingPhases {
 
   void batches() {
     if (!link.has(Bits.IN_ORDER)) {
-      throw new LeftOut("IN_ORDER was not negotiated");
+      throw new NotApplicable("IN_ORDER was not negotiated");
     }
     int before = conduct.unusualCompletions.get();
     conduct.batches = true;
@@ -285,7 +286,7 @@ final class RingPhases {
       traffic.stream(traffic.lap(), _ -> ProbeTraffic.SMALL);
     }
     if (conduct.unusualCompletions.get() == before) {
-      throw new LeftOut("the driver sends one frame at a time");
+      throw new NotApplicable("the driver sends one frame at a time");
     }
   }
 
@@ -307,13 +308,13 @@ final class RingPhases {
     boolean lossless = true;
     while (left.getAsInt() > -lap) {
       if (starts != conduct.starts.get()) {
-        throw new LeftOut("the device was reset before the wrap");
+        throw new NotApplicable("the device was reset before the wrap");
       }
       long spent = ProbeTraffic.millis() - start;
       long rate = 1000L * Math.max(0, first - left.getAsInt()) / Math.max(1, spent);
       if (!unlimited && spent > SAMPLE_MILLIS && rate * WRAP_MILLIS / 1000 < left.getAsInt()) {
         traffic.ping(ProbeTraffic.SMALL);
-        throw new LeftOut(
+        throw new NotApplicable(
             "at %d frames a second it takes over %d minutes; select only this test to run it"
                 .formatted(rate, WRAP_MILLIS / 60_000));
       }
@@ -329,7 +330,8 @@ final class RingPhases {
       Probe probe = single(strict ? traffic.stallMillis : traffic.patienceMillis);
       if (!probe.answered()) {
         if (strict) {
-          throw new Broken(probe + " got no reply at the wrap of the index; " + link.state());
+          throw new RuleViolation(
+              probe + " got no reply at the wrap of the index; " + link.state());
         }
         lossless = false;
         traffic.ping(ProbeTraffic.SMALL);

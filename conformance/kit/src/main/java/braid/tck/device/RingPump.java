@@ -386,7 +386,7 @@ final class RingPump implements AutoCloseable {
       bytes[11] = (byte) (done.size() >> 8);
     }
     odd(bytes);
-    Misdeed misdeed = conduct.misdeed.getAndSet(null);
+    DeviceFault misdeed = conduct.misdeed.getAndSet(null);
     if (misdeed != null) {
       misdeed.header(bytes);
     }

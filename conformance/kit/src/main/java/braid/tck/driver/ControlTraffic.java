@@ -1,7 +1,7 @@
 package braid.tck.driver;
 
 import braid.tck.driver.Virtqueue.Used;
-import braid.tck.report.Broken;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
 import braid.tck.wire.PayloadBytes;
@@ -49,7 +49,7 @@ final class ControlTraffic extends QueueTraffic {
     }
     int answer = driver.content(used, true)[0];
     // Without CTRL_RX the command is unknown, but the ring has worked if it is answered.
-    Broken.unless(
+    RuleViolation.unless(
         answer == 0 || (answer == 1 && !driver.has(Bits.CTRL_RX)),
         "the command acknowledged with OK",
         answer);

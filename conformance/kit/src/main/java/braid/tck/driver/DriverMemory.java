@@ -3,7 +3,7 @@ package braid.tck.driver;
 import braid.kernel.Fd;
 import braid.kernel.Mapping;
 import braid.kernel.MemFd;
-import braid.tck.report.Broken;
+import braid.tck.report.RuleViolation;
 import braid.tck.wire.PayloadBytes;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -74,10 +74,11 @@ public final class DriverMemory implements AutoCloseable {
 
   /// Releases what [#take] returned.
   ///
-  /// @throws Broken when the device wrote beyond its end
+  /// @throws RuleViolation when the device wrote beyond its end
   void release(long offset, int bytes) {
     if (mapping.segment().get(ValueLayout.JAVA_LONG_UNALIGNED, offset + bytes) != GUARD) {
-      throw new Broken("the device wrote beyond the end of a descriptor of " + bytes + " bytes");
+      throw new RuleViolation(
+          "the device wrote beyond the end of a descriptor of " + bytes + " bytes");
     }
     int first = (int) (offset / ALIGNMENT);
     allocated.clear(first, first + blocks(bytes));

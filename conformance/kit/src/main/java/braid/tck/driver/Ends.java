@@ -1,7 +1,7 @@
 package braid.tck.driver;
 
-import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.Hex;
 import braid.tck.wire.Packet;
@@ -42,7 +42,7 @@ public final class Ends implements AutoCloseable {
   /// Attaches both and waits until frames go through.
   ///
   /// @param setup of the near end; the far end asks for nothing but to take any frame
-  /// @throws LeftOut when the subject has no far end
+  /// @throws NotApplicable when the subject has no far end
   public static Ends join(Subject subject, Setup setup) {
     return join(subject, setup, Setup.SPLIT);
   }
@@ -103,11 +103,11 @@ public final class Ends implements AutoCloseable {
 
   /// Skips a test unless it is [#possible].
   ///
-  /// @throws LeftOut with the reason
+  /// @throws NotApplicable with the reason
   public static void require(Subject subject) {
     Gateway gateway = Gateway.of(subject);
     if (!possible(subject)) {
-      throw new LeftOut(
+      throw new NotApplicable(
           gateway == null
               ? "no far end (--far, --far-tap, --echo or --gateway)"
               : gateway.obstacle());
@@ -180,8 +180,10 @@ public final class Ends implements AutoCloseable {
       near.until(
           "a frame of " + PROBE + " bytes at the " + (to.equals(near) ? "driver" : "far end"),
           arrived);
-    } catch (Broken e) {
-      throw unknown.isEmpty() ? e : new Broken(e.getMessage() + "; came: " + unknown.getLast());
+    } catch (RuleViolation e) {
+      throw unknown.isEmpty()
+          ? e
+          : new RuleViolation(e.getMessage() + "; came: " + unknown.getLast());
     }
     from.sent();
   }
@@ -273,10 +275,10 @@ public final class Ends implements AutoCloseable {
 
   /// Compares two frames.
   ///
-  /// @throws Broken when they differ
+  /// @throws RuleViolation when they differ
   public static void same(byte[] sent, byte[] came) {
     if (!Arrays.equals(sent, came)) {
-      throw new Broken("the frame changed: " + Hex.difference(sent, came));
+      throw new RuleViolation("the frame changed: " + Hex.difference(sent, came));
     }
   }
 
@@ -289,7 +291,7 @@ public final class Ends implements AutoCloseable {
     far.send(marker);
     Packet came = arrives().packet();
     while (!Arrays.equals(came.frame(), marker.frame())) {
-      Broken.unless(!unwanted.test(came), "that this frame is kept out", came);
+      RuleViolation.unless(!unwanted.test(came), "that this frame is kept out", came);
       came = arrives().packet();
     }
     far.sent();

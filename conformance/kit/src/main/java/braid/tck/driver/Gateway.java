@@ -2,9 +2,9 @@ package braid.tck.driver;
 
 import braid.kernel.LinuxException;
 import braid.kernel.socket.UnixSocket;
-import braid.tck.report.Broken;
 import braid.tck.report.Connector;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.GatewayFrames;
 import braid.tck.wire.Packet;
@@ -50,9 +50,9 @@ public final class Gateway implements Connector {
       GatewayFrames known = new GatewayFrames(to.guestMac(), to.guest(), mac, to.gateway());
       found.frames = known;
       ask(driver, () -> known.ping(64, 0), known::isPingReply, "ping");
-    } catch (LeftOut e) {
+    } catch (NotApplicable e) {
       found.obstacle = String.valueOf(e.getMessage());
-    } catch (Broken | IllegalStateException | LinuxException e) {
+    } catch (RuleViolation | IllegalStateException | LinuxException e) {
       found.obstacle = "the gateway could not be asked: " + e.getMessage();
       found.faulty = true;
     }
@@ -87,7 +87,7 @@ public final class Gateway implements Connector {
   /// Repeats a request until it is answered, and passes over all other frames.
   ///
   /// @param protocol names the request in the reason
-  /// @throws LeftOut if no answer comes, which no rule of a device demands
+  /// @throws NotApplicable if no answer comes, which no rule of a device demands
   public static Packet ask(
       NetDriver driver, Supplier<byte[]> request, Predicate<byte[]> isReply, String protocol) {
     List<Packet> replies = new ArrayList<>();
@@ -101,7 +101,7 @@ public final class Gateway implements Connector {
         });
     if (replies.isEmpty()) {
       driver.answers();
-      throw new LeftOut("the gateway does not answer " + protocol);
+      throw new NotApplicable("the gateway does not answer " + protocol);
     }
     return replies.getFirst();
   }
@@ -113,20 +113,20 @@ public final class Gateway implements Connector {
 
   /// Returns the requests for this gateway.
   ///
-  /// @throws LeftOut if it has never answered
+  /// @throws NotApplicable if it has never answered
   public GatewayFrames frames() {
     if (frames == null) {
-      throw new LeftOut(obstacle);
+      throw new NotApplicable(obstacle);
     }
     return frames;
   }
 
   /// A gateway need not answer, but it must not break its ring or end the session when it is asked.
   ///
-  /// @throws Broken if it did that in [#find]
+  /// @throws RuleViolation if it did that in [#find]
   void requireNoFault() {
     if (faulty) {
-      throw new Broken(obstacle);
+      throw new RuleViolation(obstacle);
     }
   }
 

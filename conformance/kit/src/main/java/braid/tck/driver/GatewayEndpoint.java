@@ -1,6 +1,6 @@
 package braid.tck.driver;
 
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
 import braid.tck.wire.GatewayFrames;
 import braid.tck.wire.Packet;
 import java.util.List;
@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 record GatewayEndpoint(NetDriver driver, GatewayFrames frames) implements TrafficEndpoint {
   /// A test needs the far end's address only to build frames of its own, which no gateway returns.
   ///
-  /// @throws LeftOut always
+  /// @throws NotApplicable always
   @Override
   public long mac() {
-    throw new LeftOut("a gateway does not forward the frames of this test");
+    throw new NotApplicable("a gateway does not forward the frames of this test");
   }
 
   @Override

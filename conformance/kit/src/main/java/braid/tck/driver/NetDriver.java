@@ -3,9 +3,9 @@ package braid.tck.driver;
 import braid.kernel.EventFd;
 import braid.tck.driver.Virtqueue.Piece;
 import braid.tck.driver.Virtqueue.Used;
-import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
 import braid.tck.report.Outcome;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Packet;
@@ -81,7 +81,7 @@ public final class NetDriver extends Session implements TrafficEndpoint {
 
   /// Connects and brings the device to life.
   ///
-  /// @throws LeftOut when it does not offer what is needed
+  /// @throws NotApplicable when it does not offer what is needed
   public static NetDriver attach(Subject subject, Setup setup) {
     NetDriver driver = connect(subject, setup);
     try {
@@ -107,7 +107,7 @@ public final class NetDriver extends Session implements TrafficEndpoint {
       // With the padding of the C structure, as QEMU sends it.
       byte[] asked = new PayloadBytes().u64(0).u64(0).u16(queues).u16(setup.size()).zeros(4).done();
       file = link().get(Request.GET_INFLIGHT_FD, asked);
-      Broken.unless(file.fds().size() == 1, "GET_INFLIGHT_FD to bring a file", file);
+      RuleViolation.unless(file.fds().size() == 1, "GET_INFLIGHT_FD to bring a file", file);
       inflight = file;
     }
     must(Request.SET_INFLIGHT_FD, file.payload(), file.fds().getFirst());
@@ -124,7 +124,7 @@ public final class NetDriver extends Session implements TrafficEndpoint {
     rings.forEach(Ring::signal);
     if (setup.ordered() > 1 && control != null) {
       byte[] pairs = {(byte) setup.ordered(), 0};
-      Broken.unless(control(4, 0, pairs) == 0, "VQ_PAIRS_SET accepted", "an error");
+      RuleViolation.unless(control(4, 0, pairs) == 0, "VQ_PAIRS_SET accepted", "an error");
     }
   }
 
@@ -187,7 +187,7 @@ public final class NetDriver extends Session implements TrafficEndpoint {
   /// Makes the rings in memory.
   public void makeRings() {
     if (setup.pairs() > 1 && offeredPairs() < setup.pairs()) {
-      throw new LeftOut("the device has fewer than " + setup.pairs() + " queue pairs");
+      throw new NotApplicable("the device has fewer than " + setup.pairs() + " queue pairs");
     }
     for (int i = 0; i < 2 * setup.pairs(); i++) {
       rings.add(ring(i));
@@ -243,9 +243,9 @@ public final class NetDriver extends Session implements TrafficEndpoint {
       must(Request.SET_VRING_NUM, number);
     } else {
       Outcome outcome = ask(Request.SET_VRING_NUM, number);
-      Broken.unless(outcome != Outcome.WRONG, "an answer to SET_VRING_NUM", "none");
+      RuleViolation.unless(outcome != Outcome.WRONG, "an answer to SET_VRING_NUM", "none");
       if (outcome != Outcome.BORNE) {
-        throw new LeftOut("the device takes no queue of size " + size);
+        throw new NotApplicable("the device takes no queue of size " + size);
       }
     }
     must(Request.SET_VRING_BASE, new PayloadBytes().u32(i).u32(ring.queue.base()).done());
@@ -328,7 +328,7 @@ public final class NetDriver extends Session implements TrafficEndpoint {
   /// Gives the device an order on the control queue (VIRTIO 5.1.6.5).
   ///
   /// @return its acknowledgement, 0 for done
-  /// @throws LeftOut when there is no control queue
+  /// @throws NotApplicable when there is no control queue
   public int control(int kind, int command, byte[] data) {
     return query(kind, command, data, 0)[0];
   }
@@ -358,7 +358,7 @@ public final class NetDriver extends Session implements TrafficEndpoint {
 
   Ring controlRing() {
     if (control == null) {
-      throw new LeftOut("no control queue");
+      throw new NotApplicable("no control queue");
     }
     return control;
   }
@@ -416,11 +416,11 @@ public final class NetDriver extends Session implements TrafficEndpoint {
   private Arrival arrival(Ring ring, Used first) {
     List<Used> parts = new ArrayList<>(List.of(first));
     byte[] head = read(first);
-    Broken.unless(
+    RuleViolation.unless(
         head.length >= headerBytes(), "a used length that covers the header", head.length);
     int count = has(Bits.MRG_RXBUF) ? Packet.read(head).buffers() : 1;
     if (count == 0) {
-      throw new Broken(
+      throw new RuleViolation(
           "with MRG_RXBUF, num_buffers is 0 in a frame of "
               + (head.length - headerBytes())
               + " bytes");
@@ -429,7 +429,8 @@ public final class NetDriver extends Session implements TrafficEndpoint {
     frame.write(head, headerBytes(), head.length - headerBytes());
     while (parts.size() < count) {
       Used next =
-          Broken.missing(ring.queue.take(), count + " buffers, as num_buffers says, used together");
+          RuleViolation.missing(
+              ring.queue.take(), count + " buffers, as num_buffers says, used together");
       parts.add(next);
       frame.writeBytes(read(next));
     }

@@ -1,6 +1,6 @@
 package braid.tck.driver;
 
-import braid.tck.report.Broken;
+import braid.tck.report.RuleViolation;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
@@ -177,7 +177,7 @@ public final class PackedVirtqueue extends Virtqueue {
 
   @Override
   void skip(int id) {
-    int count = Broken.missing(counts.remove(id), "a buffer that the device has");
+    int count = RuleViolation.missing(counts.remove(id), "a buffer that the device has");
     ids.clear(id);
     free += count;
     used += count;

@@ -23,7 +23,7 @@ public enum QueueKind {
 
   /// Starts a session with traffic for this queue.
   ///
-  /// @throws LeftOut when the device has no such queue, or no frame can be directed to it
+  /// @throws NotApplicable when the device has no such queue, or no frame can be directed to it
   public QueueTraffic open(Subject subject, Setup setup) {
     return switch (this) {
       case TRANSMIT -> TransmitTraffic.open(subject, setup, 0);

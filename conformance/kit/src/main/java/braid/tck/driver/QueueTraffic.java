@@ -2,7 +2,7 @@ package braid.tck.driver;
 
 import braid.tck.driver.NetDriver.Ring;
 import braid.tck.driver.Virtqueue.Used;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
 import braid.tck.report.Subject;
 import java.util.HashMap;
 import java.util.Map;
@@ -12,7 +12,7 @@ import java.util.function.Function;
 /// Makes a device use the buffers of one queue, so that one test serves every kind of queue.
 ///
 /// Every frame that can be seen is compared whole. The subject's patience applies to each buffer,
-/// so a slow device passes. Methods throw [Broken] when the device fails. One thread.
+/// so a slow device passes. Methods throw `RuleViolation` when the device fails. One thread.
 public abstract sealed class QueueTraffic implements AutoCloseable
     permits TransmitTraffic, ReceiveTraffic, ControlTraffic {
   /// The longest burst of which a device must lose no frame while the receiver has room.
@@ -27,7 +27,7 @@ public abstract sealed class QueueTraffic implements AutoCloseable
     if (subject.far() != null && setup.pairs() > 1) {
       try {
         return withFarSetup.apply(FAR.pairs(setup.pairs()));
-      } catch (LeftOut _) {
+      } catch (NotApplicable _) {
         // If it is the near socket that lacks something, the next attempt says so.
       }
     }
@@ -102,7 +102,7 @@ public abstract sealed class QueueTraffic implements AutoCloseable
 
   /// Ends a test that has found no fault. The session must still be alive.
   ///
-  /// @throws LeftOut when the test has seen too little to pass
+  /// @throws NotApplicable when the test has seen too little to pass
   public void conclude() {
     driver.answers();
   }

@@ -1,8 +1,8 @@
 package braid.tck.driver;
 
 import braid.tck.driver.NetDriver.Ring;
-import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Packet;
@@ -53,7 +53,7 @@ public final class ReceiveTraffic extends QueueTraffic {
         return;
       }
     }
-    throw new LeftOut("the device steers none of " + FLOWS + " flows to this queue");
+    throw new NotApplicable("the device steers none of " + FLOWS + " flows to this queue");
   }
 
   @Override
@@ -97,16 +97,16 @@ public final class ReceiveTraffic extends QueueTraffic {
       return false;
     }
     if (arrival.pair() != ring.index() / 2) {
-      throw new LeftOut("the device moved the flow to another queue");
+      throw new NotApplicable("the device moved the flow to another queue");
     }
-    Broken.unless(!expected.isEmpty(), "each frame once", arrival.packet());
+    RuleViolation.unless(!expected.isEmpty(), "each frame once", arrival.packet());
     byte[] frame = expected.remove();
     Ends.same(frame, arrival.packet().frame());
     Packet packet = arrival.packet();
     boolean unwritten =
         layout.fill() != 0
             && (packet.header()[0] == layout.fill() || packet.header()[1] == layout.fill());
-    Broken.unless(!unwritten, "a header whose flags and gso_type were written", packet);
+    RuleViolation.unless(!unwritten, "a header whose flags and gso_type were written", packet);
     packetObserver.accept(packet);
     returned(arrival.parts().getFirst(), Packet.HEADER + frame.length);
     return true;
@@ -148,7 +148,7 @@ public final class ReceiveTraffic extends QueueTraffic {
         .filter(Ring::receives)
         .forEach(each -> driver.refill(each, NetDriver.RECEIVE_BUFFERS_MAX));
     for (Packet kept : ends.flushInward()) {
-      Broken.unless(
+      RuleViolation.unless(
           expected.removeIf(frame -> Arrays.equals(frame, kept.frame())),
           "a delayed frame once and unchanged, or not at all",
           kept);

@@ -1,9 +1,9 @@
 package braid.tck.driver;
 
 import braid.kernel.Fd;
-import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
 import braid.tck.report.Outcome;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
 import braid.tck.wire.ConstantNames;
@@ -62,12 +62,12 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
     offered = link.get(Request.GET_FEATURES);
     long missing = setup.must() & ~offered;
     if (missing != 0) {
-      throw new LeftOut("not offered: " + ConstantNames.features(missing));
+      throw new NotApplicable("not offered: " + ConstantNames.features(missing));
     }
     // Like QEMU, the kit stands in for a control queue that the back-end lacks.
     features = Bits.reduce((setup.must() | setup.may()) & (offered | Bits.CTRL_VQ)) & offered;
     if ((features & setup.must()) != setup.must()) {
-      throw new LeftOut(
+      throw new NotApplicable(
           "offered without what it needs: " + ConstantNames.features(setup.must() & ~features));
     }
     must(Request.SET_OWNER, new byte[0]);
@@ -88,7 +88,8 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
     protocolOffered = negotiable ? link.get(Request.GET_PROTOCOL_FEATURES) : 0;
     long missing = setup.protocol() & ~protocolOffered;
     if (missing != 0) {
-      throw new LeftOut("not offered: protocol feature " + ConstantNames.protocolFeatures(missing));
+      throw new NotApplicable(
+          "not offered: protocol feature " + ConstantNames.protocolFeatures(missing));
     }
     long useful = Bits.P_REPLY_ACK | Bits.P_MQ | Bits.P_CONFIG | Bits.P_STATUS | Bits.P_BACKEND_REQ;
     protocol = protocolOffered & (setup.protocol() | useful);
@@ -135,13 +136,13 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
 
   /// Sends a request that the device has to accept.
   ///
-  /// @throws Broken when it does not
+  /// @throws RuleViolation when it does not
   public void must(int request, byte[] payload, Fd... fds) {
     // The device may need a translation before it can answer.
     Outcome outcome = link.ask(request, payload, List.of(fds), channel::serve);
     if (outcome != Outcome.BORNE) {
       String name = ConstantNames.request(request);
-      throw new Broken(
+      throw new RuleViolation(
           outcome == Outcome.REFUSED ? name + " was refused" : "no answer to " + name + ending());
     }
   }
@@ -152,10 +153,10 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
 
   /// Checks that the session lives.
   ///
-  /// @throws Broken when the device does not answer
+  /// @throws RuleViolation when the device does not answer
   public void answers() {
     if (link.roundTrip(channel::serve) != Outcome.BORNE) {
-      throw new Broken("the device no longer answers" + ending());
+      throw new RuleViolation("the device no longer answers" + ending());
     }
   }
 
@@ -164,7 +165,7 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
   /// three times as long as their slowest reaction so far; a test must have caused some reactions
   /// before.
   ///
-  /// @throws Broken when the device does not answer
+  /// @throws RuleViolation when the device does not answer
   public void settle() {
     long start = System.nanoTime();
     answers();
@@ -188,24 +189,24 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
 
   /// Reads configuration space.
   ///
-  /// @throws LeftOut when the protocol does not have that
+  /// @throws NotApplicable when the protocol does not have that
   public byte[] config(int offset, int bytes) {
     if (!hasProtocol(Bits.P_CONFIG)) {
-      throw new LeftOut("not offered: protocol feature CONFIG");
+      throw new NotApplicable("not offered: protocol feature CONFIG");
     }
     byte[] asked = new PayloadBytes().u32(offset).u32(bytes).u32(0).zeros(bytes).done();
     WireMessage answer = link.get(Request.GET_CONFIG, asked);
-    Broken.unless(
+    RuleViolation.unless(
         answer.size() == asked.length, asked.length + " bytes of GET_CONFIG", answer.size());
     return java.util.Arrays.copyOfRange(answer.payload(), 12, answer.size());
   }
 
   /// Waits, and serves the device's own requests meanwhile.
   ///
-  /// @throws Broken when it does not come to pass within the subject's patience
+  /// @throws RuleViolation when it does not come to pass within the subject's patience
   public void until(String what, BooleanSupplier condition) {
     if (!happens(condition)) {
-      throw new Broken("waited in vain for " + what + ending());
+      throw new RuleViolation("waited in vain for " + what + ending());
     }
   }
 
@@ -243,7 +244,7 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
 
   /// Waits for something, and serves the device's own requests meanwhile.
   ///
-  /// @throws Broken when it does not come within the subject's patience
+  /// @throws RuleViolation when it does not come within the subject's patience
   public <T> T await(String what, Supplier<@Nullable T> next) {
     AtomicReference<@Nullable T> found = new AtomicReference<>();
     until(
@@ -252,7 +253,7 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
           found.set(next.get());
           return found.get() != null;
         });
-    return Broken.missing(found.get(), what);
+    return RuleViolation.missing(found.get(), what);
   }
 
   /// Both sides have these features.

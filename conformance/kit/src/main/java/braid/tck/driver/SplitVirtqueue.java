@@ -1,6 +1,6 @@
 package braid.tck.driver;
 
-import braid.tck.report.Broken;
+import braid.tck.report.RuleViolation;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
@@ -159,7 +159,7 @@ public final class SplitVirtqueue extends Virtqueue {
 
   @Override
   void skip(int id) {
-    List<Integer> chain = Broken.missing(chains.remove(id), "a buffer that the device has");
+    List<Integer> chain = RuleViolation.missing(chains.remove(id), "a buffer that the device has");
     chain.forEach(taken::clear);
     free += chain.size();
     used = used + 1 & 0xffff;

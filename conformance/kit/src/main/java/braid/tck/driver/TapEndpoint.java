@@ -3,8 +3,8 @@ package braid.tck.driver;
 import braid.kernel.LinuxException;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
-import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Packet;
@@ -51,7 +51,7 @@ public final class TapEndpoint implements TrafficEndpoint {
     }
     try (NetDriver driver = NetDriver.attach(subject, Setup.SPLIT)) {
       open(name, driver).close();
-    } catch (Broken | LeftOut | IllegalStateException | LinuxException _) {
+    } catch (RuleViolation | NotApplicable | IllegalStateException | LinuxException _) {
       try (Netlink netlink = new Netlink()) {
         netlink.link(name).ifPresent(link -> requireIsolatedTap(netlink, link));
       }
@@ -119,10 +119,10 @@ public final class TapEndpoint implements TrafficEndpoint {
     } catch (LinuxException e) {
       switch (e.errorName()) {
         case "EMSGSIZE" ->
-            throw new LeftOut(
+            throw new NotApplicable(
                 "the TAP's MTU is too small for a frame of " + packet.frame().length + " bytes");
         case "EINVAL" ->
-            throw new LeftOut("this kernel does not send gso_type " + packet.gsoType());
+            throw new NotApplicable("this kernel does not send gso_type " + packet.gsoType());
         case "ENOBUFS", "EAGAIN" -> {
           // The back-end does not read. The frame is lost, which the test notices if it matters.
         }

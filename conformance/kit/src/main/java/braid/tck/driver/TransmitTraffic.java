@@ -1,8 +1,8 @@
 package braid.tck.driver;
 
 import braid.tck.driver.Virtqueue.Used;
-import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.Packet;
 import braid.tck.wire.TestFrames;
@@ -34,7 +34,7 @@ public final class TransmitTraffic extends QueueTraffic {
       if (Ends.possible(subject)) {
         ends = join(subject, setup, far -> Ends.forSending(subject, setup, far));
       }
-    } catch (Broken e) {
+    } catch (RuleViolation e) {
       // An echo also fails if only receiving is at fault. The ring can still be judged.
       if (!Ends.echoes(subject)) {
         throw e;
@@ -82,7 +82,7 @@ public final class TransmitTraffic extends QueueTraffic {
         break;
       }
       if (!lossy) {
-        Broken.unless(!expected.isEmpty(), "each frame once", arrival.packet());
+        RuleViolation.unless(!expected.isEmpty(), "each frame once", arrival.packet());
         Ends.same(expected.remove(), arrival.packet().frame());
       }
     }
@@ -116,7 +116,7 @@ public final class TransmitTraffic extends QueueTraffic {
   public void conclude() {
     super.conclude();
     if (contentMatters && ends == null) {
-      throw new LeftOut("the buffers came back, but no far end shows their frames");
+      throw new NotApplicable("the buffers came back, but no far end shows their frames");
     }
   }
 

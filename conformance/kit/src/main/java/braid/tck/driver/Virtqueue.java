@@ -1,6 +1,6 @@
 package braid.tck.driver;
 
-import braid.tck.report.Broken;
+import braid.tck.report.RuleViolation;
 import braid.tck.wire.Hex;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -158,12 +158,12 @@ public abstract sealed class Virtqueue permits SplitVirtqueue, PackedVirtqueue {
 
   /// Checks that the parts which only the driver writes hold what it wrote.
   ///
-  /// @throws Broken when they do not
+  /// @throws RuleViolation when they do not
   public final void checkDriversPart() {
     long from = this instanceof PackedVirtqueue ? driverArea : at;
     byte[] wanted = written.asSlice(from - at).toArray(ValueLayout.JAVA_BYTE);
     byte[] now = memory.read(from, wanted.length);
-    Broken.unless(
+    RuleViolation.unless(
         Arrays.equals(wanted, now), "the driver's part as it was", Hex.difference(wanted, now));
   }
 
@@ -191,7 +191,7 @@ public abstract sealed class Virtqueue permits SplitVirtqueue, PackedVirtqueue {
   /// Takes the next buffer that came back.
   ///
   /// @return null when there is none
-  /// @throws Broken when the device returned what it never got, or said that it wrote more than
+  /// @throws RuleViolation when the device returned what it never got, or said that it wrote more than
   /// fits
   public final @Nullable Used take() {
     if (!back.isEmpty()) {
@@ -202,7 +202,7 @@ public abstract sealed class Virtqueue permits SplitVirtqueue, PackedVirtqueue {
       return null;
     }
     if (!offered.containsKey(entry.id)) {
-      throw new Broken(
+      throw new RuleViolation(
           "the device used id %d at position 0x%x, which is none of the %d buffers that it has"
               .formatted(entry.id, base(), offered.size()));
     }
@@ -218,7 +218,7 @@ public abstract sealed class Virtqueue permits SplitVirtqueue, PackedVirtqueue {
 
   private Used finish(int id, long written) {
     skip(id);
-    Offered buffer = Broken.missing(offered.remove(id), "a buffer that the device has");
+    Offered buffer = RuleViolation.missing(offered.remove(id), "a buffer that the device has");
     long room = 0;
     for (Piece piece : buffer.pieces) {
       room += piece.writable ? piece.length : 0;
@@ -229,7 +229,7 @@ public abstract sealed class Virtqueue permits SplitVirtqueue, PackedVirtqueue {
     }
     // Drivers ignore the length of a buffer that is only read, so only one test judges it.
     if (room > 0 && written > room) {
-      throw new Broken("a used length of " + written + " for " + room + " writable bytes");
+      throw new RuleViolation("a used length of " + written + " for " + room + " writable bytes");
     }
     return new Used(id, written < 0 ? room : written, buffer.pieces);
   }

@@ -7,9 +7,9 @@ import static braid.tck.report.Outcome.LEFT_OUT;
 import braid.kernel.MemFd;
 import braid.tck.driver.NetDriver;
 import braid.tck.driver.Setup;
-import braid.tck.report.Broken;
 import braid.tck.report.Case;
 import braid.tck.report.Outcome;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Packet;
@@ -88,7 +88,8 @@ final class ControlCases {
   }
 
   private static void answered(int acknowledgement) {
-    Broken.unless(acknowledgement == 0 || acknowledgement == 1, "OK or ERR", acknowledgement);
+    RuleViolation.unless(
+        acknowledgement == 0 || acknowledgement == 1, "OK or ERR", acknowledgement);
   }
 
   /// The device has to log its writes to the used ring, in pages that are gone.

@@ -5,9 +5,9 @@ import static braid.tck.report.Outcome.DROPPED;
 import static braid.tck.report.Outcome.ENDED;
 import static braid.tck.report.Outcome.STOPPED;
 
-import braid.tck.report.Broken;
 import braid.tck.report.Case;
 import braid.tck.report.Outcome;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
 import java.lang.foreign.ValueLayout;
@@ -141,7 +141,7 @@ final class FrameCases {
             tx.publish();
             Outcome outcome = guest.afterRing(KitGuest.TX, 1);
             if (outcome == DROPPED && guest.goesOn() != DROPPED) {
-              throw new Broken("the ring does not go on after a dropped chain");
+              throw new RuleViolation("the ring does not go on after a dropped chain");
             }
             return outcome;
           }

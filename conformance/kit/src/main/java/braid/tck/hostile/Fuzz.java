@@ -139,7 +139,7 @@ public final class Fuzz {
 
   private int play(Script script) {
     try {
-      return Mixture.run(device.subject(), script, true);
+      return RandomSession.run(device.subject(), script, true);
     } catch (RuntimeException | InternalError _) {
       // The device hung up, or the guest's own memory is gone (InternalError): both are expected.
       // Whether it still serves shows later.
@@ -164,17 +164,17 @@ public final class Fuzz {
       faults.add("the last sessions alone do not bring it there again");
       return;
     }
-    List<Script> few = new ArrayList<>(Shortest.of(last, this::shows));
+    List<Script> few = new ArrayList<>(Shrinker.of(last, this::shows));
     for (int i = 0; i < few.size(); i++) {
       int at = i;
-      List<Long> least = Shortest.of(few.get(i).steps(), fewer -> shows(changed(few, at, fewer)));
+      List<Long> least = Shrinker.of(few.get(i).steps(), fewer -> shows(changed(few, at, fewer)));
       few.set(i, few.get(i).with(least));
     }
     // With fewer steps, some sessions may have become needless.
     List<String> lines = new ArrayList<>();
-    for (Script script : Shortest.of(few, this::shows)) {
+    for (Script script : Shrinker.of(few, this::shows)) {
       lines.add("a guest connects and sets its rings up");
-      lines.addAll(script.told());
+      lines.addAll(script.describe());
     }
     shortest = lines;
   }

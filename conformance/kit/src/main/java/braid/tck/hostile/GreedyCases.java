@@ -7,7 +7,7 @@ import static braid.tck.report.Outcome.REFUSED;
 import braid.kernel.Fd;
 import braid.kernel.MemFd;
 import braid.tck.report.Case;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
 import braid.tck.report.Outcome;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
@@ -114,7 +114,7 @@ final class GreedyCases {
               return ENDED;
             }
             if (ring == KitGuest.TX ? !sent : !received && !(sent && subject.echo())) {
-              throw new LeftOut("the device was not seen to look at these buffers");
+              throw new NotApplicable("the device was not seen to look at these buffers");
             }
             return BORNE;
           }
@@ -154,7 +154,7 @@ final class GreedyCases {
       guest.exchange(1);
       Outcome added = guest.link().ask(Request.ADD_MEM_REG, region(PAGE), file);
       if (added == REFUSED || added == ENDED) {
-        throw new LeftOut("the device does not map a part of a huge page");
+        throw new NotApplicable("the device does not map a part of a huge page");
       }
       Libc.truncate(file, 0);
       GuestRing tx = guest.ring(KitGuest.TX);

@@ -2,7 +2,7 @@ package braid.tck.hostile;
 
 import braid.kernel.Mapping;
 import braid.kernel.MemFd;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
 import braid.tck.report.Outcome;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
@@ -69,7 +69,7 @@ final class HeavyGuest implements AutoCloseable {
       Outcome sized =
           guest.link().ask(Request.SET_VRING_NUM, new PayloadBytes().u32(i).u32(SIZE).done());
       if (sized == Outcome.REFUSED || sized == Outcome.ENDED) {
-        throw new LeftOut("the device takes no queue of size " + SIZE);
+        throw new NotApplicable("the device takes no queue of size " + SIZE);
       }
       guest.must(Request.SET_VRING_BASE, new PayloadBytes().u32(i).u32(0).done());
       guest.must(Request.SET_VRING_CALL, new PayloadBytes().u64(i).done(), guest.call(i).fd());

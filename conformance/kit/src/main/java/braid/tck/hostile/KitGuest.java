@@ -4,7 +4,7 @@ import braid.kernel.EventFd;
 import braid.kernel.Fd;
 import braid.kernel.Mapping;
 import braid.kernel.MemFd;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
 import braid.tck.report.Outcome;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
@@ -107,10 +107,10 @@ public final class KitGuest implements AutoCloseable {
   /// Leaves the case out unless these features and protocol features were negotiated.
   void require(long bits, long protocolBits) {
     if (!has(bits)) {
-      throw new LeftOut("not offered: " + ConstantNames.features(bits & ~features));
+      throw new NotApplicable("not offered: " + ConstantNames.features(bits & ~features));
     }
     if (!hasProtocol(protocolBits)) {
-      throw new LeftOut(
+      throw new NotApplicable(
           "not offered: protocol feature "
               + ConstantNames.protocolFeatures(protocolBits & ~protocol));
     }

@@ -9,7 +9,7 @@ import braid.kernel.EventFd;
 import braid.kernel.Fd;
 import braid.kernel.socket.UnixSocket;
 import braid.tck.report.Case;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
 import braid.tck.report.Outcome;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
@@ -58,7 +58,7 @@ final class MessageCases {
           try (KitGuest guest = KitGuest.negotiated(subject, 0, Bits.P_MQ)) {
             if (guest.hasProtocol(Bits.P_MQ)
                 && 2 * guest.link().get(Request.GET_QUEUE_NUM) > NO_RING) {
-              throw new LeftOut("the device has so many queues that this ring may exist");
+              throw new NotApplicable("the device has so many queues that this ring may exist");
             }
           }
           return shape.body().run(subject);

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 record Script(long beginning, List<Long> steps) {
   private static final int STEPS_MAX = 80;
 
-  /// What a step may be, after some frames; see [Mixture].
+  /// What a step may be, after some frames; see [RandomSession].
   private static final List<String> KINDS =
       List.of(
           "SET_MEM_TABLE",
@@ -58,7 +58,7 @@ record Script(long beginning, List<Long> steps) {
   }
 
   /// The steps in words.
-  List<String> told() {
+  List<String> describe() {
     return steps.stream().map(step -> KINDS.get(kind(new Random(step)))).toList();
   }
 }

@@ -119,8 +119,8 @@ public final class Soak {
     Vitals last;
     long sent;
     long peak = 0;
-    Courier courier =
-        new Courier(node.innocent("i0"), SoakNode.mac(2), node.innocent("i1"), SoakNode.mac(3));
+    CanaryPair courier =
+        new CanaryPair(node.innocent("i0"), SoakNode.mac(2), node.innocent("i1"), SoakNode.mac(3));
     List<Thread> hostile = hostileGuests();
     long started = System.currentTimeMillis();
     int takeovers = takeOvers(started + seconds * 1000 / TAKEOVER_SHARE);
@@ -210,7 +210,7 @@ public final class Soak {
   /// A short soak on a slow machine runs longer, until it has tried enough to show something.
   ///
   /// @param overtime ms since the time that was asked for ran out, negative before
-  private boolean goesOn(long overtime, Courier courier) {
+  private boolean goesOn(long overtime, CanaryPair courier) {
     boolean enough = courier.sent() > LEAST_FRAMES && sessions.get() > WARM_UP_SESSIONS;
     return node.alive() && overtime < (enough ? 0 : OVERTIME_MILLIS);
   }
@@ -265,7 +265,7 @@ public final class Soak {
             fault(shape + " came to " + outcome + "; the node said last:\n" + said());
           }
         } else {
-          Mixture.run(subject, Script.random(random), false);
+          RandomSession.run(subject, Script.random(random), false);
         }
       } catch (RuntimeException | InternalError _) {
         // The node hung up, or the guest's own memory is gone (InternalError): both are expected.
@@ -311,7 +311,7 @@ public final class Soak {
         && now.threads() <= before.threads();
   }
 
-  private void judge(Courier courier, MemoryTrend memory, Vitals first, Vitals last)
+  private void judge(CanaryPair courier, MemoryTrend memory, Vitals first, Vitals last)
       throws IOException {
     if (!node.alive()) {
       fault("the node died; it said last:\n" + node.lastLines(30));

@@ -24,8 +24,8 @@ public record Case(
   public interface Body {
     /// Runs the case on a session of its own, which is closed afterwards.
     ///
-    /// @throws Broken  when a rule is not kept
-    /// @throws LeftOut when it cannot be tried on this back-end
+    /// @throws RuleViolation  when a rule is not kept
+    /// @throws NotApplicable when it cannot be tried on this back-end
     Outcome run(Subject subject);
   }
 

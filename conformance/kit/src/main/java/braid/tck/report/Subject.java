@@ -65,10 +65,10 @@ public record Subject(
 
   /// The far end as a subject of its own, with another address.
   ///
-  /// @throws LeftOut when there is none
+  /// @throws NotApplicable when there is none
   public Subject farEnd() {
     if (far == null) {
-      throw new LeftOut("no far end");
+      throw new NotApplicable("no far end");
     }
     return new Subject(
         /* socket= */ far, patienceMillis, false, /* far= */ socket, mac + 1, peer, connector);

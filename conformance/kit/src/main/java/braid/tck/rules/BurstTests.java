@@ -6,7 +6,7 @@ import braid.tck.driver.QueueKind;
 import braid.tck.driver.QueueTraffic;
 import braid.tck.driver.ReceiveTraffic;
 import braid.tck.driver.Setup;
-import braid.tck.report.Broken;
+import braid.tck.report.RuleViolation;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Packet;
 import java.util.ArrayList;
@@ -40,8 +40,8 @@ final class BurstTests {
     for (int length = 1; length <= QueueTraffic.BURST; length++) {
       try {
         traffic.burst(length);
-      } catch (Broken e) {
-        throw new Broken("in a burst of " + length + " frames: " + e.getMessage());
+      } catch (RuleViolation e) {
+        throw new RuleViolation("in a burst of " + length + " frames: " + e.getMessage());
       }
     }
   }
@@ -57,7 +57,7 @@ final class BurstTests {
       if (packet.flags() != single.flags()
           || packet.gsoType() != single.gsoType()
           || (!merges && packet.buffers() != single.buffers())) {
-        throw new Broken("a frame has " + packet + "; a single one had " + single);
+        throw new RuleViolation("a frame has " + packet + "; a single one had " + single);
       }
     };
   }

@@ -7,8 +7,8 @@ import braid.tck.driver.QueueTraffic;
 import braid.tck.driver.ReceiveTraffic;
 import braid.tck.driver.SplitVirtqueue;
 import braid.tck.driver.Virtqueue;
-import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
+import braid.tck.report.RuleViolation;
 import braid.tck.wire.Bits;
 
 /// When a device notifies its driver, and when it wants to be notified.
@@ -41,15 +41,15 @@ final class CallTests {
       traffic.driver().settle();
       calls = traffic.ring().call().drain();
     }
-    Broken.unless(calls == 0, "no notification", calls + ", and some in each attempt");
+    RuleViolation.unless(calls == 0, "no notification", calls + ", and some in each attempt");
     requireNotification(traffic);
   }
 
   private static void requireNotification(QueueTraffic traffic) {
     try {
       traffic.runNotified(1);
-    } catch (Broken e) {
-      throw new LeftOut("silence proves nothing, because the driver also " + e.getMessage());
+    } catch (RuleViolation e) {
+      throw new NotApplicable("silence proves nothing, because the driver also " + e.getMessage());
     }
   }
 
@@ -146,7 +146,7 @@ final class CallTests {
           case SplitVirtqueue split -> split.usedFlags();
           case PackedVirtqueue packed -> packed.deviceFlags();
         };
-    Broken.unless(flags <= most, "flags of at most " + most, flags);
+    RuleViolation.unless(flags <= most, "flags of at most " + most, flags);
   }
 
   @Clause(packed = {"2.8.14-1"})

@@ -6,8 +6,8 @@ import braid.tck.driver.Ends;
 import braid.tck.driver.NetDriver;
 import braid.tck.driver.QueueKind;
 import braid.tck.driver.Setup;
-import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Hex;
@@ -46,7 +46,8 @@ final class ControlTests {
 
   static void order(NetDriver driver, int kind, int command, byte... data) {
     int answer = driver.control(kind, command, data);
-    Broken.unless(answer == 0, "order " + kind + "/" + command + " done", "answer " + answer);
+    RuleViolation.unless(
+        answer == 0, "order " + kind + "/" + command + " done", "answer " + answer);
   }
 
   private static byte[] table(long... groups) {
@@ -73,7 +74,7 @@ final class ControlTests {
     Packet sent = to(ends, mac);
     ends.far().send(sent);
     Packet came = ends.arrives().packet();
-    Broken.unless(Arrays.equals(sent.frame(), came.frame()), "the frame to " + mac, came);
+    RuleViolation.unless(Arrays.equals(sent.frame(), came.frame()), "the frame to " + mac, came);
     ends.far().sent();
   }
 
@@ -83,7 +84,7 @@ final class ControlTests {
     try (Ends ends = Ends.join(subject, control(0).without(Bits.MAC | Bits.CTRL_MAC_ADDR))) {
       ends.far().send(to(ends, STRANGER));
       if (ends.flushInward().isEmpty()) {
-        throw new LeftOut("the network brings no frames for others");
+        throw new NotApplicable("the network brings no frames for others");
       }
     }
   }
@@ -96,8 +97,8 @@ final class ControlTests {
   static void anUnknownOrderIsRefused(Subject subject) {
     try (NetDriver driver = NetDriver.attach(subject, control(0))) {
       int answer = driver.control(200, 1, ON);
-      Broken.unless(answer == 1, "answer 1", answer);
-      Broken.unless(driver.control(RX, 99, ON) == 1, "answer 1 to an unknown command", 0);
+      RuleViolation.unless(answer == 1, "answer 1", answer);
+      RuleViolation.unless(driver.control(RX, 99, ON) == 1, "answer 1 to an unknown command", 0);
     }
   }
 
@@ -165,10 +166,11 @@ final class ControlTests {
     try (NetDriver driver = NetDriver.attach(subject, control(Bits.CTRL_MAC_ADDR | Bits.MAC))) {
       byte[] next = mac(driver.mac() ^ 0x30);
       if (driver.control(MAC, 1, next) != 0) {
-        throw new LeftOut("the device lets its driver have no other address");
+        throw new NotApplicable("the device lets its driver have no other address");
       }
       byte[] shown = driver.config(0, 6);
-      Broken.unless(Arrays.equals(next, shown), Arrays.toString(next), Arrays.toString(shown));
+      RuleViolation.unless(
+          Arrays.equals(next, shown), Arrays.toString(next), Arrays.toString(shown));
     }
   }
 
@@ -182,7 +184,7 @@ final class ControlTests {
     try (Ends ends = Ends.join(subject, setup.without(Bits.CTRL_VLAN))) {
       Packet frame = tagged(ends, 7);
       Packet came = ends.deliver(frame).packet();
-      Broken.unless(Arrays.equals(frame.frame(), came.frame()), "the tagged frame", came);
+      RuleViolation.unless(Arrays.equals(frame.frame(), came.frame()), "the tagged frame", came);
     }
   }
 
@@ -194,7 +196,7 @@ final class ControlTests {
       ends.keepsOut(tagged(ends, 8), marker, came -> came.frame()[12] == (byte) 0x81);
       Packet frame = tagged(ends, 7);
       Packet came = ends.deliver(frame).packet();
-      Broken.unless(Arrays.equals(frame.frame(), came.frame()), "the frame of VLAN 7", came);
+      RuleViolation.unless(Arrays.equals(frame.frame(), came.frame()), "the frame of VLAN 7", came);
       order(ends.near(), VLAN, 0, (byte) 0xfe, (byte) 0x0f);
       order(ends.near(), VLAN, 1, (byte) 7, (byte) 0);
       // VLAN 4094 with priority 5, which is no part of the number.
@@ -208,7 +210,7 @@ final class ControlTests {
     try (NetDriver driver = NetDriver.attach(subject, control(features))) {
       order(driver, ANNOUNCE, 0);
       int status = driver.config(6, 2)[0];
-      Broken.unless((status & 2) == 0, "no ANNOUNCE in status", status);
+      RuleViolation.unless((status & 2) == 0, "no ANNOUNCE in status", status);
     }
   }
 
@@ -223,7 +225,7 @@ final class ControlTests {
       long to = ends.near().mac();
       byte[] frame = TestFrames.tcp(to, ends.far().mac(), 100, ends.seed(), flow);
       Arrival arrival = ends.deliver(Packet.of(frame));
-      Broken.unless(arrival.pair() < pairs, "one of " + pairs + " queues", arrival.pair());
+      RuleViolation.unless(arrival.pair() < pairs, "one of " + pairs + " queues", arrival.pair());
       last |= arrival.pair() == pairs - 1;
     }
     return last;
@@ -235,7 +237,7 @@ final class ControlTests {
       spread(ends, 1);
       order(ends.near(), MQ, 0, (byte) 2, (byte) 0);
       if (!spread(ends, 2)) {
-        throw new LeftOut("the device steers no flow to the second queue");
+        throw new NotApplicable("the device steers no flow to the second queue");
       }
       order(ends.near(), MQ, 0, (byte) 1, (byte) 0);
       spread(ends, 1);
@@ -258,16 +260,16 @@ final class ControlTests {
       // A driver must not ask for a hash type that the device lacks.
       int hashTypes = ends.near().config(20, 4)[0] & 0x3f;
       if ((hashTypes & 3) == 0) {
-        throw new LeftOut("not offered: the hash type IPv4 or TCPv4");
+        throw new NotApplicable("not offered: the hash type IPv4 or TCPv4");
       }
       for (int queue = 0; queue < 2; queue++) {
         order(ends.near(), MQ, 1, scaling(hashTypes, queue, 1 - queue));
         long to = ends.near().mac();
         byte[] frame = TestFrames.tcp(to, ends.far().mac(), 100, ends.seed(), queue);
         int pair = ends.deliver(Packet.of(frame)).pair();
-        Broken.unless(pair == queue, "TCP by queue " + queue, pair);
+        RuleViolation.unless(pair == queue, "TCP by queue " + queue, pair);
         pair = ends.delivers(ends.inward(100)).pair();
-        Broken.unless(pair == 1 - queue, "others by queue " + (1 - queue), pair);
+        RuleViolation.unless(pair == 1 - queue, "others by queue " + (1 - queue), pair);
       }
     }
   }
@@ -280,7 +282,7 @@ final class ControlTests {
   static void coalescingIsSetAndToldQueueByQueue(Subject subject) {
     try (NetDriver driver = NetDriver.attach(subject, control(Bits.VQ_NOTF_COAL))) {
       order(driver, COALESCING, 2, coalescing(0));
-      Broken.unless(
+      RuleViolation.unless(
           driver.control(COALESCING, 2, coalescing(77)) == 1, "queue 77 refused", "answer 0");
     }
   }
@@ -320,7 +322,7 @@ final class ControlTests {
     try (NetDriver driver = NetDriver.attach(subject, control(Bits.VQ_NOTF_COAL))) {
       for (int queue = 0; queue < 2; queue++) {
         byte[] answer = driver.query(COALESCING, 3, new PayloadBytes().u32(queue).done(), 8);
-        Broken.unless(
+        RuleViolation.unless(
             Arrays.equals(answer, new byte[answer.length]),
             "OK and two limits of 0",
             Hex.of(answer, answer.length));

@@ -26,12 +26,12 @@ public final class DeviceRules {
             FeatureTests.class,
             ControlTests.class,
             HashTests.class)
-        .flatMap(tests -> Sentences.of(tests).stream())
+        .flatMap(tests -> AnnotatedCases.of(tests).stream())
         .toList();
   }
 
   /// The further tests of a device that is its guest's gateway.
   public static List<Case> ofGateways() {
-    return Sentences.of(GatewayTests.class);
+    return AnnotatedCases.of(GatewayTests.class);
   }
 }

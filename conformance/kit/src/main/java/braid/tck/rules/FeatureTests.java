@@ -5,8 +5,8 @@ import braid.tck.clause.Clause;
 import braid.tck.driver.Ends;
 import braid.tck.driver.NetDriver;
 import braid.tck.driver.Setup;
-import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
 import braid.tck.wire.ConstantNames;
@@ -31,8 +31,9 @@ final class FeatureTests {
       Setup setup = Setup.SPLIT.must(Bits.reduce(set | Bits.VERSION_1));
       try {
         exchange(subject, setup.size(16).buffers(large(set) ? 65_570 : 2048));
-      } catch (Broken e) {
-        throw new Broken("with " + ConstantNames.features(setup.must()) + ": " + e.getMessage());
+      } catch (RuleViolation e) {
+        throw new RuleViolation(
+            "with " + ConstantNames.features(setup.must()) + ": " + e.getMessage());
       }
     }
   }
@@ -73,7 +74,7 @@ final class FeatureTests {
       ByteBuffer field = ByteBuffer.wrap(ends.near().config(10, 2)).order(ByteOrder.LITTLE_ENDIAN);
       int most = Short.toUnsignedInt(field.getShort()) + 14;
       if (most > 4000) {
-        throw new LeftOut("the MTU is " + (most - 14));
+        throw new NotApplicable("the MTU is " + (most - 14));
       }
       ends.delivers(ends.inward(most));
       byte[] out = ends.outward(most);
@@ -93,7 +94,7 @@ final class FeatureTests {
       long few = near.accepted();
       long more = near.offered() & (Bits.MRG_RXBUF | Bits.EVENT_IDX | Bits.PACKED);
       if (more == 0) {
-        throw new LeftOut("not offered: MRG_RXBUF, EVENT_IDX or PACKED");
+        throw new NotApplicable("not offered: MRG_RXBUF, EVENT_IDX or PACKED");
       }
       for (long features : new long[] {few | more, few}) {
         near.rings().forEach(near::stop);

@@ -5,8 +5,8 @@ import braid.tck.driver.BufferLayout;
 import braid.tck.driver.Gateway;
 import braid.tck.driver.NetDriver;
 import braid.tck.driver.Setup;
-import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
 import braid.tck.wire.GatewayFrames;
@@ -36,7 +36,7 @@ final class GatewayTests {
   private static List<Question> questions(Subject subject) {
     Gateway gateway = Gateway.of(subject);
     if (gateway == null) {
-      throw new LeftOut("it needs a device that is a gateway (--gateway)");
+      throw new NotApplicable("it needs a device that is a gateway (--gateway)");
     }
     GatewayFrames frames = gateway.frames();
     return List.of(
@@ -48,7 +48,7 @@ final class GatewayTests {
 
   /// A failure with any protocol fails the test, and only answers to all of them pass it.
   private static void each(Subject subject, Setup setup, Check check) {
-    LeftOut unanswered = null;
+    NotApplicable unanswered = null;
     for (Question question : questions(subject)) {
       try (NetDriver driver = NetDriver.connect(subject, setup)) {
         driver.receiveLayout(BufferLayout.WHOLE.poisoned());
@@ -60,10 +60,10 @@ final class GatewayTests {
             driver,
             question,
             Gateway.ask(driver, question.request, question.isReply, question.protocol));
-      } catch (LeftOut e) {
+      } catch (NotApplicable e) {
         unanswered = e;
-      } catch (Broken e) {
-        throw new Broken("with " + question.protocol + ": " + e.getMessage());
+      } catch (RuleViolation e) {
+        throw new RuleViolation("with " + question.protocol + ": " + e.getMessage());
       }
     }
     if (unanswered != null) {
@@ -72,7 +72,7 @@ final class GatewayTests {
   }
 
   private static void hasOneBuffer(NetDriver unused, Question ignored, Packet reply) {
-    Broken.unless(reply.buffers() == 1, "num_buffers of 1", reply);
+    RuleViolation.unless(reply.buffers() == 1, "num_buffers of 1", reply);
   }
 
   @Clause("5.1.6.4.1-1")
@@ -91,7 +91,7 @@ final class GatewayTests {
         subject,
         setup,
         (_, _, reply) ->
-            Broken.unless(
+            RuleViolation.unless(
                 reply.flags() == 0 && reply.gsoType() == 0, "flags and gso_type of 0", reply));
   }
 
@@ -101,7 +101,7 @@ final class GatewayTests {
         subject,
         setup,
         (_, _, reply) ->
-            Broken.unless(
+            RuleViolation.unless(
                 GatewayFrames.hasRightChecksums(reply.frame()), "right checksums", reply));
   }
 
@@ -116,7 +116,7 @@ final class GatewayTests {
             TestFrames.complete(whole);
             LargeFrame.sameOrPrepared(whole, reply, true);
           } else if ((reply.flags() & (Packet.NEEDS_CSUM | Packet.DATA_VALID)) == 0) {
-            Broken.unless(GatewayFrames.hasRightChecksums(whole), "right checksums", reply);
+            RuleViolation.unless(GatewayFrames.hasRightChecksums(whole), "right checksums", reply);
           }
         });
   }
@@ -144,7 +144,7 @@ final class GatewayTests {
     driver.send(Packet.of(question.request.get()));
     driver.sent();
     driver.settle();
-    Broken.unless(
+    RuleViolation.unless(
         driver.rx(0).queue().take() == null, "a receive ring left alone", "a used buffer");
   }
 }

@@ -3,8 +3,8 @@ package braid.tck.rules;
 import braid.tck.clause.Clause;
 import braid.tck.driver.Ends;
 import braid.tck.driver.NetDriver;
-import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
 import braid.tck.wire.PayloadBytes;
@@ -46,7 +46,7 @@ final class HashTests {
 
   private static void configure(NetDriver driver, int command, PayloadBytes beforeKey) {
     if ((driver.config(20, 4)[0] & TYPE_TCPV4) == 0) {
-      throw new LeftOut("not offered: the hash type TCPv4");
+      throw new NotApplicable("not offered: the hash type TCPv4");
     }
     ControlTests.order(
         driver, MQ, command, beforeKey.raw(new byte[] {(byte) KEY.length}).raw(KEY).done());
@@ -69,7 +69,7 @@ final class HashTests {
         byte[] frame = tcp(ends, flow);
         int hash = hash(frame);
         int pair = ends.delivers(frame).pair();
-        Broken.unless(
+        RuleViolation.unless(
             pair == queue(hash), "pair %d for the hash 0x%x".formatted(queue(hash), hash), pair);
       }
     }
@@ -83,13 +83,13 @@ final class HashTests {
         byte[] frame = tcp(ends, flow);
         long wanted = REPORT_TCPV4 << 32 | Integer.toUnsignedLong(hash(frame));
         long came = ends.delivers(frame).hash();
-        Broken.unless(
+        RuleViolation.unless(
             came == wanted,
             "hash_report and hash_value " + Long.toHexString(wanted),
             Long.toHexString(came));
       }
       long report = ends.delivers(ends.inward(100)).hash() >>> 32;
-      Broken.unless(report == 0, "hash_report NONE for a frame without IP", report);
+      RuleViolation.unless(report == 0, "hash_report NONE for a frame without IP", report);
     }
   }
 }

@@ -2,7 +2,7 @@ package braid.tck.rules;
 
 import braid.tck.driver.Ends;
 import braid.tck.driver.TrafficEndpoint;
-import braid.tck.report.Broken;
+import braid.tck.report.RuleViolation;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Packet;
 import braid.tck.wire.TestFrames;
@@ -95,19 +95,20 @@ final class LargeFrame {
   /// Checks the next piece, which may still be large if the receiver has the features for that.
   void accept(Packet piece, Predicate<Long> receiverHas) {
     int payload = piece.frame().length - headers();
-    Broken.unless(
+    RuleViolation.unless(
         payload > 0 && payload <= missing(), "1 to " + missing() + " bytes of payload", piece);
     if (piece.gsoType() == 0) {
       int most = kind == Kind.UDP_FRAGMENTS ? 1514 - transport : SEGMENT;
-      Broken.unless(payload <= most, "up to " + most + " bytes of payload", payload);
-      Broken.unless(
+      RuleViolation.unless(payload <= most, "up to " + most + " bytes of payload", payload);
+      RuleViolation.unless(
           kind != Kind.UDP_SEGMENTS || payload == Math.min(SEGMENT, missing()),
           "datagrams of gso_size",
           payload);
     } else {
-      Broken.unless(receiverHas.test(kind.toReceive), "a frame that needs no cutting", piece);
-      Broken.unless((piece.flags() & Packet.NEEDS_CSUM) != 0, "NEEDS_CSUM", piece);
-      Broken.unless(
+      RuleViolation.unless(
+          receiverHas.test(kind.toReceive), "a frame that needs no cutting", piece);
+      RuleViolation.unless((piece.flags() & Packet.NEEDS_CSUM) != 0, "NEEDS_CSUM", piece);
+      RuleViolation.unless(
           piece.gsoType() == kind.gsoType && piece.gsoSize() == SEGMENT,
           "gso_type " + kind.gsoType + " and gso_size " + SEGMENT,
           piece);
@@ -157,10 +158,10 @@ final class LargeFrame {
       Ends.same(whole, came.frame());
       return;
     }
-    Broken.unless(partialAllowed, "a complete checksum", came);
+    RuleViolation.unless(partialAllowed, "a complete checksum", came);
     int start = TestFrames.transport(whole);
     int offset = TestFrames.sumOffset(whole);
-    Broken.unless(
+    RuleViolation.unless(
         came.checksumStart() == start && came.checksumOffset() == offset,
         "csum_start " + start + " and csum_offset " + offset,
         came);

@@ -13,9 +13,9 @@ import braid.tck.driver.QueueKind;
 import braid.tck.driver.Setup;
 import braid.tck.driver.Virtqueue.Piece;
 import braid.tck.driver.Virtqueue.Used;
-import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
 import braid.tck.report.Outcome;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Packet;
@@ -52,9 +52,9 @@ final class MemoryTests {
     try (NetDriver driver = NetDriver.connect(subject, setup.protocol(Bits.P_MEM_SLOTS))) {
       driver.agree();
       long slots = driver.link().get(Request.GET_MAX_MEM_SLOTS);
-      Broken.unless(slots >= 1, "room for a region", slots);
+      RuleViolation.unless(slots >= 1, "room for a region", slots);
       if (slots == 1) {
-        throw new LeftOut("the back-end has room for only one region");
+        throw new NotApplicable("the back-end has room for only one region");
       }
       Fd file = driver.memory().files().getFirst();
       List<byte[]> regions = driver.memory().regions();
@@ -91,7 +91,7 @@ final class MemoryTests {
       long used = ByteBuffer.wrap(addresses).order(ByteOrder.LITTLE_ENDIAN).getLong(32);
       near.until("the used ring's page in the log", () -> marked(log, used / PAGE));
       int before = log.segment().get(ValueLayout.JAVA_BYTE, 0);
-      Broken.unless(before == 0, "nothing before the log's offset", before);
+      RuleViolation.unless(before == 0, "nothing before the log's offset", before);
     }
   }
 
@@ -191,12 +191,12 @@ final class MemoryTests {
         driver.sent();
       }
       int misses = driver.channel().misses();
-      Broken.unless(misses > 0, "a question for a translation", misses);
+      RuleViolation.unless(misses > 0, "a question for a translation", misses);
       byte[] all = new PayloadBytes().u64(0).u64(-1L).u64(0).u64(3 << 8).done();
       driver.must(Request.IOTLB_MSG, all);
       driver.send(Packet.of(new byte[1000]));
       driver.sent();
-      Broken.unless(
+      RuleViolation.unless(
           driver.channel().misses() > misses, "another one after all were taken back", misses);
     }
   }
@@ -234,7 +234,7 @@ final class MemoryTests {
       driver.again();
       driver.send(Packet.of(new byte[100]));
       driver.sent();
-      Broken.unless(
+      RuleViolation.unless(
           driver.channel().answered(descriptors),
           "a new request for the ring's translation",
           "that the old translation was used");
@@ -247,7 +247,7 @@ final class MemoryTests {
     try (Ends ends = Ends.join(subject, setup.protocol(Bits.P_INFLIGHT))) {
       NetDriver near = ends.near();
       if (subject.far() == null) {
-        throw new LeftOut("the far end would go, too");
+        throw new NotApplicable("the far end would go, too");
       }
       for (int i = 0; i < 3; i++) {
         ends.alive();
@@ -263,7 +263,7 @@ final class MemoryTests {
     try (Ends ends = Ends.join(subject, setup.protocol(Bits.P_RARP))) {
       NetDriver near = ends.near();
       if (Ends.echoes(subject)) {
-        throw new LeftOut("an echo takes no announcements");
+        throw new NotApplicable("an echo takes no announcements");
       }
       byte[] mac = new byte[8];
       for (int i = 0; i < 6; i++) {
@@ -271,7 +271,7 @@ final class MemoryTests {
       }
       near.must(Request.SEND_RARP, mac);
       Packet packet = ends.leaves();
-      Broken.unless(
+      RuleViolation.unless(
           packet.destination() == TestFrames.BROADCAST
               && packet.frame()[12] == (byte) 0x80
               && packet.frame()[13] == 0x35,
@@ -288,7 +288,7 @@ final class MemoryTests {
       driver.must(Request.NET_SET_MTU, new PayloadBytes().u64(1280).done());
       Outcome outcome =
           driver.link().askInvalid(Request.NET_SET_MTU, new PayloadBytes().u64(20).done());
-      Broken.unless(
+      RuleViolation.unless(
           outcome == Outcome.REFUSED || outcome == Outcome.ENDED, "an MTU of 20 refused", outcome);
     }
   }

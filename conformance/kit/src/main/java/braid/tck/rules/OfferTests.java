@@ -3,9 +3,9 @@ package braid.tck.rules;
 import braid.tck.clause.Clause;
 import braid.tck.driver.NetDriver;
 import braid.tck.driver.Setup;
-import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
 import braid.tck.report.Outcome;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
 import braid.tck.wire.ConstantNames;
@@ -30,25 +30,25 @@ final class OfferTests {
   @Clause("6.2-1")
   static void version1IsOffered(Subject subject) {
     long offered = offered(subject);
-    Broken.unless((offered & Bits.VERSION_1) != 0, "VERSION_1", Long.toHexString(offered));
+    RuleViolation.unless((offered & Bits.VERSION_1) != 0, "VERSION_1", Long.toHexString(offered));
   }
 
   @Clause({"2.2.2-1", "5.1.3.1-1"})
   static void eachFeatureIsOfferedWithThoseThatItNeeds(Subject subject) {
     long unmet = Bits.unmetInBackEnd(offered(subject));
-    Broken.unless(unmet == 0, "none without its needs", ConstantNames.features(unmet));
+    RuleViolation.unless(unmet == 0, "none without its needs", ConstantNames.features(unmet));
   }
 
   @Clause("2.2.2-3")
   static void noUndefinedFeatureIsOffered(Subject subject) {
     long odd = offered(subject) & ~Bits.DEFINED;
-    Broken.unless(odd == 0, "defined features only", ConstantNames.features(odd));
+    RuleViolation.unless(odd == 0, "defined features only", ConstantNames.features(odd));
   }
 
   @Clause("6.2-3")
   static void srIovIsNotOffered(Subject subject) {
     long offered = offered(subject);
-    Broken.unless((offered >>> 37 & 1) == 0, "no SR_IOV", Long.toHexString(offered));
+    RuleViolation.unless((offered >>> 37 & 1) == 0, "no SR_IOV", Long.toHexString(offered));
   }
 
   @Clause("GET_FEATURES-2")
@@ -57,7 +57,7 @@ final class OfferTests {
       long first = driver.link().get(Request.GET_FEATURES);
       for (int i = 0; i < 5; i++) {
         long next = driver.link().get(Request.GET_FEATURES);
-        Broken.unless(next == first, Long.toHexString(first), Long.toHexString(next));
+        RuleViolation.unless(next == first, Long.toHexString(first), Long.toHexString(next));
       }
     }
   }
@@ -66,14 +66,14 @@ final class OfferTests {
   static void protocolFeaturesCanBeAgreedOnFirst(Subject subject) {
     try (NetDriver driver = NetDriver.connect(subject, Setup.SPLIT.must(Bits.PROTOCOL))) {
       driver.agree(); // in this order
-      Broken.unless(driver.offered() != 0, "features", 0);
+      RuleViolation.unless(driver.offered() != 0, "features", 0);
     }
   }
 
   private static ByteBuffer config(NetDriver driver, long feature, int at, int bytes) {
     driver.agree();
     if ((driver.offered() & feature) == 0) {
-      throw new LeftOut("not offered: " + ConstantNames.features(feature));
+      throw new NotApplicable("not offered: " + ConstantNames.features(feature));
     }
     return ByteBuffer.wrap(driver.config(at, bytes)).order(ByteOrder.LITTLE_ENDIAN);
   }
@@ -92,7 +92,7 @@ final class OfferTests {
   static void theNumberOfPairsIsInItsRange(Subject subject) {
     try (NetDriver driver = NetDriver.connect(subject, Setup.SPLIT)) {
       int pairs = Short.toUnsignedInt(config(driver, Bits.MQ, 8, 2).getShort());
-      Broken.unless(pairs >= 1 && pairs <= 0x8000, "1 to 0x8000", pairs);
+      RuleViolation.unless(pairs >= 1 && pairs <= 0x8000, "1 to 0x8000", pairs);
     }
   }
 
@@ -100,12 +100,12 @@ final class OfferTests {
   static void theMtuIsInItsRangeAndStays(Subject subject) {
     try (NetDriver driver = NetDriver.connect(subject, Setup.SPLIT)) {
       int mtu = Short.toUnsignedInt(config(driver, Bits.MTU, 10, 2).getShort());
-      Broken.unless(mtu >= 1280, "1280 to 65535", mtu);
+      RuleViolation.unless(mtu >= 1280, "1280 to 65535", mtu);
       driver.share();
       driver.start();
       ByteBuffer later = ByteBuffer.wrap(driver.config(10, 2)).order(ByteOrder.LITTLE_ENDIAN);
       int now = Short.toUnsignedInt(later.getShort());
-      Broken.unless(now == mtu, "still " + mtu, now);
+      RuleViolation.unless(now == mtu, "still " + mtu, now);
     }
   }
 
@@ -115,10 +115,10 @@ final class OfferTests {
       ByteBuffer both = config(driver, Bits.SPEED_DUPLEX, 12, 5);
       int speed = both.getInt();
       int duplex = both.get() & 0xff;
-      Broken.unless(speed >= 0 || speed == -1, "a speed or 0xffffffff", speed);
-      Broken.unless(duplex <= 1 || duplex == UNKNOWN_DUPLEX, "0, 1 or 0xff", duplex);
+      RuleViolation.unless(speed >= 0 || speed == -1, "a speed or 0xffffffff", speed);
+      RuleViolation.unless(duplex <= 1 || duplex == UNKNOWN_DUPLEX, "0, 1 or 0xff", duplex);
       int again = ByteBuffer.wrap(driver.config(12, 4)).order(ByteOrder.LITTLE_ENDIAN).getInt();
-      Broken.unless(again == speed, "still " + speed, again);
+      RuleViolation.unless(again == speed, "still " + speed, again);
     }
   }
 
@@ -128,8 +128,8 @@ final class OfferTests {
       ByteBuffer limits = config(driver, Bits.RSS, 17, 3);
       int key = limits.get() & 0xff;
       int table = Short.toUnsignedInt(limits.getShort());
-      Broken.unless(key >= 40, "a key of at least 40", key);
-      Broken.unless(table >= 128, "a table of at least 128", table);
+      RuleViolation.unless(key >= 40, "a key of at least 40", key);
+      RuleViolation.unless(table >= 128, "a table of at least 128", table);
     }
   }
 
@@ -141,14 +141,14 @@ final class OfferTests {
       try (NetDriver driver = NetDriver.connect(subject, Setup.SPLIT)) {
         driver.agreeOnProtocol();
         if (!driver.hasProtocol(Bits.P_CONFIG)) {
-          throw new LeftOut("the back-end leaves the control queue to its front-end");
+          throw new NotApplicable("the back-end leaves the control queue to its front-end");
         }
       }
     }
     if (needy == 0) {
-      throw new LeftOut("not offered: HASH_REPORT or CTRL_RX_EXTRA");
+      throw new NotApplicable("not offered: HASH_REPORT or CTRL_RX_EXTRA");
     }
-    Broken.unless((offered & Bits.CTRL_VQ) != 0, "CTRL_VQ, too", Long.toHexString(needy));
+    RuleViolation.unless((offered & Bits.CTRL_VQ) != 0, "CTRL_VQ, too", Long.toHexString(needy));
   }
 
   @Clause("SET_CONFIG-1")
@@ -162,7 +162,8 @@ final class OfferTests {
         driver.renew();
       }
       byte[] after = driver.config(0, 6);
-      Broken.unless(java.util.Arrays.equals(before, after), "the address as it was", outcome);
+      RuleViolation.unless(
+          java.util.Arrays.equals(before, after), "the address as it was", outcome);
     }
   }
 }

@@ -3,7 +3,7 @@ package braid.tck.rules;
 import braid.tck.driver.QueueKind;
 import braid.tck.driver.QueueTraffic;
 import braid.tck.driver.Setup;
-import braid.tck.report.Broken;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import java.util.function.Consumer;
 
@@ -28,8 +28,8 @@ record QueueUnderTest(Subject subject, Setup setup, QueueKind kind) {
       try {
         body.accept(traffic);
         traffic.conclude();
-      } catch (Broken e) {
-        throw new Broken(e.getMessage() + " (" + traffic.position() + ")");
+      } catch (RuleViolation e) {
+        throw new RuleViolation(e.getMessage() + " (" + traffic.position() + ")");
       }
     }
   }

@@ -7,8 +7,8 @@ import braid.tck.driver.Ends;
 import braid.tck.driver.QueueKind;
 import braid.tck.driver.Setup;
 import braid.tck.driver.Virtqueue.Used;
-import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Packet;
@@ -47,7 +47,7 @@ final class ReceiveTests {
     ends.far().sent();
     List<Packet> parts = ends.flushInward();
     parts.forEach(part -> large.accept(part, driverHas));
-    Broken.unless(
+    RuleViolation.unless(
         parts.isEmpty() || large.missing() == 0,
         "all of the data",
         large.missing() + " bytes less");
@@ -56,16 +56,16 @@ final class ReceiveTests {
 
   /// Sends frames of all sizes, and returns those that came without being cut.
   ///
-  /// @throws LeftOut when the network loses large frames, as it may
+  /// @throws NotApplicable when the network loses large frames, as it may
   private static List<Packet> receives(Subject subject, Setup setup, LargeFrame.Kind kind) {
     try (Ends ends = Ends.forReceiving(subject, setup, SENDER.must(kind.toSend))) {
       List<Packet> all = new ArrayList<>();
       for (int data : LargeFrame.SIZES) {
         List<Packet> parts = parts(ends, kind, data, ends.near()::has);
         if (parts.isEmpty() && all.isEmpty()) {
-          throw new LeftOut("the network loses large frames");
+          throw new NotApplicable("the network loses large frames");
         }
-        Broken.unless(
+        RuleViolation.unless(
             !parts.isEmpty(),
             "a frame with " + data + " bytes of payload, like the shorter ones",
             "nothing");
@@ -89,11 +89,11 @@ final class ReceiveTests {
   private static void receivesUncut(Subject subject, Setup setup, LargeFrame.Kind kind) {
     List<Packet> uncut = receives(subject, setup.must(kind.toReceive), kind);
     if (uncut.isEmpty()) {
-      throw new LeftOut("the device cuts every large frame");
+      throw new NotApplicable("the device cuts every large frame");
     }
     for (Packet came : uncut) {
       int headers = TestFrames.headers(came.frame());
-      Broken.unless(came.headerLength() >= headers, "hdr_len of at least " + headers, came);
+      RuleViolation.unless(came.headerLength() >= headers, "hdr_len of at least " + headers, came);
     }
   }
 
@@ -108,8 +108,8 @@ final class ReceiveTests {
       for (int bytes : new int[] {60, 900, 1514}) {
         Arrival arrival = ends.delivers(ends.inward(bytes));
         int buffers = arrival.packet().buffers();
-        Broken.unless(buffers == 1, "num_buffers of 1", buffers);
-        Broken.unless((arrival.packet().flags() & 4) == 0, "no RSC_INFO", arrival.packet());
+        RuleViolation.unless(buffers == 1, "num_buffers of 1", buffers);
+        RuleViolation.unless((arrival.packet().flags() & 4) == 0, "no RSC_INFO", arrival.packet());
       }
     }
   }
@@ -123,10 +123,11 @@ final class ReceiveTests {
         Arrival arrival = ends.delivers(ends.inward(bytes));
         List<Used> parts = arrival.parts();
         int wanted = (bytes + Packet.HEADER + 199) / 200;
-        Broken.unless(
+        RuleViolation.unless(
             arrival.packet().buffers() == wanted, "num_buffers of " + wanted, arrival.packet());
         for (Used part : parts.subList(0, wanted - 1)) {
-          Broken.unless(part.written() == 200, "200 bytes in each but the last", part.written());
+          RuleViolation.unless(
+              part.written() == 200, "200 bytes in each but the last", part.written());
         }
       }
     }
@@ -139,7 +140,7 @@ final class ReceiveTests {
         Packet sent =
             ends.far().has(Bits.CSUM) ? TransmitTests.unfinished(whole) : Packet.of(whole);
         Packet came = ends.deliver(sent).packet();
-        Broken.unless(came.flags() == 0, "flags of 0", came);
+        RuleViolation.unless(came.flags() == 0, "flags of 0", came);
         Ends.same(whole, came.frame());
       }
     }
@@ -156,7 +157,7 @@ final class ReceiveTests {
         flags |= came.flags();
       }
       if ((flags & Packet.NEEDS_CSUM) == 0) {
-        throw new LeftOut("the device completes every checksum");
+        throw new NotApplicable("the device completes every checksum");
       }
     }
   }
@@ -171,9 +172,9 @@ final class ReceiveTests {
       ends.far().send(Packet.of(next));
       Packet came = ends.arrives().packet();
       if (Arrays.equals(came.frame(), next)) {
-        throw new LeftOut("the network drops frames with a wrong checksum");
+        throw new NotApplicable("the network drops frames with a wrong checksum");
       }
-      Broken.unless((came.flags() & Packet.DATA_VALID) == 0, "no DATA_VALID", came);
+      RuleViolation.unless((came.flags() & Packet.DATA_VALID) == 0, "no DATA_VALID", came);
     }
   }
 
@@ -247,13 +248,13 @@ final class ReceiveTests {
     try (Ends ends = Ends.forReceiving(subject, switchable, SENDER.must(kind.toSend))) {
       int data = LargeFrame.SIZES.getFirst();
       if (parts(ends, kind, data, ends.near()::has).size() != 1) {
-        throw new LeftOut("no large frame comes while the offloads are on");
+        throw new NotApplicable("no large frame comes while the offloads are on");
       }
       for (long on : new long[] {0, Bits.GUEST_CSUM, kind.toReceive}) {
         ControlTests.order(
             ends.near(), ControlTests.GUEST_OFFLOADS, 0, new PayloadBytes().u64(on).done());
         int parts = parts(ends, kind, data, needed -> (needed & ~on) == 0).size();
-        Broken.unless(
+        RuleViolation.unless(
             on != kind.toReceive || parts == 1, "one large frame again", parts + " frames");
       }
     }

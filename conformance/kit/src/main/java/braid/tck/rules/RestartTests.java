@@ -5,7 +5,7 @@ import braid.tck.clause.Clause;
 import braid.tck.driver.QueueKind;
 import braid.tck.driver.QueueTraffic;
 import braid.tck.driver.Virtqueue;
-import braid.tck.report.Broken;
+import braid.tck.report.RuleViolation;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Hex;
 import java.util.Arrays;
@@ -76,8 +76,8 @@ final class RestartTests {
       for (Restart restart : Restart.values()) {
         try {
           body.accept(traffic, restart);
-        } catch (Broken e) {
-          throw new Broken("after " + restart.text + ": " + e.getMessage());
+        } catch (RuleViolation e) {
+          throw new RuleViolation("after " + restart.text + ": " + e.getMessage());
         }
       }
     });
@@ -123,7 +123,7 @@ final class RestartTests {
           if (old.where() != traffic.queue().where()) {
             traffic.driver().settle();
             byte[] after = old.snapshot();
-            Broken.unless(
+            RuleViolation.unless(
                 Arrays.equals(before, after),
                 "the old ring as it was",
                 Hex.difference(before, after));

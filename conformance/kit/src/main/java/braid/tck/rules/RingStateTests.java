@@ -9,7 +9,7 @@ import braid.tck.driver.QueueKind;
 import braid.tck.driver.QueueTraffic;
 import braid.tck.driver.ReceiveTraffic;
 import braid.tck.driver.TransmitTraffic;
-import braid.tck.report.Broken;
+import braid.tck.report.RuleViolation;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Packet;
 import braid.tck.wire.PayloadBytes;
@@ -27,7 +27,7 @@ final class RingStateTests {
   private static void stopsAtItsPosition(QueueTraffic traffic) {
     long base = traffic.stop();
     long wanted = traffic.queue().base();
-    Broken.unless(
+    RuleViolation.unless(
         base == wanted, "the base 0x" + Long.toHexString(wanted), "0x" + Long.toHexString(base));
   }
 
@@ -41,7 +41,7 @@ final class RingStateTests {
     traffic.driver().takeUsed();
     offerSilently(traffic);
     traffic.driver().settle();
-    Broken.unless(traffic.queue().take() == null, expected, "a used buffer");
+    RuleViolation.unless(traffic.queue().take() == null, expected, "a used buffer");
   }
 
   private static byte[] index(QueueTraffic traffic, int flags) {
@@ -82,7 +82,7 @@ final class RingStateTests {
       traffic.run(1);
       long first = traffic.stop();
       long second = traffic.stop();
-      Broken.unless(second == first, Long.toHexString(first), Long.toHexString(second));
+      RuleViolation.unless(second == first, Long.toHexString(first), Long.toHexString(second));
     });
   }
 
@@ -125,8 +125,9 @@ final class RingStateTests {
           driver.enable(traffic.ring(), true);
           try {
             traffic.run(1);
-          } catch (Broken e) {
-            throw new Broken("after a frame of 1000 bytes in the disabled ring: " + e.getMessage());
+          } catch (RuleViolation e) {
+            throw new RuleViolation(
+                "after a frame of 1000 bytes in the disabled ring: " + e.getMessage());
           }
           // The test has seen nothing unless the far end shows the frames.
           traffic.layout(BufferLayout.WHOLE);
@@ -218,7 +219,7 @@ final class RingStateTests {
       traffic.run(1);
       traffic.driver().settle();
       long calls = traffic.ring().call().drain();
-      Broken.unless(calls == 0, "no call by an eventfd that was taken away", calls);
+      RuleViolation.unless(calls == 0, "no call by an eventfd that was taken away", calls);
     });
   }
 

@@ -5,7 +5,7 @@ import braid.tck.driver.BufferLayout;
 import braid.tck.driver.NetDriver;
 import braid.tck.driver.QueueKind;
 import braid.tck.driver.QueueTraffic;
-import braid.tck.report.Broken;
+import braid.tck.report.RuleViolation;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Hex;
 import java.util.Arrays;
@@ -37,8 +37,8 @@ final class RingTests {
       for (int i = 0; i < ROUNDS; i++) {
         traffic.run(4);
       }
-    } catch (Broken e) {
-      throw new Broken(
+    } catch (RuleViolation e) {
+      throw new RuleViolation(
           "with descriptors of " + layout.cuts() + " bytes and the rest: " + e.getMessage());
     }
   }
@@ -79,7 +79,7 @@ final class RingTests {
   static void aBufferToReadIsNotWritten(QueueUnderTest queue) {
     queue.test(traffic -> {
       traffic.observe(buffer ->
-          Broken.unless(
+          RuleViolation.unless(
               Arrays.equals(buffer.offered(), buffer.returned()),
               "the buffer as it was",
               Hex.difference(buffer.offered(), buffer.returned())));
@@ -125,7 +125,7 @@ final class RingTests {
               buffer -> exactLengths.add(buffer.used().written() == buffer.writtenBytes()));
           inLayout(traffic, TABLE);
           inLayout(traffic, TABLE.writeFlagOnTable());
-          Broken.unless(
+          RuleViolation.unless(
               exactLengths.size() == 1, "the same used lengths as without the flag", "others");
         });
   }
@@ -141,13 +141,13 @@ final class RingTests {
       traffic.offer();
       traffic.ring().signal(); // the first of the descriptors has no flags yet
       driver.settle();
-      Broken.unless(
+      RuleViolation.unless(
           traffic.queue().take() == null, "nothing before it is available", "a used buffer");
       traffic.run(0);
       byte[] before = driver.memory().read(first, 32);
       traffic.run(1);
       byte[] after = driver.memory().read(first, 32);
-      Broken.unless(
+      RuleViolation.unless(
           Arrays.equals(before, after),
           "used descriptors as they were",
           Hex.difference(before, after));
@@ -182,7 +182,7 @@ final class RingTests {
       // With a split ring, a device may write more than it reports (2.7.8.2).
       boolean exact = traffic.driver().has(Bits.PACKED);
       traffic.observe(buffer ->
-          Broken.unless(
+          RuleViolation.unless(
               exact
                   ? buffer.used().written() == buffer.writtenBytes()
                   : buffer.used().written() <= buffer.writtenBytes(),

@@ -6,9 +6,9 @@ import braid.tck.driver.Ends;
 import braid.tck.driver.NetDriver;
 import braid.tck.driver.NetDriver.Ring;
 import braid.tck.driver.Setup;
-import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
 import braid.tck.report.Outcome;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
 import braid.tck.wire.ConstantNames;
@@ -36,14 +36,15 @@ final class StateTests {
         }
         driver.link().send(request, new byte[0]);
         WireMessage reply =
-            Broken.missing(driver.link().receive(), "a reply to request " + request);
-        Broken.unless(
+            RuleViolation.missing(driver.link().receive(), "a reply to request " + request);
+        RuleViolation.unless(
             reply.request() == request
                 && (reply.flags() & 7) == (Request.VERSION | Request.REPLY)
                 && reply.size() == 8,
             "a reply to " + request + " with flags 5 and 8 bytes",
             reply);
-        Broken.unless(request != Request.GET_QUEUE_NUM || reply.u64() >= 1, "a queue", reply.u64());
+        RuleViolation.unless(
+            request != Request.GET_QUEUE_NUM || reply.u64() >= 1, "a queue", reply.u64());
       }
     }
   }
@@ -58,8 +59,9 @@ final class StateTests {
           }) {
         driver.link().send(request, Request.VERSION | Request.NEED_REPLY, new byte[0], List.of());
         WireMessage reply =
-            Broken.missing(driver.link().receive(), "a reply to " + ConstantNames.request(request));
-        Broken.unless(reply.request() == request, "one reply for each request", reply);
+            RuleViolation.missing(
+                driver.link().receive(), "a reply to " + ConstantNames.request(request));
+        RuleViolation.unless(reply.request() == request, "one reply for each request", reply);
       }
     }
   }
@@ -80,16 +82,18 @@ final class StateTests {
     byte[] payload = new PayloadBytes().u32(0).u32(0x10_0000).done();
     try (NetDriver driver = NetDriver.attach(subject, setup.protocol(Bits.P_REPLY_ACK))) {
       Outcome outcome = driver.ask(Request.SET_VRING_NUM, payload);
-      Broken.unless(outcome != Outcome.WRONG, "an answer to a queue of 2^20 entries", "none");
+      RuleViolation.unless(
+          outcome != Outcome.WRONG, "an answer to a queue of 2^20 entries", "none");
       if (outcome != Outcome.BORNE) {
         return;
       }
       driver.link().send(Request.SET_VRING_NUM, payload);
-      Broken.unless(
+      RuleViolation.unless(
           driver.link().roundTrip() == Outcome.BORNE,
           "an error for a queue of 2^20 entries, which ends the session without NEED_REPLY",
           "the answer 0");
-      throw new LeftOut("the back-end accepts a queue of 2^20 entries, so no request has failed");
+      throw new NotApplicable(
+          "the back-end accepts a queue of 2^20 entries, so no request has failed");
     }
   }
 
@@ -110,14 +114,15 @@ final class StateTests {
     try (NetDriver driver = NetDriver.connect(subject, Setup.SPLIT)) {
       driver.agree();
       if (!driver.hasProtocol(Bits.P_MQ) && (driver.offered() & Bits.MQ) == 0) {
-        throw new LeftOut("not offered: protocol feature MQ, which one queue pair can do without");
+        throw new NotApplicable(
+            "not offered: protocol feature MQ, which one queue pair can do without");
       }
-      Broken.unless(
+      RuleViolation.unless(
           driver.hasProtocol(Bits.P_MQ),
           "protocol feature MQ",
           Long.toHexString(driver.protocolOffered()));
       long queues = driver.link().get(Request.GET_QUEUE_NUM);
-      Broken.unless(queues >= 1 && queues <= QUEUES_MAX, "a number of queues", queues);
+      RuleViolation.unless(queues >= 1 && queues <= QUEUES_MAX, "a number of queues", queues);
     }
   }
 
@@ -129,9 +134,9 @@ final class StateTests {
       boolean several = (driver.offered() & Bits.MQ) != 0 && driver.hasProtocol(Bits.P_CONFIG);
       int pairs = several ? driver.maxPairs() : 1;
       long queues = driver.link().get(Request.GET_QUEUE_NUM);
-      Broken.unless(queues >= pairs, "at least the number of pairs, " + pairs, queues);
+      RuleViolation.unless(queues >= pairs, "at least the number of pairs, " + pairs, queues);
       if (queues < 2L * pairs) {
-        throw new LeftOut(
+        throw new NotApplicable(
             "remark: GET_QUEUE_NUM counts pairs. QEMU accepts that, but cloud-hypervisor needs the number of queues, "
                 + 2 * pairs);
       }
@@ -174,13 +179,13 @@ final class StateTests {
         ends.far().send(Packet.of(ends.inward(100)));
       }
       WireMessage message = near.link().next();
-      Broken.unless(message == null, "no message", message);
+      RuleViolation.unless(message == null, "no message", message);
       near.settle();
-      Broken.unless(
+      RuleViolation.unless(
           near.channel().requests() == requests, "no message", "one on the back-end's channel");
-      Broken.unless(near.memory().checksum() == before, "memory as it was", "a change");
+      RuleViolation.unless(near.memory().checksum() == before, "memory as it was", "a change");
       for (Ring ring : near.rings()) {
-        Broken.unless(ring.call().drain() == 0, "no call", "one for ring " + ring.index());
+        RuleViolation.unless(ring.call().drain() == 0, "no call", "one for ring " + ring.index());
       }
       near.takeUsed();
       near.rings().forEach(near::resume);
@@ -216,7 +221,7 @@ final class StateTests {
       Ring tx = near.tx(0);
       near.send(Packet.of(ends.outward(100)));
       near.settle();
-      Broken.unless(tx.queue().take() == null, "a device that was reset", "a used buffer");
+      RuleViolation.unless(tx.queue().take() == null, "a device that was reset", "a used buffer");
       near.again();
       ends.open();
       ends.alive();
@@ -227,10 +232,10 @@ final class StateTests {
   static void theStatusIsWhatWasToldAndZeroAfterAReset(Subject subject, Setup setup) {
     try (NetDriver driver = NetDriver.attach(subject, setup.protocol(Bits.P_STATUS))) {
       long running = driver.link().get(Request.GET_STATUS);
-      Broken.unless((running & 0xf) == 0xf, "status 15", running);
+      RuleViolation.unless((running & 0xf) == 0xf, "status 15", running);
       driver.status(0);
       long reset = driver.link().get(Request.GET_STATUS);
-      Broken.unless(reset == 0, "status 0 after a reset", reset);
+      RuleViolation.unless(reset == 0, "status 0 after a reset", reset);
     }
   }
 
@@ -238,7 +243,7 @@ final class StateTests {
   @Clause("Ring states-5")
   static void framesBeforeTheStartDoNoHarm(Subject subject, Setup setup) {
     if (Ends.echoes(subject)) {
-      throw new LeftOut("an echo has no frames before its rings run");
+      throw new NotApplicable("an echo has no frames before its rings run");
     }
     try (Ends ends = Ends.join(subject, setup)) {
       NetDriver near = ends.near();

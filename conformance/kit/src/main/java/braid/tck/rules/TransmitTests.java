@@ -5,8 +5,8 @@ import braid.tck.driver.Ends;
 import braid.tck.driver.QueueKind;
 import braid.tck.driver.Setup;
 import braid.tck.driver.TrafficEndpoint;
-import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Packet;
@@ -92,7 +92,7 @@ final class TransmitTests {
   @Clause("5.1.6.2-3")
   static void aLargeDatagramLeavesInFragments(Subject subject, Setup setup) {
     if (subject.farTap() != null) {
-      throw new LeftOut("a packet socket does not receive frames with gso_type UDP");
+      throw new NotApplicable("a packet socket does not receive frames with gso_type UDP");
     }
     leaves(subject, setup, LargeFrame.Kind.UDP_FRAGMENTS);
   }
@@ -159,10 +159,10 @@ final class TransmitTests {
       ends.near().send(Packet.of(next));
       Packet came = ends.leaves();
       if (Arrays.equals(came.frame(), next)) {
-        throw new LeftOut("the network drops frames with a wrong checksum");
+        throw new NotApplicable("the network drops frames with a wrong checksum");
       }
-      Broken.unless(Arrays.equals(wrong, came.frame()), "a sum that is still wrong", came);
-      Broken.unless((came.flags() & Packet.DATA_VALID) == 0, "no DATA_VALID", came);
+      RuleViolation.unless(Arrays.equals(wrong, came.frame()), "a sum that is still wrong", came);
+      RuleViolation.unless((came.flags() & Packet.DATA_VALID) == 0, "no DATA_VALID", came);
     }
   }
 }

@@ -5,7 +5,7 @@
 /// runs one test on every kind of queue.
 ///
 /// **A pass needs evidence**: a test that something does not happen also sees it happen when it
-/// should. A test that cannot see its rule throws [braid.tck.report.LeftOut] with the reason.
+/// should. A test that cannot see its rule throws [braid.tck.report.NotApplicable] with the reason.
 ///
 /// **Tests are sentences**: a method's name says what the device does, [braid.tck.clause.Clause]
 /// says which rules ask for that. Each has a session of its own.

@@ -5,9 +5,9 @@ import braid.kernel.LinuxException;
 import braid.kernel.socket.UnixSocket;
 import braid.tck.program.Restartable;
 import braid.tck.program.StartException;
-import braid.tck.report.Broken;
 import braid.tck.report.Connector;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.Request;
 import java.lang.foreign.Arena;
@@ -83,7 +83,7 @@ final class BackEndConnector implements Connector, AutoCloseable {
     try {
       connect(subject.socket()).close();
       spare = connect(subject.socket());
-    } catch (Broken e) {
+    } catch (RuleViolation e) {
       throw new StartException(
           e.getMessage() + ". Its command must stay in the foreground, and use that socket");
     }
@@ -108,7 +108,7 @@ final class BackEndConnector implements Connector, AutoCloseable {
     Death found = null;
     try {
       spare = open(subject.socket(), subject.patienceMillis());
-    } catch (Broken e) {
+    } catch (RuleViolation e) {
       found = new Death(String.valueOf(e.getMessage()), false);
     }
     found = death == null ? found : death;
@@ -139,7 +139,7 @@ final class BackEndConnector implements Connector, AutoCloseable {
   @Override
   public UnixSocket open(Path socket, int patienceMillis) {
     if (lost != null) {
-      throw new Broken(lost);
+      throw new RuleViolation(lost);
     }
     UnixSocket previous = answered.get(socket);
     if (previous != null && previous == spare) {
@@ -149,7 +149,7 @@ final class BackEndConnector implements Connector, AutoCloseable {
       }
     } else if (previous != null && singleConnection) {
       if (answered.values().stream().anyMatch(each -> each != spare && each.fd().isOpen())) {
-        throw new LeftOut("the back-end serves only one connection");
+        throw new NotApplicable("the back-end serves only one connection");
       }
       close();
       awaitEnd();
@@ -194,7 +194,7 @@ final class BackEndConnector implements Connector, AutoCloseable {
             + (hasEnded() ? "" : " within " + limit.toMillis() + " ms")
             + (program == null ? "" : ", and " + program.describeState());
     lost = why;
-    throw new Broken(why);
+    throw new RuleViolation(why);
   }
 
   private @Nullable UnixSocket tryConnect(Path socket) {
@@ -206,7 +206,7 @@ final class BackEndConnector implements Connector, AutoCloseable {
       }
       String why = String.valueOf(e.getMessage());
       lost = why;
-      throw new Broken(why);
+      throw new RuleViolation(why);
     }
   }
 

@@ -1,10 +1,10 @@
 package braid.tck.run;
 
 import braid.tck.hostile.KitGuest;
-import braid.tck.report.Broken;
 import braid.tck.report.Case;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
 import braid.tck.report.Outcome;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.report.Verdict;
 import java.util.List;
@@ -27,9 +27,9 @@ public final class SingleCase {
     Outcome outcome;
     try {
       outcome = test.body().run(subject);
-    } catch (LeftOut e) {
+    } catch (NotApplicable e) {
       return Verdict.skipped(test, String.valueOf(e.getMessage()));
-    } catch (Broken | IllegalStateException e) {
+    } catch (RuleViolation | IllegalStateException e) {
       return Verdict.failed(test, String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
       return Verdict.failed(test, e.toString());

@@ -1,7 +1,7 @@
 package braid.tck.wire;
 
 import braid.kernel.Fd;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
 import braid.tck.report.Outcome;
 import braid.tck.report.Subject;
 import java.util.Arrays;
@@ -78,10 +78,11 @@ public final class FrontEnd extends MessageSocket {
 
   /// Returns the outcome of a request that the back-end should refuse.
   ///
-  /// @throws LeftOut when the back-end may have refused it, but has no way to say so
+  /// @throws NotApplicable when the back-end may have refused it, but has no way to say so
   public Outcome ofInvalid(Outcome outcome) {
     if (outcome == Outcome.BORNE && !acknowledges) {
-      throw new LeftOut("the session went on, and a refusal cannot be seen without REPLY_ACK");
+      throw new NotApplicable(
+          "the session went on, and a refusal cannot be seen without REPLY_ACK");
     }
     return outcome;
   }

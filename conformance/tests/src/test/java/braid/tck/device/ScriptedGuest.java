@@ -4,8 +4,8 @@ import braid.tck.driver.Arrival;
 import braid.tck.driver.NetDriver;
 import braid.tck.driver.Setup;
 import braid.tck.program.JudgedMachine;
-import braid.tck.report.Broken;
-import braid.tck.report.LeftOut;
+import braid.tck.report.NotApplicable;
+import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Packet;
@@ -90,9 +90,9 @@ final class ScriptedGuest implements JudgedMachine {
         driver.start();
         driver.send(sends.apply(Packet.of(arp(-1, 1, address))));
         serve(driver);
-      } catch (Broken e) {
+      } catch (RuleViolation e) {
         crash = panic;
-      } catch (LeftOut e) {
+      } catch (NotApplicable e) {
         // The driver declines the offer.
       }
       while (!stop && end == null && !driver.link().endedNow()) {

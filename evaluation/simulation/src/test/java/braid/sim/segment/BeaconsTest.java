@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.sim.segment.SwitchedLans.Jack;
-import braid.ssi.bond.Standing;
+import braid.ssi.bond.LanRank;
 import braid.ssi.plan.BondFacts;
 import braid.ssi.plan.MemberPlan;
 import braid.ssi.plan.Reach;
@@ -279,7 +279,7 @@ class BeaconsTest {
     staysOn(a0, 20 * SECOND);
     assertThat(a.plan().members().values())
         .hasSize(3)
-        .allMatch(verdict -> verdict.standing() == Standing.NORMAL);
+        .allMatch(verdict -> verdict.standing() == LanRank.NORMAL);
     gateway.silent(false);
     staysOn(a0, 20 * SECOND);
   }
@@ -295,7 +295,7 @@ class BeaconsTest {
     a0.jack.silent(true);
     world.run(10 * SECOND);
     assertThat(a.plan().members().values())
-        .allMatch(verdict -> verdict.standing() == Standing.NORMAL);
+        .allMatch(verdict -> verdict.standing() == LanRank.NORMAL);
   }
 
   @Test
@@ -330,7 +330,7 @@ class BeaconsTest {
     untagged.jack.blockedVlans.clear();
     world.run(12 * SECOND);
     assertThat(List.of(verdict(small).standing(), verdict(untagged).standing()))
-        .containsOnly(Standing.NORMAL);
+        .containsOnly(LanRank.NORMAL);
   }
 
   @Test

@@ -65,7 +65,7 @@ final class AttachedSettings {
                 Pattern.compile(kind.line().replace("NIC", Pattern.quote(before))).asPredicate())
             .findFirst();
     if (found.isPresent()) {
-      throw Immovable.refusal(
+      throw UnmovableSetting.refusal(
           "%s of %s would be lost: %s".formatted(kind.name(), before, found.get().strip()),
           "Remove it, run this command again, and then create it for " + after);
     }
@@ -90,7 +90,7 @@ final class AttachedSettings {
       for (Device lower : lowers) {
         String stacked = "\\d+: \\S+@if" + lower.index() + ":.*\\\\ +(mac|ip)?v(lan|tap) .*";
         if (links.stream().anyMatch(link -> link.matches(stacked))) {
-          throw Immovable.refusal(
+          throw UnmovableSetting.refusal(
               "the network namespace %s has an interface on %s, which would be lost"
                   .formatted(namespace, lower.name()),
               "Remove it, run this command again, and then create it on ssi0");

@@ -66,7 +66,7 @@ final class FirewallRules {
       for (Map.Entry<String, String> names : renamed.entrySet()) {
         String remedy = remedy(rules, i, names.getKey(), names.getValue());
         if (!remedy.isEmpty()) {
-          throw Immovable.refusal(
+          throw UnmovableSetting.refusal(
               "a firewall rule in %s would not survive the move from %s to %s: %s"
                   .formatted(source, names.getKey(), names.getValue(), rules.get(i)),
               remedy + ", save the rules, and try again");

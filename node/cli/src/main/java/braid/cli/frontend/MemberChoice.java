@@ -132,7 +132,7 @@ record MemberChoice(
     for (Candidate member : members) {
       for (Device device : network.withUppers(member.device()).toList()) {
         if (!device.master().isEmpty()) {
-          throw Immovable.refusal(
+          throw UnmovableSetting.refusal(
               device.name() + " is a port of " + device.master() + ", which cannot move to ssi0",
               "Configure the addresses on " + device.name() + " itself, then try again");
         }
@@ -141,7 +141,7 @@ record MemberChoice(
         if (!member.equals(primary)
             || !upper.kind().equals("vlan")
             || !network.above(upper).isEmpty()) {
-          throw Immovable.refusal(
+          throw UnmovableSetting.refusal(
               "%s on %s would be lost; only plain VLANs on %s move to ssi0"
                   .formatted(upper.name(), member.name(), primary.name()),
               "Remove it, run this command again, and then create it on ssi0");
@@ -158,7 +158,7 @@ record MemberChoice(
           address.length() == 128 // DHCPv6 does not tell the prefix
               || primary.device().addresses().stream().anyMatch(own -> own.contains(address));
       if (!address.leased() || !sameLan) {
-        throw Immovable.refusal(
+        throw UnmovableSetting.refusal(
             "%s would lose its %s %s, because ssi0 gets the settings of %s only"
                 .formatted(
                     member.name(),

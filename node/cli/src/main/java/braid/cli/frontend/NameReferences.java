@@ -52,7 +52,7 @@ final class NameReferences {
         .forEach((before, after) ->
             files.forEach((path, text) -> {
               if (names(text, before) && !names(text, after)) {
-                throw Immovable.refusal(
+                throw UnmovableSetting.refusal(
                     "%s names %s, and would not apply to %s".formatted(path, before, after),
                     "Make it cover " + after + " too; a hook script can use $IFACE");
               }

@@ -36,7 +36,7 @@ sealed interface NetworkSettings permits NetworkdSettings, IfupdownSettings {
     String remedy = "Configure the network with systemd-networkd, netplan or ifupdown";
     for (String unit : UNSUPPORTED) {
       if (machine.isActive(unit)) {
-        throw Immovable.refusal(
+        throw UnmovableSetting.refusal(
             unit + " is running, and its settings cannot move to ssi0",
             remedy + ", disable " + unit + ", and try again");
       }
@@ -46,7 +46,7 @@ sealed interface NetworkSettings permits NetworkdSettings, IfupdownSettings {
         NetworkdSettings.find(machine, primary)
             .or(() -> IfupdownSettings.find(machine, primary))
             .orElseThrow(() ->
-                Immovable.refusal(
+                UnmovableSetting.refusal(
                     "no supported network manager has configured " + primary.name(),
                     remedy + ", and try again"));
     choice.moved().forEach(device -> requireConfigured(settings, device));
@@ -87,7 +87,7 @@ sealed interface NetworkSettings permits NetworkdSettings, IfupdownSettings {
   }
 
   private static RefusedException unconfigured(NetworkSettings settings, String what) {
-    return Immovable.refusal(
+    return UnmovableSetting.refusal(
         what + " is not in the configuration of " + settings.manager() + ", and would be lost",
         "Add it there or remove it, and try again");
   }

@@ -12,7 +12,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /// The common options of all commands to a running node: which node, and how to print.
-final class Operator extends Printing {
+final class Operator extends OutputOption {
   @Option(
       names = "--socket",
       paramLabel = "PATH",

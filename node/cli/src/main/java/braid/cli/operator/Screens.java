@@ -1,8 +1,8 @@
 package braid.cli.operator;
 
 import braid.cli.operator.Table.Mood;
-import braid.control.FrameWay;
 import braid.control.NodeView;
+import braid.control.TraceResult;
 import braid.control.health.Condition;
 import braid.control.health.Health;
 import braid.control.health.Level;
@@ -326,20 +326,20 @@ final class Screens {
   }
 
   /// `braid trace`.
-  static String trace(FrameWay way) {
+  static String trace(TraceResult way) {
     Table table = new Table("", "", "");
     line(table, "frame", "", way.frame(), Mood.PLAIN);
     if (!way.assumed().isEmpty()) {
       line(table, "", "", "assumed: " + String.join("; ", way.assumed()), Mood.PLAIN);
     }
-    for (FrameWay.Step step : way.steps()) {
+    for (TraceResult.Step step : way.steps()) {
       line(table, NodeView.word(step.place()), step.name(), step.text(), Mood.PLAIN);
-      for (FrameWay.Choice member : step.members()) {
+      for (TraceResult.Choice member : step.members()) {
         String name = (member.picked() ? "> " : "  ") + member.name();
         line(table, "", name, member.reason(), member.picked() ? Mood.GOOD : Mood.PLAIN);
       }
     }
-    boolean lost = way.outcome() == FrameWay.Outcome.DROPPED;
+    boolean lost = way.outcome() == TraceResult.Outcome.DROPPED;
     line(table, "result", "", way.result(), lost ? Mood.BAD : Mood.GOOD);
     return table.toString();
   }

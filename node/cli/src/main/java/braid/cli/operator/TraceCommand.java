@@ -1,7 +1,7 @@
 package braid.cli.operator;
 
-import braid.control.FrameWay;
 import braid.control.Json;
+import braid.control.TraceResult;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -91,6 +91,6 @@ public final class TraceCommand implements Runnable {
     }
     JsonNode result = operator.ask("trace", args);
     operator.print(
-        operator.json() ? Json.line(result) : Screens.trace(Json.read(FrameWay.class, result)));
+        operator.json() ? Json.line(result) : Screens.trace(Json.read(TraceResult.class, result)));
   }
 }

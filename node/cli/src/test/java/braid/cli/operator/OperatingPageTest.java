@@ -2,10 +2,10 @@ package braid.cli.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.control.FrameWay;
-import braid.control.FrameWay.Choice;
-import braid.control.FrameWay.Place;
-import braid.control.FrameWay.Step;
+import braid.control.TraceResult;
+import braid.control.TraceResult.Choice;
+import braid.control.TraceResult.Place;
+import braid.control.TraceResult.Step;
 import braid.control.health.Condition;
 import braid.control.health.Kind;
 import braid.control.health.Level;
@@ -24,7 +24,7 @@ class OperatingPageTest {
 
   static String traced() {
     return Screens.trace(
-        new FrameWay(
+        new TraceResult(
             "02:16:3e:00:00:01 to a host of the LAN, 10.0.0.5:49152 to 10.0.0.9:443, TCP",
             List.of("10.0.0.9 is not behind this node (--mac)", "source port 49152 (--from)"),
             List.of(
@@ -58,14 +58,14 @@ class OperatingPageTest {
                     List.of()),
                 new Step(
                     Place.NIC, "a1", "carrier", "packet eth1 has carrier, 1000 Mbit/s", List.of())),
-            FrameWay.Outcome.SENT,
+            TraceResult.Outcome.SENT,
             List.of("a1"),
             "sent: it goes to a1"));
   }
 
   static String fromLan() {
     return Screens.trace(
-        new FrameWay(
+        new TraceResult(
             "a host of the LAN to 02:16:3e:00:00:01",
             List.of(),
             List.of(
@@ -80,7 +80,7 @@ class OperatingPageTest {
                     "02:16:3e:00:00:01 is behind vm1@bond0",
                     List.of()),
                 new Step(Place.GUEST, "vm1", "attached", "its driver gets the frame", List.of())),
-            FrameWay.Outcome.DELIVERED,
+            TraceResult.Outcome.DELIVERED,
             List.of("vm1"),
             "delivered: guest vm1 of this node gets it"));
   }

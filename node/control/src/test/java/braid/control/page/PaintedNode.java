@@ -8,7 +8,7 @@ import braid.control.NodeEvent;
 import braid.control.NodeView;
 import braid.control.Provisioning;
 import braid.control.RefusedException;
-import braid.control.WayFinder;
+import braid.control.Tracer;
 import braid.control.health.Condition;
 import braid.control.health.Health;
 import braid.control.health.Kind;
@@ -305,7 +305,7 @@ final class PaintedNode implements NodeControl, AutoCloseable {
   }
 
   @Override
-  public WayFinder ways() {
+  public Tracer ways() {
     throw never();
   }
 }

@@ -70,10 +70,10 @@ public final class BondUnit implements BondListener {
   private final ControlFrames control = ControlFrames.of(CONTROL_FRAMES);
   private final SwitchUsers users;
   private final Bond bond;
-  private final CapturePort point;
+  private final CapturePort capturePort;
   private final Cable cable;
   private final LinkWatch watch;
-  private final RemoteSeats seats;
+  private final RemoteMemberChoice seats;
   private final Runnable replan;
   private final VlanUse vlanUse;
 
@@ -97,7 +97,7 @@ public final class BondUnit implements BondListener {
 
   private BondUnit(NodeThreads threads, String node, BondSpec spec, Runnable replan) {
     this.threads = threads;
-    this.seats = new RemoteSeats(threads, node, spec.name());
+    this.seats = new RemoteMemberChoice(threads, node, spec.name());
     this.replan = replan;
     this.spec = spec;
     Switch hub = new Switch(spec.name() + "/switch", SwitchConfig.DEFAULT, threads.clock());
@@ -111,8 +111,8 @@ public final class BondUnit implements BondListener {
             threads.clock(),
             this,
             threads.targets());
-    this.point = new CapturePort(bond);
-    this.vlanUse = new VlanUse(point);
+    this.capturePort = new CapturePort(bond);
+    this.vlanUse = new VlanUse(capturePort);
     hub.feed(bond, false);
     this.cable = new Cable(hub.uplink(), vlanUse);
     this.watch = new LinkWatch(bond, this::linkChanged);
@@ -166,7 +166,7 @@ public final class BondUnit implements BondListener {
   }
 
   /// The switch for its guests; the worker's.
-  public SwitchUsers outlet() {
+  public SwitchUsers switchUsers() {
     return users;
   }
 
@@ -176,8 +176,8 @@ public final class BondUnit implements BondListener {
   }
 
   /// Where its frames can be captured.
-  public CapturePort point() {
-    return point;
+  public CapturePort capturePort() {
+    return capturePort;
   }
 
   /// Its link as last seen; any thread.
@@ -198,7 +198,7 @@ public final class BondUnit implements BondListener {
   }
 
   /// Chooses among the NICs of other nodes.
-  public RemoteSeats seats() {
+  public RemoteMemberChoice seats() {
     return seats;
   }
 

@@ -7,8 +7,8 @@ import braid.ssi.bond.MemberConfig;
 /// A device of a guest's front-end in a bond. The front-end adds and removes it, and owns its port.
 ///
 /// @param config how it ranks
-/// @param point  the device's port
-public record DeviceMember(MemberConfig config, CapturePort point) implements MemberUnit {
+/// @param capturePort the device's port
+public record DeviceMember(MemberConfig config, CapturePort capturePort) implements MemberUnit {
   @Override
   public String name() {
     return config.name();
@@ -16,7 +16,7 @@ public record DeviceMember(MemberConfig config, CapturePort point) implements Me
 
   @Override
   public Port plug() {
-    return point;
+    return capturePort;
   }
 
   @Override

@@ -21,12 +21,12 @@ public record LocalMember(String bond, NicUnit nic, MemberConfig config) impleme
   @Override
   public Port plug() {
     // Reserved groups too: a bond in mode 802.3ad speaks LACP.
-    return nic.outlet().plug(endName(), SwitchPortConfig.OPEN.reserved(true), state -> {});
+    return nic.switchUsers().plug(endName(), SwitchPortConfig.OPEN.reserved(true), state -> {});
   }
 
   @Override
   public void unplug() {
-    nic.outlet().unplug(endName());
+    nic.switchUsers().unplug(endName());
   }
 
   /// Its port of the NIC's switch.
@@ -35,7 +35,7 @@ public record LocalMember(String bond, NicUnit nic, MemberConfig config) impleme
   }
 
   @Override
-  public @Nullable CapturePort point() {
+  public @Nullable CapturePort capturePort() {
     return null;
   }
 }

@@ -48,10 +48,10 @@ public final class MemberChanges {
   /// @param here this node's name
   public static List<Change> compute(
       BondSpec bond, String here, NicMap map, Candidates candidates, List<Present> present) {
-    Map<String, MemberSelection.Seat> wanted =
+    Map<String, MemberSelection.Match> wanted =
         MemberSelection.wanted(bond, here, candidates.own(), map, candidates.chosen());
     List<Change> changes = new ArrayList<>();
-    for (MemberSelection.Seat seat : wanted.values()) {
+    for (MemberSelection.Match seat : wanted.values()) {
       Add add = new Add(configOf(bond, here, seat), seat.remote());
       Present member =
           present.stream()
@@ -75,7 +75,7 @@ public final class MemberChanges {
     return changes;
   }
 
-  private static MemberConfig configOf(BondSpec bond, String here, MemberSelection.Seat seat) {
+  private static MemberConfig configOf(BondSpec bond, String here, MemberSelection.Match seat) {
     boolean remote = seat.remote() != null;
     long mac = MacAddresses.of(here + " " + bond.name() + " " + seat.name());
     return new MemberConfig(seat.name(), mac, bond.priority(seat.name()), remote ? 1 : 0, remote);

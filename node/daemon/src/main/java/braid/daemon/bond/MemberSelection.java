@@ -20,7 +20,7 @@ public final class MemberSelection {
   ///
   /// @param name   in the bond: `a0`, or `b/b0` for another node's
   /// @param remote the directory's record of another node's NIC; null for one of this node
-  public record Seat(String name, @Nullable NicRecord remote) {}
+  public record Match(String name, @Nullable NicRecord remote) {}
 
   private MemberSelection() {}
 
@@ -29,21 +29,21 @@ public final class MemberSelection {
   /// @param here   this node's name
   /// @param own    names of this node's NICs
   /// @param chosen NICs of other nodes, of those that [#open] accepts
-  public static Map<String, Seat> wanted(
+  public static Map<String, Match> wanted(
       BondSpec bond, String here, List<String> own, NicMap map, List<NicRecord> chosen) {
-    Map<String, Seat> seats = new LinkedHashMap<>();
+    Map<String, Match> seats = new LinkedHashMap<>();
     for (String nic : own) {
       if (bond.members().stream().anyMatch(pattern -> pattern.fitsOwn(here, nic))) {
-        seats.put(nic, new Seat(nic, null));
+        seats.put(nic, new Match(nic, null));
       }
     }
     for (String name : bond.named()) {
       int slash = name.indexOf('/');
       map.find(name.substring(0, slash), name.substring(slash + 1))
           .filter(nic -> reachable(nic, here))
-          .ifPresent(nic -> seats.put(name, new Seat(name, nic)));
+          .ifPresent(nic -> seats.put(name, new Match(name, nic)));
     }
-    chosen.forEach(nic -> seats.put(nic.name(), new Seat(nic.name(), nic)));
+    chosen.forEach(nic -> seats.put(nic.name(), new Match(nic.name(), nic)));
     return seats;
   }
 

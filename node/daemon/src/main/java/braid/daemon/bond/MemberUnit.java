@@ -27,7 +27,7 @@ public sealed interface MemberUnit permits DeviceMember, LocalMember, RemoteMemb
 
   /// Where its frames can be captured, null if another unit provides that.
   @org.jspecify.annotations.Nullable
-  CapturePort point();
+  CapturePort capturePort();
 
   /// The control thread, after [#unplug].
   default void retire(NodeThreads threads) {}

@@ -28,7 +28,7 @@ public final class RemoteMember implements MemberUnit {
   private final Mapping memory;
   private final FabricEndpoints endpoints;
   private @Nullable FabricPort port;
-  private @Nullable CapturePort point;
+  private @Nullable CapturePort capturePort;
 
   /// Written by the control thread, which waits whenever the worker reads it.
   private List<FabricPath> offered = List.of();
@@ -74,7 +74,7 @@ public final class RemoteMember implements MemberUnit {
       made.paths(offered);
     }
     CapturePort watched = new CapturePort(new FabricLoopGuard(made, endpoints));
-    point = watched;
+    capturePort = watched;
     return watched;
   }
 
@@ -164,8 +164,8 @@ public final class RemoteMember implements MemberUnit {
   }
 
   @Override
-  public @Nullable CapturePort point() {
-    return point;
+  public @Nullable CapturePort capturePort() {
+    return capturePort;
   }
 
   @Override

@@ -45,7 +45,7 @@ public final class UplinkMember implements MemberUnit {
     return new ThroughPort(new AbsentPort(name())) {
       @Override
       public LinkState link() {
-        return nic.outlet().link();
+        return nic.switchUsers().link();
       }
     };
   }
@@ -54,7 +54,7 @@ public final class UplinkMember implements MemberUnit {
   public void unplug() {}
 
   @Override
-  public @Nullable CapturePort point() {
+  public @Nullable CapturePort capturePort() {
     return null;
   }
 }

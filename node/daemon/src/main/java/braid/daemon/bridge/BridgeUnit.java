@@ -449,8 +449,8 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
   }
 
   /// Where the frames of its standby port can be captured.
-  public Optional<CapturePort> point() {
-    return Optional.ofNullable(parts).map(open -> open.standby.point());
+  public Optional<CapturePort> capturePort() {
+    return Optional.ofNullable(parts).map(open -> open.standby.capturePort());
   }
 
   /// What another process needs to go on with it, by name; they stay owned by this.

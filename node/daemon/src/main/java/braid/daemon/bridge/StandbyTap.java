@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The standby port of a bridge, and its way to the bridge's bond.
 ///
-/// **Thread**: the control thread; [#openUntil], [#tap], [#mac] and [#point] any. Errors are
+/// **Thread**: the control thread; [#openUntil], [#tap], [#mac] and [#capturePort] any. Errors are
 /// [braid.kernel.LinuxException].
 final class StandbyTap {
   private static final int FRAMES = 128;
@@ -34,7 +34,7 @@ final class StandbyTap {
   private final MemorySegment memory = NodeThreads.memory(KernelPort.memoryFor(FRAMES));
   private final KernelPort port;
   private final StandbyGate gate;
-  private final CapturePort point;
+  private final CapturePort capturePort;
   private final Cable cable;
   private volatile Tap tap;
 
@@ -43,16 +43,16 @@ final class StandbyTap {
   /// @param tap closed with this
   StandbyTap(NodeThreads threads, Tap tap, long mac, BondUnit bond) {
     this.threads = threads;
-    this.users = bond.outlet();
+    this.users = bond.switchUsers();
     this.end = tap.name() + "@" + bond.spec().name();
     this.mac = mac;
     this.tap = tap;
     Mapping.keepSparse(memory);
     this.port = new KernelPort(tap.name(), tap, threads.ring(), threads.clock(), memory);
     this.gate = new StandbyGate(port, mac, threads.clock());
-    this.point = new CapturePort(gate);
+    this.capturePort = new CapturePort(gate);
     this.cable =
-        new Cable(point, threads.call(() -> users.plug(end, SwitchPortConfig.OPEN, _ -> {})));
+        new Cable(capturePort, threads.call(() -> users.plug(end, SwitchPortConfig.OPEN, _ -> {})));
     hold(true);
     threads.run(() -> threads.worker().add(cable));
   }
@@ -118,8 +118,8 @@ final class StandbyTap {
     return mac;
   }
 
-  CapturePort point() {
-    return point;
+  CapturePort capturePort() {
+    return capturePort;
   }
 
   Fd fd() {

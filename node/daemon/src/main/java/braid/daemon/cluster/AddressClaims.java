@@ -73,7 +73,7 @@ final class AddressClaims {
       }
       claims.put(guest, next);
       // After a takeover all guests come in one task: an address left out would be given back.
-      threads.later(this::again);
+      threads.later(this::reconcile);
     }
   }
 
@@ -93,7 +93,7 @@ final class AddressClaims {
   }
 
   /// Reconciles the directory with the attached guests.
-  void again() {
+  void reconcile() {
     report();
     claims.forEach((guest, claim) -> {
       if (claim.granted != null && directory.revoked(claim.granted)) {

@@ -290,7 +290,7 @@ public final class Cluster implements AutoCloseable {
     Directory joined =
         switch (spec.kind()) {
           case FILE -> {
-            beside(spec.path());
+            makeSocketFolder(spec.path());
             yield FileDirectory.open(spec.path(), node, Clock.sinceEpoch());
           }
           case JGROUPS ->
@@ -303,7 +303,7 @@ public final class Cluster implements AutoCloseable {
     directory = joined;
     membership = joined instanceof JGroupsDirectory group ? group.membership() : null;
     claims = new AddressClaims(threads, joined);
-    threads.later(this::again); // the others wait for this node's addresses, if only none
+    threads.later(this::reconcile); // the others wait for this node's addresses, if only none
     var _ = joined.watch(this::arrived);
   }
 
@@ -311,11 +311,11 @@ public final class Cluster implements AutoCloseable {
   private void arrived(NicMap now) {
     newestMap = now;
     newMap.run();
-    threads.later(() -> told(now));
+    threads.later(() -> onNicMap(now));
   }
 
   /// By default the folder is beside the guests' sockets, and is made first.
-  private static void beside(Path folder) {
+  private static void makeSocketFolder(Path folder) {
     try {
       SocketFolder.open(folder);
     } catch (IOException _) {
@@ -399,7 +399,7 @@ public final class Cluster implements AutoCloseable {
           .forEach(one -> nodes.departed(one, now));
       found.addAll(nodes.judge(map.members(), now, asked::missing));
       asked
-          .stranger()
+          .refusedNode()
           .ifPresent(
               who -> found.add(Condition.of(Kind.PEER_REFUSED, "others", Level.WARNING, who)));
     }
@@ -436,7 +436,7 @@ public final class Cluster implements AutoCloseable {
     return unclaimed;
   }
 
-  private void told(NicMap now) {
+  private void onNicMap(NicMap now) {
     NicMap before = map;
     map = now;
     if (!ClusterPaths.endpoints(now).equals(ClusterPaths.endpoints(before))) {
@@ -455,7 +455,7 @@ public final class Cluster implements AutoCloseable {
         || !before.members().equals(now.members())
         || before.stale() != now.stale()) {
       threads.run(() -> lenders.values().forEach(export -> export.owners(now)));
-      again();
+      reconcile();
     }
     paths.follow(now);
     changed.accept(now);
@@ -510,7 +510,7 @@ public final class Cluster implements AutoCloseable {
       NicExport export = new NicExport(threads, nic, this::map, endpoints);
       threads.run(() -> {
         // A bond would take flooded fabric segments for traffic, and check its members faster.
-        nic.outlet().hub().excludeFromFlooding(endpoints::matches);
+        nic.switchUsers().hub().excludeFromFlooding(endpoints::matches);
         if (lenders.putIfAbsent(nic.spec().name(), export) == null) {
           open.serve(nic.spec().name(), export);
         }
@@ -634,10 +634,10 @@ public final class Cluster implements AutoCloseable {
   }
 
   /// Reconciles the directory with the attached guests, and the fabric with the roster.
-  public void again() {
+  public void reconcile() {
     followRoster();
     if (claims != null) {
-      claims.again();
+      claims.reconcile();
       unclaimed = claims.unclaimed();
     }
   }

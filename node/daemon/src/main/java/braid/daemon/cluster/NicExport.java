@@ -45,13 +45,13 @@ final class NicExport implements SessionHandler {
   private static final int CONTROL_FRAMES = 16;
 
   /// One connected session.
-  private record Lent(
+  private record LentSession(
       FabricPort session,
       String end,
       MepPort mep,
       OwnerGuard guard,
       FloodLimit flooding,
-      CapturePort point,
+      CapturePort capturePort,
       Cable cable,
       ControlFrames control) {}
 
@@ -59,7 +59,7 @@ final class NicExport implements SessionHandler {
   private final NicUnit nic;
   private final Supplier<NicMap> map;
   private final FabricEndpoints endpoints;
-  private final List<Lent> lent = new ArrayList<>();
+  private final List<LentSession> lent = new ArrayList<>();
   private boolean leaving;
 
   /// @param map the present map, with the owners of addresses; any thread
@@ -87,7 +87,7 @@ final class NicExport implements SessionHandler {
     guard.follow(map.get());
     CapturePort point = new CapturePort(guard);
     Port plugged =
-        nic.outlet()
+        nic.switchUsers()
             .plug(
                 end,
                 SwitchPortConfig.OPEN.reserved(true),
@@ -98,25 +98,25 @@ final class NicExport implements SessionHandler {
             FloodLimit.DEFAULT,
             mac -> guard.owns(mac) || lag.aggregated(),
             threads.clock().nanos());
-    nic.outlet().hub().limitFlooding(end, flooding);
-    PortHooks.zone(nic.outlet().hub(), end, Bypass.BORROWED_ZONE);
-    PortHooks.feed(nic.outlet().hub(), end, session);
+    nic.switchUsers().hub().limitFlooding(end, flooding);
+    PortHooks.zone(nic.switchUsers().hub(), end, Bypass.BORROWED_ZONE);
+    PortHooks.feed(nic.switchUsers().hub(), end, session);
     Cable cable = new Cable(point, plugged);
     threads.worker().add(cable);
     if (leaving) {
       session.announceLeaving();
     }
-    lent.add(new Lent(session, end, mep, guard, flooding, point, cable, control));
+    lent.add(new LentSession(session, end, mep, guard, flooding, point, cable, control));
     LOG.info("nic {}: {} uses it from {}", nic.spec().name(), peer, peer.address());
   }
 
   @Override
   public void closed(FabricPort session, PeerInfo peer, String reason) {
-    for (Lent one : List.copyOf(lent)) {
+    for (LentSession one : List.copyOf(lent)) {
       if (one.session == session) {
         lent.remove(one);
         threads.worker().remove(one.cable);
-        nic.outlet().unplug(one.end);
+        nic.switchUsers().unplug(one.end);
         threads.later(() -> one.control.retire(threads));
         LOG.info("nic {}: {} no longer uses it ({})", nic.spec().name(), peer, reason);
       }
@@ -133,8 +133,8 @@ final class NicExport implements SessionHandler {
 
   /// The NIC is drained or connected to nothing, or used again.
   void refresh() {
-    for (Lent one : lent) {
-      tell(one.session, one.mep, nic.outlet().link());
+    for (LentSession one : lent) {
+      tell(one.session, one.mep, nic.switchUsers().link());
     }
   }
 
@@ -144,7 +144,7 @@ final class NicExport implements SessionHandler {
   List<CompletableFuture<Long>> leave() {
     leaving = true;
     List<CompletableFuture<Long>> answers = new ArrayList<>();
-    for (Lent one : lent) {
+    for (LentSession one : lent) {
       one.session.announceLeaving();
       if (one.session.connected()) {
         answers.add(one.session.ping());
@@ -166,7 +166,7 @@ final class NicExport implements SessionHandler {
 
   /// Where sessions' frames can be captured.
   List<CapturePort> points() {
-    return lent.stream().map(Lent::point).toList();
+    return lent.stream().map(LentSession::capturePort).toList();
   }
 
   /// A session recently lost unknown unicast to its limit.
@@ -178,7 +178,7 @@ final class NicExport implements SessionHandler {
   /// The borrowers whose frames keep being dropped.
   List<NoticeConditions.Drops> drops() {
     List<NoticeConditions.Drops> all = new ArrayList<>();
-    for (Lent one : lent) {
+    for (LentSession one : lent) {
       one.guard
           .keepsDropping()
           .ifPresent(source ->

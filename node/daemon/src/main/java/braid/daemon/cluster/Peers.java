@@ -100,7 +100,7 @@ public final class Peers implements FabricListener {
               changed(event);
         };
     if (!followsGoodbye(event) && said) {
-      events.publish(told(event));
+      events.publish(onFabricEvent(event));
     }
   }
 
@@ -198,7 +198,7 @@ public final class Peers implements FabricListener {
     return at + (event.shared() ? " (shm)" : "");
   }
 
-  private NodeEvent told(FabricEvent event) {
+  private NodeEvent onFabricEvent(FabricEvent event) {
     String who = name(event);
     String where = where(event);
     return switch (event.kind()) {

@@ -193,7 +193,7 @@ final class BondKeys {
   }
 
   private List<Monitor> monitors() {
-    List<String> named = field.items("monitors").stream().map(Spelling::key).toList();
+    List<String> named = field.items("monitors").stream().map(ValueParser::key).toList();
     for (String monitor : named) {
       if (monitor.equals("none")) {
         throw field.wrong(
@@ -313,7 +313,7 @@ final class BondKeys {
   }
 
   private boolean automatic(String kind) {
-    return Spelling.same(AUTO, field.text(kind + "-interval", AUTO));
+    return ValueParser.same(AUTO, field.text(kind + "-interval", AUTO));
   }
 
   private long interval(String kind) {

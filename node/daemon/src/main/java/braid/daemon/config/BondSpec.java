@@ -135,11 +135,12 @@ public record BondSpec(
   public BondSpec with(Map<String, String> typed) {
     Map<String, String> changes = new LinkedHashMap<>();
     typed.forEach((key, text) ->
-        changes.put(BondKeys.ALL.contains(Spelling.key(key)) ? Spelling.key(key) : key, text));
+        changes.put(
+            BondKeys.ALL.contains(ValueParser.key(key)) ? ValueParser.key(key) : key, text));
     Map<String, String> texts = sparse();
     String mode = LinuxBonding.value("mode", changes.getOrDefault("mode", ""));
     for (BondMode next : BondMode.values()) {
-      if (Spelling.same(next.text(), mode)) {
+      if (ValueParser.same(next.text(), mode)) {
         // Keys that apply only in the old mode are removed.
         texts.keySet().removeAll(BondKeys.unusedIn(next));
       }

@@ -47,7 +47,7 @@ public record BridgeSpec(BondSpec bond, boolean filterBorrowed, boolean resetNic
   /// @throws ConfigException with place and remedy
   public static BridgeSpec read(String name, Field field) {
     Map<String, Value> values = new LinkedHashMap<>(field.only(KEYS).values());
-    values.keySet().removeIf(key -> OWN_KEYS.contains(Spelling.key(key)));
+    values.keySet().removeIf(key -> OWN_KEYS.contains(ValueParser.key(key)));
     if (!field.has("members")) {
       values.put("members", new Value.Text(MemberPattern.ANY, field.where()));
     }

@@ -15,7 +15,7 @@ public final class ConfigException extends RuntimeException {
         where,
         problem
             + ". "
-            + Spelling.invisible(problem)
+            + ValueParser.invisible(problem)
                 .map(odd -> "It has " + odd + "; type it again. " + remedy)
                 .orElse(remedy));
   }

@@ -49,7 +49,7 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
 
   /// A key in the spelling of the documentation.
   public static String canonical(String key) {
-    return Spelling.key(key);
+    return ValueParser.key(key);
   }
 
   /// Something is wrong with `key`.
@@ -65,13 +65,13 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
   Field only(List<String> known) {
     Set<String> seen = new HashSet<>();
     values.forEach((key, value) -> {
-      if (!known.contains(Spelling.key(key))) {
+      if (!known.contains(ValueParser.key(key))) {
         throw new ConfigException(
             value.where(),
             "unknown key '" + key + "' for " + what,
             LinuxBonding.remedy(key, known).orElseGet(() -> DidYouMean.didYouMean(key, known)));
       }
-      if (!seen.add(Spelling.key(key))) {
+      if (!seen.add(ValueParser.key(key))) {
         throw new ConfigException(value.where(), "key '" + key + "' is given twice", "Keep one");
       }
     });
@@ -81,7 +81,7 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
   /// The value of `key`, however that is spelt.
   private @Nullable Value value(String key) {
     return values.entrySet().stream()
-        .filter(entry -> Spelling.key(entry.getKey()).equals(Spelling.key(key)))
+        .filter(entry -> ValueParser.key(entry.getKey()).equals(ValueParser.key(key)))
         .map(Map.Entry::getValue)
         .findFirst()
         .orElse(null);
@@ -153,7 +153,7 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
     String value = text(key, "1");
     return value.equalsIgnoreCase("auto")
         ? auto
-        : whole(Spelling.number(value.strip()), 1, max)
+        : whole(ValueParser.number(value.strip()), 1, max)
             .orElseThrow(() -> bad(key, value, range(1, max) + ", or auto"));
   }
 
@@ -162,7 +162,7 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
     String value = text(key);
     return value == null
         ? otherwise
-        : whole(Spelling.megabits(value), 1, max)
+        : whole(ValueParser.megabits(value), 1, max)
             .orElseThrow(
                 () -> bad(key, value, range(1, max) + " in Mbit/s, or with a unit as in 2.5Gbit"));
   }
@@ -172,12 +172,12 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
     String value = text(key);
     return value == null
         ? otherwise
-        : whole(Spelling.nanos(value, 1_000).map(nanos -> nanos.movePointLeft(3)), 0, max)
+        : whole(ValueParser.nanos(value, 1_000).map(nanos -> nanos.movePointLeft(3)), 0, max)
             .orElseThrow(() -> bad(key, value, range(0, max)));
   }
 
   private int wholeNumber(String key, String value, int min, int max) {
-    return whole(Spelling.number(value.strip()), min, max)
+    return whole(ValueParser.number(value.strip()), min, max)
         .orElseThrow(() -> bad(key, value, range(min, max)));
   }
 
@@ -201,7 +201,7 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
     String value = text(key);
     return value == null
         ? otherwise
-        : Spelling.flag(value).orElseThrow(() -> bad(key, value, "Give on or off"));
+        : ValueParser.flag(value).orElseThrow(() -> bad(key, value, "Give on or off"));
   }
 
   /// A duration in nanoseconds, or `otherwise`. Without a unit it is milliseconds.
@@ -211,7 +211,7 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
       return otherwise;
     }
     Optional<BigDecimal> nanos =
-        Spelling.nanos(value, 1_000_000)
+        ValueParser.nanos(value, 1_000_000)
             .map(exact -> exact.setScale(0, RoundingMode.HALF_UP))
             .filter(one -> within(one, minNanos, maxNanos));
     if (nanos.isPresent()) {
@@ -248,7 +248,7 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
       return otherwise;
     }
     for (E constant : constants) {
-      if (Spelling.same(name.apply(constant), LinuxBonding.value(key, value))) {
+      if (ValueParser.same(name.apply(constant), LinuxBonding.value(key, value))) {
         return constant;
       }
     }
@@ -269,7 +269,7 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
         switch (value) {
           case null -> List.of();
           case Value.Items list -> list.items().stream().map(Value.Text::text).toList();
-          case Value.Text _ -> Spelling.list(text(key, ""));
+          case Value.Text _ -> ValueParser.list(text(key, ""));
           case Value.Pairs _ ->
               throw wrong(key, key + " should be a list", "Write " + key + ": [ONE, TWO, ...]");
         };
@@ -325,7 +325,7 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
   }
 
   private long macOf(String key, String value) {
-    return Spelling.mac(value)
+    return ValueParser.mac(value)
         .filter(mac -> mac != 0 && (mac >> 40 & 1) == 0)
         .orElseThrow(() -> bad(key, value, "Give a unicast MAC address such as 02:00:00:00:00:01"));
   }
@@ -410,7 +410,7 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
   /// The address of a PCI function, with its domain.
   String pciAddress(String key) {
     String value = required(key, "0000:03:00.0").toLowerCase(Locale.ROOT);
-    return Spelling.pciAddress(value)
+    return ValueParser.pciAddress(value)
         .orElseThrow(
             () -> bad(key, value, "Write it as 'lspci -D' does, for instance 0000:03:00.0"));
   }

@@ -73,7 +73,7 @@ public record FrontEndSpec(
 
   private static String nic(Field field, String key, String text) {
     Optional<String> address =
-        Spelling.pciAddress(text).or(() -> Spelling.mac(text).map(MacAddresses::text));
+        ValueParser.pciAddress(text).or(() -> ValueParser.mac(text).map(MacAddresses::text));
     if (address.isEmpty() && text.contains(":")) {
       throw field.wrong(
           key,

@@ -57,14 +57,14 @@ final class LinuxBonding {
     if (text.matches("[0-9]") && Integer.parseInt(text) < words.size()) {
       return words.get(Integer.parseInt(text));
     }
-    return key.equals("mode") && Spelling.same(text, "lacp") ? "802.3ad" : text;
+    return key.equals("mode") && ValueParser.same(text, "lacp") ? "802.3ad" : text;
   }
 
   /// The remedy for an option of the driver, also with the prefix that ifupdown gives it.
   ///
   /// @param known the keys that are possible in its place
   static Optional<String> remedy(String typed, List<String> known) {
-    String option = Spelling.key(typed).replaceFirst("^bond-", "");
+    String option = ValueParser.key(typed).replaceFirst("^bond-", "");
     if (CARRIER.contains(option) && known.contains("monitors")) {
       return Optional.of("Leave it out: a bond always follows the carrier of its members at once");
     }

@@ -286,7 +286,7 @@ public final class NodeChecks {
                 + MacAddresses.text(guest.deviceMac(config.node())),
             "Change one");
       }
-      beside(guest);
+      checkAgainstNics(guest);
     }
   }
 
@@ -427,7 +427,7 @@ public final class NodeChecks {
   }
 
   /// Checks a guest against the NICs of this node.
-  private void beside(GuestSpec guest) {
+  private void checkAgainstNics(GuestSpec guest) {
     for (NicSpec nic : config.nics()) {
       if (nic.mac() == guest.deviceMac(config.node())) {
         throw wrong(

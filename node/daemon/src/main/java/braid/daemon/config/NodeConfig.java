@@ -119,12 +119,12 @@ public record NodeConfig(
   }
 
   /// The same without everything that can change while a node runs.
-  public NodeConfig empty() {
+  public NodeConfig withoutUnits() {
     return guests(List.of()).bonds(List.of()).nics(List.of()).bridges(List.of());
   }
 
   /// The same without everything that is opened, for a node that is about to start.
-  public NodeConfig nothing() {
+  public NodeConfig beforeStart() {
     return new NodeConfig(
         node, List.of(), List.of(), List.of(), null, null, null, null, null, workers, spinMicros);
   }

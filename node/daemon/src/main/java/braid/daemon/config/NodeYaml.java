@@ -86,26 +86,26 @@ public final class NodeYaml {
   ///
   /// @throws ConfigException with file, line, key and remedy
   public static NodeConfig read(Path file) {
-    return written(file).config();
+    return located(file).config();
   }
 
   /// The same, with the places for later checks.
-  public static Written written(Path file) {
+  public static LocatedConfig located(Path file) {
     String text = textOf(file);
     try {
-      return written(file, text);
+      return located(file, text);
     } catch (ConfigException wrong) {
       throw cause(file, text, wrong);
     }
   }
 
-  static Written written(Path file, String text) {
+  static LocatedConfig located(Path file, String text) {
     SourceLocations places = new SourceLocations(file.toString());
     NodeConfig config = new NodeYaml(file, text, places).parse();
     if (config.frontEnd() != null) {
       config.frontEnd().check(config, places.of(FrontEndSpec.KEY));
     }
-    return new Written(NodeChecks.checked(config, places), places);
+    return new LocatedConfig(NodeChecks.checked(config, places), places);
   }
 
   /// A no-break space is no indentation, and shows as any error on any line. It is the cause if the
@@ -113,9 +113,9 @@ public final class NodeYaml {
   private static ConfigException cause(Path file, String text, ConfigException wrong) {
     List<String> lines = text.lines().map(line -> line.replaceFirst("(^| )#.*", "")).toList();
     for (int i = 0; i < lines.size(); i++) {
-      Optional<String> odd = Spelling.invisible(lines.get(i));
+      Optional<String> odd = ValueParser.invisible(lines.get(i));
       if (odd.isPresent()) {
-        return fails(file, Spelling.INVISIBLE.matcher(text).replaceAll(" "), wrong)
+        return fails(file, ValueParser.INVISIBLE.matcher(text).replaceAll(" "), wrong)
             ? wrong
             : new ConfigException(
                 file + ":" + (i + 1),
@@ -128,7 +128,7 @@ public final class NodeYaml {
 
   private static boolean fails(Path file, String text, ConfigException wrong) {
     try {
-      Written _ = written(file, text);
+      LocatedConfig _ = located(file, text);
       return false;
     } catch (ConfigException other) {
       return Objects.equals(other.getMessage(), wrong.getMessage());
@@ -241,7 +241,7 @@ public final class NodeYaml {
     Map<String, Value> scalars = new LinkedHashMap<>();
     for (NodeTuple entry : mappings.entries(root, "the file")) {
       String typed = scalar(entry.getKeyNode(), "a key").text();
-      String key = Spelling.key(typed);
+      String key = ValueParser.key(typed);
       if (top.put(key, entry.getValueNode()) != null) {
         throw new ConfigException(
             at(entry.getKeyNode()), "key '" + typed + "' is given twice", "Keep one");
@@ -309,7 +309,7 @@ public final class NodeYaml {
     String last = "";
     for (NodeTuple pair : mappings.entries(node, what)) {
       String key = scalar(pair.getKeyNode(), "a key of " + what).text();
-      if (Spelling.isList(last) && isWord(pair) && values.get(last) instanceof Value.Text list) {
+      if (ValueParser.isList(last) && isWord(pair) && values.get(last) instanceof Value.Text list) {
         values.put(last, new Value.Text(list.text() + "," + key, list.where()));
         continue;
       }

@@ -49,7 +49,7 @@ record OptionText(String name, Field field) {
       } else if (equals > 0) {
         key = part.substring(0, equals).strip();
         value = part.substring(equals + 1).strip();
-      } else if (equals < 0 && Spelling.isList(key)) {
+      } else if (equals < 0 && ValueParser.isList(key)) {
         value = texts.remove(key) + "," + part;
       } else {
         throw new ConfigException(

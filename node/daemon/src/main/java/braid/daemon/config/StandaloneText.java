@@ -22,14 +22,14 @@ public final class StandaloneText {
     for (String line : NodeYaml.textOf(file).lines().toList()) {
       Matcher key = TOP_KEY.matcher(line);
       if (key.lookingAt()) {
-        inside = SECTIONS.contains(Spelling.key(key.group(1)));
+        inside = SECTIONS.contains(ValueParser.key(key.group(1)));
       }
       text.append(inside && !line.isBlank() && !line.startsWith("#") ? "# " : "");
       text.append(line).append('\n');
     }
     NodeConfig alone;
     try {
-      alone = NodeYaml.written(file, text.toString()).config();
+      alone = NodeYaml.located(file, text.toString()).config();
     } catch (ConfigException e) {
       throw new ConfigException(
           file.toString(),

@@ -64,7 +64,7 @@ final class YamlMappings {
   }
 
   private static String key(NodeTuple entry) {
-    return entry.getKeyNode() instanceof ScalarNode key ? Spelling.key(key.getValue()) : "";
+    return entry.getKeyNode() instanceof ScalarNode key ? ValueParser.key(key.getValue()) : "";
   }
 
   /// File and line of a node.

@@ -1,6 +1,6 @@
 package braid.daemon.diagnosis;
 
-import braid.control.FrameQuestion;
+import braid.control.TraceRequest;
 import braid.daemon.runtime.NodeThreads;
 import braid.port.Ethernet;
 import braid.port.Frame;
@@ -23,9 +23,9 @@ record AskedFrame(
     long destination,
     long source,
     int vlan,
-    FrameQuestion.Payload payload,
-    FrameQuestion.End from,
-    FrameQuestion.End to) {
+    TraceRequest.Payload payload,
+    TraceRequest.End from,
+    TraceRequest.End to) {
   private static final int BYTES = 192;
   private static final int TTL = 64;
   private static final int TCP = 6;
@@ -88,7 +88,7 @@ record AskedFrame(
   }
 
   private int length() {
-    return payload == FrameQuestion.Payload.TCP ? 20 : 8;
+    return payload == TraceRequest.Payload.TCP ? 20 : 8;
   }
 
   private void payload(ByteBuffer bytes, int echo) {
@@ -126,7 +126,7 @@ record AskedFrame(
 
   /// Addresses, and what it carries.
   String words() {
-    boolean echo = payload == FrameQuestion.Payload.ICMP;
+    boolean echo = payload == TraceRequest.Payload.ICMP;
     return "%s to %s, %s"
         .formatted(
             echo ? from.address().getHostAddress() : from,

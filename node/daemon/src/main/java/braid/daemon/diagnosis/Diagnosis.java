@@ -18,7 +18,7 @@ import braid.daemon.config.MemberPattern;
 import braid.daemon.config.NicSpec;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.host.SocketReach;
-import braid.daemon.nic.uplink.BridgeWiring;
+import braid.daemon.nic.uplink.NicInterfaces;
 import braid.daemon.nic.uplink.NicUnit;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.wiring.Wiring;
@@ -26,9 +26,9 @@ import braid.directory.NicMap;
 import braid.host.NetDevice;
 import braid.port.Port;
 import braid.port.text.ShellWord;
+import braid.ssi.bond.LanRank;
 import braid.ssi.bond.MemberState;
 import braid.ssi.bond.MemberStatus;
-import braid.ssi.bond.Standing;
 import braid.ssi.plan.MemberPlan;
 import braid.ssi.plan.PlanRule;
 import braid.ssi.vswitch.Switch;
@@ -225,7 +225,7 @@ public final class Diagnosis {
   private List<String> overflowing() {
     Set<String> ports = new HashSet<>();
     for (BondUnit bond : wiring.allBonds()) {
-      Switch hub = bond.outlet().hub();
+      Switch hub = bond.switchUsers().hub();
       hub.ports().stream().map(Port::name).filter(hub::overflows).forEach(ports::add);
     }
     if (ports.isEmpty()) {
@@ -310,7 +310,7 @@ public final class Diagnosis {
     }
   }
 
-  private static Condition loop(NicSpec nic, BridgeWiring.Loop loop, Level level) {
+  private static Condition loop(NicSpec nic, NicInterfaces.Loop loop, Level level) {
     String uplink = String.valueOf(nic.uplink());
     return Condition.of(
         Kind.NIC_LOOP,
@@ -403,7 +403,7 @@ public final class Diagnosis {
       boolean told =
           !(of instanceof RemoteMember || of instanceof DeviceMember) && !member.link().up();
       boolean down = member.state() == MemberState.DOWN || member.state() == MemberState.PROBING;
-      if (down && !told && !(plan.standing() == Standing.LOSSY && member.link().up())) {
+      if (down && !told && !(plan.standing() == LanRank.LOSSY && member.link().up())) {
         found.add(
             Condition.of(
                 Kind.MEMBER_DOWN,
@@ -433,7 +433,7 @@ public final class Diagnosis {
   }
 
   private String why(String bond, MemberStatus member, MemberPlan plan) {
-    PlanRule rule = plan.standing() == Standing.SILENT ? plan.rule() : PlanRule.SILENT_PORT;
+    PlanRule rule = plan.standing() == LanRank.SILENT ? plan.rule() : PlanRule.SILENT_PORT;
     return cluster.peers().stream()
         .filter(peer -> peer.node().equals(member.name() + " (" + bond + ")"))
         .filter(peer -> !peer.reason().isEmpty())

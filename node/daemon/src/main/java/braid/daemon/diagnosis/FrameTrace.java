@@ -1,13 +1,13 @@
 package braid.daemon.diagnosis;
 
-import static braid.control.FrameWay.Outcome.DELIVERED;
-import static braid.control.FrameWay.Outcome.DROPPED;
-import static braid.control.FrameWay.Outcome.SENT;
+import static braid.control.TraceResult.Outcome.DELIVERED;
+import static braid.control.TraceResult.Outcome.DROPPED;
+import static braid.control.TraceResult.Outcome.SENT;
 
-import braid.control.FrameQuestion;
-import braid.control.FrameWay;
-import braid.control.FrameWay.Place;
 import braid.control.RefusedException;
+import braid.control.TraceRequest;
+import braid.control.TraceResult;
+import braid.control.TraceResult.Place;
 import braid.daemon.bond.BondUnit;
 import braid.daemon.bond.DeviceMember;
 import braid.daemon.bond.LocalMember;
@@ -29,12 +29,12 @@ import braid.daemon.wiring.Nics;
 import braid.daemon.wiring.Wiring;
 import braid.port.Ethernet;
 import braid.port.Frame;
-import braid.ssi.bond.BondPassage;
+import braid.ssi.bond.BondTrace;
 import braid.ssi.bond.MemberStatus;
 import braid.ssi.bond.SendingRule;
 import braid.ssi.vswitch.ForwardingRule;
 import braid.ssi.vswitch.Switch;
-import braid.ssi.vswitch.SwitchPassage;
+import braid.ssi.vswitch.SwitchTrace;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -69,9 +69,9 @@ public final class FrameTrace {
   private final Wiring wiring;
   private final Cluster cluster;
   private final List<String> assumed = new ArrayList<>();
-  private final List<FrameWay.Step> steps = new ArrayList<>();
+  private final List<TraceResult.Step> steps = new ArrayList<>();
   private final List<String> ends = new ArrayList<>();
-  private FrameWay.Outcome outcome = DROPPED;
+  private TraceResult.Outcome outcome = DROPPED;
   private String drop = "";
   private String about = "";
 
@@ -83,8 +83,8 @@ public final class FrameTrace {
   /// The way of a frame; any thread.
   ///
   /// @throws RefusedException when there is no such guest
-  public static FrameWay follow(
-      NodeThreads threads, Wiring wiring, Cluster cluster, FrameQuestion question) {
+  public static TraceResult follow(
+      NodeThreads threads, Wiring wiring, Cluster cluster, TraceRequest question) {
     return threads.call(() -> {
       FrameTrace trace = new FrameTrace(wiring, cluster);
       BridgeUnit bridge = wiring.protection().get(question.guest());
@@ -95,7 +95,7 @@ public final class FrameTrace {
       } else {
         trace.fromGuest(question);
       }
-      return new FrameWay(
+      return new TraceResult(
           trace.about,
           trace.assumed,
           trace.steps,
@@ -106,7 +106,7 @@ public final class FrameTrace {
   }
 
   private void step(Place place, String name, String rule, String text) {
-    steps.add(new FrameWay.Step(place, name, rule, text, List.of()));
+    steps.add(new TraceResult.Step(place, name, rule, text, List.of()));
   }
 
   private void dropped(Place place, String name, String rule, String text) {
@@ -114,7 +114,7 @@ public final class FrameTrace {
     drop = text;
   }
 
-  private void end(String where, FrameWay.Outcome how) {
+  private void end(String where, TraceResult.Outcome how) {
     if (!ends.contains(where)) {
       ends.add(where);
     }
@@ -135,7 +135,7 @@ public final class FrameTrace {
                 Bonds.remedy(name, known, "guest")));
   }
 
-  private Frame write(FrameQuestion question, GuestUnit guest) {
+  private Frame write(TraceRequest question, GuestUnit guest) {
     long source = guest.address();
     if (source == 0) {
       source = guest.spec().deviceMac(cluster.node());
@@ -144,8 +144,8 @@ public final class FrameTrace {
     return write(question, source);
   }
 
-  private Frame write(FrameQuestion question, long source) {
-    FrameQuestion.End to = question.to();
+  private Frame write(TraceRequest question, long source) {
+    TraceRequest.End to = question.to();
     if (to == null) {
       throw new IllegalArgumentException("a guest's frame without a destination");
     }
@@ -163,8 +163,8 @@ public final class FrameTrace {
     return asked.frame();
   }
 
-  private FrameQuestion.End from(FrameQuestion question, long source) {
-    FrameQuestion.End given = question.from();
+  private TraceRequest.End from(TraceRequest question, long source) {
+    TraceRequest.End given = question.from();
     boolean ipv6 = question.to() != null && question.to().address() instanceof Inet6Address;
     InetAddress address = given == null ? shown(source, ipv6) : given.address();
     if (address == null) {
@@ -174,10 +174,10 @@ public final class FrameTrace {
     int port = given == null ? 0 : given.port();
     if (port == 0) {
       port = SOURCE_PORT;
-      boolean echo = question.payload() == FrameQuestion.Payload.ICMP;
+      boolean echo = question.payload() == TraceRequest.Payload.ICMP;
       assumed.add((echo ? "identifier " : "source port ") + port + " (--from)");
     }
-    return new FrameQuestion.End(address, port);
+    return new TraceRequest.End(address, port);
   }
 
   /// The address that a guest has shown to a bond.
@@ -212,7 +212,7 @@ public final class FrameTrace {
 
   // Outwards
 
-  private void fromGuest(FrameQuestion question) {
+  private void fromGuest(TraceRequest question) {
     GuestUnit named = guest(question.guest());
     // An added device sends with the address of the kernel's NIC, never with its own.
     if (named.spec().perNic().transparent()) {
@@ -230,14 +230,16 @@ public final class FrameTrace {
     long source = frame.mac(Ethernet.SOURCE);
     if (behind.bond()) {
       BondUnit bond = wiring.bondOf(guest);
-      SwitchPassage passage = bond.outlet().hub().ask(guest.endName(), frame);
-      if (enters(guest, source, passage) && leaves(behind.name(), bond.outlet(), frame, passage)) {
+      SwitchTrace passage = bond.switchUsers().hub().ask(guest.endName(), frame);
+      if (enters(guest, source, passage)
+          && leaves(behind.name(), bond.switchUsers(), frame, passage)) {
         through(bond, frame);
       }
     } else {
       NicUnit nic = Nics.require(wiring, behind.name());
-      SwitchPassage passage = nic.outlet().hub().ask(guest.endName(), frame);
-      if (enters(guest, source, passage) && leaves(behind.name(), nic.outlet(), frame, passage)) {
+      SwitchTrace passage = nic.switchUsers().hub().ask(guest.endName(), frame);
+      if (enters(guest, source, passage)
+          && leaves(behind.name(), nic.switchUsers(), frame, passage)) {
         out(nic);
       }
     }
@@ -253,7 +255,7 @@ public final class FrameTrace {
   }
 
   /// A frame of the host itself.
-  private void fromBridge(FrameQuestion question, BridgeUnit bridge) {
+  private void fromBridge(TraceRequest question, BridgeUnit bridge) {
     String name = bridge.spec().name();
     Frame frame = write(question, bridge.mac());
     if (bridge.nic() == null) {
@@ -272,7 +274,7 @@ public final class FrameTrace {
   }
 
   /// The guest's own port.
-  private boolean enters(GuestUnit guest, long source, SwitchPassage passage) {
+  private boolean enters(GuestUnit guest, long source, SwitchTrace passage) {
     String name = guest.spec().name();
     if (passage.rule() == ForwardingRule.REFUSED) {
       dropped(Place.GUEST, name, "refused", TraceWords.refusal(passage.drop(), guest.spec()));
@@ -285,7 +287,7 @@ public final class FrameTrace {
   /// The switch before a bond or NIC; its other ports are followed here.
   ///
   /// @return the frame goes on to the uplink
-  private boolean leaves(String name, SwitchUsers users, Frame frame, SwitchPassage passage) {
+  private boolean leaves(String name, SwitchUsers users, Frame frame, SwitchTrace passage) {
     long destination = frame.mac(Ethernet.DESTINATION);
     String mac = destination == SOMEBODY ? "that host" : MacAddresses.text(destination);
     String text = TraceWords.forwarding(mac, passage, users.hub().name());
@@ -308,22 +310,22 @@ public final class FrameTrace {
 
   private void through(BondUnit unit, Frame frame) {
     String name = unit.spec().name();
-    BondPassage passage = unit.bond().ask(frame);
-    List<FrameWay.Choice> members =
+    BondTrace passage = unit.bond().ask(frame);
+    List<TraceResult.Choice> members =
         unit.bond().members().stream()
             .sorted(Comparator.comparing(MemberStatus::name))
             .map(member -> choice(unit, member, passage))
             .toList();
     boolean guessed = !assumed.isEmpty() && BY_FLOW.contains(passage.rule());
     String text = TraceWords.sending(unit.spec(), passage, guessed);
-    steps.add(new FrameWay.Step(Place.BOND, name, Field.word(passage.rule()), text, members));
+    steps.add(new TraceResult.Step(Place.BOND, name, Field.word(passage.rule()), text, members));
     drop = passage.members().isEmpty() ? name + ": " + text : drop;
     for (String picked : passage.members()) {
       switch (unit.member(picked)) {
         case LocalMember local -> {
           NicUnit nic = local.nic();
-          SwitchPassage next = nic.outlet().hub().ask(local.endName(), frame);
-          if (leaves(nic.spec().name(), nic.outlet(), frame, next)) {
+          SwitchTrace next = nic.switchUsers().hub().ask(local.endName(), frame);
+          if (leaves(nic.spec().name(), nic.switchUsers(), frame, next)) {
             out(nic);
           }
         }
@@ -331,17 +333,17 @@ public final class FrameTrace {
         case RemoteMember remote -> over(remote, frame);
         case DeviceMember _ ->
             steps.add(
-                new FrameWay.Step(
+                new TraceResult.Step(
                     Place.NIC, picked, "device", "goes to the host's node", List.of()));
         case null -> dropped(Place.BOND, name, "gone", picked + " is being taken out");
       }
     }
   }
 
-  private FrameWay.Choice choice(BondUnit unit, MemberStatus member, BondPassage passage) {
+  private TraceResult.Choice choice(BondUnit unit, MemberStatus member, BondTrace passage) {
     boolean picked = passage.members().contains(member.name());
     String reason = TraceWords.state(unit.spec().settings().mode(), member);
-    return new FrameWay.Choice(member.name(), member.inUse(), picked, reason);
+    return new TraceResult.Choice(member.name(), member.inUse(), picked, reason);
   }
 
   private void out(NicUnit nic) {
@@ -373,9 +375,9 @@ public final class FrameTrace {
 
   // Inwards
 
-  private void fromLan(FrameQuestion question) {
+  private void fromLan(TraceRequest question) {
     InetAddress any = InetAddress.ofLiteral("0.0.0.0");
-    FrameQuestion.End nobody = new FrameQuestion.End(any, SOURCE_PORT);
+    TraceRequest.End nobody = new TraceRequest.End(any, SOURCE_PORT);
     AskedFrame asked =
         new AskedFrame(
             question.mac(), SOMEBODY, question.vlan(), question.payload(), nobody, nobody);
@@ -394,8 +396,8 @@ public final class FrameTrace {
       return;
     }
     step(Place.NIC, name, "carrier", "if it comes in here:");
-    Switch hub = nic.outlet().hub();
-    boolean _ = leaves(name, nic.outlet(), frame, hub.ask(hub.name(), frame));
+    Switch hub = nic.switchUsers().hub();
+    boolean _ = leaves(name, nic.switchUsers(), frame, hub.ask(hub.name(), frame));
   }
 
   /// The frame comes out of a switch's port that is not its uplink.
@@ -445,7 +447,7 @@ public final class FrameTrace {
       return;
     }
     step(Place.BOND, name, "accepted", "it takes the frame from " + member);
-    Switch hub = bond.outlet().hub();
-    boolean _ = leaves(name, bond.outlet(), frame, hub.ask(hub.name(), frame));
+    Switch hub = bond.switchUsers().hub();
+    boolean _ = leaves(name, bond.switchUsers(), frame, hub.ask(hub.name(), frame));
   }
 }

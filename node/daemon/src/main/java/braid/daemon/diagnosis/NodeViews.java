@@ -220,7 +220,7 @@ public final class NodeViews {
 
   /// All ports, with only their counters of losses that are not 0. Not among them: copies that a
   /// LAN floods to every member of a bond, and frames for a guest that is not there.
-  public List<NodeView.Port> troubles() {
+  public List<NodeView.Port> portsWithFaults() {
     // Asked every second, so the worker only lists the ports.
     return threads.call(this::listPorts).stream().map(port -> port.view(port::trouble)).toList();
   }
@@ -234,13 +234,16 @@ public final class NodeViews {
 
   private List<Listed> listPorts() {
     List<Listed> ports = new ArrayList<>();
-    wiring.guests().forEach(one -> ports.add(new Listed(one.point(), PortKind.GUEST)));
+    wiring.guests().forEach(one -> ports.add(new Listed(one.capturePort(), PortKind.GUEST)));
     standbyPorts().forEach(point -> ports.add(new Listed(point, PortKind.GUEST)));
     for (BondUnit bond : wiring.allBonds()) {
-      ports.add(new Listed(bond.point(), PortKind.BOND));
-      bond.outlet().hub().ports().forEach(inside -> ports.add(new Listed(inside, PortKind.SWITCH)));
+      ports.add(new Listed(bond.capturePort(), PortKind.BOND));
+      bond.switchUsers()
+          .hub()
+          .ports()
+          .forEach(inside -> ports.add(new Listed(inside, PortKind.SWITCH)));
       for (MemberUnit member : bond.members()) {
-        CapturePort point = member.point();
+        CapturePort point = member.capturePort();
         if (point != null) {
           ports.add(
               new Listed(point, member instanceof DeviceMember ? PortKind.NIC : PortKind.REMOTE));
@@ -248,15 +251,18 @@ public final class NodeViews {
       }
     }
     for (NicUnit nic : wiring.nics()) {
-      ports.add(new Listed(nic.point(), PortKind.NIC, nic));
-      nic.outlet().hub().ports().forEach(inside -> ports.add(new Listed(inside, PortKind.SWITCH)));
+      ports.add(new Listed(nic.capturePort(), PortKind.NIC, nic));
+      nic.switchUsers()
+          .hub()
+          .ports()
+          .forEach(inside -> ports.add(new Listed(inside, PortKind.SWITCH)));
     }
     cluster.sessions().forEach(point -> ports.add(new Listed(point, PortKind.SESSION)));
     return ports;
   }
 
   private Stream<CapturePort> standbyPorts() {
-    return wiring.protection().all().stream().flatMap(bridge -> bridge.point().stream());
+    return wiring.protection().all().stream().flatMap(bridge -> bridge.capturePort().stream());
   }
 
   private interface CounterFilter {
@@ -301,12 +307,12 @@ public final class NodeViews {
     return threads.call(() -> {
       Map<String, CapturePort> taps = new TreeMap<>();
       standbyPorts().forEach(point -> taps.put(point.name(), point));
-      wiring.guests().forEach(one -> taps.put(one.point().name(), one.point()));
-      wiring.nics().forEach(one -> taps.put(one.point().name(), one.point()));
+      wiring.guests().forEach(one -> taps.put(one.capturePort().name(), one.capturePort()));
+      wiring.nics().forEach(one -> taps.put(one.capturePort().name(), one.capturePort()));
       for (BondUnit bond : wiring.allBonds()) {
-        taps.put(bond.point().name(), bond.point());
+        taps.put(bond.capturePort().name(), bond.capturePort());
         for (MemberUnit member : bond.members()) {
-          CapturePort point = member.point();
+          CapturePort point = member.capturePort();
           if (point != null) {
             taps.put(point.name(), point);
           }

@@ -1,6 +1,6 @@
 package braid.daemon.diagnosis;
 
-import braid.control.FrameWay;
+import braid.control.TraceResult;
 import braid.daemon.bond.RemoteMember;
 import braid.daemon.config.BondSpec;
 import braid.daemon.config.Field;
@@ -10,9 +10,9 @@ import braid.daemon.guest.GuestUnit;
 import braid.daemon.nic.uplink.NicUnit;
 import braid.directory.NicMap;
 import braid.ssi.BondMode;
-import braid.ssi.bond.BondPassage;
+import braid.ssi.bond.BondTrace;
 import braid.ssi.bond.MemberStatus;
-import braid.ssi.vswitch.SwitchPassage;
+import braid.ssi.vswitch.SwitchTrace;
 import java.util.List;
 import java.util.Locale;
 
@@ -21,7 +21,7 @@ final class TraceWords {
   private TraceWords() {}
 
   /// The last line.
-  static String result(FrameWay.Outcome outcome, List<String> ends, String drop) {
+  static String result(TraceResult.Outcome outcome, List<String> ends, String drop) {
     String where = String.join(", ", ends);
     return switch (outcome) {
       case DROPPED -> "dropped: " + drop;
@@ -48,7 +48,7 @@ final class TraceWords {
   }
 
   /// What the port of a guest has checked.
-  static String accepted(GuestUnit guest, long source, SwitchPassage.Wait wait) {
+  static String accepted(GuestUnit guest, long source, SwitchTrace.Wait wait) {
     GuestSpec spec = guest.spec();
     String spoof =
         spec.antiSpoof()
@@ -57,7 +57,7 @@ final class TraceWords {
     String vlan = spec.vlan() == 0 ? "no VLAN" : "VLAN " + spec.vlan();
     String rate = spec.rateMbps() == 0 ? "no rate limit" : "rate " + spec.rateMbps() + " Mbit/s";
     return String.join(", ", spoof, vlan, rate)
-        + (wait == SwitchPassage.Wait.RATE ? ": used up, so the frame waits" : "")
+        + (wait == SwitchTrace.Wait.RATE ? ": used up, so the frame waits" : "")
         + (spec.drop() == 0 ? "" : "; " + spec.drop() + " % of its frames are dropped on purpose")
         + (guest.ready() ? "" : "; it is absent now");
   }
@@ -68,7 +68,7 @@ final class TraceWords {
   ///
   /// @param mac    it is for
   /// @param uplink name of the port
-  static String forwarding(String mac, SwitchPassage passage, String uplink) {
+  static String forwarding(String mac, SwitchTrace passage, String uplink) {
     List<String> others = passage.to().stream().filter(port -> !port.equals(uplink)).toList();
     String copies = others.isEmpty() ? "" : String.join(", ", others);
     String text =
@@ -87,7 +87,7 @@ final class TraceWords {
         };
     return text
         + (passage.drop().isEmpty() ? "" : ", counted as " + passage.drop())
-        + (passage.waits() == SwitchPassage.Wait.ROOM ? "; it is full, so the frame waits" : "");
+        + (passage.waits() == SwitchTrace.Wait.ROOM ? "; it is full, so the frame waits" : "");
   }
 
   // A bond
@@ -95,7 +95,7 @@ final class TraceWords {
   /// Which member a bond picks.
   ///
   /// @param guessed parts of the frame that the choice may depend on are assumed
-  static String sending(BondSpec bond, BondPassage passage, boolean guessed) {
+  static String sending(BondSpec bond, BondTrace passage, boolean guessed) {
     String to = String.join(", ", passage.members());
     String text =
         switch (passage.rule()) {

@@ -20,7 +20,7 @@ abstract class BondUnitHooks implements Members.Hooks {
   abstract BondUnit unit();
 
   /// Where the frames of a device can be captured. It stays when the device's name changes.
-  final CapturePort point(Device device) {
+  final CapturePort capturePort(Device device) {
     return points.compute(
         device.number(),
         (_, point) ->
@@ -36,7 +36,7 @@ abstract class BondUnitHooks implements Members.Hooks {
 
   @Override
   public final void add(Device device, MemberConfig member) {
-    unit().add(new DeviceMember(member, point(device)));
+    unit().add(new DeviceMember(member, capturePort(device)));
   }
 
   @Override

@@ -161,7 +161,7 @@ public final class ForegroundStack implements AutoCloseable {
     follow();
     drivers.forEach(driver -> counted.add(driver.port()));
     counted.add(bond.bond());
-    counted.add(guest.point());
+    counted.add(guest.capturePort());
     String names =
         devices.stream().map(it -> it.name() + " = " + it.key()).collect(Collectors.joining(", "));
     LOG.info("{}: ready, MAC {}, members {}", options.name, MacAddresses.text(mac), names);
@@ -208,7 +208,7 @@ public final class ForegroundStack implements AutoCloseable {
             0,
             NODE,
             spec,
-            bond.outlet(),
+            bond.switchUsers(),
             new DeviceGroups(),
             (_, _) -> {},
             _ -> Optional.empty());

@@ -363,7 +363,8 @@ public final class GuestFrontEnd {
     for (Device device : members.devices()) {
       if (device.driver() instanceof KernelDriver kernel) {
         uplinks.put(
-            device.name(), Uplink.device(kernel.link(), kernel.socket(), hooks.point(device)));
+            device.name(),
+            Uplink.device(kernel.link(), kernel.socket(), hooks.capturePort(device)));
       }
     }
     if (wiring.offload().devices(uplinks)) {

@@ -67,7 +67,7 @@ public final class GuestUnit {
   private final ViewPort view;
   private final MepPort mep;
   private final SourceAddresses addresses;
-  private final CapturePort point;
+  private final CapturePort capturePort;
   private final GuestPump pump;
   private final SwitchConnection connection;
   private final DeviceRole.Parts parts;
@@ -136,7 +136,7 @@ public final class GuestUnit {
     this.mep = new MepPort(view, Continuity.NODE, own, control.pool(), threads.clock());
     this.addresses =
         new SourceAddresses(threads.addresses(), new AddressUser(), spec.deviceMac(node), own);
-    this.point = new CapturePort(wrapped(mep));
+    this.capturePort = new CapturePort(wrapped(mep));
     this.pump = new GuestPump(port, new LinkWatch(port, this::deviceChanged));
     this.connection = new SwitchConnection(addresses, threads.clock(), this::linkChanged);
     this.parts =
@@ -259,7 +259,7 @@ public final class GuestUnit {
       return;
     }
     try {
-      undo.own(new CaptureFile(point, file));
+      undo.own(new CaptureFile(capturePort, file));
     } catch (IOException e) {
       throw new ConfigException(
           spec.toString(),
@@ -298,7 +298,8 @@ public final class GuestUnit {
   }
 
   private void plugIn() {
-    changeSwitch(() -> pump.connect(point, role.connect(spec, users), spec.perNic().transparent()));
+    changeSwitch(
+        () -> pump.connect(capturePort, role.connect(spec, users), spec.perNic().transparent()));
   }
 
   private void changeSwitch(Runnable change) {
@@ -520,7 +521,7 @@ public final class GuestUnit {
         pump.disconnect();
         role.disconnect();
         role.configure(spec);
-        pump.connect(point, role.connect(spec, other), false);
+        pump.connect(capturePort, role.connect(spec, other), false);
         role.restore(held);
         stations.ifPresent(connection::restoreStations);
       }
@@ -582,7 +583,8 @@ public final class GuestUnit {
 
   /// On the worker: no frame is under way between its queues and the switch's uplink.
   public boolean quiet() {
-    return !pump.connected() || (connection.quiet() && point.pending() == 0 && !point.arm());
+    return !pump.connected()
+        || (connection.quiet() && capturePort.pending() == 0 && !capturePort.arm());
   }
 
   /// The state of its guard, for [#restoreGuard] in another process.
@@ -679,7 +681,7 @@ public final class GuestUnit {
 
   /// Its driver is ready; the worker.
   public boolean ready() {
-    return point.link().up();
+    return capturePort.link().up();
   }
 
   /// Its attachment, if that is a vhost-user socket; any thread.
@@ -698,8 +700,8 @@ public final class GuestUnit {
   }
 
   /// Where its frames can be captured.
-  public CapturePort point() {
-    return point;
+  public CapturePort capturePort() {
+    return capturePort;
   }
 
   /// How often its session ended because of the front-end's faults; any thread.

@@ -71,11 +71,11 @@ public record HostView(List<Link> links, List<IpAddress> addresses, List<IpRoute
   }
 
   /// The state after undoing `leftovers`.
-  HostView without(Leftovers leftovers) {
+  HostView without(StaleChanges leftovers) {
     List<Link> next = new ArrayList<>(links);
     List<IpAddress> at = new ArrayList<>(addresses);
     List<IpRoute> ways = new ArrayList<>(routes);
-    for (Leftovers.Undo undo : leftovers.undone()) {
+    for (StaleChanges.Undo undo : leftovers.undone()) {
       Link link = undo.link();
       Link from = undo.addresses();
       if (from != null) {

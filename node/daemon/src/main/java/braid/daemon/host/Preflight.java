@@ -101,7 +101,7 @@ public final class Preflight {
 
   /// Without the leftovers of dead nodes, which are removed before anything else.
   private static HostView cleaned(HostView now) {
-    return now.without(Leftovers.find(now.links(), (_, mark) -> HostView.living(mark)));
+    return now.without(StaleChanges.find(now.links(), (_, mark) -> HostView.living(mark)));
   }
 
   /// Checks what is in `next` and not in `running`.
@@ -125,7 +125,7 @@ public final class Preflight {
   /// @throws ConfigException with place and remedy
   /// @throws LinuxException when this process lacks the rights
   public static void checkStart(NodeConfig config, SourceLocations places) {
-    Preflight checks = new Preflight(config, config.nothing(), places);
+    Preflight checks = new Preflight(config, config.beforeStart(), places);
     checks.control();
     config.nics().stream().filter(nic -> nic.kind() == NicSpec.Kind.TAP).forEach(checks::tapIsFree);
     config.guests().stream()
@@ -138,7 +138,7 @@ public final class Preflight {
   ///
   /// @throws ConfigException with place and remedy
   public static void checkCluster(NodeConfig config, SourceLocations places) {
-    Preflight checks = new Preflight(config, config.nothing(), places);
+    Preflight checks = new Preflight(config, config.beforeStart(), places);
     checks.certificates();
     checks.directoryAtStart();
     checks.addresses(Preflight::unlessAbsent);
@@ -148,7 +148,7 @@ public final class Preflight {
   ///
   /// @throws ConfigException with place and remedy
   public static void checkDirectory(NodeConfig config, SourceLocations places) {
-    Preflight checks = new Preflight(config, config.nothing(), places);
+    Preflight checks = new Preflight(config, config.beforeStart(), places);
     checks.certificates();
     checks.directoryAtStart();
     checks.address("directory", unlessAbsent(config.directoryBind()), NodeConfig::directoryBind);
@@ -173,7 +173,7 @@ public final class Preflight {
   /// @throws ConfigException with the remedy
   /// @throws LinuxException when this process lacks the rights
   public static void checkNic(NodeConfig config, NicSpec nic) {
-    new Preflight(config, config.nothing(), new SourceLocations(nic.toString())).nic(nic);
+    new Preflight(config, config.beforeStart(), new SourceLocations(nic.toString())).nic(nic);
   }
 
   /// Checks the files and users that a guest of `config` needs.

@@ -2,6 +2,6 @@
 /// [UplinkCheck]), and the changes that nodes made to it.
 ///
 /// **Every change is marked** on the interface itself ([HostMark]), so that it can be undone after
-/// a `kill -9`: [HostView] reads the marks, [Leftovers] finds changes that no node needs any more,
-/// [TakeBack] undoes them.
+/// a `kill -9`: [HostView] reads the marks, [StaleChanges] finds changes that no node needs any more,
+/// [HostCleanup] undoes them.
 package braid.daemon.host;

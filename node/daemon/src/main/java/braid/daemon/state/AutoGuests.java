@@ -47,7 +47,7 @@ record AutoGuests(Path sockets, Path domains) {
   /// The guests that `config` lacks.
   ///
   /// @param unfit gets the subject of each that cannot be one, and the reason
-  List<GuestSpec> beside(NodeConfig config, Map<String, String> unfit) {
+  List<GuestSpec> missingFrom(NodeConfig config, Map<String, String> unfit) {
     AutoGuestSpec template = config.autoGuests();
     if (template == null) {
       return List.of();

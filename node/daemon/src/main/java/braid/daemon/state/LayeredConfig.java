@@ -9,11 +9,11 @@ import braid.daemon.config.AutoGuestSpec;
 import braid.daemon.config.ConfigDiff;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.GuestSpec;
+import braid.daemon.config.LocatedConfig;
 import braid.daemon.config.NodeChecks;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.config.PerNicSpec;
 import braid.daemon.config.SourceLocations;
-import braid.daemon.config.Written;
 import braid.daemon.host.SocketFiles;
 import braid.daemon.state.SavedState.Section;
 import braid.daemon.wiring.Reconfiguration;
@@ -72,7 +72,7 @@ public final class LayeredConfig {
   ///
   /// @param before the node that this one replaces
   /// @throws ConfigException when a takeover would drop something saved
-  public NodeConfig first(Written file, @Nullable Predecessor before) {
+  public NodeConfig first(LocatedConfig file, @Nullable Predecessor before) {
     NodeConfig plain = file.config();
     bystander =
         before == null && plain.control() == null && SocketFiles.answers(ControlClient.DEFAULT);
@@ -97,7 +97,7 @@ public final class LayeredConfig {
     }
     NodeConfig config =
         waiting.startable(
-            new Written(layers.config, file.places()),
+            new LocatedConfig(layers.config, file.places()),
             guest -> before != null && before.serves(guest));
     // The other automatic guests follow with the first tick.
     return before == null ? config : withAutomatic(config, layers, before::connected);
@@ -110,7 +110,7 @@ public final class LayeredConfig {
   private static NodeConfig withAutomatic(
       NodeConfig config, Layers under, Predicate<String> running) {
     NodeConfig all = config;
-    for (GuestSpec guest : AutoGuests.PACKAGED.beside(under.config, new HashMap<>())) {
+    for (GuestSpec guest : AutoGuests.PACKAGED.missingFrom(under.config, new HashMap<>())) {
       all =
           running.test(guest.name()) && all.guest(guest.name()).isEmpty()
               ? all.withGuest(guest.name(), guest)
@@ -122,12 +122,12 @@ public final class LayeredConfig {
   /// Applies a file that was read again, as [Reconfiguration#apply] does.
   ///
   /// @throws ConfigException also when something saved that is in force would no longer fit
-  public List<String> reload(Written file) {
+  public List<String> reload(LocatedConfig file) {
     Layers next = Layers.of(file.config(), read());
     keepsAll(next);
     NodeConfig all =
         withAutomatic(next.config, next, name -> changes.config().guest(name).isPresent());
-    List<String> changed = waiting.reload(new Written(all, file.places()));
+    List<String> changed = waiting.reload(new LocatedConfig(all, file.places()));
     layers = next;
     return changed;
   }
@@ -199,7 +199,8 @@ public final class LayeredConfig {
 
   private void apply(NodeConfig next, String from) {
     SourceLocations places = new SourceLocations(from);
-    List<String> _ = changes.apply(new Written(NodeChecks.consistent(next, places), places), from);
+    List<String> _ =
+        changes.apply(new LocatedConfig(NodeChecks.consistent(next, places), places), from);
   }
 
   /// The section in which commands save settings of this guest.
@@ -270,7 +271,7 @@ public final class LayeredConfig {
         unfit,
         AUTO,
         () -> {
-          List<GuestSpec> wanted = AutoGuests.PACKAGED.beside(layers.config, unfit);
+          List<GuestSpec> wanted = AutoGuests.PACKAGED.missingFrom(layers.config, unfit);
           Set<GuestSpec> automatic = new HashSet<>(wanted);
           Set<String> configured = new HashSet<>();
           layers.config.guests().forEach(guest -> configured.add(guest.name()));
@@ -309,8 +310,8 @@ public final class LayeredConfig {
   public List<String> unsaved() {
     NodeConfig now = running();
     return ConfigDiff.between(
-            layers.config.empty().nics(layers.config.nics()).bonds(layers.config.bonds()),
-            now.empty().nics(now.nics()).bonds(now.bonds()))
+            layers.config.withoutUnits().nics(layers.config.nics()).bonds(layers.config.bonds()),
+            now.withoutUnits().nics(now.nics()).bonds(now.bonds()))
         .lines();
   }
 

@@ -13,8 +13,8 @@ import braid.host.NetDevice;
 import braid.host.SentLedger;
 import braid.host.SpreadDevice;
 import braid.host.VhostNetDevice;
-import braid.host.session.Departure;
-import braid.host.session.Inherited;
+import braid.host.session.IncomingSession;
+import braid.host.session.OutgoingSession;
 import braid.host.session.VhostUserEndpoint;
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
@@ -167,8 +167,8 @@ public final class GuestRehearsal implements AutoCloseable {
   static int run(BooleanSupplier enough, boolean whole) {
     long start = System.nanoTime();
     // Nothing else uses these parts yet, so their messages are irrelevant here.
-    try (Hush _ = Hush.of("braid.host", Level.WARNING);
-        Hush _ = Hush.of("braid.guest", Level.SEVERE);
+    try (MutedLogger _ = MutedLogger.of("braid.host", Level.WARNING);
+        MutedLogger _ = MutedLogger.of("braid.guest", Level.SEVERE);
         PrivateFolder folder = PrivateFolder.open();
         GuestRehearsal rehearsal = new GuestRehearsal(folder.socket(), enough, whole)) {
       rehearsal.perform();
@@ -311,14 +311,14 @@ public final class GuestRehearsal implements AutoCloseable {
     VhostNetDevice other = new VhostNetDevice("rehearsal-next", node.clock(), nodeRing);
     SpreadDevice spread = new SpreadDevice(other, node);
     SentLedger.beside(socket, 1).ifPresent(ledger -> spread.ledger(undo.own(ledger)));
-    Departure session = server.depart().orElseThrow();
+    OutgoingSession session = server.depart().orElseThrow();
     UnixSocket connection = session.connection().orElseThrow();
     List<UnixSocket> ends = UnixSocket.pair();
     Fd own = connection.fd().duplicate();
     VhostUserEndpoint next = endpoint(other, () -> false);
     AtomicBoolean told = new AtomicBoolean();
     next.inherit(
-        new Inherited(
+        new IncomingSession(
             ends.getLast(),
             UnixSocket.of(own),
             List::of,

@@ -4,7 +4,7 @@ import braid.daemon.guest.VhostAttachment;
 import braid.daemon.nic.uplink.NicUnit;
 import braid.daemon.nic.vtd.VfioUplink;
 import braid.daemon.runtime.NodeThreads;
-import braid.host.dma.Lending;
+import braid.host.dma.DmaUpdates;
 import braid.host.memory.Region;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,7 +16,7 @@ import java.util.List;
 /// **Thread**: the control thread.
 final class DmaMapper {
   private final NodeThreads threads;
-  private final Lending lending = new Lending();
+  private final DmaUpdates lending = new DmaUpdates();
 
   DmaMapper(NodeThreads threads) {
     this.threads = threads;

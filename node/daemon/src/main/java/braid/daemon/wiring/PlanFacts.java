@@ -184,7 +184,7 @@ final class PlanFacts {
   boolean guestOn(NicUnit nic, long mac) {
     return wiring.allBonds().stream()
         .filter(bond -> wiring.protection().get(bond.spec().name()) == null)
-        .anyMatch(
-            bond -> bond.member(nic.spec().name()) != null && bond.outlet().hub().contains(mac));
+        .anyMatch(bond ->
+            bond.member(nic.spec().name()) != null && bond.switchUsers().hub().contains(mac));
   }
 }

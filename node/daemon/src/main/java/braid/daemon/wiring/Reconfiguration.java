@@ -5,8 +5,8 @@ import braid.control.NodeEvent;
 import braid.daemon.bond.MemberUnit;
 import braid.daemon.config.ConfigDiff;
 import braid.daemon.config.ConfigException;
+import braid.daemon.config.LocatedConfig;
 import braid.daemon.config.NodeConfig;
-import braid.daemon.config.Written;
 import braid.daemon.host.Preflight;
 import braid.kernel.LinuxException;
 import java.time.Instant;
@@ -84,7 +84,7 @@ public final class Reconfiguration {
   /// @return what was changed, a line each
   /// @throws ConfigException when that is impossible; nothing has changed then
   /// @throws LinuxException  when the kernel refuses a new thing; nothing has changed then
-  public List<String> apply(Written wanted, String from) {
+  public List<String> apply(LocatedConfig wanted, String from) {
     NodeConfig next = devices(wanted.config());
     ConfigDiff diff = ConfigDiff.between(devices(config), next).requirePossible(from);
     if (diff.isEmpty()) {

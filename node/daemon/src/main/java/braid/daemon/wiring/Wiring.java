@@ -22,7 +22,7 @@ import braid.daemon.guest.VhostAttachment;
 import braid.daemon.host.HostView;
 import braid.daemon.host.Neighbours;
 import braid.daemon.host.snapshot.HostSnapshot;
-import braid.daemon.nic.uplink.BridgeWiring;
+import braid.daemon.nic.uplink.NicInterfaces;
 import braid.daemon.nic.uplink.NicUnit;
 import braid.daemon.runtime.CoalescedTask;
 import braid.daemon.runtime.CounterText;
@@ -64,7 +64,7 @@ public final class Wiring {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
 
   private final NodeThreads threads;
-  private final BridgeWiring bridges;
+  private final NicInterfaces bridges;
   private final Cluster cluster;
   private final Neighbours neighbours = Neighbours.of(this::host);
   private final Reconciler reconciler;
@@ -83,7 +83,7 @@ public final class Wiring {
   private final LocalPaths localPaths;
 
   /// The node that this one replaces, while it starts.
-  private @Nullable Predecessor before;
+  private @Nullable Predecessor predecessor;
 
   /// The first configuration is in force.
   private boolean started;
@@ -98,7 +98,7 @@ public final class Wiring {
 
   private Function<GuestSpec, Optional<Fd>> storedTaps = _ -> Optional.empty();
 
-  public Wiring(NodeThreads threads, BridgeWiring bridges, Cluster cluster) {
+  public Wiring(NodeThreads threads, NicInterfaces bridges, Cluster cluster) {
     this.threads = threads;
     this.reconciler =
         new Reconciler(
@@ -159,7 +159,7 @@ public final class Wiring {
 
   /// Another process, or the redirects that one has left, still forward for the `tap` guests.
   public boolean tapsHeld() {
-    return before != null || bridges.keepsRedirects();
+    return predecessor != null || bridges.keepsRedirects();
   }
 
   /// Takes the `tap` guests over from the redirects of a process that has ended.
@@ -221,7 +221,7 @@ public final class Wiring {
 
   /// While another process has the guests' queues, their devices stay where they are.
   private void followDevices() {
-    if (before == null && !ended) {
+    if (predecessor == null && !ended) {
       List<String> problems = new ArrayList<>();
       attempt(
           problems,
@@ -288,13 +288,13 @@ public final class Wiring {
 
   /// NICs and guests of another node go on here, as far as the first configuration has them.
   public void inherit(Predecessor from) {
-    before = from;
+    predecessor = from;
   }
 
   /// The other node has stopped, and the queues of all its guests run here. Frames have waited for
   /// that where they came from: a switch would drop those for a guest that is late.
   public void inherited() {
-    before = null;
+    predecessor = null;
     reconciler.invalidate();
     threads.run(() -> guests.values().forEach(guest -> guest.hold(false)));
     nics.values().forEach(nic -> nic.hold(false));
@@ -306,11 +306,11 @@ public final class Wiring {
 
   /// A descriptor of the node that this one replaces, see [Predecessor#descriptor].
   Optional<Fd> inherited(String key) {
-    return before == null ? Optional.empty() : before.descriptor(key);
+    return predecessor == null ? Optional.empty() : predecessor.descriptor(key);
   }
 
   boolean inheriting() {
-    return before != null;
+    return predecessor != null;
   }
 
   /// The cluster was joined only now: it gets what is here.
@@ -353,12 +353,12 @@ public final class Wiring {
     List<String> unprotected = protection.apply(next);
     // At the start a bridge waits for the host instead.
     problems.addAll(started ? unprotected : List.of());
-    if (!started && before == null) {
+    if (!started && predecessor == null) {
       cluster.listen();
     }
     started = true;
     reconciler.invalidate();
-    reseat(problems, bonds(), diff.nics().removed());
+    updateMembers(problems, bonds(), diff.nics().removed());
     diff.nics().removed().forEach(nic -> closeNic(nic.name()));
     if (!diff.nics().removed().isEmpty()) {
       protection.follow();
@@ -397,14 +397,14 @@ public final class Wiring {
 
   private NicUnit openOrWait(NicSpec nic, NodeConfig config) {
     Optional<String> former =
-        before == null || !nic.auto()
+        predecessor == null || !nic.auto()
             ? Optional.empty()
-            : before.interfaceOf(nic, threads.host().current());
+            : predecessor.interfaceOf(nic, threads.host().current());
     return NicUnit.openOrWait(threads, bridges, nic, config, this::inheritedWire, former);
   }
 
   private Optional<FrameFile> inheritedWire(NicSpec nic) {
-    return before == null ? Optional.empty() : before.wire(nic);
+    return predecessor == null ? Optional.empty() : predecessor.wire(nic);
   }
 
   private void openWith(ConfigDiff diff, Function<NicSpec, NicUnit> open) {
@@ -469,19 +469,19 @@ public final class Wiring {
   }
 
   private void mtu(NicSpec nic, NodeConfig next) {
-    unit(nics, nic.name()).within(next);
+    unit(nics, nic.name()).updateMtu(next);
   }
 
   // Guests
 
   /// @param nic the one that a device of a per-NIC guest leads to; otherwise empty
-  private SwitchUsers outlet(GuestSpec guest, String nic) {
+  private SwitchUsers switchUsers(GuestSpec guest, String nic) {
     GuestSpec.Behind behind = guest.behind();
     if (!behind.bond()) {
-      return unit(nics, behind.name()).outlet();
+      return unit(nics, behind.name()).switchUsers();
     }
     BondUnit bond = unit(bonds, behind.name());
-    return (nic.isEmpty() ? bond : dedicated.open(bond, nic)).outlet();
+    return (nic.isEmpty() ? bond : dedicated.open(bond, nic)).switchUsers();
   }
 
   private GuestUnit open(GuestSpec guest) {
@@ -491,7 +491,7 @@ public final class Wiring {
             placement.workerForNewGuest(),
             cluster.node(),
             guest,
-            outlet(guest, guest.perNic().nic(cluster.node())),
+            switchUsers(guest, guest.perNic().nic(cluster.node())),
             groups,
             this::attached,
             key ->
@@ -504,9 +504,9 @@ public final class Wiring {
 
   private void start(List<String> problems, GuestUnit guest) {
     guest.tap().ifPresent(tap -> tap.hold(tapsHeld()));
-    if (before != null) {
+    if (predecessor != null) {
       threads.run(() -> guest.hold(true));
-      before.resume(guest);
+      predecessor.resume(guest);
     }
     attempt(problems, guest, guest::start);
   }
@@ -529,7 +529,7 @@ public final class Wiring {
                     .anyMatch(guest -> guest.after().behind().equals(bond)))
             .map(bond -> unit(bonds, bond.name()))
             .toList();
-    reseat(problems, ahead, diff.nics().removed());
+    updateMembers(problems, ahead, diff.nics().removed());
     ahead.forEach(BondUnit::awaitLink);
   }
 
@@ -545,7 +545,7 @@ public final class Wiring {
     if (!nic.isEmpty()) {
       dedicated.prepare(unit(bonds, guest.behind().name()), nic);
     }
-    return outlet(guest, nic);
+    return switchUsers(guest, nic);
   }
 
   private void close(String guest) {
@@ -602,7 +602,8 @@ public final class Wiring {
   }
 
   /// Adds and removes members as the patterns of these bonds require now.
-  private void reseat(List<String> problems, Collection<BondUnit> which, List<NicSpec> leaving) {
+  private void updateMembers(
+      List<String> problems, Collection<BondUnit> which, List<NicSpec> leaving) {
     if (!which.isEmpty()) {
       planning.replan();
       reseatByPlan(problems, which, leaving);
@@ -615,7 +616,7 @@ public final class Wiring {
     boolean changed = false;
     for (BondUnit bond : which) {
       Set<MemberUnit> before = Set.copyOf(bond.members());
-      reseat(problems, bond, leaving);
+      updateMembers(problems, bond, leaving);
       changed |= !Set.copyOf(bond.members()).equals(before);
     }
     if (changed) {
@@ -624,7 +625,7 @@ public final class Wiring {
     which.forEach(bond -> attempt(problems, bond, () -> dedicated.follow(bond)));
   }
 
-  private void reseat(List<String> problems, BondUnit bond, List<NicSpec> leaving) {
+  private void updateMembers(List<String> problems, BondUnit bond, List<NicSpec> leaving) {
     BridgeUnit bridge = protection.get(bond.spec().name());
     if (bridge != null && bridge.nic() == null) {
       return;
@@ -699,7 +700,7 @@ public final class Wiring {
 
   private void discard(NicUnit nic) {
     nic.close();
-    bridges.out(nic.spec());
+    bridges.disconnect(nic.spec());
   }
 
   // The host
@@ -734,7 +735,7 @@ public final class Wiring {
             && !protection.all().isEmpty()
             && threads.call(() -> guests.values().stream().anyMatch(GuestUnit::ready));
     nics.values().forEach(nic -> nic.bypass().guestsRun(guestsRun));
-    nics.values().forEach(nic -> nic.look(host));
+    nics.values().forEach(nic -> nic.refresh(host));
     localPaths.follow(guests.values(), bonds, nics);
     protection.measure();
     followOffload();

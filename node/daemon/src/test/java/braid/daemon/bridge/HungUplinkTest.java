@@ -14,8 +14,8 @@ import braid.ssi.bond.ActiveChange;
 import braid.ssi.bond.Bond;
 import braid.ssi.bond.BondConfig;
 import braid.ssi.bond.BondListener;
+import braid.ssi.bond.LanRank;
 import braid.ssi.bond.MemberConfig;
-import braid.ssi.bond.Standing;
 import braid.ssi.monitor.Carrier;
 import braid.ssi.wire.LocalAddresses;
 import java.lang.foreign.Arena;
@@ -67,7 +67,7 @@ class HungUplinkTest implements BondListener {
   private void run(int seconds, boolean hung, boolean holdsDown) {
     for (int i = 0; i < 5 * seconds; i++) {
       long now = clock.nanos();
-      bond.standing("uplink", hung && now >= silentAt ? Standing.SILENT : Standing.NORMAL);
+      bond.lanRank("uplink", hung && now >= silentAt ? LanRank.SILENT : LanRank.NORMAL);
       bond.receive(new Frame[1], 0);
       NicBacklog queue = new NicBacklog(new QdiscCounts(0, hung ? 100 : 0), 0);
       if (bond.activeMember().equals("lender") && detector.hangs(resets.size(), () -> queue, now)) {
@@ -100,7 +100,7 @@ class HungUplinkTest implements BondListener {
   @Test
   void anUplinkThatIsHeldDownIsUsedWhenTheLenderFails() {
     run(3, true, true);
-    bond.standing("lender", Standing.SILENT);
+    bond.lanRank("lender", LanRank.SILENT);
     run(1, false, true);
 
     assertThat(bond.activeMember()).isEqualTo("uplink");

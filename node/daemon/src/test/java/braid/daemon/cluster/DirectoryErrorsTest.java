@@ -53,7 +53,7 @@ class DirectoryErrorsTest {
     AddressClaims claims = attach(reason);
     verify(guest, never()).refuse(anyString());
     assertThat(claims.unclaimed()).containsExactly("vm1");
-    claims.again();
+    claims.reconcile();
     assertThat(claims.unclaimed()).isEmpty();
   }
 
@@ -61,7 +61,7 @@ class DirectoryErrorsTest {
   void anotherOwnerRefusesTheGuestUntilTheAddressIsFree() {
     AddressClaims claims = attach(Reason.HELD);
     verify(guest).refuse("why");
-    claims.again();
+    claims.reconcile();
     verify(guest).refuse("");
   }
 
@@ -70,7 +70,7 @@ class DirectoryErrorsTest {
     AddressClaims claims = attach(Reason.HELD);
     when(directory.claim(MAC))
         .thenReturn(failedFuture(new DirectoryException(Reason.NO_MAJORITY, "alone")));
-    claims.again();
+    claims.reconcile();
     verify(guest).refuse("");
     assertThat(claims.unclaimed()).containsExactly("vm1");
   }
@@ -78,11 +78,11 @@ class DirectoryErrorsTest {
   @Test
   void aGuestWhoseAddressWasTakenOverMeanwhileIsRefused() {
     AddressClaims claims = attach(Reason.NO_MAJORITY);
-    claims.again();
+    claims.reconcile();
     when(directory.revoked(any())).thenReturn(true);
     when(directory.claim(MAC))
         .thenReturn(failedFuture(new DirectoryException(Reason.HELD, "taken")));
-    claims.again();
+    claims.reconcile();
     verify(guest).refuse("taken");
   }
 

@@ -22,7 +22,7 @@ class AutoWorkersTest {
         Files.writeString(
             home.resolve("braid.yaml"), "node: a\nworkers: AUTO\nnics: {a0: {tap: brd-a0}}\n");
 
-    assertThat(NodeYaml.written(file).config().workers())
+    assertThat(NodeYaml.located(file).config().workers())
         .isEqualTo(NodeConfig.autoWorkers())
         .isBetween(1, 8);
   }
@@ -34,7 +34,7 @@ class AutoWorkersTest {
         Files.writeString(
             home.resolve("braid.yaml"), "node: a\nnics: {a0: {tap: brd-a0}}\nworkers: " + value);
 
-    assertThatThrownBy(() -> NodeYaml.written(file).config())
+    assertThatThrownBy(() -> NodeYaml.located(file).config())
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("Give a whole number from 1 to 64, or auto");
   }

@@ -18,7 +18,7 @@ class FrontEndSpecTest {
       """;
 
   private static NodeConfig read(String from, String to) {
-    return NodeYaml.written(Path.of("guest.yaml"), FILE.replace(from, to)).config();
+    return NodeYaml.located(Path.of("guest.yaml"), FILE.replace(from, to)).config();
   }
 
   @Test

@@ -11,9 +11,9 @@ import static org.mockito.Mockito.when;
 
 import braid.control.EventHub;
 import braid.daemon.config.ConfigException;
+import braid.daemon.config.LocatedConfig;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.config.NodeYaml;
-import braid.daemon.config.Written;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ class ReconfigurationTest {
   private final Wiring wiring = mock();
   private final EventHub events = mock();
   private NodeConfig before;
-  private Written next;
+  private LocatedConfig next;
   private Reconfiguration changes;
 
   @BeforeEach
@@ -42,7 +42,7 @@ class ReconfigurationTest {
     when(wiring.apply(any(), eq(next.config()))).thenReturn(List.of("vm2: no descriptors"));
   }
 
-  private Written written(String guest) throws IOException {
+  private LocatedConfig written(String guest) throws IOException {
     String yaml =
         """
         node: a
@@ -50,7 +50,7 @@ class ReconfigurationTest {
         guests: {NAME: {socket: NAME.sock, nic: a0}}
         control: node.sock
         """;
-    return NodeYaml.written(
+    return NodeYaml.located(
         Files.writeString(folder.resolve("node.yaml"), yaml.replace("NAME", guest)));
   }
 

@@ -21,7 +21,7 @@ import braid.daemon.nic.uplink.NicUnit;
 import braid.daemon.nic.vtd.VfioUplink;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.SwitchUsers;
-import braid.host.dma.Lending;
+import braid.host.dma.DmaUpdates;
 import braid.host.memory.Region;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchConfig;
@@ -53,7 +53,7 @@ class VfioBalloonTest {
     try (var _ = mockStatic(NicUnit.class, _ -> nic);
         var _ =
             mockConstruction(
-                Lending.class,
+                DmaUpdates.class,
                 withSettings()
                     .defaultAnswer(call -> {
                       mapped.addAll(call.getArgument(1));
@@ -63,10 +63,10 @@ class VfioBalloonTest {
         EventHub events = new EventHub(InstantSource.system());
         NodeThreads threads = new NodeThreads(1, 0, events)) {
       threads.start((_, _) -> false);
-      when(nic.outlet())
+      when(nic.switchUsers())
           .thenReturn(new SwitchUsers(new Switch("a0", SwitchConfig.NIC, threads.clock())));
       Wiring wiring = new Wiring(threads, mock(), mock(Cluster.class, RETURNS_MOCKS));
-      ConfigDiff all = ConfigDiff.between(config.empty(), config);
+      ConfigDiff all = ConfigDiff.between(config.withoutUnits(), config);
       wiring.openNew(all, config);
       assertThat(wiring.apply(all, config)).isEmpty();
       GuestUnit unit = wiring.guests().iterator().next();

@@ -16,7 +16,7 @@ import braid.daemon.config.NodeConfig;
 import braid.daemon.nic.uplink.NicUnit;
 import braid.daemon.nic.vtd.VfioUplink;
 import braid.daemon.runtime.NodeThreads;
-import braid.host.dma.Lending;
+import braid.host.dma.DmaUpdates;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -37,12 +37,12 @@ class VfioWorkersTest {
     when(nic.spec()).thenReturn(spec);
     when(nic.device()).thenReturn(Optional.of(device));
     try (var _ = mockStatic(NicUnit.class, _ -> nic);
-        var lending = mockConstruction(Lending.class);
+        var lending = mockConstruction(DmaUpdates.class);
         EventHub events = new EventHub(InstantSource.system());
         NodeThreads threads = new NodeThreads(workers, 0, events)) {
       threads.start((_, _) -> false);
       Wiring wiring = new Wiring(threads, mock(), mock(Cluster.class, RETURNS_MOCKS));
-      wiring.openNew(ConfigDiff.between(config.empty(), config), config);
+      wiring.openNew(ConfigDiff.between(config.withoutUnits(), config), config);
 
       wiring.followGuests();
 

@@ -72,7 +72,9 @@ public final class LocalPaths {
     for (BondUnit bond : bonds.values()) {
       GuestSpec.Behind behind = new GuestSpec.Behind(true, bond.spec().name());
       if (keeping.contains(behind)) {
-        bridgedNics(bond).findFirst().ifPresent(nic -> wanted.add(new Ends(bond.outlet(), nic)));
+        bridgedNics(bond)
+            .findFirst()
+            .ifPresent(nic -> wanted.add(new Ends(bond.switchUsers(), nic)));
       }
       if (withMachines.contains(behind) && bond.members().size() > 1) {
         bridgedNics(bond).forEach(nic -> unprotectedBridge(nic).ifPresent(unprotected::add));
@@ -81,7 +83,7 @@ public final class LocalPaths {
     nics.values().stream()
         .filter(nic -> keeping.contains(new GuestSpec.Behind(false, nic.spec().name())))
         .filter(LocalPaths::bridged)
-        .forEach(nic -> wanted.add(new Ends(nic.outlet(), nic)));
+        .forEach(nic -> wanted.add(new Ends(nic.switchUsers(), nic)));
     retain(wanted);
     advice = unprotected.stream().map(LocalPaths::adviceFor).toList();
   }
@@ -129,7 +131,11 @@ public final class LocalPaths {
     ControlFrames frames = ControlFrames.of(Cable.BATCH);
     LocalPath path =
         new LocalPath(
-            ends.guests, ends.nic.outlet(), ends.nic.point(), frames.pool(), threads.clock());
+            ends.guests,
+            ends.nic.switchUsers(),
+            ends.nic.capturePort(),
+            frames.pool(),
+            threads.clock());
     threads.run(() -> threads.worker().add(path));
     return new Running(path, frames);
   }

@@ -69,10 +69,10 @@ record Forwarding(
           (bond == null ? "its NIC" : "the active member, " + active + ",")
               + " is not a kernel interface of this host");
     }
-    List<CapturePort> points = new ArrayList<>(List.of(route.guest().point()));
-    points.add(branch.uplink().point());
+    List<CapturePort> points = new ArrayList<>(List.of(route.guest().capturePort()));
+    points.add(branch.uplink().capturePort());
     if (bond != null) {
-      points.add(bond.point());
+      points.add(bond.capturePort());
     }
     points.forEach(point -> point.onAttach(captureStarts));
     branch.hops().forEach(hop -> hop.hub().stations().onChange(stationsChanged));

@@ -142,7 +142,7 @@ final class GuestRedirects {
     Contention.Sample sample =
         new Contention.Sample(
             now,
-            uplink.point().counters().txBytes.get(),
+            uplink.capturePort().counters().txBytes.get(),
             forwarding.othersSent(),
             nic.link().speedMbps(),
             forwarding.queued());
@@ -197,7 +197,7 @@ final class GuestRedirects {
   /// Frames that left by the former member after the bond's announcements have misled the LAN.
   private void announceAfterMove(BondUnit bond, Branch former) {
     Branch present = inUse;
-    if (present != null && present.uplink().point().equals(former.uplink().point())) {
+    if (present != null && present.uplink().capturePort().equals(former.uplink().capturePort())) {
       return;
     }
     Route known = route;
@@ -205,7 +205,8 @@ final class GuestRedirects {
         .worker()
         .submit(() -> {
           Branch active = known.branches().get(bond.bond().activeMember());
-          if (active == null || !active.uplink().point().equals(former.uplink().point())) {
+          if (active == null
+              || !active.uplink().capturePort().equals(former.uplink().capturePort())) {
             bond.bond().announce();
           }
         });

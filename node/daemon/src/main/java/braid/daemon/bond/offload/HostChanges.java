@@ -1,7 +1,7 @@
 package braid.daemon.bond.offload;
 
 import braid.daemon.host.snapshot.HostSnapshot;
-import braid.daemon.nic.uplink.BridgeWiring;
+import braid.daemon.nic.uplink.NicInterfaces;
 import braid.kernel.LinuxException;
 import braid.kernel.filter.ReceiveVeth;
 import braid.kernel.net.Link;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class HostChanges {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
 
-  private final BridgeWiring marks;
+  private final NicInterfaces marks;
 
   // By the index of the marked interface, and of the pair's TAP.
   private final Map<Integer, Link> marked = new HashMap<>();
@@ -28,7 +28,7 @@ final class HostChanges {
   private final Set<Integer> marksInUse = new HashSet<>();
   private final Map<Integer, Link> vethsInUse = new HashMap<>();
 
-  HostChanges(BridgeWiring marks) {
+  HostChanges(NicInterfaces marks) {
     this.marks = marks;
   }
 

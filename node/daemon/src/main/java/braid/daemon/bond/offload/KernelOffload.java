@@ -2,7 +2,7 @@ package braid.daemon.bond.offload;
 
 import braid.daemon.bond.BondUnit;
 import braid.daemon.guest.GuestUnit;
-import braid.daemon.nic.uplink.BridgeWiring;
+import braid.daemon.nic.uplink.NicInterfaces;
 import braid.daemon.nic.uplink.NicUnit;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.TimedLoop;
@@ -59,7 +59,7 @@ public final class KernelOffload {
   /// One without guests, which has no thread and no socket.
   ///
   /// @param marks marks the interfaces that get redirects, for the clean-up after a kill
-  public KernelOffload(NodeThreads threads, BridgeWiring marks) {
+  public KernelOffload(NodeThreads threads, NicInterfaces marks) {
     this.threads = threads;
     this.changes = new HostChanges(marks);
   }

@@ -16,7 +16,7 @@ record OffloadedTraffic(Counts out, Counts in) {
   /// Adds it to the counters of every port that these frames would have passed, and tells the
   /// monitors that the member is busy; on the worker.
   void report(Route route, Branch branch) {
-    PortCounters guest = route.guest().point().counters();
+    PortCounters guest = route.guest().capturePort().counters();
     add(guest, out, in);
     guest.shared("rx_offloaded").add(frames(out));
     guest.shared("tx_offloaded").add(frames(in));
@@ -28,7 +28,7 @@ record OffloadedTraffic(Counts out, Counts in) {
       }
       add(hop.hub().uplink().counters(), out, in);
     }
-    add(branch.uplink().point().counters(), in, out);
+    add(branch.uplink().capturePort().counters(), in, out);
     BondUnit bond = route.bond();
     if (bond != null) {
       add(bond.bond().counters(), in, out);

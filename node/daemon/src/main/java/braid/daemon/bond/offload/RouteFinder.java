@@ -85,20 +85,21 @@ final class RouteFinder {
 
   private Map<String, Branch> branches(GuestUnit guest, Link tap, @Nullable NicUnit nic) {
     return Optional.ofNullable(nic)
-        .flatMap(one -> branch(tap, one, List.of(new Hop(one.outlet().hub(), guest.endName()))))
+        .flatMap(
+            one -> branch(tap, one, List.of(new Hop(one.switchUsers().hub(), guest.endName()))))
         .map(branch -> Map.of(Route.ONLY, branch))
         .orElse(Map.of());
   }
 
   private Map<String, Branch> branches(GuestUnit guest, Link tap, BondUnit bond) {
-    Hop first = new Hop(bond.outlet().hub(), guest.endName());
+    Hop first = new Hop(bond.switchUsers().hub(), guest.endName());
     Map<String, Branch> branches = new HashMap<>();
     for (MemberUnit member : bond.members()) {
       Uplink device = member instanceof DeviceMember ? devices.get(member.name()) : null;
       if (device != null) {
         branches.put(member.name(), branch(tap, device, List.of(first)));
       } else if (member instanceof LocalMember local) {
-        Hop second = new Hop(local.nic().outlet().hub(), local.endName());
+        Hop second = new Hop(local.nic().switchUsers().hub(), local.endName());
         branch(tap, local.nic(), List.of(first, second))
             .ifPresent(branch -> branches.put(member.name(), branch));
       }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param socket by which the node reads it; null when frames that tc takes never get to the node
 /// @param host   the addresses of the host behind it, whose frames the node has to see
 /// @param queues the indexes of the interfaces in whose qdiscs its frames wait
-/// @param point  its port, for captures and counters
+/// @param capturePort its port, for captures and counters
 /// @param nic    null for a front-end's device
 public record Uplink(
     Link link,
@@ -28,7 +28,7 @@ public record Uplink(
     @Nullable PacketSocket socket,
     List<Long> host,
     Set<Integer> queues,
-    CapturePort point,
+    CapturePort capturePort,
     @Nullable NicUnit nic) {
 
   /// A front-end's device that the kernel drives.
@@ -57,7 +57,7 @@ public record Uplink(
         nic.wire().orElse(null) instanceof PacketSocket socket ? socket : null,
         nic.spec().kind() == NicSpec.Kind.MACVTAP ? List.of() : hostMacs(shared, links),
         shared.equals(link) ? Set.of(link.index()) : Uplinks.layers(shared, links),
-        nic.point(),
+        nic.capturePort(),
         nic);
   }
 

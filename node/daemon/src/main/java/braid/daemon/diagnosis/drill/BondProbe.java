@@ -31,7 +31,7 @@ final class BondProbe implements GatewayProbe, Pump {
   /// @param node this node's name
   BondProbe(NodeThreads threads, String node, BondUnit bond, int target) {
     this.threads = threads;
-    this.users = bond.outlet();
+    this.users = bond.switchUsers();
     this.end = "(drill)@" + bond.spec().name();
     this.mac = MacAddresses.of(node + end);
     this.target = target;

@@ -71,7 +71,7 @@ public final class DropMonitor {
   private @Nullable GuestUnit guestAt(PortId port, Map<PortId, GuestUnit> index) {
     if (index.isEmpty()) {
       for (GuestUnit guest : guests.get()) {
-        index.put(new PortId(PortKind.GUEST, guest.point().name()), guest);
+        index.put(new PortId(PortKind.GUEST, guest.capturePort().name()), guest);
         if (guest.hasOwnPort()) {
           index.put(new PortId(PortKind.SWITCH, guest.endName()), guest);
         }
@@ -150,7 +150,7 @@ public final class DropMonitor {
   }
 
   private static long count(GuestUnit device, String name) {
-    return device.point().counters().all().stream()
+    return device.capturePort().counters().all().stream()
         .filter(counter -> counter.name().equals(name))
         .mapToLong(counter -> counter.get())
         .sum();

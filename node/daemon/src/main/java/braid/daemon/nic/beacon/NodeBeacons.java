@@ -89,7 +89,7 @@ public final class NodeBeacons {
       Guests guests,
       Set<Long> lookups) {
     vlans = limited(used);
-    switches = nics.stream().map(nic -> nic.outlet().hub()).toList();
+    switches = nics.stream().map(nic -> nic.switchUsers().hub()).toList();
     owned = map.owners().stream().mapToLong(Ownership::mac).toArray();
     List<NicRecord> remote = map.nics().stream().filter(nic -> !nic.node().equals(node)).toList();
     boolean moved = !lookedUp.containsAll(lookups);

@@ -83,11 +83,11 @@ public final class NicUnit {
   private static final long BUSY_NANOS = 2_000_000_000L;
 
   private final NodeThreads threads;
-  private final BridgeWiring bridges;
+  private final NicInterfaces bridges;
   private final SwitchUsers users;
   private final HostAccess host;
   private final Bypass bypass;
-  private final CapturePort point;
+  private final CapturePort capturePort;
   private final BeaconFilter beacons;
   private final ArpLimiter arp;
   private final Cable cable;
@@ -119,7 +119,7 @@ public final class NicUnit {
   private volatile int mtu;
   private volatile long offloadedAt = Clock.SYSTEM.nanos() - BUSY_NANOS;
 
-  private NicUnit(NodeThreads threads, BridgeWiring bridges, NicSpec spec, NodeConfig config) {
+  private NicUnit(NodeThreads threads, NicInterfaces bridges, NicSpec spec, NodeConfig config) {
     this.threads = threads;
     this.bridges = bridges;
     this.config = config;
@@ -132,9 +132,9 @@ public final class NicUnit {
     Switch hub = new Switch(spec.name() + "/switch", SwitchConfig.NIC, threads.clock());
     this.host = new HostAccess(threads, hub, port);
     this.bypass = new Bypass(threads, bridges, host.path(), this::borrowing);
-    this.point = new CapturePort(bypass.port());
+    this.capturePort = new CapturePort(bypass.port());
     this.users = new SwitchUsers(hub, host.path()::local);
-    this.beacons = new BeaconFilter(point);
+    this.beacons = new BeaconFilter(capturePort);
     this.arp = new ArpLimiter(beacons, arpAnswers.pool(), threads.clock());
 
     this.cable = new Cable(hub.uplink(), arp);
@@ -150,7 +150,7 @@ public final class NicUnit {
   /// @throws LinuxException  when the kernel refuses; nothing is left then
   /// @throws ConfigException when the uplink is not there; nothing is left then
   public static NicUnit open(
-      NodeThreads threads, BridgeWiring bridges, NicSpec spec, NodeConfig config) {
+      NodeThreads threads, NicInterfaces bridges, NicSpec spec, NodeConfig config) {
     NicUnit unit = new NicUnit(threads, bridges, spec, config);
     try {
       unit.resolve();
@@ -170,7 +170,7 @@ public final class NicUnit {
   /// @throws LinuxException when this process lacks the rights; nothing is left then
   public static NicUnit openOrWait(
       NodeThreads threads,
-      BridgeWiring bridges,
+      NicInterfaces bridges,
       NicSpec spec,
       NodeConfig config,
       Function<NicSpec, Optional<FrameFile>> inherited,
@@ -212,7 +212,7 @@ public final class NicUnit {
     try {
       Wire wire = inherited.isPresent() ? inherited.get() : wire(spec, mtu);
       try {
-        bridges.in(spec, mtu);
+        bridges.connect(spec, mtu);
       } catch (RuntimeException e) {
         wire.queues().forEach(Wire::close);
         throw e;
@@ -226,7 +226,7 @@ public final class NicUnit {
     phase.set(NicState.OPEN);
     obstacle = "";
     readLink();
-    look();
+    refresh();
   }
 
   /// Gives its interfaces back, and waits.
@@ -238,7 +238,7 @@ public final class NicUnit {
     host.close();
     bypass.close();
     replace(absent(threads, spec));
-    bridges.out(spec);
+    bridges.disconnect(spec);
   }
 
   private void note(RuntimeException why) {
@@ -256,7 +256,7 @@ public final class NicUnit {
     if (spec.kind() == NicSpec.Kind.TAP) {
       return Tap.open(spec.interfaceName(), count);
     }
-    bridges.in(spec, mtu);
+    bridges.connect(spec, mtu);
     try {
       String uplink = spec.interfaceName();
       return switch (spec.kind()) {
@@ -270,7 +270,7 @@ public final class NicUnit {
             VhostUserUplink.open(threads, spec.name(), Path.of(uplink), this::deviceChanged);
       };
     } catch (RuntimeException e) {
-      bridges.out(spec);
+      bridges.disconnect(spec);
       throw e;
     }
   }
@@ -281,7 +281,7 @@ public final class NicUnit {
   }
 
   /// The switch for its users; the worker's.
-  public SwitchUsers outlet() {
+  public SwitchUsers switchUsers() {
     return users;
   }
 
@@ -296,8 +296,8 @@ public final class NicUnit {
   }
 
   /// Where its frames can be captured.
-  public CapturePort point() {
-    return point;
+  public CapturePort capturePort() {
+    return capturePort;
   }
 
   /// Carrier and speed as last reported; any thread.
@@ -484,7 +484,7 @@ public final class NicUnit {
     if (!present
         || !link.carrier()
         || withoutLanPort(spec)
-        || bridges.loop(spec).filter(BridgeWiring.Loop::severed).isPresent()) {
+        || bridges.loop(spec).filter(NicInterfaces.Loop::severed).isPresent()) {
       return LinkState.DOWN;
     }
     if (spec.speedMbps() > 0 || spec.watched().equals(spec.made())) {
@@ -567,15 +567,15 @@ public final class NicUnit {
       }
       attach(wire(spec, mtu));
     }
-    bridges.in(spec, mtu);
+    bridges.connect(spec, mtu);
     phase.set(NicState.OPEN);
     obstacle = "";
-    look();
+    refresh();
     LOG.info("nic {}: {} is in its place again", spec.name(), spec.watched());
   }
 
   /// Why its uplink is kept out of the bridge, if it is; any thread.
-  public Optional<BridgeWiring.Loop> loop() {
+  public Optional<NicInterfaces.Loop> loop() {
     return bridges.loop(spec);
   }
 
@@ -589,15 +589,15 @@ public final class NicUnit {
     return bridges.stranded(spec);
   }
 
-  private void look() {
+  private void refresh() {
     HostSnapshot now = threads.host().current();
-    look(new HostView(now.links(), now.addresses(), List.of()));
+    refresh(new HostView(now.links(), now.addresses(), List.of()));
   }
 
   /// Retries what a loop prevented, and follows the host; periodically, and after a change.
   ///
   /// @param now the host's present interfaces and addresses
-  public void look(HostView now) {
+  public void refresh(HostView now) {
     try {
       bridges.look(spec, mtu);
       if (phase.get().connected()) {
@@ -716,18 +716,18 @@ public final class NicUnit {
       attach(wire);
     }
     if (moved) {
-      bridges.in(next, nextMtu);
+      bridges.connect(next, nextMtu);
     } else if (!incomplete()) {
       bridges.mtu(next, nextMtu);
     }
     if (!next.kind().ownDriver()) {
       bridges.find(next.watched()).ifPresent(link -> linkEvent(link, true));
     }
-    look();
+    refresh();
   }
 
   /// The rest of the configuration has changed: other guests may be behind it, with another MTU.
-  public void within(NodeConfig nextConfig) {
+  public void updateMtu(NodeConfig nextConfig) {
     config = nextConfig;
     int bytes = nextConfig.mtuOf(spec);
     if (bytes != mtu) {
@@ -774,7 +774,7 @@ public final class NicUnit {
       sendLimit.lift();
       bypass.suspend();
     } else if (bridge != null) {
-      threads.later(this::look);
+      threads.later(this::refresh);
     }
     queues.hold(on);
   }

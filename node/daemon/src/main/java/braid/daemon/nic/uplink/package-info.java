@@ -1,3 +1,3 @@
 /// The NICs of this node ([NicUnit]), and how they are attached to the host's interfaces and
-/// bridges ([BridgeWiring]).
+/// bridges ([NicInterfaces]).
 package braid.daemon.nic.uplink;

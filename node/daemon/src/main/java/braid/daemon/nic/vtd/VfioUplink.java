@@ -6,13 +6,13 @@ import braid.daemon.host.rights.VfioAccess;
 import braid.daemon.nic.driver.DriverUplink;
 import braid.daemon.runtime.ClosingStack;
 import braid.daemon.runtime.NodeThreads;
+import braid.guest.DmaMapping;
 import braid.guest.DmaMemory;
 import braid.guest.DriverPort;
-import braid.guest.Lent;
 import braid.guest.TransportException;
 import braid.guest.VfioNics;
-import braid.host.dma.Lending;
-import braid.host.dma.LentPages;
+import braid.host.dma.DmaUpdates;
+import braid.host.dma.MappedPages;
 import braid.host.memory.Region;
 import braid.kernel.LinuxException;
 import braid.kernel.vfio.PciFunction;
@@ -29,17 +29,17 @@ import org.slf4j.LoggerFactory;
 /// it meanwhile.
 ///
 /// The device can read and write a few MiB of memory of ours ([DmaMemory]), where received frames
-/// arrive, and read the memory of guests that is lent to it ([LentPages]): of a guest's frame the
+/// arrive, and read the memory of guests that is lent to it ([MappedPages]): of a guest's frame the
 /// first bytes are copied, as for any port, and the device fetches the rest from the guest's pages.
 /// The IOMMU stops all else.
 ///
 /// **Thread**: a [Port]'s; [#open], [#giveBack] and [#follow] others, as they say.
-public final class VfioUplink extends DriverUplink implements Lending.Nic {
+public final class VfioUplink extends DriverUplink implements DmaUpdates.Nic {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
 
   private final DriverPort driver;
   private final VfioNics owner;
-  private final LentPages<Lent> lent;
+  private final MappedPages<DmaMapping> lent;
   private final NodeThreads threads;
 
   private VfioUplink(
@@ -52,7 +52,7 @@ public final class VfioUplink extends DriverUplink implements Lending.Nic {
     this.threads = threads;
     this.driver = driver;
     this.owner = owner;
-    this.lent = new LentPages<>("nic " + driver.name(), new Device());
+    this.lent = new MappedPages<>("nic " + driver.name(), new Device());
   }
 
   /// Starts the device, which only root takes from its driver; the control thread.
@@ -90,29 +90,29 @@ public final class VfioUplink extends DriverUplink implements Lending.Nic {
     return lent.follow(now);
   }
 
-  /// The device for [LentPages]: its driver is asked on the worker.
-  private final class Device implements LentPages.Reader<Lent> {
+  /// The device for [MappedPages]: its driver is asked on the worker.
+  private final class Device implements MappedPages.Reader<DmaMapping> {
     @Override
-    public Lent lend(MemorySegment pages) throws LentPages.RefusedException {
+    public DmaMapping lend(MemorySegment pages) throws MappedPages.RefusedException {
       try {
         return owner.lend(pages);
       } catch (LinuxException | TransportException e) {
-        throw new LentPages.RefusedException(e);
+        throw new MappedPages.RefusedException(e);
       }
     }
 
     @Override
-    public void takeBack(Lent range) {
+    public void takeBack(DmaMapping range) {
       owner.takeBack(range);
     }
 
     @Override
-    public void use(List<Lent> all) {
+    public void use(List<DmaMapping> all) {
       threads.run(() -> driver.lend(all));
     }
 
     @Override
-    public boolean reads(Lent range) {
+    public boolean reads(DmaMapping range) {
       return threads.call(() -> driver.reads(range));
     }
   }

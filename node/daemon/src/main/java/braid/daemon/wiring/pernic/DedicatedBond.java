@@ -62,7 +62,7 @@ final class DedicatedBond implements Pump, BondListener {
     unit.follower(this);
     threads.run(() -> {
       threads.worker().add(this);
-      unit.outlet().listen(unit.spec().name(), _ -> linkChanged.run());
+      unit.switchUsers().listen(unit.spec().name(), _ -> linkChanged.run());
     });
   }
 
@@ -87,7 +87,7 @@ final class DedicatedBond implements Pump, BondListener {
     if (changed) {
       judge();
     }
-    return unit.outlet().link().up();
+    return unit.switchUsers().link().up();
   }
 
   /// Follows the parent's settings, its member, and how it ranks that member.
@@ -138,7 +138,7 @@ final class DedicatedBond implements Pump, BondListener {
     }
     Fitness ranked = best(all.stream().filter(member -> isOurs(member.name())).toList());
     Fitness enough = worse(best(all), Fitness.HOLDING);
-    unit.outlet()
+    unit.switchUsers()
         .withhold(own.compareTo(Fitness.SILENT) >= 0 || worse(own, ranked).compareTo(enough) > 0);
   }
 

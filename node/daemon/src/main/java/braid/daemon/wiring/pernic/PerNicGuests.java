@@ -229,7 +229,7 @@ public final class PerNicGuests {
               .map(Substitute::nic)
               .orElse(unit.dedicatedNic());
       if (!nic.equals(unit.leadsTo())) {
-        unit.leadTo(nic, dedicated.open(parent, nic).outlet());
+        unit.leadTo(nic, dedicated.open(parent, nic).switchUsers());
         if (nic.equals(unit.dedicatedNic())) {
           LOG.info("{}: leads to its own NIC {} again", unit, nic);
         } else {

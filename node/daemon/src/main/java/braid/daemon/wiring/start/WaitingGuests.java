@@ -3,10 +3,10 @@ package braid.daemon.wiring.start;
 import braid.control.health.Level;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.GuestSpec;
+import braid.daemon.config.LocatedConfig;
 import braid.daemon.config.NodeChecks;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.config.SourceLocations;
-import braid.daemon.config.Written;
 import braid.daemon.host.Preflight;
 import braid.daemon.wiring.Reconfiguration;
 import braid.kernel.LinuxException;
@@ -41,7 +41,7 @@ public final class WaitingGuests {
   ///
   /// @param connected whether a guest has a session that is to be taken over
   /// @throws ConfigException when such a guest fails its check, since it must not be dropped
-  public NodeConfig startable(Written wanted, Predicate<GuestSpec> connected) {
+  public NodeConfig startable(LocatedConfig wanted, Predicate<GuestSpec> connected) {
     for (GuestSpec guest : wanted.config().guests()) {
       try {
         Preflight.checkGuest(wanted.config(), guest, wanted.places());
@@ -62,9 +62,9 @@ public final class WaitingGuests {
   /// Applies a file that was read again. A guest that waits and is unchanged in it goes on waiting.
   ///
   /// @return as [Reconfiguration#apply]
-  public List<String> reload(Written file) {
+  public List<String> reload(LocatedConfig file) {
     List<String> changed =
-        changes.apply(new Written(withoutWaiting(file.config()), file.places()), source);
+        changes.apply(new LocatedConfig(withoutWaiting(file.config()), file.places()), source);
     retain(file.config(), changes.config());
     return changed;
   }
@@ -88,7 +88,7 @@ public final class WaitingGuests {
     Preflight.checkGuest(now, guest, places);
     NodeConfig next = now.guests(Stream.concat(now.guests().stream(), Stream.of(guest)).toList());
     List<String> _ =
-        changes.apply(new Written(NodeChecks.consistent(next, places), places), source);
+        changes.apply(new LocatedConfig(NodeChecks.consistent(next, places), places), source);
     waiting.remove(guest);
   }
 }

@@ -63,7 +63,7 @@ public final class HandOverSocket implements AutoCloseable {
   /// Says a line.
   ///
   /// @param fds stay the caller's
-  public void say(List<Fd> fds, List<String> words) {
+  public void send(List<Fd> fds, List<String> words) {
     byte[] text = String.join(" ", words).getBytes(StandardCharsets.UTF_8);
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment line = arena.allocate(Integer.BYTES + (long) text.length, Integer.BYTES);
@@ -77,7 +77,7 @@ public final class HandOverSocket implements AutoCloseable {
   ///
   /// @throws RefusedException when the other process is gone
   /// @throws LinuxException  when it is silent for 60 s
-  public Line hear() {
+  public Line receive() {
     List<Fd> fds = new ArrayList<>();
     try (Arena arena = Arena.ofConfined()) {
       int length = fill(arena.allocate(ValueLayout.JAVA_INT), fds).get(ValueLayout.JAVA_INT, 0);

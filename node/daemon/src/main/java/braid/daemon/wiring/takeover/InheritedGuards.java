@@ -30,7 +30,7 @@ final class InheritedGuards {
   }
 
   /// Keeps a line of the old node, if it is about a guard.
-  void hear(HandOverSocket.Line line) {
+  void read(HandOverSocket.Line line) {
     if (line.kind().equals(KIND)) {
       List<String> words = line.words();
       List<Long> macs = words.stream().skip(5).map(mac -> Long.parseLong(mac, 16)).toList();

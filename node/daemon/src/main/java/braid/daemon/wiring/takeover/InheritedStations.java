@@ -30,7 +30,7 @@ final class InheritedStations {
   }
 
   /// Keeps a line of the old node, if it is about stations.
-  void hear(HandOverSocket.Line line) {
+  void read(HandOverSocket.Line line) {
     if (line.kind().equals(KIND)) {
       saved.put(line.words().get(2), HexFormat.of().parseHex(line.words().get(1)));
     }

@@ -12,7 +12,7 @@ import braid.daemon.host.snapshot.HostSnapshot;
 import braid.daemon.nic.queues.QueueDescriptors;
 import braid.daemon.runtime.PrivateFolder;
 import braid.directory.NicRecord;
-import braid.host.session.Inherited;
+import braid.host.session.IncomingSession;
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
 import braid.kernel.net.FrameFile;
@@ -86,7 +86,7 @@ public final class Predecessor implements AutoCloseable {
       }
       Predecessor before = new Predecessor(socket);
       try {
-        before.hear();
+        before.receiveOffer();
         return before;
       } catch (RuntimeException e) {
         before.close();
@@ -133,8 +133,10 @@ public final class Predecessor implements AutoCloseable {
     }
   }
 
-  private void hear() {
-    for (HandOverSocket.Line line = from.hear(); !line.kind().equals("ready"); line = from.hear()) {
+  private void receiveOffer() {
+    for (HandOverSocket.Line line = from.receive();
+        !line.kind().equals("ready");
+        line = from.receive()) {
       if (line.kind().equals("nic")) {
         wires.put(line.name(), line.fds().getFirst());
       } else {
@@ -202,7 +204,7 @@ public final class Predecessor implements AutoCloseable {
     unit.vhost().ifPresent(vhost -> guest(unit.spec().name()).ifPresent(vhost.server()::inherit));
   }
 
-  private Optional<Inherited> guest(String name) {
+  private Optional<IncomingSession> guest(String name) {
     Guest guest = guests.get(name);
     if (guest == null) {
       return Optional.empty();
@@ -210,7 +212,7 @@ public final class Predecessor implements AutoCloseable {
     CompletableFuture<Boolean> runs = new CompletableFuture<>();
     running.put(name, runs);
     return Optional.of(
-        new Inherited(
+        new IncomingSession(
             guest.told,
             guest.connection,
             guest.orders::join,
@@ -225,10 +227,12 @@ public final class Predecessor implements AutoCloseable {
   public void go() {
     // Before the old one ends: for a service manager that would be the end of the service.
     Supervisor.here().main();
-    from.say(List.of(), List.of("go"));
-    for (HandOverSocket.Line line = from.hear(); !line.kind().equals("yours"); line = from.hear()) {
-      stations.hear(line);
-      guards.hear(line);
+    from.send(List.of(), List.of("go"));
+    for (HandOverSocket.Line line = from.receive();
+        !line.kind().equals("yours");
+        line = from.receive()) {
+      stations.read(line);
+      guards.read(line);
       if (line.kind().equals("member")) {
         members.add(NicRecord.parse(HexFormat.of().parseHex(line.words().getLast())));
       }
@@ -247,7 +251,7 @@ public final class Predecessor implements AutoCloseable {
   /// Everything runs here. Waits until the old node has nothing more to do with the host.
   public void awaitEnd() {
     stations.restore();
-    from.say(List.of(), List.of("running"));
+    from.send(List.of(), List.of("running"));
     from.awaitEnd();
   }
 

@@ -8,7 +8,7 @@ import braid.daemon.nic.queues.QueueDescriptors;
 import braid.daemon.nic.uplink.NicUnit;
 import braid.daemon.runtime.NodeThreads;
 import braid.directory.NicRecord;
-import braid.host.session.Departure;
+import braid.host.session.OutgoingSession;
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
 import braid.kernel.net.FrameFile;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Frames from the network wait in the kernel meanwhile, frames of guests in their queues, so none
 /// is lost. What the old process has changed on the host stays, because the new one has marked it
-/// as its own by then ([BridgeWiring]).
+/// as its own by then ([NicInterfaces]).
 ///
 /// **Thread**: the control thread.
 public final class Successor implements AutoCloseable {
@@ -53,7 +53,7 @@ public final class Successor implements AutoCloseable {
   /// A guest that goes.
   ///
   /// @param tells where the other process hears about its session
-  private record Leaving(GuestUnit guest, Departure session, UnixSocket tells) {}
+  private record Leaving(GuestUnit guest, OutgoingSession session, UnixSocket tells) {}
 
   private Successor(
       NodeThreads threads,
@@ -124,7 +124,7 @@ public final class Successor implements AutoCloseable {
     }
     committed.run();
     members.forEach(nic ->
-        next.to.say(List.of(), List.of("member", "*", HexFormat.of().formatHex(nic.bytes()))));
+        next.to.send(List.of(), List.of("member", "*", HexFormat.of().formatHex(nic.bytes()))));
     next.leave();
     return next;
   }
@@ -142,8 +142,8 @@ public final class Successor implements AutoCloseable {
           .flatMap(vhost -> vhost.server().depart())
           .ifPresent(session -> offer(guest, session));
     }
-    to.say(List.of(), List.of("ready"));
-    HandOverSocket.Line _ = to.hear();
+    to.send(List.of(), List.of("ready"));
+    HandOverSocket.Line _ = to.receive();
   }
 
   private void offer(String key, FrameFile file) {
@@ -151,10 +151,10 @@ public final class Successor implements AutoCloseable {
   }
 
   private void offer(String key, Fd descriptor) {
-    to.say(List.of(descriptor), List.of("nic", key));
+    to.send(List.of(descriptor), List.of("nic", key));
   }
 
-  private void offer(GuestUnit guest, Departure session) {
+  private void offer(GuestUnit guest, OutgoingSession session) {
     Optional<UnixSocket> connection = session.connection();
     if (connection.isEmpty()) {
       session.stay(); // its front-end has left, or connects again when this process ends
@@ -164,7 +164,7 @@ public final class Successor implements AutoCloseable {
     leaving.add(new Leaving(guest, session, ends.getFirst()));
     try (UnixSocket heard = ends.getLast()) {
       List<Fd> both = List.of(heard.fd(), connection.get().fd());
-      to.say(both, List.of("guest", guest.spec().name()));
+      to.send(both, List.of("guest", guest.spec().name()));
       if (!session.tell(ends.getFirst())) {
         throw new RefusedException(
             RefusedException.Kind.CONFLICT,
@@ -177,7 +177,7 @@ public final class Successor implements AutoCloseable {
   private void say(Leaving one, List<byte[]> orders) {
     List<String> line = new ArrayList<>(List.of("orders", one.guest.spec().name()));
     orders.forEach(order -> line.add(HexFormat.of().formatHex(order)));
-    to.say(List.of(), line);
+    to.send(List.of(), line);
   }
 
   private void stay() {
@@ -191,13 +191,13 @@ public final class Successor implements AutoCloseable {
   /// From here on there is no way back.
   private void leave() {
     for (Leaving one : leaving) {
-      InheritedStations.line(one.guest).ifPresent(line -> to.say(List.of(), line));
+      InheritedStations.line(one.guest).ifPresent(line -> to.send(List.of(), line));
     }
     for (GuestUnit guest : guests) {
       guest
           .tap()
           .flatMap(_ -> InheritedStations.line(guest))
-          .ifPresent(line -> to.say(List.of(), line));
+          .ifPresent(line -> to.send(List.of(), line));
     }
     awaitTranslations();
     bridges.forEach(BridgeUnit::handOver);
@@ -212,10 +212,10 @@ public final class Successor implements AutoCloseable {
     for (Leaving one : leaving) {
       List<byte[]> orders = new ArrayList<>();
       attempt(one, () -> orders.addAll(one.session.stop()));
-      to.say(List.of(), InheritedGuards.line(one.guest));
+      to.send(List.of(), InheritedGuards.line(one.guest));
       say(one, orders);
     }
-    to.say(List.of(), List.of("yours"));
+    to.send(List.of(), List.of("yours"));
     for (Leaving one : leaving) {
       attempt(one, () -> one.session.start(one.tells));
       one.tells.close();
@@ -223,7 +223,7 @@ public final class Successor implements AutoCloseable {
     }
     try {
       // Taking things down here would cost processor time that frames need there.
-      HandOverSocket.Line _ = to.hear();
+      HandOverSocket.Line _ = to.receive();
     } catch (LinuxException | RefusedException e) {
       LOG.warn("the other process has everything, and says nothing: {}", e.getMessage());
     }

@@ -12,8 +12,8 @@ import braid.daemon.wiring.Wiring;
 import braid.daemon.wiring.pernic.PerNicState;
 import braid.directory.NicMap;
 import braid.directory.NicRecord;
+import braid.ssi.bond.LanRank;
 import braid.ssi.bond.MemberStatus;
-import braid.ssi.bond.Standing;
 import braid.ssi.view.NicList;
 import braid.ssi.view.NicList.Cause;
 import braid.ssi.view.NicList.State;
@@ -214,7 +214,7 @@ public final class NicListPublisher {
           if (record == null && nic.cause() == Cause.HOST_UNREACHABLE) {
             return MemberEntries.down(nic, whyNoMember(full));
           }
-          boolean lossy = bond.plan().member(name).standing() == Standing.LOSSY;
+          boolean lossy = bond.plan().member(name).standing() == LanRank.LOSSY;
           return lossy && nic.state() == State.DOWN && nic.cause() == Cause.SILENT
               ? MemberEntries.down(nic, Cause.LOSSY)
               : nic;

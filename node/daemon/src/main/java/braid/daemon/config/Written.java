@@ -1,7 +1,0 @@
-package braid.daemon.config;
-
-/// A configuration, with the place of each thing in it.
-///
-/// @param config checked as far as possible without looking at the machine
-/// @param places for messages
-public record Written(NodeConfig config, SourceLocations places) {}
