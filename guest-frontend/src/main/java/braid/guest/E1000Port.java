@@ -126,7 +126,7 @@ public final class E1000Port implements DriverPort {
 
   /// Reads the link, and asks to be told of the next change.
   private void look() {
-    int _ = registers.read(E1000Registers.ICR);
+    registers.read(E1000Registers.ICR);
     registers.write(E1000Registers.IMS, E1000Registers.CAUSE_LINK | E1000Registers.CAUSE_OTHER);
     int status = registers.read(E1000Registers.STATUS);
     // A device that is gone reads as all ones.

@@ -103,7 +103,7 @@ public final class VfioNics implements AutoCloseable {
 
   private static boolean present(PciFunction function) {
     try {
-      int _ = function.vendor();
+      function.vendor();
       return true;
     } catch (LinuxException gone) {
       return false;

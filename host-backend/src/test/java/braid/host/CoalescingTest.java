@@ -87,7 +87,7 @@ class CoalescingTest {
   }
 
   private boolean called(int queue) {
-    int _ = ring.poll();
+    ring.poll();
     return calls[queue].drain() > 0;
   }
 
@@ -98,7 +98,7 @@ class CoalescingTest {
   /// The answer to a command: its acknowledgement, and what it asks for.
   private String command(String hex, int result) {
     int at = guest.command(HexFormat.of().parseHex(hex), 1 + result);
-    int _ = device.pair(0).receive(batch, 0);
+    device.pair(0).receive(batch, 0);
     device.pair(0).flush();
     assertThat(guest.queue(2).poll()).isEqualTo(1);
     byte[] answer = new byte[guest.queue(2).usedWritten()];

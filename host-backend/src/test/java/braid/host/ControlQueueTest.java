@@ -95,7 +95,7 @@ class ControlQueueTest {
   }
 
   private void turn() {
-    int _ = device.pair(0).receive(new Frame[1], 0);
+    device.pair(0).receive(new Frame[1], 0);
     device.pair(0).flush();
   }
 
@@ -153,14 +153,14 @@ class ControlQueueTest {
           }
         };
     device.lead(others, _ -> {});
-    int _ = guest.command(bytes("00 00 01"), 1);
+    guest.command(bytes("00 00 01"), 1);
     turn();
     if (anew) {
       device.invalidate(0, -1);
       device.stop(2);
       guest.restart(2);
       device.start(2, new QueueSetup(guest.place(2), FEATURES, 0, null, null));
-      int _ = guest.command(bytes("00 00 01"), 1);
+      guest.command(bytes("00 00 01"), 1);
       turn();
       done.removeFirst().run();
     }
@@ -418,7 +418,7 @@ class ControlQueueTest {
   @Test
   void aDriverThatAsksForMuchIsAnsweredOnceATurn() {
     for (int i = 0; i < 2; i++) {
-      int _ = guest.command(bytes("08 01 0000 000000000000 0100000000000000"), 100);
+      guest.command(bytes("08 01 0000 000000000000 0100000000000000"), 100);
     }
     turn();
     assertThat(guest.queue(2).poll()).isEqualTo(DriverQueue.TAKEN);

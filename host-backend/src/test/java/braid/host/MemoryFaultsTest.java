@@ -240,7 +240,7 @@ class MemoryFaultsTest implements OnWorkers {
         frontEnd.send(new FrontendMessage.SetProtocolFeatures(1 << 1 | 1 << 3 | 1 << 5 | 1 << 9));
         frontEnd.send(new FrontendMessage.SetLogBase(64 << 10, 0), log.fd());
         log.resize(0);
-        int _ = sealed.command(3, 0);
+        sealed.command(3, 0);
         frontEnd.kicks[2].signal();
         assertThat(frontEnd.gone()).isTrue();
       }

@@ -197,7 +197,7 @@ class ReceiveLimitsTest {
 
   /// A guest whose buffers take long to read has its next frames a little later.
   private void rest() {
-    int _ = device.pair(0).room();
+    device.pair(0).room();
     clock.advance(10_000_000);
   }
 
@@ -379,7 +379,7 @@ class ReceiveLimitsTest {
       for (int i = 7; i < 20; i++) {
         guest.offer(RX, guest.descriptor(RX, BUFFERS + i * 2048L, 2048, WRITE, false));
       }
-      int _ = device.pair(0).room();
+      device.pair(0).room();
       device.pair(0).flush();
       ByteArrayOutputStream payload = new ByteArrayOutputStream();
       for (int i = 0; i < guest.returned(RX); i++) {

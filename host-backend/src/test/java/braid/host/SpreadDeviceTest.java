@@ -116,7 +116,7 @@ class SpreadDeviceTest {
   void aCommandHoldsOnTheWorkerThatHasTheQueues() {
     try (TestFrontEnd frontEnd = new TestFrontEnd(directory.resolve("vm"), guest)) {
       frontEnd.likeUserModeLinux(~Feature.ACCESS_PLATFORM.mask());
-      int _ = guest.command(new byte[] {0, 0, 0}, 1); // not promiscuous
+      guest.command(new byte[] {0, 0, 0}, 1); // not promiscuous
       frontEnd.kicks[2].signal();
       VhostUserSessionTest.until("answered", () -> guest.queue(2).poll() == 1);
       guest.post(1, 2048);
@@ -132,7 +132,7 @@ class SpreadDeviceTest {
     try (TestFrontEnd frontEnd = new TestFrontEnd(directory.resolve("vm"), guest)) {
       frontEnd.likeUserModeLinux(~Feature.ACCESS_PLATFORM.mask());
       for (int i = 0; i < 100; i++) {
-        int _ = guest.command(99, 0);
+        guest.command(99, 0);
       }
       frontEnd.kicks[2].signal();
       for (int i = 0; i < 100; i++) {

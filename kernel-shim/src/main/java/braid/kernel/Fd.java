@@ -256,7 +256,7 @@ public final class Fd implements AutoCloseable {
 
   /// Ends a lock, if there is one.
   public void unlock(long at) {
-    int _ = lock(at, Sys.F_UNLCK());
+    lock(at, Sys.F_UNLCK());
   }
 
   private int lock(long at, int kind) {

@@ -289,7 +289,7 @@ public final class Frame {
   }
 
   private void checkReadBeyondHead(int offset, int bytes) {
-    long _ = toWrite(offset, bytes);
+    toWrite(offset, bytes);
     assert false : "a read at " + offset + " ends beyond the head of " + headLength + " bytes";
   }
 

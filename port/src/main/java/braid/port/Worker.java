@@ -206,7 +206,7 @@ public final class Worker implements AutoCloseable {
           command.run();
           return true;
         };
-    boolean _ = call(done);
+    call(done);
   }
 
   /// The same with an answer.

@@ -152,7 +152,7 @@ public final class Testbed implements AutoCloseable {
       return;
     }
     try {
-      String _ = run(before(REAL_TIME, List.of("true")));
+      run(before(REAL_TIME, List.of("true")));
       realTime = true;
     } catch (TestbedException e) {
       System.err.println(

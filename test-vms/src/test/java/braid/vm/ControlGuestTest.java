@@ -44,25 +44,24 @@ class ControlGuestTest {
   static void open(int workers) {
     testbed = Testbed.open(Path.of("target", "logs", "ControlGuestTest"));
     host = testbed.namespace("host");
-    Child _ =
-        BraidProgram.node(
-            testbed,
-            "node",
-            host,
-            "--control",
-            file("control"),
-            "--workers",
-            "" + workers,
-            "--nic",
-            "a0=tap:brd-a0,bridge=br0",
-            "--nic",
-            "a1=tap:brd-a1,bridge=br1",
-            "--guest",
-            "open=" + file("open.sock") + ",queues=2,nic=a0,anti-spoof=off,mac=" + OPEN,
-            "--guest",
-            "guarded=%s,nic=a1,mac=%s,allow=%s".formatted(file("guarded.sock"), GUARDED, ALLOWED),
-            "--guest",
-            "far=" + file("far.sock") + ",nic=a0,anti-spoof=off");
+    BraidProgram.node(
+        testbed,
+        "node",
+        host,
+        "--control",
+        file("control"),
+        "--workers",
+        "" + workers,
+        "--nic",
+        "a0=tap:brd-a0,bridge=br0",
+        "--nic",
+        "a1=tap:brd-a1,bridge=br1",
+        "--guest",
+        "open=" + file("open.sock") + ",queues=2,nic=a0,anti-spoof=off,mac=" + OPEN,
+        "--guest",
+        "guarded=%s,nic=a1,mac=%s,allow=%s".formatted(file("guarded.sock"), GUARDED, ALLOWED),
+        "--guest",
+        "far=" + file("far.sock") + ",nic=a0,anti-spoof=off");
     host.address("br0", "10.9.0.1/24");
     host.address("br1", "10.9.1.1/24");
     vm =

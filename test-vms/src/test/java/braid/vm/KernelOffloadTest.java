@@ -291,7 +291,7 @@ class KernelOffloadTest {
     awaitObstacle("");
     awaitAnswer(GATEWAY);
     // The switches may have just learned the guest's address from that ping.
-    NodeView.Guest _ = guest("one");
+    guest("one");
     Map<String, Long> before = counters("one");
     assertThat(host.run(ping(GATEWAY))).contains(" 0% packet loss").doesNotContain("DUP");
     Map<String, Long> after = counters("one");

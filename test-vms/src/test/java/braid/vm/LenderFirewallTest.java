@@ -43,7 +43,7 @@ class LenderFirewallTest {
     beta = cluster.nodes().beta();
     lan = cluster.nodes().lan().namespace();
     container = cluster.container(alpha, BORROWED);
-    Namespace _ = cluster.container(beta, ON_LENDER);
+    cluster.container(beta, ON_LENDER);
     beta.network().run("sysctl", "-qw", "net.bridge.bridge-nf-call-iptables=1");
     cluster.nodes().hosts().forEach(host -> host.run("braid protect vmbr0 flap=0 hold=1s"));
     cluster.awaitHealthy();

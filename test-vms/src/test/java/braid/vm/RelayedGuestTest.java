@@ -85,16 +85,15 @@ class RelayedGuestTest {
   }
 
   private static void node(Testbed testbed, Namespace host, String name, String bridge) {
-    Child _ =
-        BraidProgram.node(
-            testbed,
-            name,
-            host,
-            "--control",
-            testbed.directory().resolve(name + ".control").toString(),
-            "--nic",
-            "a0=tap:" + name + ",bridge=" + bridge,
-            "--guest",
-            "vm=" + testbed.directory().resolve(name) + ",nic=a0");
+    BraidProgram.node(
+        testbed,
+        name,
+        host,
+        "--control",
+        testbed.directory().resolve(name + ".control").toString(),
+        "--nic",
+        "a0=tap:" + name + ",bridge=" + bridge,
+        "--guest",
+        "vm=" + testbed.directory().resolve(name) + ",nic=a0");
   }
 }

@@ -31,16 +31,15 @@ class StandbyTest {
     testbed = Testbed.open(Path.of("target", "logs", "standby"));
     Namespace host = testbed.namespace("host");
     Path socket = testbed.directory().resolve("vm1.sock");
-    Child _ =
-        BraidProgram.node(
-            testbed,
-            "node",
-            host,
-            "--nic",
-            "a0=tap:brd-a0,bridge=br0",
-            "--guest",
-            // Anti-spoofing would not learn an address that the other NIC uses on the LAN.
-            "vm1=" + socket + ",nic=a0,mac=" + MAC);
+    BraidProgram.node(
+        testbed,
+        "node",
+        host,
+        "--nic",
+        "a0=tap:brd-a0,bridge=br0",
+        "--guest",
+        // Anti-spoofing would not learn an address that the other NIC uses on the LAN.
+        "vm1=" + socket + ",nic=a0,mac=" + MAC);
     host.address("br0", HOST + "/24");
     host.tap("own");
     host.ip("link", "set", "own", "master", "br0", "up");

@@ -31,19 +31,18 @@ class StatisticsGuestTest {
     try (Testbed testbed = Testbed.open(Path.of("target", "logs", "StatisticsGuestTest"))) {
       Namespace host = testbed.namespace("host");
       Path socket = testbed.directory().resolve("vm1.sock");
-      Child _ =
-          BraidProgram.node(
-              testbed,
-              "node",
-              host,
-              "--control",
-              testbed.directory().resolve("control").toString(),
-              "--workers",
-              "3",
-              "--nic",
-              "a0=tap:brd-a0,bridge=br0",
-              "--guest",
-              "vm1=" + socket + ",queues=2,nic=a0");
+      BraidProgram.node(
+          testbed,
+          "node",
+          host,
+          "--control",
+          testbed.directory().resolve("control").toString(),
+          "--workers",
+          "3",
+          "--nic",
+          "a0=tap:brd-a0,bridge=br0",
+          "--guest",
+          "vm1=" + socket + ",queues=2,nic=a0");
       host.address("br0", "10.9.0.1/24");
       UmlVm vm =
           UmlVm.start(

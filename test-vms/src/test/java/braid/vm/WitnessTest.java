@@ -152,7 +152,7 @@ class WitnessTest {
     boot(!virtualMac);
     module("macvlan");
     inGuest("/tmp/keepalived.conf", vrrp(100, virtualMac));
-    Agent.Call _ = vm.agent().start(String.join(" ", keepalived("/tmp")));
+    vm.agent().start(String.join(" ", keepalived("/tmp")));
     await().atMost(WAIT).until(() -> vm.check("ip address").contains(SERVICE));
     Namespace peer = machine("peer", "10.9.0.3/24");
     Files.writeString(files.resolve("keepalived.conf"), vrrp(50, virtualMac));
@@ -190,7 +190,7 @@ class WitnessTest {
   @Test
   void dnsmasqInTheGuestServesAClientOnTheLan() throws IOException {
     boot(true);
-    Agent.Call _ = vm.agent().start(dnsmasq("10.9.0.50,10.9.0.50"));
+    vm.agent().start(dnsmasq("10.9.0.50,10.9.0.50"));
     acrossFailoversAndAnUpgrade(
         () -> assertThat(client.run(DHCP_CLIENT.split(" "))).contains("lease of 10.9.0.50"));
   }
@@ -227,7 +227,7 @@ class WitnessTest {
           prefix fd00:9::/64 {};
         };
         """);
-    Agent.Call _ = vm.agent().start("radvd -n -m stderr -C /tmp/radvd.conf -p /tmp/radvd.pid");
+    vm.agent().start("radvd -n -m stderr -C /tmp/radvd.conf -p /tmp/radvd.pid");
 
     acrossFailoversAndAnUpgrade(() -> {
       client.ip("-6", "address", "flush", "dev", "eth0", "scope", "global");

@@ -53,7 +53,11 @@ final class Abstentions {
     if (message.length < 2) {
       throw new IllegalArgumentException("an abstention of one byte");
     }
-    boolean _ = message[1] == 0 ? others.remove(sender) : others.add(sender);
+    if (message[1] == 0) {
+      others.remove(sender);
+    } else {
+      others.add(sender);
+    }
   }
 
   /// Forgets the nodes that have left. Each node tells again those that it meets.

@@ -63,7 +63,7 @@ record ChannelMembers(@Nullable JChannel channel) {
     if (channel != null) {
       VoterElection election = channel.getProtocolStack().findProtocol(VoterElection.class);
       if (election.raft().leader() == null) {
-        VoterElection _ = election.startVotingThread();
+        election.startVotingThread();
       }
     }
   }

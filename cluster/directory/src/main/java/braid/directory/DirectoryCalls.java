@@ -39,7 +39,7 @@ record DirectoryCalls(DirectoryThread thread, Clock clock) {
   }
 
   void pause() throws InterruptedException {
-    boolean _ = result(thread.timer(POLL));
+    result(thread.timer(POLL));
   }
 
   /// Starts an operation on the directory's thread, and cancels it at the deadline.

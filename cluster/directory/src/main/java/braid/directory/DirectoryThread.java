@@ -101,7 +101,7 @@ final class DirectoryThread implements Executor {
       thread.submit(() -> run(last)).get(END_SECONDS, TimeUnit.SECONDS);
       // Tasks that were queued meanwhile still run, and may write to the directory's folder.
       thread.shutdown();
-      boolean _ = thread.awaitTermination(END_SECONDS, TimeUnit.SECONDS);
+      thread.awaitTermination(END_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | java.util.concurrent.TimeoutException e) {

@@ -105,7 +105,7 @@ final class JoinDiagnosis {
   void ask() {
     voters.forEach((node, at) -> {
       if (absent(node) && asked.add(node)) {
-        Thread _ = Threads.task("braid-directory-why", () -> ask(node, at));
+        Threads.task("braid-directory-why", () -> ask(node, at));
       }
     });
   }
@@ -119,7 +119,11 @@ final class JoinDiagnosis {
       var address = at.socketAddress().getAddress();
       hosts.put(node, address == null ? at.host() : address.getHostAddress());
       String why = probe.ask(node, at);
-      boolean _ = MemberProbe.runs(why) ? silent.remove(node) : silent.add(node);
+      if (MemberProbe.runs(why)) {
+        silent.remove(node);
+      } else {
+        silent.add(node);
+      }
       found(node, why == null ? elsewhere(at) : why);
     } finally {
       asked.remove(node);

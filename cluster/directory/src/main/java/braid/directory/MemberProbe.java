@@ -119,7 +119,7 @@ public final class MemberProbe {
   private static @Nullable String heard(SSLSocket tls) throws IOException {
     try {
       tls.setSoTimeout(ANSWER_MILLIS);
-      int _ = tls.getInputStream().read();
+      tls.getInputStream().read();
       return null;
     } catch (SocketTimeoutException _) {
       return null; // it waits for a member's data

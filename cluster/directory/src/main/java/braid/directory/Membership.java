@@ -179,7 +179,7 @@ public final class Membership {
     long deadline = deadline();
     List<String> lost = new RecoveryCheck(calls, keeper, group).lostVoters();
     if (!dryRun) {
-      long _ = calls.ask(this::beginLog);
+      calls.ask(this::beginLog);
       while (!calls.succeeds(group::barrier, calls.after(RESEND))) {
         requireTime(deadline);
         group.members().electIfLeaderless(); // the periodic election could come too late
@@ -231,9 +231,8 @@ public final class Membership {
         });
     Predicate<String> other = each -> !each.equals(node) && !each.equals(settings.node());
     List<String> expected = names(present, other);
-    boolean _ =
-        calls.await(
-            () -> keeper.informed().containsAll(expected), calls.after(settings.timings().claim()));
+    calls.await(
+        () -> keeper.informed().containsAll(expected), calls.after(settings.timings().claim()));
     Set<String> informed = calls.ask(keeper::informed);
     if (self && informed.isEmpty()) {
       throw unusable("no other node has confirmed it. On another host: " + removeCommand(node));

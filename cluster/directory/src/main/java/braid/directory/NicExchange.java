@@ -52,7 +52,7 @@ public final class NicExchange {
     long sequence = before == null ? 1 : before.sequence() + 1;
     Publication now = new Publication(node, incarnation, sequence, nics);
     own = now;
-    boolean _ = table.publish(now);
+    table.publish(now);
     NicNews news = before == null ? now : NicDelta.between(before, now);
     boolean small = news instanceof NicDelta delta && delta.nics().size() < nics.size();
     group.tellAll(small ? news.bytes() : now.bytes());
@@ -87,7 +87,7 @@ public final class NicExchange {
     }
     switch (news) {
       case Publication publication -> {
-        boolean _ = table.publish(publication);
+        table.publish(publication);
         NicDelta later = missed.remove(from);
         if (later != null
             && later.incarnation() == publication.incarnation()

@@ -20,7 +20,7 @@ public record NodeAddress(Endpoint at, String link, int mtu, boolean onNic, int 
 
   /// Checks all limits.
   public NodeAddress {
-    InetAddress _ = InetAddress.ofLiteral(at.host());
+    InetAddress.ofLiteral(at.host());
     NicRecord.text("link", link);
     NicRecord.range("mtu", mtu, 0, Integer.MAX_VALUE);
     NicRecord.range("speed", speedMbps, 0, Integer.MAX_VALUE);

@@ -68,7 +68,7 @@ final class RecoveryCheck {
             "a majority of the voters answers (%s), but this node cannot join them. 'braid status' says why. If they are no longer of this cluster, stop their nodes"
                 .formatted(String.join(", ", votersAmong(answering))));
       }
-      boolean _ = calls.await(this::majorityInView, calls.after(RETRY));
+      calls.await(this::majorityInView, calls.after(RETRY));
     }
   }
 

@@ -108,7 +108,7 @@ final class TlsSockets extends DefaultSocketFactory {
   private void closeIfRevoked(SSLSocket socket, X509Certificate peer) {
     if (identity.revocations().covers(peer)) {
       // Closing waits for a writer, which may wait for the peer.
-      Thread _ = Threads.task("braid-directory-disconnect", () -> Util.close(socket));
+      Threads.task("braid-directory-disconnect", () -> Util.close(socket));
     }
   }
 

@@ -107,7 +107,7 @@ final class VoterElection extends ELECTION {
       leaderless = 0;
     } else if (++leaderless > rank(now)) {
       leaderless = 0;
-      VoterElection _ = startVotingThread();
+      startVotingThread();
     }
   }
 
@@ -115,7 +115,7 @@ final class VoterElection extends ELECTION {
   void startIfFirst() {
     View now = view;
     if (now != null && rank(now) == 1) {
-      VoterElection _ = startVotingThread();
+      startVotingThread();
     }
   }
 

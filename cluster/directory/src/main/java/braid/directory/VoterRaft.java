@@ -157,7 +157,7 @@ final class VoterRaft extends RAFT {
     EmptyLog next = emptyLog();
     setLeaderAndTerm(null);
     if (stored != null) {
-      boolean _ = stored.reopen(next); // a node that abstains still needs the term and the voters
+      stored.reopen(next); // a node that abstains still needs the term and the voters
     }
     load(stored != null ? stored : next.inMemory(logName()));
     election().startIfFirst();

@@ -28,7 +28,7 @@ class AttachedGuestsTest {
   private static String claim(Directory node) {
     node.attached(Set.of(MAC));
     try {
-      Ownership _ = node.claim(MAC).join();
+      node.claim(MAC).join();
       return "granted";
     } catch (CompletionException e) {
       return ((DirectoryException) e.getCause()).reason().name();
@@ -82,7 +82,7 @@ class AttachedGuestsTest {
     try (Cluster cluster = new Cluster(null, null, "a")) {
       JGroupsDirectory a = cluster.open("a");
       JGroupsDirectory silent = join(cluster, "b");
-      Ownership _ = silent.claim(MAC + 1).join();
+      silent.claim(MAC + 1).join();
       assertThat(claim(a)).isEqualTo("granted");
 
       assertThatThrownBy(() -> silent.claim(MAC).join()).hasMessageContaining("guest of node a");

@@ -70,7 +70,7 @@ class MemberProbeTest {
     Thread.ofVirtual()
         .start(() -> {
           try (Socket socket = server.accept()) {
-            int _ = service.serve(socket);
+            service.serve(socket);
           } catch (IOException _) {
             // What the other end makes of it is the test.
           }

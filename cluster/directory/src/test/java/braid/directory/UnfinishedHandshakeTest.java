@@ -29,10 +29,10 @@ class UnfinishedHandshakeTest {
       // The other end gives up when this node is the slow one.
       try (Socket impatient = new Socket(port.host(), port.port())) {
         impatient.shutdownOutput();
-        byte[] _ = impatient.getInputStream().readAllBytes();
+        impatient.getInputStream().readAllBytes();
       }
       try (Socket slow = new Socket(port.host(), port.port())) {
-        byte[] _ = slow.getInputStream().readAllBytes();
+        slow.getInputStream().readAllBytes();
       }
       assertThat(node.refusedNode()).isEmpty();
     }

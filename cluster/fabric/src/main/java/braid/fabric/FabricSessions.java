@@ -156,7 +156,7 @@ public final class FabricSessions implements Pump {
   void close(Goodbye bye) {
     closed = true;
     for (String nic : List.copyOf(served.keySet())) {
-      boolean _ = withdraw(nic, bye);
+      withdraw(nic, bye);
     }
     for (PendingConnection waiting : pending) {
       waiting.connection.abort();
@@ -297,7 +297,7 @@ public final class FabricSessions implements Pump {
     if (port.closed()) {
       connection.abort(); // the handler refused it
     } else {
-      boolean _ = port.session().attach(connection, hello, false, standby);
+      port.session().attach(connection, hello, false, standby);
     }
   }
 

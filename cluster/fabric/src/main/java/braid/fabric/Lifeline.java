@@ -141,7 +141,7 @@ final class Lifeline {
       if (session == CLOCK) {
         long micros = ChronoUnit.MICROS.between(Instant.EPOCH, date.instant());
         ByteBuf answer = ctx.alloc().buffer(BYTES).writeLong(GREETING).writeLong(micros);
-        ChannelFuture _ = ctx.writeAndFlush(answer).addListener(ChannelFutureListener.CLOSE);
+        ctx.writeAndFlush(answer).addListener(ChannelFutureListener.CLOSE);
         return;
       }
       register.ask(session, () -> ctx.executor().execute(() -> keep(ctx)));
@@ -157,11 +157,10 @@ final class Lifeline {
       }
       // After a move from a dead path no end ever arrives, and the keeper's thread would stay.
       channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
-      ChannelFuture _ =
-          ctx.writeAndFlush(Unpooled.buffer(1).writeByte(KEPT))
-              .addListener(_ -> {
-                ChannelFuture _ = ctx.close();
-              });
+      ctx.writeAndFlush(Unpooled.buffer(1).writeByte(KEPT))
+          .addListener(_ -> {
+            ChannelFuture _ = ctx.close();
+          });
     }
   }
 }

@@ -35,7 +35,7 @@ final class Listeners implements AutoCloseable {
   synchronized Map<InetSocketAddress, String> listenAt(Collection<InetSocketAddress> wanted) {
     open.forEach((at, channel) -> {
       if (!wanted.contains(at)) {
-        ChannelFuture _ = channel.close().awaitUninterruptibly();
+        channel.close().awaitUninterruptibly();
       }
     });
     open.keySet().retainAll(wanted);
@@ -57,6 +57,6 @@ final class Listeners implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    var _ = listenAt(List.of());
+    listenAt(List.of());
   }
 }

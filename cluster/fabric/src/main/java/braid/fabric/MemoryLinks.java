@@ -151,7 +151,7 @@ final class MemoryLinks {
   }
 
   private static void wake(LanePair lanes) {
-    int _ = Futex.wake(lanes.newsAddress());
+    Futex.wake(lanes.newsAddress());
   }
 
   private static void ring(Channel channel) {

@@ -144,7 +144,7 @@ final class PathSet {
   void dialOnly(PathDialer.Outcome session) {
     PathState only = paths.getFirst();
     only.rest();
-    Connection _ = activate(only, context.clock().nanos());
+    activate(only, context.clock().nanos());
     dial(only, session);
   }
 

@@ -165,7 +165,7 @@ final class PathState implements PathDialer.Outcome {
   private void read(Connection from, RecordReader records, long now) {
     from.awake();
     CloseReason ending = from.ending();
-    int _ = records.look();
+    records.look();
     for (int type = records.next(); type != RecordReader.NONE; type = records.next()) {
       if (type != Records.PROBE || askedAt == NONE) {
         fail(new CloseReason(FabricEvent.Kind.REFUSED, "the peer takes no standby here"), now);

@@ -4,7 +4,6 @@ import braid.kernel.Fd;
 import braid.kernel.LinuxException;
 import braid.kernel.net.SendQueue;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.unix.FileDescriptor;
 import io.netty.channel.unix.UnixChannel;
 import java.io.IOException;
@@ -36,7 +35,7 @@ final class PeerSocket implements PeerKernel {
     }
     try {
       PeerSocket made = new PeerSocket(Fd.duplicate(unix.fd().intValue()));
-      ChannelFuture _ = channel.closeFuture().addListener(_ -> made.socket.close());
+      channel.closeFuture().addListener(_ -> made.socket.close());
       return Optional.of(made);
     } catch (LinuxException _) {
       return Optional.empty();

@@ -77,7 +77,7 @@ final class SharedWire implements WorkerWire {
   private void called() {
     connection.look();
     if (!ended && !connection.aborted()) {
-      boolean _ = guarded(false);
+      guarded(false);
     }
   }
 

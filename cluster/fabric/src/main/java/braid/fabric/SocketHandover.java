@@ -84,8 +84,8 @@ final class SocketHandover {
             early.bytes,
             new SocketWire.Surroundings(
                 Objects.requireNonNull(worker.ring()), worker.clock(), close));
-    ChannelFuture _ = channel.closeFuture().addListener(_ -> wire.over(CloseReason.NO_GOODBYE));
-    ChannelFuture _ = channel.deregister().addListener(_ -> worker.begin().accept(wire));
+    channel.closeFuture().addListener(_ -> wire.over(CloseReason.NO_GOODBYE));
+    channel.deregister().addListener(_ -> worker.begin().accept(wire));
     return wire;
   }
 

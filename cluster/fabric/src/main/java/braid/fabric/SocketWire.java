@@ -139,11 +139,11 @@ final class SocketWire implements WorkerWire {
     }
     if (connection.doubted()) {
       input.ready(true); // the worker may not have heard of it yet
-      boolean _ = in();
+      in();
     }
     connection.look();
     if (!connection.aborted() && !gathers()) {
-      boolean _ = out();
+      out();
     }
     if (armed && (cipher.unsent() || due())) {
       around.ring.wake(); // the last words before the sleep need a turn
@@ -172,7 +172,7 @@ final class SocketWire implements WorkerWire {
     } else if (reason != null && !came) {
       end(reason);
     } else {
-      boolean _ = watch();
+      watch();
     }
     return came || went || ended;
   }
@@ -185,7 +185,7 @@ final class SocketWire implements WorkerWire {
     if (!closing && !cipher.unsent()) {
       closing = true;
       cipher.close();
-      boolean _ = out();
+      out();
     }
     return !cipher.unsent() || around.clock.nanos() >= leaveBy;
   }
@@ -261,7 +261,7 @@ final class SocketWire implements WorkerWire {
       int bytes = from.hasRemaining() ? calls.write(from, from.position(), from.limit()) : 0;
       output.ready(bytes == from.remaining());
       from.position(from.position() + bytes);
-      boolean _ = limit.count(bytes, around.clock.nanos());
+      limit.count(bytes, around.clock.nanos());
       return bytes > 0;
     } catch (IOException e) {
       fail(e);

@@ -221,17 +221,16 @@ final class Sockets implements AutoCloseable {
             set(channel, tls.client(), new Host(remote, port));
           }
         };
-    ChannelFuture _ =
-        connect(transport.group(), initializer, remote.address())
-            .addListener(done -> {
-              if (!done.isSuccess()) {
-                landing.failed(
-                    port,
-                    new CloseReason(
-                        FabricEvent.Kind.UNREACHABLE,
-                        Refusal.unreachable(remote.address(), done.cause())));
-              }
-            });
+    connect(transport.group(), initializer, remote.address())
+        .addListener(done -> {
+          if (!done.isSuccess()) {
+            landing.failed(
+                port,
+                new CloseReason(
+                    FabricEvent.Kind.UNREACHABLE,
+                    Refusal.unreachable(remote.address(), done.cause())));
+          }
+        });
   }
 
   private ChannelFuture connect(EventLoopGroup group, ChannelHandler handler, SocketAddress to) {
@@ -257,12 +256,11 @@ final class Sockets implements AutoCloseable {
             new Lifeline.Near(session, connection::kernel, gone),
             beside.remoteAddress());
     channels.add(laid.channel());
-    ChannelFuture _ =
-        beside
-            .closeFuture()
-            .addListener(_ -> {
-              ChannelFuture _ = laid.channel().close();
-            });
+    beside
+        .closeFuture()
+        .addListener(_ -> {
+          ChannelFuture _ = laid.channel().close();
+        });
   }
 
   private void set(Channel channel, SslContext side, SocketPump.Owner owner) {
@@ -286,19 +284,18 @@ final class Sockets implements AutoCloseable {
     handler.setWrapDataSize(SocketPump.PIECE);
     handler.setHandshakeTimeout(settings.timing().handshake(), TimeUnit.NANOSECONDS);
     handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS);
-    var _ =
-        handler
-            .handshakeFuture()
-            .addListener(done -> {
-              if (done.isSuccess()) {
-                SubjectNames.peer(handler.engine().getSession()).ifPresent(channel.attr(PEER)::set);
-                if (channel.localAddress() instanceof InetSocketAddress own
-                    && paced.test(own.getAddress())) {
-                  CongestionControl.choose(channel);
-                }
-                closeIfRevoked(channel); // since the handshake began
-              }
-            });
+    handler
+        .handshakeFuture()
+        .addListener(done -> {
+          if (done.isSuccess()) {
+            SubjectNames.peer(handler.engine().getSession()).ifPresent(channel.attr(PEER)::set);
+            if (channel.localAddress() instanceof InetSocketAddress own
+                && paced.test(own.getAddress())) {
+              CongestionControl.choose(channel);
+            }
+            closeIfRevoked(channel); // since the handshake began
+          }
+        });
     channel.pipeline().addLast(handler, new SocketPump(owner, handover));
   }
 

@@ -36,7 +36,7 @@ class AllocationTest {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     try (Lab lab = new Lab(1, Window.DEFAULT).up()) {
       long before = threads.getCurrentThreadAllocatedBytes();
-      FabricPort _ = lab.dialing("another", "b0");
+      lab.dialing("another", "b0");
       long allocated = threads.getCurrentThreadAllocatedBytes() - before;
       assertThat(allocated / Window.DEFAULT.frames()).as("bytes a frame").isLessThan(40);
     }

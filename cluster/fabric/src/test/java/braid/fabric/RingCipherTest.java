@@ -90,7 +90,7 @@ class RingCipherTest {
         if (receiver.hungry()) {
           pass(sender.toSend(), receiver, 1 + random.nextInt(1 << random.nextInt(17)));
         }
-        boolean _ = receiver.decrypt();
+        receiver.decrypt();
         to.publish();
         for (; to.readable() > 0; to.consume(1)) {
           got.put(Memory.getByte(to.takeAddress()));

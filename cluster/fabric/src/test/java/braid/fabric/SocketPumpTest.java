@@ -80,7 +80,7 @@ class SocketPumpTest implements SocketPump.Owner {
   void close() {
     kept.forEach(ByteBuf::release);
     channel.pipeline().removeFirst();
-    boolean _ = channel.finishAndReleaseAll();
+    channel.finishAndReleaseAll();
     arena.close();
   }
 

@@ -72,7 +72,7 @@ final class RelayedSession {
   /// Waits so long, or until it is over.
   void pause(long millis) {
     try {
-      boolean _ = over.await(millis, TimeUnit.MILLISECONDS);
+      over.await(millis, TimeUnit.MILLISECONDS);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

@@ -113,7 +113,7 @@ public final class Replay {
       VhostUserHeader header = VhostUserHeader.parse(head.asByteBuffer());
       MemorySegment payload = arena.allocate(Math.max(1, header.size())).asSlice(0, header.size());
       if (header.size() > 0) {
-        int _ = socket.receiveFully(payload, files);
+        socket.receiveFully(payload, files);
       }
       return new Message(
           0,

@@ -44,17 +44,17 @@ class RingPair {
     driver = format.driver(ring, features, null);
     device = format.device(ring, features, ALL, format.firstBase, new IndirectScratch());
     offer();
-    boolean _ = kicks();
+    kicks();
     device.next(chain);
     giveBack();
-    boolean _ = calls();
+    calls();
     driver.poll();
     device.disarm();
     driver.disarm();
     contents = 0;
     if (given) {
       offer();
-      boolean _ = kicks();
+      kicks();
       device.next(chain);
       contents = 0;
     }

@@ -108,7 +108,7 @@ public class ThreadPipeStress {
   public static class Frames extends Pipe {
     @Actor
     public void inner() {
-      boolean _ = pump();
+      pump();
     }
 
     @Actor

@@ -64,7 +64,7 @@ final class KitNode implements AutoCloseable {
 
   void reload(String near, String far) {
     write(near, far);
-    var _ = node.reload();
+    node.reload();
   }
 
   /// Another node takes over, and the old one ends. When that is refused, the old one stays.

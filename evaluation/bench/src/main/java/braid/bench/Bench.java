@@ -260,7 +260,7 @@ public final class Bench {
     if (program == null) {
       throw new IllegalArgumentException("there is no benchmark " + args.getFirst());
     }
-    Run _ = program.prepare(args.subList(1, args.size()));
+    program.prepare(args.subList(1, args.size()));
   }
 
   static int run(List<String> args) {

@@ -151,9 +151,9 @@ final class FabricBench {
           PeerProcess _ = ends.netty("sink", PORT + 2, true);
           PeerProcess tls = ends.netty("source", PORT + 2, true)) {
         // Code is compiled by then.
-        Sample _ = fabric(tls, GSO_FRAME, WARM_SECONDS);
+        fabric(tls, GSO_FRAME, WARM_SECONDS);
         for (int bytes : List.of(GSO_FRAME, MTU_FRAME, SMALL_FRAME)) {
-          Sample _ = fabric(source, bytes, WARM_SECONDS);
+          fabric(source, bytes, WARM_SECONDS);
         }
         for (int i = 0; i < options.rounds; i++) {
           Round round =
@@ -226,8 +226,7 @@ final class FabricBench {
             "tunnel", b.within(List.of(program.toString(), "receive", port, seconds)))) {
       receiver.await(Pattern.compile("listening\n"), PATIENCE_SECONDS);
       String longer = String.format(Locale.ROOT, "%.1f", options.seconds + 0.5);
-      String _ =
-          a.run(program.toString(), "send", ADDRESS_B, port, Integer.toString(SMALL_FRAME), longer);
+      a.run(program.toString(), "send", ADDRESS_B, port, Integer.toString(SMALL_FRAME), longer);
       Matcher received = receiver.await(RECEIVED, PATIENCE_SECONDS);
       return Double.parseDouble(received.group(1)) / Double.parseDouble(received.group(2)) / 1e6;
     }

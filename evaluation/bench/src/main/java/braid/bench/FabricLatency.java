@@ -124,9 +124,9 @@ final class FabricLatency {
     Path memory = Path.of("/dev/shm", String.valueOf(ends.testbed().directory().getFileName()));
     AutoCloseable file =
         () -> {
-          boolean _ = Files.deleteIfExists(memory);
+          Files.deleteIfExists(memory);
         };
-    AutoCloseable _ = ends.testbed().own(file); // also when the bench is interrupted
+    ends.testbed().own(file); // also when the bench is interrupted
     turns(memory);
     kills("TCP+TLS", PORT + 2, "-");
     kills("shared memory", PORT + 3, memory.toString());
@@ -141,10 +141,10 @@ final class FabricLatency {
         PeerProcess events = pair(EventFdPair.class)) {
       for (PeerProcess source : List.of(tcp, shm)) {
         for (Row row : ROWS) {
-          double[] _ = ping(source, row, WARM_MILLIS / 2);
+          ping(source, row, WARM_MILLIS / 2);
         }
         for (int bytes : List.of(MTU_FRAME, SMALL_FRAME)) {
-          FabricBench.Sample _ = FabricBench.fabric(source, bytes, WARM_MILLIS / 1e3);
+          FabricBench.fabric(source, bytes, WARM_MILLIS / 1e3);
         }
       }
       for (int i = 0; i < options.rounds(); i++) {
@@ -235,7 +235,7 @@ final class FabricLatency {
         PeerProcess tlsSink = ends.netty("sink", PORT + 6, true);
         PeerProcess tls = ends.netty("source", PORT + 6, true)) {
       for (PeerProcess cold : List.of(netty, tls, fabric, direct)) {
-        double[] _ = ping(cold, ASLEEP, WARM_MILLIS);
+        ping(cold, ASLEEP, WARM_MILLIS);
       }
       List.of(plain, nettySink, netty, tlsSink, tls, fabricSink, fabric, directSink, direct)
           .forEach(process -> process.pin(0));
@@ -283,7 +283,7 @@ final class FabricLatency {
     PeerProcess sink = ends.start("sink", port, memory);
     try (PeerProcess source = ends.start("source", port, memory)) {
       for (int i = 0; i < options.kills(); i++) {
-        double[] _ = ping(source, ASLEEP, 500); // the lifeline is laid meanwhile
+        ping(source, ASLEEP, 500); // the lifeline is laid meanwhile
         source.say("down");
         long killed = System.nanoTime();
         boolean _ = ProcessHandle.of(sink.pid()).map(ProcessHandle::destroyForcibly).orElse(false);
@@ -292,7 +292,7 @@ final class FabricLatency {
         sink.close();
         sink = ends.start("sink", port, memory);
         source.say("up");
-        Matcher _ = source.await(SINCE, PATIENCE_SECONDS);
+        source.await(SINCE, PATIENCE_SECONDS);
       }
     } finally {
       sink.close();

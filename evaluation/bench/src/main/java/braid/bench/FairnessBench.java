@@ -56,7 +56,7 @@ final class FairnessBench {
 
   private void measure(String row, Namespace host, String link, PathClient busy, PathClient quiet) {
     int seconds = (int) Math.ceil(options.seconds());
-    PathClient.Transfer _ = busy.transfer(seconds, "-P 8"); // warms up
+    busy.transfer(seconds, "-P 8"); // warms up
     ShapedLink.sender(host, link, 1000, 50);
     for (int round = 0; round < options.rounds(); round++) {
       table.add(row, "idle ping p99, ms", quiet.ping(seconds, 0.99) / 1000);

@@ -36,7 +36,7 @@ final class FrontEndModes {
     this.testbed = testbed;
     cluster = DefaultCluster.startFirstHost(testbed, Topology.ONE_NIC);
     Iperf.serve(testbed, cluster.lan().namespace());
-    String _ = cluster.alpha().run("braid guests add vm2");
+    cluster.alpha().run("braid guests add vm2");
     transparent = launch(FrontEndVm.define(cluster.alpha(), "--transparent"));
     double early = untilConnected(transparent, Scene.GUEST);
     replacing = launch(FrontEndVm.define("vm2", cluster.alpha()));

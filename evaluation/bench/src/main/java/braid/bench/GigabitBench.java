@@ -57,7 +57,7 @@ final class GigabitBench {
     ShapedLink.cable(
         rig.cluster().alpha().network(), "eth1", rig.cluster().beta().network(), "eth1", MBPS);
     rig.use(true);
-    PathClient.Transfer _ = tap.transfer(WARM_UP_SECONDS, "--bidir");
+    tap.transfer(WARM_UP_SECONDS, "--bidir");
     return tap;
   }
 

@@ -101,13 +101,12 @@ final class NettyPeer {
   }
 
   private void listen(int port, boolean echo) {
-    ChannelFuture _ =
-        new ServerBootstrap()
-            .group(loop)
-            .channel(IoUringServerSocketChannel.class)
-            .childHandler(pipeline(() -> new Sink(echo)))
-            .bind(address, port)
-            .syncUninterruptibly();
+    new ServerBootstrap()
+        .group(loop)
+        .channel(IoUringServerSocketChannel.class)
+        .childHandler(pipeline(() -> new Sink(echo)))
+        .bind(address, port)
+        .syncUninterruptibly();
   }
 
   private void source(int port, InputStream bench) throws IOException {
@@ -140,7 +139,7 @@ final class NettyPeer {
     SslHandler cipher = channel.pipeline().get(SslHandler.class);
     if (cipher != null) {
       // With a piece to write before that, the handler spins and never reads the answer.
-      var _ = cipher.handshakeFuture().syncUninterruptibly();
+      cipher.handshakeFuture().syncUninterruptibly();
     }
     return channel;
   }
@@ -211,15 +210,14 @@ final class NettyPeer {
 
     /// One piece, and the next when that has left.
     private void send(Channel channel) {
-      ChannelFuture _ =
-          channel
-              .writeAndFlush(bytes(channel, PIECE))
-              .addListener(left -> {
-                if (on && left.isSuccess()) {
-                  written.addAndGet(PIECE);
-                  send(channel);
-                }
-              });
+      channel
+          .writeAndFlush(bytes(channel, PIECE))
+          .addListener(left -> {
+            if (on && left.isSuccess()) {
+              written.addAndGet(PIECE);
+              send(channel);
+            }
+          });
     }
   }
 

@@ -76,7 +76,7 @@ final class NodeDevice implements Side.Device {
 
   /// Sends its process a signal, such as STOP.
   void signal(String name) {
-    String _ = Testbed.run(List.of("kill", "-" + name, Long.toString(node.pid())));
+    Testbed.run(List.of("kill", "-" + name, Long.toString(node.pid())));
   }
 
   /// What it uses.

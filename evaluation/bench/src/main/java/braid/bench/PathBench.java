@@ -78,7 +78,7 @@ final class PathBench {
       for (List<Way> ways : List.of(own, remote)) {
         rig.use(ways.equals(remote));
         for (PathClient cold : List.of(tap, vhost)) {
-          PathClient.Transfer _ = cold.transfer(options.rounds() * seconds, "--bidir");
+          cold.transfer(options.rounds() * seconds, "--bidir");
         }
         compare(ways);
         if (ways.equals(own)) {
@@ -98,7 +98,7 @@ final class PathBench {
       for (Way way : ways) {
         CompletableFuture<PathClient.Transfer> load = way.client.start(1, "-P 1");
         table.add("ping beside a stream, µs", way.name, way.client.ping(1, 0.5));
-        PathClient.Transfer _ = load.join();
+        load.join();
       }
       for (Load load : LOADS) {
         for (Way way : ways) {

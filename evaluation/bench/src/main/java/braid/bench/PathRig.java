@@ -51,10 +51,9 @@ final class PathRig {
   void useTransport(String transport) {
     for (Machine host : cluster.hosts()) {
       host.stopNode();
-      String _ =
-          host.shell(
-              "sed -i 's/^fabric: {/&transport: %s, /' %2$s && grep transport: %2$s"
-                  .formatted(transport, Machine.CONFIGURATION));
+      host.shell(
+          "sed -i 's/^fabric: {/&transport: %s, /' %2$s && grep transport: %2$s"
+              .formatted(transport, Machine.CONFIGURATION));
       host.startNode();
     }
     cluster.hosts().forEach(Machine::awaitNode);

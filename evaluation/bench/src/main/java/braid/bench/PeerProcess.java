@@ -132,7 +132,7 @@ final class PeerProcess implements AutoCloseable {
 
   /// Binds all its threads to one processor.
   void pin(int cpu) {
-    String _ = Testbed.run(List.of("taskset", "-apc", Integer.toString(cpu), Long.toString(pid())));
+    Testbed.run(List.of("taskset", "-apc", Integer.toString(cpu), Long.toString(pid())));
   }
 
   /// Binds the thread whose name (as the kernel shows it: at most 15 characters) matches to one

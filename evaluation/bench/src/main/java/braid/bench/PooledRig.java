@@ -27,12 +27,11 @@ final class PooledRig implements FaultRig {
     this.faults = new DefaultsRig(cluster);
     this.vm = vm;
     ShapedLink.lanCables(cluster, PORT_MBPS);
-    String _ = cluster.alpha().run("braid bond set all mode=balance-alb --save");
+    cluster.alpha().run("braid bond set all mode=balance-alb --save");
     Iperf.serve(testbed, cluster.lan().namespace());
-    String _ =
-        vm.check(
-            "iperf3 -t 0 -i 0 -C cubic -P %d -c %s </dev/null >/dev/null 2>&1 & echo $! >/run/uploads"
-                .formatted(UPLOADS, Topology.GATEWAY));
+    vm.check(
+        "iperf3 -t 0 -i 0 -C cubic -P %d -c %s </dev/null >/dev/null 2>&1 & echo $! >/run/uploads"
+            .formatted(UPLOADS, Topology.GATEWAY));
   }
 
   @Override
@@ -64,11 +63,11 @@ final class PooledRig implements FaultRig {
 
   @Override
   public void pause() {
-    String _ = vm.check("kill -STOP $(cat /run/uploads)");
+    vm.check("kill -STOP $(cat /run/uploads)");
   }
 
   @Override
   public void resume() {
-    String _ = vm.check("kill -CONT $(cat /run/uploads)");
+    vm.check("kill -CONT $(cat /run/uploads)");
   }
 }

@@ -68,7 +68,7 @@ final class PoolingBench {
     void serveRequests(Testbed testbed) {
       Namespace guest = clients.getFirst().guest();
       guest.address("lo", SERVER + "/32");
-      Child _ = shortRequests(testbed, guest, "serve");
+      shortRequests(testbed, guest, "serve");
     }
 
     /// The guest's rate in Gbit/s while it answers short requests.
@@ -129,7 +129,7 @@ final class PoolingBench {
       Rig rig = start(testbed);
       rig.portRate(WARM_UP_MBPS);
       for (Direction direction : DIRECTIONS) {
-        double _ = rig.pooled.gigabitsPerSecond(WARM_UP_SECONDS, direction);
+        rig.pooled.gigabitsPerSecond(WARM_UP_SECONDS, direction);
       }
       rig.portRate(1000);
       measure(rig, "1 Gbit/s ports");
@@ -145,7 +145,7 @@ final class PoolingBench {
     PathRig hosts = new PathRig(testbed, Topology.CLUSTER_SWITCH, 1);
     DefaultCluster cluster = hosts.cluster();
     Namespace guest = hosts.bridgedTapGuest(cluster.alpha()).guest();
-    String _ = cluster.alpha().run("braid bond set all mode=balance-alb --save");
+    cluster.alpha().run("braid bond set all mode=balance-alb --save");
     PathPeers bridge = PathPeers.bridge(testbed);
     return new Rig(
         cluster,
@@ -180,7 +180,7 @@ final class PoolingBench {
     for (int round = 0; round < options.rounds(); round++) {
       double single = rig.single.requestRate(testbed, seconds);
       for (String mode : List.of("balance-alb", "balance-tlb")) {
-        String _ = rig.cluster.alpha().run("braid bond set all mode=" + mode);
+        rig.cluster.alpha().run("braid bond set all mode=" + mode);
         String row = "%d Mbit/s ports, short requests, %s".formatted(ShortRequests.PORT_MBPS, mode);
         table.add(row, POOLED, rig.pooled.requestRate(testbed, seconds));
         table.add(row, SINGLE, single);

@@ -53,7 +53,7 @@ record ProcessUse(long pid) {
   /// it has freed, which would be used again unseen: MiB. A compiler's memory is freed only up to
   /// five seconds after its work.
   double ownMebibytes() throws IOException {
-    String _ = jcmd("System.trim_native_heap");
+    jcmd("System.trim_native_heap");
     return status("RssAnon") + status("RssFile");
   }
 

@@ -264,7 +264,7 @@ final class RestartBench {
       Child before = node;
       if (way == Way.TAKEOVER) {
         node = node(READY, "--takeover");
-        int _ = before.awaitExit(WAIT);
+        before.awaitExit(WAIT);
         return;
       }
       before.kill();

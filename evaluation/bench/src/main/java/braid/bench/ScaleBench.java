@@ -75,8 +75,8 @@ final class ScaleBench {
     comparison.once(start, sides.subList(0, 1), List.of(crowd.startSeconds));
     Task attach = new Task(name + ": attaching, " + ATTACHING + " at a time", "s", "");
     comparison.once(attach, sides.subList(0, 1), List.of(attachSeconds));
-    double _ = crowd.rate(WARM_SECONDS);
-    double _ = crowd.whileStopped(() -> alone.rate(WARM_SECONDS));
+    crowd.rate(WARM_SECONDS);
+    crowd.whileStopped(() -> alone.rate(WARM_SECONDS));
     costs(name, count, sides, crowd.node.use(), alone.node.use());
     return List.of(new Match(List.of(new Task(name + ": a busy guest", "Mpps", "")), sides));
   }

@@ -103,7 +103,7 @@ final class SsiBench {
     Machine host = cluster.alpha();
     cluster.lan().address(STOCK_PEER + "/24");
     Iperf.serve(testbed, cluster.lan().namespace());
-    String _ = host.run("braid guests add stock socket=" + STOCK_SOCKET + " bond=all");
+    host.run("braid guests add stock socket=" + STOCK_SOCKET + " bond=all");
     FrontEndVm.Definition definition = define.apply(host).ignore(STOCK_MAC);
     definition
         .machine()
@@ -133,7 +133,7 @@ final class SsiBench {
     } else {
       frontEnd.connect(Scene.GUEST);
     }
-    String _ = vm.check(STOCK_SET_UP);
+    vm.check(STOCK_SET_UP);
     if (options.parts().contains(Part.STEADY)) {
       warmUp(sides.getFirst().measure());
     }
@@ -149,7 +149,7 @@ final class SsiBench {
     FrontEndVm frontEnd = twoDevices(testbed, processors, FrontEndVm::defineWithoutIommu);
     Guest vm = frontEnd.vm();
     frontEnd.connect(Scene.GUEST);
-    String _ = vm.check(STOCK_SET_UP);
+    vm.check(STOCK_SET_UP);
     List<Entrant> sides =
         List.of(
             new Entrant("ssi0, offloaded", () -> eachWay(vm, Topology.GATEWAY)),
@@ -165,15 +165,15 @@ final class SsiBench {
         twoDevices(testbed, options.processors().getLast(), FrontEndVm::defineWithoutAddedDevice);
     Guest vm = frontEnd.vm();
     frontEnd.connect(Scene.GUEST);
-    String _ = vm.check(STOCK_SET_UP);
+    vm.check(STOCK_SET_UP);
     warmUp(() -> eachWay(vm, Topology.GATEWAY));
     return way(
         "no added device",
         () -> eachWay(vm, Topology.GATEWAY),
         () -> {
-          String _ = vm.check("kill -STOP $(pidof java)");
+          vm.check("kill -STOP $(pidof java)");
           double[] rates = eachWay(vm, STOCK_PEER);
-          String _ = vm.check("kill -CONT $(pidof java)");
+          vm.check("kill -CONT $(pidof java)");
           Deadline.pause(CATCH_UP);
           return rates;
         });
@@ -198,7 +198,7 @@ final class SsiBench {
             options.processors().getLast(),
             host -> FrontEndVm.define(host, layout));
     frontEnd.connect(Scene.GUEST);
-    String _ = frontEnd.vm().check(STOCK_SET_UP);
+    frontEnd.vm().check(STOCK_SET_UP);
     warmUp(() -> onOurDriver(frontEnd));
     return way(name, () -> onOurDriver(frontEnd), () -> eachWay(frontEnd.vm(), STOCK_PEER));
   }
@@ -277,10 +277,9 @@ final class SsiBench {
     DefaultCluster cluster = DefaultCluster.startFirstHost(testbed, Topology.CLUSTER_SWITCH);
     cluster.joinOthers();
     for (Machine host : cluster.hosts()) {
-      String _ =
-          host.run(
-              "tc qdisc add dev %s root tbf rate %dmbit burst 64kb latency 25ms"
-                  .formatted(cluster.topology().lanNic(), options.uplinkMbit()));
+      host.run(
+          "tc qdisc add dev %s root tbf rate %dmbit burst 64kb latency 25ms"
+              .formatted(cluster.topology().lanNic(), options.uplinkMbit()));
     }
     Iperf.serve(testbed, cluster.lan().namespace());
     FrontEndVm.Definition definition =

@@ -60,7 +60,7 @@ final class TableScale {
 
   /// Measures how the heap grows, and returns the comparisons of the rates.
   List<Match> matches(Comparison comparison) {
-    double _ = rate(new Load("warm-up", 2, 2), WARM_MILLIS);
+    rate(new Load("warm-up", 2, 2), WARM_MILLIS);
     double heapBefore = node.heapKibibytes();
     int millis = (int) (options.seconds() * 1000);
     List<Match> matches = new ArrayList<>();
@@ -69,7 +69,7 @@ final class TableScale {
           List.of(
               Entrant.of("with them", () -> rate(load, millis)),
               Entrant.of(SINGLE.name, () -> rate(SINGLE, millis)));
-      double _ = rate(load, FILL_MILLIS);
+      rate(load, FILL_MILLIS);
       comparison.once(
           new Task(load.name + ": growth of the heap", "KiB", ""),
           sides.subList(0, 1),

@@ -51,7 +51,7 @@ final class TcpPair {
       pair.polls = words[1].equals("1");
       String times = RoundTrips.line(pair.measure(Long.parseLong(words[0]) * 1_000_000));
       pair.polls = false;
-      Histogram _ = pair.measure(1); // the last one that polls sees it
+      pair.measure(1); // the last one that polls sees it
       System.out.println(times);
     }
   }

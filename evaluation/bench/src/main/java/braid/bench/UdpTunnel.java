@@ -24,8 +24,7 @@ final class UdpTunnel {
       Files.copy(in, source);
     }
     Path program = directory.resolve("udp-tunnel");
-    String _ =
-        Testbed.run(List.of("gcc", "-std=c11", "-O2", "-o", program.toString(), source.toString()));
+    Testbed.run(List.of("gcc", "-std=c11", "-O2", "-o", program.toString(), source.toString()));
     return program;
   }
 }

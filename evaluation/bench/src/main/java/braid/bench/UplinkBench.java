@@ -78,7 +78,8 @@ final class UplinkBench {
   private void warmUp(Uplink ours, Path flood) {
     Deadline end = Deadline.in(WARM_UP);
     while (!end.passed()) {
-      double _ = toKernel(ours, SIZES[0]) + toGuest(ours, SIZES[0], flood);
+      toKernel(ours, SIZES[0]);
+      toGuest(ours, SIZES[0], flood);
     }
   }
 
@@ -189,8 +190,8 @@ final class UplinkBench {
     uplink.start("rxonly");
     String payload = Integer.toString(bytes - UDP_HEADERS);
     String seconds = String.format(Locale.ROOT, "%.1f", options.seconds());
-    double _ = uplink.guest.rxPps();
-    String _ = uplink.kernel.run(flood.toString(), "send", GUEST, "9", payload, seconds);
+    uplink.guest.rxPps();
+    uplink.kernel.run(flood.toString(), "send", GUEST, "9", payload, seconds);
     double pps = uplink.guest.rxPps();
     uplink.stop();
     return pps / 1e6;

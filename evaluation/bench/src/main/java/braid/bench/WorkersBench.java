@@ -37,13 +37,13 @@ record WorkersBench(TurnOptions options, PrintStream out) {
       throws IOException {
     int seconds = (int) Math.ceil(options.seconds());
     for (int round = 0; round < Math.max(WARM_UPS_MIN, options.rounds()); round++) {
-      PathClient.Transfer _ = guest.transfer(seconds, FLOWS);
+      guest.transfer(seconds, FLOWS);
       Deadline.pause(Duration.ofSeconds(1)); // busy workers leave the JIT no processor
     }
     for (int round = 0; round < options.rounds(); round++) {
       Map<String, Long> before = node.workerNanos();
       long start = guest.interfaceBytes();
-      PathClient.Transfer _ = guest.transfer(seconds, FLOWS);
+      guest.transfer(seconds, FLOWS);
       // iperf3 does not count what is still in its 256 sockets at the end.
       double bytes = (double) (guest.interfaceBytes() - start);
       DoubleSummaryStatistics cost =

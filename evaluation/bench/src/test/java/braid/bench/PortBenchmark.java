@@ -87,7 +87,7 @@ public class PortBenchmark {
         members[i] = new PipePort("m" + i, "far" + i, 2 * BATCH);
         bond.add(members[i], new MemberConfig("m" + i, 0x0200_0000_0010L + i, 0, 0));
       }
-      int _ = bond.receive(new Frame[1], 1);
+      bond.receive(new Frame[1], 1);
     }
   }
 

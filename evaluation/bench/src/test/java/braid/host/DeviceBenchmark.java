@@ -91,7 +91,7 @@ public class DeviceBenchmark {
     for (int i = 0; i < count; i++) {
       burst.offer(i, first + i, address(first + i), length);
     }
-    int _ = queues[queue].add(burst, count, queue == 0);
+    queues[queue].add(burst, count, queue == 0);
     queues[queue].publish();
   }
 
@@ -121,7 +121,7 @@ public class DeviceBenchmark {
     for (int i = 0; i < count; i++) {
       burst.offer(i, burst.head(i), address(burst.head(i)), length);
     }
-    int _ = queues[queue].add(burst, count, queue == 0);
+    queues[queue].add(burst, count, queue == 0);
     queues[queue].publish();
   }
 

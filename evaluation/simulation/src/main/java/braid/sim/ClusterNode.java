@@ -275,7 +275,7 @@ final class ClusterNode implements FabricEnd {
     RemoteMember seat = seats.remove(name);
     if (seat != null) {
       replaced++;
-      boolean _ = bond.remove(name);
+      bond.remove(name);
       bond.flush();
       seat.port.close("another took its place");
       leaving.add(seat);
@@ -397,7 +397,7 @@ final class ClusterNode implements FabricEnd {
     leaving.addAll(seats.values());
     seats.clear();
     sessions.close("the end");
-    boolean _ = sessions.pump() > 0;
+    sessions.pump();
     if (!control.balanced() || !guest.balanced()) {
       throw new Violation("node " + name() + ": frames are missing");
     }

@@ -146,14 +146,18 @@ final class GuestWiring implements BondListener {
 
   /// The operator chooses.
   void setActive(String member) {
-    boolean _ = bond.setActive(member);
+    bond.setActive(member);
   }
 
   /// The operator drains a member, or undoes that.
   void drain(String member, boolean on) {
     // In hashing modes a returning member moves some flows, without an event.
     guest.account().changed();
-    boolean _ = on ? bond.drain(member) : bond.undrain(member);
+    if (on) {
+      bond.drain(member);
+    } else {
+      bond.undrain(member);
+    }
   }
 
   @Override

@@ -179,12 +179,12 @@ final class NodeProcess implements SessionHandler, FabricEnd {
     for (Port port : nicSwitch.ports()) {
       // Sessions' ports go with their sessions.
       if (lent.stream().noneMatch(one -> one.end.equals(port.name()))) {
-        boolean _ = nicSwitch.detach(port.name());
+        nicSwitch.detach(port.name());
       }
     }
     sessions.close("the end");
     empty(nicSwitch.uplink());
-    boolean _ = sessions.pump() > 0;
+    sessions.pump();
     world.network().died(host);
     if (!control.balanced()) {
       throw new Violation(

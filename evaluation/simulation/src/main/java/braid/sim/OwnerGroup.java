@@ -173,7 +173,7 @@ final class OwnerGroup {
 
   private void apply(OwnerNode node, int commands) {
     while (runs(node) && node.applied < commands) {
-      byte[] _ = node.registry.apply(log.get(node.applied++));
+      node.registry.apply(log.get(node.applied++));
       stored[node.index] = node.applied;
     }
   }

@@ -56,7 +56,7 @@ final class OwnershipRun {
 
   private void rounds() {
     for (int index = 0; index < size; index++) {
-      OwnerNode _ = group.start(index);
+      group.start(index);
     }
     for (int round = 0; round < ROUNDS; round++) {
       for (int left = random.nextInt(2, 10); left > 0; left--) {

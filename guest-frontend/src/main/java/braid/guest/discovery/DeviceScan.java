@@ -111,7 +111,7 @@ public final class DeviceScan {
       Progress progress = new Progress();
       progress.notBefore = clock.nanos();
       known.put(nic.key(), progress);
-      Optional<Found> _ = advance(nic);
+      advance(nic);
     }
     awaitProbes();
     return all.stream().flatMap(nic -> advance(nic).stream()).toList();
@@ -121,7 +121,7 @@ public final class DeviceScan {
   public void awaitProbes() {
     for (Progress progress : known.values()) {
       if (progress.probe != null) {
-        Optional<NodeProbe.Result> _ = progress.probe.join();
+        progress.probe.join();
       }
     }
   }

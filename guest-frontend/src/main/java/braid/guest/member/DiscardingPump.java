@@ -33,7 +33,7 @@ public final class DiscardingPump implements Pump {
     DiscardingPump pump = new DiscardingPump(ports, goal);
     worker.run(() -> worker.worker().add(pump));
     try {
-      boolean _ = pump.reached.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      pump.reached.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } finally {

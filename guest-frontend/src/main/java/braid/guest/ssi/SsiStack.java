@@ -26,7 +26,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -327,11 +326,11 @@ public final class SsiStack implements AutoCloseable {
   /// Follows the next change, and returns false when the stack is closed.
   private boolean awaitChange() {
     try {
-      boolean _ = changes.tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS);
+      changes.tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException _) {
       // Only a listener can have interrupted this thread, which ends with the stack.
     }
-    int _ = changes.drainPermits();
+    changes.drainPermits();
     synchronized (this) {
       if (!closed) {
         followPlugs();
@@ -352,7 +351,7 @@ public final class SsiStack implements AutoCloseable {
     }
     if (scan != null) {
       for (DeviceScan.Found found : scan.next()) {
-        Optional<String> _ = devices.take(scan, found, members.onOtherVlan(found.list()));
+        devices.take(scan, found, members.onOtherVlan(found.list()));
       }
     }
   }
@@ -532,7 +531,7 @@ public final class SsiStack implements AutoCloseable {
   private boolean emptyPool() {
     boolean balanced = pool.balanced();
     while (pool.available() > 0) {
-      var _ = pool.take();
+      pool.take();
     }
     return balanced;
   }

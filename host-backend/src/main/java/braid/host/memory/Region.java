@@ -161,7 +161,7 @@ public final class Region {
   /// @throws IndexOutOfBoundsException when the range is not in the region
   public void bringIn(long offset, long bytes) {
     Objects.checkFromIndexSize(offset, bytes, place.size);
-    boolean _ = Mapping.readable(nativeAddress + offset, bytes);
+    Mapping.readable(nativeAddress + offset, bytes);
   }
 
   /// The memory file; stays owned by this.

@@ -166,13 +166,12 @@ public final class BridgeBypass {
   private List<MemorySegment> ask(NetlinkMessage request) {
     List<MemorySegment> answers = new ArrayList<>();
     try {
-      boolean _ =
-          NetlinkClient.of(netlink)
-              .read(
-                  request,
-                  "look at the bridge of " + uplink.name(),
-                  Integer.MAX_VALUE,
-                  body -> answers.add(MemorySegment.ofArray(body.toArray(ValueLayout.JAVA_BYTE))));
+      NetlinkClient.of(netlink)
+          .read(
+              request,
+              "look at the bridge of " + uplink.name(),
+              Integer.MAX_VALUE,
+              body -> answers.add(MemorySegment.ofArray(body.toArray(ValueLayout.JAVA_BYTE))));
     } catch (LinuxException e) {
       if (e.errno() != Sys.ENOENT() && e.errno() != Sys.ENODEV()) {
         throw e;

@@ -64,8 +64,7 @@ public final class LeasedRedirect implements AutoCloseable {
   ///
   /// @param probe is marked with [RedirectPrograms#PROBE], has no pieces, and stays the caller's
   public static void writeProbe(Tap file, Frame probe) {
-    long _ =
-        Linux.write(file.writeFd(), probe.base(), Frame.HEADER_BYTES + (long) probe.headLength());
+    Linux.write(file.writeFd(), probe.base(), Frame.HEADER_BYTES + (long) probe.headLength());
   }
 
   /// Whether a probe from the TAP has reached the redirect to the NIC since the last call.

@@ -71,7 +71,7 @@ public final class ReceiveVeth {
     int info = out.open(Sys.IFLA_LINKINFO());
     int data = out.attribute(Sys.IFLA_INFO_KIND(), "veth").open(Sys.IFLA_INFO_DATA());
     int peer = out.open(Sys.VETH_INFO_PEER());
-    var _ = out.body(ifinfomsg.sizeof());
+    out.body(ifinfomsg.sizeof());
     out.attribute(Sys.IFLA_IFNAME(), EXIT + tap.index()).attribute(Sys.IFLA_MTU(), MTU);
     NetlinkClient.of(netlink)
         .request(out.close(peer).close(data).close(info), "make a veth pair for " + tap.name());

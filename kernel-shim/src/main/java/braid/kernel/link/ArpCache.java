@@ -33,17 +33,16 @@ public final class ArpCache {
   /// The resolved entries of the interface with this index, the most recently confirmed first.
   public static List<ArpEntry> entries(Netlink netlink, int link) {
     List<ArpEntry> entries = new ArrayList<>();
-    boolean _ =
-        NetlinkClient.of(netlink)
-            .read(
-                NetlinkMessage.all(RTM_GETNEIGH, NDMSG_BYTES, Sys.AF_INET()),
-                "list ARP entries",
-                ENTRIES_MAX,
-                body -> {
-                  if (body.get(ValueLayout.JAVA_INT, NDM_IFINDEX_AT) == link) {
-                    add(body.asSlice(NDMSG_BYTES), entries);
-                  }
-                });
+    NetlinkClient.of(netlink)
+        .read(
+            NetlinkMessage.all(RTM_GETNEIGH, NDMSG_BYTES, Sys.AF_INET()),
+            "list ARP entries",
+            ENTRIES_MAX,
+            body -> {
+              if (body.get(ValueLayout.JAVA_INT, NDM_IFINDEX_AT) == link) {
+                add(body.asSlice(NDMSG_BYTES), entries);
+              }
+            });
     entries.sort(Comparator.comparingLong(ArpEntry::ageTicks));
     return entries;
   }

@@ -159,7 +159,7 @@ public final class StackedDevices implements AutoCloseable {
 
   private static NetlinkMessage about(int type, Fd namespace) {
     NetlinkMessage request = new NetlinkMessage(type, Sys.NLM_F_ACK());
-    MemorySegment _ = request.body(RTGENMSG_BYTES);
+    request.body(RTGENMSG_BYTES);
     return request.attribute(Sys.NETNSA_FD(), namespace.number());
   }
 

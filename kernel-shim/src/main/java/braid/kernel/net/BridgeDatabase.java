@@ -115,9 +115,7 @@ public record BridgeDatabase(Netlink netlink, int bridge) {
     withAddress(out, mac, vlan).attribute(NDA_MASTER, bridge);
     List<FdbEntry> found = new ArrayList<>();
     try {
-      boolean _ =
-          netlink.read(
-              out, "read a bridge's FDB", Integer.MAX_VALUE, body -> addStation(found, body));
+      netlink.read(out, "read a bridge's FDB", Integer.MAX_VALUE, body -> addStation(found, body));
     } catch (LinuxException e) {
       if (e.errno() != Sys.ENOENT() && e.errno() != Sys.ENODEV()) {
         throw e;

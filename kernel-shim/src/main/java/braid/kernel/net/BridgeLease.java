@@ -132,22 +132,21 @@ public final class BridgeLease implements AutoCloseable {
     Prepared lease = prepared();
     MemorySegment frame =
         lease.renewal.asSlice(FrameFile.HEADER_BYTES - standby.writtenHeaderBytes());
-    long _ = Linux.write(standby.writeFd(), frame.address(), frame.byteSize());
+    Linux.write(standby.writeFd(), frame.address(), frame.byteSize());
     Duration nearlyAll = lease.term.minus(lease.term.dividedBy(8));
     return remaining().compareTo(nearlyAll) > 0 || renew(lease.term);
   }
 
   private Duration remaining() {
     Duration[] left = {Duration.ZERO};
-    int _ =
-        new NetlinkBatch(List.of(rules.lookUp()))
-            .send(socket, "use nftables", answer -> left[0] = LeaseRules.remaining(answer));
+    new NetlinkBatch(List.of(rules.lookUp()))
+        .send(socket, "use nftables", answer -> left[0] = LeaseRules.remaining(answer));
     return left[0];
   }
 
   /// Removes all rules, if there are any.
   public void release() {
-    boolean _ = found(send(transaction(List.of(rules.delete()))));
+    found(send(transaction(List.of(rules.delete()))));
   }
 
   /// Whether any process holds the lease of this bridge.

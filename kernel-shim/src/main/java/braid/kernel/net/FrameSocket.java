@@ -95,13 +95,13 @@ public final class FrameSocket implements AutoCloseable {
           "bind AF_PACKET",
           "send frames on " + link.name());
       // Frames that a hung NIC holds count against this limit, whichever interface is used next.
-      int _ = SocketBuffer.SEND.resize(fd, Integer.MAX_VALUE);
+      SocketBuffer.SEND.resize(fd, Integer.MAX_VALUE);
     }
   }
 
   /// Sends a frame; it is lost if the interface is down or full.
   public void send(Frame frame) {
-    long _ = LinuxSocket.send(fd, frame.head(), frame.headLength(), 0);
+    LinuxSocket.send(fd, frame.head(), frame.headLength(), 0);
   }
 
   /// Reads the next frame, cut to the capacity of `into`.

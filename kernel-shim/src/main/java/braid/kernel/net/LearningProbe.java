@@ -113,7 +113,7 @@ public final class LearningProbe implements AutoCloseable {
       if (!send(from, source, to) || !arrives(at, number)) {
         return false;
       }
-      boolean _ = arrives(at, number + 1); // not sent yet
+      arrives(at, number + 1); // not sent yet
     }
     return true;
   }

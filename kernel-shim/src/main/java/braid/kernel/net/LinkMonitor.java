@@ -140,7 +140,7 @@ public final class LinkMonitor implements AutoCloseable {
     settling.add(done);
     wake.signal();
     try {
-      boolean _ = done.await(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+      done.await(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
@@ -154,7 +154,7 @@ public final class LinkMonitor implements AutoCloseable {
       if (!socket.receive(this::rehearse)) {
         list();
       }
-      boolean _ = ThreadPriority.raise();
+      ThreadPriority.raise();
       while (running) {
         int ready =
             Poll.any(watched.isEmpty() ? -1 : LOOK_MILLIS, Sys.POLLIN(), wake.fd(), socket.fd());

@@ -57,13 +57,12 @@ public final class Netlink extends NetlinkClient.Owner implements AutoCloseable 
   public Optional<Link> link(String name) {
     List<Link> links = new ArrayList<>();
     try {
-      boolean _ =
-          read(
-              NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_ACK(), 0)
-                  .attribute(Sys.IFLA_IFNAME(), name),
-              "look for interface " + name,
-              Integer.MAX_VALUE,
-              body -> links.add(Link.parse(body)));
+      read(
+          NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_ACK(), 0)
+              .attribute(Sys.IFLA_IFNAME(), name),
+          "look for interface " + name,
+          Integer.MAX_VALUE,
+          body -> links.add(Link.parse(body)));
     } catch (LinuxException e) {
       if (e.errno() == Sys.ENODEV()) {
         return Optional.empty();

@@ -49,7 +49,7 @@ final class NetlinkEventFilter {
       MemorySegment filter =
           arena.allocateFrom(ValueLayout.JAVA_LONG, program.length, instructions.address());
       Linux.check(set(socket, HostUnicastFilter.ATTACH, filter), "setsockopt", "filter rtnetlink");
-      int _ = SocketBuffer.RECEIVE.resize(socket, QUEUE_BYTES);
+      SocketBuffer.RECEIVE.resize(socket, QUEUE_BYTES);
     }
   }
 

@@ -125,12 +125,11 @@ public final class NetlinkEvents implements AutoCloseable {
 
   /// Reports all present ARP entries.
   public static void dumpNeighbours(Netlink netlink, Listener listener) {
-    boolean _ =
-        netlink.read(
-            NetlinkMessage.all(RTM_GETNEIGH, NDMSG_BYTES, Sys.AF_INET()),
-            "list ARP entries",
-            Integer.MAX_VALUE,
-            body -> neighbour(listener, body, true));
+    netlink.read(
+        NetlinkMessage.all(RTM_GETNEIGH, NDMSG_BYTES, Sys.AF_INET()),
+        "list ARP entries",
+        Integer.MAX_VALUE,
+        body -> neighbour(listener, body, true));
   }
 
   private static void dispatch(Listener listener, MemorySegment header, MemorySegment body) {

@@ -364,7 +364,7 @@ public final class XdpSocket implements Wire {
   /// Tells a driver that ran out of chunks that [#fill] has some.
   public void refilled() {
     if (waits(fill)) {
-      long _ = LinuxSocket.recv(fd, 0, 0, Sys.MSG_DONTWAIT());
+      LinuxSocket.recv(fd, 0, 0, Sys.MSG_DONTWAIT());
     }
   }
 

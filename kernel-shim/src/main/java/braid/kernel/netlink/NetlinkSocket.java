@@ -78,7 +78,7 @@ public final class NetlinkSocket implements AutoCloseable {
 
   /// Lets the kernel filter dumps. One that cannot (before Linux 4.20) sends everything.
   void checkStrictly() {
-    long _ = enable(GET_STRICT_CHECK);
+    enable(GET_STRICT_CHECK);
   }
 
   /// Its descriptor, which stays owned by this object.

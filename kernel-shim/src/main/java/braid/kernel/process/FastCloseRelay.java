@@ -126,7 +126,7 @@ public final class FastCloseRelay implements AutoCloseable {
     if (door != null) {
       socket.endOutput();
       try (Arena arena = Arena.ofConfined()) {
-        int _ = door.receive(arena.allocate(1), fds);
+        door.receive(arena.allocate(1), fds);
       }
     }
     return fds.stream().map(UnixSocket::of).findFirst();

@@ -65,7 +65,7 @@ public final class KernelLog implements AutoCloseable {
       if (millis <= 0) {
         return Optional.empty();
       }
-      boolean _ = Poll.readable(device, Math.clamp(millis, 1, Integer.MAX_VALUE));
+      Poll.readable(device, Math.clamp(millis, 1, Integer.MAX_VALUE));
     }
   }
 

@@ -113,11 +113,11 @@ final class LinuxThread {
     int from = LOW_NUMBERS;
     for (int number : Arrays.stream(kept).sorted().toArray()) {
       if (number > from) {
-        int _ = SYSCALL.asInt(CLOSE_RANGE, from, number - 1L, 0, 0, 0, 0);
+        SYSCALL.asInt(CLOSE_RANGE, from, number - 1L, 0, 0, 0, 0);
       }
       from = Math.max(from, number + 1);
     }
-    int _ = SYSCALL.asInt(CLOSE_RANGE, from, Integer.MAX_VALUE, 0, 0, 0, 0);
+    SYSCALL.asInt(CLOSE_RANGE, from, Integer.MAX_VALUE, 0, 0, 0, 0);
   }
 
   /// The numbers that may be open in the calling thread's table. Trying every number takes

@@ -36,7 +36,7 @@ public final class PageFaults implements AutoCloseable {
   public static boolean allowed() {
     int device = Linux.open(DEVICE, Sys.O_RDWR());
     if (device >= 0) {
-      int _ = Linux.close(device);
+      Linux.close(device);
     }
     return device >= 0;
   }
@@ -99,7 +99,7 @@ public final class PageFaults implements AutoCloseable {
         MemorySegment range =
             arena.allocateFrom(ValueLayout.JAVA_LONG, pages.address(), pages.byteSize());
         // It fails only when the memory is not mapped any more.
-        int _ = Linux.ioctl(fd, UNREGISTER, range.address());
+        Linux.ioctl(fd, UNREGISTER, range.address());
       }
     }
     fd.close();

@@ -25,7 +25,7 @@ final class PrivateFdTable {
               if (separate[0]) {
                 LinuxThread.closeOthers(kept);
                 // It mostly sleeps, but must be the first thread to end when the process is killed.
-                boolean _ = ThreadPriority.raise();
+                ThreadPriority.raise();
                 work.run();
               }
             })

@@ -49,7 +49,9 @@ public final class RealTimeClass {
     try {
       action.run();
     } finally {
-      int _ = entered ? SET.asInt(SELF, SCHED_OTHER, NO_PRIORITY) : 0;
+      if (entered) {
+        SET.asInt(SELF, SCHED_OTHER, NO_PRIORITY);
+      }
     }
     return entered;
   }

@@ -96,7 +96,7 @@ public final class Supervisor {
 
   private void send(String message) {
     if (address != null) {
-      var _ = Datagram.send(address, message, List.of());
+      Datagram.send(address, message, List.of());
     }
   }
 }

@@ -73,7 +73,7 @@ public final class ThreadPriority {
         || LinuxThread.nice(thread, nice) == 0) {
       return true;
     }
-    int _ = LinuxThread.schedule(thread, present, slice);
+    LinuxThread.schedule(thread, present, slice);
     return false;
   }
 }

@@ -56,7 +56,7 @@ public final class UnixListener implements AutoCloseable {
     Path unready = unready(path);
     Fd fd = UnixSocket.newSocket(tried);
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment _ = UnixSocket.address(arena, path); // what is too long is said of this one
+      UnixSocket.address(arena, path); // what is too long is said of this one
       MemorySegment address = UnixSocket.address(arena, unready);
       Linux.check(
           LinuxSocket.bind(fd, address.address(), UnixSocket.addressBytes()), "bind", tried);

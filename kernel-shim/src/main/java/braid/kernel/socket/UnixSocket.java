@@ -299,7 +299,7 @@ public final class UnixSocket implements AutoCloseable {
 
   /// Says that nothing more comes from here; the peer can still send.
   public void endOutput() {
-    int _ = LinuxSocket.shutdown(fd, Sys.SHUT_WR());
+    LinuxSocket.shutdown(fd, Sys.SHUT_WR());
   }
 
   /// The descriptor; stays owned by this.

@@ -85,7 +85,7 @@ class FastCloseConnectionTest {
       socket.close();
       System.out.println(kept);
       // Nothing comes: it waits to be killed, and ends with the test whatever happens there.
-      int _ = System.in.read();
+      System.in.read();
     }
   }
 

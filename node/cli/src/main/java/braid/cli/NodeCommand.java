@@ -166,7 +166,7 @@ final class NodeCommand implements Callable<Integer> {
       // Only now: a start would take the processors from the guests of this host. In a guest the
       // other processes are the senders, and a worker that interrupts them gets one frame a turn.
       if (settings.config().frontEnd() == null) {
-        boolean _ = ThreadPriority.raiseProcess();
+        ThreadPriority.raiseProcess();
       }
       end.await();
       return node.failed() ? 1 : 0;

@@ -54,9 +54,7 @@ final class RehearseCommand implements Callable<Integer> {
   private static void failToStart() {
     CommandLine node = Braid.commandLine("node");
     node.setErr(new PrintWriter(Writer.nullWriter()));
-    int _ =
-        Braid.run(
-            node,
-            new String[] {"node", "--nic", "a=tap:brd-none,uplink=none", "--guest", "g=g,nic=a"});
+    Braid.run(
+        node, new String[] {"node", "--nic", "a=tap:brd-none,uplink=none", "--guest", "g=g,nic=a"});
   }
 }

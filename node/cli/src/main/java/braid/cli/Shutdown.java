@@ -36,9 +36,9 @@ final class Shutdown {
   /// From now until [#onSignal] a signal ends the process at once: nothing has been made yet.
   static void atOnce() {
     Runnable end = () -> Runtime.getRuntime().halt(0);
-    boolean _ = Signals.each("TERM", end);
-    boolean _ = Signals.each("INT", end);
-    boolean _ = Signals.each("USR1", end);
+    Signals.each("TERM", end);
+    Signals.each("INT", end);
+    Signals.each("USR1", end);
   }
 
   /// From now on a signal runs `signal`, which makes the main thread leave its wait, now or as soon
@@ -51,8 +51,8 @@ final class Shutdown {
   /// the process is to end at once and leave everything to the next one.
   static void onSignal(Runnable signal, BooleanSupplier leavesAll) {
     Shutdown shutdown = new Shutdown(signal, PATIENCE, Shutdown::giveUp);
-    boolean _ = Signals.each("TERM", shutdown::begin);
-    boolean _ = Signals.each("INT", shutdown::begin);
+    Signals.each("TERM", shutdown::begin);
+    Signals.each("INT", shutdown::begin);
     Runnable restart =
         () -> {
           if (leavesAll.getAsBoolean()) {
@@ -60,7 +60,7 @@ final class Shutdown {
           }
           shutdown.begin();
         };
-    boolean _ = Signals.each("USR1", restart);
+    Signals.each("USR1", restart);
   }
 
   /// A signal came.

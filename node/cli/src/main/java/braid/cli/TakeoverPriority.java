@@ -31,7 +31,7 @@ final class TakeoverPriority implements AutoCloseable {
   private void raiseAfter(long millis) {
     try {
       if (!closed.await(millis, TimeUnit.MILLISECONDS)) {
-        boolean _ = ThreadPriority.raiseProcess();
+        ThreadPriority.raiseProcess();
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();

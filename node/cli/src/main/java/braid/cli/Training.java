@@ -74,6 +74,6 @@ final class Training {
   private static void command(String words, String path) {
     List<String> args = new ArrayList<>(List.of(words.split(" ")));
     args.add(path);
-    int _ = Braid.run(Braid.commandLine(args.getFirst()), args.toArray(String[]::new));
+    Braid.run(Braid.commandLine(args.getFirst()), args.toArray(String[]::new));
   }
 }

@@ -60,7 +60,7 @@ class HostAccessTest {
 
   private void startGuest() throws Exception {
     host.run("ip netns add vm");
-    var _ = host.type(IN_GUEST + "braid guest --socket /run/braid/vm1.sock");
+    host.type(IN_GUEST + "braid guest --socket /run/braid/vm1.sock");
     until("ip -n vm address add " + GUEST + "/24 dev ssi0");
     until(IN_GUEST + "ping -c1 -W1 " + GATEWAY);
   }
@@ -93,7 +93,7 @@ class HostAccessTest {
 
     // Neither ARP nor the guest may remind the successor of the guest.
     host.run("ip neighbour change " + GUEST + " dev eth0 nud permanent");
-    var _ = node("echo $$ >/run/pid; exec " + NODE + " --takeover");
+    node("echo $$ >/run/pid; exec " + NODE + " --takeover");
     assertThat(first.end()).isZero();
     until("ping -c1 -W1 " + GUEST);
 
@@ -113,7 +113,7 @@ class HostAccessTest {
   void theKeyDecidesOnABridgeToo() throws Exception {
     host.run("ip link add br0 up type bridge && ip link set eth0 master br0");
     address("br0");
-    var _ = node(NODE);
+    node(NODE);
     startGuest();
     reachEachOther();
     removeTheKey();
@@ -128,11 +128,10 @@ class HostAccessTest {
     String cluster =
         " --directory file:/run/map --node %1$s --control /run/%1$s.sock"
             + " --fabric 127.0.0.1:0,ca=pki/ca.pem,cert=pki/%1$s.pem,key=pki/%1$s.key";
-    var _ = node("braid node --nic lan=packet:eth0" + cluster.formatted("beta"));
-    var _ =
-        node(
-            "braid node --bond b=beta/lan --guest vm1=/run/braid/vm1.sock,bond=b"
-                + cluster.formatted("alpha"));
+    node("braid node --nic lan=packet:eth0" + cluster.formatted("beta"));
+    node(
+        "braid node --bond b=beta/lan --guest vm1=/run/braid/vm1.sock,bond=b"
+            + cluster.formatted("alpha"));
     startGuest();
     reachEachOther();
   }

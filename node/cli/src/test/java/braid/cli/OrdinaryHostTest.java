@@ -56,7 +56,7 @@ class OrdinaryHostTest {
 
   private void startGuest() throws Exception {
     host.run("ip netns add vm");
-    var _ = host.type("ip netns exec vm braid guest --socket /run/braid/vm1.sock");
+    host.type("ip netns exec vm braid guest --socket /run/braid/vm1.sock");
     until("ip -n vm address add 10.0.0.50/24 dev ssi0 2>/dev/null");
   }
 

@@ -92,7 +92,7 @@ class ReleasedUpgradeTest {
     guests.add(new TestGuest(folder.resolve("two.sock")));
     eachGuestReachesTheNext();
 
-    RunningHost.Typed _ = start(released, "a", "--takeover");
+    start(released, "a", "--takeover");
 
     assertThat(newer.end()).isZero();
     eachGuestReachesTheNext();

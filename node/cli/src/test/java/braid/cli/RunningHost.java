@@ -82,7 +82,7 @@ final class RunningHost implements AutoCloseable {
       List<ProcessHandle> all = process.descendants().toList();
       for (ProcessHandle each : all) {
         if (isJvm(each)) {
-          int _ = new ProcessBuilder("kill", "-QUIT", "" + each.pid()).start().waitFor();
+          new ProcessBuilder("kill", "-QUIT", "" + each.pid()).start().waitFor();
         }
       }
       TimeUnit.SECONDS.sleep(1);
@@ -185,7 +185,7 @@ final class RunningHost implements AutoCloseable {
       throws IOException, InterruptedException {
     long end = System.currentTimeMillis() + PATIENCE.toMillis();
     while (!other.text().contains(text) && System.currentTimeMillis() < end) {
-      String _ = run(command);
+      run(command);
     }
   }
 

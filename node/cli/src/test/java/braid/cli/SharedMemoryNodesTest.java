@@ -57,15 +57,14 @@ class SharedMemoryNodesTest {
   /// With `transport: shm` there is no connection but through the memory.
   @Test
   void theOtherNoticesAKillAndFindsTheNextProcessInTheSameMemory() throws Exception {
-    Process _ =
-        start("a", "a1", "bonds: {all: {members: [b/t0]}}", "{g: {socket: g.sock, bond: all}}");
+    start("a", "a1", "bonds: {all: {members: [b/t0]}}", "{g: {socket: g.sock, bond: all}}");
     Process b = start("b", "b1", NIC, GUEST);
     says("a1", 0, "fabric: b/t0 (all)", "is connected");
     says("b1", 0, "fabric: a/t0 (all)", "is connected");
     int before = Files.readString(folder.resolve("a1")).length();
     b.destroyForcibly(); // kill -9
     says("a1", before, "fabric: b/t0 (all)", "is lost");
-    Process _ = start("b", "b2", NIC, GUEST);
+    start("b", "b2", NIC, GUEST);
     says("b2", 0, "fabric: a/t0 (all)", "is connected");
     assertThat(folder.resolve("a1")).content().doesNotContain("\tat ");
   }

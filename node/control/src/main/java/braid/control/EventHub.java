@@ -188,7 +188,7 @@ public final class EventHub implements AutoCloseable {
 
     private void offer(Entry entry) {
       // A full queue leaves a gap in the numbers, which next() reports.
-      var _ = queue.offer(entry);
+      queue.offer(entry);
     }
 
     /// The next event, in order. Where events were left out, an event in their place has their

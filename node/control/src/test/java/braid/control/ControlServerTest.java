@@ -379,8 +379,7 @@ class ControlServerTest {
           Thread.ofVirtual()
               .start(() -> {
                 try {
-                  var _ =
-                      streaming.stream("events", Json.object().put("follow", true), event -> {});
+                  streaming.stream("events", Json.object().put("follow", true), event -> {});
                 } catch (IOException e) {
                   throw new AssertionError("no item was to be passed on", e);
                 }

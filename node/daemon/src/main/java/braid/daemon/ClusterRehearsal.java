@@ -58,7 +58,7 @@ public final class ClusterRehearsal {
       rehearsal.certificates();
       try (Node _ = rehearsal.start("a", "{kind: file, path: map}");
           ControlClient operator = ControlClient.connect(folder.path().resolve("a.control"))) {
-        NodeView.Status _ = Json.read(NodeView.Status.class, operator.ask("status", Json.object()));
+        Json.read(NodeView.Status.class, operator.ask("status", Json.object()));
       }
       int first = LoopbackPorts.reserve();
       int second = LoopbackPorts.reserve();
@@ -67,8 +67,8 @@ public final class ClusterRehearsal {
               + (" {a: \"127.0.0.1:" + first + "\", b: \"127.0.0.1:" + second + "\"}}");
       try (Node a = rehearsal.start("a", directory.formatted("a", first));
           Node b = rehearsal.start("b", directory.formatted("b", second))) {
-        NodeView.Status _ = a.status();
-        NodeView.NicMap _ = b.nics();
+        a.status();
+        b.nics();
         client.accept(folder.path().resolve("a.control"));
       }
     }

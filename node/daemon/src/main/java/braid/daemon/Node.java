@@ -289,7 +289,7 @@ public final class Node implements NodeControl, AutoCloseable {
           hangs.alive();
           if (wanted.fabric() != null) {
             // The first look takes long; with the first tick other nodes' traffic is here.
-            List<Condition> _ = diagnosis.look(about(), Instant.now());
+            diagnosis.look(about(), Instant.now());
           }
           lendable = true;
           publish();
@@ -358,7 +358,7 @@ public final class Node implements NodeControl, AutoCloseable {
 
   @Override
   public void handOver(Path socket) {
-    int _ = GuestRehearsal.whole();
+    GuestRehearsal.whole();
     // All on the control thread: the caller is interrupted when the control socket stops waiting,
     // and the other process waits for the end of this one.
     threads.onControl(() -> {

@@ -33,7 +33,7 @@ public final class Standby {
     }
     while (SocketFiles.answers(control)) {
       try (ControlClient client = ControlClient.connect(control)) {
-        var _ = client.stream("events", Json.object().put("follow", true), _ -> {});
+        client.stream("events", Json.object().put("follow", true), _ -> {});
       } catch (RefusedException | IOException _) {
         // It is gone, or goes.
       }

@@ -14,7 +14,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import tools.jackson.databind.JsonNode;
 
 /// Runs a [GuestRehearsal] in parallel with the start of a node. That takes as long as reading the
 /// configuration and looking at the host together, so it is best begun before either ([#early]).
@@ -67,8 +66,8 @@ public final class WarmUp implements AutoCloseable {
     return begun(enough -> {
       first.await();
       if (!enough.getAsBoolean()) {
-        int _ = GuestRehearsal.whole();
-        JsonNode _ = Json.parse(Json.line(Json.of(Resources.judge())));
+        GuestRehearsal.whole();
+        Json.parse(Json.line(Json.of(Resources.judge())));
       }
     });
   }

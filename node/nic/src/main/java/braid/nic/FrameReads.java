@@ -142,7 +142,7 @@ final class FrameReads implements WakeSource {
     Frame segment = cutting ? pool.take() : null;
     if (segment != null) {
       segments.next(segment);
-      boolean _ = read.tagged(segment);
+      read.tagged(segment);
     } else if (cutting) {
       full.add(1);
     }

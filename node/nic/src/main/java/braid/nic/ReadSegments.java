@@ -75,7 +75,7 @@ final class ReadSegments {
 
   /// Writes the next segment into `into`, which has room for the longest frame.
   void next(Frame into) {
-    boolean _ = into.copyOf(segmenter.build());
+    into.copyOf(segmenter.build());
     segmenter.advance();
   }
 }

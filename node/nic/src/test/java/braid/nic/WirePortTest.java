@@ -261,7 +261,7 @@ class WirePortTest extends KernelPortRig {
         seen++;
         batch[k].release();
       }
-      int _ = ring.poll();
+      ring.poll();
     }
     assertThat(seen).as("answers to the host").isGreaterThanOrEqualTo(3);
   }

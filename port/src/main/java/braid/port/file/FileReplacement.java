@@ -68,6 +68,8 @@ public record FileReplacement(Path file, Path temporary) implements AutoCloseabl
   @Override
   public void close() {
     // A folder of that name is somebody else's, and has made the write fail.
-    boolean _ = !Files.isDirectory(temporary) && temporary.toFile().delete();
+    if (!Files.isDirectory(temporary)) {
+      temporary.toFile().delete();
+    }
   }
 }

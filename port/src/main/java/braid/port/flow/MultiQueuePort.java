@@ -141,7 +141,7 @@ public class MultiQueuePort extends ThroughPort {
     }
     for (int i = 0; i < queues.size(); i++) {
       queues.get(i).post();
-      long _ = queues.get(i).complete(accepted);
+      queues.get(i).complete(accepted);
     }
   }
 

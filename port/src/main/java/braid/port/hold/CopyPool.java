@@ -44,7 +44,7 @@ public final class CopyPool implements FrameSource {
     static Allocator open() {
       Arena memory = Arena.ofShared();
       Arena lifetime = Arena.ofAuto();
-      MemorySegment _ = MemorySegment.NULL.reinterpret(lifetime, _ -> memory.close());
+      MemorySegment.NULL.reinterpret(lifetime, _ -> memory.close());
       return new Allocator(memory, lifetime);
     }
   }
@@ -142,7 +142,7 @@ public final class CopyPool implements FrameSource {
     blocksInUse += needed;
     for (int i = 0; i < needed; i++) {
       long block = freeBlocks > 0 ? blocks[--freeBlocks] : newBlock();
-      boolean _ = copy.addPiece(block, Math.min(BLOCK_BYTES, original.length() - copy.length()));
+      copy.addPiece(block, Math.min(BLOCK_BYTES, original.length() - copy.length()));
     }
     return copy;
   }

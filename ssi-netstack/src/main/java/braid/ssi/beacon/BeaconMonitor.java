@@ -235,7 +235,7 @@ public final class BeaconMonitor implements Pump {
         probe(now);
         callers.serve(turn);
         if (sender.ticket() == BeaconSender.DROPPED && traffic.sending()) {
-          boolean _ = turn.passed(now + BeaconSender.RESEND_NANOS);
+          turn.passed(now + BeaconSender.RESEND_NANOS);
         }
       } else if (!carrier) {
         judge.decide(turn);

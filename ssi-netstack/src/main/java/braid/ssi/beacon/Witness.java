@@ -220,7 +220,7 @@ final class Witness {
     }
     waited |= queued;
     if (queued || now < leavesAt) {
-      boolean _ = turn.passed(now + RETRY_NANOS);
+      turn.passed(now + RETRY_NANOS);
     }
   }
 

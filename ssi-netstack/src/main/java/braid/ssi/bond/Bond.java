@@ -195,7 +195,7 @@ public final class Bond implements Port, AutoCloseable {
   public void close() {
     pooler.suspend();
     while (!members.isEmpty()) {
-      boolean _ = remove(members.getLast().name());
+      remove(members.getLast().name());
     }
     forwarder.close();
     stations.close();

@@ -135,7 +135,7 @@ final class BondHealth {
   /// Nothing is due until the next timer, or until `latest`.
   void sleep(long latest, long now) {
     wakeAt = Long.MAX_VALUE;
-    long _ = deadline(latest, now);
+    deadline(latest, now);
   }
 
   /// When [#due] becomes true with no frame coming; no later than `latest`. A shared target may

@@ -74,7 +74,7 @@ final class Changeover {
     if (changed || next != old) {
       settle(config, old, next, otherwise, now);
     } else if (next != null) {
-      ResendCount _ = leftBehind(now);
+      leftBehind(now);
     }
     left.clear();
     if (oldFramesLeft()) {

@@ -33,7 +33,11 @@ public record MemberPlan(
       return false;
     }
     if (drained != before.drained) {
-      boolean _ = drained ? bond.drain(member) : bond.undrain(member);
+      if (drained) {
+        bond.drain(member);
+      } else {
+        bond.undrain(member);
+      }
       bond.flush();
     }
     return true;

@@ -80,13 +80,13 @@ final class GroupListeners {
     frame.put16(at + 8, 0x0100 | IGMP);
     frame.put32(at + 16, 0xe000_0001);
     frame.put32(at + 20, 0x9404_0000);
-    boolean _ = Checksum.complete(frame, at, 10);
+    Checksum.complete(frame, at, 10);
     int message = at + IPV4_BYTES;
     frame.put8(message, IGMP_QUERY);
     // Tenths of a second for the answer. A version 2 host takes 0 for a version 1 query.
     frame.put8(message + 1, igmpV3 && !igmpOlder ? 0 : 1);
     frame.put16(message + 8, FLAGS_AND_INTERVAL);
-    boolean _ = Checksum.complete(frame, message, 2);
+    Checksum.complete(frame, message, 2);
   }
 
   /// From the highest link-local address, which loses the election of a querier.
@@ -108,6 +108,6 @@ final class GroupListeners {
     frame.put16(message + 2, 0xfd84 + MLD_QUERY_BYTES + ICMPV6);
     frame.put16(message + 4, 10); // milliseconds for the answer
     frame.put16(message + 24, FLAGS_AND_INTERVAL);
-    boolean _ = Checksum.complete(frame, message, 2);
+    Checksum.complete(frame, message, 2);
   }
 }

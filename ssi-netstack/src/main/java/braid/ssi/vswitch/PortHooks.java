@@ -93,7 +93,7 @@ public final class PortHooks {
 
   /// Makes a switch's port owe what another one did, see [#paidUntil].
   public static void oweUntil(Switch hub, String portName, long time) {
-    TokenBucket _ = port(hub, portName).sending().owing(time);
+    port(hub, portName).sending().owing(time);
   }
 
   /// Lets ARP and neighbour discovery from a guarded port state these addresses besides its own.

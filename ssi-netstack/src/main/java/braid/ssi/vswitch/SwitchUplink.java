@@ -97,7 +97,7 @@ final class SwitchUplink extends SwitchPort {
     int count = link().up() ? dequeue(into, max, now) : 0;
     if (count > 0) {
       movedAt = now;
-      boolean _ = stall.update(queue.size(), 0, true, now);
+      stall.update(queue.size(), 0, true, now);
     } else if (!stall.lagging() && stall.update(queue.size(), idleNanos(now), false, now)) {
       queue.unshare(stall, full());
     }
@@ -149,7 +149,7 @@ final class SwitchUplink extends SwitchPort {
     int count = queue.take(into, max, Integer.MAX_VALUE, null, now);
     if (count > 0) {
       movedAt = now;
-      boolean _ = stall.update(queue.size(), 0, true, now);
+      stall.update(queue.size(), 0, true, now);
     }
     return count;
   }

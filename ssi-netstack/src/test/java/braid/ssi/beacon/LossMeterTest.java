@@ -17,7 +17,7 @@ class LossMeterTest {
       now += 250 * MS;
       meter.answered(missedBeforeEach, now);
     }
-    boolean _ = meter.advance(now);
+    meter.advance(now);
   }
 
   @BeforeEach

@@ -57,12 +57,12 @@ class FlowletsTest {
   private void bulk(int... flows) {
     for (int i = 0; i < 70; i++) {
       for (int flow : flows) {
-        int _ = rig.route(Rig.tcp(flow, ACK, 240, 0));
-        int _ = rig.route(Rig.tcp(flow, ACK, 240, 0));
-        int _ = rig.route(Rig.tcp(flow, ACK, 240, 0));
-        int _ = rig.route(Rig.tcp(flow, ACK, 240, 0));
-        int _ = rig.route(Rig.tcp(flow, ACK, 240, 0));
-        int _ = rig.route(Rig.tcp(flow, ACK, 240, 0));
+        rig.route(Rig.tcp(flow, ACK, 240, 0));
+        rig.route(Rig.tcp(flow, ACK, 240, 0));
+        rig.route(Rig.tcp(flow, ACK, 240, 0));
+        rig.route(Rig.tcp(flow, ACK, 240, 0));
+        rig.route(Rig.tcp(flow, ACK, 240, 0));
+        rig.route(Rig.tcp(flow, ACK, 240, 0));
       }
       rig.pass(1_400_000);
     }
@@ -93,7 +93,7 @@ class FlowletsTest {
     rig(0, 0);
     int member = open(1);
     for (int flow = 2; flow < 12; flow++) {
-      int _ = open(flow);
+      open(flow);
     }
     for (int i = 0; i < 200; i++) {
       rig.pass(GAP);
@@ -108,7 +108,7 @@ class FlowletsTest {
     assertThat(open(2)).isOne();
     assertThat(open(3)).isZero();
     // Flow 2 ends; 1 and 3 go on as bulk on member 0.
-    int _ = rig.route(Rig.tcp(2, FIN, 60, 0));
+    rig.route(Rig.tcp(2, FIN, 60, 0));
     bulk(1, 3);
     assertThat(rig.route(1)).as("no gap yet").isZero();
     bulk(3);
@@ -162,11 +162,11 @@ class FlowletsTest {
     bulk(1, 2);
     // 2 begins again slowly after a loss; 1 goes on.
     for (int i = 0; i < 3; i++) {
-      int _ = rig.route(2);
+      rig.route(2);
       bulk(1);
     }
     rig.pass(GAP / 2);
-    int _ = rig.route(2);
+    rig.route(2);
     rig.pass(GAP / 2 + MS);
     assertThat(rig.route(1)).as("after a gap").isZero();
   }
@@ -254,7 +254,7 @@ class FlowletsTest {
   @Test
   void aNearMemberWithoutRoomIsFullForNewFlowsAndItsOwnAreDroppedByItsPort() {
     rig(0, 1);
-    int _ = open(1);
+    open(1);
     byte[][] flood = new byte[300][];
     java.util.Arrays.fill(flood, Rig.tcp(1, ACK, 60, 0));
     rig.send(flood);
@@ -348,7 +348,7 @@ class FlowletsTest {
   void fragmentsOfADatagramStayTogether() {
     rig(0, 0, 0);
     for (int i = 0; i < 9; i++) {
-      int _ = open(i);
+      open(i);
     }
     byte[] first = Rig.tcp(50, ACK, 100, 0);
     first[20] = 0x20;
@@ -410,7 +410,7 @@ class FlowletsTest {
   @Test
   void loadIsForgottenWithinTwoPeriods() {
     rig(0);
-    int _ = open(1);
+    open(1);
     bulk(1);
     assertThat(rig.status(0).flows()).isGreaterThanOrEqualTo(1);
     assertThat(rig.status(0).rate()).isGreaterThan(5_000_000);

@@ -409,7 +409,7 @@ class LacpTest {
       Lacpdu.write(frame, C, from, LacpInfo.NOBODY);
       assertThat(a.lacp.heard(port, frame, lab.clock.nanos())).isEqualTo(Lacp.Heard.TAKEN);
       frame.release();
-      boolean _ = a.lacp.turn(lab.clock.nanos());
+      a.lacp.turn(lab.clock.nanos());
       while (a.lacp.due(port, lab.clock.nanos())) {
         Frame answer = pools.control.take();
         a.lacp.write(port, answer, lab.clock.nanos());
@@ -427,7 +427,7 @@ class LacpTest {
     lab.until(a, List.of(0, 1, 2), 2_200);
     a.lacp.remove(a.ports.getFirst());
     lab.clock.advance(LacpLab.MS);
-    boolean _ = a.lacp.turn(lab.clock.nanos());
+    a.lacp.turn(lab.clock.nanos());
     assertThat(a.lacp.distributing(a.ports.get(1))).isTrue();
     LacpPort added = a.lacp.add("new", A + 9);
     assertThat(added.number()).as("a number nobody had").isEqualTo(4);

@@ -112,7 +112,7 @@ class LacpduTest {
       }
       frame.headLength(random.nextInt(4) == 0 ? random.nextInt(14, Lacpdu.BYTES) : Lacpdu.BYTES);
       assertThat(lacp.heard(port, frame, i)).as("seed %d", seed).isNotNull();
-      boolean _ = lacp.turn(i);
+      lacp.turn(i);
       frame.release();
     }
     assertThat(lacp.status()).hasSize(1);

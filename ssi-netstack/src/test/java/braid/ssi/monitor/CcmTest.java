@@ -174,7 +174,7 @@ class CcmTest {
       }
       frame.headLength(random.nextInt(14, Ccm.BYTES + 1));
       if (mep.claims(frame)) {
-        boolean _ = mep.heard(frame, true, i);
+        mep.heard(frame, true, i);
         assertThat(mep.verdict(i)).as("seed %d", seed).isNotNull();
       }
       frame.release();

@@ -281,7 +281,6 @@ public final class ClusterHost extends Computer {
     if (!operation.equals("reload")) {
       arguments.put("name", NIC);
     }
-    JsonNode _ =
-        ask(operation, operation.equals("nic.remove") ? arguments.put("force", true) : arguments);
+    ask(operation, operation.equals("nic.remove") ? arguments.put("force", true) : arguments);
   }
 }

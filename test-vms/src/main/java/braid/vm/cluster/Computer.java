@@ -90,7 +90,7 @@ public abstract sealed class Computer permits ClusterHost, ClusterGuest, LanClie
   /// @throws TestbedException if none is answered within three minutes
   public final void pingUntilAnswered(Computer other) {
     // With its path, because the shell of the QEMU guests would take BusyBox's.
-    String _ = check("until /bin/ping -c 1 -w 1 " + other.address() + "; do sleep 0.1; done");
+    check("until /bin/ping -c 1 -w 1 " + other.address() + "; do sleep 0.1; done");
   }
 
   /// Sends TCP to another computer with iperf3, and returns the rate at which that received it.

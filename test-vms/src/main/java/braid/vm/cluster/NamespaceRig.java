@@ -31,8 +31,7 @@ final class NamespaceRig implements Rig {
   private static void append(Machine host, Map<String, String> additions) {
     String yaml = additions.get(host.name());
     if (yaml != null) {
-      String _ =
-          host.shell(ShellWord.line(List.of("printf", "%s", yaml)) + " >>" + Machine.CONFIGURATION);
+      host.shell(ShellWord.line(List.of("printf", "%s", yaml)) + " >>" + Machine.CONFIGURATION);
     }
   }
 
@@ -166,7 +165,7 @@ final class NamespaceRig implements Rig {
               ? "tc qdisc del dev %s root".formatted(sender)
               : "tc qdisc replace dev %s root tbf rate %dmbit burst 70kb latency 25ms"
                   .formatted(sender, megabits);
-      String _ = network.run(command.split(" ", -1));
+      network.run(command.split(" ", -1));
     }
 
     @Override

@@ -74,7 +74,7 @@ public final class OutageMeter implements AutoCloseable {
   }
 
   private static UdpReport report(Job receiver) {
-    int _ = receiver.awaitExit(Computer.PATIENCE);
+    receiver.awaitExit(Computer.PATIENCE);
     return UdpReport.parse(receiver.console().lines());
   }
 

@@ -159,7 +159,7 @@ public final class DebianVm {
   /// Reboots in order, and waits until systemd has started everything.
   public void reboot() {
     int mark = qemu.process().console().mark();
-    Agent.Call _ = qemu.agent().start("systemctl reboot");
+    qemu.agent().start("systemctl reboot");
     awaitBoot(mark);
   }
 

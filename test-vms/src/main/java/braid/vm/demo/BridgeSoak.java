@@ -140,7 +140,7 @@ final class BridgeSoak {
     List<String> ping = List.of("ping", "-bq", "-i", "0.04", "10.77.0.255");
     all.add(cluster.testbed().start("broadcast-lan", lan, ping));
     for (Machine host : hosts) {
-      Namespace _ = cluster.container(host, container(host));
+      cluster.container(host, container(host));
       all.add(
           cluster
               .testbed()

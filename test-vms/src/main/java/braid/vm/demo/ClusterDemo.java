@@ -125,13 +125,13 @@ public final class ClusterDemo {
     try (TestCluster cluster =
         TestCluster.builder().wiring(ClusterWiring.NAMESPACES).logs(logs).start()) {
       // At first alpha is the only voter, so the loss of the others would leave a majority.
-      String _ = cluster.host("beta").braid("cluster voters alpha beta gamma");
+      cluster.host("beta").braid("cluster voters alpha beta gamma");
       cluster.limitPorts(RATE_MBIT);
       ClusterHost alpha = cluster.host("alpha");
       ClusterGuest guest = alpha.bootGuest();
       say("guest", "user-mode Linux with its stock driver is up, load " + Environment.load());
       say("alpha#", "braid " + POOL);
-      String _ = alpha.braid(POOL);
+      alpha.braid(POOL);
       alpha.braid("nics").lines().forEach(line -> say("nics", line));
       throughput(cluster, guest.vm());
       Path chart = logs.resolve("traffic.svg");
@@ -210,7 +210,7 @@ public final class ClusterDemo {
     figure("16 flows to the guest from 1 host, of the line rate", back.total() / RATE_MBIT, 0);
     List<String> clients =
         Stream.generate(cluster::addClient).limit(LAN_HOSTS).map(LanClient::address).toList();
-    Iperf.Result _ = Iperf.fromAll(guest, clients, 1); // Now they know each other's addresses.
+    Iperf.fromAll(guest, clients, 1); // Now they know each other's addresses.
     figure(
         LAN_HOSTS + " flows to the guest from " + LAN_HOSTS + " hosts, of the line rate",
         Iperf.fromAll(guest, clients, seconds).total() / RATE_MBIT,
@@ -226,7 +226,7 @@ public final class ClusterDemo {
       cluster.awaitAllNics();
       PortMeter meter = new PortMeter(cluster.hosts(), Duration.ofDays(1));
       result = Iperf.run(guest, cluster.gateway().address(), 16, extent.seconds, false);
-      boolean _ = meter.read();
+      meter.read();
       least = meter.rates().leastShare();
       pooled = least >= SHARE_MIN;
       tries--;

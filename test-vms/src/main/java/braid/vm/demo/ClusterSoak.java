@@ -200,7 +200,7 @@ public final class ClusterSoak {
       ClusterHost alpha = cluster.host("alpha");
       String command = ClusterDemo.POOL.replace(DEFAULT_MODE, mode);
       timeline.say("alpha#", "braid " + command);
-      String _ = alpha.braid(command);
+      alpha.braid(command);
       ClusterGuest guest = alpha.bootGuest();
       LanClient gateway = cluster.gateway();
       cluster.awaitAllNics();

@@ -137,7 +137,7 @@ final class DemoOptions {
     checkRange("--tcp", megabytes.orElse(1));
     checkRange("--seconds", seconds);
     checkRange("--moves", moves);
-    List<Topology> _ = topologies();
+    topologies();
     if (name().equals("ssi") && !guestOptions.isEmpty()) {
       throw new IllegalArgumentException(
           "--guest is for the demo failover; ssi does not run 'braid guest'");

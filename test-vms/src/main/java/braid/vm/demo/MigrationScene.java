@@ -1,7 +1,6 @@
 package braid.vm.demo;
 
 import braid.vm.BraidProgram;
-import braid.vm.Child;
 import braid.vm.Namespace;
 import braid.vm.Nic;
 import braid.vm.QemuVm;
@@ -73,23 +72,22 @@ public final class MigrationScene {
   private void start(int host) {
     switch (backend) {
       case BRAID -> {
-        Child _ =
-            BraidProgram.node(
-                testbed,
-                "node" + host,
-                space,
-                "--control",
-                testbed.directory().resolve(host + ".control").toString(),
-                "--nic",
-                "a0=tap:" + tap(host) + ",bridge=" + BRIDGE,
-                "--guest",
-                "vm=" + socket(host) + ",nic=a0");
+        BraidProgram.node(
+            testbed,
+            "node" + host,
+            space,
+            "--control",
+            testbed.directory().resolve(host + ".control").toString(),
+            "--nic",
+            "a0=tap:" + tap(host) + ",bridge=" + BRIDGE,
+            "--guest",
+            "vm=" + socket(host) + ",nic=a0");
         return;
       }
       case QEMU -> space.tap(tap(host));
       case DPDK -> {
         String tap = "--vdev net_tap0,iface=" + tap(host);
-        Child _ = NetVhost.start(testbed, space, "testpmd" + host, socket(host), tap, "io");
+        NetVhost.start(testbed, space, "testpmd" + host, socket(host), tap, "io");
       }
     }
     space.ip("link", "set", tap(host), "master", BRIDGE, "up");

@@ -91,7 +91,7 @@ final class PerNicSoak {
             "filter add dev %s parent 1: protocol ip u32 match ip protocol 6 0xff match ip dst "
                 + guest.address()
                 + "/32 flowid 1:1")) {
-      String _ = tc(command, host);
+      tc(command, host);
     }
   }
 
@@ -196,7 +196,7 @@ final class PerNicSoak {
   }
 
   private static TcpReport report(Job end) {
-    int _ = end.awaitExit(PATIENCE);
+    end.awaitExit(PATIENCE);
     return TcpReport.parse(end.console().lines());
   }
 }

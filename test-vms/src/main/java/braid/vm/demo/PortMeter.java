@@ -34,7 +34,7 @@ final class PortMeter {
   PortMeter(List<ClusterHost> hosts, Duration window) {
     this.hosts = hosts;
     this.windowNanos = window.toNanos();
-    boolean _ = read();
+    read();
   }
 
   /// Takes a reading, and returns whether the readings span a whole window.

@@ -56,7 +56,7 @@ final class SsiPooling {
     String iperf =
         "iperf3 -t 3600 -i 0 -l 8k -w 32k -P " + UPLOADS + " -c " + cluster.gateway().address();
     Job uploads = guest.start(iperf.split(" ", -1));
-    PortMeter.Rates _ = await("the uploads to begin", Duration.ofMillis(500), SsiPooling::busy);
+    await("the uploads to begin", Duration.ofMillis(500), SsiPooling::busy);
     PortMeter.Rates alone = await("the uploads on one port", SHORT_WINDOW, SsiPooling::onOnePort);
     log.say("pooling", describe(alone));
 
@@ -65,8 +65,7 @@ final class SsiPooling {
     uploads.signal("STOP");
     SsiDemo.ask(cluster, guest, COMMAND, _ -> true);
     uploads.signal("CONT");
-    PortMeter.Rates _ =
-        await("a first use of all ports", Duration.ofSeconds(1), SsiPooling::spread);
+    await("a first use of all ports", Duration.ofSeconds(1), SsiPooling::spread);
     PortMeter.Rates pooled = await("a tenth of the bytes on each port", WINDOW, SsiPooling::spread);
     double gain = pooled.total() / alone.total();
     log.say(
@@ -74,8 +73,8 @@ final class SsiPooling {
 
     uploads.close();
     cluster.limitPorts(0);
-    int _ = uploads.awaitExit(Duration.ofMinutes(3));
-    PortMeter.Rates _ = await("idle ports", Duration.ofMillis(500), rates -> !busy(rates));
+    uploads.awaitExit(Duration.ofMinutes(3));
+    await("idle ports", Duration.ofMillis(500), rates -> !busy(rates));
     log.say("pooling", "the uploads have ended, and the limit is lifted");
     // Each fault is to hit the one NIC that carries all traffic.
     log.say("guest#", UNDO);

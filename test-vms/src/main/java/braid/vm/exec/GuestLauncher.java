@@ -136,7 +136,7 @@ final class GuestLauncher implements Launcher {
     public void close() {
       program.cancel();
       try {
-        int _ = awaitExit(PATIENCE);
+        awaitExit(PATIENCE);
       } catch (TestbedException _) {
         // A guest that is lost ends the program as soon as it runs again.
       }

@@ -94,7 +94,7 @@ public final class LocalLauncher implements Launcher {
     } catch (IOException e) {
       throw new TestbedException(name + ": cannot start " + command, e);
     }
-    Thread _ = copy(in, process.getOutputStream(), process.getOutputStream());
+    copy(in, process.getOutputStream(), process.getOutputStream());
     Thread output = copy(process.getInputStream(), out, process.getInputStream());
     Thread errors = copy(process.getErrorStream(), err, process.getErrorStream());
     try {

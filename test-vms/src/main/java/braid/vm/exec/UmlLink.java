@@ -21,8 +21,7 @@ public record UmlLink(UmlVm vm, Launcher launcher) {
   public static UmlLink start(Testbed testbed, UmlVm.Options options) {
     Path in = testbed.directory().resolve(options.name() + ".in");
     Path out = testbed.directory().resolve(options.name() + ".out");
-    String _ =
-        Testbed.run(List.of("sh", "-c", "rm -f \"$@\"; mkfifo \"$@\"", "sh", "" + in, "" + out));
+    Testbed.run(List.of("sh", "-c", "rm -f \"$@\"; mkfifo \"$@\"", "sh", "" + in, "" + out));
     UmlVm vm = UmlVm.start(testbed, options, in, out);
     long pid = vm.process().pid();
     GuestChannel channel =

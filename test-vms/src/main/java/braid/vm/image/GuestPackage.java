@@ -103,7 +103,7 @@ public record GuestPackage(Path file) {
             null,
             List.of("sh", "-ec", TRAIN, "-", "" + file, "" + unpacked, "" + seed.directory()));
     // A failure costs only time.
-    int _ = training.awaitExit(PATIENCE);
+    training.awaitExit(PATIENCE);
   }
 
   /// Installs the package in the guest that has the seed, and enables `ssi0` on Braid's driver.

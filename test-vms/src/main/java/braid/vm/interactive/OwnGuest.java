@@ -103,7 +103,7 @@ final class OwnGuest implements SessionGuest {
 
   private void addPlainNics(ClusterHost host) {
     if (options.perNic) {
-      String _ = host.braid("guests set vm1 per-nic=on");
+      host.braid("guests set vm1 per-nic=on");
     }
     JsonNode devices = host.ask("status").required("guests");
     for (int i = 0; i < devices.size(); i++) {

@@ -137,7 +137,7 @@ final class SessionSocket {
   List<String> ask(List<String> request) {
     ByteArrayOutputStream answer = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(answer, false, StandardCharsets.UTF_8);
-    int _ = send(request, InputStream.nullInputStream(), out, System.err);
+    send(request, InputStream.nullInputStream(), out, System.err);
     return words(answer.toString(StandardCharsets.UTF_8));
   }
 

@@ -1,6 +1,5 @@
 package braid.vm.interactive;
 
-import braid.vm.Agent;
 import braid.vm.Child;
 import braid.vm.Deadline;
 import braid.vm.QemuVm;
@@ -67,7 +66,7 @@ final class SessionVm {
     if (options.script == null) {
       TerminalVm vm = machine.startOnTerminal(testbed);
       // This waits until QEMU has opened its sockets.
-      Agent _ = vm.agent();
+      vm.agent();
       qemu = new Qemu(vm.pid(), vm::alive, vm::awaitExit);
     } else {
       Child process = machine.start(testbed).process();
@@ -174,7 +173,7 @@ final class SessionVm {
     Runnable waiter =
         () -> {
           try {
-            Launcher _ = launcher();
+            launcher();
             task.run();
           } catch (TestbedException _) {
             // Only a command that needs the agent reports that it is missing.

@@ -84,8 +84,7 @@ public record BridgeCluster(Testbed testbed, DefaultCluster nodes) {
 
   /// Makes a host's bridge use a member while that works; the empty name ends that.
   public static void use(Machine host, String member) {
-    JsonNode _ =
-        host.ask("bond.set-active", Json.object().put("bond", BRIDGE).put("member", member));
+    host.ask("bond.set-active", Json.object().put("bond", BRIDGE).put("member", member));
   }
 
   /// Makes a host's bridge use a lender's NIC while that works.

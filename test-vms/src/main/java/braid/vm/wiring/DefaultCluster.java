@@ -85,7 +85,7 @@ public final class DefaultCluster {
       Testbed testbed, Topology topology, Consumer<Machine> edit) {
     DefaultCluster cluster = installed(testbed, topology);
     edit.accept(cluster.alpha());
-    String _ = cluster.alpha().run("braid cluster init");
+    cluster.alpha().run("braid cluster init");
     cluster.alpha().startNode();
     cluster.alpha().awaitNode();
     return cluster;
@@ -110,7 +110,7 @@ public final class DefaultCluster {
   }
 
   private void form() {
-    String _ = alpha().run("braid cluster init");
+    alpha().run("braid cluster init");
     others().forEach(this::join);
   }
 
@@ -121,7 +121,7 @@ public final class DefaultCluster {
 
   private void join(Machine host) {
     Child token = alpha().start("token-" + host.name(), "braid cluster token");
-    String _ = host.run(token.console().await(JOIN, Machine.PATIENCE).group(1));
+    host.run(token.console().await(JOIN, Machine.PATIENCE).group(1));
     token.awaitExit(Machine.PATIENCE);
   }
 
@@ -227,18 +227,17 @@ public final class DefaultCluster {
 
   /// Removes a host's NIC and adds it again, so that the other hosts begin new sessions with it.
   public void renewSessions(Machine lender) {
-    JsonNode _ = lender.ask("nic.remove", Json.object().put("name", NIC).put("force", true));
+    lender.ask("nic.remove", Json.object().put("name", NIC).put("force", true));
     await(
         "alpha's bond without the NIC of " + lender.name(),
         () -> !bond(alpha()).findValuesAsString("name").contains(lender.name() + "/" + NIC));
-    JsonNode _ = lender.ask("reload");
+    lender.ask("reload");
     awaitAllMembers();
   }
 
   private void setActive(String member) {
     String bond = bond(alpha()).required("name").stringValue();
-    JsonNode _ =
-        alpha().ask("bond.set-active", Json.object().put("bond", bond).put("member", member));
+    alpha().ask("bond.set-active", Json.object().put("bond", bond).put("member", member));
   }
 
   private void awaitLender(Machine host) {

@@ -47,7 +47,7 @@ public final class DeviceRelay {
       relay(words[0], Path.of(words[1]), worker, ring);
     }
     System.out.println(READY);
-    long _ = System.in.transferTo(OutputStream.nullOutputStream());
+    System.in.transferTo(OutputStream.nullOutputStream());
     System.exit(0);
   }
 

@@ -293,31 +293,29 @@ public final class FrontEndVm {
         transparent
             ? "$(basename $(dirname $(grep -l " + mac + " /sys/class/net/*/address)))"
             : "ssi0";
-    String _ =
-        vm.agent()
-            .check(
-                """
-                name=%s
-                ip address add %s/24 dev $name 2>/dev/null || ip address show dev $name | grep -q %2$s/
-                ip link set $name up
-                """
-                    .formatted(name, address),
-                PATIENCE);
+    vm.agent()
+        .check(
+            """
+            name=%s
+            ip address add %s/24 dev $name 2>/dev/null || ip address show dev $name | grep -q %2$s/
+            ip link set $name up
+            """
+                .formatted(name, address),
+            PATIENCE);
     vm.pingUntilAnswered(Topology.GATEWAY);
   }
 
   /// Ends the engine by a signal, such as `TERM`, and launches it again without waiting for it.
   public void restart(String signal) {
     int mark = log().mark();
-    String _ =
-        vm.check(
-            """
-            pid=$(pidof java)
-            kill -%s $pid
-            while [ -e /proc/$pid ]; do sleep 0.2; done
-            sh /run/engine >/dev/console 2>&1 &
-            """
-                .formatted(signal));
+    vm.check(
+        """
+        pid=$(pidof java)
+        kill -%s $pid
+        while [ -e /proc/$pid ]; do sleep 0.2; done
+        sh /run/engine >/dev/console 2>&1 &
+        """
+            .formatted(signal));
     log().awaitAfter(mark, STARTS, PATIENCE);
     launchMark = log().mark();
   }

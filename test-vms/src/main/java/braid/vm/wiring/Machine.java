@@ -122,7 +122,7 @@ public final class Machine {
   public void install(Path configuration) {
     List<String> command = inside("install -D -m 644");
     command.addAll(List.of(configuration.toAbsolutePath().toString(), CONFIGURATION));
-    String _ = Testbed.run(command);
+    Testbed.run(command);
   }
 
   /// Runs a command to its end.
@@ -191,10 +191,10 @@ public final class Machine {
       lostRoutes = Stream.of("-4", "-6").flatMap(this::addedRoutes).toList();
     }
     // A boot would give the interfaces their IPv6 addresses again.
-    String _ = shell("f=/proc/sys/net/ipv6/conf/all/keep_addr_on_down; [ ! -e $f ] || echo 1 >$f");
+    shell("f=/proc/sys/net/ipv6/conf/all/keep_addr_on_down; [ ! -e $f ] || echo 1 >$f");
     setNics("down");
     node().kill();
-    String _ = run("rm -rf /run/braid");
+    run("rm -rf /run/braid");
   }
 
   /// The commands that restore the routes which the kernel has not made itself. Those without a

@@ -105,7 +105,7 @@ public final class NamespaceGuest {
         throw new UncheckedIOException("cannot configure " + name(), e);
       }
     }
-    List<String> _ = addInterfaces();
+    addInterfaces();
     boot();
     return this;
   }
@@ -144,7 +144,7 @@ public final class NamespaceGuest {
   private String addInterface(String name, JsonNode device) {
     network().ip("tuntap", "add", "dev", name, "mode", "tap");
     if (!mode.isEmpty()) {
-      String _ = machine.shell("echo 1 >/proc/sys/net/ipv6/conf/" + name + "/disable_ipv6");
+      machine.shell("echo 1 >/proc/sys/net/ipv6/conf/" + name + "/disable_ipv6");
     }
     String mac = device.required("mac").stringValue();
     network().ip("link", "set", name, "address", mac, "mtu", mtu(), "up");

@@ -1,7 +1,6 @@
 package braid.vm.debian;
 
 import braid.control.Json;
-import braid.vm.Agent;
 import braid.vm.AppDisk;
 import braid.vm.BraidProgram;
 import braid.vm.Console;
@@ -64,7 +63,7 @@ final class KvmHost {
     vm = new DebianVm(testbed, "host", IMAGE, lan.namespace(), 1, HARDWARE, files);
     lan.namespace().ip("link", "set", "to-host", "up", "master", "br0");
     // The console is the test's log of this machine.
-    Agent.Call _ = vm.guest().agent().start("journalctl --follow >/dev/console");
+    vm.guest().agent().start("journalctl --follow >/dev/console");
     vm.run("test -c /dev/kvm");
     vm.run(DebianPackage.INSTALL_WITH_ARCHIVE);
     run(SET_UP.formatted(GATEWAY, app.getFileName(), KvmDomain.IMAGES));

@@ -123,7 +123,7 @@ class GuestLauncherTest {
             "busybox killall -q -9 cat dd awk sleep; busybox killall -q sh",
             "mount -o remount,size=4m /tmp; cat /dev/zero >/tmp/full",
             "kill 0")) {
-      int _ = run(script);
+      run(script);
       assertCopies();
     }
     Job running = start("sleep 600");

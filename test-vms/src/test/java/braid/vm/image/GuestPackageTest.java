@@ -31,7 +31,7 @@ class GuestPackageTest {
       assertThatThrownBy(() -> frontEnd.install(guest, step -> fail(step)))
           .hasMessageContainingAll("cannot run Braid's driver", "intel_iommu=on");
 
-      String _ = vm.check("rmmod vfio_pci && find /lib/modules -name 'vfio-pci.ko*' | xargs rm");
+      vm.check("rmmod vfio_pci && find /lib/modules -name 'vfio-pci.ko*' | xargs rm");
       assertThatThrownBy(() -> frontEnd.install(guest, step -> fail(step)))
           .hasMessageContainingAll("cannot run Braid's driver", "has the module vfio-pci");
     }

@@ -122,7 +122,7 @@ class PackedRestartTest {
       for (int round = 0; round < 5_000; round++) {
         int outdated = device.base();
         for (int i = random.nextInt(8); i > 0; i--) {
-          int _ = driver.add(at, lengths, 1 + random.nextInt(longest), 0, round);
+          driver.add(at, lengths, 1 + random.nextInt(longest), 0, round);
         }
         driver.publish();
         // Our driver uses an id again at once: behind the last used one that looks like a batch.

@@ -49,7 +49,7 @@ public record LogReport(LogPosition position, Set<String> voters, long votersSin
       in.skipNBytes(2);
       LogPosition position =
           new LogPosition(in.readLong(), in.readUTF(), in.readLong(), in.readLong(), in.readInt());
-      long _ = Generations.checked(position.generation());
+      Generations.checked(position.generation());
       long since = in.readLong();
       Set<String> voters = new HashSet<>();
       for (int left = in.readUnsignedByte(); left > 0; left--) {

@@ -127,16 +127,15 @@ final class MessageRelay {
   /// A receiver that hangs must not hold up the caller's other messages.
   private void sendLater(Address neighbour, byte[] message) {
     if (waiting.tryAcquire()) {
-      Thread _ =
-          Threads.task(
-              "braid-directory-relay",
-              () -> {
-                try {
-                  neighbours.send(neighbour, message);
-                } finally {
-                  waiting.release();
-                }
-              });
+      Threads.task(
+          "braid-directory-relay",
+          () -> {
+            try {
+              neighbours.send(neighbour, message);
+            } finally {
+              waiting.release();
+            }
+          });
     }
   }
 

@@ -250,7 +250,7 @@ public final class MultipathTransport extends TCP {
 
   private void connectLater(Address node) {
     if (!dialing.containsKey(node) && !srv.connectionEstablishedTo(node)) {
-      Thread _ = Threads.task("braid-directory-dial", () -> connect(node, null));
+      Threads.task("braid-directory-dial", () -> connect(node, null));
     }
   }
 
@@ -433,7 +433,7 @@ public final class MultipathTransport extends TCP {
       announceAt = now + ANNOUNCE_NANOS;
       findNeighbours(new IpAddress(own.identity()));
       if (moved) {
-        Thread _ = Threads.task("braid-directory-dial", this::callOwnIdentity);
+        Threads.task("braid-directory-dial", this::callOwnIdentity);
       }
     }
     Set<Address> relayed = relay.relayed();
@@ -446,11 +446,11 @@ public final class MultipathTransport extends TCP {
       boolean news = !own.equals(socket.told);
       if ((news || (choice && now - socket.writtenAt >= KEEPALIVE_NANOS))
           && socket.writing.compareAndSet(false, true)) {
-        Thread _ = Threads.task("braid-directory-keepalive", () -> keepalive(socket, own));
+        Threads.task("braid-directory-keepalive", () -> keepalive(socket, own));
       }
       if (choice && !stalled && isSilent(socket, now) && now >= socket.retryAt) {
         socket.retryAt = now + SILENCE_NANOS;
-        Thread _ = Threads.task("braid-directory-dial", () -> connect(identity(socket), socket));
+        Threads.task("braid-directory-dial", () -> connect(identity(socket), socket));
       }
     }
   }

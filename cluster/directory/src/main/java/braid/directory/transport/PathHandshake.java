@@ -112,7 +112,7 @@ final class PathHandshake {
       Verdict verdict = duplicates.judgeCaller(entries.getFirst(), made.process());
       if (!verdict.yieldTo().isEmpty()) {
         send(made, verdict.yieldTo());
-        int _ = made.getInputStream().read(); // closing first would discard the answer
+        made.getInputStream().read(); // closing first would discard the answer
       }
       requireAdmitted(verdict.admitted());
       learn(entries);

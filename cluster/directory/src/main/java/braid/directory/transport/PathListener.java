@@ -95,7 +95,7 @@ final class PathListener extends ServerSocket {
   private void listen(InetAddress address) throws IOException {
     ServerSocket server = new ServerSocket(identity.getPort(), WAITING_MAX, address);
     open.put(address, server);
-    Thread _ = Threads.task("braid-directory-accept", () -> acceptFrom(server));
+    Threads.task("braid-directory-accept", () -> acceptFrom(server));
   }
 
   private void acceptFrom(ServerSocket server) {
@@ -103,7 +103,7 @@ final class PathListener extends ServerSocket {
       try {
         Socket plain = server.accept();
         if (places.tryAcquire()) {
-          Thread _ = Threads.task("braid-directory-handshake", () -> greet(plain));
+          Threads.task("braid-directory-handshake", () -> greet(plain));
         } else {
           plain.close();
         }

@@ -42,8 +42,8 @@ final class PathRace {
     try {
       for (InetAddress address : addresses) {
         if (!race.winner.isDone()) {
-          Thread _ = Threads.task("braid-directory-dial", () -> race.run(address));
-          boolean _ = race.ended.tryAcquire(HEAD_START_MILLIS, TimeUnit.MILLISECONDS);
+          Threads.task("braid-directory-dial", () -> race.run(address));
+          race.ended.tryAcquire(HEAD_START_MILLIS, TimeUnit.MILLISECONDS);
         }
       }
       return race.winner.get();

@@ -144,10 +144,8 @@ public final class SharedMemory implements AutoCloseable {
       return;
     }
     try {
-      Path _ =
-          Files.createFile(
-              path,
-              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+      Files.createFile(
+          path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
       try (RandomAccessFile made = new RandomAccessFile(path.toFile(), "rw")) {
         made.setLength(DEFAULT_BYTES);
       }

@@ -204,7 +204,7 @@ public final class Soak {
     while (sessions.get() < warm && node.alive()) {
       SoakNode.pause(100);
     }
-    Vitals _ = node.settledVitals();
+    node.settledVitals();
   }
 
   /// A short soak on a slow machine runs longer, until it has tried enough to show something.

@@ -56,8 +56,8 @@ public final class QemuCommand {
       throw new StartException("--transport ccw needs s390x. Add --qemu qemu-system-s390x");
     }
     // These would otherwise fail only when the run has begun.
-    String _ = given.memory();
-    List<String> _ = image.qemuArguments();
+    given.memory();
+    image.qemuArguments();
   }
 
   private NicTransport usualTransport() {

@@ -176,7 +176,7 @@ public final class DeviceRun {
     } else if (servedAtFirst && !SingleCase.goodGuest(subject).passed()) {
       if (restarts) {
         connector.restart();
-        Death _ = connector.probe();
+        connector.probe();
         firstOfProcess = verdicts.size();
       } else {
         stopped = after + "the back-end no longer serves a well-behaved guest" + USE_START;

@@ -82,12 +82,12 @@ class DriverFuzzTest {
         case 0 -> add(1 + (with & 3), with >> 2 & 3, 1 + (with >> 4));
         case 1 -> {
           driver.publish();
-          boolean _ = driver.kickNeeded();
+          driver.kickNeeded();
         }
         case 2 -> poll();
         case 3 -> pollTogether();
         case 4 -> {
-          boolean _ = driver.arm();
+          driver.arm();
           driver.disarm();
         }
         case 5, 6 -> giveBack(with);

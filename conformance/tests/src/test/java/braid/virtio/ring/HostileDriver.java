@@ -129,8 +129,8 @@ final class HostileDriver {
       }
       case 3 -> rewind(with & 7);
       case 4 -> {
-        boolean _ = device.arm();
-        boolean _ = device.armForMore();
+        device.arm();
+        device.armForMore();
       }
       case 5 -> {
         device.preview(with, chain);
@@ -195,7 +195,7 @@ final class HostileDriver {
   /// What is done, up to the oldest that is not, has come back to the driver, in order.
   private void publish() {
     device.publish();
-    boolean _ = device.callNeeded();
+    device.callNeeded();
     while (!taken.isEmpty() && taken.getFirst().written >= 0) {
       Taken one = taken.removeFirst();
       if (split()) {

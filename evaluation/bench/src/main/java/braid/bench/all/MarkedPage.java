@@ -23,7 +23,7 @@ record MarkedPage(Path file) {
   ///
   /// @throws IllegalStateException if its comments are missing or ambiguous
   void check(String name) throws IOException {
-    Range _ = find(Files.readString(file), name);
+    find(Files.readString(file), name);
   }
 
   /// Replaces a part. Empty lines surround it, without which MkDocs does not recognize a table.

@@ -140,7 +140,7 @@ final class BeaconNic {
 
   /// Sends a frame of a host or guest.
   void forward(byte[] frame) {
-    boolean _ = world.lans.offer(jack, frame);
+    world.lans.offer(jack, frame);
   }
 
   /// Lets the monitor see a broadcast of a guest on the same bridge.

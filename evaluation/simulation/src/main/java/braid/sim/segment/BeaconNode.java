@@ -287,7 +287,7 @@ final class BeaconNode implements BondListener {
           }
         });
     if (plan().bridge() == PlanRule.LENDER_UNCONFIRMED) {
-      boolean _ = bond().setActive(nics.getFirst().name, Reason.FAIL_BACK);
+      bond().setActive(nics.getFirst().name, Reason.FAIL_BACK);
     }
     if (!next.lending().equals(before.lending())) {
       world.nodes.forEach(BeaconNode::linksChanged);

@@ -198,7 +198,7 @@ final class SiteOracle {
     BeaconNic via = node.via();
     boolean carries = via != null && evidence.carries(node, via);
     if (via != null && carries && !lossMeasured(via, quiet)) {
-      boolean _ = excused(Excuse.UNSEEN_SPLIT, evidence.beyondSplit(via));
+      excused(Excuse.UNSEEN_SPLIT, evidence.beyondSplit(via));
       return;
     }
     boolean clean =

@@ -129,7 +129,7 @@ final class NewHost {
       made.addAll(List.of(files.key(), files.certificate()));
       PemFiles.writeCertificates(files.ca(), authorities, false);
       made.add(files.ca());
-      NodeIdentity _ = NodeIdentity.load(files, node, now);
+      NodeIdentity.load(files, node, now);
       file.write(place(fabric, cluster, members), nics);
     });
   }
@@ -255,7 +255,7 @@ final class NewHost {
 
   private List<String> nics(List<String> given) {
     for (String nic : given) {
-      NicSpec _ = NicSpec.option(nic);
+      NicSpec.option(nic);
     }
     if (!given.isEmpty()) {
       return List.copyOf(given);

@@ -206,7 +206,7 @@ final class Enablement {
     }
     if (request.driver() != Driver.KERNEL) {
       // If this fails, each NIC reports the missing module as its obstacle.
-      var _ = machine.run("modprobe", "vfio-pci");
+      machine.run("modprobe", "vfio-pci");
     }
     MemberChoice choice = MemberChoice.of(machine, network, request.nics());
     for (Candidate member : choice.members()) {
@@ -279,7 +279,7 @@ final class Enablement {
       write(machine.file(PLAN), plan.networkPlan());
       write(machine.file(CONFIGURATION), plan.configuration());
     } catch (IOException e) {
-      var _ = machine.file(PLAN).toFile().delete();
+      machine.file(PLAN).toFile().delete();
       throw new RefusedException(
           FAILED,
           "cannot write to /etc/braid: " + Failures.words(e),
@@ -295,13 +295,13 @@ final class Enablement {
     out.accept(
         "Switching now; connections pause. This goes on without your terminal, and is undone unless"
             + " the same addresses and gateway are back within 120 s.");
-    var _ = machine.run("systemctl", "start", TRIAL);
+    machine.run("systemctl", "start", TRIAL);
     if (isEnabled()) {
       out.accept("ssi0 is up and starts at each boot. 'braid status' lists the cluster's NICs.");
       return;
     }
     String failure = trialFailure();
-    var _ = machine.run("systemctl", "reset-failed", TRIAL);
+    machine.run("systemctl", "reset-failed", TRIAL);
     throw new RefusedException(
         FAILED,
         failure + ", so the old settings were restored",

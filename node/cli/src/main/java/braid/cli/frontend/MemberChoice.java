@@ -104,7 +104,7 @@ record MemberChoice(
       return machine.run("ip", "link", "set", "dev", device.name(), "up").succeeded()
           && nodeAnswers(machine, device);
     } finally {
-      var _ = machine.run("ip", "link", "set", "dev", device.name(), "down");
+      machine.run("ip", "link", "set", "dev", device.name(), "down");
     }
   }
 

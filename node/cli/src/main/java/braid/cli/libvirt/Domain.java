@@ -110,10 +110,9 @@ record Domain(String name, String uuid, String definition) {
       throw new RefusedException(
           CONFLICT, "another program has just changed " + this, "Try again.");
     }
-    String _ =
-        output(
-            ProgramRun.of(List.of("virsh", "define"), next.toString()),
-            "libvirt refuses the new definition");
+    output(
+        ProgramRun.of(List.of("virsh", "define"), next.toString()),
+        "libvirt refuses the new definition");
   }
 
   /// A unified diff from its definition to `next`, without passwords and the [UndoLog].

@@ -78,7 +78,7 @@ final class NodeAccess {
   /// @param folder the hook's
   static NodeAccess here(Path folder) {
     // Loading the JSON library must not count against the node.
-    JsonNode _ = Json.parse(Json.line(Json.object()));
+    Json.parse(Json.line(Json.object()));
     return new NodeAccess(
         NodeAccess::askSocket,
         ServiceState::ask,
@@ -96,7 +96,7 @@ final class NodeAccess {
     if (!answered.getAsBoolean()) {
       Duration starting = service.get().firstStartRemaining(polling.clock().nanos());
       if (starting.isPositive()) {
-        boolean _ = polling.until(starting, () -> answered.getAsBoolean() || !stillStarting());
+        polling.until(starting, () -> answered.getAsBoolean() || !stillStarting());
       } else if (successorRuns.getAsBoolean() && !recentlySilent()) {
         if (!polling.until(TAKEOVER, answered)) {
           noteSilence();
@@ -104,7 +104,9 @@ final class NodeAccess {
       }
     }
     // The node may have become ready since the last attempt.
-    boolean _ = answer != null || answered.getAsBoolean();
+    if (answer == null) {
+      boolean _ = answered.getAsBoolean();
+    }
     JsonNode result = answer;
     if (result == null) {
       throw new RefusedException(
@@ -141,7 +143,7 @@ final class NodeAccess {
           "See 'journalctl -u braid', and run 'systemctl restart braid' if it hangs.");
     }
     answer = result.get();
-    boolean _ = silenceNote.toFile().delete();
+    silenceNote.toFile().delete();
     return true;
   }
 

@@ -127,7 +127,7 @@ public final class CaptureCommand implements Runnable {
             new Thread(() -> {
               client.stop();
               try {
-                boolean _ = over.await(FINISH_MILLIS, TimeUnit.MILLISECONDS);
+                over.await(FINISH_MILLIS, TimeUnit.MILLISECONDS);
               } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
               }

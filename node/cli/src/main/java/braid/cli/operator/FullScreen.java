@@ -55,7 +55,7 @@ final class FullScreen implements AutoCloseable {
     try {
       FullScreen screen = new FullScreen(out, colours);
       Runtime.getRuntime().addShutdownHook(new Thread(screen::close));
-      boolean _ = Signals.each("WINCH", () -> screen.resized.set(true));
+      Signals.each("WINCH", () -> screen.resized.set(true));
       // A read ends after a tenth of a second without a key; Ctrl-C still ends the command.
       stty("-icanon", "-echo", "-ixon", "min", "0", "time", "1", "susp", "undef");
       out.print(BEGIN);

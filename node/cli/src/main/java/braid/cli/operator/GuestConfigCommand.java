@@ -214,7 +214,7 @@ public final class GuestConfigCommand implements Runnable {
     }
     ObjectNode arguments = Json.object().put("name", guest);
     arguments.putObject("settings").put("transparent", "on");
-    JsonNode _ = operator.ask("guest.set", arguments);
+    operator.ask("guest.set", arguments);
     say(
         "saved transparent=on for guest %1$s. Run 'braid guests set %1$s transparent=on' on each host that it may migrate to."
             .formatted(guest));

@@ -60,7 +60,7 @@ public final class PingCommand implements Callable<Integer> {
     LongSummaryStatistics times = new LongSummaryStatistics();
     for (int i = 1; i <= count; i++) {
       if (i > 1) {
-        boolean _ = new CountDownLatch(1).await(1, TimeUnit.SECONDS);
+        new CountDownLatch(1).await(1, TimeUnit.SECONDS);
       }
       JsonNode result = operator.ask("ping", Json.object().put("target", target));
       PingAnswer answer = Json.read(PingAnswer.class, result);

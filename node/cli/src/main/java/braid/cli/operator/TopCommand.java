@@ -115,7 +115,7 @@ public final class TopCommand implements Runnable {
 
   private void print(Look first) {
     try {
-      boolean _ = new CountDownLatch(1).await(delay, TimeUnit.SECONDS);
+      new CountDownLatch(1).await(delay, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

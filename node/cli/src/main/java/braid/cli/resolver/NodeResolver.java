@@ -29,7 +29,7 @@ public final class NodeResolver extends InetAddressResolverProvider {
             "braid-resolver",
             () -> {
               try {
-                InetAddress _ = InetAddress.getLocalHost();
+                InetAddress.getLocalHost();
               } catch (UnknownHostException _) {
                 // The host need not have a name that resolves.
               }

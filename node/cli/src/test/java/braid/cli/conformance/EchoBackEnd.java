@@ -8,6 +8,6 @@ final class EchoBackEnd {
   private EchoBackEnd() {}
 
   static void main(String[] args) {
-    ReferenceDevice _ = ReferenceDevice.echo(Path.of(args[0]), 0x0200_0000_0000L);
+    ReferenceDevice.echo(Path.of(args[0]), 0x0200_0000_0000L);
   }
 }

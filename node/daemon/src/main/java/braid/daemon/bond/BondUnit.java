@@ -190,7 +190,7 @@ public final class BondUnit implements BondListener {
   public void awaitLink() {
     if (threads.call(() -> bond.members().stream().anyMatch(member -> member.link().up()))) {
       try {
-        boolean _ = firstLink.await(CHECKS.toMillis(), TimeUnit.MILLISECONDS);
+        firstLink.await(CHECKS.toMillis(), TimeUnit.MILLISECONDS);
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }

@@ -129,7 +129,7 @@ final class AnnounceLoop implements AutoCloseable {
   ///
   /// @return whether everything has been announced on an uplink that forwards
   boolean finish() {
-    long _ = turn(Clock.SYSTEM.nanos());
+    turn(Clock.SYSTEM.nanos());
     return !unsettled() || (announcer.announced() && confirmed.getAsBoolean());
   }
 

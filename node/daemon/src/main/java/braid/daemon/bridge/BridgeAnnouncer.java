@@ -91,7 +91,7 @@ final class BridgeAnnouncer implements AutoCloseable {
   /// Renews the evidence that depends on earlier readings, and [#unreadable]. It sends nothing.
   void survey(BridgeLinks at, long now) {
     noteRouters(stations(at), now);
-    List<BridgeStack.HostAddress> _ = devices.read(at, host.latest(), now);
+    devices.read(at, host.latest(), now);
   }
 
   private void noteRouters(BridgeStations stations, long now) {
@@ -125,7 +125,7 @@ final class BridgeAnnouncer implements AutoCloseable {
   /// repair the FDB.
   void remember(BridgeLinks at, long now) {
     if (now >= readAt) {
-      List<BridgeDatabase.FdbEntry> _ = entries(at, stations(at), false, now);
+      entries(at, stations(at), false, now);
     }
   }
 
@@ -247,7 +247,7 @@ final class BridgeAnnouncer implements AutoCloseable {
       ProxyReport.write(frame, notice.mac(), group.group(), group.source());
     }
     if (notice.tag() != 0) {
-      VlanTag.Edit _ = VlanTag.insert(frame, notice.tag() >>> 16, notice.tag() & 0xffff);
+      VlanTag.insert(frame, notice.tag() >>> 16, notice.tag() & 0xffff);
     }
     socket.send(frame);
     frame.release();

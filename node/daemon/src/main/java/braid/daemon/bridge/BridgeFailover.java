@@ -275,7 +275,9 @@ final class BridgeFailover {
   void handOver() {
     stop();
     standby.hold(true);
-    boolean _ = held && lease.renew(TERM);
+    if (held) {
+      lease.renew(TERM);
+    }
     watched = watchdog.feed(0);
     links = null;
   }

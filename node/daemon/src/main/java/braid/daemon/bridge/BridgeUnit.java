@@ -209,7 +209,7 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
       Watchdog watchdog = undo.own(new Watchdog(spec));
       if (old.isEmpty()) {
         // A dead node's watchdog ends when this TAP joins the bridge, so ours is armed before.
-        boolean _ = watchdog.armForSetup(netlink.requireLink(spec.standby()).index());
+        watchdog.armForSetup(netlink.requireLink(spec.standby()).index());
       }
       long mac =
           old.isPresent()

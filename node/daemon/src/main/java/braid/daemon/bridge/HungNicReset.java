@@ -150,7 +150,7 @@ final class HungNicReset implements AutoCloseable {
           ONE_AT_A_TIME.release();
         }
       }
-      boolean _ = finish();
+      finish();
     }
   }
 

@@ -112,6 +112,8 @@ final class LastUplink {
   void forget() {
     name = "";
     // The folder goes with the last file in it.
-    boolean _ = file.toFile().delete() && folder.toFile().delete();
+    if (file.toFile().delete()) {
+      folder.toFile().delete();
+    }
   }
 }

@@ -69,7 +69,7 @@ final class VlanPorts {
       try {
         connected.add(one.with(connect(netlink, all, standby, one)));
         if (lending != null && !bypassed) {
-          Link _ = connect(netlink, all, lending, one);
+          connect(netlink, all, lending, one);
         }
       } catch (LinuxException e) {
         problems.add(

@@ -80,7 +80,7 @@ final class CertificateWatch {
     boolean settled = now.equals(seen);
     seen = now;
     try {
-      Optional<String> _ = renew(now);
+      renew(now);
     } catch (PkiException e) {
       refusal = settled ? String.valueOf(e.getMessage()) : refusal;
     }

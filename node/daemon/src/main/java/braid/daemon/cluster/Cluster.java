@@ -304,7 +304,7 @@ public final class Cluster implements AutoCloseable {
     membership = joined instanceof JGroupsDirectory group ? group.membership() : null;
     claims = new AddressClaims(threads, joined);
     threads.later(this::reconcile); // the others wait for this node's addresses, if only none
-    var _ = joined.watch(this::arrived);
+    joined.watch(this::arrived);
   }
 
   /// On the directory's thread.
@@ -530,7 +530,7 @@ public final class Cluster implements AutoCloseable {
       listens = false;
       awaitsPort = false;
       BorrowerDrain.run(threads, threads.call(() -> List.copyOf(lenders.values())));
-      var _ = open.listenAt(List.of());
+      open.listenAt(List.of());
     }
   }
 
@@ -558,7 +558,7 @@ public final class Cluster implements AutoCloseable {
     Fabric open = fabric;
     if (open != null) {
       threads.run(() -> {
-        boolean _ = open.withdraw(nic.spec().name(), reason);
+        open.withdraw(nic.spec().name(), reason);
         lenders.remove(nic.spec().name());
       });
     }

@@ -126,7 +126,7 @@ public final class ClusterFile {
             Files.exists(file)
                 ? Files.getPosixFilePermissions(file)
                 : PosixFilePermissions.fromString("rw-r--r--"));
-        NodeConfig _ = NodeYaml.read(draft);
+        NodeYaml.read(draft);
         return replacement;
       } catch (ConfigException e) {
         replacement.close();

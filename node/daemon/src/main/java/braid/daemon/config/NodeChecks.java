@@ -365,9 +365,8 @@ public final class NodeChecks {
   private void deviceSockets(GuestSpec guest) {
     String last = PerNicSpec.file(guest.socket(), PerNicSpec.DEVICES_MAX).toString();
     String what = "the devices of " + guest;
-    var _ =
-        Field.ofTexts(what, places.of(guest.toString()), Map.of("socket", last))
-            .socket("socket", last, 0);
+    Field.ofTexts(what, places.of(guest.toString()), Map.of("socket", last))
+        .socket("socket", last, 0);
   }
 
   private void autoGuests() {

@@ -128,7 +128,7 @@ public final class NodeYaml {
 
   private static boolean fails(Path file, String text, ConfigException wrong) {
     try {
-      LocatedConfig _ = located(file, text);
+      located(file, text);
       return false;
     } catch (ConfigException other) {
       return Objects.equals(other.getMessage(), wrong.getMessage());

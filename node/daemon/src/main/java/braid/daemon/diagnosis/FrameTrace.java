@@ -397,7 +397,7 @@ public final class FrameTrace {
     }
     step(Place.NIC, name, "carrier", "if it comes in here:");
     Switch hub = nic.switchUsers().hub();
-    boolean _ = leaves(name, nic.switchUsers(), frame, hub.ask(hub.name(), frame));
+    leaves(name, nic.switchUsers(), frame, hub.ask(hub.name(), frame));
   }
 
   /// The frame comes out of a switch's port that is not its uplink.
@@ -448,6 +448,6 @@ public final class FrameTrace {
     }
     step(Place.BOND, name, "accepted", "it takes the frame from " + member);
     Switch hub = bond.switchUsers().hub();
-    boolean _ = leaves(name, bond.switchUsers(), frame, hub.ask(hub.name(), frame));
+    leaves(name, bond.switchUsers(), frame, hub.ask(hub.name(), frame));
   }
 }

@@ -172,7 +172,7 @@ public final class ForegroundStack implements AutoCloseable {
     VirtioDriver driver = area.open(Device.nameOf(members.freeNumber()), opener);
     undo.own(driver::close);
     drivers.add(driver);
-    Device _ = members.add(key, driver);
+    members.add(key, driver);
   }
 
   private void follow() {

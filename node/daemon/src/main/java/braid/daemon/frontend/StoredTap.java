@@ -59,7 +59,7 @@ public final class StoredTap implements AutoCloseable {
   /// A descriptor outlives an interface that is deleted.
   private static boolean attached(Fd fd, String name) {
     try (Fd probe = fd.duplicate()) {
-      Tap _ = Tap.of(probe, name);
+      Tap.of(probe, name);
       return true;
     } catch (LinuxException _) {
       return false;

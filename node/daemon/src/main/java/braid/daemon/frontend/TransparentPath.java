@@ -227,11 +227,10 @@ final class TransparentPath {
 
   private void stopLease() {
     if (leaseStarted) {
-      boolean _ =
-          threads
-              .call(lease::stop)
-              .completeOnTimeout(false, RELEASE_MILLIS, TimeUnit.MILLISECONDS)
-              .join();
+      threads
+          .call(lease::stop)
+          .completeOnTimeout(false, RELEASE_MILLIS, TimeUnit.MILLISECONDS)
+          .join();
       leaseStarted = false;
     }
   }

@@ -14,7 +14,6 @@ import braid.ssi.vswitch.PortHooks;
 import braid.ssi.vswitch.Switch;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -78,7 +77,7 @@ final class DevicePort extends ThroughPort {
     spec = next;
     configureGroup();
     applyAddresses();
-    Optional<DevicePort> _ = group.fallBack(List.of(), clock.nanos());
+    group.fallBack(List.of(), clock.nanos());
   }
 
   /// Whether it is the first device of a transparent guest.

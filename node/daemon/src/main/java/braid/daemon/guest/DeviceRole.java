@@ -312,7 +312,7 @@ sealed interface DeviceRole {
     public Port connect(GuestSpec spec, SwitchUsers users) {
       Port end = plain.connect(spec, users);
       TransparentGuest guest = guest(spec);
-      ClaimPort _ = insertClaimPort(guest, false, () -> {});
+      insertClaimPort(guest, false, () -> {});
       parts.connection.allowDelay(guest);
       return guest.connectKernelNic(
           end, !perNic(spec), () -> parts.ready.getAsBoolean() || parts.departing.getAsBoolean());

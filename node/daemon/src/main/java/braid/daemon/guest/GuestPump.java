@@ -84,7 +84,7 @@ final class GuestPump implements Pump {
   void hold(boolean on) {
     held = on;
     if (!on) {
-      int _ = watch.pump(); // or the switch may take it for absent when the first frames come
+      watch.pump(); // or the switch may take it for absent when the first frames come
     }
     wake();
   }

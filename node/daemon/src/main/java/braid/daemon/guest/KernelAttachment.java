@@ -187,7 +187,7 @@ public final class KernelAttachment implements Attachment {
     try {
       if (links.stream().anyMatch(this::isRenamed)) {
         try (Netlink netlink = new Netlink()) {
-          Optional<Link> _ = findRestoringName(netlink);
+          findRestoringName(netlink);
         }
       }
       if (threads.call(port::gone)) {

@@ -17,7 +17,6 @@ import braid.directory.FileDirectory;
 import braid.directory.Roster;
 import braid.kernel.LinuxException;
 import braid.kernel.net.Link;
-import braid.kernel.socket.SocketAccess;
 import braid.kernel.vfio.PciFunction;
 import braid.pki.NodeIdentity;
 import braid.pki.PkiException;
@@ -231,7 +230,7 @@ public final class Preflight {
       return;
     }
     try {
-      NodeIdentity _ = NodeIdentity.load(fabric.files(), next.node(), Instant.now());
+      NodeIdentity.load(fabric.files(), next.node(), Instant.now());
     } catch (PkiException e) {
       throw new ConfigException(places.of("fabric"), String.valueOf(e.getMessage()));
     }
@@ -269,7 +268,7 @@ public final class Preflight {
       }
     } else if (raft != null) {
       try {
-        Optional<Roster> _ = Roster.read(raft, next.node());
+        Roster.read(raft, next.node());
       } catch (DirectoryException e) {
         throw new ConfigException(places.of("directory"), String.valueOf(e.getMessage()));
       }
@@ -650,7 +649,7 @@ public final class Preflight {
       socket(guest, guest.socket(), listens);
     }
     if (had == null || !had.access().equals(guest.access())) {
-      SocketAccess _ = guest.access().resolve(guest, places.of(guest.toString()));
+      guest.access().resolve(guest, places.of(guest.toString()));
     }
     Path pcap = guest.pcap();
     if (pcap != null && (had == null || !pcap.equals(had.pcap()))) {

@@ -73,7 +73,7 @@ public final class HangDetector {
       answered.countDown();
     });
     try {
-      boolean _ = answered.await(answer.toNanos(), TimeUnit.NANOSECONDS);
+      answered.await(answer.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

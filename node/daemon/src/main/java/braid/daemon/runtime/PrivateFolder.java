@@ -40,7 +40,7 @@ public final class PrivateFolder implements AutoCloseable {
     Path file = Files.createFile(made.resolve(LOCK + ".new"));
     Fd lock = Fd.open(file);
     try {
-      boolean _ = lock.lock(0);
+      lock.lock(0);
       Files.move(file, made.resolve(LOCK));
     } catch (IOException | LinuxException e) {
       lock.close();

@@ -55,7 +55,9 @@ public final class TimedLoop {
   }
 
   private void run(boolean urgent) {
-    boolean _ = urgent && ThreadPriority.raise();
+    if (urgent) {
+      ThreadPriority.raise();
+    }
     try {
       while (running) {
         long next;
@@ -66,7 +68,7 @@ public final class TimedLoop {
           failure = e.getMessage() + ". It is tried again";
           next = Clock.SYSTEM.nanos() + RETRY_NANOS;
         }
-        boolean _ = wake.tryAcquire(next - Clock.SYSTEM.nanos(), TimeUnit.NANOSECONDS);
+        wake.tryAcquire(next - Clock.SYSTEM.nanos(), TimeUnit.NANOSECONDS);
         wake.drainPermits();
       }
     } catch (InterruptedException _) {

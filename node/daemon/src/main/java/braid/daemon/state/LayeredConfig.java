@@ -199,8 +199,7 @@ public final class LayeredConfig {
 
   private void apply(NodeConfig next, String from) {
     SourceLocations places = new SourceLocations(from);
-    List<String> _ =
-        changes.apply(new LocatedConfig(NodeChecks.consistent(next, places), places), from);
+    changes.apply(new LocatedConfig(NodeChecks.consistent(next, places), places), from);
   }
 
   /// The section in which commands save settings of this guest.
@@ -237,7 +236,7 @@ public final class LayeredConfig {
     if (!devices.equals(guest.perNic().nics())) {
       Map<String, String> settings = saved().settings(sectionOf(name), name);
       settings.put("devices", String.join("+", devices));
-      boolean _ = saveGuest(name, settings, state -> state);
+      saveGuest(name, settings, state -> state);
     }
   }
 

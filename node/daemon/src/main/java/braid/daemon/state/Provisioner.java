@@ -315,7 +315,9 @@ public final class Provisioner implements Provisioning {
           present.isPresent()
               ? List.of("change its settings, and save them in " + config.path())
               : steps(next.orElseThrow());
-      boolean _ = !dryRun && put(Section.BRIDGE, name, settings);
+      if (!dryRun) {
+        put(Section.BRIDGE, name, settings);
+      }
       return steps;
     });
   }
@@ -406,26 +408,25 @@ public final class Provisioner implements Provisioning {
 
   @Override
   public void setOptions(String bond, Map<String, String> options) {
-    boolean _ =
-        threads.onRequest(() -> {
-          NodeConfig next = Bonds.with(config.running(), bond, options);
-          Map<String, String> applying = next.bond(bond).orElseThrow().texts();
-          Map<String, String> settings = config.saved().settings(Section.BOND, bond);
-          // Such as the options of another mode.
-          settings
-              .entrySet()
-              .removeIf(
-                  option -> !option.getValue().isEmpty() && !applying.containsKey(option.getKey()));
-          options.forEach((key, value) -> settings.put(Field.canonical(key), value));
-          // Options that only repeat the file are forgotten, so that the file counts again.
-          boolean asFile = config.file().bond(bond).equals(next.bond(bond));
-          return config.commit(
-              Section.BOND.subject(bond),
-              asFile
-                  ? config.saved().without(Section.BOND, bond)
-                  : config.saved().with(Section.BOND, bond, settings),
-              next);
-        });
+    threads.onRequest(() -> {
+      NodeConfig next = Bonds.with(config.running(), bond, options);
+      Map<String, String> applying = next.bond(bond).orElseThrow().texts();
+      Map<String, String> settings = config.saved().settings(Section.BOND, bond);
+      // Such as the options of another mode.
+      settings
+          .entrySet()
+          .removeIf(
+              option -> !option.getValue().isEmpty() && !applying.containsKey(option.getKey()));
+      options.forEach((key, value) -> settings.put(Field.canonical(key), value));
+      // Options that only repeat the file are forgotten, so that the file counts again.
+      boolean asFile = config.file().bond(bond).equals(next.bond(bond));
+      return config.commit(
+          Section.BOND.subject(bond),
+          asFile
+              ? config.saved().without(Section.BOND, bond)
+              : config.saved().with(Section.BOND, bond, settings),
+          next);
+    });
   }
 
   private boolean put(Section section, String name, Map<String, String> settings) {

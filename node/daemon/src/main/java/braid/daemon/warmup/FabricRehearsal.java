@@ -62,7 +62,7 @@ public final class FabricRehearsal implements SessionHandler {
         var _ = port.ping().thenAccept(rehearsal.over::complete);
         rehearsal.pump(port);
       });
-      var _ = rehearsal.over.completeOnTimeout(0L, PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+      rehearsal.over.completeOnTimeout(0L, PATIENCE_SECONDS, TimeUnit.SECONDS).join();
     } finally {
       threads.run(() -> rehearsal.cables.forEach(threads.worker()::remove));
       Reference.reachabilityFence(memory);

@@ -144,7 +144,7 @@ public final class GuestRehearsal implements AutoCloseable {
   ///
   /// @param enough ends it early; any thread
   public static void run(BooleanSupplier enough) {
-    int _ = run(enough, false);
+    run(enough, false);
   }
 
   /// Runs it with everything that a takeover needs, after the first rehearsal.
@@ -328,8 +328,8 @@ public final class GuestRehearsal implements AutoCloseable {
             }));
     next.start();
     try (UnixSocket tells = ends.getFirst()) {
-      boolean _ = session.tell(tells);
-      List<byte[]> _ = session.stop();
+      session.tell(tells);
+      session.stop();
       session.start(tells);
     }
     session.leave();
@@ -402,7 +402,7 @@ public final class GuestRehearsal implements AutoCloseable {
 
   /// On the guest's worker, while the caller waits: whether any frame has come back.
   private boolean exchange() {
-    int _ = sendBatch();
+    sendBatch();
     returned += takeBack();
     return returned > 0;
   }

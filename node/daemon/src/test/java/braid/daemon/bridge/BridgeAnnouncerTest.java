@@ -185,7 +185,7 @@ class BridgeAnnouncerTest {
   /// The switch's FDB after all rounds of one more change of path.
   private String learnedAfterChange(BridgeAnnouncer announcer) {
     host.exec("ip link set to-host type bridge_slave fdb_flush");
-    HostSnapshot _ = monitor.current();
+    monitor.current();
     announcer.restart(now);
     runUntilDone(announcer);
     return await()

@@ -117,14 +117,13 @@ public final class Drill {
       int at = probe.target();
       String target =
           "%d.%d.%d.%d".formatted(at >>> 24, (at >> 16) & 0xff, (at >> 8) & 0xff, at & 0xff);
-      boolean _ =
-          within(
-              READY,
-              GAP,
-              () ->
-                  members(unit).size() > 1
-                      && members(unit).stream()
-                          .allMatch(member -> member.draining() || member.fitness() == Fitness.UP));
+      within(
+          READY,
+          GAP,
+          () ->
+              members(unit).size() > 1
+                  && members(unit).stream()
+                      .allMatch(member -> member.draining() || member.fitness() == Fitness.UP));
       if (members(unit).size() < 2) {
         return notRun(unit, target, "there is no standby member. See 'braid nics'");
       }
@@ -219,7 +218,7 @@ public final class Drill {
   }
 
   private DrillReport.Step visit(BondUnit unit, String member, GatewayProbe probe) {
-    boolean _ = within(GAP, GAP, () -> false);
+    within(GAP, GAP, () -> false);
     BridgeUnit bridge = wiring.protection().get(unit.spec().name());
     if (bridge != null && !LenderPath.awaitIndependent(threads, bridge, member)) {
       return new DrillReport.Step(

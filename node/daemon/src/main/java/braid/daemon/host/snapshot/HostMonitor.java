@@ -169,7 +169,7 @@ public final class HostMonitor implements AutoCloseable {
       if (unread.isPresent()) {
         read(unread.get());
       } else if (running && !wake.await(BATCH_MILLIS)) {
-        int _ = Poll.any(-1, POLLIN, wake.fd(), events.fd());
+        Poll.any(-1, POLLIN, wake.fd(), events.fd());
       }
     }
   }

@@ -121,7 +121,7 @@ final class BypassPort extends ThroughPort {
     for (Station station : known) {
       long key = SeenStations.key(station.mac(), station.vlan());
       if (stations.find(key) < 0) {
-        int _ = stations.add(key, clock.nanos());
+        stations.add(key, clock.nanos());
       }
     }
   }

@@ -69,7 +69,7 @@ final class UplinkSocket implements AutoCloseable {
     HostInjector bridge = injector;
     for (int i = 0; bridge != null && i < count; i++) {
       if (!atUplink(frames[i], Ethernet.DESTINATION) || !atUplink(frames[i], Ethernet.SOURCE)) {
-        boolean _ = bridge.injectUnchanged(frames[i]);
+        bridge.injectUnchanged(frames[i]);
       }
     }
   }
@@ -108,7 +108,7 @@ final class UplinkSocket implements AutoCloseable {
     if (!select(stations)) {
       // The socket's memory may suffice once the former filter is gone.
       receiveAll();
-      boolean _ = select(stations);
+      select(stations);
     }
   }
 

@@ -91,7 +91,7 @@ final class LoopWatch implements AutoCloseable {
   }
 
   private void run(LoopProbe probe) {
-    boolean _ = ThreadPriority.raise(); // the kernel is busy with the loop
+    ThreadPriority.raise(); // the kernel is busy with the loop
     for (int turn = 0; running; turn++) {
       boolean all = changed || turn % QUIET_ROUNDS == 0;
       changed = false;
@@ -145,7 +145,7 @@ final class LoopWatch implements AutoCloseable {
       }
       long number = ThreadLocalRandom.current().nextLong();
       for (int i = 0; i < TRIES; i++) {
-        boolean _ = probe.send(uplink, number);
+        probe.send(uplink, number);
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TRY_MILLIS);
         LoopProbe.Echo echo = next(probe, end);
         while (echo != null) {

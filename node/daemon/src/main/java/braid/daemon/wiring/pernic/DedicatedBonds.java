@@ -129,7 +129,7 @@ public final class DedicatedBonds implements BondListener {
         Key key = new Key(name, PerNicSpec.clusterName(cluster.node(), member.name()));
         used.add(key);
         if (parent != null && !bonds.containsKey(key)) {
-          BondUnit _ = open(parent, key.nic);
+          open(parent, key.nic);
         }
       }
     }

@@ -87,8 +87,7 @@ public final class WaitingGuests {
     NodeConfig now = changes.config();
     Preflight.checkGuest(now, guest, places);
     NodeConfig next = now.guests(Stream.concat(now.guests().stream(), Stream.of(guest)).toList());
-    List<String> _ =
-        changes.apply(new LocatedConfig(NodeChecks.consistent(next, places), places), source);
+    changes.apply(new LocatedConfig(NodeChecks.consistent(next, places), places), source);
     waiting.remove(guest);
   }
 }

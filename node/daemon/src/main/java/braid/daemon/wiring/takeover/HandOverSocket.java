@@ -108,7 +108,7 @@ public final class HandOverSocket implements AutoCloseable {
   void awaitEnd() {
     socket.timeouts(Duration.ZERO, PATIENCE);
     try (Arena arena = Arena.ofConfined()) {
-      int _ = socket.receive(arena.allocate(1), new ArrayList<>());
+      socket.receive(arena.allocate(1), new ArrayList<>());
     }
   }
 

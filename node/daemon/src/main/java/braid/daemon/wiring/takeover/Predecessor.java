@@ -121,11 +121,8 @@ public final class Predecessor implements AutoCloseable {
       UnixListener here,
       CompletableFuture<@Nullable RuntimeException> refused) {
     try (client) {
-      var _ =
-          client.ask(
-              "node.hand-over",
-              Json.object().put("socket", at.toString()),
-              HandOverSocket.PATIENCE);
+      client.ask(
+          "node.hand-over", Json.object().put("socket", at.toString()), HandOverSocket.PATIENCE);
       refused.complete(null);
     } catch (RuntimeException e) {
       refused.complete(e);
@@ -244,7 +241,7 @@ public final class Predecessor implements AutoCloseable {
     ours.complete(true);
     CompletableFuture<Void> all =
         CompletableFuture.allOf(running.values().toArray(CompletableFuture[]::new));
-    var _ = all.completeOnTimeout(null, PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+    all.completeOnTimeout(null, PATIENCE_SECONDS, TimeUnit.SECONDS).join();
     guards.restore();
   }
 

@@ -143,7 +143,7 @@ public final class Successor implements AutoCloseable {
           .ifPresent(session -> offer(guest, session));
     }
     to.send(List.of(), List.of("ready"));
-    HandOverSocket.Line _ = to.receive();
+    to.receive();
   }
 
   private void offer(String key, FrameFile file) {
@@ -223,7 +223,7 @@ public final class Successor implements AutoCloseable {
     }
     try {
       // Taking things down here would cost processor time that frames need there.
-      HandOverSocket.Line _ = to.receive();
+      to.receive();
     } catch (LinuxException | RefusedException e) {
       LOG.warn("the other process has everything, and says nothing: {}", e.getMessage());
     }

@@ -117,12 +117,12 @@ class HostMonitorTest {
 
     try (Netlink netlink = host.run(Netlink::new).join()) {
       assertThat(BridgeBypass.qdisc(netlink, port)).isEqualTo("clsact");
-      HostSnapshot _ = monitor.current();
+      monitor.current();
       assertThat(changes).hasValue(0);
 
       host.exec("tc qdisc delete dev guest0 clsact");
       assertThat(BridgeBypass.qdisc(netlink, port)).isEmpty();
-      HostSnapshot _ = monitor.current();
+      monitor.current();
       assertThat(changes).hasPositiveValue();
     }
   }
@@ -195,7 +195,7 @@ class HostMonitorTest {
   void trunkPortsAndLargeRoutingTablesCostNoReading() throws IOException {
     host.exec("ip address add 10.9.0.2/24 dev br0");
     batch("ip", IntStream.rangeClosed(1, 10).boxed().flatMap(HostMonitorTest::port));
-    HostSnapshot _ = current();
+    current();
 
     // The lock stops the monitor, so any notification that is not filtered out piles up.
     synchronized (monitor) {

@@ -24,7 +24,7 @@ class StationsTest {
   @Test
   void theOldestMakesRoom() {
     for (int mac = 0; mac <= PacketSocket.STATIONS_MAX; mac++) {
-      boolean _ = stations.add(mac);
+      stations.add(mac);
     }
     assertThat(stations.toArray())
         .hasSize(PacketSocket.STATIONS_MAX)
