@@ -10,8 +10,7 @@ import java.util.TreeSet;
 
 /// What a node knows of its cluster's membership, kept as `NODE.roster` (JSON) beside its log.
 ///
-/// It is not in the log, because a node has to
-/// be removable without a majority.
+/// It is not in the log, because a node has to be removable without a majority.
 ///
 /// @param configured  the voters that the configuration named at the last start
 /// @param voters      the present voters, sorted
