@@ -53,7 +53,7 @@
     <version.tcnative>2.0.87.Final</version.tcnative>
     <!-- JGroups discards the messages of another minor version, and released nodes have 5.4. -->
     <version.jgroups>5.4.13.Final</version.jgroups>
-    <version.jgroups-raft>1.1.4.Final</version.jgroups-raft>
+    <version.jgroups-raft>1.1.6.Final</version.jgroups-raft>
     <version.caffeine>3.3.1</version.caffeine>
     <version.bouncycastle>1.87</version.bouncycastle>
     <version.prometheus>1.10.0</version.prometheus>

@@ -183,7 +183,7 @@ final class ClusterStack {
     if (settings.log() == null) {
       raft.logClass(InMemoryLog.class.getName()).logPrefix(logName);
     }
-    // Not sendCommitsImmediately: with it, the leader of jgroups-raft 1.1.4 and a follower that is
+    // Not sendCommitsImmediately: with it, the leader of jgroups-raft 1.1.6 and a follower that is
     // behind (after a cut of the network) exchange the commit index endlessly at full speed, and
     // the missing entries are never sent. So followers learn of a commit at the next resend.
     return raft.resendInterval(RESEND_MILLIS);

@@ -6,7 +6,7 @@ import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.protocols.raft.NO_DUPES;
 
-/// jgroups-raft's refusal of a second node of one name, with a fault of version 1.1.4 mended.
+/// jgroups-raft's refusal of a second node of one name, with a fault of version 1.1.6 mended.
 ///
 /// A node that was let in, and did not get the answer in time, asks again. By then its name is in
 /// the view, and it was turned away as its own twin. The address tells them apart: no two processes

@@ -12,12 +12,11 @@ import org.jgroups.protocols.raft.RaftHeader;
 import org.jgroups.raft.util.Utils;
 import org.jspecify.annotations.Nullable;
 
-/// jgroups-raft's election, with two faults of version 1.1.4 mended.
+/// jgroups-raft's election, with two changes to version 1.1.6.
 ///
-/// **Held only where it can succeed.** It counts all members of the view for the majority, also
-/// those without a vote. If there are too few voters it then asks them again and again without a
-/// pause, which takes a whole processor and loads the network; a single node without a vote is
-/// enough for that.
+/// **Held only where it can succeed.** It counts voters that abstain for the majority. If too few
+/// can vote it then asks them again and again without a pause, which takes a whole processor and
+/// loads the network.
 ///
 /// **Its result is not lost.** When groups merge, the news of the new leader can overtake the view
 /// that shows this leader. It was then ignored and never repeated: until the leader itself wrote to

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// jgroups-raft's log, for voters that change.
 ///
-/// Version 1.1.4 takes the voters from a snapshot without counting the majority again.
+/// Version 1.1.6 takes the voters from a snapshot without counting the majority again.
 ///
 /// When the roster names a later generation, it replaces its log by an [EmptyLog]. It ignores the
 /// messages of other generations.

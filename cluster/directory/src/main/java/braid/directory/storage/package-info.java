@@ -1,4 +1,4 @@
-/// The files of a Raft log, in the format of jgroups-raft 1.1.4, which all releases read. That
+/// The files of a Raft log, in the format of jgroups-raft 1.1, which all releases read. That
 /// library appends the entries. This package makes the changes that it does not make safely.
 ///
 /// **Reading order**: [LogImage] (the format, snapshots and repairs), [FileSet] (how several files
