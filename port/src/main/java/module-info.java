@@ -45,6 +45,8 @@ module braid.port {
       braid.kernel,
       braid.relay;
   exports braid.port.time to
+      braid.control,
+      braid.directory,
       braid.daemon,
       braid.fabric,
       braid.host,

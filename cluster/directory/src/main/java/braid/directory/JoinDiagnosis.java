@@ -7,6 +7,7 @@ import braid.pki.NodeIdentity;
 import braid.pki.RefusedPeer;
 import braid.port.Clock;
 import braid.port.thread.Threads;
+import braid.port.time.LogLimiter;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 
 /// Why nodes do not find each other. For each missing member: the reason, found by probing its
 /// address ([MemberProbe]) as long as it is missing. For refused nodes: the last one, as long as it
@@ -40,11 +42,14 @@ final class JoinDiagnosis {
   /// How many hosts with unfinished handshakes are followed.
   private static final int UNFINISHED_HOSTS_MAX = 64;
 
+  /// An unknown peer can cause the same warning again and again.
+  private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(10);
+
   private static final Pattern FIGURES = Pattern.compile("[0-9]+");
 
   private final ClusterSettings settings;
   private final Clock clock;
-  private final WarningLimiter log;
+  private final LogLimiter log;
   private final Map<String, String> missing = new ConcurrentHashMap<>();
   private final Map<String, String> last = new ConcurrentHashMap<>();
   private final Map<String, String> hosts = new ConcurrentHashMap<>();
@@ -69,7 +74,7 @@ final class JoinDiagnosis {
     this.settings = settings;
     this.clock = clock;
     this.probe = new MemberProbe(settings.bind(), settings.identity());
-    this.log = new WarningLimiter(told, clock);
+    this.log = new LogLimiter(1, BETWEEN_WARNINGS, clock, (_, text) -> told.accept(text));
     this.unfinishedSince = BoundedMaps.expiring(UNFINISHED_HOSTS_MAX, clock, _ -> TRYING);
     voters(settings.voters());
   }
@@ -172,8 +177,9 @@ final class JoinDiagnosis {
 
   /// A node sent a message that makes no sense; it was thrown away.
   void malformedMessage(String node, String why) {
-    log.warning(
+    log.line(
         node,
+        Level.WARN,
         "a message of node "
             + node
             + " was thrown away: "
@@ -224,6 +230,6 @@ final class JoinDiagnosis {
       }
     }
     refusedNode = new Heard(text, clock.nanos());
-    log.warning(host, text);
+    log.line("host " + host, Level.WARN, text);
   }
 }

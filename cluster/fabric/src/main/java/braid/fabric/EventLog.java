@@ -1,9 +1,9 @@
 package braid.fabric;
 
 import braid.port.Clock;
-import java.util.HashMap;
+import braid.port.time.LogLimiter;
+import java.time.Duration;
 import java.util.Locale;
-import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -12,24 +12,15 @@ import org.slf4j.event.Level;
 /// kind about the same peer a short while ago. The worker's.
 final class EventLog implements FabricListener {
   private static final Logger LOG = LoggerFactory.getLogger("braid.fabric");
-  private static final long QUIET_NANOS = 10_000_000_000L;
+  private static final Duration BETWEEN_LINES = Duration.ofSeconds(10);
 
-  /// A limit, because peers with unproven names could make any number of them.
-  private static final int REMEMBERED_MAX = 1024;
-
-  private final Clock clock;
   private final FabricListener next;
-  private final Map<String, Quiet> quiet = new HashMap<>();
-
-  /// One kind of line.
-  private static final class Quiet {
-    long until;
-    long left;
-  }
+  private final LogLimiter limiter;
 
   EventLog(Clock clock, FabricListener next) {
-    this.clock = clock;
     this.next = next;
+    this.limiter =
+        new LogLimiter(1, BETWEEN_LINES, clock, (level, text) -> LOG.atLevel(level).log(text));
   }
 
   @Override
@@ -40,18 +31,6 @@ final class EventLog implements FabricListener {
 
   private void log(FabricEvent event) {
     String who = event.node() + (event.nic().isEmpty() ? "" : "/" + event.nic());
-    if (quiet.size() > REMEMBERED_MAX) {
-      quiet.clear();
-    }
-    Quiet line = quiet.computeIfAbsent(event.kind() + who + event.user(), k -> new Quiet());
-    long now = clock.nanos();
-    if (line.until != 0 && now < line.until) {
-      line.left++;
-      return;
-    }
-    String more = line.left == 0 ? "" : " (" + line.left + " more like this left out)";
-    line.until = now + QUIET_NANOS;
-    line.left = 0;
     boolean good =
         switch (event.kind()) {
           case CONNECTED, UNBLOCKED -> true;
@@ -66,15 +45,15 @@ final class EventLog implements FabricListener {
               EXPIRED ->
               false;
         };
-    LOG.atLevel(good ? Level.INFO : Level.WARN)
-        .log(
-            "fabric: "
-                + who
-                + (event.user().isEmpty() ? "" : " for " + event.user())
-                + ": "
-                + event.kind().name().toLowerCase(Locale.ROOT).replace('_', ' ')
-                + ": "
-                + event.detail()
-                + more);
+    limiter.line(
+        event.kind() + who + event.user(),
+        good ? Level.INFO : Level.WARN,
+        "fabric: "
+            + who
+            + (event.user().isEmpty() ? "" : " for " + event.user())
+            + ": "
+            + event.kind().name().toLowerCase(Locale.ROOT).replace('_', ' ')
+            + ": "
+            + event.detail());
   }
 }

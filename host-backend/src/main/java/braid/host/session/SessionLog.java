@@ -1,7 +1,8 @@
 package braid.host.session;
 
 import braid.port.Clock;
-import braid.port.time.LimitedLog;
+import braid.port.time.LogLimiter;
+import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
@@ -20,12 +21,13 @@ final class SessionLog {
   /// Short sessions count as in a row while each ends within this time of the last.
   private static final long ROW_NANOS = 30_000_000_000L;
 
+  private static final int LINES_A_SECOND = 5;
   private static final int FLAPPING_SCORE = 12;
   private static final int FAILURE_SCORE = 4;
   private static final int REPEATS_UNTIL_DELAY = 20;
 
   private final Logger logger;
-  private final LimitedLog log;
+  private final LogLimiter log;
   private final Clock clock;
   private final String prefix;
   private boolean connected;
@@ -42,7 +44,12 @@ final class SessionLog {
     this.logger = logger;
     this.clock = clock;
     this.prefix = guest + ": ";
-    this.log = new LimitedLog(logger, clock, prefix);
+    this.log =
+        new LogLimiter(
+            LINES_A_SECOND,
+            Duration.ofSeconds(1),
+            clock,
+            (level, text) -> logger.atLevel(level).log(guest + ": " + text));
   }
 
   /// A session begins.
@@ -57,7 +64,7 @@ final class SessionLog {
   /// Logs something other than the beginning or the end of a session.
   synchronized void line(Level level, String text) {
     if (flapping().isEmpty()) {
-      log.line(level, text);
+      log.line(prefix, level, text);
     }
   }
 
@@ -82,10 +89,10 @@ final class SessionLog {
     lastEnd = text;
     if (score < FLAPPING_SCORE && repeats <= 1) {
       loggedAt = now;
-      log.line(level, text);
+      log.line(prefix, level, text);
     } else if (now - loggedAt >= LINE_NANOS) {
       loggedAt = now;
-      log.line(Level.WARN, "the front-end connects and leaves again and again: " + text);
+      log.line(prefix, Level.WARN, "the front-end connects and leaves again and again: " + text);
     }
   }
 

@@ -2,9 +2,11 @@ package braid.control;
 
 import braid.kernel.process.Journal;
 import braid.port.thread.Threads;
+import braid.port.time.LogLimiter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -14,10 +16,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Passes events from all threads, workers included, to the log and to all readers.
 ///
@@ -51,7 +56,11 @@ public final class EventHub implements AutoCloseable {
   private final List<Reader> readers = new CopyOnWriteArrayList<>();
   private final Deque<Entry> history = new ArrayDeque<>();
   private final Journal journal = Journal.here();
-  private final LogPace pace = new LogPace(this::write);
+  private final LogLimiter pace = limiter(() -> this.pacedAt, this::write);
+
+  /// The time of the event that is being logged, or of the last look at the sums.
+  private Instant pacedAt = Instant.EPOCH;
+
   private final Thread thread;
   private volatile Runnable beforeEach = () -> {};
   private long sequence;
@@ -113,7 +122,8 @@ public final class EventHub implements AutoCloseable {
           beforeEach.run();
           distribute(next);
         }
-        pace.turn(time.instant());
+        pacedAt = time.instant();
+        pace.turn();
         long missed = lost.getAndSet(0);
         if (missed > 0) {
           distribute(new Published(time.instant(), new NodeEvent.EventsLost(missed)));
@@ -124,18 +134,20 @@ public final class EventHub implements AutoCloseable {
       List<Published> rest = new ArrayList<>();
       published.drainTo(rest);
       rest.forEach(this::distribute);
-      pace.finish(time.instant());
+      pacedAt = time.instant();
+      pace.finish();
     }
   }
 
-  private void write(boolean warning, String text) {
-    if (toJournal(warning ? Journal.WARNING : Journal.INFO, text)) {
-      return;
-    }
-    if (warning) {
-      LOG.warn("{}", text);
-    } else {
-      LOG.info("{}", text);
+  /// How events are limited in a log: twelve lines in a row are some faults and their repairs.
+  public static LogLimiter limiter(Supplier<Instant> now, BiConsumer<Level, String> log) {
+    return new LogLimiter(
+        12, Duration.ofSeconds(10), () -> ChronoUnit.NANOS.between(Instant.EPOCH, now.get()), log);
+  }
+
+  private void write(Level level, String text) {
+    if (!toJournal(level == Level.WARN ? Journal.WARNING : Journal.INFO, text)) {
+      LOG.atLevel(level).log("{}", text);
     }
   }
 
@@ -146,7 +158,8 @@ public final class EventHub implements AutoCloseable {
 
   private void distribute(Published next) {
     NodeEvent event = next.event;
-    pace.turn(next.time); // sums of earlier events
+    pacedAt = next.time;
+    pace.turn(); // sums of earlier events
     logged = event;
     if (event.error()) {
       // Never summed up: it is logged once, when it begins.
@@ -154,7 +167,7 @@ public final class EventHub implements AutoCloseable {
         LOG.error("{}", event.text());
       }
     } else {
-      pace.say(event.repeats(), event.warning(), event.text(), next.time);
+      pace.line(event.repeats(), event.warning() ? Level.WARN : Level.INFO, event.text());
     }
     logged = null;
     synchronized (history) {

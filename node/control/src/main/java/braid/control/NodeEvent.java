@@ -44,7 +44,7 @@ public sealed interface NodeEvent
     return false;
   }
 
-  /// Its subject, if it can repeat: then the log sums up repetitions ([LogPace]). Empty for events
+  /// Its subject, if it can repeat: then the log sums up repetitions (`LogLimiter`). Empty for events
   /// that are always logged.
   default String repeats() {
     return "";

@@ -1,4 +1,4 @@
-/// What runs on a [braid.port.Clock]: [SimClock] is virtual time, [LimitedLog] spaces log
+/// What runs on a [braid.port.Clock]: [SimClock] is virtual time, [LogLimiter] limits log
 /// lines, and a [GraceSource] delays the verdict on a silent peer.
 ///
 /// **Threads**: see each class.

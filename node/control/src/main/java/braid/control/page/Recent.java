@@ -1,9 +1,12 @@
 package braid.control.page;
 
+import static org.slf4j.event.Level.INFO;
+import static org.slf4j.event.Level.WARN;
+
 import braid.control.EventHub;
-import braid.control.LogPace;
 import braid.control.NodeEvent;
 import braid.control.health.Level;
+import braid.port.time.LogLimiter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -38,8 +41,10 @@ final class Recent {
 
   private final Deque<Line> lines = new ArrayDeque<>();
   private final Deque<Failover> failovers = new ArrayDeque<>();
-  private final LogPace pace = new LogPace(this::line);
   private Instant now = Instant.EPOCH;
+  private final LogLimiter pace =
+      EventHub.limiter(
+          () -> now, (level, text) -> line(level == WARN ? Level.WARNING : Level.OK, text));
   private long number;
 
   void add(EventHub.Entry entry) {
@@ -48,17 +53,13 @@ final class Recent {
     if (event.error()) {
       line(Level.FAULT, event.text());
     } else {
-      pace.say(event.repeats(), event.warning(), event.text(), now);
+      pace.line(event.repeats(), event.warning() ? WARN : INFO, event.text());
     }
     if (event instanceof NodeEvent.ActiveChanged change && !change.from().equals("none")) {
       failover(new Failover(now, change.bond(), change.from(), change.to(), 1));
     } else if (event instanceof NodeEvent.MemberLeft left) {
       failover(new Failover(now, left.bond(), left.member(), "", 1));
     }
-  }
-
-  private void line(boolean warning, String text) {
-    line(warning ? Level.WARNING : Level.OK, text);
   }
 
   private void line(Level level, String text) {
@@ -90,7 +91,7 @@ final class Recent {
   /// Writes the sums that are due; to be called about once a second.
   void turn(Instant time) {
     now = time;
-    pace.turn(time);
+    pace.turn();
   }
 
   /// Newest first.

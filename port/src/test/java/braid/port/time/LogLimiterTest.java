@@ -1,8 +1,10 @@
-package braid.control;
+package braid.port.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.slf4j.event.Level.INFO;
+import static org.slf4j.event.Level.WARN;
 
-import java.time.Instant;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -10,17 +12,22 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /// Not one change is missing from the log, and it stays readable.
-class LogPaceTest {
+class LogLimiterTest {
+  private static final int BURST = 12;
   private static final Pattern SUM = Pattern.compile("the last of (\\d+) more in (\\d+) s");
 
   private final List<String> lines = new ArrayList<>();
-  private final LogPace pace =
-      new LogPace((warning, text) -> lines.add((warning ? "W " : "I ") + text));
-  private Instant now = Instant.parse("2026-05-06T07:08:09Z");
+  private long now;
+  private final LogLimiter pace =
+      new LogLimiter(
+          BURST,
+          Duration.ofSeconds(10),
+          () -> now,
+          (level, text) -> lines.add((level == WARN ? "W " : "I ") + text));
 
   private void pass(int millis) {
-    now = now.plusMillis(millis);
-    pace.turn(now);
+    now += millis * 1_000_000L;
+    pace.turn();
   }
 
   /// As many changes as are in the log, one by one or summed up.
@@ -36,12 +43,10 @@ class LogPaceTest {
   @Test
   void aFloodIsAFewLinesAndThenASumEachTenSeconds() {
     for (int i = 0; i < 3_000; i++) {
-      pace.say("ssi b/b0", false, "ssi: member b/b0 change " + i, now);
+      pace.line("ssi b/b0", INFO, "ssi: member b/b0 change " + i);
       pass(20);
     }
-    assertThat(lines.size())
-        .as("lines in a minute")
-        .isBetween(LogPace.BURST + 5, LogPace.BURST + 6);
+    assertThat(lines.size()).as("lines in a minute").isBetween(BURST + 5, BURST + 6);
     pass(20_000);
     assertThat(told()).isEqualTo(3_000);
     assertThat(lines.getLast()).contains("change 2999 (the last of ");
@@ -50,7 +55,7 @@ class LogPaceTest {
   @Test
   void whatIsRareIsALineEach() {
     for (int i = 0; i < 50; i++) {
-      pace.say("ssi", false, "ssi: a0 -> b/b0", now);
+      pace.line("ssi", INFO, "ssi: a0 -> b/b0");
       pass(1_500);
     }
     assertThat(lines).hasSize(50);
@@ -59,19 +64,17 @@ class LogPaceTest {
   @Test
   void otherSubjectsAreNotConcerned() {
     for (int i = 0; i < 100; i++) {
-      pace.say("guest vm1", false, "guest vm1: attached", now);
+      pace.line("guest vm1", INFO, "guest vm1: attached");
     }
-    pace.say("guest vm2", false, "guest vm2: attached", now);
-    pace.say("", true, "config refused", now);
-    assertThat(lines)
-        .hasSize(LogPace.BURST + 2)
-        .contains("I guest vm2: attached", "W config refused");
+    pace.line("guest vm2", INFO, "guest vm2: attached");
+    pace.line("", WARN, "config refused");
+    assertThat(lines).hasSize(BURST + 2).contains("I guest vm2: attached", "W config refused");
   }
 
   @Test
   void aWarningAmongThoseThatAreSummedUpMakesTheSumOne() {
     for (int i = 0; i < 30; i++) {
-      pace.say("ssi", i == 20, "ssi: change " + i, now);
+      pace.line("ssi", i == 20 ? WARN : INFO, "ssi: change " + i);
     }
     pass(10_000);
     assertThat(lines.getLast()).isEqualTo("W ssi: change 29 (the last of 18 more in 10 s)");
@@ -80,31 +83,42 @@ class LogPaceTest {
   @Test
   void afterAQuietTimeASubjectHasItsLinesAgain() {
     for (int i = 0; i < 100; i++) {
-      pace.say("ssi", false, "flap", now);
+      pace.line("ssi", INFO, "flap");
     }
     pass(10_000);
     pass(10_000);
     lines.clear();
-    pace.say("ssi", false, "again", now);
+    pace.line("ssi", INFO, "again");
     assertThat(lines).containsExactly("I again");
+  }
+
+  @Test
+  void withoutTurnsALaterLineIsNotHeldBehindAnOldFlood() {
+    for (int i = 0; i < 100; i++) {
+      pace.line("ssi", INFO, "flap");
+    }
+    now += Duration.ofHours(1).toNanos();
+    pace.line("ssi", INFO, "again");
+    assertThat(lines.getLast()).isEqualTo("I again");
+    assertThat(told()).isEqualTo(101);
   }
 
   @Test
   void theRestIsSaidAtTheEnd() {
     for (int i = 0; i < 100; i++) {
-      pace.say("ssi", false, "flap", now);
+      pace.line("ssi", INFO, "flap");
     }
-    pace.finish(now);
+    pace.finish();
     assertThat(told()).isEqualTo(100);
   }
 
   @Test
-  void strangersWithEverNewNamesShareTheirLines() {
+  void peersWithEverNewNamesShareTheirLines() {
     for (int i = 0; i < 5_000; i++) {
-      pace.say("fabric stranger" + i, true, "fabric: stranger" + i + " refused", now);
+      pace.line("fabric stranger" + i, WARN, "fabric: stranger" + i + " refused");
     }
     assertThat(lines.size()).isLessThan(1_100);
-    pace.finish(now);
+    pace.finish();
     assertThat(told()).isEqualTo(5_000);
   }
 }
