@@ -1,5 +1,7 @@
 package braid.fabric;
 
+import braid.port.time.StallMeter;
+
 /// Watches an open connection for a silent peer and for a socket that takes nothing.
 ///
 /// A busy connection, or one whose socket takes nothing, is checked often; a quiet one only as
@@ -17,8 +19,8 @@ final class Liveness {
   private static final long QUIET_BYTES = 2048;
 
   private final Timing timing;
+  private final StallMeter stalls;
   private long period = TICK_NANOS;
-  private long lastTurn;
   private long heardAt;
   private long tickAt;
   private long progress;
@@ -27,7 +29,7 @@ final class Liveness {
 
   Liveness(Timing timing, long now) {
     this.timing = timing;
-    this.lastTurn = now;
+    this.stalls = new StallMeter(now);
   }
 
   /// A session is up on a new connection.
@@ -46,10 +48,9 @@ final class Liveness {
 
   /// A turn of the worker.
   void turn(long now) {
-    long gap = now - lastTurn;
-    lastTurn = now;
-    if (gap > period + TICK_NANOS) {
-      heardAt += gap - period;
+    stalls.turn(now);
+    if (stalls.beyond(period) > TICK_NANOS) {
+      heardAt += stalls.beyond(period);
     }
   }
 

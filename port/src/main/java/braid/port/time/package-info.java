@@ -1,5 +1,6 @@
 /// What runs on a [braid.port.Clock]: [SimClock] is virtual time, [LogLimiter] limits log
-/// lines, and a [GraceSource] delays the verdict on a silent peer.
+/// lines, a [StallMeter] measures a worker's stalls, and a [GraceSource] delays the verdict on a
+/// silent peer.
 ///
 /// **Threads**: see each class.
 @org.jspecify.annotations.NullMarked

@@ -4,6 +4,8 @@ import static braid.ssi.beacon.Schedule.MS;
 import static braid.ssi.beacon.Schedule.NEVER;
 import static braid.ssi.beacon.Schedule.SECOND;
 
+import braid.ssi.silence.RecentMaximum;
+
 /// Tells a port that is only full from one that is broken, by evidence for each queue.
 ///
 /// | queue | it explains a missing reply while |

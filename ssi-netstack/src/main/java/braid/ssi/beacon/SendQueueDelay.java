@@ -3,6 +3,8 @@ package braid.ssi.beacon;
 import static braid.ssi.beacon.Schedule.NEVER;
 import static braid.ssi.beacon.Schedule.SECOND;
 
+import braid.ssi.silence.RecentMaximum;
+
 /// Measures how long the monitor's frames wait in the host's send queue, one frame at a time. That
 /// needs no reply, so it is known before a probe has passed all the queues on its way.
 ///

@@ -5,6 +5,7 @@ import static braid.ssi.beacon.Schedule.NEVER;
 import static braid.ssi.beacon.Schedule.SECOND;
 
 import braid.port.Frame;
+import braid.ssi.silence.RecentMaximum;
 
 /// Follows the counters of a [HostInterface], to find whether data still passes its port.
 ///

@@ -2,10 +2,10 @@ package braid.ssi.bond;
 
 import braid.port.Ethernet;
 import braid.port.Frame;
+import braid.port.time.StallMeter;
 import braid.ssi.BondMode;
 import braid.ssi.lacp.Lacp;
 import braid.ssi.monitor.PeriodicCheck;
-import braid.ssi.silence.StallMeter;
 import java.util.List;
 
 /// Judges the members of a bond and sends their probes; forwards no data. It runs only when a

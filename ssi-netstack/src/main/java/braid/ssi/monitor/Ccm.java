@@ -23,7 +23,7 @@ import braid.port.Frame;
 /// | 103 | 1 | End TLV: 0 |
 ///
 /// A reader looks for its TLVs among others in any order and of any kind. The lateness is how much
-/// too late the sender's thread lately was at most, in microseconds ([Lateness]).
+/// too late the sender's thread lately was at most, in microseconds ([Mep]).
 public final class Ccm {
   static final int BYTES = 104;
 

@@ -3,6 +3,7 @@ package braid.ssi.monitor;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.time.GraceSource;
+import braid.ssi.silence.RecentMaximum;
 import braid.ssi.silence.Silence;
 
 /// One end of a continuity check (a maintenance end point). No I/O; time is an argument.
@@ -38,6 +39,9 @@ public final class Mep {
   /// How long a silent far end is probed at the short interval.
   private static final long EAGER_NANOS = 1_000_000_000;
 
+  /// For how long, at least, a late message of ours is remembered.
+  private static final long LATENESS_NANOS = 5_000_000_000L;
+
   private final Continuity config;
   private final CcmInterval idle;
   private final MaId maid;
@@ -67,7 +71,7 @@ public final class Mep {
   private long eagerUntil;
 
   /// How late our own messages lately were, and those of the peer.
-  private final Lateness lateness = new Lateness();
+  private final RecentMaximum lateness = new RecentMaximum(LATENESS_NANOS);
 
   private long peerLateness;
 
@@ -356,7 +360,7 @@ public final class Mep {
     lastDelay = Math.max(0, late);
     // A longer pause (a debugger, a machine that moved) says nothing about the next.
     lateness.add(late < HUNG_NANOS ? late : 0, now);
-    Ccm.lateness(frame, lateness.longest(now));
+    Ccm.lateness(frame, lateness.get(now));
     beat.sent(now);
   }
 }

@@ -9,8 +9,8 @@ import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.PortCounters;
 import braid.port.time.GraceSource;
+import braid.port.time.StallMeter;
 import braid.port.wrap.ThroughPort;
-import braid.ssi.silence.StallMeter;
 import braid.ssi.wire.Macs;
 
 /// The node's end of a guest's continuity check: wraps the guest's port.

@@ -11,7 +11,7 @@ package braid.ssi.silence;
 /// | PEER_LATE | the far process may only lack a processor | its kernel answers; its lateness |
 /// | SILENT | none of these | |
 ///
-/// The monitor's own time stands still while our worker does ([StallMeter]), and starts again while
+/// The monitor's own time stands still while our worker does (`StallMeter`), and starts again while
 /// our guest holds every receive buffer ([braid.port.Port#blocked]).
 public enum Silence {
   WAITING,

@@ -4,6 +4,7 @@ import braid.port.Clock;
 import braid.port.Counter;
 import braid.port.Frame;
 import braid.port.Port;
+import braid.port.time.StallMeter;
 import braid.port.wrap.ThroughPort;
 import java.util.function.BooleanSupplier;
 
@@ -25,7 +26,7 @@ public final class LendingGate extends ThroughPort {
   private final Clock clock;
   private final Counter dropBorrowing;
   private final Counter dropStale;
-  private long turnAt;
+  private final StallMeter stalls;
   private long staleUntil;
 
   /// Open at first.
@@ -35,17 +36,17 @@ public final class LendingGate extends ThroughPort {
     this.clock = clock;
     this.dropBorrowing = session.counters().shared("rx_drop_borrowing");
     this.dropStale = session.counters().shared("rx_drop_stale");
-    this.turnAt = clock.nanos();
-    this.staleUntil = turnAt;
+    this.staleUntil = clock.nanos();
+    this.stalls = new StallMeter(staleUntil);
   }
 
   @Override
   public int receive(Frame[] into, int max) {
     long now = clock.nanos();
-    if (now - turnAt > 2 * STALL_NANOS) {
+    stalls.turn(now);
+    if (stalls.beyond(STALL_NANOS) > STALL_NANOS) {
       staleUntil = now + BACKLOG_NANOS;
     }
-    turnAt = now;
     int got = super.receive(into, max);
     if (got == 0 || (now >= staleUntil && !borrowing.getAsBoolean())) {
       return got;
@@ -58,6 +59,6 @@ public final class LendingGate extends ThroughPort {
   /// Wakes an idle worker, so that a longer gap is a stall.
   @Override
   public long deadline() {
-    return Math.min(super.deadline(), turnAt + STALL_NANOS);
+    return Math.min(super.deadline(), stalls.lastTurn() + STALL_NANOS);
   }
 }

@@ -1,4 +1,4 @@
-package braid.ssi.silence;
+package braid.port.time;
 
 /// Measures, once a turn, how long the worker stood still. Monitors do not count that time.
 public final class StallMeter {
@@ -13,6 +13,11 @@ public final class StallMeter {
   public void turn(long now) {
     gap = now - lastTurn;
     lastTurn = now;
+  }
+
+  /// When the last turn began.
+  public long lastTurn() {
+    return lastTurn;
   }
 
   /// Nanoseconds since the turn before.

@@ -1,25 +1,23 @@
-package braid.ssi.beacon;
-
-import static braid.ssi.beacon.Schedule.NEVER;
+package braid.ssi.silence;
 
 /// The largest of recent values. Each counts for at least one period, and for less than two.
-final class RecentMaximum {
+public final class RecentMaximum {
   private final long periodNanos;
-  private long beganAt = NEVER;
+  private long beganAt = Long.MIN_VALUE / 2;
   private long present;
   private long previous;
 
-  RecentMaximum(long periodNanos) {
+  public RecentMaximum(long periodNanos) {
     this.periodNanos = periodNanos;
   }
 
-  void add(long value, long now) {
+  public void add(long value, long now) {
     advance(now);
     present = Math.max(present, value);
   }
 
   /// The maximum, or 0 if there is no recent value.
-  long get(long now) {
+  public long get(long now) {
     advance(now);
     return Math.max(present, previous);
   }
