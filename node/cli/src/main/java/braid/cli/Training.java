@@ -1,10 +1,12 @@
 package braid.cli;
 
 import braid.daemon.ClusterRehearsal;
+import braid.kernel.process.ProgramRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -54,8 +56,9 @@ final class Training {
             Training.class.getName(),
             socket.toString());
     try {
-      if (client.inheritIO().start().onExit().join().exitValue() != 0) {
-        throw new IOException("the training of the commands failed");
+      ProgramRun run = ProgramRun.of(client, Duration.ofHours(1));
+      if (run.status() != 0) {
+        throw new IOException("the training of the commands failed: " + run.errors());
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

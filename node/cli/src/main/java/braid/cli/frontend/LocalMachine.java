@@ -2,23 +2,22 @@ package braid.cli.frontend;
 
 import braid.guest.discovery.NodeProbe;
 import braid.guest.discovery.VirtioNic;
+import braid.kernel.process.ProgramRun;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /// The machine on which this process runs.
 final class LocalMachine implements GuestMachine {
   /// After `su`, the caller's PATH lacks the sbin directories, and a firewall would go unnoticed.
   private static final List<String> ENVIRONMENT =
-      List.of(
-          "/usr/bin/env",
-          "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
-          "LC_ALL=C");
+      List.of("/usr/bin/env", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
+
+  /// Above the longest trial that `guest enable` may wait for.
+  private static final Duration TIMEOUT = Duration.ofDays(1);
 
   @Override
   public Path root() {
@@ -30,24 +29,10 @@ final class LocalMachine implements GuestMachine {
     List<String> whole = new ArrayList<>(ENVIRONMENT);
     whole.addAll(List.of(command));
     try {
-      Process process = new ProcessBuilder(whole).start();
-      process.getOutputStream().close();
-      // Both pipes are read at once, because a program blocks when either is full.
-      CompletableFuture<String> errors =
-          CompletableFuture.supplyAsync(() -> text(process.getErrorStream()));
-      String output = text(process.getInputStream());
-      int status = process.onExit().join().exitValue();
-      return new Outcome(status, status == 0 ? output : errors.join().strip());
+      ProgramRun run = ProgramRun.of(whole, TIMEOUT);
+      return new Outcome(run.status(), run.status() == 0 ? run.output() : run.errors());
     } catch (IOException e) {
       throw new UncheckedIOException("cannot run " + command[0], e);
-    }
-  }
-
-  private static String text(InputStream stream) {
-    try (stream) {
-      return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 

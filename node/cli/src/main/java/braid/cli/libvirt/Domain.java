@@ -5,6 +5,13 @@ import static braid.control.RefusedException.Kind.FAILED;
 import static braid.control.RefusedException.Kind.INVALID;
 
 import braid.control.RefusedException;
+import braid.kernel.process.ProgramRun;
+import braid.port.text.Failures;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -67,8 +74,30 @@ record Domain(String name, String uuid, String definition) {
 
   private static String virsh(String... arguments) {
     return output(
-        ProgramRun.of(Stream.concat(Stream.of("virsh"), Stream.of(arguments)).toList()),
+        run(Stream.concat(Stream.of("virsh"), Stream.of(arguments)).toList()),
         "'virsh " + arguments[0] + "' failed");
+  }
+
+  /// @param inputs each becomes a temporary file that only this user can read, and a last argument
+  private static ProgramRun run(List<String> command, String... inputs) {
+    List<Path> files = new ArrayList<>();
+    try {
+      ProcessBuilder program = new ProcessBuilder(new ArrayList<>(command));
+      for (String input : inputs) {
+        files.add(Files.createTempFile("braid-", ""));
+        program.command().add(Files.writeString(files.getLast(), input).toString());
+      }
+      // virsh would write its debug messages among the XML.
+      program.environment().remove("VIRSH_DEBUG");
+      return ProgramRun.of(program, Duration.ofMinutes(2));
+    } catch (IOException e) {
+      throw new RefusedException(
+          FAILED,
+          command.getFirst() + " cannot be run: " + Failures.words(e),
+          "Check that it is installed. Without libvirt, use 'braid guest-config'.");
+    } finally {
+      files.forEach(file -> file.toFile().delete());
+    }
   }
 
   private static String output(ProgramRun run, String problem) {
@@ -110,15 +139,13 @@ record Domain(String name, String uuid, String definition) {
       throw new RefusedException(
           CONFLICT, "another program has just changed " + this, "Try again.");
     }
-    output(
-        ProgramRun.of(List.of("virsh", "define"), next.toString()),
-        "libvirt refuses the new definition");
+    output(run(List.of("virsh", "define"), next.toString()), "libvirt refuses the new definition");
   }
 
   /// A unified diff from its definition to `next`, without passwords and the [UndoLog].
   String difference(XmlElement next) {
     ProgramRun diff =
-        ProgramRun.of(
+        run(
             List.of("diff", "-u", "--label", "before", "--label", "after"),
             shown(definition),
             shown(next.toString()));

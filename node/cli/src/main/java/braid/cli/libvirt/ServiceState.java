@@ -1,6 +1,7 @@
 package braid.cli.libvirt;
 
-import braid.control.RefusedException;
+import braid.kernel.process.ProgramRun;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -23,8 +24,11 @@ record ServiceState(Map<String, String> properties) {
     String wanted =
         "--property=ActiveState,SubState,NRestarts,TimeoutStartUSec,InactiveExitTimestampMonotonic";
     try {
-      return parse(ProgramRun.of(List.of("systemctl", "show", wanted, "braid.service")).output());
-    } catch (RefusedException _) {
+      return parse(
+          ProgramRun.of(
+                  List.of("systemctl", "show", wanted, "braid.service"), Duration.ofMinutes(2))
+              .output());
+    } catch (IOException _) {
       return parse("");
     }
   }

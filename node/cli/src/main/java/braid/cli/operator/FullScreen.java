@@ -1,12 +1,13 @@
 package braid.cli.operator;
 
 import braid.control.RefusedException;
+import braid.kernel.process.ProgramRun;
 import braid.port.text.Failures;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -70,21 +71,13 @@ final class FullScreen implements AutoCloseable {
   }
 
   private static String stty(String... words) throws IOException {
-    Process process =
-        new ProcessBuilder(Stream.concat(Stream.of("stty"), Stream.of(words)).toList())
-            .redirectInput(TERMINAL)
-            .redirectError(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    String answer = new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-    try {
-      if (process.waitFor() != 0) {
-        throw new IOException("stty " + String.join(" ", words) + " failed");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
+    ProcessBuilder stty =
+        new ProcessBuilder(Stream.concat(Stream.of("stty"), Stream.of(words)).toList());
+    ProgramRun run = ProgramRun.of(stty.redirectInput(TERMINAL), Duration.ofMinutes(1));
+    if (run.status() != 0) {
+      throw new IOException("stty " + String.join(" ", words) + " failed");
     }
-    return answer.strip();
+    return run.output().strip();
   }
 
   private static Size measure() throws IOException {

@@ -1,10 +1,11 @@
 package braid.daemon.vmm;
 
+import braid.kernel.process.ProgramRun;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -21,7 +22,6 @@ public record Qemu(int major, int minor, boolean kvm) {
   private static final Pattern VERSION =
       Pattern.compile("QEMU emulator version (\\d{1,4})\\.(\\d{1,4})\\D");
   private static final int PATIENCE_SECONDS = 10;
-  private static final int SAID_MAX = 4096;
 
   /// A QEMU whose version is not known: it gets the options of the present ones.
   public static Qemu unknown(boolean kvm) {
@@ -40,20 +40,11 @@ public record Qemu(int major, int minor, boolean kvm) {
   /// @return not [#known] when it cannot be run, or is no QEMU
   public static Qemu ask(String program, boolean kvm) {
     try {
-      Process process = new ProcessBuilder(program, "--version").redirectErrorStream(true).start();
-      try (var out = process.getInputStream()) {
-        if (process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-          return of(new String(out.readNBytes(SAID_MAX), StandardCharsets.ISO_8859_1), kvm);
-        }
-      } finally {
-        process.destroyForcibly();
-      }
-    } catch (IOException e) {
+      Duration timeout = Duration.ofSeconds(PATIENCE_SECONDS);
+      return of(ProgramRun.of(List.of(program, "--version"), timeout).output(), kvm);
+    } catch (IOException _) {
       return unknown(kvm);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
-    return unknown(kvm);
   }
 
   /// Reads what `--version` printed.

@@ -1,16 +1,16 @@
 package braid.daemon.host.rights;
 
+import braid.kernel.process.ProgramRun;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -48,7 +48,6 @@ public record NodeRights(
 
   private static final String UNIT = "braid.service";
   private static final int PATIENCE_SECONDS = 20;
-  private static final int OUTPUT_BYTES_MAX = 32 << 10;
   private static final String PROPERTIES =
       "LoadState,User,Group,SupplementaryGroups,AmbientCapabilities,CapabilityBoundingSet,"
           + "LimitMEMLOCKSoft,DevicePolicy,DeviceAllow";
@@ -81,21 +80,9 @@ public record NodeRights(
       return Optional.empty();
     }
     try {
-      Process process =
-          new ProcessBuilder("systemctl", "show", "--property=" + PROPERTIES, UNIT)
-              .redirectError(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      try (var out = process.getInputStream()) {
-        return process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)
-            ? ofUnit(new String(out.readNBytes(OUTPUT_BYTES_MAX), StandardCharsets.UTF_8))
-            : Optional.empty();
-      } finally {
-        process.destroyForcibly();
-      }
+      List<String> show = List.of("systemctl", "show", "--property=" + PROPERTIES, UNIT);
+      return ofUnit(ProgramRun.of(show, Duration.ofSeconds(PATIENCE_SECONDS)).output());
     } catch (IOException _) {
-      return Optional.empty();
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
       return Optional.empty();
     }
   }
