@@ -19,13 +19,10 @@ import braid.virtio.Features;
 import braid.virtio.net.NetConfig;
 import braid.virtio.ring.RingFormat;
 import braid.virtio.vhostuser.BackendMessage;
-import braid.virtio.vhostuser.FrontendMessage;
 import braid.virtio.vhostuser.FrontendMessage.*;
 import braid.virtio.vhostuser.ProtocolFeature;
-import braid.virtio.vhostuser.VhostUserCodec;
 import braid.virtio.vhostuser.VhostUserReply;
 import java.lang.foreign.Arena;
-import java.lang.foreign.ValueLayout;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -104,13 +101,12 @@ class SessionTakeoverTest {
     frontEnd.send(new SetStatus(0xf));
   }
 
-  /// @param more messages that the old back-end sends after those about the session
-  private void takeOver(FrontendMessage... more) {
-    takeOver(() -> {}, more);
+  private void takeOver() {
+    takeOver(() -> {});
   }
 
   /// @param meanwhile runs when the new back-end has been told, and the old one's rings still run
-  private void takeOver(Runnable meanwhile, FrontendMessage... more) {
+  private void takeOver(Runnable meanwhile) {
     OutgoingSession session = endpoint.depart().orElseThrow();
     UnixSocket connection = UnixSocket.of(session.connection().orElseThrow().fd().duplicate());
     List<UnixSocket> ends = UnixSocket.pair();
@@ -120,10 +116,6 @@ class SessionTakeoverTest {
     endpoint.start();
     try (UnixSocket to = ends.getFirst()) {
       assertThat(session.tell(to)).isTrue();
-      for (FrontendMessage message : more) {
-        byte[] bytes = VhostUserCodec.encode(message, false);
-        to.send(Arena.ofAuto().allocateFrom(ValueLayout.JAVA_BYTE, bytes), List.of());
-      }
       meanwhile.run();
       orders.complete(session.stop());
       session.start(to);
@@ -255,10 +247,6 @@ class SessionTakeoverTest {
     assertThat(pairIsUp(1)).isTrue();
 
     takeOver();
-    assertThat(pairIsUp(1)).isTrue();
-
-    // What earlier releases say of their unused control queue.
-    takeOver(new SetVringCall(2, false), new SetVringErr(2, false), new SetVringEnable(2, false));
     assertThat(pairIsUp(1)).isTrue();
   }
 

@@ -40,7 +40,7 @@ class NicLanTest {
   }
 
   @Test
-  void aRecordOfAnOlderNodeHasNone() {
+  void aRecordWithoutTheFieldHasNone() {
     assertThat(text(NicLan.UNKNOWN)).doesNotContain("\"lan\"");
     assertThat(parse(text(NicLan.UNKNOWN))).isEqualTo(NicLan.UNKNOWN);
   }

@@ -117,7 +117,7 @@ class LoadTrialTest {
   }
 
   @Test
-  void anOlderNodeGetsOneMessageAPeriodAndIsNotJudged() {
+  void aFarEndThatReturnsNoneGetsOneMessageAPeriodAndIsNotJudged() {
     PipePort port = new PipePort("near", "far", 64);
     PortCounters bond = new PortCounters();
     LoadTrial trial = new LoadTrial(port, Lab.BOND, Continuity.GUEST, bond, bond.counter("sent"));

@@ -1,7 +1,6 @@
 package braid.cli.libvirt;
 
 import static braid.control.RefusedException.Kind.FAILED;
-import static braid.control.RefusedException.Kind.INVALID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -78,7 +77,6 @@ class StartCheckTest {
   private long answersFrom;
   private String service = "";
   private boolean frozen;
-  private boolean older;
   private boolean successor;
   private boolean connected;
   private boolean socketExists = true;
@@ -96,9 +94,6 @@ class StartCheckTest {
       throw new RefusedException(FAILED, "no node listens");
     }
     if (operation.equals("guest.lookup")) {
-      if (older) {
-        throw new RefusedException(INVALID, "there is no operation 'guest.lookup'");
-      }
       return Optional.of(Json.of(served));
     }
     boolean listed =
@@ -331,18 +326,6 @@ class StartCheckTest {
     nodeHas("vlan=20");
     check();
     assertThat(registration()).isEmptyFile();
-  }
-
-  @Test
-  void anOlderNodeServesItsGuestsAndPlainDomains() {
-    older = true;
-    recordHas("vlan='20'", "");
-    check();
-    assertThat(registration().toFile().delete()).isTrue();
-    nodeHas("origin=automatic");
-    refused("instead of VLAN 20");
-    xml = xml.replace("vlan='20'", "");
-    check();
   }
 
   @Test

@@ -73,11 +73,11 @@ class NicEvidenceTest {
 
   @ParameterizedTest
   @EnumSource
-  void theStateOfAReleasedNodeIsItsReach(NicLan.State state) {
+  void withoutEvidenceTheStateIsTheReach(NicLan.State state) {
     PortEvidence port = throughTheDirectory(lan(state, null)).port();
 
     assertThat(port.reach()).hasToString(state.name());
-    assertThat(port.gatewayAnswers()).isEqualTo(state == NicLan.State.CONFIRMED);
+    assertThat(port.gatewayAnswers()).isFalse();
     assertThat(port.peerLoss()).isEqualTo(Loss.UNKNOWN);
   }
 

@@ -53,7 +53,7 @@ class RemoteLoadTest {
   }
 
   @Test
-  void aLenderThatNeverAnswersIsOfAnOlderRelease() {
+  void aLenderThatNeverAnswersCountsAsOneWithoutReports() {
     load.measure(false);
     assertThat(load.load().basis()).isEqualTo(Basis.PENDING);
     load.measure(false);
