@@ -148,7 +148,7 @@ public final class Braid implements Runnable {
     // No option needs these converters, which picocli would look up by reflection.
     System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
     Handler log = LOG.contains(first) ? logToStderr() : null;
-    // The launcher sets the property when the configuration is that of a front-end.
+    // The launcher sets the property for the front-end's file.
     if (first.equals("node") && args.length > 2 && !Boolean.getBoolean("braid.front-end")) {
       WarmUp.early();
     }

@@ -33,10 +33,10 @@ class LauncherTest {
 
   @ParameterizedTest
   @CsvSource({
-    "node --config guest.yaml, 2, QEMU, tsc hpet acpi_pm, true",
-    "node --config guest.yaml, 2, QEMU, kvm-clock tsc acpi_pm, false",
-    "node --config guest.yaml, 2, Dell Inc., tsc hpet acpi_pm, false",
-    "node --config guest.yaml, 1, Dell Inc., tsc hpet acpi_pm, true",
+    "node --config /etc/braid/guest.yaml, 2, QEMU, tsc hpet acpi_pm, true",
+    "node --config /etc/braid/guest.yaml, 2, QEMU, kvm-clock tsc acpi_pm, false",
+    "node --config /etc/braid/guest.yaml, 2, Dell Inc., tsc hpet acpi_pm, false",
+    "node --config /etc/braid/guest.yaml, 1, Dell Inc., tsc hpet acpi_pm, true",
     "node, 2, QEMU, tsc hpet acpi_pm, true",
     "guest, 2, QEMU, tsc hpet acpi_pm, true",
     "node, 1, QEMU, tsc hpet acpi_pm, false",
@@ -46,7 +46,6 @@ class LauncherTest {
   void c1CompilesAloneWhereC2WouldHarm(
       String command, int processors, String vendor, String clocks, boolean alone)
       throws IOException {
-    Files.writeString(home.resolve("guest.yaml"), "front-end: {bond: ssi}\n");
     Files.writeString(home.resolve("sys_vendor"), vendor);
     Files.writeString(home.resolve("available_clocksource"), clocks);
 

@@ -72,6 +72,7 @@ public final class Machine {
 
   private @Nullable Child node;
   private int starts;
+  private String configuration = CONFIGURATION;
 
   /// The routes that the kernel dropped with the links, each as arguments of `ip`.
   private List<List<String>> lostRoutes = List.of();
@@ -119,9 +120,15 @@ public final class Machine {
   }
 
   /// Copies a file to [#CONFIGURATION].
-  public void install(Path configuration) {
+  public void install(Path file) {
+    install(file, CONFIGURATION);
+  }
+
+  /// Copies a file to the path with which its node starts from now on.
+  void install(Path file, String path) {
+    configuration = path;
     List<String> command = inside("install -D -m 644");
-    command.addAll(List.of(configuration.toAbsolutePath().toString(), CONFIGURATION));
+    command.addAll(List.of(file.toAbsolutePath().toString(), path));
     Testbed.run(command);
   }
 
@@ -160,14 +167,14 @@ public final class Machine {
   /// Starts the node as the packaged unit does, without waiting for it.
   public void startNode() {
     starts++;
-    node = start("node-" + name + "-" + starts, "braid node --config " + CONFIGURATION);
+    node = start("node-" + name + "-" + starts, "braid node --config " + configuration);
   }
 
   /// Replaces the node as a package upgrade does, and waits until the new one serves.
   public void upgradeNode() {
     Child before = node();
     starts++;
-    node = start("node-" + name + "-" + starts, "braid node --takeover --config " + CONFIGURATION);
+    node = start("node-" + name + "-" + starts, "braid node --takeover --config " + configuration);
     awaitNode();
     before.awaitExit(PATIENCE);
   }

@@ -100,7 +100,7 @@ public final class NamespaceGuest {
     if (!mode.isEmpty()) {
       try {
         Path file = testbed.directory().resolve(name() + ".yaml");
-        machine.install(Files.writeString(file, frontEndConfiguration()));
+        machine.install(Files.writeString(file, frontEndConfiguration()), "/etc/braid/guest.yaml");
       } catch (IOException e) {
         throw new UncheckedIOException("cannot configure " + name(), e);
       }

@@ -40,20 +40,13 @@ class AutoWorkersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "1, --workers auto, 96",
-    "8, --workers=auto, 192",
-    "64, --config braid.yaml, 320",
-    "64, --workers 4, 96"
-  })
-  void theLauncherSizesTheHeap(int processors, String options, int mebibytes) throws IOException {
+  @CsvSource({"1, 96", "3, 96", "8, 192", "64, 320"})
+  void theLauncherSizesTheHeap(int processors, int mebibytes) throws IOException {
     Path bin = Files.createDirectory(home.resolve("bin"));
     Files.writeString(home.resolve("release"), "JAVA_VERSION=\"25\"");
-    Files.writeString(home.resolve("braid.yaml"), "workers: auto\n");
     Files.createSymbolicLink(bin.resolve("java"), Path.of("/bin/echo"));
     String script =
-        "nproc() { echo %d; }; BRAID_JAVA=$PWD; set -- node %s; . \"$0\""
-            .formatted(processors, options);
+        "nproc() { echo %d; }; BRAID_JAVA=$PWD; set -- node; . \"$0\"".formatted(processors);
 
     Process launcher =
         new ProcessBuilder("sh", "-c", script, Checkout.file("dev.d/braid").toString())
