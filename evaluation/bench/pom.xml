@@ -15,6 +15,7 @@
     <dependency><groupId>braid</groupId><artifactId>guest-frontend</artifactId></dependency>
     <dependency><groupId>braid</groupId><artifactId>nic</artifactId></dependency>
     <dependency><groupId>braid</groupId><artifactId>fabric</artifactId></dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-io_uring</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>

@@ -12,5 +12,6 @@
     <dependency><groupId>braid</groupId><artifactId>ssi-netstack</artifactId></dependency>
     <dependency><groupId>braid</groupId><artifactId>fabric</artifactId></dependency>
     <dependency><groupId>braid</groupId><artifactId>directory</artifactId></dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
   </dependencies>
 </project>

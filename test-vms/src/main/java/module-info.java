@@ -22,6 +22,8 @@ module braid.vm {
   exports braid.vm.wiring to
       braid.bench;
 
+  opens braid.vm.conformance to
+      info.picocli;
   opens braid.vm.demo to
       info.picocli;
   opens braid.vm.interactive to

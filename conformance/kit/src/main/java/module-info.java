@@ -7,6 +7,7 @@ module braid.tck {
   requires java.xml;
   requires tools.jackson.core;
   requires org.snakeyaml.engine;
+  requires info.picocli;
 
   exports braid.tck to
       braid.cli,
@@ -29,4 +30,7 @@ module braid.tck {
   exports braid.tck.run to
       braid.cli,
       braid.vm;
+
+  opens braid.tck.hostile to
+      info.picocli;
 }

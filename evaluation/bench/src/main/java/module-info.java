@@ -19,4 +19,5 @@ module braid.bench {
   requires io.netty.transport.unix.common;
   requires jdk.management;
   requires HdrHistogram;
+  requires info.picocli;
 }

@@ -6,4 +6,8 @@ module braid.sim {
   requires braid.ssi;
   requires braid.fabric;
   requires braid.directory;
+  requires info.picocli;
+
+  opens braid.sim to
+      info.picocli;
 }

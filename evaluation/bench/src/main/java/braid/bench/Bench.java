@@ -5,9 +5,7 @@ import braid.vm.Testbed;
 import braid.vm.TestbedException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -184,64 +182,39 @@ public final class Bench {
       List<String> jvmArgs) {
 
     static Options parse(List<String> args) {
-      @Nullable Path json = null;
-      double minutes = 10;
-      int forks = 5;
-      int pairs = 8;
-      List<Integer> sizes = List.of(64, 256, 1500);
-      RingKind ring = RingKind.SPLIT;
-      SwitchTraffic traffic = SwitchTraffic.IPV4;
-      boolean selfCheck = false;
-      List<String> jvmArgs = new ArrayList<>();
-      for (int i = 0; i < args.size(); i++) {
-        String name = args.get(i);
-        switch (name) {
-          case "--quick" -> {
-            minutes = 2;
-            forks = 2;
-            pairs = 3;
-          }
-          case "--self-check" -> selfCheck = true;
-          case "--json",
-              "--minutes",
-              "--forks",
-              "--pairs",
-              "--sizes",
-              "--ring",
-              "--traffic",
-              "--jvm-arg" -> {
-            if (++i == args.size()) {
-              throw new IllegalArgumentException(name + " needs a value");
-            }
-            String value = args.get(i);
-            switch (name) {
-              case "--json" -> json = Path.of(value);
-              case "--minutes" -> minutes = number(name, value, 0.1, 600);
-              case "--forks" -> forks = (int) number(name, value, 1, 100);
-              case "--pairs" -> pairs = (int) number(name, value, 1, 1000);
-              case "--sizes" -> sizes = sizes(value);
-              case "--ring" -> ring = RingKind.of(value);
-              case "--traffic" -> traffic = SwitchTraffic.of(value);
-              default -> jvmArgs.add(value);
-            }
-          }
-          default -> throw new IllegalArgumentException("unknown option " + name);
-        }
-      }
-      if (traffic.needsOurDriver() && args.contains("--ring")) {
+      BenchArguments given =
+          new BenchArguments(
+              args,
+              "--quick",
+              "--self-check",
+              "--json=",
+              "--minutes=",
+              "--forks=",
+              "--pairs=",
+              "--sizes=",
+              "--ring=",
+              "--traffic=",
+              "--jvm-arg=");
+      boolean quick = given.has("--quick");
+      SwitchTraffic traffic =
+          given.value("--traffic").map(SwitchTraffic::of).orElse(SwitchTraffic.IPV4);
+      if (traffic.needsOurDriver() && given.has("--ring")) {
         throw new IllegalArgumentException(
             "--ring is not for ipv6 and vlan, where our driver is the guest and uses packed rings");
       }
       return new Options(
-          json, minutes, forks, pairs, sizes, ring, traffic, selfCheck, List.copyOf(jvmArgs));
-    }
-
-    private static List<Integer> sizes(String list) {
-      List<Integer> sizes = new ArrayList<>();
-      for (String part : list.split(",", -1)) {
-        sizes.add((int) number("--sizes", part, 60, 1514));
-      }
-      return List.copyOf(sizes);
+          given.json(),
+          given.number("--minutes", quick ? 2 : 10, 0.1, 600),
+          given.integer("--forks", quick ? 2 : 5, 1, 100),
+          given.integer("--pairs", quick ? 3 : 8, 1, 1000),
+          given.list(
+              "--sizes",
+              List.of(64, 256, 1500),
+              size -> (int) BenchArguments.within("--sizes", size, 60, 1514)),
+          given.value("--ring").map(RingKind::of).orElse(RingKind.SPLIT),
+          traffic,
+          given.has("--self-check"),
+          given.all("--jvm-arg"));
     }
   }
 
@@ -315,26 +288,6 @@ public final class Bench {
   }
 
   private static Run node(List<String> args) {
-    boolean json = args.size() == 2 && args.getFirst().equals("--json");
-    if (!args.isEmpty() && !json) {
-      throw new IllegalArgumentException(
-          "--json FILE is all it takes, not " + String.join(" ", args));
-    }
-    return new NodeBench(json ? Path.of(args.getLast()) : null, System.out)::run;
-  }
-
-  /// The number that an option has.
-  static double number(String name, String value, double least, double most) {
-    try {
-      double number = Double.parseDouble(value);
-      if (number >= least && number <= most) {
-        return number;
-      }
-    } catch (NumberFormatException e) {
-      // falls through to the message with the valid range
-    }
-    throw new IllegalArgumentException(
-        String.format(
-            Locale.ROOT, "%s wants a number from %s to %s, not %s", name, least, most, value));
+    return new NodeBench(new BenchArguments(args, "--json=").json(), System.out)::run;
   }
 }

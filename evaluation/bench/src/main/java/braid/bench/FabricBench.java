@@ -72,34 +72,24 @@ final class FabricBench {
       int kills,
       boolean stages) {
     static Options parse(List<String> args) {
-      @Nullable Path json = null;
-      int rounds = 5;
-      double seconds = 3;
-      String transport = "auto";
-      int spin = Bench.NODE_SPIN_NANOS / 1000;
-      int kills = 10;
-      boolean stages = true;
-      for (int i = 0; i < args.size(); i++) {
-        String name = args.get(i);
-        if (name.equals("--no-stages")) {
-          stages = false;
-          continue;
-        }
-        if (++i == args.size()) {
-          throw new IllegalArgumentException(name + " needs a value");
-        }
-        String value = args.get(i);
-        switch (name) {
-          case "--json" -> json = Path.of(value);
-          case "--rounds" -> rounds = (int) Bench.number(name, value, 1, 100);
-          case "--seconds" -> seconds = Bench.number(name, value, 1, 60);
-          case "--transport" -> transport = TransportKind.of(value).toString();
-          case "--spin" -> spin = (int) Bench.number(name, value, 0, 1_000_000);
-          case "--kills" -> kills = (int) Bench.number(name, value, 0, 1000);
-          default -> throw new IllegalArgumentException("unknown option " + name);
-        }
-      }
-      return new Options(json, rounds, seconds, transport, spin, kills, stages);
+      BenchArguments given =
+          new BenchArguments(
+              args,
+              "--no-stages",
+              "--json=",
+              "--rounds=",
+              "--seconds=",
+              "--transport=",
+              "--spin=",
+              "--kills=");
+      return new Options(
+          given.json(),
+          given.integer("--rounds", 5, 1, 100),
+          given.number("--seconds", 3, 1, 60),
+          TransportKind.of(given.value("--transport").orElse("auto")).toString(),
+          given.integer("--spin", Bench.NODE_SPIN_NANOS / 1000, 0, 1_000_000),
+          given.integer("--kills", 10, 0, 1000),
+          !given.has("--no-stages"));
     }
   }
 

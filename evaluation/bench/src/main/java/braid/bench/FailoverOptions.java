@@ -1,7 +1,6 @@
 package braid.bench;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -37,51 +36,21 @@ record FailoverOptions(
                   .collect(Collectors.joining(",")));
 
   static FailoverOptions parse(List<String> args) {
-    @Nullable Path json = null;
-    int faults = 30;
-    int turn = 5;
-    List<ContenderKind> contenders = List.of(ContenderKind.values());
-    boolean watched = false;
-    for (int i = 0; i < args.size(); i++) {
-      String name = args.get(i);
-      if (name.equals("--standstills")) {
-        watched = true;
-        continue;
-      }
-      if (++i == args.size()) {
-        throw new IllegalArgumentException(name + " needs a value, or is unknown");
-      }
-      String value = args.get(i);
-      switch (name) {
-        case "--json" -> json = Path.of(value);
-        case "--faults" -> faults = number(name, value);
-        case "--turn" -> turn = number(name, value);
-        case "--contenders" -> contenders = contenders(value);
-        default -> throw new IllegalArgumentException("unknown option " + name);
-      }
-    }
-    return new FailoverOptions(json, faults, turn, contenders, watched);
+    BenchArguments given =
+        new BenchArguments(
+            args, "--standstills", "--json=", "--faults=", "--turn=", "--contenders=");
+    return new FailoverOptions(
+        given.json(),
+        given.integer("--faults", 30, 1, 1000),
+        given.integer("--turn", 5, 1, 1000),
+        given.list("--contenders", List.of(ContenderKind.values()), FailoverOptions::contender),
+        given.has("--standstills"));
   }
 
-  private static List<ContenderKind> contenders(String list) {
-    List<ContenderKind> kinds = new ArrayList<>();
-    for (String word : list.split(",", -1)) {
-      kinds.add(
-          Arrays.stream(ContenderKind.values())
-              .filter(kind -> kind.word.equals(word))
-              .findFirst()
-              .orElseThrow(() -> new IllegalArgumentException("no contender '" + word + "'")));
-    }
-    return List.copyOf(kinds);
-  }
-
-  private static int number(String name, String value) {
-    if (value.matches("[0-9]{1,4}")) {
-      int number = Integer.parseInt(value);
-      if (number >= 1 && number <= 1000) {
-        return number;
-      }
-    }
-    throw new IllegalArgumentException(name + " is 1 to 1000, not " + value);
+  private static ContenderKind contender(String word) {
+    return Arrays.stream(ContenderKind.values())
+        .filter(kind -> kind.word.equals(word))
+        .findFirst()
+        .orElseThrow(() -> new IllegalArgumentException("no contender '" + word + "'"));
   }
 }

@@ -18,7 +18,6 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -87,31 +86,21 @@ final class RestartBench {
         """;
 
     static Options parse(List<String> args) {
-      @Nullable Path json = null;
-      int times = 10;
-      List<Front> fronts = List.of(Front.values());
-      List<Way> ways = List.of(Way.values());
-      for (int i = 0; i < args.size(); i += 2) {
-        String name = args.get(i);
-        if (i + 1 == args.size()) {
-          throw new IllegalArgumentException(name + " needs a value");
-        }
-        String value = args.get(i + 1);
-        switch (name) {
-          case "--json" -> json = Path.of(value);
-          case "--times" -> times = (int) Bench.number(name, value, 1, 10_000);
-          case "--fronts" -> fronts = some(Front.class, value);
-          case "--ways" -> ways = some(Way.class, value);
-          default -> throw new IllegalArgumentException("unknown option " + name);
-        }
-      }
-      return new Options(json, times, fronts, ways);
+      BenchArguments given =
+          new BenchArguments(args, "--json=", "--times=", "--fronts=", "--ways=");
+      return new Options(
+          given.json(),
+          given.integer("--times", 10, 1, 10_000),
+          some(given, "--fronts", Front.class),
+          some(given, "--ways", Way.class));
     }
 
-    private static <E extends Enum<E>> List<E> some(Class<E> type, String list) {
-      return Arrays.stream(list.split(",", -1))
-          .map(one -> Enum.valueOf(type, one.toUpperCase(Locale.ROOT).replace('-', '_')))
-          .toList();
+    private static <E extends Enum<E>> List<E> some(
+        BenchArguments given, String option, Class<E> type) {
+      return given.list(
+          option,
+          List.of(type.getEnumConstants()),
+          one -> Enum.valueOf(type, one.toUpperCase(Locale.ROOT).replace('-', '_')));
     }
   }
 

@@ -1,8 +1,6 @@
 package braid.bench;
 
-import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 
@@ -51,35 +49,25 @@ record SsiOptions(
 
   /// @throws IllegalArgumentException if an argument is wrong
   static SsiOptions parse(List<String> args) {
-    Set<Part> parts = EnumSet.noneOf(Part.class);
-    List<Integer> processors = List.of(1, 2);
-    int warmUp = args.contains("--quick") ? 5 : 90;
-    int uplink = 50;
-    List<String> rest = new ArrayList<>(List.of("--forks", "3"));
-    for (Iterator<String> words = args.iterator(); words.hasNext(); ) {
-      String name = words.next();
-      switch (name) {
-        case "--part" -> parts.add(part(value(name, words)));
-        case "--processors" ->
-            processors = List.of((int) Bench.number(name, value(name, words), 1, 8));
-        case "--warm-up" -> warmUp = (int) Bench.number(name, value(name, words), 0, 3600);
-        case "--uplink" -> uplink = (int) Bench.number(name, value(name, words), 1, 10_000);
-        default -> rest.add(name);
-      }
-    }
+    BenchArguments given =
+        new BenchArguments(
+            args,
+            "--quick",
+            "--json=",
+            "--forks=",
+            "--rounds=",
+            "--seconds=",
+            "--part=",
+            "--processors=",
+            "--warm-up=",
+            "--uplink=");
+    List<Part> parts = given.all("--part").stream().map(SsiOptions::part).toList();
     return new SsiOptions(
-        TurnOptions.parse(rest, 3, 3),
-        parts.isEmpty() ? EnumSet.allOf(Part.class) : parts,
-        processors,
-        warmUp,
-        uplink);
-  }
-
-  private static String value(String name, Iterator<String> words) {
-    if (!words.hasNext()) {
-      throw new IllegalArgumentException(name + " needs a value");
-    }
-    return words.next();
+        TurnOptions.of(given, 3, 3, 3),
+        parts.isEmpty() ? EnumSet.allOf(Part.class) : EnumSet.copyOf(parts),
+        given.has("--processors") ? List.of(given.integer("--processors", 1, 1, 8)) : List.of(1, 2),
+        given.integer("--warm-up", given.has("--quick") ? 5 : 90, 0, 3600),
+        given.integer("--uplink", 50, 1, 10_000));
   }
 
   private static Part part(String name) {

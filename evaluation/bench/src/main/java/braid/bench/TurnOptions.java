@@ -26,32 +26,19 @@ record TurnOptions(@Nullable Path json, int forks, int rounds, double seconds) {
 
   /// With other defaults.
   static TurnOptions parse(List<String> args, int rounds, double seconds) {
-    TurnOptions options = new TurnOptions(null, 5, rounds, seconds);
-    for (int i = 0; i < args.size(); i++) {
-      String name = args.get(i);
-      if (name.equals("--quick")) {
-        options = new TurnOptions(options.json, 1, 2, 1);
-        continue;
-      }
-      if (!List.of("--json", "--forks", "--rounds", "--seconds").contains(name)) {
-        throw new IllegalArgumentException("unknown option " + name);
-      }
-      if (++i == args.size()) {
-        throw new IllegalArgumentException(name + " needs a value");
-      }
-      options = options.with(name, args.get(i));
-    }
-    return options;
+    return of(
+        new BenchArguments(args, "--quick", "--json=", "--forks=", "--rounds=", "--seconds="),
+        5,
+        rounds,
+        seconds);
   }
 
-  private TurnOptions with(String name, String value) {
-    return switch (name) {
-      case "--json" -> new TurnOptions(Path.of(value), forks, rounds, seconds);
-      case "--forks" ->
-          new TurnOptions(json, (int) Bench.number(name, value, 1, 100), rounds, seconds);
-      case "--rounds" ->
-          new TurnOptions(json, forks, (int) Bench.number(name, value, 1, 1000), seconds);
-      default -> new TurnOptions(json, forks, rounds, Bench.number(name, value, 0.2, 600));
-    };
+  static TurnOptions of(BenchArguments given, int forks, int rounds, double seconds) {
+    boolean quick = given.has("--quick");
+    return new TurnOptions(
+        given.json(),
+        given.integer("--forks", quick ? 1 : forks, 1, 100),
+        given.integer("--rounds", quick ? 2 : rounds, 1, 1000),
+        given.number("--seconds", quick ? 1 : seconds, 0.2, 600));
   }
 }

@@ -24,7 +24,8 @@ class BenchTest {
     assertThatThrownBy(() -> Bench.Options.parse(List.of("--sizes", "64,9000")))
         .hasMessageContaining("--sizes")
         .hasMessageContaining("9000");
-    assertThatThrownBy(() -> Bench.Options.parse(List.of("--forks"))).hasMessageContaining("value");
+    assertThatThrownBy(() -> Bench.Options.parse(List.of("--forks")))
+        .hasMessageContaining("Missing required parameter for option '--forks'");
     assertThatThrownBy(() -> Bench.Options.parse(List.of("-x"))).hasMessageContaining("-x");
   }
 

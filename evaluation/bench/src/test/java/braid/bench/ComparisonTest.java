@@ -26,7 +26,8 @@ class ComparisonTest {
     assertThatThrownBy(() -> TurnOptions.parse(List.of("--seconds", "0")))
         .hasMessageContaining("--seconds")
         .hasMessageContaining("0.2");
-    assertThatThrownBy(() -> TurnOptions.parse(List.of("--forks"))).hasMessageContaining("value");
+    assertThatThrownBy(() -> TurnOptions.parse(List.of("--forks")))
+        .hasMessageContaining("Missing required parameter for option '--forks'");
   }
 
   @Test

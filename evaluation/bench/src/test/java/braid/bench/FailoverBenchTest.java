@@ -94,10 +94,10 @@ class FailoverBenchTest {
     assertThat(options.contenders())
         .containsExactly(ContenderKind.DPDK, ContenderKind.KERNEL_ARP_10);
     assertThatThrownBy(() -> FailoverOptions.parse(List.of("--faults", "0")))
-        .hasMessageContaining("--faults is 1 to 1000, not 0");
+        .hasMessageContaining("--faults wants a number from 1.0 to 1000.0, not 0");
     assertThatThrownBy(() -> FailoverOptions.parse(List.of("--contenders", "ours")))
         .hasMessageContaining("no contender 'ours'");
     assertThatThrownBy(() -> FailoverOptions.parse(List.of("--json")))
-        .hasMessageContaining("--json needs a value");
+        .hasMessageContaining("Missing required parameter for option '--json'");
   }
 }

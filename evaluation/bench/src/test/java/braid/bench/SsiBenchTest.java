@@ -30,7 +30,7 @@ class SsiBenchTest {
         .withMessageContaining("start, steady, kernel, uplinks, ways or transparent");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> SsiOptions.parse(List.of("--part")))
-        .withMessageContaining("needs a value");
+        .withMessageContaining("Missing required parameter for option '--part'");
   }
 
   @Test

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
 
 /// Runs simulations from the command line; reports progress on standard error.
 public final class Sim {
@@ -33,6 +35,24 @@ public final class Sim {
       Ends with 0, with 1 when a seed failed, with 2 when the arguments are wrong.\
       """;
 
+  @Option(names = "--seed")
+  private @Nullable Long seed;
+
+  @Option(names = "--seeds")
+  private long seeds = 500;
+
+  @Option(names = "--from")
+  private long first = 1;
+
+  @Option(names = "--nodes")
+  private long nodes;
+
+  @Option(names = "--sites")
+  private long sites;
+
+  @Option(names = "--full-sites")
+  private long fullSites;
+
   private Sim() {}
 
   /// Ends with status 1 when a seed failed, 2 when the arguments are wrong.
@@ -43,28 +63,20 @@ public final class Sim {
       System.out.println(USAGE);
       System.exit(0);
     }
-    long from = 1;
-    long count = 500;
-    long nodes = 0;
-    long sites = 0;
-    long fullSites = 0;
-    for (int i = 0; i < args.length; i += 2) {
-      long value = i + 1 < args.length ? number(args[i + 1]) : -1;
-      switch (args[i]) {
-        case "--seed" -> {
-          from = value;
-          count = 1;
-        }
-        case "--seeds" -> count = value;
-        case "--from" -> from = value;
-        case "--nodes" -> nodes = value;
-        case "--sites" -> sites = value;
-        case "--full-sites" -> fullSites = value;
-        default -> usage("unknown option " + args[i]);
-      }
-      if (value < 0) {
-        usage(args[i] + " needs a number from 0 on");
-      }
+    Sim sim = new Sim();
+    try {
+      new CommandLine(sim).parseArgs(args);
+    } catch (CommandLine.ParameterException e) {
+      usage(String.valueOf(e.getMessage()));
+    }
+    sim.runAndExit();
+  }
+
+  private void runAndExit() {
+    long from = seed == null ? first : seed;
+    long count = seed == null ? seeds : 1;
+    if (from < 0 || count < 0 || sites < 0 || fullSites < 0) {
+      usage("seeds and counts are numbers from 0 on");
     }
     if (nodes != 0 && (nodes < NODES_LEAST || nodes > NODES_MOST)) {
       usage("--nodes needs a number from " + NODES_LEAST + " to " + NODES_MOST);
@@ -87,14 +99,6 @@ public final class Sim {
     } catch (Violation violation) {
       System.out.println("FAILED seed " + seed + ": " + violation.getMessage());
       return false;
-    }
-  }
-
-  private static long number(String text) {
-    try {
-      return Long.parseLong(text);
-    } catch (NumberFormatException e) {
-      return -1;
     }
   }
 

@@ -30,6 +30,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /// `./dev conformance`: the kit on our device and our driver, or on others.
 public final class Judgement {
@@ -73,7 +76,7 @@ public final class Judgement {
     int status;
     try {
       status = run(args);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException | CommandLine.ParameterException e) {
       System.err.println("conformance: " + e.getMessage());
       System.err.print(USAGE);
       status = 2;
@@ -86,29 +89,40 @@ public final class Judgement {
     System.exit(status);
   }
 
+  private static final class Arguments {
+    @Parameters List<String> targets = new ArrayList<>();
+
+    @Option(names = "--rules")
+    boolean rules;
+
+    @Option(names = "--html")
+    @Nullable Path html;
+
+    @Option(names = "--json")
+    @Nullable Path json;
+
+    @Option(names = {"-h", "--help"})
+    boolean help;
+  }
+
   private static int run(String[] args) throws IOException {
+    Arguments given = CommandLine.populateCommand(new Arguments(), args);
+    if (given.help) {
+      System.out.print(USAGE);
+      return 0;
+    }
     List<DeviceTarget> devices = new ArrayList<>();
     List<DriverTarget> drivers = new ArrayList<>();
-    boolean rules = false;
-    Path html = null;
-    Path json = null;
-    for (int i = 0; i < args.length; i++) {
-      String[] side = args[i].split(":", 2);
+    for (String target : given.targets) {
+      String[] side = target.split(":", 2);
       switch (side[0]) {
-        case "device" -> devices.add(DeviceTarget.valueOf(name(args[i], side)));
-        case "driver" -> drivers.add(DriverTarget.valueOf(name(args[i], side)));
+        case "device" -> devices.add(DeviceTarget.valueOf(name(target, side)));
+        case "driver" -> drivers.add(DriverTarget.valueOf(name(target, side)));
         case "all" -> {
           devices.addAll(List.of(DeviceTarget.values()));
           drivers.addAll(List.of(DriverTarget.values()));
         }
-        case "--rules" -> rules = true;
-        case "--html" -> html = file(args, ++i);
-        case "--json" -> json = file(args, ++i);
-        case "--help", "-h" -> {
-          System.out.print(USAGE);
-          return 0;
-        }
-        default -> throw new IllegalArgumentException("unknown argument '" + args[i] + "'");
+        default -> throw new IllegalArgumentException("unknown argument '" + target + "'");
       }
     }
     if (devices.isEmpty() && drivers.isEmpty()) {
@@ -116,17 +130,17 @@ public final class Judgement {
       drivers.add(DriverTarget.BRAID);
     }
     List<Case> cases = Conformance.cases();
-    if (rules) {
+    if (given.rules) {
       cases = cases.stream().filter(each -> !each.hostile()).toList();
     }
     Judgement judgement = new Judgement(console(), Path.of("target", "conformance-logs"));
     Matrix matrix = judgement.judge(devices, drivers, cases);
     String title = "Conformance of vhost-user-net devices and virtio-net drivers";
-    if (html != null) {
-      HtmlReport.write(matrix, title, html);
+    if (given.html != null) {
+      HtmlReport.write(matrix, title, given.html);
     }
-    if (json != null) {
-      JsonReport.write(matrix, json);
+    if (given.json != null) {
+      JsonReport.write(matrix, given.json);
     }
     return matrix.columns().stream()
             .filter(column -> column.name().contains("braid"))
@@ -146,13 +160,6 @@ public final class Judgement {
       throw new IllegalArgumentException(argument + " of whom? As " + argument + ":braid");
     }
     return side[1].toUpperCase(Locale.ROOT);
-  }
-
-  private static Path file(String[] args, int i) {
-    if (i == args.length) {
-      throw new IllegalArgumentException(args[i - 1] + " needs a file");
-    }
-    return Path.of(args[i]);
   }
 
   /// Judges targets, one after the other.

@@ -27,6 +27,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
 
 /// `./dev soak bridge`: seeded faults of the uplinks and nodes of a [BridgeCluster], which overlap.
 ///
@@ -63,24 +65,30 @@ final class BridgeSoak {
     this.random = new SplittableRandom(seed);
   }
 
+  private static final class Arguments {
+    @Option(names = "--faults")
+    int faults = 200;
+
+    @Option(names = "--seed")
+    int seed = 1;
+  }
+
   public static void main(String[] args) {
-    Map<String, Integer> options = new HashMap<>(Map.of("--faults", 200, "--seed", 1));
-    for (int i = 0; i < args.length; i += 2) {
-      if (!options.containsKey(args[i])
-          || i + 1 == args.length
-          || !args[i + 1].matches("[1-9][0-9]{0,2}")) {
-        System.err.println("usage: ./dev soak bridge [--faults 1..999] [--seed 1..999]");
-        System.exit(2);
+    Arguments given = new Arguments();
+    try {
+      CommandLine line = new CommandLine(given);
+      line.parseArgs(args);
+      if (Math.min(given.faults, given.seed) < 1 || Math.max(given.faults, given.seed) > 999) {
+        throw new CommandLine.ParameterException(line, "a number is out of range");
       }
-      options.put(args[i], Integer.valueOf(args[i + 1]));
+    } catch (CommandLine.ParameterException e) {
+      System.err.println(
+          e.getMessage() + "\nusage: ./dev soak bridge [--faults 1..999] [--seed 1..999]");
+      System.exit(2);
     }
     Result result;
     try (Testbed testbed = Testbed.open(Path.of("target", "bridge-soak-logs"))) {
-      result =
-          run(
-              BridgeCluster.start(testbed).protect(),
-              options.getOrDefault("--seed", 0),
-              options.getOrDefault("--faults", 0));
+      result = run(BridgeCluster.start(testbed).protect(), given.seed, given.faults);
     }
     System.out.printf(
         "back on the LAN after %d ms at most; %d broadcasts, each at most %d times; load average %s%n",

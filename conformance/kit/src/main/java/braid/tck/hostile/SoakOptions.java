@@ -1,7 +1,10 @@
 package braid.tck.hostile;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
 
 /// How long a soak takes, and the seed of its accidents.
 ///
@@ -14,6 +17,17 @@ public record SoakOptions(long seconds, long seed) {
         --seed N                   of the accidents; printed (random)
       """;
 
+  private static final class Arguments {
+    @Option(names = "--minutes")
+    long minutes = 30;
+
+    @Option(names = "--seconds")
+    Optional<Long> seconds = Optional.empty();
+
+    @Option(names = "--seed")
+    Optional<Long> seed = Optional.empty();
+  }
+
   /// Reads a command line. After `--help` the program ends with 0, after a wrong argument with 2.
   ///
   /// @param usage the first line of the help
@@ -25,29 +39,20 @@ public record SoakOptions(long seconds, long seed) {
       System.out.println(help);
       System.exit(0);
     }
-    long seconds = 30 * 60;
-    long seed = dice.nextInt(1 << 30);
-    for (int i = 0; i < args.length; i += 2) {
-      long value = i + 1 < args.length ? number(args[i + 1]) : -1;
-      switch (args[i]) {
-        case "--minutes" -> seconds = value * 60;
-        case "--seconds" -> seconds = value;
-        case "--seed" -> seed = value;
-        default -> wrong("unknown option " + args[i], help);
-      }
-      if (value < 0) {
-        wrong(args[i] + " needs a number from 0 on", help);
-      }
-    }
-    return new SoakOptions(seconds, seed);
-  }
-
-  private static long number(String text) {
+    Arguments given = new Arguments();
     try {
-      return Long.parseLong(text);
-    } catch (NumberFormatException e) {
-      return -1;
+      new CommandLine(given).parseArgs(args);
+    } catch (CommandLine.ParameterException e) {
+      wrong(String.valueOf(e.getMessage()), help);
     }
+    SoakOptions options =
+        new SoakOptions(
+            given.seconds.orElse(given.minutes * 60),
+            given.seed.orElse((long) dice.nextInt(1 << 30)));
+    if (options.seconds < 0 || options.seed < 0) {
+      wrong("the time and the seed are numbers from 0 on", help);
+    }
+    return options;
   }
 
   private static void wrong(String why, String help) {

@@ -1,12 +1,12 @@
 package braid.bench.all;
 
 import braid.bench.Bench;
+import braid.bench.BenchArguments;
 import braid.vm.BraidProgram;
 import braid.vm.Testbed;
 import braid.vm.TestbedException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -31,19 +31,11 @@ final class BenchAll {
   record Options(List<SuiteEntry> entries, boolean resume, boolean list) {
     /// @throws IllegalArgumentException if an argument is wrong
     static Options parse(List<String> args) {
-      List<SuiteEntry> entries = Suite.ENTRIES;
-      boolean resume = false;
-      boolean list = false;
-      for (Iterator<String> words = args.iterator(); words.hasNext(); ) {
-        String name = words.next();
-        switch (name) {
-          case "--resume" -> resume = true;
-          case "--list" -> list = true;
-          case "--only" -> entries = select(words.hasNext() ? words.next() : "");
-          default -> throw new IllegalArgumentException("unknown option " + name);
-        }
-      }
-      return new Options(entries, resume, list);
+      BenchArguments given = new BenchArguments(args, "--resume", "--list", "--only=");
+      return new Options(
+          given.value("--only").map(Options::select).orElse(Suite.ENTRIES),
+          given.has("--resume"),
+          given.has("--list"));
     }
 
     private static List<SuiteEntry> select(String list) {

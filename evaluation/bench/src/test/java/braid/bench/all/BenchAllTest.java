@@ -34,7 +34,7 @@ class BenchAllTest {
     assertThatThrownBy(() -> BenchAll.Options.parse(List.of("--only", "ring,rnig")))
         .hasMessageContainingAll("'rnig'", "path,pooling");
     assertThatThrownBy(() -> BenchAll.Options.parse(List.of("--only")))
-        .hasMessageContaining("--only wants");
+        .hasMessageContaining("Missing required parameter for option '--only'");
     assertThatThrownBy(() -> BenchAll.Options.parse(List.of("--json")))
         .hasMessageContaining("--json");
   }

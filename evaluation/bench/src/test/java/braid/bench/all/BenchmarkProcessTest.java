@@ -30,7 +30,7 @@ class BenchmarkProcessTest {
 
     assertThatThrownBy(() -> BenchmarkProcess.run(List.of("ring", "--wrong"), log, PATIENCE))
         .hasMessage("exit code 2; see " + log);
-    assertThat(Files.readString(log)).contains("unknown option --wrong");
+    assertThat(Files.readString(log)).contains("Unknown option: '--wrong'");
   }
 
   @Test
