@@ -10,5 +10,6 @@
   <dependencies>
     <dependency><groupId>braid</groupId><artifactId>port</artifactId></dependency>
     <dependency><groupId>braid</groupId><artifactId>port</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>
