@@ -9,13 +9,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The packaged `packet: auto` on a host whose management port gets a better default route.
+/// The packaged `packet: auto` on a host whose management port gets the better default route.
 @Tag("real")
 @Tag("extended")
 class SecondDefaultRouteTest {
   @ParameterizedTest
   @ValueSource(strings = {"eth0", "vmbr0"})
-  void theNicStaysOnItsLanThroughAReloadAndTakeovers(String routed) {
+  void theNicStaysOnItsLanThroughAReloadTakeoversAndARestart(String routed) {
     try (Testbed testbed = Testbed.open(Path.of("target", "logs", "second-route-" + routed))) {
       Machine host = new Machine(testbed, "alpha");
       Lan lan = Lan.create(testbed, "lan");
@@ -43,8 +43,18 @@ class SecondDefaultRouteTest {
       host.upgradeNode();
       assertThat(nics(host)).containsAnyOf(":eth0", "brd-lan").doesNotContain("eth2");
 
+      lan.plug("to-alpha");
+      host.run("braid reload");
+      host.stopNode();
+      host.startNode();
+      host.awaitNode();
+      assertThat(nics(host)).containsAnyOf(":eth0", "brd-lan").doesNotContain("eth2");
+
       host.run("ip link delete " + routed);
-      await().untilAsserted(() -> assertThat(nics(host)).contains("eth2"));
+      await()
+          .untilAsserted(() ->
+              assertThat(host.shell("braid status || true")).contains("has chosen " + routed));
+      assertThat(nics(host)).doesNotContain("eth2");
     }
   }
 

@@ -21,6 +21,7 @@ import java.util.List;
 /// @param lower    index of the interface below it (of a VLAN or macvlan), 0 for none; a veth's is
 ///                 its peer's, perhaps in another network namespace
 /// @param altnames its other names, as `ip link property add` gives them
+/// @param permanentMac the address that its hardware came with, 0 when it has none
 public record Link(
     int index,
     String name,
@@ -31,7 +32,25 @@ public record Link(
     String kind,
     boolean carrier,
     int lower,
-    List<String> altnames) {
+    List<String> altnames,
+    long permanentMac) {
+  /// Of linux/if_link.h.
+  private static final int IFLA_PERM_ADDRESS = 54;
+
+  /// An interface without a permanent address.
+  public Link(
+      int index,
+      String name,
+      int flags,
+      long mac,
+      int mtu,
+      int master,
+      String kind,
+      boolean carrier,
+      int lower,
+      List<String> altnames) {
+    this(index, name, flags, mac, mtu, master, kind, carrier, lower, altnames, 0);
+  }
 
   /// An interface without a lower one and with one name.
   public Link(
@@ -83,7 +102,8 @@ public record Link(
         NetlinkMessage.string(NetlinkMessage.find(info, Sys.IFLA_INFO_KIND())),
         (flags & Sys.IFF_LOWER_UP()) != 0,
         NetlinkMessage.number(NetlinkMessage.find(attributes, Sys.IFLA_LINK()), 0),
-        parseAltnames(NetlinkMessage.find(attributes, Sys.IFLA_PROP_LIST())));
+        parseAltnames(NetlinkMessage.find(attributes, Sys.IFLA_PROP_LIST())),
+        NetlinkMessage.mac(NetlinkMessage.find(attributes, IFLA_PERM_ADDRESS)));
   }
 
   private static List<String> parseAltnames(MemorySegment properties) {

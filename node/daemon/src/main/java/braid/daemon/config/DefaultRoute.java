@@ -35,6 +35,13 @@ public final class DefaultRoute {
     return Stream.concat(ipv4(ipv4Defaults()), ipv6()).distinct().toList();
   }
 
+  /// Whether an interface has an IPv4 default route of metric 0, so that none can be better. Any
+  /// thread.
+  public static boolean hasMetricZero(String interfaceName) {
+    return defaults(ipv4Defaults())
+        .anyMatch(at -> at[0].equals(interfaceName) && at[6].equals("0"));
+  }
+
   private static List<String> ipv4Defaults() {
     // The file is sorted by destination, so the default routes follow its header.
     try (Stream<String> lines = Files.lines(IPV4)) {

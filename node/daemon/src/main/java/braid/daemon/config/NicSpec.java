@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// @param mac           the NIC's own address in the directory; 0 for one made of its name
 /// @param mtu           bytes of payload; 0 for the largest of the guests behind it
 /// @param addresses     treatment of this host's addresses on the uplink
-/// @param auto          it follows the default route (`packet: auto`); `interfaceName` is that
-///                      route's interface when this was read, or [#AUTO] when there was none
+/// @param auto          the node chooses its interface (`packet: auto`); until then `interfaceName` is
+///                      [#AUTO]
 /// @param network       names its LAN, in place of what beacons find; empty for none
 /// @param beacons       it sends and answers beacons
 /// @param hostAccess    of a `packet` NIC: this node's guests reach its host through it
@@ -118,7 +118,7 @@ public record NicSpec(
     return new NicSpec(
         checked,
         kind,
-        auto ? DefaultRoute.interfaceName(_ -> true).orElse(AUTO) : given,
+        given,
         field.optionalInterface("bridge"),
         field.optionalInterface("uplink"),
         field.megabits("speed", SPEED_MAX, 0),

@@ -5,27 +5,48 @@ import braid.daemon.config.DefaultRoute;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
+import braid.kernel.net.IpAddress;
 import braid.kernel.net.Link;
+import braid.port.Clock;
+import braid.port.text.Failures;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Decides what `packet: auto` is on this host now: a packet socket on the interface of the default
+/// Decides what `packet: auto` is on this host: a packet socket on the interface of the default
 /// route, or a TAP if that interface is a bridge.
 ///
-/// Another interface may lead to another network, so the choice stays while its interface has any
-/// default route. It also stays when the route moves while that interface has no carrier: that is
-/// the host's own failover, and guests fail over by their bond. Otherwise it follows the route, if
-/// there is one. The NIC of a protected bridge stays on that bridge.
+/// Another interface may lead to another network, so the choice is made once and saved. Routes do
+/// not move it, and an interface that is absent is waited for. Only when the host puts the same port
+/// into a bridge or bond, or takes it out, does the NIC go where that port's default route is. The
+/// NIC of a protected bridge stays on that bridge.
 ///
 /// **Thread**: one at a time.
 public final class AutoUplink {
-  private final Function<Predicate<String>, Optional<String>> defaultRoute;
-  private String chosen = "";
+  private static final Logger LOG = LoggerFactory.getLogger("braid.node");
 
-  /// Where the route went while [#chosen] had no carrier.
-  private String fallback = "";
+  private final Function<Predicate<String>, Optional<String>> defaultRoute;
+  private final Predicate<String> hasMetricZero;
+  private final Clock clock;
+  private @Nullable UplinkChoice choice;
+
+  /// The last choice that was read from the file or offered to it.
+  private @Nullable UplinkChoice saved;
+
+  private String inherited = "";
+
+  /// Gives the host's addresses; null unless a first choice waits for leases.
+  private @Nullable Supplier<List<IpAddress>> addresses;
+
+  private @Nullable LeaseWait leases;
 
   /// A bridge that has had a physical uplink. When that is gone, no guest's port stands in.
   private String hadUplink = "";
@@ -35,32 +56,36 @@ public final class AutoUplink {
 
   /// For this host's routes.
   public AutoUplink() {
-    this(DefaultRoute::interfaceName);
+    this(DefaultRoute::interfaceName, DefaultRoute::hasMetricZero, Clock.SYSTEM);
   }
 
-  /// @param defaultRoute as [DefaultRoute#interfaceName]
-  AutoUplink(Function<Predicate<String>, Optional<String>> defaultRoute) {
+  /// @param defaultRoute  as [DefaultRoute#interfaceName]
+  /// @param hasMetricZero as [DefaultRoute#hasMetricZero]
+  AutoUplink(
+      Function<Predicate<String>, Optional<String>> defaultRoute,
+      Predicate<String> hasMetricZero,
+      Clock clock) {
     this.defaultRoute = defaultRoute;
+    this.hasMetricZero = hasMetricZero;
+    this.clock = clock;
   }
 
-  /// Takes this interface from now on, if it is usable and the present one has no default route: a
-  /// reload has found the route there.
-  public void prefer(String interfaceName) {
-    if (!interfaceName.equals(NicSpec.AUTO) && !keepsRoute()) {
-      chosen = interfaceName;
-    }
+  /// The node starts, perhaps with its host, so a first choice waits for late DHCP leases.
+  ///
+  /// @param former the interface or bridge on which the node that this one replaces has the NIC; it
+  ///               counts before a saved choice
+  /// @param hostAddresses gives the present ones of all interfaces
+  public void starting(Optional<String> former, Supplier<List<IpAddress>> hostAddresses) {
+    addresses = hostAddresses;
+    inherited = former.orElse("");
   }
 
-  private boolean keepsRoute() {
-    return defaultRoute.apply(chosen::equals).isPresent();
-  }
-
-  /// The NIC with the interfaces that it is to use.
+  /// The NIC with the interfaces that it is to use. This writes nothing.
   ///
   /// @param nic   one of `config`; returned unchanged unless it is [NicSpec#auto]
   /// @param links all interfaces of the host
   /// @param where for the message
-  /// @throws ConfigException when no interface qualifies
+  /// @throws ConfigException when no interface qualifies now
   public NicSpec resolve(NicSpec nic, NodeConfig config, List<Link> links, String where) {
     if (!nic.auto()) {
       return nic;
@@ -71,16 +96,129 @@ public final class AutoUplink {
     if (fixed != null) {
       return onBridge(nic, host, new BridgeCheck(fixed, links, where).bridge());
     }
-    Predicate<String> usable = name -> obstacle(host, config, name).isEmpty();
-    Optional<String> routed = defaultRoute.apply(usable);
-    if (!usable.test(chosen)) {
-      chosen = routed.orElseThrow(() -> none(nic, host, config, where));
-      fallback = "";
-    } else if (routed.isPresent()) {
-      follow(host, routed.get());
+    if (choice == null) {
+      choice = host.link(inherited).map(link -> choiceOf(link, host)).orElse(null);
     }
-    Link link = host.link(chosen).orElseThrow();
-    return isBridge(link) ? onBridge(nic, host, link) : nic.onInterface(chosen);
+    if (choice == null) {
+      saved = UplinkChoice.read(UplinkChoice.file(config, nic)).orElse(null);
+      choice = saved;
+    }
+    Link link =
+        choice == null ? first(nic, config, host, where) : kept(choice, nic, config, host, where);
+    choice = choiceOf(link, host);
+    return isBridge(link) ? onBridge(nic, host, link) : nic.onInterface(link.name());
+  }
+
+  /// Saves the choice of [#resolve] if it is new. A failure is logged.
+  public void save(NicSpec nic, NodeConfig config) {
+    if (choice == null || choice.equals(saved)) {
+      return;
+    }
+    saved = choice;
+    Path file = UplinkChoice.file(config, nic);
+    try {
+      choice.write(file);
+    } catch (IOException e) {
+      LOG.warn(
+          "cannot write {}: {}. The next start may choose another interface than {} for {}",
+          file,
+          Failures.words(e),
+          choice.device().name(),
+          nic);
+    }
+  }
+
+  /// Removes the saved choice of a NIC that was removed, or that names its interface now.
+  public static void forget(NicSpec nic, NodeConfig config) {
+    Path file = UplinkChoice.file(config, nic);
+    // The folder goes with the last file in it.
+    if (file.toFile().delete()) {
+      file.resolveSibling("").toFile().delete();
+    }
+  }
+
+  private Link first(NicSpec nic, NodeConfig config, HostView host, String where) {
+    Predicate<String> usable = name -> obstacle(host, config, name).isEmpty();
+    String routed = defaultRoute.apply(usable).orElseThrow(() -> none(nic, host, config, where));
+    if (addresses != null && !hasMetricZero.test(routed)) {
+      List<IpAddress> present = addresses.get();
+      leases = leases == null ? new LeaseWait(clock) : leases;
+      Optional<String> late =
+          leases.awaited(
+              host.links().stream()
+                  .filter(link -> !link.name().equals(routed) && mayGetLease(link, host, present))
+                  .filter(link -> usable.test(link.name()))
+                  .toList());
+      if (late.isPresent()) {
+        throw new ConfigException(
+            where,
+            "'packet: auto' of %s has not chosen yet: %s may still get a better default route than %s"
+                .formatted(nic, late.get(), routed),
+            "Wait for up to a minute, or name the interface in place of 'auto'");
+      }
+    }
+    return host.link(routed).orElseThrow();
+  }
+
+  private static boolean mayGetLease(Link link, HostView host, List<IpAddress> present) {
+    return link.up()
+        && (Uplinks.physical(link)
+            || Uplinks.of(link, host.links(), false).stream().anyMatch(Uplinks::physical))
+        && present.stream()
+            .noneMatch(at ->
+                at.link() == link.index()
+                    && at.address() instanceof Inet4Address
+                    && at.reachable());
+  }
+
+  private Link kept(
+      UplinkChoice chosen, NicSpec nic, NodeConfig config, HostView host, String where) {
+    Predicate<String> usable = name -> obstacle(host, config, name).isEmpty();
+    Optional<Link> device = chosen.device().find(host.links());
+    return device
+        .filter(link -> usable.test(link.name()))
+        .or(() ->
+            chosen
+                .port()
+                .find(host.links())
+                .map(port -> top(port, host))
+                .filter(link -> usable.test(link.name()))
+                .filter(link -> defaultRoute.apply(link.name()::equals).isPresent()))
+        .orElseThrow(() ->
+            new ConfigException(
+                where,
+                "'packet: auto' of %s has chosen %s, %s"
+                    .formatted(
+                        nic,
+                        chosen.device(),
+                        device
+                            .map(link -> obstacle(host, config, link.name()))
+                            .orElse("which is absent")),
+                "Bring it back, or name another interface in place of 'auto'"));
+  }
+
+  /// The interface itself, or the outermost bridge or bond that it is a port of.
+  private static Link top(Link port, HostView host) {
+    return host.link(port.master()).map(master -> top(master, host)).orElse(port);
+  }
+
+  /// The known port stays while it is below `device` or nothing replaces it, so that a failover
+  /// between two ports writes nothing.
+  private UplinkChoice choiceOf(Link device, HostView host) {
+    InterfaceIdentity own = InterfaceIdentity.of(device);
+    Optional<InterfaceIdentity> known = Optional.ofNullable(choice).map(UplinkChoice::port);
+    InterfaceIdentity port =
+        known
+            .flatMap(one -> one.find(host.links()))
+            .filter(link -> !link.equals(device) && top(link, host).equals(device))
+            .or(() ->
+                Uplinks.of(device, host.links(), false).stream()
+                    .filter(Uplinks::physical)
+                    .findFirst())
+            .map(InterfaceIdentity::of)
+            .or(() -> known.filter(_ -> isBridge(device)))
+            .orElse(own);
+    return new UplinkChoice(own, port);
   }
 
   private NicSpec onBridge(NicSpec nic, HostView host, Link link) {
@@ -93,25 +231,8 @@ public final class AutoUplink {
     return nic.onBridge(link.name(), port.map(Link::name).orElse(null), mtu);
   }
 
-  private void follow(HostView host, String routed) {
-    if (routed.equals(chosen)) {
-      fallback = "";
-    } else if (!hasCarrier(host, host.link(chosen).orElseThrow())) {
-      fallback = routed;
-    } else if (keepsRoute()) {
-      fallback = "";
-    } else if (!routed.equals(fallback)) {
-      chosen = routed;
-      fallback = "";
-    }
-  }
-
   private static boolean isBridge(Link link) {
     return link.kind().equals("bridge");
-  }
-
-  private boolean hasCarrier(HostView host, Link link) {
-    return isBridge(link) ? lanPort(host, link).filter(Link::carrier).isPresent() : link.carrier();
   }
 
   /// An uplink of the default route's bridge, one with carrier first.

@@ -107,7 +107,8 @@ public record HostView(List<Link> links, List<IpAddress> addresses, List<IpRoute
         link.kind(),
         link.carrier(),
         link.lower(),
-        link.altnames().stream().filter(name -> HostMark.parse(name).isEmpty()).toList());
+        link.altnames().stream().filter(name -> HostMark.parse(name).isEmpty()).toList(),
+        link.permanentMac());
   }
 
   /// The interface of that name, also one of its other names.

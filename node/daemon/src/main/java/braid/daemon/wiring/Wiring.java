@@ -19,6 +19,7 @@ import braid.daemon.guest.GuestUnit;
 import braid.daemon.guest.HostMacs;
 import braid.daemon.guest.KernelAttachment;
 import braid.daemon.guest.VhostAttachment;
+import braid.daemon.host.AutoUplink;
 import braid.daemon.host.HostView;
 import braid.daemon.host.Neighbours;
 import braid.daemon.host.snapshot.HostSnapshot;
@@ -360,6 +361,7 @@ public final class Wiring {
     reconciler.invalidate();
     updateMembers(problems, bonds(), diff.nics().removed());
     diff.nics().removed().forEach(nic -> closeNic(nic.name()));
+    diff.nics().removed().forEach(nic -> AutoUplink.forget(nic, next));
     if (!diff.nics().removed().isEmpty()) {
       protection.follow();
     }

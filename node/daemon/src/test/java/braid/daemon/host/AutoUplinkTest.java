@@ -7,12 +7,22 @@ import braid.daemon.config.BridgeSpec;
 import braid.daemon.config.Field;
 import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
+import braid.kernel.net.IpAddress;
 import braid.kernel.net.Link;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What `packet: auto` resolves to, as routes and interfaces change.
 class AutoUplinkTest {
@@ -25,8 +35,53 @@ class AutoUplinkTest {
   /// Interfaces of the default routes, the best first.
   private List<String> routes = List.of();
 
-  private final AutoUplink auto =
-      new AutoUplink(usable -> routes.stream().filter(usable).findFirst());
+  private boolean metricZero;
+  private long now;
+  private final List<IpAddress> addresses = new ArrayList<>();
+  private AutoUplink auto = fresh();
+
+  @TempDir Path folder;
+
+  private AutoUplink fresh() {
+    return new AutoUplink(
+        usable -> routes.stream().filter(usable).findFirst(), _ -> metricZero, () -> now);
+  }
+
+  private void restart() {
+    auto = fresh();
+    auto.starting(Optional.empty(), () -> addresses);
+  }
+
+  private void card(int index, String name, long permanentMac) {
+    links.put(
+        index, new Link(index, name, 1, index, 1500, 0, "", true, 0, List.of(), permanentMac));
+  }
+
+  private void lease(int index) {
+    addresses.add(new IpAddress(index, InetAddress.ofLiteral("10.0." + index + ".2"), 24));
+  }
+
+  private void pass(int seconds) {
+    now += Duration.ofSeconds(seconds).toNanos();
+  }
+
+  private NodeConfig config() {
+    return new NodeConfig(
+        "a",
+        nics,
+        List.of(),
+        List.of(),
+        null,
+        null,
+        null,
+        null,
+        null,
+        1,
+        0,
+        List.of(),
+        folder.resolve("state.json"),
+        null);
+  }
 
   private void link(int index, String name, String kind, int master, boolean carrier) {
     links.put(index, new Link(index, name, 1, index, 9000, master, kind, carrier));
@@ -34,21 +89,9 @@ class AutoUplinkTest {
 
   private NicSpec resolve(String... defaultRoutes) {
     routes = List.of(defaultRoutes);
-    NodeConfig config =
-        new NodeConfig("a", nics, List.of(), List.of(), null, null, null, null, null, 1, 0);
-    return auto.resolve(lan, config, List.copyOf(links.values()), "here");
-  }
-
-  @Test
-  void itFollowsTheRouteAndStaysWithoutOne() {
-    link(3, "eth0", "", 0, true);
-    link(4, "eth1", "", 0, true);
-    assertThatThrownBy(this::resolve).hasMessageContaining("default route, and there is none");
-    assertThat(resolve("eth0").interfaceName()).isEqualTo("eth0");
-    assertThat(resolve().interfaceName()).isEqualTo("eth0");
-    assertThat(resolve("eth1").interfaceName()).isEqualTo("eth1");
-    links.remove(4);
-    assertThat(resolve("eth0").interfaceName()).isEqualTo("eth0");
+    NicSpec found = auto.resolve(lan, config(), List.copyOf(links.values()), "here");
+    auto.save(lan, config());
+    return found;
   }
 
   @Test
@@ -63,19 +106,6 @@ class AutoUplinkTest {
                 "vmbr0", BridgeSpec.read("vmbr0", Field.ofTexts("bridge", "here", Map.of())));
 
     assertThat(auto.resolve(lan, config, List.copyOf(links.values()), "here").uplink()).isNull();
-  }
-
-  @Test
-  void itDoesNotFollowTheHostToItsBackupRouteUnlessTheFileIsReadAgain() {
-    link(3, "eth0", "", 0, true);
-    link(4, "wlan0", "", 0, true);
-    assertThat(resolve("eth0", "wlan0").interfaceName()).isEqualTo("eth0");
-    link(3, "eth0", "", 0, false);
-    assertThat(resolve("wlan0").interfaceName()).isEqualTo("eth0");
-    link(3, "eth0", "", 0, true);
-    assertThat(resolve("wlan0").interfaceName()).as("before DHCP is done").isEqualTo("eth0");
-    auto.prefer("wlan0");
-    assertThat(resolve("wlan0").interfaceName()).isEqualTo("wlan0");
   }
 
   @Test
@@ -116,18 +146,139 @@ class AutoUplinkTest {
   }
 
   @Test
-  void aBetterRouteMovesItOnlyWhenItsOwnIsGone() {
+  void noRouteMovesItEvenAfterARestartUntilItIsForgotten() {
     link(3, "eth0", "", 0, true);
     link(4, "eth1", "", 0, true);
+    assertThatThrownBy(this::resolve).hasMessageContaining("default route, and there is none");
     assertThat(resolve("eth0").interfaceName()).isEqualTo("eth0");
-    assertThat(resolve("eth1", "eth0").interfaceName()).isEqualTo("eth0");
-    auto.prefer("eth1");
-    assertThat(resolve("eth1", "eth0").interfaceName()).as("after a reload").isEqualTo("eth0");
-    link(3, "eth0", "", 0, false);
-    assertThat(resolve("eth1", "eth0").interfaceName()).isEqualTo("eth0");
-    link(3, "eth0", "", 0, true);
-    assertThat(resolve("eth1", "eth0").interfaceName()).isEqualTo("eth0");
 
+    assertThat(resolve("eth1", "eth0").interfaceName()).isEqualTo("eth0");
+    assertThat(resolve("eth1").interfaceName()).isEqualTo("eth0");
+    restart();
+    assertThat(resolve("eth1").interfaceName()).isEqualTo("eth0");
+    restart();
+    assertThat(resolve().interfaceName()).isEqualTo("eth0");
+
+    AutoUplink.forget(lan, config());
+    assertThat(folder).isEmptyDirectory();
+    auto = fresh();
     assertThat(resolve("eth1").interfaceName()).isEqualTo("eth1");
+  }
+
+  @Test
+  void itWaitsForItsCardWhateverHasItsNameAndFindsItUnderAnother() {
+    card(3, "eth0", 0xa0);
+    card(4, "eth1", 0xa1);
+    assertThat(resolve("eth0", "eth1").interfaceName()).isEqualTo("eth0");
+
+    links.remove(3);
+    card(4, "eth0", 0xa1);
+    restart();
+    assertThatThrownBy(() -> resolve("eth0"))
+        .hasMessageContaining("has chosen eth0 (00:00:00:00:00:a0), which is absent");
+
+    card(5, "eth1", 0xa0);
+    assertThat(resolve("eth0").interfaceName()).isEqualTo("eth1");
+  }
+
+  @Test
+  void anInterfaceWithoutAPermanentAddressIsFoundByItsNameWhenItHasDrawnAnother() {
+    link(3, "eth0", "veth", 0, true);
+    resolve("eth0");
+
+    links.clear();
+    link(7, "eth0", "veth", 0, true);
+    restart();
+
+    assertThat(resolve().interfaceName()).isEqualTo("eth0");
+  }
+
+  @Test
+  void itGoesWithItsPortIntoABridgeAndBackButToNoOtherInterface() {
+    link(3, "eth0", "", 0, true);
+    link(4, "eth1", "", 0, true);
+    resolve("eth0", "eth1");
+
+    link(BRIDGE, "vmbr0", "bridge", 0, true);
+    link(5, "bond0", "bond", BRIDGE, true);
+    link(3, "eth0", "", 5, true);
+    assertThatThrownBy(() -> resolve("eth1")).hasMessageContaining("eth0, which is a port of");
+    assertThat(resolve("eth1", "vmbr0").bridge()).isEqualTo("vmbr0");
+
+    links.remove(BRIDGE);
+    links.remove(5);
+    link(3, "eth0", "", 0, true);
+    restart();
+    assertThatThrownBy(() -> resolve("eth1")).hasMessageContaining("vmbr0, which is absent");
+    assertThat(resolve("eth1", "eth0").interfaceName()).isEqualTo("eth0");
+  }
+
+  @Test
+  void aFirstStartWaitsForALateLeaseAndForItsRoute() {
+    link(3, "eth0", "", 0, true);
+    link(4, "eth1", "", 0, true);
+    restart();
+    pass(100);
+    lease(4);
+    assertThatThrownBy(() -> resolve("eth1")).hasMessageContaining("eth0 may still get a better");
+    pass(35);
+    assertThatThrownBy(() -> resolve("eth1")).hasMessageContaining("has not chosen yet");
+    lease(3);
+    assertThatThrownBy(() -> resolve("eth1")).hasMessageContaining("has not chosen yet");
+    assertThat(folder).isEmptyDirectory();
+
+    pass(2);
+
+    assertThat(resolve("eth0", "eth1").interfaceName()).isEqualTo("eth0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 45", "false, 10"})
+  void aPortThatGetsNoLeaseDelaysOnlyTheFirstStart(boolean carrier, int seconds) {
+    link(3, "eth0", "", 0, true);
+    link(4, "eth1", "", 0, carrier);
+    restart();
+    assertThatThrownBy(() -> resolve("eth0")).hasMessageContaining("has not chosen yet");
+
+    pass(seconds);
+
+    assertThat(resolve("eth0").interfaceName()).isEqualTo("eth0");
+    restart();
+    assertThat(resolve("eth0").interfaceName()).isEqualTo("eth0");
+  }
+
+  @Test
+  void aRouteThatNoneCanBeatIsTakenAtOnce() {
+    link(3, "eth0", "", 0, true);
+    link(4, "eth1", "", 0, true);
+    metricZero = true;
+    restart();
+
+    assertThat(resolve("eth0").interfaceName()).isEqualTo("eth0");
+  }
+
+  @Test
+  void aTakeoverKeepsAndSavesTheInterfaceOfTheOldNode() {
+    link(3, "eth0", "", 0, true);
+    link(4, "eth1", "", 0, true);
+    resolve("eth0");
+
+    auto = fresh();
+    auto.starting(Optional.of("eth1"), () -> addresses);
+
+    assertThat(resolve("eth0").interfaceName()).isEqualTo("eth1");
+    restart();
+    assertThat(resolve("eth0").interfaceName()).isEqualTo("eth1");
+  }
+
+  @Test
+  void aDamagedFileIsNoReasonToChooseAgain() throws IOException {
+    link(3, "eth0", "", 0, true);
+    resolve("eth0");
+    Path file = Files.writeString(folder.resolve("state.json.auto/lan"), "eth");
+    restart();
+
+    assertThatThrownBy(() -> resolve("eth0")).hasMessageContainingAll(file.toString(), "damaged");
+    assertThat(file).hasContent("eth");
   }
 }

@@ -6,7 +6,7 @@ package braid.daemon.nic.uplink;
 /// | state | frames go through | [NicUnit#restore] | next |
 /// |---|---|---|---|
 /// | `WAITING` | an [AbsentPort] | tries to open it | `OPEN` |
-/// | `OPEN` | its interfaces | follows the route for `auto` | `INCOMPLETE`, `WAITING` |
+/// | `OPEN` | its interfaces | follows the interface of `auto` | `INCOMPLETE`, `WAITING` |
 /// | `INCOMPLETE` | what is left of them | also makes them again | `OPEN`, `WAITING` |
 /// | `CLOSED` | nothing | does nothing | none |
 ///

@@ -176,7 +176,7 @@ public final class NicUnit {
       Function<NicSpec, Optional<FrameFile>> inherited,
       Optional<String> former) {
     NicUnit unit = new NicUnit(threads, bridges, spec, config);
-    former.ifPresent(unit.auto::prefer);
+    unit.auto.starting(former, () -> threads.host().current().addresses());
     try {
       unit.resolve();
       Optional<FrameFile> wire = inherited.apply(unit.spec);
@@ -202,6 +202,15 @@ public final class NicUnit {
     return nic.auto() ? auto.resolve(nic, in, bridges.links(), nic.toString()) : nic;
   }
 
+  /// Only an interface that is in use is saved, so a refused change leaves the file as it was.
+  private void saveChoice() {
+    if (configured.auto()) {
+      auto.save(configured, config);
+    } else {
+      AutoUplink.forget(configured, config);
+    }
+  }
+
   private void resolve() {
     spec = resolved(configured, config);
     mtu = config.mtuOf(spec);
@@ -225,6 +234,7 @@ public final class NicUnit {
     }
     phase.set(NicState.OPEN);
     obstacle = "";
+    saveChoice();
     readLink();
     refresh();
   }
@@ -499,7 +509,7 @@ public final class NicUnit {
     users.link(next);
   }
 
-  /// Opens a NIC that waits, follows the default route for `auto`, and restores the TAP, the bridge
+  /// Opens a NIC that waits, follows the interface of `auto`, and restores the TAP, the bridge
   /// and the uplink, as far as they exist. Called when the host has changed, and once a second
   /// while it is not [NicState#OPEN].
   public void restore() {
@@ -508,7 +518,7 @@ public final class NicUnit {
         case WAITING -> retry();
         case OPEN, INCOMPLETE -> {
           if (configured.auto()) {
-            followRoute();
+            followChoice();
           }
           if (threads.host().current().links().stream().anyMatch(link -> detached(spec, link))) {
             lostInterface();
@@ -540,13 +550,14 @@ public final class NicUnit {
     LOG.info("{}: uses {} now", spec, spec.watched());
   }
 
-  private void followRoute() {
+  private void followChoice() {
     try {
-      NicSpec next = auto.resolve(configured, config, bridges.links(), spec.toString());
+      NicSpec next = resolved(configured, config);
       if (!next.equals(spec)) {
         move(next, config.mtuOf(next));
         LOG.info("{}: uses {} now", spec, spec.watched());
       }
+      saveChoice();
     } catch (LinuxException | ConfigException e) {
       disconnect();
       throw e;
@@ -685,9 +696,6 @@ public final class NicUnit {
     if (!configured.auto()) {
       auto = new AutoUplink();
     }
-    if (next.auto() && !next.interfaceName().equals(configured.interfaceName())) {
-      auto.prefer(next.interfaceName());
-    }
     if (waiting()) {
       spec = next;
       retryAt = Clock.SYSTEM.nanos();
@@ -697,6 +705,7 @@ public final class NicUnit {
     }
     configured = next;
     config = nextConfig;
+    saveChoice();
     restore();
   }
 
