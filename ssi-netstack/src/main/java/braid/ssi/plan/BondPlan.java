@@ -32,6 +32,12 @@ public record BondPlan(
     return lans.containsKey(name) && !admitted.contains(name);
   }
 
+  /// Whether it [#refuses] a NIC on evidence of another LAN.
+  public boolean excludes(String name) {
+    PlanRule rule = lans.get(name);
+    return rule != null && refuses(name) && LanRules.relation(rule) == LanRules.Relation.OTHER;
+  }
+
   public MemberPlan member(String name) {
     return members.getOrDefault(name, MemberPlan.NONE);
   }

@@ -15,7 +15,7 @@ final class LanRules {
   /// The most names in [NicFacts#former].
   private static final int FORMER_MAX = 16;
 
-  /// The most NICs that a bond remembers on its LAN after they have left the directory.
+  /// The most NICs that a bond remembers on its LAN, or on another, after they have left the directory.
   private static final int ABSENT_MAX = 256;
 
   /// Segments that hear each other have merged after this time.
@@ -61,17 +61,23 @@ final class LanRules {
         bond.candidates().stream().filter(nic -> nic.former().contains(home)).toList();
     for (NicFacts nic : bond.candidates()) {
       PlanRule rule = reference == null ? withoutReference(nic) : compare(nic, reference);
-      rules.put(nic.name(), rule);
       remember(nic, rule);
+      rules.put(nic.name(), excludedByGateway(nic, rule) ? PlanRule.OTHER_GATEWAY : rule);
       if (admits(nic)) {
         admitted.add(nic.name());
       }
     }
     this.lanGateway = findGateway();
-    history.subjects(Topic.ON_LAN, String.class).stream()
+    keepAbsent(Topic.ON_LAN);
+    keepAbsent(Topic.OTHER_GATEWAY);
+  }
+
+  /// What is known of a NIC outlasts a restart of its node.
+  private void keepAbsent(Topic topic) {
+    history.subjects(topic, String.class).stream()
         .filter(name -> !rules.containsKey(name))
         .limit(ABSENT_MAX)
-        .forEach(name -> history.note(Topic.ON_LAN, name, true));
+        .forEach(name -> history.note(topic, name, true));
   }
 
   /// The most preferred NIC, unless nothing at all answers it while two of the others share a
@@ -128,7 +134,7 @@ final class LanRules {
     if (home.name().equals(nic.name())) {
       return PlanRule.REFERENCE;
     }
-    boolean beacons = nic.beacons() && (home.beacons() || !home.carrier());
+    boolean beacons = takeBeacons(nic, home);
     PlanRule proven = beacons ? byBeacons(nic, home) : null;
     if (proven != null) {
       return proven;
@@ -147,11 +153,47 @@ final class LanRules {
     return segmentKnown || home.failed() ? PlanRule.NOT_HEARD : PlanRule.NOT_COMPARED;
   }
 
+  private static boolean takeBeacons(NicFacts nic, NicFacts home) {
+    return nic.beacons() && (home.beacons() || !home.carrier());
+  }
+
+  /// Another gateway means another LAN, unless the NIC was found on this one. Without beacons it
+  /// never could be, so it is not judged.
+  private boolean excludedByGateway(NicFacts nic, PlanRule rule) {
+    if (reference == null || remembered.contains(nic.name()) || rule == PlanRule.OTHER_NETWORK) {
+      return false;
+    }
+    boolean judged = takeBeacons(nic, reference) || history.was(Topic.OTHER_GATEWAY, nic.name());
+    return history.note(Topic.OTHER_GATEWAY, nic.name(), judged && gatewaysDiffer(nic, reference))
+        && rule != PlanRule.OTHER_SEGMENT;
+  }
+
+  /// Many LANs have a gateway with the same IP address, so its MAC address counts too. While a NIC
+  /// has lost either, as after a restart, the last finding stands.
+  private boolean gatewaysDiffer(NicFacts nic, NicFacts home) {
+    boolean before = history.was(Topic.OTHER_GATEWAY, nic.name());
+    if (nic.gateway() == 0 || home.gateway() == 0) {
+      return before;
+    }
+    if (nic.gateway() != home.gateway()) {
+      return true;
+    }
+    long theirs = nic.port().gatewayMac();
+    long ours = home.port().gatewayMac();
+    if (theirs == 0 || ours == 0) {
+      return before && ours != 0;
+    }
+    // A NIC that gets no answer does not see a backup router take over.
+    boolean current = nic.port().gatewayAnswers() && home.port().gatewayAnswers();
+    return theirs != ours && (current || !history.was(Topic.ON_LAN, nic.name()));
+  }
+
   private @Nullable PlanRule byBeacons(NicFacts nic, NicFacts home) {
     if (home.segment() != 0 && nic.segment() == home.segment()) {
       return PlanRule.SAME_SEGMENT;
     }
-    boolean sameGateway = home.gateway() != 0 && nic.gateway() == home.gateway();
+    boolean sameGateway =
+        home.gateway() != 0 && nic.gateway() == home.gateway() && !gatewaysDiffer(nic, home);
     if (stayedApart(nic, home) && !sameGateway) {
       return PlanRule.OTHER_SEGMENT;
     }
@@ -229,7 +271,7 @@ final class LanRules {
     return remembered.contains(nic.name()) || relation(nic) == Relation.ASSUMED;
   }
 
-  private static Relation relation(PlanRule rule) {
+  static Relation relation(PlanRule rule) {
     return switch (rule) {
       case SAME_NETWORK,
           REFERENCE,
@@ -241,7 +283,7 @@ final class LanRules {
           Relation.SAME;
       case SAME_BRIDGE_NAME -> Relation.ASSUMED;
       case NOT_HEARD -> Relation.UNCONFIRMED;
-      case OTHER_NETWORK, OTHER_SEGMENT -> Relation.OTHER;
+      case OTHER_NETWORK, OTHER_SEGMENT, OTHER_GATEWAY -> Relation.OTHER;
       default -> Relation.UNKNOWN;
     };
   }
@@ -283,6 +325,17 @@ final class LanRules {
         .filter(nic -> nic.segment() == 0 && remembered.contains(nic.name()))
         .filter(nic -> rule(nic) != PlanRule.SAME_NETWORK)
         .limit(FORMER_MAX)
+        .toList();
+  }
+
+  /// The NICs that only their gateway keeps out of the bond. Two segments need no word: they are
+  /// what a cluster with two LANs has.
+  List<String> excluded() {
+    return bond.candidates().stream()
+        .filter(nic -> rule(nic) == PlanRule.OTHER_GATEWAY && relation(nic) == Relation.OTHER)
+        .filter(nic -> nic.segment() == 0 || referenceSegment() == 0)
+        .map(NicFacts::name)
+        .filter(name -> bond.members().stream().noneMatch(member -> member.name().equals(name)))
         .toList();
   }
 

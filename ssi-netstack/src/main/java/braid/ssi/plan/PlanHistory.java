@@ -15,6 +15,8 @@ public final class PlanHistory {
     SEGMENT_KNOWN,
     APART,
     OTHER_SEGMENT,
+    OTHER_GATEWAY,
+    EXCLUDED,
     ON_LAN,
     LAN_GATEWAY,
     MOVED,

@@ -27,6 +27,7 @@ public enum PlanRule {
   SAME_GATEWAY(Stage.LAN, "it has the same gateway as the reference"),
   SAME_BEFORE(Stage.LAN, "it was on the LAN of the reference"),
   REMEMBERS_REFERENCE(Stage.LAN, "a node remembers it and the reference on one LAN"),
+  OTHER_GATEWAY(Stage.LAN, "it has another gateway than the reference"),
   SAME_BRIDGE_NAME(Stage.LAN, "it is the uplink of a protected bridge of the same name"),
   NO_BEACONS(Stage.LAN, "it or the reference takes no beacons"),
   ANY_GATEWAY(Stage.LAN, "it has a gateway, and nothing is known of the reference"),

@@ -94,7 +94,7 @@ public final class Planner {
               member.nic().port().lossPercent(),
               MemberFindings.of(bond, member, lans)));
     }
-    StatusRules status = new StatusRules(bond, ranks.members(), lans.admitted(), gateways, history);
+    StatusRules status = new StatusRules(bond, ranks.members(), lans, gateways, history);
     PlanRule bridge = status.bridge();
     List<PlanFinding> findings = status.findings();
     return new BondPlan(

@@ -7,7 +7,6 @@ import braid.ssi.plan.PlanHistory.Topic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Decides the state of a protected bridge, and what `status` reports about a bond as a whole.
@@ -23,20 +22,19 @@ final class StatusRules {
 
   private final BondFacts bond;
   private final List<RankedMember> members;
-  private final Set<String> admitted;
+  private final LanRules lans;
   private final Gateways gateways;
   private final PlanHistory.Next history;
   private final @Nullable RankedMember active;
   private final @Nullable RankedMember uplink;
 
-  /// @param admitted the NICs that beacons have found on the bond's LAN
   StatusRules(
       BondFacts bond,
       List<RankedMember> members,
-      Set<String> admitted,
+      LanRules lans,
       Gateways gateways,
       PlanHistory.Next history) {
-    this.admitted = admitted;
+    this.lans = lans;
     this.bond = bond;
     this.members = members;
     this.gateways = gateways;
@@ -118,7 +116,7 @@ final class StatusRules {
     boolean chosen =
         switch (member.lan()) {
           case SAME_NETWORK, NO_BEACONS -> true;
-          case NOT_COMPARED -> !admitted.contains(nic.name());
+          case NOT_COMPARED -> !lans.admitted().contains(nic.name());
           default -> false;
         };
     return chosen && nic.segment() == 0 && nic.port().rule() == PlanRule.NO_WITNESS;
@@ -153,6 +151,18 @@ final class StatusRules {
               PlanFinding.Kind.GATEWAY_SILENT,
               "gets no ARP reply from its gateway, although the LAN answers",
               "Check the gateway and the host's default route"));
+    }
+    List<String> excluded = lans.excluded();
+    if (history.lasted(Topic.EXCLUDED, "", !excluded.isEmpty(), ALARM_NANOS)) {
+      found.add(
+          new PlanFinding(
+              PlanFinding.Kind.MEMBER_UNCONFIRMED,
+              "does not use %s%s: it has another gateway than %s, and they exchange no beacons"
+                  .formatted(
+                      excluded.getFirst(),
+                      excluded.size() == 1 ? "" : " (and " + (excluded.size() - 1) + " more)",
+                      lans.referenceName()),
+              "Give both NICs one 'network' if they are on one LAN, and different ones if not"));
     }
     return found;
   }

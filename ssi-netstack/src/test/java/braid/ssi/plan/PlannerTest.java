@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Reaches each rule from a healthy bridge with its uplink and one NIC of another node. A new rule
 /// fails here until it has a case.
@@ -25,6 +27,7 @@ class PlannerTest {
     int segment = 1;
     int gateway = 0x0a00_0001;
     boolean gatewayAnswers = true;
+    long gatewayMac = GATEWAY_MAC;
     boolean beacons = true;
     int mtu = 1500;
     String network = "";
@@ -64,7 +67,7 @@ class PlannerTest {
               mtu,
               List.of(),
               gatewayAnswers,
-              GATEWAY_MAC,
+              gatewayMac,
               List.of(),
               loss,
               losesArpToo ? loss : Loss.NONE,
@@ -83,6 +86,7 @@ class PlannerTest {
   private final Facts other = new Facts("b/b0");
   private BondFacts.Use use = BondFacts.Use.ALL;
   private boolean bridge = true;
+  private boolean member = true;
   private boolean failedOver;
   private boolean inherited;
   private boolean drained;
@@ -101,7 +105,7 @@ class PlannerTest {
             List.of(own.nic()),
             1500,
             List.of(),
-            List.of(own.member(), other.member()),
+            member ? List.of(own.member(), other.member()) : List.of(own.member()),
             failedOver ? other.name : own.name);
     var facts =
         new NodeFacts(
@@ -152,6 +156,105 @@ class PlannerTest {
 
     own.losesArpToo = true;
     assertThat(after(0).member(own.name).rule()).isEqualTo(PlanRule.LOSSY);
+  }
+
+  /// A guests' bond whose two NICs do not hear each other.
+  private void isolate() {
+    bridge = false;
+    own.segment = other.segment = 0;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1, 0", "false, 0, 1", "true, 1, 0", "true, 0, 1"})
+  void aLenderWithAnotherGatewayStaysOutThroughAFaultAndItsRestart(
+      boolean ofBridge, int ip, int mac) {
+    isolate();
+    bridge = ofBridge;
+    member = false;
+    other.gateway += ip;
+    other.gatewayMac += mac;
+    assertThat(after(0).excludes(other.name)).isTrue();
+    assertThat(after(4).findings())
+        .singleElement()
+        .extracting(PlanFinding::text)
+        .asString()
+        .contains("does not use b/b0");
+
+    own.fail(PlanRule.NO_CARRIER);
+    assertThat(after(60).excludes(other.name)).isTrue();
+    other.gatewayMac = 0;
+    assertThat(after(60).excludes(other.name)).isTrue();
+    other.bootWithoutRoute(PlanRule.NO_WITNESS);
+    assertThat(after(60).excludes(other.name)).isTrue();
+  }
+
+  @Test
+  void aHostThatStartsWithoutACableDoesNotBorrowFromAnotherGatewaysLan() {
+    isolate();
+    own.fail(PlanRule.NO_CARRIER);
+    own.gatewayMac = 0;
+    other.gateway++;
+    assertThat(after(0).excludes(other.name)).isTrue();
+
+    other.segment = 1;
+    other.former = List.of(own.name);
+    assertThat(after(0).admitted()).as("unless it is remembered there").contains(other.name);
+  }
+
+  @Test
+  void aGatewayThatOnlySeemedTheSameIsFoundOut() {
+    isolate();
+    other.gatewayMac = 0;
+    assertThat(after(1).admitted()).contains(other.name);
+
+    other.gatewayMac = GATEWAY_MAC + 1;
+
+    assertThat(after(4).admitted()).as("a backup router may have taken over").contains(other.name);
+    assertThat(after(1).excludes(other.name)).isTrue();
+    other.gatewayMac = GATEWAY_MAC;
+    assertThat(after(0).admitted()).contains(other.name);
+  }
+
+  @Test
+  void aBackupRouterThatTakesOverDuringAFailoverDoesNotEndIt() {
+    isolate();
+    after(10);
+    own.fail(PlanRule.NO_CARRIER);
+    other.gatewayMac++;
+
+    assertThat(after(60).admitted()).contains(other.name);
+  }
+
+  @Test
+  void beaconsOrANameOutweighTheGatewaysAlsoWhenTheLenderRestarts() {
+    bridge = false;
+    other.gateway++;
+    assertThat(after(10).admitted()).contains(other.name);
+    other.fail(PlanRule.NO_CARRIER);
+    other.segment = 0;
+    assertThat(after(60).admitted()).contains(other.name);
+    assertThat(plan.former().get(own.name)).containsExactly(other.name);
+
+    other.port = PlanRule.ANSWERED;
+    assertThat(after(10).excludes(other.name)).isTrue();
+    own.network = other.network = "office";
+    assertThat(after(0).admitted()).contains(other.name);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"isolated ports", "no gateway", "no beacons"})
+  void aLenderThatNothingCanJudgeStaysIn(String site) {
+    isolate();
+    if (site.equals("no gateway")) {
+      own.bootWithoutRoute(PlanRule.NO_WITNESS);
+      other.bootWithoutRoute(PlanRule.NO_WITNESS);
+    } else if (site.equals("no beacons")) {
+      other.beacons = false;
+      other.gateway++;
+    }
+    assertThat(after(60).admitted()).contains(other.name);
+    own.fail(PlanRule.NO_CARRIER);
+    assertThat(after(60).admitted()).contains(other.name);
   }
 
   private static PlanRule port(PlanRule rule) {
@@ -206,6 +309,10 @@ class PlannerTest {
       case REMEMBERS_REFERENCE -> {
         own.bootWithoutRoute(PlanRule.NO_WITNESS);
         other.former = List.of(own.name);
+      }
+      case OTHER_GATEWAY -> {
+        other.segment = 0;
+        other.gateway++;
       }
       case SAME_BRIDGE_NAME -> own.bootWithoutRoute(PlanRule.NO_CARRIER);
       case NO_BEACONS -> other.beacons = false;

@@ -8,6 +8,7 @@ import braid.directory.NicRecord;
 import braid.port.Clock;
 import braid.ssi.bond.MemberState;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,8 +45,12 @@ public final class RemoteMemberChoice {
     Predicate<NicRecord> may =
         MemberSelection.open(spec, node).and(nic -> admitted.contains(nic.name()));
     used.replaceAll((name, fit) -> fit && !bond.plan().refuses(name));
+    // The choice keeps all members while the map is stale, which is right only for missing ones.
+    Set<String> dropped = new HashSet<>(used.keySet());
+    dropped.removeIf(name -> !bond.plan().excludes(name));
+    used.keySet().removeAll(dropped);
     NicChoice.Change change = choice.next(map, may, used, spec.remoteMax());
-    Set<String> dropped = change.dropped();
+    dropped.addAll(change.dropped());
     List<NicRecord> chosen = new ArrayList<>(change.taken());
     for (MemberUnit member : bond.members()) {
       if (member instanceof RemoteMember remote
