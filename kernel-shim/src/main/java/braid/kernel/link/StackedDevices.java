@@ -65,8 +65,9 @@ public final class StackedDevices implements AutoCloseable {
     return client;
   }
 
-  /// The further unicast addresses that a bridge's own device receives. Each stacked device that is
-  /// up and has another address than the bridge adds one, whichever namespace it is in.
+  /// The further unicast addresses that a bridge's own device, or a promiscuous interface,
+  /// receives. Each stacked device that is up and has another address adds one, whichever namespace
+  /// it is in.
   public Set<Long> secondaryMacs(int bridge) {
     // The dump walks the whole FDB. A bridge with such an address is always promiscuous.
     if (ask(link(bridge), body -> NetlinkMessage.unsigned(attributes(body), Sys.IFLA_PROMISCUITY()))

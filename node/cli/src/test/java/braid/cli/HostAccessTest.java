@@ -1,6 +1,7 @@
 package braid.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import braid.cli.RunningHost.Typed;
 import braid.port.Checkout;
@@ -107,6 +108,40 @@ class HostAccessTest {
     until("! ip link | grep brd-host");
     assertThat(host.run(look)).isEqualTo(before);
     until("ping -c1 -W1 " + GATEWAY);
+  }
+
+  @Test
+  void aGuestGetsUnknownUnicastButNotThatOfTheHostsContainers() throws Exception {
+    address("eth0");
+    container("early", "10.0.0.61");
+    node(NODE);
+    host.run("braid guests add listener tap=braid0 && ip link set braid0 up");
+    container("late", "10.0.0.62");
+    host.run("ip netns exec lan ping -c3 -i0.5 10.0.0.62");
+
+    assertThat(overheardPings("10.0.0.61")).isZero();
+    assertThat(overheardPings("10.0.0.62")).isZero();
+    host.run("ip -n early link delete mv0");
+    await().until(() -> overheardPings("10.0.0.61") > 0);
+  }
+
+  /// A macvlan that is made in its namespace, so that the host gets no event.
+  private void container(String name, String address) throws Exception {
+    host.run(
+        """
+        ip netns add %1$s && ip link add link eth0 name mv0 netns %1$s type macvlan mode bridge \
+        && ip -n %1$s address add %2$s/24 dev mv0 && ip -n %1$s link set mv0 up\
+        """
+            .formatted(name, address));
+  }
+
+  /// How many of five pings from the LAN arrive at `braid0`. They are longer than all its other
+  /// frames together.
+  private long overheardPings(String address) throws Exception {
+    String bytes = "awk '/braid0:/ {print $2}' /proc/net/dev";
+    long before = Long.parseLong(host.run(bytes).strip());
+    host.run("ip netns exec lan ping -c5 -i0.05 -W0.1 -s5000 " + address + " || true");
+    return (Long.parseLong(host.run(bytes).strip()) - before) / 5000;
   }
 
   @Test

@@ -268,9 +268,10 @@ public final class Switch implements LocalAddresses {
   }
 
   /// Unknown unicast that `which` accepts is flooded to no port; it counts at the uplink as
-  /// `tx_drop_not_flooded`. Frames for known addresses are not tested.
+  /// `tx_drop_not_flooded`. Frames for known addresses are not tested. Each call adds to the
+  /// earlier ones.
   public void excludeFromFlooding(Predicate<Frame> which) {
-    notFlooded = which;
+    notFlooded = notFlooded.or(which);
   }
 
   /// Limits the unknown unicast that is flooded to a port; the excess counts there as

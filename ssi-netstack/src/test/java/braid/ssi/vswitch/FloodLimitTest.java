@@ -66,6 +66,14 @@ class FloodLimitTest {
   }
 
   @Test
+  void exclusionsAddUp() {
+    rig.hub.excludeFromFlooding(frame -> frame.mac(0) == A);
+    rig.hub.excludeFromFlooding(frame -> frame.mac(0) == C);
+    assertThat(passed(A) + passed(C)).isZero();
+    assertThat(passed(B)).isEqualTo(20);
+  }
+
+  @Test
   void aQuestionKnowsWhatIsExcludedFromFlooding() {
     rig.hub.excludeFromFlooding(_ -> true);
     Frame frame = pools.frame(frame(C, FAR, 0));

@@ -509,9 +509,9 @@ public final class Cluster implements AutoCloseable {
     if (open != null && lends) {
       NicExport export = new NicExport(threads, nic, this::map, endpoints);
       threads.run(() -> {
-        // A bond would take flooded fabric segments for traffic, and check its members faster.
-        nic.switchUsers().hub().excludeFromFlooding(endpoints::matches);
         if (lenders.putIfAbsent(nic.spec().name(), export) == null) {
+          // A bond would take flooded fabric segments for traffic, and check its members faster.
+          nic.switchUsers().hub().excludeFromFlooding(endpoints::matches);
           open.serve(nic.spec().name(), export);
         }
       });

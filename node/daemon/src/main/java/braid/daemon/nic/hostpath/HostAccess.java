@@ -31,6 +31,7 @@ public final class HostAccess {
   private final NodeThreads threads;
   private final Switch hub;
   private final HostPath path;
+  private final UpperStations uppers;
   private @Nullable PacketSocket socket;
   private @Nullable HostInjector injector;
   private Sharing inForce = Sharing.NONE;
@@ -55,6 +56,8 @@ public final class HostAccess {
     this.threads = threads;
     this.hub = hub;
     this.path = new HostPath(hub, nic, () -> threads.later(this::filter));
+    this.uppers = new UpperStations(threads);
+    hub.excludeFromFlooding(uppers::isDestination);
   }
 
   /// The data path.
@@ -87,6 +90,9 @@ public final class HostAccess {
     }
     List<Link> links = host.links();
     Link link = links.stream().filter(one -> HostView.named(one, shared)).findFirst().orElse(null);
+    if (wire != null && link != null) {
+      uppers.follow(link);
+    }
     long mac = link == null ? 0 : link.mac();
     boolean taken = threads.call(() -> hub.contains(mac));
     if (mac != hostMac || taken != hostUnicast) {
@@ -182,6 +188,7 @@ public final class HostAccess {
   /// Removes the helper TAP. The socket stays as it is, since a successor may have it.
   public void close() {
     share(Sharing.NONE, null);
+    uppers.close();
     socket = null;
     filtered = null;
   }
