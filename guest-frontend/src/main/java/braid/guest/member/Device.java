@@ -3,6 +3,7 @@ package braid.guest.member;
 import braid.port.Clock;
 import braid.port.Port;
 import braid.ssi.bond.MemberConfig;
+import braid.ssi.pool.LoadSource;
 import braid.ssi.pool.PortLoad;
 import braid.ssi.view.NicList;
 import braid.ssi.view.ViewClientPort;
@@ -25,6 +26,7 @@ public final class Device {
   private final DeviceDriver driver;
   private final Port wrapped;
   private final NamedPort port;
+  private final LoadSource load;
 
   /// Written by the worker.
   private volatile @Nullable NicList list;
@@ -53,6 +55,7 @@ public final class Device {
             ? wrapped
             : new ViewClientPort(wrapped, mac(), clock, this::onList);
     this.port = new NamedPort(asking);
+    this.load = asking instanceof LoadSource node ? node : () -> PortLoad.UNREPORTED;
     this.answers = backend != Members.Backend.UNKNOWN;
     if (!answers) {
       port.inner(new NodeDetector(asking, mac(), clock, () -> nodeAnswered(asking)));
@@ -112,11 +115,6 @@ public final class Device {
     return list;
   }
 
-  /// A node does not tell a guest how busy its NICs are.
-  PortLoad load() {
-    return PortLoad.UNREPORTED;
-  }
-
   /// Whether nothing more is to be learned before it joins; on the worker.
   boolean known() {
     return (answers && list != null) || !port.link().up();
@@ -149,7 +147,7 @@ public final class Device {
       port.name(wanted.name());
       hooks.add(this, wanted);
       member = wanted;
-      worker.run(() -> hooks.bond().pooling().watch(wanted.name(), this::load));
+      worker.run(() -> hooks.bond().pooling().watch(wanted.name(), load));
     }
     if (port.speed(now == null ? 0 : ClusterNics.speedInUse(now))) {
       worker.worker().wake();

@@ -178,6 +178,16 @@ final class Pooler implements Pooling {
   }
 
   @Override
+  public LoadSource source(String name) {
+    for (Member member : members) {
+      if (member.name().equals(name)) {
+        return member.loadSource();
+      }
+    }
+    return () -> PortLoad.UNREPORTED;
+  }
+
+  @Override
   public String explain(String name) {
     for (Member member : members) {
       if (balance.on() && member.name().equals(name)) {

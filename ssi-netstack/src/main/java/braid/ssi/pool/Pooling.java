@@ -6,6 +6,9 @@ public interface Pooling {
   /// the bond has no such member.
   void watch(String member, LoadSource source);
 
+  /// Returns the source of a member's load; that of an unknown member is [PortLoad#UNREPORTED].
+  LoadSource source(String member);
+
   /// Says in a sentence why a member is used or not; empty if the bond does not pool.
   String explain(String member);
 

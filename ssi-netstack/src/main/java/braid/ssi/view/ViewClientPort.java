@@ -5,15 +5,19 @@ import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Port;
 import braid.port.wrap.ThroughPort;
+import braid.ssi.pool.LatestReport;
+import braid.ssi.pool.LoadSource;
+import braid.ssi.pool.PortLoad;
 import java.lang.foreign.Arena;
 import org.jspecify.annotations.Nullable;
 
 /// The guest's end of the list of NICs: wraps the port of a device, and asks the node behind it.
 ///
-/// A node that does not answer is asked every five seconds. The back-end may also be no node.
+/// A node that does not answer is asked every five seconds. The back-end may also be no node, so
+/// only one that has sent a list is asked for the load of its NIC.
 ///
 /// **Thread**: the worker of the wrapped port.
-public final class ViewClientPort extends ThroughPort {
+public final class ViewClientPort extends ThroughPort implements LoadSource {
   private static final long PERIOD_NANOS = 1_000_000_000;
   private static final long FIRST_PERIOD_NANOS = 200_000_000;
   private static final long SLOW_PERIOD_NANOS = 5_000_000_000L;
@@ -24,7 +28,7 @@ public final class ViewClientPort extends ThroughPort {
   /// Lists that are accepted between two requests: twice as many as a node sends.
   private static final int LISTS_MAX = 20;
 
-  private static final int FRAMES = 2;
+  private static final int FRAMES = 4;
 
   /// Gets the lists, on the worker.
   @FunctionalInterface
@@ -40,6 +44,7 @@ public final class ViewClientPort extends ThroughPort {
   private final Clock clock;
   private final Listener listener;
   private final ViewReader reader = new ViewReader();
+  private final LatestReport report = new LatestReport();
   private final Frame[] one = new Frame[1];
   private final FramePool frames =
       new FramePool(
@@ -84,7 +89,26 @@ public final class ViewClientPort extends ThroughPort {
     return kept;
   }
 
+  @Override
+  public void measure(boolean active) {
+    Frame frame = version != 0 && room() > 0 ? frames.take() : null;
+    if (frame != null) {
+      report.requested();
+      ViewMessage.loadRequest(frame, mac, version, active);
+      post(frame);
+    }
+  }
+
+  @Override
+  public PortLoad load() {
+    return version == 0 ? PortLoad.UNREPORTED : report.load(clock.nanos());
+  }
+
   private void read(Frame answer) {
+    if (ViewMessage.isReport(answer)) {
+      report.received(ViewMessage.load(answer), clock.nanos());
+      return;
+    }
     if (version != 0 && ViewMessage.version(answer) == version) {
       unanswered = 0;
       return;
@@ -114,10 +138,14 @@ public final class ViewClientPort extends ThroughPort {
     Frame frame = room() > 0 ? frames.take() : null;
     if (frame != null) {
       ViewMessage.request(frame, mac, version);
-      one[0] = frame;
-      super.send(one, 1);
-      super.flush();
+      post(frame);
     }
+  }
+
+  private void post(Frame request) {
+    one[0] = request;
+    super.send(one, 1);
+    super.flush();
   }
 
   @Override

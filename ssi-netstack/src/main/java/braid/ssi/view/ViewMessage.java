@@ -3,8 +3,15 @@ package braid.ssi.view;
 import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Memory;
+import braid.ssi.pool.PortLoad;
+import braid.ssi.pool.PortLoad.Basis;
+import braid.ssi.pool.PortLoad.Flag;
+import braid.ssi.pool.PortLoad.Rates;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
 import java.util.zip.CRC32C;
 
 /// A request for the list of NICs, or a fragment of the answer, in a [Frame].
@@ -26,6 +33,17 @@ import java.util.zip.CRC32C;
 /// | 82 | up to 1024 | the fragment, then the End TLV |
 ///
 /// A list's version is its CRC-32C, so it stays right across restarts and migrations.
+///
+/// **Load.** In a request, bit 0 of the offset asks for the load of the device's NIC, and bit 1 says
+/// that the device is its bond's active member. A node that reports no load takes that for a request
+/// for the list. The report is an answer with version 0, 0 bytes, offset 1, and this fragment:
+///
+/// | offset | bytes | what |
+/// |---|---|---|
+/// | 82 | 4 | the trusted speed in Mbit/s, or 0 |
+/// | 86 | 1 | 0 not reported, 1 pending, 2 measured, 3 reached through the host's own LAN port |
+/// | 87 | 1 | inwards: bit 0 busy, bit 1 crowded, bit 2 needed, as in [Flag] |
+/// | 88 | 1 | the same outwards |
 public final class ViewMessage {
   /// The most bytes of a list in one frame.
   static final int FRAGMENT_BYTES = 1024;
@@ -50,6 +68,19 @@ public final class ViewMessage {
   private static final int TLV_DATA = 3;
   private static final int FORMAT_1 = 1;
   private static final int MAID_BYTES = 48;
+  private static final int LOAD = 1;
+  private static final int ACTIVE = 2;
+  private static final int SPEED = FRAGMENT;
+  private static final int BASIS = 86;
+  private static final int FLAGS_IN = 87;
+  private static final int FLAGS_OUT = 88;
+  private static final int REPORT_BYTES = 7;
+
+  /// In the order of their codes and bits.
+  private static final List<Basis> BASES =
+      List.of(Basis.UNREPORTED, Basis.PENDING, Basis.MEASURED, Basis.THROUGH_OWN_PORT);
+
+  private static final List<Flag> FLAGS = List.of(Flag.BUSY, Flag.CROWDED, Flag.NEEDED);
 
   private static final byte[] SIGNATURE_BYTES =
       ByteBuffer.allocate(FORMAT - SIGNATURE)
@@ -112,6 +143,65 @@ public final class ViewMessage {
   /// @param version of the list that the guest has, 0 for none
   public static void request(Frame frame, long source, int version) {
     write(frame, source, REQUEST, version, 0);
+  }
+
+  /// Writes a request for the load.
+  static void loadRequest(Frame frame, long source, int version, boolean active) {
+    request(frame, source, version);
+    frame.put16(OFFSET, active ? LOAD | ACTIVE : LOAD);
+  }
+
+  static boolean asksForLoad(Frame request) {
+    return (offset(request) & LOAD) != 0;
+  }
+
+  static boolean active(Frame loadRequest) {
+    return (offset(loadRequest) & ACTIVE) != 0;
+  }
+
+  /// Writes a report, which has no place for the rates of `load`.
+  static void report(Frame frame, long source, PortLoad load) {
+    write(frame, source, ANSWER, 0, REPORT_BYTES);
+    frame.put16(OFFSET, LOAD);
+    frame.put32(SPEED, load.speedMbps());
+    frame.put8(BASIS, BASES.indexOf(load.basis()));
+    frame.put8(FLAGS_IN, bits(load.in().flags()));
+    frame.put8(FLAGS_OUT, bits(load.out().flags()));
+  }
+
+  static boolean isReport(Frame answer) {
+    return knownFormat(answer)
+        && total(answer) == 0
+        && offset(answer) == LOAD
+        && answer.headLength() >= FRAGMENT + REPORT_BYTES;
+  }
+
+  /// Reads a report. An impossible speed is cut to its range, and unknown codes say nothing.
+  static PortLoad load(Frame report) {
+    int basis = report.u8(BASIS);
+    return new PortLoad(
+        basis < BASES.size() ? BASES.get(basis) : Basis.UNREPORTED,
+        Math.clamp(report.i32(SPEED), 0, PortLoad.SPEED_MAX_MBPS),
+        flags(report.u8(FLAGS_IN)),
+        flags(report.u8(FLAGS_OUT)));
+  }
+
+  private static int bits(Set<Flag> flags) {
+    int bits = 0;
+    for (Flag flag : flags) {
+      bits |= 1 << FLAGS.indexOf(flag);
+    }
+    return bits;
+  }
+
+  private static Rates flags(int bits) {
+    Set<Flag> flags = EnumSet.noneOf(Flag.class);
+    for (int bit = 0; bit < FLAGS.size(); bit++) {
+      if ((bits & (1 << bit)) != 0) {
+        flags.add(FLAGS.get(bit));
+      }
+    }
+    return Rates.of(flags);
   }
 
   /// Writes the answer that the guest's list is current.

@@ -6,6 +6,7 @@ import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Port;
 import braid.port.wrap.ThroughPort;
+import braid.ssi.pool.PortLoad;
 import java.lang.foreign.Arena;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// The node's end of the list of NICs: wraps a guest's port, and answers its requests.
 ///
 /// It sends nothing to a guest that has not asked, and nothing while it has no list. However often
-/// a guest asks, it gets at most ten answers a second.
+/// a guest asks, it gets at most ten answers and ten reports of load a second.
 ///
 /// **Thread**: the worker of the wrapped port, except where a method says otherwise.
 public final class ViewPort extends ThroughPort {
@@ -26,7 +27,17 @@ public final class ViewPort extends ThroughPort {
   /// When to try again after the guest's queue was full.
   private static final long RETRY_NANOS = 10_000_000;
 
-  private static final int FRAMES = NicList.BYTES_MAX / ViewMessage.FRAGMENT_BYTES;
+  /// For the longest list and a report.
+  private static final int FRAMES = NicList.BYTES_MAX / ViewMessage.FRAGMENT_BYTES + 1;
+
+  /// Supplies the reports of load for a device that stands for one NIC, on the worker.
+  @FunctionalInterface
+  public interface Loads {
+    /// Returns what the guest is told now.
+    ///
+    /// @param active the guest says that the device is its bond's active member
+    PortLoad report(boolean active);
+  }
 
   private final long mac;
   private final Clock clock;
@@ -46,6 +57,8 @@ public final class ViewPort extends ThroughPort {
   private boolean owed;
   private int offset;
   private long sendAt;
+  private @Nullable Loads loads;
+  private long reportAt = Long.MIN_VALUE;
 
   /// @param guest its counters are shared
   /// @param mac   source address of the answers
@@ -66,6 +79,11 @@ public final class ViewPort extends ThroughPort {
   /// Sets what runs when there is a new list, which the next [#receive] begins to send.
   public void onList(Runnable action) {
     onList = action;
+  }
+
+  /// Sets the source of the reports of load; null to send none.
+  public void loads(@Nullable Loads source) {
+    loads = source;
   }
 
   /// Whether the guest has asked lately; any thread.
@@ -104,7 +122,11 @@ public final class ViewPort extends ThroughPort {
     for (int i = 0; i < got; i++) {
       Frame frame = into[i];
       if (ViewMessage.isRequest(frame)) {
-        asked(ViewMessage.version(frame));
+        if (ViewMessage.asksForLoad(frame)) {
+          report(ViewMessage.active(frame));
+        } else {
+          asked(ViewMessage.version(frame));
+        }
         frame.release();
       } else {
         into[kept++] = frame;
@@ -114,6 +136,21 @@ public final class ViewPort extends ThroughPort {
       answer(clock.nanos());
     }
     return kept;
+  }
+
+  private void report(boolean active) {
+    long now = clock.nanos();
+    if (loads == null || frames == null || now < reportAt) {
+      return;
+    }
+    reportAt = now + GAP_NANOS;
+    PortLoad load = loads.report(active);
+    Frame frame = room() > 1 ? frames.take() : null;
+    if (frame != null) {
+      ViewMessage.report(frame, mac, load);
+      one[0] = frame;
+      super.send(one, 1);
+    }
   }
 
   private void asked(int known) {

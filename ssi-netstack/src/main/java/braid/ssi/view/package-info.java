@@ -5,5 +5,7 @@
 /// list ([NicList]) travels in fragments of loopback messages of the continuity check
 /// ([ViewMessage], [ViewReader]).
 ///
-/// A request changes nothing in the node. Neither side trusts the other's frames.
+/// A guest whose bond pools asks in the same way for the load of the NIC behind each device.
+///
+/// A request for the list changes nothing in the node. Neither side trusts the other's frames.
 package braid.ssi.view;

@@ -11,6 +11,10 @@ import braid.port.pipe.PipePort;
 import braid.port.time.SimClock;
 import braid.ssi.monitor.Continuity;
 import braid.ssi.monitor.MepPort;
+import braid.ssi.pool.PortLoad;
+import braid.ssi.pool.PortLoad.Basis;
+import braid.ssi.pool.PortLoad.Flag;
+import braid.ssi.pool.PortLoad.Rates;
 import braid.ssi.view.NicList.Cause;
 import braid.ssi.view.NicList.Nic;
 import braid.ssi.view.NicList.State;
@@ -21,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -102,6 +107,68 @@ class ViewTest {
     run(101, guest, node);
 
     assertThat(told).containsExactly(Optional.of(FIRST), Optional.of(SECOND));
+  }
+
+  private void askForLoad(int times, int millisApart) {
+    for (int i = 0; i < times; i++) {
+      guest.measure(true);
+      assertThat(run(millisApart, node, guest)).as("frames that cross").isZero();
+    }
+  }
+
+  @Test
+  void aReportHasTheSpeedAndTheFlagsButNoRate() {
+    Rates in = new Rates(900, 500, 100, 7, Set.of(Flag.BUSY));
+    Rates out = Rates.of(Set.of(Flag.CROWDED, Flag.NEEDED));
+    node.loads(active -> new PortLoad(Basis.MEASURED, active ? 1000 : 1, in, out));
+    subscribe(FIRST);
+    askForLoad(1, 250);
+
+    assertThat(guest.load())
+        .isEqualTo(new PortLoad(Basis.MEASURED, 1000, Rates.of(Set.of(Flag.BUSY)), out));
+    assertThat(told).containsExactly(Optional.of(FIRST));
+  }
+
+  @Test
+  void aNodeThatSendsNoReportIsNoError() {
+    subscribe(FIRST);
+    askForLoad(40, 250);
+
+    assertThat(guest.load()).isEqualTo(PortLoad.UNREPORTED);
+    assertThat(told).containsExactly(Optional.of(FIRST));
+  }
+
+  @Test
+  void aBackEndThatHasSentNoListIsNotAskedForItsLoad() {
+    guest.measure(true);
+
+    assertThat(run(1, device.far())).isZero();
+    assertThat(guest.load()).isEqualTo(PortLoad.UNREPORTED);
+  }
+
+  /// So a node that knows no reports keeps it from the LAN.
+  @Test
+  void aRequestForTheLoadIsOneForTheListExceptForItsOffset() {
+    Frame forList = request(7);
+    Frame forLoad = pool.take();
+    ViewMessage.loadRequest(forLoad, GUEST, 7, true);
+    byte[] expected = forList.toBytes();
+    expected[ViewMessage.FRAGMENT - 1] = 3;
+
+    assertThat(forLoad.toBytes()).isEqualTo(expected);
+  }
+
+  @Test
+  void aGuestGetsAtMostTenReportsASecond() {
+    List<Boolean> reports = new ArrayList<>();
+    node.loads(active -> {
+      reports.add(active);
+      return PortLoad.UNREPORTED;
+    });
+    subscribe(FIRST);
+    askForLoad(1000, 1);
+
+    assertThat(reports).hasSize(10);
   }
 
   @Test

@@ -10,6 +10,9 @@ import braid.port.Port;
 import braid.port.wire.VlanTag;
 import braid.port.wrap.ThroughPort;
 import braid.ssi.guard.SourceAddresses;
+import braid.ssi.pool.LoadFlags;
+import braid.ssi.pool.PortLoad;
+import braid.ssi.pool.SharedLoad;
 import braid.ssi.vswitch.PortHooks;
 import braid.ssi.vswitch.Switch;
 import java.util.Comparator;
@@ -32,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// only for that. The devices thus take turns, and one that is busy cannot starve another's
 /// continuity check. The price is that each device may send one burst ahead.
 ///
-/// **Thread**: the worker's. Allocates only when an address moves.
+/// **Thread**: the worker's. Allocates only when an address moves, and for a report.
 final class DevicePort extends ThroughPort {
   private final Switch hub;
   private final DeviceGroup group;
@@ -41,16 +44,20 @@ final class DevicePort extends ThroughPort {
   private final Counter dropHeld;
   private final Counter dropOwn;
   private final Frame[] one = new Frame[1];
+  private final SharedLoad.User load;
+  private final LoadFlags flags = new LoadFlags();
   private GuestSpec spec;
 
   /// Joins `group`, and holds no shared address yet.
   ///
   /// @param port      of `hub`
+  /// @param nic       the load of the NIC behind `hub`
   /// @param spec      one of [GuestSpec#devices]
   /// @param addresses those of `port`
   DevicePort(
       Port port,
       Switch hub,
+      SharedLoad nic,
       DeviceGroup group,
       GuestSpec spec,
       SourceAddresses addresses,
@@ -63,6 +70,7 @@ final class DevicePort extends ThroughPort {
     this.clock = clock;
     this.dropHeld = port.counters().shared("tx_drop_other_device");
     this.dropOwn = port.counters().shared("rx_drop_own");
+    this.load = nic.join(port.counters());
     group.devices.add(this);
     configureGroup();
   }
@@ -156,8 +164,21 @@ final class DevicePort extends ThroughPort {
     return group.vlans.ids(clock.nanos());
   }
 
+  /// Returns what the guest may know of its NIC's load, and begins the next measurement.
+  PortLoad report(boolean active) {
+    PortLoad seen = load.load(active, clock.nanos());
+    long in = 0;
+    long out = 0;
+    for (DevicePort device : group.devices) {
+      in = Math.max(in, device.load.in());
+      out = Math.max(out, device.load.out());
+    }
+    return flags.next(seen, active, in, out);
+  }
+
   /// Leaves the group; before the port is removed from its switch.
   void close() {
+    load.leave();
     group.devices.remove(this);
     release();
   }

@@ -193,7 +193,10 @@ sealed interface DeviceRole {
               parts.ready.getAsBoolean(),
               end -> {
                 DeviceGroup group = parts.groups.of(spec.perNic().guestMac());
-                port = new DevicePort(end, users.hub(), group, spec, parts.addresses, parts.clock);
+                port =
+                    new DevicePort(
+                        end, users.hub(), users.load(), group, spec, parts.addresses, parts.clock);
+                parts.view.loads(port::report);
                 return port;
               });
       parts.connection.allowDelay(DelayedReceiver.of(parts.device));
@@ -204,6 +207,7 @@ sealed interface DeviceRole {
     @Override
     public void disconnect() {
       if (port != null) {
+        parts.view.loads(null);
         port.close();
         port = null;
       }

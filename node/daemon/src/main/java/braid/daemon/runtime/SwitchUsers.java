@@ -4,6 +4,7 @@ import braid.port.Clock;
 import braid.port.LinkState;
 import braid.port.Port;
 import braid.ssi.guard.LanStations;
+import braid.ssi.pool.SharedLoad;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchPortConfig;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ public final class SwitchUsers {
   private final Switch hub;
   private final UnaryOperator<Port> wrapper;
   private final List<Plugged> plugged = new ArrayList<>();
+  private final SharedLoad load = new SharedLoad();
   private LinkState link = LinkState.DOWN;
   private LinkState reported = LinkState.DOWN;
   private boolean withheld;
@@ -97,6 +99,11 @@ public final class SwitchUsers {
       lan = new LanStations(hub, clock);
     }
     return lan;
+  }
+
+  /// The load of the one NIC behind the switch, for the devices of per-NIC guests.
+  public SharedLoad load() {
+    return load;
   }
 
   /// The switch.

@@ -16,6 +16,7 @@ import braid.ssi.guard.LanStations;
 import braid.ssi.guard.NodeAddresses;
 import braid.ssi.guard.SourceAddresses;
 import braid.ssi.pool.AliasAddress;
+import braid.ssi.pool.SharedLoad;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchConfig;
 import java.lang.foreign.Arena;
@@ -52,7 +53,7 @@ class DevicePortTest {
       var addresses =
           new SourceAddresses(new NodeAddresses(), mock(SourceAddresses.Guest.class), 0, 0);
       Port end = hub.attach(spec.name(), GuestUnit.endOf(spec, List.of(DevicePort.ownMac(spec))));
-      inner = new DevicePort(end, hub, groups.of(GUEST), spec, addresses, clock);
+      inner = new DevicePort(end, hub, new SharedLoad(), groups.of(GUEST), spec, addresses, clock);
       port = new GuardPort(inner, new LanStations(hub, clock), addresses, 0, clock);
     }
 

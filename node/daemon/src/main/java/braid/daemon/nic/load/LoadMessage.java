@@ -32,9 +32,6 @@ final class LoadMessage {
   private static final int REQUEST = 1;
   private static final int REPORT = 2;
 
-  /// The highest speed that is believed: 10 Tbit/s.
-  private static final int SPEED_MAX = 10_000_000;
-
   private LoadMessage() {}
 
   /// Whether any frame is a request or a report.
@@ -86,13 +83,13 @@ final class LoadMessage {
   static PortLoad load(Frame report) {
     return new PortLoad(
         (report.u8(FLAGS) & 1) != 0 ? Basis.MEASURED : Basis.PENDING,
-        Math.clamp(report.i32(SPEED), 0, SPEED_MAX),
+        Math.clamp(report.i32(SPEED), 0, PortLoad.SPEED_MAX_MBPS),
         rates(report, IN),
         rates(report, OUT));
   }
 
   private static Rates rates(Frame report, int at) {
-    long total = Math.clamp(report.i64(at), 0, SPEED_MAX * 1_000_000L);
+    long total = Math.clamp(report.i64(at), 0, PortLoad.SPEED_MAX_MBPS * 1_000_000L);
     long others = Math.clamp(report.i64(at + 8), 0, total);
     return new Rates(total, others, Math.clamp(report.i64(at + 16), 0, others), Rates.UNLIMITED);
   }

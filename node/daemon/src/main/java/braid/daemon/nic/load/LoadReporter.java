@@ -68,7 +68,7 @@ public final class LoadReporter extends ThroughPort {
     }
     if (borrows) {
       borrowed.txBytes.add(bytes);
-      if (clock.nanos() - askedAt > NicMeter.VALID_NANOS) {
+      if (clock.nanos() - askedAt > PortLoad.VALID_NANOS) {
         borrows = false;
       }
     }

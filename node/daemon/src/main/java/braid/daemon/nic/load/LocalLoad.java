@@ -38,7 +38,7 @@ public final class LocalLoad implements LoadSource {
 
   @Override
   public PortLoad load() {
-    boolean old = threads.clock().nanos() - measuredAt > NicMeter.VALID_NANOS;
+    boolean old = threads.clock().nanos() - measuredAt > PortLoad.VALID_NANOS;
     PortLoad last = load;
     if (old && last.basis() == PortLoad.Basis.MEASURED) {
       last = PortLoad.of(PortLoad.Basis.PENDING, last.speedMbps());

@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread**: the control thread. Times are nanoseconds.
 final class NicMeter {
-  /// A result is used for this long, and an older reading begins a new measurement.
-  static final long VALID_NANOS = 1_500_000_000;
 
   /// Readings that follow each other faster would give noise.
   private static final long PERIOD_MIN_NANOS = 100_000_000;
@@ -58,7 +56,7 @@ final class NicMeter {
   /// Returns the load since the last reading; without a recent one it is [Basis#PENDING].
   PortLoad next(Reading now) {
     Reading before = last;
-    if (before == null || now.at - before.at > VALID_NANOS) {
+    if (before == null || now.at - before.at > PortLoad.VALID_NANOS) {
       last = now;
       load = PortLoad.of(Basis.PENDING, now.speedMbps);
     } else if (now.at - before.at >= PERIOD_MIN_NANOS) {

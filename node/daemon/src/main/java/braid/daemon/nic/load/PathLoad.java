@@ -68,7 +68,7 @@ public final class PathLoad {
     }
     last = now;
     long capacity = (long) (Speeds.of(name) * 1e6 * USABLE);
-    if (before != null && nanos <= NicMeter.VALID_NANOS && capacity > 0) {
+    if (before != null && nanos <= PortLoad.VALID_NANOS && capacity > 0) {
       Bytes used = now.bytes.since(before.bytes);
       room =
           new Room(
@@ -88,7 +88,7 @@ public final class PathLoad {
     Room known = room;
     if (known == null
         || !known.link.equals(now.link)
-        || Clock.SYSTEM.nanos() - known.at > NicMeter.VALID_NANOS) {
+        || Clock.SYSTEM.nanos() - known.at > PortLoad.VALID_NANOS) {
       return port;
     }
     return new PortLoad(

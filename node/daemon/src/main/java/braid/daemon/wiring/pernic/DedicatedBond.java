@@ -105,6 +105,8 @@ final class DedicatedBond implements Pump, BondListener {
         unit.add(memberLike(now));
         original = now;
       }
+      String name = now == null ? "" : now.name();
+      threads.run(() -> unit.switchUsers().load().source(unit.bond().pooling().source(name)));
     }
     threads.run(this::judge);
   }
