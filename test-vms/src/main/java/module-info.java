@@ -11,6 +11,7 @@ module braid.vm {
   requires transitive braid.tck;
   requires transitive tools.jackson.databind;
   requires java.logging;
+  requires jdk.management;
   requires org.slf4j;
 
   exports braid.vm;

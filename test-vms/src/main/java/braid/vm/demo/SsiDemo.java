@@ -70,7 +70,8 @@ final class SsiDemo {
       log.say("guest", "ssi0 is up at " + guest.address() + ", on Braid's own virtio driver");
       String status = ask(cluster, guest, "braid status", SsiDemo::listsAllNics);
       out.printf("%n%s%n", ("guest# braid status\n" + status).indent(4));
-      ObjectNode pooling = extent.perNic ? new SsiPooling(cluster, guest, log).run() : null;
+      SsiPooling step = new SsiPooling(cluster, guest, log);
+      ObjectNode pooling = extent.perNic ? step.run() : null;
       GuestTraffic traffic = new GuestTraffic(guest, cluster.gateway(), RATE);
       timeline.say("traffic", "a TCP connection and numbered UDP packets, each way");
       SsiFaults faults = new SsiFaults(cluster, log, traffic);
@@ -80,7 +81,7 @@ final class SsiDemo {
       traffic.awaitBytes(extent.tcpMegabytes * 1_000_000L);
       List<GuestTraffic.Stream> streams = traffic.endTcp();
       Traffic.Reports udp = traffic.endUdp();
-      return report(faults.judge(udp), streams, pooling);
+      return report(faults.judge(udp), streams, pooling, extent.perNic ? step.shortfall() : "");
     }
   }
 
@@ -122,7 +123,10 @@ final class SsiDemo {
   }
 
   private ObjectNode report(
-      FaultReport faults, List<GuestTraffic.Stream> streams, @Nullable ObjectNode pooling) {
+      FaultReport faults,
+      List<GuestTraffic.Stream> streams,
+      @Nullable ObjectNode pooling,
+      String shortfall) {
     printOutages(faults);
     boolean intact = streams.stream().allMatch(GuestTraffic.Stream::equal);
     long bytes = streams.stream().mapToLong(GuestTraffic.Stream::bytes).sum();
@@ -131,10 +135,11 @@ final class SsiDemo {
         "%nTCP: %.1f MB, %s.%nThe guest's status listed the NICs of all three hosts.%n",
         bytes / 1e6,
         intact ? "both connections intact (equal SHA-256)" : "DAMAGED");
+    out.print(shortfall);
     out.printf(
         Locale.ROOT,
         "%s in %.0f s, with %s at load average %s.%n",
-        intact ? "Passed" : "FAILED",
+        !intact ? "FAILED" : shortfall.isEmpty() ? "Passed" : "Ended",
         timeline.seconds(),
         Accelerator.current() == Accelerator.KVM ? "a KVM guest" : "an emulated guest",
         Environment.load());

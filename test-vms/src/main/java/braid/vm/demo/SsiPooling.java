@@ -1,9 +1,13 @@
 package braid.vm.demo;
 
+import static braid.vm.demo.PoolingVerdict.LEAST_SHARE;
+
 import braid.vm.Job;
 import braid.vm.cluster.ClusterGuest;
 import braid.vm.cluster.TestCluster;
 import braid.vm.measure.ResultFile;
+import com.sun.management.OperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Locale;
@@ -14,8 +18,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /// The step of the demo `ssi` in which the guest's own bond pools the hosts' NICs. The ports are
-/// slow enough for an emulated guest to fill them. Only the spread of the bytes is judged, because
-/// the rates depend on the machine.
+/// slow enough for an emulated guest to fill them. It waits for a [PoolingVerdict].
 final class SsiPooling {
   /// As the manual teaches it.
   static final String COMMAND = "braid bond set ssi mode=balance-alb";
@@ -23,19 +26,23 @@ final class SsiPooling {
   private static final String UNDO = "braid bond set ssi mode=active-backup";
   private static final int PORT_MEGABITS = 2;
   private static final int UPLOADS = 9;
-  private static final double LEAST_SHARE = 0.1;
   private static final Duration WINDOW = Duration.ofSeconds(5);
   private static final Duration SHORT_WINDOW = Duration.ofSeconds(2);
 
   /// Less than this is no upload, but beacons and probes.
   private static final double BUSY_MEGABITS = 0.3;
 
-  /// The probes alone give a port about half of this, which must not count as its share.
-  private static final double USED_MEGABITS = 0.2;
-
   private final TestCluster cluster;
   private final ClusterGuest guest;
   private final FailoverLog log;
+  private final OperatingSystemMXBean machine =
+      ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+  private PoolingVerdict verdict = PoolingVerdict.OPEN;
+
+  /// The processors' load in the last whole window, from 0 to 1.
+  private double processorLoad = -1;
+
+  private long loadReadAt;
 
   SsiPooling(TestCluster cluster, ClusterGuest guest, FailoverLog log) {
     this.cluster = cluster;
@@ -46,7 +53,7 @@ final class SsiPooling {
   /// Runs it, and leaves the ports idle and without a limit, and the bond in its former mode.
   ///
   /// @return the rates, for JSON
-  /// @throws braid.vm.TestbedException if the uploads do not spread over all ports
+  /// @throws braid.vm.TestbedException if there is no verdict in three minutes
   ObjectNode run() {
     cluster.limitPorts(PORT_MEGABITS);
     log.say(
@@ -65,8 +72,9 @@ final class SsiPooling {
     uploads.signal("STOP");
     SsiDemo.ask(cluster, guest, COMMAND, _ -> true);
     uploads.signal("CONT");
-    await("a first use of all ports", Duration.ofSeconds(1), SsiPooling::spread);
-    PortMeter.Rates pooled = await("a tenth of the bytes on each port", WINDOW, SsiPooling::spread);
+    await("a first use of all ports", Duration.ofSeconds(1), PoolingVerdict::spread);
+    // A sender that has not filled its one port may become faster without any pooling.
+    PortMeter.Rates pooled = awaitVerdict(Math.max(alone.total(), PORT_MEGABITS));
     double gain = pooled.total() / alone.total();
     log.say(
         "pooling", String.format(Locale.ROOT, "%s, or %.1f times as much", describe(pooled), gain));
@@ -85,7 +93,38 @@ final class SsiPooling {
         .put("before_mbit", ResultFile.number(alone.total()))
         .put("pooled_mbit", ResultFile.number(pooled.total()))
         .put("gain", ResultFile.number(gain))
+        .put("doubled", verdict == PoolingVerdict.DOUBLED)
         .put("least_share", ResultFile.number(pooled.leastShare()));
+  }
+
+  private PortMeter.Rates awaitVerdict(double onePort) {
+    long began = System.nanoTime();
+    loadReadAt = began;
+    // Each call returns the load since the one before.
+    machine.getCpuLoad();
+    return await(
+        "twice the rate of one port, with a tenth of the bytes on each",
+        WINDOW,
+        rates -> {
+          long now = System.nanoTime();
+          if (now - loadReadAt >= WINDOW.toNanos()) {
+            loadReadAt = now;
+            processorLoad = machine.getCpuLoad();
+          }
+          verdict = PoolingVerdict.of(rates, onePort, Duration.ofNanos(now - began), processorLoad);
+          return verdict != PoolingVerdict.OPEN;
+        });
+  }
+
+  /// Why [#run] has not shown the gain; empty if it has.
+  String shortfall() {
+    return verdict == PoolingVerdict.DOUBLED
+        ? ""
+        : String.format(
+            Locale.ROOT,
+            "Pooling used all three ports, but did not reach twice the rate of one: this machine's"
+                + " processors were %.0f %% busy.%n",
+            100 * processorLoad);
   }
 
   private static boolean busy(PortMeter.Rates rates) {
@@ -94,10 +133,6 @@ final class SsiPooling {
 
   private static boolean onOnePort(PortMeter.Rates rates) {
     return busy(rates) && Collections.max(rates.megabits()) >= (1 - LEAST_SHARE) * rates.total();
-  }
-
-  private static boolean spread(PortMeter.Rates rates) {
-    return Collections.min(rates.megabits()) >= USED_MEGABITS && rates.leastShare() >= LEAST_SHARE;
   }
 
   private PortMeter.Rates await(String what, Duration window, Predicate<PortMeter.Rates> wanted) {
