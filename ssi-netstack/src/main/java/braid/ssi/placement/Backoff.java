@@ -11,17 +11,23 @@ final class Backoff {
   /// A load that has grown by this factor since the failure ends the wait.
   private static final double NEW_LOAD = 1.5;
 
-  private int failures;
+  /// A failure during which the sender or the worker has stalled says little about the port. It
+  /// counts as this much of one, so the wait stays near a fifth of the time that the stalls last.
+  private static final double STALLED = 0.25;
+
+  private double failures;
   private long retryAt = Long.MIN_VALUE / 2;
   private long failedLoad;
 
   /// Begins a wait, unless one is running.
   ///
-  /// @param load the bond's whole rate in this direction
-  void fail(long load, long now) {
+  /// @param load    the bond's whole rate in this direction
+  /// @param stalled the sender or the worker has just stalled
+  void fail(long load, boolean stalled, long now) {
     if (!waits(load, now)) {
       failures = now - retryAt >= FORGET_NANOS ? 0 : failures;
-      retryAt = now + (FIRST_NANOS << Math.min(failures++, DOUBLINGS_MAX));
+      retryAt = now + (long) (FIRST_NANOS * Math.pow(2, Math.min(failures, DOUBLINGS_MAX)));
+      failures += stalled ? STALLED : 1;
       failedLoad = load;
     }
   }
@@ -33,5 +39,11 @@ final class Backoff {
   /// Makes the next wait the shortest one.
   void reset() {
     failures = 0;
+  }
+
+  /// Ends the wait, too.
+  void clear() {
+    failures = 0;
+    failedLoad = 0;
   }
 }

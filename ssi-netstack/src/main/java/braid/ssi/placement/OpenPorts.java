@@ -3,8 +3,8 @@ package braid.ssi.placement;
 import static braid.ssi.placement.Placement.GAIN;
 import static braid.ssi.placement.Placement.LINGER;
 import static braid.ssi.placement.Placement.PATIENCE;
-import static braid.ssi.placement.PooledPort.FULL;
-import static braid.ssi.placement.PooledPort.MARGIN;
+import static braid.ssi.pool.PortLoad.FULL;
+import static braid.ssi.pool.PortLoad.MARGIN;
 
 import braid.ssi.pool.PortLoad.Basis;
 import java.util.List;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// | a port | when |
 /// |---|---|
-/// | opens | those in use are full, and it has room; NICs of this host come before lenders |
+/// | opens | those in use are full or one of the [Retrials] is due, and it has room; NICs of this host come before lenders |
 /// | stays | the bond carries more than the other ports could |
 /// | closes | that is no longer so, its lender needs it, or it is barred |
 ///
@@ -27,18 +27,19 @@ final class OpenPorts {
   /// Traffic below this fraction of the other direction's is taken for acknowledgements.
   private static final int REVERSE_FRACTION = 8;
 
-  /// A port opens only while others use at most this share of it.
-  private static final double OTHERS_MAX = 0.3;
-
   /// A lender that needs its port after so long a use begins with the shortest wait again.
   private static final long PROVEN_NANOS = 30_000_000_000L;
 
   private final List<PooledPort> ports;
+  private final Retrials retrials;
+  private final Stalls stalls;
   private long load;
   private long now;
 
-  OpenPorts(List<PooledPort> ports) {
+  OpenPorts(List<PooledPort> ports, Stalls stalls) {
     this.ports = ports;
+    this.stalls = stalls;
+    this.retrials = new Retrials(ports);
   }
 
   boolean any() {
@@ -64,10 +65,13 @@ final class OpenPorts {
     }
     for (PooledPort port = leastUseful(active); port != null; port = leastUseful(active)) {
       closeUnneeded(port);
+      retrials.postpone();
     }
     boolean loaded = load >= LOAD_MIN && (active.trusted() || load * REVERSE_FRACTION >= reverse);
-    long share = loaded ? shareIfAllFull(active) : -1;
-    return open(active, share, true) || open(active, share, false);
+    boolean full = allFull(active);
+    boolean due = retrials.due(loaded, load, now) && !full && (any() || !active.trusted());
+    long share = loaded && (full || due) ? lowestShare(active) : -1;
+    return open(active, share, due, true) || open(active, share, due, false);
   }
 
   // Staying and closing
@@ -76,7 +80,7 @@ final class OpenPorts {
   private void judge(PooledPort port, PooledPort active) {
     Opening since = port.opening;
     since.credit = needed(port, active) ? Math.min(LINGER, since.credit + 2) : since.credit - 1;
-    since.gained += load > since.loadBefore + margin(active) ? 1 : 0;
+    since.gained += gains(port, active) ? 1 : 0;
     boolean stillUsed = port.busy || (port.rate > 0 && load >= FULL * since.loadBefore);
     since.loaded += stillUsed && (active.rate > margin(active) || since.activeEmptied) ? 1 : 0;
     boolean carries = port.rate > margin(active);
@@ -87,6 +91,8 @@ final class OpenPorts {
         carries && !port.full() && active.full() && active.offer() > GAIN * port.share();
     since.lagging = port.busy && (behind || since.expected > 0) ? since.lagging + 1 : 0;
     port.slow &= port.backoff.waits(load, now);
+    // It may have opened while the load was still small.
+    port.assumed = Math.max(since.assumed, Math.min(active.mean, active.rate));
     port.usage =
         since.helped() ? Usage.BORROWED : port.rate > 0 ? Usage.ON_TRIAL : Usage.NOT_FASTER;
     if (port.barred()) {
@@ -101,7 +107,7 @@ final class OpenPorts {
     } else if (since.lagging > PATIENCE) {
       // Flows that would be faster on the full active port show that this one is full too. This
       // takes a period longer than a move to it, which would show that they only limit themselves.
-      port.backoff.fail(Math.max(load, since.loadBefore), now);
+      port.backoff.fail(Math.max(load, since.loadBefore), stalls.recent(), now);
       port.foundSlow();
       since.expected = 0;
     }
@@ -111,7 +117,15 @@ final class OpenPorts {
     return (long) (MARGIN * active.proven(true));
   }
 
+  private boolean gains(PooledPort port, PooledPort active) {
+    long before = port.opening.loadBefore;
+    return load > before + (port.opening.retrial ? (long) (MARGIN * before) : margin(active));
+  }
+
   private boolean needed(PooledPort port, PooledPort active) {
+    if (port.opening.retrial) {
+      return gains(port, active);
+    }
     long without = active.proven(true);
     for (int i = 0; i < ports.size(); i++) {
       PooledPort other = ports.get(i);
@@ -138,7 +152,9 @@ final class OpenPorts {
     // Without reports, only ever longer waits keep bonds from displacing each other for ever.
     boolean displaced =
         port.basis == Basis.UNREPORTED && port.busy && load >= FULL * port.opening.loadBefore;
-    if (port.opening.futile() || port.slow || displaced) {
+    // A retrial that was not needed says nothing against the port, and has a wait of its own.
+    boolean futile = !port.opening.retrial && (port.opening.futile() || displaced);
+    if (futile || port.slow) {
       fail(port, Usage.NO_GAIN);
     } else {
       close(port);
@@ -146,7 +162,7 @@ final class OpenPorts {
   }
 
   private void fail(PooledPort port, Usage why) {
-    port.backoff.fail(Math.max(load, port.opening.loadBefore), now);
+    port.backoff.fail(Math.max(load, port.opening.loadBefore), stalls.recent(), now);
     port.open = false;
     port.usage = why;
   }
@@ -162,20 +178,31 @@ final class OpenPorts {
 
   // Opening
 
-  /// Returns the lowest rate of the large flows on any port in use; -1 if one of these has room.
-  private long shareIfAllFull(PooledPort active) {
+  private boolean allFull(PooledPort active) {
+    boolean full = active.full();
+    for (int i = 0; i < ports.size(); i++) {
+      full &= !ports.get(i).open || ports.get(i).full();
+    }
+    return full;
+  }
+
+  /// Returns the lowest rate of the large flows on any port in use.
+  private long lowestShare(PooledPort active) {
     long share = Long.MAX_VALUE;
     for (int i = 0; i < ports.size(); i++) {
       PooledPort port = ports.get(i);
       if (port == active || port.open) {
-        share = Math.min(share, port.full() ? Math.min(port.largest, port.share()) : -1);
+        share = Math.min(share, Math.min(port.largest, port.share()));
       }
     }
     return share;
   }
 
   /// Opens the near or the far ports that have been wanted for some periods.
-  private boolean open(PooledPort active, long share, boolean near) {
+  ///
+  /// @param share from [#lowestShare]; -1 if no further port is wanted
+  /// @param retry those in use do not seem full
+  private boolean open(PooledPort active, long share, boolean retry, boolean near) {
     boolean opened = false;
     for (int i = 0; i < ports.size(); i++) {
       PooledPort port = ports.get(i);
@@ -190,6 +217,9 @@ final class OpenPorts {
       port.usage = obstacle == null ? port.usage : obstacle;
       if (port.wanted >= PATIENCE && port.basis != Basis.PENDING) {
         port.opening.begin(port, load, now);
+        if (retry) {
+          retrials.begin(port, active, load, stalls.recent(), now);
+        }
         port.open = true;
         port.wanted = 0;
         port.usage = Usage.ON_TRIAL;
@@ -200,7 +230,7 @@ final class OpenPorts {
   }
 
   private @Nullable Usage obstacle(PooledPort port, long share) {
-    if (port.reported.others() > OTHERS_MAX * port.capacity()) {
+    if (port.reported.busy(port.capacity())) {
       return Usage.BUSY;
     }
     if (port.backoff.waits(load, now)) {

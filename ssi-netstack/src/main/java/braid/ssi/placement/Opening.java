@@ -8,6 +8,9 @@ final class Opening {
   long loadBefore;
   long lenderBefore;
 
+  /// The capacity that was assumed for it then.
+  long assumed;
+
   /// All large flows have left the active port, so its silence does not show that a flow has ended.
   boolean activeEmptied;
 
@@ -31,9 +34,14 @@ final class Opening {
   /// A TCP connection on it had to repeat its handshake.
   boolean lostHandshake;
 
+  /// The other ports are presumed full until this trial has a result.
+  boolean retrial;
+
   void begin(PooledPort port, long load, long now) {
+    retrial = false;
     at = now;
     loadBefore = load;
+    assumed = port.assumed;
     lenderBefore = port.reported.own();
     activeEmptied = false;
     expected = 0;

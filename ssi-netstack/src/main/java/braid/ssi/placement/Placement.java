@@ -1,5 +1,6 @@
 package braid.ssi.placement;
 
+import braid.ssi.pool.PortLoad;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,7 @@ public final class Placement {
   private static final double LARGE = 0.4;
 
   private final List<PooledPort> ports;
+  private final Stalls stalls = new Stalls();
   private final OpenPorts open;
   private Flow[] flows = {};
   private int count;
@@ -38,7 +40,7 @@ public final class Placement {
   /// @param ports those of all members, as they are at any time
   public Placement(List<PooledPort> ports) {
     this.ports = ports;
-    this.open = new OpenPorts(ports);
+    this.open = new OpenPorts(ports, stalls);
   }
 
   /// Ends a period: turns the counted bytes into rates.
@@ -48,16 +50,21 @@ public final class Placement {
     flows = all;
     count = size;
     load = 0;
+    long latest = 0;
+    boolean wasBusy = false;
     boolean pooled = pooled();
     for (int i = 0; i < ports.size(); i++) {
       PooledPort port = ports.get(i);
       port.measure(periodNanos, port == active, pooled);
+      wasBusy |= port.busy;
       port.largest = 0;
       port.flows = 0;
       port.busy = false;
       port.claimed = false;
       load += port.rate;
+      latest += port.latest;
     }
+    stalls.measure(latest, wasBusy, periodNanos);
     for (int i = 0; i < count; i++) {
       PooledPort port = portOf(flows[i], active);
       flows[i].measure(port.rateOfByte);
@@ -147,7 +154,7 @@ public final class Placement {
     }
     if (from != active
         && !active.claimed
-        && active.rate + flow.rate < PooledPort.FULL * active.fullAt()) {
+        && active.rate + flow.rate < PortLoad.FULL * active.fullAt()) {
       return active;
     }
     PooledPort best = bestPort(active, 1);

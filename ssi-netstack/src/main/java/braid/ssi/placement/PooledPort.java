@@ -1,28 +1,18 @@
 package braid.ssi.placement;
 
+import static braid.ssi.pool.PortLoad.FULL;
+import static braid.ssi.pool.PortLoad.USABLE;
+
 import braid.ssi.pool.PortLoad;
 import braid.ssi.pool.PortLoad.Basis;
+import braid.ssi.pool.PortLoad.Flag;
 import braid.ssi.pool.PortLoad.Rates;
 
 /// The port of one member of a bond in one direction: its traffic, and what the bond can expect of
 /// it.
 public final class PooledPort {
-  /// The share of a trusted speed that frames can use.
-  private static final double USABLE = 0.95;
-
-  /// From this share of its capacity on, which is 80 % of a trusted speed, a port is full.
-  static final double FULL = 0.84;
-
-  /// A rate below this share of another is within the error of measurement. A NIC counts the
-  /// headers of all segments, for example, and the bond does not.
-  static final double MARGIN = 0.06;
-
   /// While no other port is open, the active one's peak shrinks by this factor in each period.
   private static final double FADING = 0.99;
-
-  /// More large flows than this are taken to fill the port. A higher peak was then only a burst
-  /// into a queue that the bond cannot see.
-  private static final int FEW_FLOWS = 3;
 
   final Backoff backoff = new Backoff();
   final Opening opening = new Opening();
@@ -35,18 +25,29 @@ public final class PooledPort {
   private boolean doubted;
   private long speed;
   private long bytes;
-  private long latest;
-  private long earlierPeak;
+
+  /// The rate of others, as reported or as a flag implies, and the part that competes with the bond.
+  private long others;
+
+  private long rivals;
+
+  /// All traffic of the port: its mean over about a second, and the highest rate that has lasted.
+  long mean;
+
+  private long lasting;
+
+  /// The higher of `lasting` and the present rate.
   private long peak;
 
-  /// The rate of a few flows varies much, so its peak is too high. While that peak is kept, the
-  /// port counts as full from this share of the usual rate on, which fades from 1 to [#FULL].
-  private double discount = 1;
+  /// What `lasting` was before [#presumeFull]; 0 outside such a trial.
+  private long beforeTrial;
 
   Basis basis = Basis.UNREPORTED;
   Rates reported = Rates.NONE;
 
-  /// The bond's mean rate in the last two periods, and the rate that one byte stood for.
+  /// The bond's rate in the last period and in the last two, and the rate that one byte stood for.
+  long latest;
+
   long rate;
 
   double rateOfByte;
@@ -148,62 +149,77 @@ public final class PooledPort {
     rate = (before + latest) / 2;
     bytes = 0;
     rateOfByte *= offered == 0 ? 1 : (double) latest / offered;
+    boolean crowded = reported.flags().contains(Flag.CROWDED);
+    others = crowded ? Math.max(0, (long) (USABLE * speed) - rate) : reported.others();
+    rivals = crowded ? others : reported.rivals(active);
     boolean inUse = active ? pooled : open;
-    doubted = (inUse && doubted) || (framesWait && rate + reported.others() < FULL * speed);
-    boolean limited = framesWait || (busy && flows > FEW_FLOWS);
-    double kept = inUse ? 1 : active && rate > 0 && !limited ? FADING : 0;
-    // A peak that never fades must have lasted two periods. Otherwise one burst would keep the port
-    // from ever seeming full again, and so keep all further ports closed.
-    long steady = (long) ((1 + MARGIN) * Math.min(before, latest));
-    long lasting = inUse ? Math.min(rate, steady) : rate;
-    // The reported rates are of another interval, so the sum can exceed what the port has carried.
-    long carried = Math.min(lasting + reported.others(), Math.max(lasting, reported.total()));
-    earlierPeak = Math.max((long) (kept * earlierPeak), carried);
-    peak = Math.max(earlierPeak, rate + reported.others());
-    boolean noisy = inUse && busy && flows <= FEW_FLOWS && !trusted();
-    discount = noisy ? Math.max(FULL, FADING * discount) : 1;
+    doubted = (inUse && doubted) || (framesWait && rate + others < FULL * speed);
+    mean = smooth(mean, latest + others);
+    double kept = inUse ? 1 : active && rate > 0 && !framesWait ? FADING : 0;
+    lasting = Math.max((long) (kept * lasting), inUse ? mean : rate + others);
+    peak = Math.max(lasting, rate + others);
+  }
+
+  /// Returns the next value of a mean over about four periods.
+  static long smooth(long mean, long latest) {
+    return (3 * mean + latest) / 4;
   }
 
   /// Takes its present rate for its capacity.
   void foundSlow() {
     slow = true;
-    peak = rate + reported.others();
-    earlierPeak = peak;
+    peak = rate + others;
+    lasting = peak;
+  }
+
+  /// Takes its present rate for its capacity, until a trial of another port has tested that.
+  void presumeFull() {
+    beforeTrial = Math.max(1, lasting);
+    peak = rate + others;
+    lasting = mean;
+  }
+
+  /// Ends [#presumeFull].
+  ///
+  /// @param wasFull the bond has gained by the other port
+  void endPresumption(boolean wasFull) {
+    if (beforeTrial > 0 && wasFull) {
+      doubted = true;
+    } else {
+      lasting = Math.max(lasting, beforeTrial);
+      peak = Math.max(peak, lasting);
+    }
+    beforeTrial = 0;
   }
 
   /// Its speed is known, and neither waiting frames nor slow flows have contradicted that.
   boolean trusted() {
-    return speed > 0 && !doubted && !slow;
+    return speed > 0 && !doubted && !slow && beforeTrial == 0;
   }
 
   long capacity() {
     return trusted() ? (long) (speed * USABLE) : active || slow ? peak : Math.max(peak, assumed);
   }
 
-  /// The traffic that competes with the bond's. Other pooling bonds give the active port up.
-  private long rivals() {
-    return active ? reported.own() : reported.others();
-  }
-
   /// The rate that the bond can expect here.
   long room() {
-    return Math.min(capacity() - rivals(), rate + reported.pathRoom());
+    return Math.min(capacity() - rivals, rate + reported.pathRoom());
   }
 
   /// The rate that the bond can surely have here.
   ///
   /// @param speedsHold nothing has contradicted the active port's speed
   long proven(boolean speedsHold) {
-    return Math.min(room(), Math.max(peak - rivals(), speedsHold && trusted() ? fullAt() : 0));
+    return Math.min(room(), Math.max(peak - rivals, speedsHold && trusted() ? fullAt() : 0));
   }
 
   /// The bond's rate from which on the port is full.
   long fullAt() {
-    return (long) (FULL * (room() + rivals())) - rivals();
+    return (long) (FULL * (room() + rivals)) - rivals;
   }
 
   boolean full() {
-    return Math.max(latest, rate) >= discount * fullAt();
+    return Math.max(latest, rate) >= fullAt();
   }
 
   /// The bond may soon want to borrow.
@@ -232,8 +248,6 @@ public final class PooledPort {
 
   /// Whether the lender's own traffic has grown since it opened, and finds it full.
   boolean neededByLender() {
-    long growth = (long) (MARGIN * (Math.max(speed, reported.total()) + rate));
-    return reported.own() > opening.lenderBefore + growth
-        && reported.total() >= FULL * USABLE * speed;
+    return reported.neededByLender(speed, rate, opening.lenderBefore);
   }
 }

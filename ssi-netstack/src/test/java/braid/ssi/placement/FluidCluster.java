@@ -2,6 +2,7 @@ package braid.ssi.placement;
 
 import static braid.ssi.placement.Placement.PERIOD_NANOS;
 
+import braid.ssi.pool.LoadFlags;
 import braid.ssi.pool.PortLoad;
 import braid.ssi.pool.PortLoad.Basis;
 import braid.ssi.pool.PortLoad.Rates;
@@ -26,11 +27,22 @@ final class FluidCluster {
   private static final int FIN = 1;
   private static final int SYN = 2;
 
-  /// What the bonds know of the ports.
+  /// What the bonds know of the ports. A guest's own bond gets flags in place of the load, and one
+  /// period later.
   enum Knowledge {
     SPEED_AND_LOAD,
+    SPEED_AND_FLAGS,
     LOAD,
-    NOTHING
+    FLAGS,
+    NOTHING;
+
+    boolean speed() {
+      return this == SPEED_AND_LOAD || this == SPEED_AND_FLAGS;
+    }
+
+    boolean flags() {
+      return this == SPEED_AND_FLAGS || this == FLAGS;
+    }
   }
 
   /// A bond places each flow that it sends, and each client from which it receives.
@@ -94,7 +106,21 @@ final class FluidCluster {
     /// What it has passed through each port in this period.
     final double[] megabits = new double[speeds.length];
 
+    /// How full the queue before each port is, in periods, and the factor by which the bond's count
+    /// differs from what the port carries because of that.
+    final double[] queued = new double[speeds.length];
+
+    final double[] burst = new double[speeds.length];
+
+    final PortLoad[] flagged = new PortLoad[speeds.length];
+    final LoadFlags[] flags = new LoadFlags[speeds.length];
     int active;
+    double decidedAt;
+
+    /// For how many more periods its senders or its worker stand still.
+    int senderStall;
+
+    int workerStall;
 
     Flow[] flows() {
       return direction == Direction.OUT ? groups.all() : clients.values().toArray(Flow[]::new);
@@ -120,6 +146,21 @@ final class FluidCluster {
   /// Changes the report about a port before a bond gets it.
   BiFunction<Integer, PortLoad, PortLoad> amend = (_, load) -> load;
 
+  /// The chances that a host's senders or its worker begin a stall of up to a second in a period.
+  double senderStalls;
+
+  double workerStalls;
+
+  /// The size of the queue before each port, in periods. The bond counts a frame when it enters, so
+  /// it sees bursts and gaps.
+  double bursts;
+
+  /// By how much a reported total may be wrong; 0 to 1. That error seems to be the lender's traffic.
+  double reportNoise;
+
+  /// The most that the senders of host 0 manage together.
+  double senderLimit = GREEDY;
+
   boolean framesWait;
   double seconds;
 
@@ -127,6 +168,7 @@ final class FluidCluster {
   private final Knowledge knowledge;
   private final Direction direction;
   private final Random random;
+  private final Random stalls;
   private final List<Host> hosts = new ArrayList<>();
   private final List<Transfer> running = new ArrayList<>();
   private final PriorityQueue<Transfer> coming =
@@ -137,6 +179,7 @@ final class FluidCluster {
     this.knowledge = knowledge;
     this.direction = direction;
     this.random = new Random(seed);
+    this.stalls = new Random(~seed);
     this.speeds = speeds;
     this.capacity = Arrays.stream(speeds).mapToDouble(speed -> 0.95 * speed).toArray();
     for (int number = 0; number < speeds.length; number++) {
@@ -146,6 +189,8 @@ final class FluidCluster {
         host.ports.add(new PooledPort(port, port == number || (number == 0 && port == near)));
         host.ports.getLast().fit(true);
         host.reports[port] = report(host, port);
+        host.flags[port] = new LoadFlags();
+        host.flagged[port] = PortLoad.of(Basis.PENDING, 0);
       }
       hosts.add(host);
     }
@@ -182,6 +227,7 @@ final class FluidCluster {
         one.noise = random.nextDouble(0.95, 1.05);
         one.strength = 1 + unfairness * random.nextDouble(-1, 1);
       }
+      hosts.forEach(this::stall);
       for (double periodEnd = seconds + PERIOD; seconds < periodEnd; ) {
         step(periodEnd);
       }
@@ -189,6 +235,31 @@ final class FluidCluster {
       hosts.forEach(host -> Arrays.fill(host.megabits, 0));
       running.forEach(this::follow);
     }
+  }
+
+  /// Draws from a generator of its own, so that every policy meets the same stalls.
+  private void stall(Host host) {
+    host.senderStall = stall(host.senderStall, senderStalls);
+    host.workerStall = stall(host.workerStall, workerStalls);
+    for (int port = 0; port < speeds.length; port++) {
+      double queued = host.senderStall + host.workerStall > 0 ? 0 : bursts * stalls.nextDouble();
+      host.burst[port] = Math.max(0, 1 + queued - host.queued[port]);
+      host.queued[port] = queued;
+    }
+  }
+
+  private int stall(int left, double chance) {
+    return left > 0 ? left - 1 : stalls.nextDouble() < chance ? stalls.nextInt(1, 5) : 0;
+  }
+
+  private double wanted(Transfer one) {
+    Host host = hosts.get(one.host);
+    if (host.senderStall > 0 || host.workerStall > 0) {
+      return 0;
+    }
+    return one.host == 0 && senderLimit < GREEDY
+        ? Math.min(one.wanted, senderLimit / running.stream().filter(it -> it.host == 0).count())
+        : one.wanted;
   }
 
   /// Runs until the next transfer begins or ends.
@@ -214,7 +285,7 @@ final class FluidCluster {
       double megabits = one.got * (next - seconds);
       one.megabits += megabits;
       hosts.get(one.host).megabits[one.port] += megabits;
-      pass(one, 0, (long) (megabits * one.noise * 1e6 / 8));
+      pass(one, 0, (long) (megabits * one.noise * hosts.get(one.host).burst[one.port] * 1e6 / 8));
     }
     seconds = next;
   }
@@ -275,7 +346,7 @@ final class FluidCluster {
   }
 
   private void share() {
-    running.sort(Comparator.comparingDouble(one -> one.wanted / one.strength));
+    running.sort(Comparator.comparingDouble(one -> wanted(one) / one.strength));
     double[] left = capacity.clone();
     double[] strengths = new double[speeds.length];
     running.forEach(one -> strengths[one.port] += one.strength);
@@ -284,24 +355,31 @@ final class FluidCluster {
       left[port] = Math.min(left[port], secondLink / Math.max(1, lenders));
     }
     for (Transfer one : running) {
-      one.got = Math.min(one.wanted, left[one.port] * (one.strength / strengths[one.port]));
+      one.got = Math.min(wanted(one), left[one.port] * (one.strength / strengths[one.port]));
       left[one.port] -= one.got;
       strengths[one.port] -= one.strength;
     }
   }
 
   private void decide(Host host) {
-    if (policy != Policy.POOLING) {
+    if (policy != Policy.POOLING || host.workerStall > 0) {
       return;
     }
     for (int port = 0; port < speeds.length; port++) {
       PortLoad load = amend.apply(port, host.reports[port]);
+      if (knowledge.flags()) {
+        long best = (long) (1e6 * Arrays.stream(host.megabits).max().orElseThrow() / PERIOD);
+        PortLoad earlier = host.flagged[port];
+        host.flagged[port] = host.flags[port].next(load, port == host.active, best, best);
+        load = earlier;
+      }
       host.ports.get(port).report(load, load.in(), framesWait && port == host.active);
       host.reports[port] = report(host, port);
     }
     Flow[] flows = host.flows();
     PooledPort active = host.ports.get(host.active);
-    host.placement.measure(active, flows, flows.length, PERIOD_NANOS);
+    host.placement.measure(active, flows, flows.length, (long) ((seconds - host.decidedAt) * 1e9));
+    host.decidedAt = seconds;
     host.placement.decide(active, 0, (long) (seconds * 1e9));
   }
 
@@ -318,8 +396,11 @@ final class FluidCluster {
       others += host == asking ? 0 : rate;
       own += host != asking && host.active == port ? rate : 0;
     }
-    Rates rates = new Rates(total, others, own, Rates.UNLIMITED);
-    int speed = knowledge == Knowledge.SPEED_AND_LOAD ? speeds[port] : 0;
+    long error = reportNoise == 0 ? 0 : (long) (total * reportNoise * random.nextDouble(-1, 1));
+    Rates rates =
+        new Rates(
+            total + error, Math.max(0, others + error), Math.max(0, own + error), Rates.UNLIMITED);
+    int speed = knowledge.speed() ? speeds[port] : 0;
     return new PortLoad(Basis.MEASURED, speed, rates, rates);
   }
 

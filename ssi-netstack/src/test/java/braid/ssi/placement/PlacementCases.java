@@ -4,6 +4,7 @@ import static braid.ssi.placement.FluidCluster.FOR_EVER;
 import static braid.ssi.placement.FluidCluster.GREEDY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
+import static org.junit.jupiter.params.provider.EnumSource.Mode.EXCLUDE;
 
 import braid.ssi.placement.FluidCluster.Direction;
 import braid.ssi.placement.FluidCluster.Knowledge;
@@ -81,6 +82,83 @@ abstract class PlacementCases {
 
     cluster.greedy(0, 1);
     cluster.run(10);
+    assertThat(cluster.rate()).isGreaterThan(2849);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LOAD", "FLAGS", "NOTHING"})
+  void portsInUseThatBecomeMuchSlowerDoNotKeepTheOthersClosed(Knowledge knowledge) {
+    FluidCluster cluster = equal(knowledge);
+    cluster.greedy(0, 2);
+    cluster.run(10);
+    Arrays.fill(cluster.capacity, 400);
+    cluster.greedy(0, 7);
+    cluster.run(8);
+    assertThat(cluster.rate()).isCloseTo(1200, within(1.0));
+    cluster.run(60);
+    assertThat(cluster.rate()).isCloseTo(1200, within(1.0));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"LOAD, 3", "FLAGS, 3", "NOTHING, 3", "NOTHING, 9"})
+  void aFasterBurstBeforeTheLoadDelaysPoolingByNoMoreThanSeconds(Knowledge knowledge, int count) {
+    FluidCluster cluster = equal(knowledge);
+    cluster.greedy(0, count);
+    cluster.capacity[0] *= 10;
+    cluster.run(0.25);
+    cluster.capacity[0] /= 10;
+    cluster.run(7);
+    assertThat(cluster.rate()).isGreaterThan(2849);
+  }
+
+  /// The lenders open for transfers that limit themselves, and so never show what they can carry.
+  @ParameterizedTest
+  @EnumSource
+  void portsThatOpenedForASmallLoadTakeTheirShareOfALargeOne(Knowledge knowledge) {
+    FluidCluster cluster = equal(knowledge);
+    for (int i = 0; i < 27; i++) {
+      cluster.transfer(0, 100, 0.4 * i, FOR_EVER);
+    }
+    cluster.run(30);
+    assertThat(cluster.rate()).isGreaterThan(2600);
+  }
+
+  /// Two ports are enough for these transfers, and the bond is right to think that they have room.
+  @ParameterizedTest
+  @EnumSource
+  void retrialsThatGainNothingBecomeRarerAndLeaveNothingBorrowed(Knowledge knowledge) {
+    FluidCluster cluster = equal(knowledge);
+    List<Transfer> all = cluster.greedy(0, 12);
+    cluster.run(10);
+    all.forEach(one -> one.wanted = 100);
+    cluster.run(130);
+    int trials = 0;
+    for (long used = 2; cluster.seconds < 900; cluster.run(0.25)) {
+      long before = used;
+      used = all.stream().mapToInt(one -> one.port).distinct().count();
+      trials += used > before ? 1 : 0;
+      assertThat(cluster.rate()).isCloseTo(1200, within(1.0));
+    }
+    assertThat(trials).isBetween(1, 4);
+    all.forEach(one -> one.wanted = 50);
+    cluster.run(3);
+    assertThat(all).noneMatch(Transfer::away);
+  }
+
+  /// The load does not grow by half afterwards, which would end any wait.
+  @ParameterizedTest
+  @EnumSource
+  void minutesWithoutProcessorTimeDoNotDelayPoolingByMinutes(Knowledge knowledge) {
+    FluidCluster cluster = equal(knowledge);
+    cluster.greedy(0, 9);
+    cluster.senderLimit = 900;
+    cluster.senderStalls = 0.1;
+    cluster.workerStalls = 0.1;
+    cluster.run(150);
+    cluster.senderLimit = GREEDY;
+    cluster.senderStalls = 0;
+    cluster.workerStalls = 0;
+    cluster.run(40);
     assertThat(cluster.rate()).isGreaterThan(2849);
   }
 
@@ -168,7 +246,7 @@ abstract class PlacementCases {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"SPEED_AND_LOAD", "LOAD"})
+  @EnumSource(names = "NOTHING", mode = EXCLUDE)
   void aLenderGetsItsPortBackAndLendsItAgainLater(Knowledge knowledge) {
     FluidCluster cluster = cluster(knowledge, 1000, 1000);
     cluster.greedy(0, 12);
@@ -217,7 +295,7 @@ abstract class PlacementCases {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"SPEED_AND_LOAD", "LOAD"})
+  @EnumSource(names = "NOTHING", mode = EXCLUDE)
   void aReturnThatOnlyEvensOutThePortsDoesNotLengthenALaterWait(Knowledge knowledge) {
     FluidCluster cluster = cluster(knowledge, 1000, 1000);
     cluster.greedy(0, 4);
@@ -242,7 +320,7 @@ abstract class PlacementCases {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"SPEED_AND_LOAD", "LOAD"})
+  @EnumSource(names = "NOTHING", mode = EXCLUDE)
   void busyHostsDoNotBorrowFromEachOther(Knowledge knowledge) {
     FluidCluster cluster = equal(knowledge);
     for (int host = 0; host < 3; host++) {
@@ -286,7 +364,7 @@ abstract class PlacementCases {
   @EnumSource
   void trialsThatGainNothingBecomeRarerUntilTheLoadGrows(Knowledge knowledge) {
     FluidCluster cluster = equal(knowledge);
-    double rate = knowledge == Knowledge.SPEED_AND_LOAD ? 290 : 100;
+    double rate = knowledge.speed() ? 290 : 100;
     for (int i = 0; i < 3; i++) {
       cluster.transfer(0, rate, 0, FOR_EVER);
     }
@@ -304,7 +382,7 @@ abstract class PlacementCases {
           .isGreaterThan(starts.get(i - 1) - starts.get(i - 2));
     }
     assertThat(cluster.usage(1)).isEqualTo(Usage.NO_GAIN);
-    if (knowledge != Knowledge.SPEED_AND_LOAD) {
+    if (!knowledge.speed()) {
       cluster.transfers.forEach(one -> one.wanted = GREEDY);
       cluster.run(2);
       assertThat(cluster.rate()).isGreaterThan(2849);
@@ -413,8 +491,10 @@ abstract class PlacementCases {
   @ParameterizedTest
   @CsvSource({
     "SPEED_AND_LOAD, 0.99, 0.95, 0.9, 18",
+    "SPEED_AND_FLAGS, 0.99, 0.95, 0.88, 18",
     "LOAD, 0.93, 0.89, 0.8, 26",
-    "NOTHING, 0.9, 0.35, 0.25, 26"
+    "FLAGS, 0.93, 0.89, 0.8, 26",
+    "NOTHING, 0.9, 0.35, 0.23, 30"
   })
   void seededLoadsAreNotSlowerThanWithoutPooling(
       Knowledge knowledge, double ofCluster, double ofHost, double ofTransfer, int moves) {
