@@ -22,14 +22,13 @@ public record BridgePorts(Netlink netlink) {
   private static final int UNTAGGED = Sys.BRIDGE_VLAN_INFO_UNTAGGED();
   private static final int RANGE_BEGIN = Sys.BRIDGE_VLAN_INFO_RANGE_BEGIN();
   private static final int RANGE_END = Sys.BRIDGE_VLAN_INFO_RANGE_END();
-  private static final int UNICAST_FLOOD = Sys.IFLA_BRPORT_UNICAST_FLOOD();
   private static final int FLUSH = Sys.IFLA_BRPORT_FLUSH();
   private static final int MULTICAST_ROUTER = Sys.IFLA_BRPORT_MULTICAST_ROUTER();
-  private static final int MULTICAST_FLOOD = Sys.IFLA_BRPORT_MCAST_FLOOD();
-  private static final int BROADCAST_FLOOD = Sys.IFLA_BRPORT_BCAST_FLOOD();
   private static final byte ROUTER_BY_QUERY = (byte) Sys.MDB_RTR_TYPE_TEMP_QUERY();
-  private static final byte PERMANENT_ROUTER = (byte) Sys.MDB_RTR_TYPE_PERM();
   private static final byte TEMPORARY_ROUTER = (byte) Sys.MDB_RTR_TYPE_TEMP();
+
+  /// Of linux/if_link.h.
+  private static final int IFLA_INFO_SLAVE_KIND = 4;
 
   /// A range of VLANs that a port is a member of.
   ///
@@ -50,25 +49,37 @@ public record BridgePorts(Netlink netlink) {
         "flush bridge port " + port);
   }
 
-  /// Lets a port get all broadcast, multicast and unknown unicast, or none.
-  public void flood(int port, boolean on) {
+  /// The settings of a port; [PortSettings#UNKNOWN] if it is in no bridge.
+  public PortSettings settings(int port) {
+    return netlink
+        .list(
+            NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_ACK(), port),
+            "look at bridge port " + port,
+            ArrayList<PortSettings>::new,
+            (found, body) -> {
+              MemorySegment info =
+                  NetlinkMessage.find(body.asSlice(ifinfomsg.sizeof()), Sys.IFLA_LINKINFO());
+              found.add(
+                  NetlinkMessage.string(NetlinkMessage.find(info, IFLA_INFO_SLAVE_KIND))
+                          .equals("bridge")
+                      ? PortSettings.parse(NetlinkMessage.find(info, Sys.IFLA_INFO_SLAVE_DATA()))
+                      : PortSettings.UNKNOWN);
+            })
+        .getFirst();
+  }
+
+  /// Changes those settings of a port that are known.
+  public void set(int port, PortSettings settings) {
     NetlinkMessage out = NetlinkMessage.bridgePort(Sys.RTM_SETLINK(), Sys.NLM_F_ACK(), port);
-    byte[] flag = {(byte) (on ? 1 : 0)};
-    out.nested(
-        Sys.IFLA_PROTINFO(),
-        () ->
-            out.attribute(UNICAST_FLOOD, flag)
-                .attribute(MULTICAST_FLOOD, flag)
-                .attribute(BROADCAST_FLOOD, flag)
-                .attribute(MULTICAST_ROUTER, new byte[] {on ? PERMANENT_ROUTER : 0}));
-    netlink.request(out, "set flooding of bridge port " + port);
+    netlink.request(
+        out.nested(Sys.IFLA_PROTINFO(), () -> settings.write(out)), "change bridge port " + port);
   }
 
   /// Makes a port a multicast router port as if a query had just arrived there. The kernel ends
   /// that by itself after the bridge's querier interval, 255 s by default. A port that is
   /// configured as always or never a router port stays so.
   public void expectMulticastRouter(int port) {
-    int mode = multicastRouter(port);
+    int mode = settings(port).values().getOrDefault(MULTICAST_ROUTER, 0);
     if (mode == ROUTER_BY_QUERY || mode == TEMPORARY_ROUTER) {
       NetlinkMessage out = NetlinkMessage.bridgePort(Sys.RTM_SETLINK(), Sys.NLM_F_ACK(), port);
       netlink.request(
@@ -77,22 +88,6 @@ public record BridgePorts(Netlink netlink) {
               () -> out.attribute(MULTICAST_ROUTER, new byte[] {TEMPORARY_ROUTER})),
           "make bridge port " + port + " a multicast router port");
     }
-  }
-
-  private int multicastRouter(int port) {
-    return netlink
-        .list(
-            NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_ACK(), port),
-            "look at bridge port " + port,
-            ArrayList<Integer>::new,
-            (found, body) -> {
-              MemorySegment info =
-                  NetlinkMessage.find(body.asSlice(ifinfomsg.sizeof()), Sys.IFLA_LINKINFO());
-              found.add(
-                  NetlinkMessage.unsigned(
-                      NetlinkMessage.find(info, Sys.IFLA_INFO_SLAVE_DATA()), MULTICAST_ROUTER));
-            })
-        .getFirst();
   }
 
   /// The VLANs of all ports and bridges that have any, in ascending order.

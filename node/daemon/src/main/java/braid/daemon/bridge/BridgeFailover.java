@@ -57,6 +57,8 @@ final class BridgeFailover {
   private final Runnable changed;
   private final Netlink netlink = new Netlink();
   private final BridgePorts ports = new BridgePorts(netlink);
+  private final StandbySettings settings = new StandbySettings(ports);
+  private final HostMonitor host;
   private final AnnounceLoop announcements;
   private final HungNicReset nicReset;
 
@@ -64,6 +66,7 @@ final class BridgeFailover {
   private final FrameSink beacons = new FrameSink(BEACON_TYPE);
 
   private final AtomicBoolean moved = new AtomicBoolean();
+  private final AtomicBoolean portsChanged = new AtomicBoolean(true);
   private final AtomicLong failovers = new AtomicLong();
   private final TimedLoop loop;
 
@@ -94,6 +97,7 @@ final class BridgeFailover {
       HungNicReset nicReset,
       BooleanSupplier confirmed,
       Runnable changed) {
+    this.host = host;
     this.lease = lease;
     this.standby = standby;
     this.watchdog = watchdog;
@@ -124,6 +128,12 @@ final class BridgeFailover {
     renewAt = now;
     standby.hold(false);
     announce();
+    host.onPortChange(
+        this,
+        () -> {
+          portsChanged.set(true);
+          loop.wake();
+        });
     announcements.start();
     loop.start();
   }
@@ -197,6 +207,7 @@ final class BridgeFailover {
         lease.replace();
         next.leaveUplink(ports);
       }
+      portsChanged.set(true);
       moved.set(true);
     }
     links = next == null ? links : next;
@@ -204,6 +215,9 @@ final class BridgeFailover {
     if (at == null) {
       watched = watchdog.feed(0);
       return now + IDLE_NANOS;
+    }
+    if (portsChanged.getAndSet(false) && settings.read(at)) {
+      settings.apply(at, borrowing);
     }
     Choice elected = choice;
     if (elected == Choice.STANDBY) {
@@ -224,7 +238,7 @@ final class BridgeFailover {
   private void tell(BridgeLinks at) {
     if (moved.getAndSet(false)) {
       announcements.announce(new AnnounceLoop.Route(at, held, rate, Clock.SYSTEM.nanos()));
-      at.floodStandby(ports, borrowing);
+      settings.apply(at, borrowing);
     }
   }
 
@@ -233,7 +247,7 @@ final class BridgeFailover {
     long now = Clock.SYSTEM.nanos();
     borrowing = true;
     lease.acquire();
-    at.floodStandby(ports, true);
+    settings.apply(at, true);
     at.leaveUplink(ports);
     standby.openUntil(now + TERM.toNanos());
     held = true;
@@ -283,6 +297,7 @@ final class BridgeFailover {
   }
 
   private void stop() {
+    host.deselect(this);
     loop.stop();
     announcements.stop();
   }

@@ -101,12 +101,8 @@ record BridgeLinks(Link bridge, Link uplink, @Nullable Link standby, List<VlanBr
     all().forEach(one -> change(one.uplink, ports::expectMulticastRouter));
   }
 
-  /// Sets whether the bridges copy broadcast, multicast and unknown unicast to their standby ports.
-  void floodStandby(BridgePorts ports, boolean on) {
-    all().forEach(one -> change(one.standby, port -> ports.flood(port, on)));
-  }
-
-  private static void change(@Nullable Link port, IntConsumer change) {
+  /// Does something with a port, unless it is missing or has left its bridge.
+  static void change(@Nullable Link port, IntConsumer change) {
     try {
       if (port != null) {
         change.accept(port.index());
