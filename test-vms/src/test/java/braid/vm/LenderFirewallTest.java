@@ -194,6 +194,21 @@ class LenderFirewallTest {
   }
 
   @Test
+  void theRulesHoldOnABridgeThatIsNotProtectedAndItsUplinkGetsNoFilter() {
+    beta.run("braid unprotect vmbr0");
+    try {
+      await().untilAsserted(() -> assertThat(filters()).doesNotContain("clsact", "braid.filter"));
+      // The lender's beacons begin anew, from another address.
+      await().ignoreExceptions().untilAsserted(LenderFirewallTest::borrow);
+      assertTreatedAsTheLan();
+      assertThat(cluster.awaitLender(alpha)).isEqualTo(beta);
+    } finally {
+      beta.run("braid protect vmbr0 flap=0 hold=1s");
+    }
+    awaitBypass(true);
+  }
+
+  @Test
   void otherProgramsFiltersAndShapersWorkBesideTheBypass() {
     borrow();
     String accept = " protocol ip u32 match u32 0 0 flowid 1:1";

@@ -15,9 +15,10 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether the borrowed frames of one NIC pass around its bridge. They do if the NIC
-/// watches the uplink of a protected bridge that does not have `filter-borrowed`. While a guest of
-/// this node runs they cannot use the TAP for that, because the guest's frames must pass the host's
-/// filter.
+/// watches the uplink of a protected bridge that does not have `filter-borrowed`, or if `auto` has
+/// put it into a bridge of a host that lends. While a guest of this node runs they cannot use the TAP
+/// for that, because the guest's frames must pass the host's filter. Only the uplink of a protected
+/// bridge gets tc filters.
 ///
 /// **Thread**: the control thread; [#active] and [#failure] any.
 public final class Bypass {
@@ -43,7 +44,8 @@ public final class Bypass {
   private boolean starting = true;
   private String markFailure = "";
   private boolean guestsRun = true;
-  private BypassFilters.@Nullable Links marked;
+  private BypassFilters.@Nullable Links used;
+  private boolean marked;
 
   /// One that passes all frames through the bridge until [#update].
   ///
@@ -92,19 +94,19 @@ public final class Bypass {
   /// @param watches the NIC watches the uplink of a bridge that is protected now
   /// @param links   all interfaces of the host
   public void update(NicSpec nic, NodeConfig config, boolean watches, List<Link> links) {
-    Optional<BridgeSpec> bridge =
-        Optional.ofNullable(nic.bridge())
-            .flatMap(config::bridge)
-            .filter(spec -> (watches || starting) && !spec.filterBorrowed());
-    if (bridge.isEmpty()) {
+    Optional<BridgeSpec> bridge = Optional.ofNullable(nic.bridge()).flatMap(config::bridge);
+    boolean isProtected = bridge.isPresent() && (watches || starting);
+    boolean joined = nic.auto() && nic.bridge() != null && config.fabricListen() != null;
+    if (bridge.filter(BridgeSpec::filterBorrowed).isPresent() || !(isProtected || joined)) {
       close();
       return;
     }
     enable(true);
-    boolean shared = guestsRun && !nic.name().equals(bridge.get().nic().name());
+    boolean shared =
+        guestsRun && bridge.filter(spec -> nic.name().equals(spec.nic().name())).isEmpty();
     find(nic, links)
-        .filter(_ -> watches)
-        .ifPresentOrElse(found -> open(found, shared), this::restore);
+        .filter(_ -> watches || !isProtected)
+        .ifPresentOrElse(found -> open(found, isProtected, shared), this::restore);
   }
 
   private void enable(boolean on) {
@@ -130,15 +132,19 @@ public final class Bypass {
     return links.stream().filter(link -> link.name().equals(name)).findFirst().orElse(null);
   }
 
-  private void open(BypassFilters.Links links, boolean shared) {
-    if (marked != null && !marked.same(links)) {
+  private void open(BypassFilters.Links links, boolean isProtected, boolean shared) {
+    if (used != null && (!used.same(links) || (marked && !isProtected))) {
       restore();
     }
+    used = links;
     BypassFilters open = filters;
-    if (open == null || !markFailure.isEmpty()) {
+    if (isProtected && (open == null || !marked || !markFailure.isEmpty())) {
       mark(links);
     }
-    String ruledOut = shared ? "guests of this node share the NIC" : markFailure;
+    String ruledOut =
+        !isProtected
+            ? "the bridge is not protected"
+            : shared ? "guests of this node share the NIC" : markFailure;
     if (open == null) {
       open = new BypassFilters(threads, port, links, ruledOut);
       filters = open;
@@ -150,7 +156,7 @@ public final class Bypass {
 
   private void mark(BypassFilters.Links links) {
     try {
-      marked = links;
+      marked = true;
       marks.markFilters(links.uplink());
       marks.markFilters(links.tap());
       markFailure = "";
@@ -178,9 +184,10 @@ public final class Bypass {
 
   private void restore() {
     suspend();
-    BypassFilters.Links links = marked;
-    if (links != null) {
-      marked = null;
+    BypassFilters.Links links = used;
+    used = null;
+    if (links != null && marked) {
+      marked = false;
       marks.unmarkFilters(links.tap());
       marks.unmarkFilters(links.uplink());
     }

@@ -782,7 +782,7 @@ public final class NicUnit {
     if (on) {
       sendLimit.lift();
       bypass.suspend();
-    } else if (bridge != null) {
+    } else if (bridge != null || spec.auto()) {
       threads.later(this::refresh);
     }
     queues.hold(on);
