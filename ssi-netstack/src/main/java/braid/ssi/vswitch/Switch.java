@@ -458,7 +458,7 @@ public final class Switch implements LocalAddresses {
         Ethernet.group(destination)
             ? top
             : nextHop(stations.destination(filter.segment(), destination, now));
-    ForwardingRule rule = from.rule(destination, to);
+    ForwardingRule rule = from.rule(frame, to);
     lastHop = Ethernet.group(destination) || rule == ForwardingRule.UNKNOWN ? null : to;
     return switch (rule) {
       case KNOWN, UPLINK -> deliver(to, from, frame, now);

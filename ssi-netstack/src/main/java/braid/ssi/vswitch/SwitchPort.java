@@ -29,9 +29,6 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
   /// guest's queue that is paused while its memory changes.
   private static final long ONLY_PORT_NANOS = 1_000_000_000;
 
-  /// 802.1Q-2018, table 8-1.
-  private static final long RESERVED_GROUP = 0x0180_c200_0000L;
-
   /// Most that one frame may put on the wire under a rate limit: the longest frame, with segments
   /// that have as much payload as headers.
   private static final int WIRE_BYTES_MAX = 2 * Frame.BYTES_MAX;
@@ -230,15 +227,22 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
   /// What decides where a frame goes that came in here.
   ///
   /// @param to the port that has its address, the uplink when none is known
-  ForwardingRule rule(long destination, SwitchPort to) {
+  ForwardingRule rule(Frame frame, SwitchPort to) {
     boolean up = this == hub.top();
-    if (Ethernet.group(destination)) {
-      if ((destination & ~0xfL) != RESERVED_GROUP) {
-        return ForwardingRule.GROUP;
+    long destination = frame.mac(Ethernet.DESTINATION);
+    if (LinkProtocols.standard(destination)) {
+      if (up) {
+        return ForwardingRule.RESERVED;
       }
-      return up
-          ? ForwardingRule.RESERVED
-          : config.reserved() ? ForwardingRule.UPLINK : ForwardingRule.RESERVED_REFUSED;
+      boolean own = config.reserved() && LinkProtocols.ofBonds(destination);
+      return own ? ForwardingRule.UPLINK : ForwardingRule.RESERVED_REFUSED;
+    }
+    if (!up
+        && (LinkProtocols.ofVendor(frame, destination) || LinkProtocols.changedByChecksum(frame))) {
+      return ForwardingRule.RESERVED_REFUSED;
+    }
+    if (Ethernet.group(destination)) {
+      return ForwardingRule.GROUP;
     }
     if (to != hub.top()) {
       return to == this ? ForwardingRule.SAME_PORT : ForwardingRule.KNOWN;

@@ -23,8 +23,9 @@ import java.util.List;
 ///                   must be among `macs` too
 /// @param vlan       1 to 4094, or 0 for frames that are untagged at the uplink
 /// @param trunk      the host there may use VLANs of its own
-/// @param reserved   this port takes part in the protocols of the link itself (LACP, LLDP, pause:
-///                   01-80-C2-00-00-00 to -0F), which a switch does not forward
+/// @param reserved   this port receives the protocols of the link itself (01-80-C2-00-00-00 to -0F),
+///                   which a switch does not forward, and may send those that a bond speaks. No
+///                   port may send the others, such as spanning tree, or a vendor's equivalent
 /// @param sending    how fast frames may be sent into the port; the others wait at the sender
 /// @param receiving  how fast frames come out of it; the others wait in its queue, and are dropped
 ///                   when that is full

@@ -28,7 +28,7 @@ final class SwitchTracer {
       return dropped(ForwardingRule.REFUSED, refused);
     }
     SwitchPort to = behind(from, frame, now);
-    ForwardingRule rule = from.rule(frame.mac(Ethernet.DESTINATION), to);
+    ForwardingRule rule = from.rule(frame, to);
     if (hub.excluded(rule, frame)) {
       return dropped(rule, from.drops.notFlooded);
     }

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Frames that are forbidden for guests, and those that are forbidden for all.
@@ -144,6 +145,56 @@ class SwitchGuardTest {
       assertRefused(net, "tx_drop_reserved_group", frame(0x0180_c200_0000L + i, FAR, i));
     }
     assertPasses(a, frame(0x0180_c200_0010L, A, 1));
+  }
+
+  /// A session is the lender's end, whose borrower may be of a release that lets these through.
+  @ParameterizedTest
+  @CsvSource({
+    "0180c2000000, 0026", "0180c2000001, 8808", "0180c2000003, 888e", "0180c2000008, 0026",
+    "01000ccccccd, 0032", "01000ccccccc, 0032", "01000ccdcdd0, 0032", "01000c000000, 0032",
+    "010fe2000007, 8918", "0180c200008a, 0032", "0180c2008585, 0032", "0900090913a6, 0032",
+    "01001d000005, 0026", "00e02b000000, 0032", "00e02b000004, 0800", "ffffffffffff, 8899",
+    "020000000077, 9000", "cf0000000000, 9000", "030000000077, 8102", "ffffffffffff, 9998",
+    "030000000077, 9003"
+  })
+  void noFrameAtWhichASwitchShutsItsPortReachesTheUplink(String address, String type) {
+    Port session = hub.attach("session", SwitchPortConfig.OPEN.reserved(true));
+    long destination = Long.parseLong(address, 16);
+    byte[] ofGuest = frame(destination, A, 1);
+    byte[] ofBorrower = frame(destination, C, 2);
+    ByteBuffer.wrap(ofGuest).putShort(12, (short) Integer.parseInt(type, 16));
+    ByteBuffer.wrap(ofBorrower).putShort(12, (short) Integer.parseInt(type, 16));
+    byte[] tagged =
+        ByteBuffer.allocate(ofBorrower.length + 4)
+            .put(ofBorrower, 0, 12)
+            .putInt(0x8100_0014)
+            .put(ofBorrower, 12, ofBorrower.length - 12)
+            .array();
+    assertRefused(a, "tx_drop_reserved_group", ofGuest);
+    assertRefused(session, "tx_drop_reserved_group", ofBorrower);
+    assertRefused(session, "tx_drop_reserved_group", tagged);
+  }
+
+  /// IS-IS, MVRP, CFM, IP multicast, and the neighbours of the vendors' addresses.
+  @ParameterizedTest
+  @ValueSource(
+      longs = {
+        0x0180_c200_0014L,
+        0x0180_c200_0021L,
+        0x0180_c200_0033L,
+        0x0900_2b00_0005L,
+        0x0100_5e00_0012L,
+        0x0100_0d00_0000L,
+        0x00e0_2b00_0010L
+      })
+  void otherProtocolsPass(long destination) {
+    assertPasses(a, frame(destination, A, 1));
+  }
+
+  @Test
+  void aGuestStillHearsAVendorsProtocols() {
+    rig.send(net, frame(0x0100_0ccc_ccccL, FAR, 1));
+    assertThat(rig.numbers(a)).containsExactly(1);
   }
 
   @Test
