@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -68,6 +69,11 @@ class BugReportTest {
     assertThat(text(parts, "threads.txt")).contains("braid-events", "EventHub.run");
     // The format of JDK Flight Recorder begins with its name.
     assertThat(text(parts, "recording.jfr")).startsWith("FLR");
+    Path recording = Files.write(folder.resolve("recording.jfr"), parts.get("recording.jfr"));
+    assertThat(RecordingFile.readAllEvents(recording))
+        .extracting(event -> event.getEventType().getName())
+        .contains("jdk.GCConfiguration")
+        .noneMatch(name -> name.matches(".*(Environment|Process|Property|JVMInformation|Flag).*"));
     assertThat(parts).containsKeys("version.txt", "nics.json", "events.jsonl", "kernel.txt");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
         .as("it has names and addresses of the network")

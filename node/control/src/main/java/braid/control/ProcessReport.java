@@ -10,8 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.ParseException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import jdk.jfr.Configuration;
 import jdk.jfr.Recording;
 
@@ -26,6 +29,23 @@ final class ProcessReport implements AutoCloseable {
   private static final long LOOK_AGAIN_MILLIS = 100;
   private static final String THREADS = "threads.txt";
   private static final String RECORDING = "recording.jfr";
+
+  /// The settings of the events that are recorded, which have only numbers and names of code and
+  /// threads. Others have the environment, properties, and the arguments of this and of all other
+  /// processes, and a later JDK may add more of that kind.
+  private static final Pattern EVENTS =
+      Pattern.compile(
+          """
+          jdk\\.( ExecutionSample | NativeMethodSample | ObjectAllocationSample
+            | Thread(Start|End|Sleep|Park|CPULoad|ContextSwitchRate|AllocationStatistics)
+            | JavaMonitor(Enter|Wait) | JavaThreadStatistics | Safepoint\\w+ | ExecuteVMOperation
+            | \\w*GarbageCollection | GC(PhasePause\\w*|HeapSummary|\\w*Configuration) | MetaspaceSummary
+            | Compilation | CompilerStatistics | Deoptimization | CodeCache(Statistics|Full)
+            | CPULoad | Container(CPUUsage|CPUThrottling|MemoryUsage) | PhysicalMemory
+            | ResidentSetSize | DirectBufferStatistics | ExceptionStatistics | DataLoss
+          )\\#.*
+          """,
+          Pattern.COMMENTS);
 
   private final Path folder;
 
@@ -45,7 +65,7 @@ final class ProcessReport implements AutoCloseable {
   /// Records for so long, or until `stopped`.
   Path recording(Duration time, BooleanSupplier stopped) throws IOException, InterruptedException {
     Path file = folder.resolve(RECORDING);
-    try (Recording recording = new Recording(Configuration.getConfiguration("default"))) {
+    try (Recording recording = new Recording(settings())) {
       recording.setMaxSize(BYTES_MAX);
       recording.start();
       for (long left = time.toMillis(); left > 0 && !stopped.getAsBoolean(); ) {
@@ -60,6 +80,13 @@ final class ProcessReport implements AutoCloseable {
       throw new RefusedException(
           FAILED, "this Java runtime has no settings for recordings", "Take the packaged one.");
     }
+  }
+
+  private static Map<String, String> settings() throws IOException, ParseException {
+    Map<String, String> settings =
+        new HashMap<>(Configuration.getConfiguration("default").getSettings());
+    settings.keySet().removeIf(key -> !EVENTS.matcher(key).matches());
+    return settings;
   }
 
   @Override

@@ -7,6 +7,8 @@ import braid.control.ControlClient;
 import braid.control.Json;
 import braid.control.RefusedException;
 import braid.control.Version;
+import braid.daemon.config.ConfigException;
+import braid.daemon.config.NodeYaml;
 import braid.port.text.Failures;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -43,7 +45,7 @@ import tools.jackson.databind.JsonNode;
       "",
       "It has the node's state, events, configuration and threads, a recording of what the process did,"
           + " and the versions of this host. Names and addresses of your network are in it; frames,"
-          + " keys and passwords are not."
+          + " keys, passwords, the environment, programs' arguments and the configuration's comments are not."
     },
     footer = {
       "",
@@ -115,7 +117,7 @@ public final class BugReportCommand implements Callable<Integer> {
       add(zip, "status.json", status.toPrettyString());
       add(zip, "nics.json", client.ask("nics", Json.object()).toPrettyString());
       add(zip, "events.jsonl", events(client));
-      copy(zip, "configuration.yaml", Path.of(status.path("config").stringValue("")));
+      configuration(zip, Path.of(status.path("config").stringValue("")));
       for (Map.Entry<String, Path> each : HOST.entrySet()) {
         copy(zip, each.getKey(), each.getValue());
       }
@@ -167,7 +169,21 @@ public final class BugReportCommand implements Callable<Integer> {
     zip.closeEntry();
   }
 
-  /// Nothing, if the file cannot be read: a node from the command line has no configuration file.
+  /// Only a valid file is copied, because no key that Braid knows has a secret. A node from the
+  /// command line has none.
+  private static void configuration(ZipOutputStream zip, Path file) throws IOException {
+    if (Files.isReadable(file) && Files.isRegularFile(file)) {
+      String text;
+      try {
+        text = NodeYaml.withoutComments(file);
+      } catch (ConfigException _) {
+        text = "# Left out, because 'braid config check' refuses it.\n";
+      }
+      add(zip, "configuration.yaml", text);
+    }
+  }
+
+  /// Nothing, if the file cannot be read.
   private static void copy(ZipOutputStream zip, String name, Path file) throws IOException {
     if (Files.isReadable(file) && Files.isRegularFile(file)) {
       add(zip, name, Files.readString(file));

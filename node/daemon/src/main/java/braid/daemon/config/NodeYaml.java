@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.comments.CommentType;
 import org.snakeyaml.engine.v2.composer.Composer;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
@@ -28,7 +29,10 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.parser.ParserImpl;
+import org.snakeyaml.engine.v2.scanner.Scanner;
+import org.snakeyaml.engine.v2.scanner.ScannerImpl;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
+import org.snakeyaml.engine.v2.tokens.CommentToken;
 
 /// Reads a node's YAML file into a [NodeConfig]: the same keys as the options, each error with its
 /// line.
@@ -89,7 +93,30 @@ public final class NodeYaml {
     return located(file).config();
   }
 
-  /// The same, with the places for later checks.
+  /// The text of a valid configuration without its comments, which may say anything. Its lines
+  /// keep their numbers.
+  ///
+  /// @throws ConfigException as [#read] does
+  public static String withoutComments(Path file) {
+    String text = textOf(file);
+    located(file, text);
+    LoadSettings settings = LoadSettings.builder().setParseComments(true).build();
+    Scanner tokens = new ScannerImpl(settings, new StreamReader(settings, text));
+    int[] codePoints = text.codePoints().toArray();
+    StringBuilder kept = new StringBuilder();
+    int from = 0;
+    while (tokens.hasNext()) {
+      if (tokens.next() instanceof CommentToken comment
+          && comment.getCommentType() != CommentType.BLANK_LINE) {
+        int start = comment.getStartMark().orElseThrow().getIndex();
+        kept.append(new String(codePoints, from, start - from));
+        from = comment.getEndMark().orElseThrow().getIndex();
+      }
+    }
+    return kept.append(new String(codePoints, from, codePoints.length - from)).toString();
+  }
+
+  /// The same as [#read], with the places for later checks.
   public static LocatedConfig located(Path file) {
     String text = textOf(file);
     try {
