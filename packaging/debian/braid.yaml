@@ -17,11 +17,11 @@ bonds:
   all: {members: ["*"]}
 
 guests:
-  # view: a guest that runs Braid's front-end may list the names and states of its bond's NICs.
-  vm1: {socket: /run/braid/vm1.sock, bond: all, view: on}
+  # Add 'view: on' to tell Braid's front-end in a guest the names of the hosts and their NICs.
+  vm1: {socket: /run/braid/vm1.sock, bond: all}
 
 # A libvirt domain with a vhostuser socket under /run/braid becomes a guest while it runs.
-auto-guests: {bond: all, view: on}
+auto-guests: {bond: all}
 
 # For Prometheus, at /metrics:
 # metrics: 127.0.0.1:9440

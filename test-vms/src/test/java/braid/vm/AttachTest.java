@@ -87,7 +87,9 @@ class AttachTest {
             "domifstat",
             "--receive-offloads off",
             "braid protect br0",
+            "The guest has view=on",
             "braid guests add web1")
+        .containsPattern("braid guests add web1 .* view=on")
         .doesNotContain("secret");
     assertThat(state()).isEqualTo(state);
 

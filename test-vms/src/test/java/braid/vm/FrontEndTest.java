@@ -151,7 +151,10 @@ class FrontEndTest {
     guest.run("ip link delete dev0");
     await().until(this::devices, List.of("dev1 active")::equals);
     pingWithoutDuplicates();
-    assertThat(frontEnd().nics()).as("the list of a guest without 'view'").isEmpty();
+    awaitNics("host/nic1 active", "host/nic2 standby");
+    awaitSpeed("10000");
+    host.run("braid guests set vm2 view=off");
+    awaitNics();
   }
 
   private NodeView.FrontEnd frontEnd() {

@@ -24,8 +24,8 @@ public final class Members {
   /// As many as a bond can have members.
   public static final int DEVICES_MAX = 64;
 
-  /// A node sends its list within milliseconds. Other back-ends and guests without `view` wait this
-  /// long for nothing.
+  /// A node sends its list within milliseconds. Other back-ends and guests with `view: off` wait
+  /// this long for nothing.
   private static final Duration LIST_TIMEOUT = Duration.ofMillis(500);
 
   /// What serves the devices.

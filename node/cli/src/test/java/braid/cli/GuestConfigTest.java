@@ -108,7 +108,7 @@ class GuestConfigTest {
     assertThat(run("vm2", "--config", file, "--ssi", "--format", "qemu")).isZero();
     assertThat(out.toString())
         .containsSubsequence("q35", "intel-iommu", "pcie-root-port", "iommu_platform=on,ats=on");
-    assertThat(err.toString()).contains("'view' is off for guest vm2");
+    assertThat(err.toString()).contains("'view' is not on for guest vm2");
     refused(run("vm1", "--config", file, "--ssi", "--format", "cloud-hypervisor"), "Leave it out");
   }
 

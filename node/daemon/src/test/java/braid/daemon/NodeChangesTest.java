@@ -8,6 +8,7 @@ import braid.control.NodeEvent;
 import braid.control.NodeView;
 import braid.control.RefusedException;
 import braid.daemon.config.ConfigException;
+import braid.daemon.config.GuestSpec.View;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.config.NodeYaml;
 import braid.kernel.net.Link;
@@ -150,19 +151,21 @@ class NodeChangesTest {
   }
 
   @Test
-  void viewIsOnForAddedGuestsAndChangesWithoutTheGuestNoticing() throws IOException {
+  void viewIsOnOnlyWhereItWasAskedForAndChangesWithoutTheGuestNoticing() throws IOException {
     Map<String, String> socket = Map.of("socket", dir.resolve("vm2.sock").toString());
     assertThat(node.provisioning().addGuest("vm2", socket)).isTrue();
-    assertThat(node.config().guest("vm2").orElseThrow().view()).isTrue();
-    assertThat(node.provisioning().setGuest("vm2", Map.of("view", ""))).isTrue();
-    assertThat(node.provisioning().addGuest("vm2", socket)).isFalse();
-    assertThat(node.config().guests()).noneMatch(guest -> guest.view());
+    assertThat(node.config().guests()).allMatch(guest -> guest.view() == View.NEUTRAL);
+    for (View view : List.of(View.ON, View.OFF, View.NEUTRAL)) {
+      assertThat(node.provisioning().setGuest("vm2", Map.of("view", view.text()))).isTrue();
+      assertThat(node.provisioning().addGuest("vm2", socket)).isFalse();
+      assertThat(node.config().guest("vm2").orElseThrow().view()).isEqualTo(view);
+    }
 
     List<?> units = List.copyOf(node.wiring.guests());
     write(base().replace("vm1.sock, bond", "vm1.sock, view: on, bond"));
     assertThat(node.reload()).containsExactly("guest vm1 changed");
     assertThat(List.copyOf(node.wiring.guests())).isEqualTo(units);
-    assertThat(node.wiring.guests()).filteredOn(guest -> guest.spec().view()).hasSize(1);
+    assertThat(node.wiring.guests()).filteredOn(guest -> guest.spec().view() == View.ON).hasSize(1);
   }
 
   @Test

@@ -70,7 +70,7 @@ class AttachedDebianTest {
     boot();
     assertThat(guest("ls /sys/class/net").lines()).containsExactly("enp1s0", "lo");
     guest("braid guest enable --transparent");
-    checkAttached();
+    checkAttached("host/nic1", "lender1/nic1");
     guest("braid guest disable");
     assertThat(host.braid("detach", "web1")).contains("Guest web1 stays");
     awaitPings();
@@ -83,20 +83,19 @@ class AttachedDebianTest {
     guest("braid guest enable --transparent --mode balance-tlb");
     guest("until [ $(ls /sys/bus/pci/drivers/vfio-pci | grep -c ^0000) = 2 ]; do sleep 1; done");
     awaitOurDriver();
-    checkAttached();
+    checkAttached("alpha/lan", "beta/lan");
     awaitOurDriver();
     shutDown();
     assertThat(host.braid("detach", "web1")).contains("Guest web1 is removed");
     assertThat(host.definition("web1")).isEqualTo(definition);
   }
 
-  private void checkAttached() throws IOException {
+  private void checkAttached(String... nics) throws IOException {
     assertThat(leasedAddress()).isEqualTo(address);
     assertThat(Files.readAllLines(leases())).singleElement().asString().contains(MAC, address);
     await()
         .atMost(WAIT)
-        .untilAsserted(() ->
-            assertThat(agent.run("braid status", WAIT).text()).contains("alpha/lan", "beta/lan"));
+        .untilAsserted(() -> assertThat(agent.run("braid status", WAIT).text()).contains(nics));
     assertThat(guest("ip address show ssi0")).contains(address, MAC);
     awaitPings();
     lan.unplug("to-alpha");

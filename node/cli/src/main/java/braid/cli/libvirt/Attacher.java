@@ -81,6 +81,9 @@ public final class Attacher {
     String name = guestName(mac);
     Map<String, String> settings = new TreeMap<>(port.settings());
     settings.putAll(request.settings);
+    if (request.frontEnd) {
+      settings.put("view", "on");
+    }
     GuestPlan plan = node.plan(name, settings, port.hostInterface());
     if (!plan.otherNetwork().isEmpty() && !request.force) {
       throw new RefusedException(

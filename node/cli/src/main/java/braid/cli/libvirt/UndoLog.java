@@ -74,7 +74,7 @@ final class UndoLog {
     /// The settings of [#addCommand].
     Map<String, String> portableSettings() {
       Map<String, String> portable = new TreeMap<>(settings);
-      portable.keySet().removeAll(List.of("devices", "socket", "view"));
+      portable.keySet().removeAll(List.of("devices", "socket"));
       return portable;
     }
   }

@@ -6,6 +6,7 @@ import braid.control.Json;
 import braid.control.NodeView;
 import braid.control.RefusedException;
 import braid.daemon.config.DidYouMean;
+import braid.daemon.config.GuestSpec;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.config.NodeYaml;
 import braid.daemon.config.PerNicSpec;
@@ -133,7 +134,7 @@ public final class GuestConfigCommand implements Runnable {
   /// One device of the guest.
   ///
   /// @param nic  the only NIC that it uses, as `NODE/NIC`; empty if it uses a whole bond
-  /// @param view the guest may list its bond's NICs
+  /// @param view the guest's list of NICs has the hosts' names
   private record Device(GuestDevice device, String nic, boolean view) {}
 
   private void advise(List<Device> devices, boolean frontEnd) {
@@ -158,9 +159,29 @@ public final class GuestConfigCommand implements Runnable {
     }
     if (frontEnd && !first.view) {
       say(
-          "'view' is off for guest %1$s, so 'braid status' in it will not list the cluster's NICs. Set 'view: on' in the node's configuration, or run 'braid guests set %1$s view=on'."
-              .formatted(guest));
+          turnOnView(first.device)
+              ? "saved view=on for guest %1$s, so it learns the names of the hosts and their NICs. 'braid guests set %1$s view=' undoes this."
+                  .formatted(guest)
+              : "'view' is not on for guest %1$s, so 'braid status' in it will not name the cluster's NICs. Set 'view: on' in the node's configuration, or run 'braid guests set %1$s view=on'."
+                  .formatted(guest));
     }
+  }
+
+  /// Returns false where `view` was turned off, and where commands cannot change the guest.
+  private boolean turnOnView(GuestDevice first) {
+    if (config != null) {
+      return false;
+    }
+    JsonNode found = operator.ask("guest.lookup", Json.object().put("socket", first.socket()));
+    // A node that does not report the key has no default between on and off.
+    if (!found.path("view").stringValue("off").isEmpty()
+        || found.path("origin").stringValue("").equals("automatic")) {
+      return false;
+    }
+    ObjectNode arguments = Json.object().put("name", guest);
+    arguments.putObject("settings").put("view", "on");
+    operator.ask("guest.set", arguments);
+    return true;
   }
 
   private void say(String sentence) {
@@ -281,7 +302,7 @@ public final class GuestConfigCommand implements Runnable {
             new Device(
                 vhost(each.tap(), GuestDevice.of(each, node.node())),
                 each.perNic().nic(node.node()),
-                each.view()))
+                each.view() == GuestSpec.View.ON))
         .toList();
   }
 

@@ -48,7 +48,7 @@ public final class GuestsCommand extends CommandGroup {
         "Adds a guest.",
         "",
         "By default its socket is /run/braid/NAME.sock, and it uses the node's only bond or NIC.",
-        "It may list its bond's NICs unless you give view=off."
+        "It learns the names of the hosts and their NICs only with view=on."
       },
       footer = {
         "",

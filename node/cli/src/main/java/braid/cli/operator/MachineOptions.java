@@ -11,7 +11,8 @@ final class MachineOptions {
   @Option(
       names = "--ssi",
       description =
-          "The guest will run Braid's driver: adds an IOMMU, and PCIe root ports for hot-plug.")
+          "The guest will run Braid's driver: adds an IOMMU, and PCIe root ports for hot-plug."
+              + " Saves view=on for the guest, which then learns the hosts' names.")
   private boolean ssi;
 
   @Option(

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param pcap      file that all its frames are written to; null for none
 /// @param drop      percent of frames dropped on purpose, for debugging; 0 normally
 /// @param tap       the kernel interface that it is, in place of a socket; empty for none
-/// @param view      it gets the list of its bond's NICs when it asks for it
+/// @param view      what it gets when it asks for the list of its bond's NICs
 /// @param perNic    whether it has one device for each NIC of its bond
 /// @param offload   of a `tap` guest: the kernel may forward its frames
 /// @param vhostUser further settings of a guest on a socket
@@ -47,7 +47,7 @@ public record GuestSpec(
     @Nullable Path pcap,
     int drop,
     String tap,
-    boolean view,
+    View view,
     PerNicSpec perNic,
     boolean offload,
     VhostSpec vhostUser) {
@@ -68,7 +68,7 @@ public record GuestSpec(
       @Nullable Path pcap,
       int drop,
       String tap,
-      boolean view,
+      View view,
       PerNicSpec perNic,
       boolean offload) {
     this(
@@ -126,7 +126,7 @@ public record GuestSpec(
         pcap,
         drop,
         tap,
-        false,
+        View.OFF,
         PerNicSpec.OFF,
         true);
   }
@@ -193,6 +193,27 @@ public record GuestSpec(
     CLIENT
   }
 
+  /// What the list of NICs tells a guest.
+  public enum View {
+    /// The default: the list has made-up names.
+    NEUTRAL(""),
+    /// It has the names of the hosts and of their NICs.
+    ON("on"),
+    /// There is none.
+    OFF("off");
+
+    private final String text;
+
+    View(String text) {
+      this.text = text;
+    }
+
+    /// The value of the key `view`; empty for the default.
+    public String text() {
+      return text;
+    }
+  }
+
   /// The bond or NIC that a guest uses.
   ///
   /// @param bond a bond; otherwise one NIC
@@ -246,10 +267,17 @@ public record GuestSpec(
         field.path("pcap"),
         field.percent("drop", 0, 0),
         kernel ? field.interfaceName("tap", field.required("tap", "braid0")) : "",
-        field.flag("view", false),
+        view(field, View.NEUTRAL),
         PerNicSpec.OFF.with(field),
         field.flag("offload", true),
         VhostSpec.read(field));
+  }
+
+  private static View view(Field field, View usual) {
+    if (!field.has("view")) {
+      return usual;
+    }
+    return field.flag("view", false) ? View.ON : View.OFF;
   }
 
   private static SocketSpec access(Field field, Mode mode) {
@@ -326,7 +354,7 @@ public record GuestSpec(
         pcap,
         drop,
         tap,
-        field.flag("view", view),
+        view(field, view),
         perNic.with(field),
         field.flag("offload", offload),
         vhostUser.with(field));

@@ -14,6 +14,7 @@ import braid.daemon.bond.RemoteMember;
 import braid.daemon.cluster.Cluster;
 import braid.daemon.config.DirectorySpec;
 import braid.daemon.config.Field;
+import braid.daemon.config.GuestSpec;
 import braid.daemon.config.MacAddresses;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.guest.GuestUnit;
@@ -148,7 +149,7 @@ public final class NodeViews {
                 guest.spec().queues(),
                 Field.word(guest.spec().mode()),
                 guest.spec().tap(),
-                guest.spec().view(),
+                guest.spec().view() == GuestSpec.View.ON,
                 guest.dedicatedNic(),
                 wiring.offload().state(guest).offloaded(),
                 wiring.offload().obstacle(guest),

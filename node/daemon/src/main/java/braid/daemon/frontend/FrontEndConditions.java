@@ -105,7 +105,7 @@ final class FrontEndConditions {
         "front-end",
         Level.WARNING,
         "no node lists its NICs on any interface that has a carrier",
-        "See 'braid status' on the host: this machine must be an attached guest with 'view' on");
+        "See 'braid status' on the host: this machine must be an attached guest whose 'view' is not off");
   }
 
   private static boolean isMember(NodeView.FrontEnd view, NodeView.ClusterNic nic) {

@@ -4,6 +4,7 @@ import braid.daemon.config.AutoGuestSpec;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.config.MacAddresses;
 import braid.daemon.state.SavedState.Section;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -16,7 +17,10 @@ final class GuestLookup {
 
   static Map<String, String> at(String socket, LayeredConfig config) {
     for (GuestSpec guest : config.lasting().guests()) {
-      if (guest.vhost() && guest.socket().toAbsolutePath().normalize().toString().equals(socket)) {
+      List<String> spellings =
+          List.of(
+              guest.socket().toString(), guest.socket().toAbsolutePath().normalize().toString());
+      if (guest.vhost() && spellings.contains(socket)) {
         return configured(guest, config);
       }
     }
@@ -48,6 +52,7 @@ final class GuestLookup {
         "allow", guest.allow().stream().map(MacAddresses::text).collect(Collectors.joining("+")));
     texts.put("anti-spoof", guest.antiSpoof() ? "on" : "off");
     texts.put("vlan", guest.vlan() == 0 ? "" : Integer.toString(guest.vlan()));
+    texts.put("view", guest.view().text());
     texts.put("mtu", Integer.toString(guest.mtu()));
     texts.put(
         "queues", guest.vhostUser().automaticQueues() ? "" : Integer.toString(guest.queues()));

@@ -63,10 +63,7 @@ public final class Provisioner implements Provisioning {
     return threads.onRequest(() -> {
       Optional<GuestSpec> present =
           config.lasting().guest(name).or(() -> config.running().guest(name));
-      // Repeating the command for a guest that was saved without a view does nothing.
-      boolean view = present.map(GuestSpec::view).orElse(true);
-      Map<String, String> settings =
-          guestSettings(name, view ? Map.of("view", "on") : Map.of(), given);
+      Map<String, String> settings = guestSettings(name, viewOf(present), given);
       if (present.isEmpty()) {
         return saveGuest(
             name, settings, state -> state.decidedBy("add", name, SavedState.TRACKED_KEYS));
@@ -87,13 +84,19 @@ public final class Provisioner implements Provisioning {
     });
   }
 
+  /// Repeating a command is no conflict, although `guest-config` or an earlier release has set
+  /// `view` without being given it.
+  private static Map<String, String> viewOf(Optional<GuestSpec> present) {
+    return present.map(guest -> Map.of("view", guest.view().text())).orElse(Map.of());
+  }
+
   @Override
   public GuestPlan planGuest(String name, Map<String, String> given, String interfaceName) {
     return threads.onRequest(() -> {
-      Map<String, String> settings = guestSettings(name, Map.of("view", "on"), given);
+      Optional<GuestSpec> present = config.running().guest(name);
+      Map<String, String> settings = guestSettings(name, viewOf(present), given);
       GuestSpec asked = planned(name, settings);
       String otherNetwork = inheritNetwork(asked, interfaceName, settings);
-      Optional<GuestSpec> present = config.running().guest(name);
       if (asked.perNic().on()) {
         List<String> nics = config.deviceNics(present.orElse(asked));
         if (nics.isEmpty()) {

@@ -94,7 +94,6 @@ record AddressAdvice(GuestSpec device, long own, @Nullable AutoGuestSpec templat
       all.put("mode", Field.word(device.mode()));
     }
     all.put("socket", device.socket().toString());
-    all.putIfAbsent("view", "off");
     if (!device.vhostUser().automaticQueues()) {
       all.put("queues", String.valueOf(device.queues()));
     }

@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Gives each guest that asks, and has `view: on`, the list of the NICs behind it. Guests that do
-/// not ask cost nothing.
+/// Gives each guest that asks the list of the NICs behind it, as far as its `view` allows. Guests
+/// that do not ask cost nothing.
 ///
 /// **Thread**: the control thread.
 public final class NicListPublisher {
@@ -62,7 +62,12 @@ public final class NicListPublisher {
       ViewPort port = guest.viewPort();
       port.onSubscription(soon);
       if (port.subscribed()) {
-        byte[] list = guest.spec().view() ? list(guest, known).encode() : withoutNames(guest);
+        byte[] list =
+            switch (guest.spec().view()) {
+              case ON -> list(guest, known).encode();
+              case NEUTRAL -> neutral(guest, list(guest, known)).encode();
+              case OFF -> withoutNames(guest);
+            };
         if (!port.publishes(list)) {
           changes.add(() -> port.publish(list));
         }
@@ -88,17 +93,22 @@ public final class NicListPublisher {
     return new NicList(cluster.node(), false, guest.spec().vlan(), nics);
   }
 
-  /// What a guest without `view` gets. Its front-end must know that a device stands for one NIC, or
-  /// it would pool from addresses that anti-spoofing refuses.
+  private NicList neutral(GuestUnit guest, NicList named) {
+    return named.dedicated()
+        ? NeutralNames.ofDevice(named, guest.spec().perNic().device())
+        : NeutralNames.ofBond(named, wiring.nics().stream().map(nic -> nic.spec().name()).toList());
+  }
+
+  /// What a guest with `view: off` gets. Its front-end must know that a device stands for one NIC,
+  /// or it would pool from addresses that anti-spoofing refuses.
   private byte @Nullable [] withoutNames(GuestUnit device) {
     if (device.dedicatedNic().isEmpty()) {
       return null;
     }
-    boolean own = device.dedicatedNic().startsWith(cluster.node() + "/");
-    String name = (own ? "host" : "lender") + "/device" + device.spec().perNic().device();
     State state = device.showsLink() ? State.ACTIVE : State.DOWN;
-    return new NicList("host", true, 0, List.of(new NicList.Nic(name, state, Cause.NONE, 0, 0)))
-        .encode();
+    NicList.Nic nic = new NicList.Nic(device.dedicatedNic(), state, Cause.NONE, 0, 0);
+    NicList named = new NicList(cluster.node(), true, 0, List.of(nic));
+    return NeutralNames.ofDevice(named, device.spec().perNic().device()).encode();
   }
 
   /// The list of a per-NIC guest's device.
