@@ -140,7 +140,7 @@ package_tests() {
 part_package() {
   plan_stages site tests
   stage site build_site
-  package_tests need_long_tests need_debians
+  package_tests need_long_tests need_debians need_released_package
 }
 
 part_front-end() { package_tests need_debian_vm need_cloud_image; }

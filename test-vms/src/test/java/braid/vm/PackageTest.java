@@ -45,7 +45,8 @@ class PackageTest {
       """
       my %calls = (mount => [165, 0, 0, 0, 0, 0], ptrace => [101, 99, 0, 0, 0], setuid => [105, 0],
         init_module => [175, 0, 0, 0], kexec_load => [246, 0, 99, 0, 0], reboot => [169, 0, 0, 0, 0],
-        bpf => [321, 99, 0, 0], unshare => [272, 0x10000000], getppid => [110]);
+        bpf => [321, 99, 0, 0], unshare => [272, 0x10000000], getppid => [110],
+        futex_wake => [454, 0, 0, 0, 99]);
       for (sort keys %calls) {
         my ($number, @with) = @{$calls{$_}};
         $! = 0;
@@ -53,7 +54,15 @@ class PackageTest {
         print "$_: $!\n";
       }
       print "write: $!\n" unless open(F, ">/etc/braid/mine");
+      print "chown: $!\n" unless chown($>, -1, "/run/systemd");
       print "home: $!\n" unless opendir(D, "/home");
+      """;
+
+  /// Prints the mounts on which a change of the owner is possible. It changes none.
+  private static final String WRITABLE_MOUNTS =
+      """
+      open(M, "/proc/self/mountinfo") or die;
+      chown(-1, -1, $_) || !($!{EROFS} || $!{ENOENT}) and print "$_\\n" for map { (split)[4] } <M>;
       """;
 
   /// Runs all commands of a section of docs/start.md.
@@ -117,7 +126,6 @@ class PackageTest {
       Host host = Host.install(testbed, release);
       Lan lan = host.lan();
       DebianBox box = host.box();
-      hasNoMoreRightsThanWritten(box);
 
       UmlVm vm =
           UmlVm.start(
@@ -136,6 +144,78 @@ class PackageTest {
               box.shell("ls -d /etc/braid /usr/lib/braid /run/braid /usr/bin/braid 2>&1 || true"))
           .doesNotContainPattern("(?m)^/");
       assertThat(box.shell("find /proc -maxdepth 1 -user braid")).as("its processes").isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"bookworm", "trixie"})
+  void eachUnitCanWriteOnlyItsOwnFolders(String release) throws IOException {
+    try (Testbed testbed = Testbed.open(Path.of("target", "logs", "package-units-" + release))) {
+      DebianBox box = Host.install(testbed, release).box();
+      hasNoMoreRightsThanWritten(box);
+      assertThat(writableMounts(box, "braid"))
+          .containsOnly("/run/braid", "/var/lib/braid", "/tmp", "/var/tmp", "/dev/shm");
+
+      // The others need a virtual machine for their work, so another program gets their rights.
+      box.shell(
+          """
+          for unit in braid-guest braid-guest-transparent braid-vfio@; do
+            mkdir /run/systemd/system/$unit.service.d
+            printf '%s\\n' [Unit] ConditionPathExists= [Service] Type=exec WatchdogSec=0 \\
+              ExecStart= 'ExecStart=sleep infinity' >/run/systemd/system/$unit.service.d/test.conf
+          done
+          systemctl daemon-reload
+          systemctl start braid-guest braid-guest-transparent braid-vfio@nic
+          """);
+      assertThat(writableMounts(box, "braid-vfio@nic")).isEmpty();
+      for (String unit : List.of("braid-guest", "braid-guest-transparent")) {
+        assertThat(writableMounts(box, unit))
+            .filteredOn(mount -> !mount.matches("/sys/bus/pci|/sys/devices|/proc/sys/net"))
+            .containsOnly(
+                "/run/braid-guest",
+                "/run/braid/vfio",
+                "/var/lib/braid-guest",
+                "/tmp",
+                "/var/tmp",
+                "/dev/shm");
+      }
+    }
+  }
+
+  private static List<String> writableMounts(DebianBox box, String unit) {
+    String process = box.run("systemctl", "show", "-P", "MainPID", unit).strip();
+    return box.run("nsenter", "-m", "-t", process, "perl", "-e", WRITABLE_MOUNTS).lines().toList();
+  }
+
+  @Test
+  void anUpgradeOfTheReleaseKeepsTheSocketsGroupAndWaitsForTheDropInOfTheirFolder()
+      throws IOException {
+    try (Testbed testbed = Testbed.open(Path.of("target", "logs", "package-released"))) {
+      Namespace network = testbed.namespace("host");
+      Path folder = DebianPackage.file().getParent();
+      DebianBox box = testbed.own(new DebianBox(testbed, "trixie", network, folder));
+      Files.copy(GuestFiles.here().debian("released-3429368a.deb"), box.file("/root/old.deb"));
+      box.shell(
+          """
+          dpkg -i /root/old.deb
+          getent group kvm || groupadd --system kvm
+          install -d -o braid /run/vms
+          cat >/etc/braid/braid.yaml <<END
+          nics: {a0: {tap: brd-a0}}
+          guests: {vm1: {socket: /run/vms/vm1.sock, nic: a0}}
+          END
+          systemctl start braid
+          """);
+      String before = mainProcess(box);
+
+      assertThat(box.shell("dpkg -i /mnt/braid_*.deb 2>&1")).contains("ReadWritePaths=-/run/vms");
+      assertThat(mainProcess(box)).isEqualTo(before);
+
+      override(box, "[Service]\nReadWritePaths=-/run/vms");
+      box.run("systemctl", "restart", "braid");
+      box.run("braid", "guests", "add", "vm2");
+      assertThat(box.run("stat", "-c", "%G", "/run/vms/vm1.sock", "/run/braid/vm2.sock").lines())
+          .containsExactly("kvm", "braid");
     }
   }
 
@@ -449,6 +529,7 @@ class PackageTest {
             assertThat(box.run("journalctl", "--unit=braid", "--output=cat").lines())
                 .contains(
                     "bpf: Operation not permitted",
+                    "chown: Read-only file system",
                     "getppid:",
                     "init_module: Operation not permitted",
                     "kexec_load: Operation not permitted",
@@ -459,5 +540,7 @@ class PackageTest {
                     "unshare: Operation not permitted",
                     "write: Read-only file system",
                     "home: Permission denied"));
+    assertThat(box.run("journalctl", "--unit=braid", "--output=cat"))
+        .containsPattern("futex_wake: (Invalid argument|Function not implemented)");
   }
 }

@@ -188,7 +188,10 @@ public final class Node implements NodeControl, AutoCloseable {
             () -> links().settle());
     this.layers =
         new LayeredConfig(
-            config, changes, new WaitingGuests(changes, waiting, source.name, storedTap::holds));
+            config,
+            changes,
+            new WaitingGuests(changes, waiting, source.name, storedTap::holds),
+            threads.kvmGuests());
     this.provisioner = new Provisioner(threads, wiring, layers);
     this.standbyChecks = new StandbyChecks(threads, wiring, config.node());
     this.drill = new Drill(threads, wiring, config.node(), standbyChecks);
@@ -250,6 +253,7 @@ public final class Node implements NodeControl, AutoCloseable {
       GuestRehearsal.thorough();
       Node node = new Node(config, source, over, true);
       return node.opened(() -> {
+        node.layers.beforeTakeover(wanted);
         node.cluster.prepare(config);
         try (Predecessor before = Predecessor.ask(control)) {
           node.wiring.inherit(before);

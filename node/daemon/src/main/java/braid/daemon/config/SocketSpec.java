@@ -25,9 +25,9 @@ public record SocketSpec(@Nullable String owner, @Nullable String group, int mod
   static final String GROUP = "socket-group";
   static final String MODE = "socket-mode";
 
-  /// Groups of the user that libvirt runs QEMU as: Debian's `libvirt-qemu` is in both, other
-  /// distributions' user in the second. The first has no other members.
-  public static final List<String> GROUPS = List.of("libvirt-qemu", "kvm");
+  /// The group of the user that libvirt runs QEMU as, on Debian and on other distributions. That
+  /// user is also in `kvm`, but so are people who may not have a port on the LAN.
+  public static final List<String> GROUPS = List.of("libvirt-qemu", "qemu");
 
   /// Octal. Without 1 and 3, which no socket needs: this refuses 432, which a YAML writer makes of
   /// the number 0660.
@@ -57,6 +57,11 @@ public record SocketSpec(@Nullable String owner, @Nullable String group, int mod
   /// @param where its place in the configuration, for the message
   /// @throws ConfigException when this machine has no such user or group
   public SocketAccess resolve(GuestSpec guest, String where) {
+    return resolve(guest, where, GROUPS);
+  }
+
+  /// The same with other candidates for the default group.
+  public SocketAccess resolve(GuestSpec guest, String where, List<String> defaults) {
     UserPrincipalLookupService all = FileSystems.getDefault().getUserPrincipalLookupService();
     UserPrincipal user = null;
     if (owner != null) {
@@ -71,7 +76,7 @@ public record SocketSpec(@Nullable String owner, @Nullable String group, int mod
       return new SocketAccess(user, named, false, mode);
     }
     GroupPrincipal usual =
-        GROUPS.stream()
+        defaults.stream()
             .flatMap(name -> find(name, all::lookupPrincipalByGroupName).stream())
             .findFirst()
             .orElse(null);

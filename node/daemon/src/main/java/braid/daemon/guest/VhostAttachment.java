@@ -3,6 +3,7 @@ package braid.daemon.guest;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.config.VhostSpec;
+import braid.daemon.host.KvmGuests;
 import braid.daemon.host.SocketReach;
 import braid.daemon.runtime.ClosingStack;
 import braid.daemon.runtime.NodeThreads;
@@ -39,6 +40,7 @@ public final class VhostAttachment implements Attachment {
   private final ClosingStack undo = new ClosingStack(LOG);
   private final SpreadDevice device;
   private final Port port;
+  private final KvmGuests kvmGuests;
   private final VhostUserEndpoint server;
   private volatile GuestSpec spec;
   private volatile SocketAccess access;
@@ -58,7 +60,8 @@ public final class VhostAttachment implements Attachment {
       LongPredicate mayTake,
       BooleanSupplier hangUpOnLinkDown) {
     this.spec = spec;
-    this.access = spec.access().resolve(spec, spec.toString());
+    this.kvmGuests = threads.kvmGuests();
+    this.access = kvmGuests.access(spec);
     this.device = threads.device(spec.name(), spec.queues(), from);
     device.parts().forEach(part -> part.device().addresses(mayTake));
     this.port = threads.port(device);
@@ -113,7 +116,7 @@ public final class VhostAttachment implements Attachment {
   @Override
   public void reconfigure(GuestSpec next) {
     if (!next.access().equals(spec.access())) {
-      SocketAccess given = next.access().resolve(next, next.toString());
+      SocketAccess given = kvmGuests.access(next);
       server.access(given);
       access = given;
     }

@@ -206,6 +206,7 @@ public final class Preflight {
   private void control() {
     Path control = next.control();
     if (control != null && (running == null || !control.equals(running.control()))) {
+      ReadOnlyFolders.refuseFile(control, "control", places);
       socket("control", control, true);
     }
   }
@@ -646,6 +647,7 @@ public final class Preflight {
             "Choose a name that no interface has");
       }
     } else if (had == null || !had.socket().equals(guest.socket()) || had.mode() != guest.mode()) {
+      ReadOnlyFolders.refuse(guest, places);
       socket(guest, guest.socket(), listens);
     }
     if (had == null || !had.access().equals(guest.access())) {

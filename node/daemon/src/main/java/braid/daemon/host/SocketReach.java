@@ -27,7 +27,7 @@ public record SocketReach(@Nullable Path folder, SocketAccess access, boolean us
   /// For a socket that the node makes.
   public static SocketReach of(Path socket, SocketSpec spec, SocketAccess access) {
     GroupPrincipal group = access.group();
-    boolean libvirt = group != null && group.getName().equals(SocketSpec.GROUPS.getFirst());
+    boolean libvirt = group != null && SocketSpec.GROUPS.contains(group.getName());
     return new SocketReach(
         socket.toAbsolutePath().normalize().getParent(),
         access,

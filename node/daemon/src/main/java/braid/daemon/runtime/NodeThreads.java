@@ -4,6 +4,7 @@ import braid.control.EventHub;
 import braid.control.RefusedException;
 import braid.control.health.Resources;
 import braid.daemon.config.ConfigException;
+import braid.daemon.host.KvmGuests;
 import braid.daemon.host.snapshot.HostMonitor;
 import braid.host.GuestPool;
 import braid.host.SpreadDevice;
@@ -75,6 +76,7 @@ public final class NodeThreads implements AutoCloseable {
   private final List<Retired> retired = new ArrayList<>();
   private final TargetWatch targets = new TargetWatch();
   private final NodeAddresses addresses = new NodeAddresses();
+  private final KvmGuests kvmGuests = new KvmGuests();
   private final BackgroundWork background = new BackgroundWork(Clock.SYSTEM);
   private @Nullable HostMonitor host;
   private @Nullable Semaphore addedPairs;
@@ -115,6 +117,11 @@ public final class NodeThreads implements AutoCloseable {
 
   public IoUring ring() {
     return main.ring();
+  }
+
+  /// The guests whose sockets keep an earlier default; the control thread.
+  public KvmGuests kvmGuests() {
+    return kvmGuests;
   }
 
   /// All workers.

@@ -14,6 +14,8 @@ import braid.daemon.config.NodeChecks;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.config.PerNicSpec;
 import braid.daemon.config.SourceLocations;
+import braid.daemon.host.KvmGuests;
+import braid.daemon.host.ReadOnlyFolders;
 import braid.daemon.host.SocketFiles;
 import braid.daemon.state.SavedState.Section;
 import braid.daemon.wiring.Reconfiguration;
@@ -54,6 +56,7 @@ public final class LayeredConfig {
   private final Reconfiguration changes;
   private final WaitingGuests waiting;
   private final StateFile store;
+  private final KvmGuests kvmGuests;
   private volatile Layers layers;
   private volatile Map<String, String> unfitGuests = Map.of();
 
@@ -61,11 +64,22 @@ public final class LayeredConfig {
   private boolean bystander;
 
   /// With nothing but `file` so far.
-  public LayeredConfig(NodeConfig file, Reconfiguration changes, WaitingGuests waiting) {
+  public LayeredConfig(
+      NodeConfig file, Reconfiguration changes, WaitingGuests waiting, KvmGuests kvmGuests) {
+    this.kvmGuests = kvmGuests;
     this.changes = changes;
     this.waiting = waiting;
     this.store = StateFile.of(file);
     this.layers = Layers.of(file, SavedState.EMPTY);
+  }
+
+  /// Call this before [#first], while the node that this one replaces still has its sockets.
+  ///
+  /// @throws ConfigException when the takeover would lose a folder that the node writes to
+  public void beforeTakeover(LocatedConfig file) {
+    NodeConfig config = Layers.of(file.config(), read()).config;
+    ReadOnlyFolders.refuse(config, file.places());
+    kvmGuests.open(config);
   }
 
   /// The configuration to start with. What does not fit becomes a condition.
@@ -94,6 +108,12 @@ public final class LayeredConfig {
           throw new ConfigException(store.path().toString(), why);
         }
       }
+    }
+    if (before == null && !bystander) {
+      kvmGuests.open(layers.config);
+    }
+    if (!layers.unfit.containsKey(STATE)) {
+      kvmGuests.retain(layers.config);
     }
     NodeConfig config =
         waiting.startable(
@@ -129,6 +149,7 @@ public final class LayeredConfig {
         withAutomatic(next.config, next, name -> changes.config().guest(name).isPresent());
     List<String> changed = waiting.reload(new LocatedConfig(all, file.places()));
     layers = next;
+    kvmGuests.retain(next.config);
     return changed;
   }
 
@@ -191,8 +212,14 @@ public final class LayeredConfig {
     if (state.equals(saved()) && ConfigDiff.between(before, next).isEmpty()) {
       return false;
     }
-    store.replace(state, () -> apply(next, subject), () -> apply(before, subject));
+    Runnable change =
+        () -> {
+          apply(next, subject);
+          kvmGuests.beforeSaving(next);
+        };
+    store.replace(state, change, () -> apply(before, subject));
     layers = after;
+    kvmGuests.retain(after.config);
     waiting.retain(after.config, next);
     return true;
   }
