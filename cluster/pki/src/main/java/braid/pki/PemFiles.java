@@ -5,6 +5,7 @@ import braid.port.text.Failures;
 import braid.port.text.ShellWord;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -29,6 +30,7 @@ import java.util.Base64;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /// Certificates and keys as PEM files (RFC 7468), which OpenSSL, Netty and most tools read.
 ///
@@ -45,6 +47,11 @@ public final class PemFiles {
   private static final String KEY = ".key";
   private static final int LINE = 64; // RFC 7468, section 2
   private static final int SIZE_MAX = 1 << 20; // many times the largest bundle of a system
+
+  /// OpenSSL may write a certificate's description before it.
+  private static final int START_BYTES = 16 << 10;
+
+  private static final Pattern BEGIN = Pattern.compile("(?m)^-----BEGIN [A-Z0-9 ]+-----");
 
   private PemFiles() {}
 
@@ -73,8 +80,15 @@ public final class PemFiles {
     }
     try {
       Files.createDirectories(folder);
-      write(key, pem("PRIVATE KEY", identity.key().getEncoded()), "rw-------", replace);
-      write(certificate, pem(identity.certificate()), "rw-r--r--", replace);
+      // Both are on the disk before either counts, so that a failure leaves no new key with an old
+      // certificate.
+      String keyText = pem("PRIVATE KEY", identity.key().getEncoded());
+      try (FileReplacement newKey = draft(key, keyText, "rw-------", replace);
+          FileReplacement newCertificate =
+              draft(certificate, pem(identity.certificate()), "rw-r--r--", replace)) {
+        commit(newKey, replace);
+        commit(newCertificate, replace);
+      }
     } catch (IOException e) {
       throw unwritable(folder, e);
     }
@@ -99,7 +113,9 @@ public final class PemFiles {
       for (X509Certificate certificate : certificates) {
         text.append(pem(certificate));
       }
-      write(file, text.toString(), "rw-r--r--", replace);
+      try (FileReplacement next = draft(file, text.toString(), "rw-r--r--", replace)) {
+        commit(next, replace);
+      }
     } catch (IOException e) {
       throw unwritable(file, e);
     }
@@ -210,6 +226,26 @@ public final class PemFiles {
     }
   }
 
+  /// Refuses to use a key or a certificate as the output file of something else.
+  ///
+  /// @throws PkiException if `output` is a PEM file
+  public static void refuseAsOutput(Path output) {
+    if (!Files.isRegularFile(output)) {
+      return;
+    }
+    String start;
+    try (InputStream in = Files.newInputStream(output)) {
+      start = new String(in.readNBytes(START_BYTES), StandardCharsets.ISO_8859_1);
+    } catch (IOException _) {
+      return; // writing it will say what is wrong
+    }
+    // A capture may have such text in a frame.
+    if (start.indexOf(0) < 0 && BEGIN.matcher(start).find()) {
+      throw new PkiException(
+          output.toString(), "holds a key or a certificate", "Name another file for the output");
+    }
+  }
+
   private static void refuseExisting(Path file) {
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
       throw exists(file);
@@ -251,27 +287,39 @@ public final class PemFiles {
     return failure;
   }
 
-  /// Complete or not at all, and with its access rights from the start.
-  private static void write(Path file, String text, String rights, boolean replace)
+  /// The next content of a file, with its access rights from the start.
+  private static FileReplacement draft(Path file, String text, String rights, boolean replace)
       throws IOException {
     FileAttribute<Set<PosixFilePermission>> attribute =
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(rights));
     Path folder = file.toAbsolutePath().getParent();
-    if (folder == null) {
-      throw new IOException(file + " is not a file name");
+    if (folder == null || Files.isDirectory(file)) {
+      throw new IOException(file + " is a directory");
     }
     Path temporary = Files.createTempFile(folder, "." + file.getFileName(), null, attribute);
-    try (FileReplacement replacement = new FileReplacement(file, temporary)) {
+    FileReplacement replacement = new FileReplacement(file, temporary);
+    try {
       Files.setPosixFilePermissions(temporary, attribute.value());
       replacement.write(text.getBytes(StandardCharsets.US_ASCII));
       if (replace) {
         inherit(file, temporary);
-        replacement.commit();
+      }
+      return replacement;
+    } catch (IOException | RuntimeException e) {
+      replacement.close();
+      throw e;
+    }
+  }
+
+  private static void commit(FileReplacement draft, boolean replace) throws IOException {
+    try {
+      if (replace) {
+        draft.commit();
       } else {
-        Files.createLink(file, temporary); // unlike a rename, never replaces
+        Files.createLink(draft.file(), draft.temporary()); // unlike a rename, never replaces
       }
     } catch (FileAlreadyExistsException _) {
-      throw exists(file);
+      throw exists(draft.file());
     }
   }
 

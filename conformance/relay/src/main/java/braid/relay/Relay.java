@@ -31,7 +31,7 @@ public final class Relay implements AutoCloseable {
   private int connections;
 
   private Relay(
-      Path listen,
+      UnixListener listener,
       Path backEnd,
       Faults faults,
       Consumer<String> out,
@@ -43,7 +43,7 @@ public final class Relay implements AutoCloseable {
     this.trace = trace;
     this.clock = clock;
     this.began = clock.nanos();
-    this.listener = UnixListener.listen(listen);
+    this.listener = listener;
   }
 
   /// Starts one.
@@ -63,16 +63,16 @@ public final class Relay implements AutoCloseable {
       @Nullable Path trace,
       Clock clock)
       throws IOException {
-    Writer file = trace == null ? null : Files.newBufferedWriter(trace);
-    Relay relay;
+    // It listens first, so that a second start does not empty the trace of the first.
+    UnixListener listener = UnixListener.listen(listen);
+    Writer file;
     try {
-      relay = new Relay(listen, backEnd, faults, out, file, clock);
-    } catch (RuntimeException e) {
-      if (file != null) {
-        file.close();
-      }
+      file = trace == null ? null : Files.newBufferedWriter(trace);
+    } catch (IOException e) {
+      listener.close();
       throw e;
     }
+    Relay relay = new Relay(listener, backEnd, faults, out, file, clock);
     Threads.daemon("relay", relay::accept).start();
     return relay;
   }

@@ -72,6 +72,15 @@ class RelayTest {
         Clock.SYSTEM);
   }
 
+  @Test
+  void aStartThatIsRefusedLeavesTheTraceAlone() throws IOException {
+    try (Relay _ = relay(new Faults())) {
+      Path trace = Files.writeString(folder.resolve("trace"), "earlier");
+      assertThatThrownBy(() -> relay(new Faults())).hasMessageContaining("another process");
+      assertThat(trace).hasContent("earlier");
+    }
+  }
+
   private UnixSocket frontEnd() {
     return UnixSocket.connect(folder.resolve("a")).timeouts(PATIENCE, PATIENCE);
   }

@@ -8,6 +8,7 @@ import braid.pki.PkiException;
 import braid.pki.Validity;
 import java.io.PrintWriter;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
@@ -183,11 +184,18 @@ final class CertsCommand implements Runnable {
     private void issue(Path folder, Validity validity) {
       Identity authority = PemFiles.read(ca, PemFiles.AUTHORITY);
       Identity issued = Certificates.issue(authority, node, validity, new SecureRandom());
+      Path trusted = PemFiles.certificate(folder, PemFiles.AUTHORITY);
+      // The file is the same for all nodes, so a copy that is here already is no conflict.
+      boolean present = holds(trusted, authority.certificate());
+      if (!present && !common.force && Files.exists(trusted, LinkOption.NOFOLLOW_LINKS)) {
+        throw new PkiException(
+            trusted.toString(),
+            "exists, and does not hold the certificate of this CA",
+            "Choose another folder, or give --force to replace it");
+      }
       PemFiles.write(folder, node, issued, common.force);
-      if (!holds(PemFiles.certificate(folder, PemFiles.AUTHORITY), authority.certificate())) {
-        // The file is the same for all nodes, so a copy that is here already is no conflict.
-        PemFiles.write(
-            PemFiles.certificate(folder, PemFiles.AUTHORITY), authority.certificate(), true);
+      if (!present) {
+        PemFiles.write(trusted, authority.certificate(), common.force);
       }
     }
   }

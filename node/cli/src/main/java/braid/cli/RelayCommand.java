@@ -1,6 +1,7 @@
 package braid.cli;
 
 import braid.daemon.config.ConfigException;
+import braid.pki.PemFiles;
 import braid.port.Clock;
 import braid.relay.Faults;
 import braid.relay.Relay;
@@ -109,6 +110,9 @@ final class RelayCommand implements Callable<Integer> {
           "braid relay", "neither --listen nor --replay", "Say where the front-end is to connect");
     }
     CountDownLatch end = new CountDownLatch(1);
+    if (trace != null) {
+      PemFiles.refuseAsOutput(trace);
+    }
     Shutdown.onSignal(end::countDown);
     try (Relay _ =
         Relay.start(listen, connect, faults(), RelayCommand::print, trace, Clock.SYSTEM)) {

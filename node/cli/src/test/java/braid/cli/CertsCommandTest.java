@@ -56,6 +56,38 @@ class CertsCommandTest {
   }
 
   @Test
+  void aRefusedIssueChangesNoFile() throws Exception {
+    String pki = folder.resolve("pki").toString();
+    Path other = folder.resolve("other");
+    run("certs", "init", "--out", pki);
+    run("certs", "init", "--out", other.toString());
+    String foreign = Files.readString(other.resolve("ca.pem"));
+    assertThat(run("certs", "issue", "--ca", pki, "--node", "a", "--out", "" + other)).isEqualTo(2);
+    assertThat(said.toString()).contains("ca.pem: exists", "--force");
+    assertThat(other.resolve("ca.pem")).hasContent(foreign);
+    assertThat(other.toFile().list()).containsExactlyInAnyOrder("ca.pem", "ca.key");
+
+    Path key = Files.writeString(Path.of(pki, "b.key"), "the old key");
+    Files.createDirectory(Path.of(pki, "b.pem"));
+    assertThat(run("certs", "issue", "--ca", pki, "--node", "b", "--force")).isEqualTo(2);
+    assertThat(key).hasContent("the old key");
+    assertThat(Path.of(pki).toFile().list()).hasSize(4);
+  }
+
+  @Test
+  void noOtherCommandWritesItsOutputOverAKey() throws Exception {
+    run("certs", "init", "--out", folder.toString());
+    Path key = folder.resolve("ca.key");
+    String before = Files.readString(key);
+    String socket = folder.resolve("s").toString();
+    assertThat(run("conformance", "device", "--socket", socket, "--json", "" + key)).isEqualTo(2);
+    assertThat(said.toString()).contains("holds a key or a certificate");
+    assertThat(run("relay", "--listen", socket, "--connect", socket + 2, "--trace", "" + key))
+        .isEqualTo(2);
+    assertThat(key).hasContent(before);
+  }
+
+  @Test
   void wrongInputIsOneLineAndExitCode2() {
     String pki = folder.toString();
     assertThat(run("certs", "issue", "--ca", pki, "--node", "a")).isEqualTo(2);

@@ -18,6 +18,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -385,7 +386,18 @@ class OperatorCommandsTest {
     assertThat(out.toString()).isEmpty();
     assertThat(err.toString()).contains("2 frames captured");
     assertThat(Files.readAllBytes(file)).startsWith(0x0a, 0x0d, 0x0d, 0x0a);
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+        .isEqualTo("rw-------");
     assertThat(node.sweep()).isEqualTo(2);
+  }
+
+  @Test
+  void aRefusedCaptureLeavesItsFileAlone() throws IOException {
+    Path earlier = Files.writeString(directory.resolve("earlier.pcapng"), "frames");
+    assertThat(braid("capture", "zz", "-w", earlier.toString())).isEqualTo(2);
+    assertThat(earlier).hasContent("frames");
+    assertThat(braid("capture", "zz", "-w", directory + "/new.pcapng")).isEqualTo(2);
+    assertThat(directory.resolve("new.pcapng")).doesNotExist();
   }
 
   @Test

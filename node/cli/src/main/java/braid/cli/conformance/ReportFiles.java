@@ -1,6 +1,7 @@
 package braid.cli.conformance;
 
 import braid.daemon.config.ConfigException;
+import braid.pki.PemFiles;
 import braid.tck.report.Column;
 import braid.tck.report.HtmlReport;
 import braid.tck.report.JsonReport;
@@ -57,6 +58,7 @@ final class ReportFiles {
     if (file == null) {
       return;
     }
+    PemFiles.refuseAsOutput(file);
     Path changed = Files.exists(file) ? file : file.resolveSibling(".");
     if (Files.isDirectory(file) || !Files.isWritable(changed)) {
       throw new ConfigException(

@@ -2,17 +2,23 @@ package braid.cli.operator;
 
 import static braid.control.RefusedException.Kind.FAILED;
 import static braid.control.RefusedException.Kind.INVALID;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
 
 import braid.control.ControlClient;
 import braid.control.Json;
 import braid.control.RefusedException;
+import braid.pki.PemFiles;
 import braid.port.text.Failures;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -20,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -140,12 +147,52 @@ public final class CaptureCommand implements Runnable {
       throw new RefusedException(
           INVALID, "-w -: standard output is a terminal", "Pipe it, or give a file.");
     }
+    if (!stdout) {
+      PemFiles.refuseAsOutput(target);
+    }
     try (OutputStream out =
-        stdout ? new FileOutputStream(FileDescriptor.out) : Files.newOutputStream(target)) {
+        stdout ? new FileOutputStream(FileDescriptor.out) : new LateFile(target)) {
       return client.stream("capture", args, item -> out.write(data(item)));
     } catch (IOException e) {
       throw new RefusedException(
           FAILED, target + " cannot be written: " + Failures.words(e), "The capture has ended.");
+    }
+  }
+
+  /// Opens its file at the first byte, so that a capture that the node refuses leaves it alone. A new
+  /// file is for its owner only, because frames carry passwords.
+  private static final class LateFile extends OutputStream {
+    private final Path path;
+    private @Nullable OutputStream open;
+
+    LateFile(Path path) {
+      this.path = path;
+    }
+
+    @Override
+    public void write(int value) throws IOException {
+      write(new byte[] {(byte) value}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int from, int length) throws IOException {
+      if (open == null) {
+        open =
+            Channels.newOutputStream(
+                Files.newByteChannel(
+                    path,
+                    Set.of(CREATE, TRUNCATE_EXISTING, WRITE),
+                    PosixFilePermissions.asFileAttribute(
+                        PosixFilePermissions.fromString("rw-------"))));
+      }
+      open.write(bytes, from, length);
+    }
+
+    @Override
+    public void close() throws IOException {
+      if (open != null) {
+        open.close();
+      }
     }
   }
 
