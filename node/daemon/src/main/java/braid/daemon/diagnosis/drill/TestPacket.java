@@ -15,6 +15,9 @@ record TestPacket(boolean ip, int tag, int bytes) {
   private static final int UDP_BYTES = 8;
   private static final int DISCARD = 9;
 
+  /// A dynamic port. Switches drop packets whose two ports are equal as a "blat attack".
+  private static final int SOURCE_PORT = 49_161;
+
   /// IEEE 802 Local Experimental EtherType 2.
   private static final int EXPERIMENTAL = 0x88b6;
 
@@ -50,7 +53,7 @@ record TestPacket(boolean ip, int tag, int bytes) {
     if (ip) {
       Ipv4Packets.header(
           frame, at, Ipv4Packets.UDP, address(source, destination), address(destination, source));
-      frame.put16(udp, DISCARD);
+      frame.put16(udp, SOURCE_PORT);
       frame.put16(udp + 2, DISCARD);
       frame.put16(udp + 4, bytes - Ipv4Packets.HEADER_BYTES);
     }
