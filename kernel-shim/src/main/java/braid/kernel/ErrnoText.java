@@ -33,8 +33,16 @@ final class ErrnoText {
     return switch (call) {
       case "bind", "listen" -> bind(errno);
       case "mlock", "ioctl VFIO_IOMMU_MAP_DMA" -> locked(errno);
+      case "ioctl VFIO_SET_IOMMU" -> remapping(errno);
       default -> Failures.meaning(errno);
     };
+  }
+
+  private static String remapping(String errno) {
+    return errno.equals("EPERM")
+        ? "the IOMMU has no interrupt remapping, which VFIO needs; turn that on in the firmware or"
+            + " with QEMU's intel-iommu,intremap=on, and boot without intremap=off"
+        : Failures.meaning(errno);
   }
 
   private static String uring(String errno) {
@@ -79,7 +87,7 @@ final class ErrnoText {
       case "EBUSY" -> "another process has it; stop that one";
       case "ENOENT", "ENODEV", "ENXIO" ->
           "no device is bound to vfio-pci there; load the module ('modprobe vfio-pci') and turn the"
-              + " IOMMU on (kernel argument intel_iommu=on or amd_iommu=on)";
+              + " IOMMU on (in the firmware, and on Intel with the kernel argument intel_iommu=on)";
       default -> Failures.meaning(errno);
     };
   }

@@ -112,13 +112,17 @@ public final class Mapping implements AutoCloseable {
     Linux.madvise(memory.address(), memory.byteSize(), Sys.MADV_NOHUGEPAGE());
   }
 
-  /// As [#anonymous], from the pool of huge pages.
+  /// As [#anonymous], from the pool of huge pages of 2 MiB, whatever the kernel's default size is.
   ///
-  /// @param length bytes, a multiple of the huge page size
+  /// @param length bytes, a multiple of 2 MiB
   /// @throws LinuxException ENOMEM when the pool (`vm.nr_hugepages`) has too few
   public static Mapping huge(long length) {
+    // MAP_HUGE_2MB of linux/mman.h: the size's logarithm, from bit 26 on.
+    int size = Long.numberOfTrailingZeros(HUGE_PAGE_BYTES) << 26;
     return ofNoFile(
-        Sys.MAP_HUGETLB(), length, "get " + length + " bytes of huge pages (vm.nr_hugepages)");
+        Sys.MAP_HUGETLB() | size,
+        length,
+        "get " + length + " bytes of huge pages (vm.nr_hugepages)");
   }
 
   /// As [#anonymous], on a border of 2 MiB and in huge pages as far as the kernel finds some: no

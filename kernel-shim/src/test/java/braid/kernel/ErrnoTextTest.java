@@ -32,6 +32,7 @@ class ErrnoTextTest {
         "bind | ENOENT | make it",
         "mlock | ENOMEM | LimitMEMLOCK",
         "ioctl VFIO_IOMMU_MAP_DMA | ENOMEM | LimitMEMLOCK",
+        "ioctl VFIO_SET_IOMMU | EPERM | no interrupt remapping",
         "open VFIO | ENOENT | modprobe vfio-pci",
         "open VFIO | EBUSY | another process has it",
         "mmap | ENOMEM | not enough memory",

@@ -68,9 +68,27 @@ public record VirtioNic(String address, String interfaceName, long mac, String v
     if (endpoints(group) > 1) {
       return "its IOMMU group has other devices. Put it on a PCIe root port of its own";
     }
+    if (hasUnsafeInterrupts(sysfs, function)) {
+      return "the IOMMU has no interrupt remapping. Give the machine intel-iommu,intremap=on, and"
+          + " boot it without intremap=off";
+    }
     return Files.isDirectory(sysfs.resolve("bus/pci/drivers/vfio-pci"))
         ? ""
         : "the module vfio-pci is not loaded. Run 'modprobe vfio-pci'";
+  }
+
+  /// Whether VFIO would refuse the function for its interrupts. Linux on x86 begins the names of
+  /// interrupt chips with "IR-" if they are remapped.
+  private static boolean hasUnsafeInterrupts(Path sysfs, Path function) throws IOException {
+    Path allowed = sysfs.resolve("module/vfio_iommu_type1/parameters/allow_unsafe_interrupts");
+    String[] interrupts = function.resolve("msi_irqs").toFile().list();
+    if (interrupts == null
+        || interrupts.length == 0
+        || (Files.exists(allowed) && Files.readString(allowed).startsWith("Y"))) {
+      return false;
+    }
+    Path chip = sysfs.resolve("kernel/irq").resolve(interrupts[0]).resolve("chip_name");
+    return Files.exists(chip) && !Files.readString(chip).startsWith("IR-");
   }
 
   private static int endpoints(Path group) throws IOException {

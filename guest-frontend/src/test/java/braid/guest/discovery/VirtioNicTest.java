@@ -49,6 +49,14 @@ class VirtioNicTest {
 
     Files.delete(disk);
     Files.delete(disk.getParent());
+    write(function + "msi_irqs/24", "msix");
+    write("kernel/irq/24/chip_name", "PCI-MSIX-0000:01:00.0\n");
+    assertThat(obstacle()).contains("no interrupt remapping");
+    Path allowed = write("module/vfio_iommu_type1/parameters/allow_unsafe_interrupts", "Y\n");
+    assertThat(obstacle()).contains("modprobe vfio-pci");
+
+    Files.writeString(allowed, "N\n");
+    write("kernel/irq/24/chip_name", "IR-PCI-MSIX-0000:01:00.0\n");
     assertThat(obstacle()).contains("modprobe vfio-pci");
 
     Files.createDirectories(sysfs.resolve("bus/pci/drivers/vfio-pci"));

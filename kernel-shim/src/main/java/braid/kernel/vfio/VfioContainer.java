@@ -72,7 +72,7 @@ public final class VfioContainer implements AutoCloseable {
             "ioctl",
             Sys.EINVAL(),
             "VFIO has no type 1 version 2 IOMMU: modprobe vfio_iommu_type1, and turn the IOMMU on"
-                + " (kernel argument intel_iommu=on or amd_iommu=on)");
+                + " (in the firmware, and on Intel with the kernel argument intel_iommu=on)");
       }
       return new VfioContainer(fd);
     } catch (LinuxException e) {
