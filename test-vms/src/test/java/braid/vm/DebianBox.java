@@ -63,6 +63,8 @@ final class DebianBox implements AutoCloseable {
             "--machine=" + network.name(),
             "--network-namespace-path=/run/netns/" + network.name(),
             "--capability=CAP_NET_ADMIN,CAP_NET_RAW",
+            // The container's own filter would hide what a unit allows.
+            "--system-call-filter=futex_wake",
             "--bind=/dev/net/tun",
             "--bind-ro=" + shared.toAbsolutePath().normalize() + ":/mnt",
             "--console=pipe",

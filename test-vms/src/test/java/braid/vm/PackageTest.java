@@ -179,6 +179,8 @@ class PackageTest {
                 "/var/tmp",
                 "/dev/shm");
       }
+      assertThat(box.run("journalctl", "--unit=braid", "--output=cat"))
+          .containsPattern("futex_wake: (Invalid argument|Function not implemented)");
     }
   }
 
@@ -540,7 +542,5 @@ class PackageTest {
                     "unshare: Operation not permitted",
                     "write: Read-only file system",
                     "home: Permission denied"));
-    assertThat(box.run("journalctl", "--unit=braid", "--output=cat"))
-        .containsPattern("futex_wake: (Invalid argument|Function not implemented)");
   }
 }

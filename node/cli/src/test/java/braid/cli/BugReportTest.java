@@ -98,12 +98,12 @@ class BugReportTest {
     assertThat(err.toString()).contains("missing/report.zip cannot be written");
   }
 
-  /// On a file system of 64 KiB, which less than the report fills.
+  /// On a file system of 8 KiB, which less than the report fills.
   @Test
   @Tag("real")
   void onAFullDiskNoHalfFileStays() throws IOException, InterruptedException {
     Path disk = Files.createDirectory(folder.resolve("disk"));
-    run("mount", "-t", "tmpfs", "-o", "size=64k", "tmpfs", disk.toString());
+    run("mount", "-t", "tmpfs", "-o", "size=8k", "tmpfs", disk.toString());
     try {
       assertThat(report(disk.resolve("report.zip"), 1)).isEqualTo(1);
       assertThat(err.toString()).contains("report.zip cannot be written: no space is left there");

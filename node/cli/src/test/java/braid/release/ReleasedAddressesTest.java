@@ -33,7 +33,7 @@ class ReleasedAddressesTest {
         StoredFiles.BRIDGED_HOST
             + """
             braid status -o json >status-now.json
-            braid guests add later
+            braid guests add later view=on
             """);
 
     assertThat(StoredFiles.devices(host.resolve("status-now.json")))

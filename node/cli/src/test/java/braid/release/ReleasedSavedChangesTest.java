@@ -44,7 +44,7 @@ class ReleasedSavedChangesTest {
         StoredFiles.BRIDGED_HOST
             + """
             braid status -o json >status-now.json
-            braid guests add later
+            braid guests add later view=on
             """);
 
     JsonNode before = read("status.json");

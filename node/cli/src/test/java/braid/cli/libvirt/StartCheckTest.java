@@ -264,7 +264,7 @@ class StartCheckTest {
     "vlan='20', '', origin=automatic, in no VLAN instead of VLAN 20",
     "vlan='20', '', origin=automatic vlan=30, braid guests add web bond=all mac="
         + MAC
-        + " mtu=1500 vlan=20",
+        + " mtu=1500 view=on vlan=20",
     "vlan='20', '', vlan=30, braid guests set web vlan=20",
     "vlan='20', '', vlan=, is in no VLAN",
     "vlan='20', '', vlan=30 vlan-by=, is in VLAN 30",
