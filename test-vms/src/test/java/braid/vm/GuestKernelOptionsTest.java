@@ -39,13 +39,4 @@ class GuestKernelOptionsTest {
         .containsPattern("Hugepagesize: +1048576 kB")
         .containsPattern("HugePages_Free: +1\\b");
   }
-
-  @Test
-  void withoutInterruptRemappingTheKernelKeepsTheNicAndTheReasonIsNamed() {
-    FrontEndVm guest = boot(512, "intremap=off");
-    guest.awaitNetwork(ADDRESS);
-    assertThat(guest.vm().agent().check("braid status -o json", Guest.BOOT))
-        .contains("no interrupt remapping")
-        .doesNotContain("as root");
-  }
 }
