@@ -7,6 +7,7 @@ import braid.tck.clause.Rule;
 import braid.tck.device.DriverRule;
 import braid.tck.report.Case;
 import braid.tck.rules.DeviceRules;
+import braid.tck.wire.FeatureCoverage;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -84,5 +85,12 @@ class CatalogueTest {
     assertThat(rules).hasSizeGreaterThan(400);
     assertThat(rules.stream().map(Rule::id)).doesNotHaveDuplicates();
     assertThat(rules.stream().filter(rule -> rule.text().isBlank())).isEmpty();
+  }
+
+  @Test
+  void whatARuleNeedsIsAFeatureThatTheKitCanName() {
+    assertThat(ALL.rules().stream().map(Rule::needs).filter(name -> !name.isEmpty()))
+        .hasSize(10)
+        .isSubsetOf(FeatureCoverage.ofFeatures(-1, -1).features());
   }
 }

@@ -49,6 +49,7 @@ final class ConformanceExplain implements Callable<Integer> {
     PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
     for (Rule rule : rules) {
       out.println(rule);
+      out.println("  revision: " + rule.document() + " " + rule.revision());
       if (!rule.seen()) {
         out.println("  cannot be seen from the other side: " + rule.unseen());
       }

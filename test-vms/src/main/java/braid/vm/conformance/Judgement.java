@@ -299,9 +299,6 @@ public final class Judgement {
 
   /// A rule that was broken once is broken; one that came up once did come up.
   private static void merge(Map<String, Verdict> merged, Verdict next) {
-    @Nullable Verdict before = merged.get(next.shape().name());
-    if (before == null || (before.passed() && (before.leftOut() || !next.passed()))) {
-      merged.put(next.shape().name(), next);
-    }
+    merged.merge(next.shape().name(), next, (before, _) -> Verdict.combine(List.of(before, next)));
   }
 }

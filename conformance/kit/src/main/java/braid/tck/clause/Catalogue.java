@@ -22,6 +22,8 @@ public final class Catalogue {
 
   private final Map<String, Rule> rules = new LinkedHashMap<>();
 
+  private final List<String> revisions = new ArrayList<>();
+
   private Catalogue(String... files) {
     for (String file : files) {
       try (InputStream in = Catalogue.class.getResourceAsStream(file)) {
@@ -43,6 +45,8 @@ public final class Catalogue {
 
   private void read(Node file) {
     String document = file.text("document");
+    String revision = file.text("revision");
+    revisions.add(document + " " + revision);
     for (Node section : file.list("sections")) {
       String name = section.text("section");
       String side = section.text("side");
@@ -59,17 +63,24 @@ public final class Catalogue {
             new Rule(
                 name + "-" + number,
                 document,
+                revision,
                 name,
                 section.optional("title"),
                 kind,
                 device,
                 parts.get(1).text(),
-                parts.size() > 2 ? parts.get(2).text() : "");
+                parts.size() > 2 ? parts.get(2).text() : "",
+                file.at("needs").optional(name + "-" + number));
         if (rules.put(rule.id(), rule) != null) {
           throw new IllegalStateException("two rules " + rule.id());
         }
       }
     }
+  }
+
+  /// Names each document with the revision that its rules follow.
+  public List<String> revisions() {
+    return List.copyOf(revisions);
   }
 
   /// Every rule.

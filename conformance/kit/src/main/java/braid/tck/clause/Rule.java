@@ -4,21 +4,26 @@ package braid.tck.clause;
 ///
 /// @param id       its section's and its number there, for instance `2.7.5.1-3`
 /// @param document `VIRTIO` or `vhost-user`
+/// @param revision of that document
 /// @param section  number or heading
 /// @param title    what the section is about
 /// @param kind     `must`, `must not`, `should`, `should not`, or `is` for how something works
 /// @param device   it binds the device or back-end; otherwise the driver or front-end
 /// @param text     goes on after the kind
 /// @param unseen   why it cannot be seen from the other side, empty when it can
+/// @param needs    the feature without which a test that passes has not seen it, such as `MTU` or
+///                 `protocol feature MQ`; empty when its tests see to that themselves
 public record Rule(
     String id,
     String document,
+    String revision,
     String section,
     String title,
     String kind,
     boolean device,
     String text,
-    String unseen) {
+    String unseen,
+    String needs) {
   /// Some test can show it.
   public boolean seen() {
     return unseen.isEmpty();

@@ -201,7 +201,14 @@ final class BackEnd implements AutoCloseable {
         index < queues.size(),
         () -> "ring " + index);
     Breach.unless(index >= 0 && index < queues.size(), "ring " + index);
-    return queues.get((int) index);
+    QueueSide queue = queues.get((int) index);
+    queue.start.told();
+    return queue;
+  }
+
+  /// The status has DRIVER_OK, or the front-end tells none.
+  boolean driverIsReady() {
+    return status == 0 || (status & StatusWatch.DRIVER_OK) != 0;
   }
 
   private @Nullable Reply serve(WireMessage message) {
@@ -307,6 +314,7 @@ final class BackEnd implements AutoCloseable {
 
   private void features(WireMessage message) {
     shape(message, 8, 0);
+    watch.negotiate(message.u64(), protocol);
     boolean config = (protocol & Bits.P_CONFIG) != 0;
     MessageRules.accepted(watch, offered(), conduct.undefined, message.u64(), config);
     Breach.unless((message.u64() & ~offered()) == 0, "features that are not offered");
@@ -431,10 +439,6 @@ final class BackEnd implements AutoCloseable {
     QueueSide queue = queue(message.u64() & ~Request.NO_FD);
     Fd fd = none ? null : message.fds().getFirst();
     if (message.request() == Request.SET_VRING_KICK) {
-      watch.see(
-          DriverRule.A_RING_IS_SET_UP_BEFORE_IT_IS_STARTED,
-          queue.addressed,
-          () -> "ring " + queue.index);
       queue.kick(fd);
     } else if (message.request() == Request.SET_VRING_CALL) {
       queue.call(fd);

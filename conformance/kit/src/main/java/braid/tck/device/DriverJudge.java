@@ -66,6 +66,12 @@ public final class DriverJudge implements AutoCloseable {
         .anyMatch(rule -> rule.concernsFrontEnd() && rule.sentence().equals(test.name()));
   }
 
+  /// Whether a test causes no traffic of its own, and only watches that of the others.
+  public static boolean onlyWatches(Case test) {
+    return Stream.of(DriverRule.values())
+        .anyMatch(rule -> !rule.hasPhase() && rule.sentence().equals(test.name()));
+  }
+
   /// Leaves out the phases that serve only other tests than these. [#findings] still reports what
   /// was seen of the others.
   public void select(Predicate<Case> tests) {

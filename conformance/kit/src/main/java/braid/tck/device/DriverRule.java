@@ -38,6 +38,7 @@ public enum DriverRule {
   A_SPLIT_RINGS_SIZE_IS_A_POWER_OF_2("4.1.4.3.2-3"),
   A_PACKED_RINGS_SIZE_IS_NOT_0("4.1.4.3.2-2"),
   A_RING_IS_SET_UP_BEFORE_IT_IS_STARTED("4.1.4.3.2-4"),
+  A_RING_WITH_WAITING_BUFFERS_GETS_ITS_FIRST_KICK("Ring start-1"),
   SPLIT_RINGS_ARE_ALIGNED("2.7.1-1"),
   PACKED_RINGS_ARE_ALIGNED("2.8.11-1"),
   A_PACKED_RING_BEGINS_WITH_ITS_WRAP_COUNTERS("Packed positions-1"),
@@ -149,7 +150,8 @@ public enum DriverRule {
   LARGE_FRAMES_STAY_INTACT("5.1.6.4-4"),
 
   // Initialization, as far as only the machine's trace shows it.
-  NO_NOTIFICATION_COMES_BEFORE_DRIVER_OK("3.1.1-6");
+  NO_NOTIFICATION_COMES_BEFORE_DRIVER_OK("3.1.1-6"),
+  QUEUE_ENABLE_IS_NOT_SET_TO_0("4.1.4.3.2-6");
 
   @SuppressWarnings("ImmutableEnumChecker") // List.of is
   private final List<String> clauses;
@@ -178,6 +180,16 @@ public enum DriverRule {
   /// It is not decided by the time that the guest first answers.
   boolean dependsOnTraffic() {
     return this != THE_GUEST_ANSWERS && isIn("2.6", "2.7", "2.8", "3.3", "5.1", "BACKEND_");
+  }
+
+  /// A [Phase] sends traffic for it. All other tests only watch.
+  boolean hasPhase() {
+    return isIn("2.6", "5.1.6.4")
+        || this == A_NOTIFICATION_WITHOUT_REASON_IS_BORNE
+        || this == WHAT_LIES_BEHIND_THE_USED_LENGTH_IS_IGNORED
+        || this == EACH_QUEUE_IN_USE_HAS_BUFFERS
+        || this == AN_ANNOUNCEMENT_IS_MADE
+        || this == SPEED_AND_DUPLEX_ARE_READ_AFTER_A_CHANGE;
   }
 
   /// Its violation also makes the phase fail in which it happens.
@@ -214,6 +226,8 @@ public enum DriverRule {
       reason = "the driver uses " + ((features & Bits.PACKED) != 0 ? "packed" : "split") + " rings";
     } else if (this == NO_NOTIFICATION_COMES_BEFORE_DRIVER_OK) {
       reason = "only the trace of a QEMU that the kit starts shows it";
+    } else if (this == QUEUE_ENABLE_IS_NOT_SET_TO_0) {
+      reason = "only a modern PCI device in a QEMU that the kit starts and traces shows it";
     } else if (concernsFrontEnd() || this == CONFIGURATION_SPACE_IS_NOT_WRITTEN) {
       reason = "the front-end sent no such message";
     } else if (isIn("5.1.6.5")) {

@@ -25,6 +25,8 @@ final class GuestRun implements AutoCloseable {
   /// A front-end that has left so many sessions in one boot cannot take the offer.
   private static final int SESSIONS_MAX = 3;
 
+  private static final int REMARKS_MAX = 20;
+
   private static final String TOO_MANY_BOOTS =
       "the run ended at its limit of " + BootPlan.BOOTS_MAX + " boots";
 
@@ -77,11 +79,18 @@ final class GuestRun implements AutoCloseable {
   }
 
   private JudgedBoot newBoot(Offer offer, int knownAddress) {
-    JudgedBoot next = new JudgedBoot(options, offer, plan, schedule);
+    JudgedBoot next = new JudgedBoot(options, offer, plan, schedule, this::note);
     if (plan != null && plan.findsAddress()) {
       next.link.host.findAddress(knownAddress);
     }
     return next;
+  }
+
+  /// Each boot may repeat a remark, and a guest can cause any number of them.
+  private void note(String remark) {
+    if (notes.size() < REMARKS_MAX && !notes.contains(remark)) {
+      notes.add(remark);
+    }
   }
 
   JudgedBoot boot() {
@@ -179,7 +188,7 @@ final class GuestRun implements AutoCloseable {
       results.add(
           misdeed,
           skipped.isEmpty()
-              ? boot.commit(misdeed, told)
+              ? boot.commit(misdeed, told).in(boot.link.watch.negotiated())
               : misdeed.verdict(Outcome.LEFT_OUT, skipped));
     }
     boot.activity = "finished";
@@ -356,6 +365,7 @@ final class GuestRun implements AutoCloseable {
     if (machine != null) {
       machine.stop();
     }
+    boot.hearComplaints();
     boot.link.hangUp();
     synchronized (this) {
       retired = true;
@@ -374,6 +384,7 @@ final class GuestRun implements AutoCloseable {
     Circumstances circumstances = boot.link.circumstances;
     circumstances.action = "the driver initialized the device, as QEMU's trace shows";
     Watch watch = new Watch(rule -> circumstances.of(rule.expectation(), false));
+    watch.negotiate(boot.traffic.featuresAtReply, 0);
     List<JudgedMachine.Step> steps = stopped.initialization(boot.traffic.startsAtReply);
     InitializationRules.look(watch, steps, (boot.traffic.featuresAtReply & Bits.VERSION_1) == 0);
     if (steps.isEmpty() && boots == 1 && boot.traffic.prober.answers() > 0) {

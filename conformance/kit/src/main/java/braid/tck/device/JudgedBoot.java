@@ -40,13 +40,21 @@ final class JudgedBoot {
   private final Watch watch;
   private final PhaseSchedule schedule;
   private final @Nullable JudgedMachine machine;
+  private final @Nullable ComplaintRules complaints;
+  private boolean hostile;
 
   /// @param plan null if the kit does not boot the guest again
+  /// @param notes gets what a reader should know beside the verdicts
   JudgedBoot(
-      DriverJudge.Options options, Offer offer, @Nullable BootPlan plan, PhaseSchedule schedule) {
+      DriverJudge.Options options,
+      Offer offer,
+      @Nullable BootPlan plan,
+      PhaseSchedule schedule,
+      Consumer<String> notes) {
     this.offer = offer;
     this.schedule = schedule;
     machine = plan == null ? null : plan.machine();
+    complaints = machine == null ? null : new ComplaintRules(machine, schedule, notes);
     link = new JudgedLink(options, offer, plan);
     watch = link.watch;
     traffic = new ProbeTraffic(link, options.patienceMillis());
@@ -75,7 +83,15 @@ final class JudgedBoot {
     } catch (NotApplicable e) {
       ended = ProbeTraffic.CANCELLED;
     }
+    hearComplaints();
     return ended.isEmpty();
+  }
+
+  /// Notes what the machine has said about the driver, unless a broken device may have caused it.
+  void hearComplaints() {
+    if (complaints != null && !hostile) {
+      complaints.look(watch, traffic.featuresAtReply);
+    }
   }
 
   private void awaitGuest(long millis, BooleanSupplier hopeless) {
@@ -140,7 +156,7 @@ final class JudgedBoot {
   /// @param told gets a line for each
   void judge(Consumer<String> told) {
     for (Phase phase : schedule.remaining(phases)) {
-      Optional<String> skipped = schedule.whySkipped(phase, phases, link.has(Bits.MRG_RXBUF));
+      Optional<String> skipped = schedule.whySkipped(phase, link.has(Bits.MRG_RXBUF));
       if (skipped.isPresent()) {
         watch.leaveOut(phase.rule(), skipped.get());
         schedule.done(phase);
@@ -150,6 +166,7 @@ final class JudgedBoot {
         begin(phase.action());
         traffic.smallFrames = schedule.needsSmallFrames();
         run(phase);
+        hearComplaints();
         schedule.done(phase);
       }
     }
@@ -239,6 +256,8 @@ final class JudgedBoot {
 
   /// From now on the device breaks rules itself, so what the driver does counts no more.
   void beginHostileCases() {
+    hearComplaints();
+    hostile = true;
     watch.close();
     traffic.lenient = true;
     JudgedMachine watched = machine;

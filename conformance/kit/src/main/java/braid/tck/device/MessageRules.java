@@ -131,11 +131,13 @@ final class MessageRules {
         DriverRule.FEATURES_ARE_ACCEPTED_WITH_WHAT_THEY_NEED,
         unmet == 0,
         () -> "0x%x without what they need".formatted(unmet));
-    watch.see(
-        DriverRule.AN_UNDEFINED_FEATURE_IS_LEFT_ALONE, (accepted & undefined) == 0, () -> all);
     // The legacy interface has only 32 feature bits, so its drivers are never offered VERSION_1.
     if (accepted >>> 32 != 0) {
       watch.see(DriverRule.VERSION_1_IS_ACCEPTED, (accepted & Bits.VERSION_1) != 0, () -> all);
+      if (undefined != 0) {
+        watch.see(
+            DriverRule.AN_UNDEFINED_FEATURE_IS_LEFT_ALONE, (accepted & undefined) == 0, () -> all);
+      }
     }
   }
 }

@@ -46,15 +46,18 @@ final class PhaseSchedule {
 
   /// Most tests have no phase of their own and watch all traffic. If only such tests are selected,
   /// every phase runs, because any of them may provoke the fault.
-  private boolean isWanted(Phase phase, List<Phase> phases) {
-    List<DriverRule> active = phases.stream().map(Phase::rule).toList();
+  private boolean isWanted(Phase phase) {
     boolean watched =
         Stream.of(DriverRule.values())
-            .filter(rule -> !active.contains(rule) && rule.dependsOnTraffic())
+            .filter(rule -> !rule.hasPhase() && rule.dependsOnTraffic())
             .anyMatch(this::isSelected);
     boolean general = phase.rule() == DriverRule.THE_GUEST_KEEPS_ANSWERING;
     return isSelected(phase.rule())
-        || (watched && (general || active.stream().noneMatch(this::isSelected)));
+        || (watched
+            && (general
+                || Stream.of(DriverRule.values())
+                    .filter(DriverRule::hasPhase)
+                    .noneMatch(this::isSelected)));
   }
 
   /// Returns the phases that are not over with the current offer.
@@ -63,8 +66,8 @@ final class PhaseSchedule {
   }
 
   /// Returns why a phase does not run, or nothing if it does.
-  Optional<String> whySkipped(Phase phase, List<Phase> phases, boolean merges) {
-    if (!isWanted(phase, phases)) {
+  Optional<String> whySkipped(Phase phase, boolean merges) {
+    if (!isWanted(phase)) {
       return Optional.of(NOT_SELECTED);
     }
     return Stream.concat(

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class QueueSide implements AutoCloseable {
   final int index;
   final KickWatch kicks;
+  final StartWatch start;
   final RingEvents events = new RingEvents();
   int size = 256;
   long base;
@@ -65,6 +66,7 @@ final class QueueSide implements AutoCloseable {
   QueueSide(int index, Watch watch) {
     this.index = index;
     this.kicks = new KickWatch(watch, index);
+    this.start = new StartWatch(this, watch);
   }
 
   private static @Nullable EventFd own(@Nullable Fd fd) {
@@ -107,7 +109,8 @@ final class QueueSide implements AutoCloseable {
   /// The driver has notified since the last time, or never does.
   boolean kicked() {
     EventFd from = kick;
-    notified = from != null && from.drain() > 0;
+    // A kick can overtake the messages before it, so it waits for the addresses.
+    notified = addressed && from != null && from.drain() > 0;
     if (notified) {
       events.note("kick");
     }
@@ -115,6 +118,21 @@ final class QueueSide implements AutoCloseable {
     again = false;
     started |= now && addressed;
     return now;
+  }
+
+  /// SET_VRING_KICK has come, and the ring does not run yet.
+  boolean awaitsStart() {
+    return !started && (kick != null || polled);
+  }
+
+  /// Returns whether a ring without addresses was kicked, or is to be polled.
+  boolean takeEarlyKick() {
+    return polled || (kick != null && kick.drain() > 0);
+  }
+
+  /// The ring runs, and its driver can be notified.
+  boolean canNotify() {
+    return started && call != null;
   }
 
   /// Notifies the driver. What is full says so already, and to write to it could block.

@@ -347,6 +347,9 @@ final class RingPhases {
 
   /// The guest is idle at first, so that no real notification coincides with the spurious ones.
   void spuriousNotifications() {
+    if (!link.locked(open -> open.queues.stream().anyMatch(QueueSide::canNotify), true)) {
+      throw new NotApplicable("no running ring has a call descriptor");
+    }
     long quietMillis = quietMillis();
     conduct.callsForNothing = true;
     traffic.await(() -> false, quietMillis);

@@ -79,7 +79,13 @@ final class RingPump implements AutoCloseable {
   private void pump() {
     turnsUntilSpurious = conduct.callsForNothing ? (turnsUntilSpurious + 1) % SPURIOUS_TURNS : 0;
     for (QueueSide queue : session.queues) {
+      boolean stopped = !queue.started;
       boolean look = queue.kicked();
+      if (stopped && queue.started) {
+        queue.start.started();
+      } else if (stopped && conduct.judges) {
+        queue.start.look(session);
+      }
       if (queue.started) {
         serve(queue, look);
         if (turnsUntilSpurious == 1) {

@@ -11,7 +11,7 @@ import braid.tck.wire.WireMessage;
 final class StatusWatch {
   private static final int ACKNOWLEDGE = 1;
   private static final int DRIVER = 2;
-  private static final int DRIVER_OK = 4;
+  static final int DRIVER_OK = 4;
   private static final int FEATURES_OK = 8;
 
   private final Watch watch;

@@ -1,8 +1,10 @@
 package braid.tck.device;
 
 import braid.tck.clause.Catalogue;
+import braid.tck.report.Coverage;
 import braid.tck.report.Outcome;
 import braid.tck.report.Verdict;
+import braid.tck.wire.FeatureCoverage;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -20,9 +22,10 @@ public final class Watch {
   /// @param kept     times
   /// @param broken   times
   /// @param evidence of the first time that it was broken, otherwise empty
-  public record Seen(long kept, long broken, String evidence) {}
+  /// @param coverage the sessions in which it was broken, or else those in which it was kept
+  public record Seen(long kept, long broken, String evidence, Coverage coverage) {}
 
-  private static final Seen NEVER = new Seen(0, 0, "");
+  private static final Seen NEVER = new Seen(0, 0, "", Coverage.NONE);
 
   private static final int REFUSALS_MAX = 10;
 
@@ -30,9 +33,10 @@ public final class Watch {
   private boolean refusedWhileBlind;
   private final List<String> refusals = new ArrayList<>();
   private final Map<DriverRule, Seen> seen = new EnumMap<>(DriverRule.class);
-  private final Map<DriverRule, String> leftOut = new EnumMap<>(DriverRule.class);
+  private final Map<DriverRule, Verdict> leftOut = new EnumMap<>(DriverRule.class);
   private final Function<DriverRule, String> circumstances;
   private volatile @Nullable DriverRule fatal;
+  private volatile Coverage negotiated = Coverage.NONE;
 
   /// Nothing seen yet.
   public Watch() {
@@ -53,14 +57,34 @@ public final class Watch {
       return;
     }
     Seen before = seen.getOrDefault(rule, NEVER);
-    Seen now =
-        kept
-            ? new Seen(before.kept + 1, before.broken, before.evidence)
-            : new Seen(
-                before.kept,
-                before.broken + 1,
-                before.broken == 0 ? evidence.get() + circumstances.apply(rule) : before.evidence);
+    Seen now;
+    if (before.broken > 0) {
+      now =
+          kept
+              ? new Seen(before.kept + 1, before.broken, before.evidence, before.coverage)
+              : new Seen(
+                  before.kept,
+                  before.broken + 1,
+                  before.evidence,
+                  before.coverage.plus(negotiated));
+    } else {
+      now =
+          kept
+              ? new Seen(before.kept + 1, 0, "", before.coverage.plus(negotiated))
+              : new Seen(before.kept, 1, evidence.get() + circumstances.apply(rule), negotiated);
+    }
     seen.put(rule, now);
+  }
+
+  /// What is seen from now on holds for these features and protocol features.
+  void negotiate(long features, long protocol) {
+    negotiated =
+        FeatureCoverage.ofFeatures(features, protocol).plus(FeatureCoverage.ofRings(features));
+  }
+
+  /// Returns what was negotiated last.
+  Coverage negotiated() {
+    return negotiated;
   }
 
   /// Notes something without which the device cannot go on.
@@ -83,7 +107,7 @@ public final class Watch {
 
   /// The rule cannot count as kept in this run. A violation still counts.
   synchronized void leaveOut(DriverRule rule, String reason) {
-    leftOut.putIfAbsent(rule, reason);
+    leftOut.putIfAbsent(rule, Verdict.skipped(rule.shape(), reason).in(negotiated));
   }
 
   /// What was seen of the rule so far is the effect of another fault.
@@ -112,13 +136,16 @@ public final class Watch {
     Seen now = of(rule);
     if (now.broken > 0) {
       String count = now.broken == 1 ? "" : now.broken + " times, the first: ";
-      return new Verdict(rule.shape(), Outcome.WRONG, false, count + now.evidence);
+      return new Verdict(rule.shape(), Outcome.WRONG, false, count + now.evidence, now.coverage);
     }
     String untestable = Catalogue.all().find(rule.clauses().getFirst()).getFirst().unseen();
-    String reason = leftOut.getOrDefault(rule, untestable);
-    return now.kept > 0 && reason.isEmpty()
-        ? new Verdict(rule.shape(), Outcome.KEPT, true, "")
-        : new Verdict(rule.shape(), Outcome.LEFT_OUT, true, reason.isEmpty() ? unseen : reason);
+    Verdict skipped = leftOut.get(rule);
+    if (skipped != null) {
+      return skipped;
+    }
+    return now.kept > 0 && untestable.isEmpty()
+        ? new Verdict(rule.shape(), Outcome.KEPT, true, "", now.coverage)
+        : Verdict.skipped(rule.shape(), untestable.isEmpty() ? unseen : untestable);
   }
 
   /// From now on the device breaks rules itself, so what the driver does counts no more.

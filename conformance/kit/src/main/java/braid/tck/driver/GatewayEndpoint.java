@@ -45,7 +45,7 @@ record GatewayEndpoint(NetDriver driver, GatewayFrames frames) implements Traffi
     if (arrival == null || !frames.isPingReply(arrival.packet().frame())) {
       return arrival;
     }
-    Packet ping = new Packet(arrival.packet().header(), frames.pingOf(arrival.packet().frame()));
+    Packet ping = new Packet(arrival.packet().header(), frames.pingOf(arrival.packet()));
     return new Arrival(ping, arrival.pair(), arrival.parts(), arrival.hash());
   }
 

@@ -8,6 +8,7 @@ import braid.tck.report.Outcome;
 import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
+import braid.tck.wire.FeatureCoverage;
 import braid.tck.wire.Packet;
 import braid.tck.wire.PayloadBytes;
 import braid.tck.wire.Request;
@@ -234,8 +235,9 @@ public final class NetDriver extends Session implements TrafficEndpoint {
     return new Ring(index, orders, queue, EventFd.create(), EventFd.create());
   }
 
-  /// Tells the device everything about a ring; it does not begin before it is notified.
+  /// Tells the device everything about a ring. The device may start it now, or at its first kick.
   public void tell(Ring ring) {
+    subject.observer().accept(FeatureCoverage.ofRings(accepted()));
     int i = ring.index;
     int size = ring.queue.size;
     byte[] number = new PayloadBytes().u32(i).u32(size).done();

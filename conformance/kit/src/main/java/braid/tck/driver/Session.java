@@ -7,6 +7,7 @@ import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
 import braid.tck.wire.ConstantNames;
+import braid.tck.wire.FeatureCoverage;
 import braid.tck.wire.FrontEnd;
 import braid.tck.wire.PayloadBytes;
 import braid.tck.wire.Request;
@@ -36,7 +37,7 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
 
   final Setup setup;
   final DriverMemory memory;
-  private final Subject subject;
+  final Subject subject;
   private FrontEnd link;
   private Channel channel = new Channel(this);
   private long offered;
@@ -101,6 +102,7 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
   /// Sends SET_FEATURES.
   public void accept(long accepted) {
     features = accepted;
+    subject.observer().accept(FeatureCoverage.ofFeatures(accepted, protocol));
     must(Request.SET_FEATURES, new PayloadBytes().u64(accepted).done());
   }
 

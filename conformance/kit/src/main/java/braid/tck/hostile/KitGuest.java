@@ -9,6 +9,7 @@ import braid.tck.report.Outcome;
 import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
 import braid.tck.wire.ConstantNames;
+import braid.tck.wire.FeatureCoverage;
 import braid.tck.wire.FrontEnd;
 import braid.tck.wire.PayloadBytes;
 import braid.tck.wire.Request;
@@ -186,6 +187,7 @@ public final class KitGuest implements AutoCloseable {
   ///
   /// @param fill offers receive buffers, before the ring is enabled
   void startRings(Consumer<KitGuest> fill) {
+    subject.observer().accept(FeatureCoverage.ofRings(features));
     // Packed: both wrap counters begin with 1.
     int base = has(Bits.PACKED) ? 0x8000_8000 : 0;
     for (int i = 0; i < rings.length; i++) {

@@ -76,4 +76,11 @@ public interface JudgedMachine {
   ///
   /// @param start counts the NIC's starts in this boot from 1
   List<Step> initialization(int start);
+
+  /// Returns the machine's complaints since the last call, but for those about other devices than
+  /// the NIC. They are kept back until the NIC has been started, which identifies it.
+  List<QemuComplaint.Heard> takeComplaints();
+
+  /// Returns whether [#takeComplaints] would show a modern driver's write of 0 to queue_enable.
+  boolean checksQueueEnable();
 }

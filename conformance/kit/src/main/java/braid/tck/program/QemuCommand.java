@@ -97,6 +97,11 @@ public final class QemuCommand {
     return machine().contains("q35") && transport == NicTransport.PCI;
   }
 
+  /// QEMU complains of a wrong write to queue_enable since 5.1.
+  boolean checksQueueEnable() {
+    return transport == NicTransport.PCI && qemu.majorVersion() > 5;
+  }
+
   boolean choosesQueueSize() {
     return given.mentions("x_queue_size");
   }
@@ -122,7 +127,7 @@ public final class QemuCommand {
       words.addAll(List.of("-device", "intel-iommu,device-iotlb=on,caching-mode=on"));
     }
     words.addAll(List.of("-chardev", chardev("kit-monitor", monitor)));
-    words.addAll(List.of("-mon", "chardev=kit-monitor,mode=control"));
+    words.addAll(List.of("-qmp", "chardev:kit-monitor", "-d", "guest_errors"));
     QemuTrace.EVENTS.forEach(event -> words.addAll(List.of("-trace", event)));
     words.addAll(List.of("-chardev", chardev("kit", socket)));
     words.addAll(List.of("-netdev", "vhost-user,id=kit,chardev=kit,queues=" + queuePairs()));

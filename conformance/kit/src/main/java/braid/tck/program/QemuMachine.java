@@ -113,6 +113,16 @@ public final class QemuMachine implements JudgedMachine, AutoCloseable {
     return trace.initialization(start);
   }
 
+  @Override
+  public List<QemuComplaint.Heard> takeComplaints() {
+    return trace.takeComplaints();
+  }
+
+  @Override
+  public boolean checksQueueEnable() {
+    return command.checksQueueEnable() && trace.knowsNic();
+  }
+
   /// Ends the machine for good.
   @Override
   public synchronized void close() {

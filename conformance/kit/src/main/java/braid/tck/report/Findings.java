@@ -32,7 +32,7 @@ public record Findings(List<Verdict> verdicts, int skipped, boolean gone) {
     Map<String, Count> counts = new TreeMap<>();
     for (Verdict verdict : verdicts) {
       if (!verdict.leftOut()) {
-        for (String clause : verdict.shape().clauses()) {
+        for (String clause : verdict.judgedClauses()) {
           counts.compute(
               clause,
               (_, before) -> (before == null ? new Count(0, 0) : before).plus(verdict.passed()));

@@ -74,7 +74,10 @@ public final class HtmlReport {
             "<p class=\"legend\"><b class=\"kept\">✓</b> every test of the rule that ran has passed ")
         .append("<b class=\"broken\">✗</b> one failed: open it for the evidence ")
         .append("<b class=\"left\">–</b> skipped, for instance because the feature is not")
-        .append(" offered</p>\n<table><thead><tr><th>target<th class=\"n\">rules kept")
+        .append(" offered</p>\n<p>A result that was seen with only one ring format names it. ")
+        .append("The rules are those of ")
+        .append(escape(String.join(" and ", Catalogue.all().revisions())))
+        .append(".</p>\n<table><thead><tr><th>target<th class=\"n\">rules kept")
         .append("<th class=\"n\">broken<th class=\"n\">did not come up</thead><tbody>\n");
     for (Column column : matrix.columns()) {
       Matrix.Sum sum = Matrix.sum(column);
@@ -187,6 +190,7 @@ public final class HtmlReport {
           .append(cell.state().sign())
           .append("</span>");
     }
+    cell.onlyFormat().ifPresent(format -> out.append("<br><small>only " + format + "</small>"));
   }
 
   private void hostile() {

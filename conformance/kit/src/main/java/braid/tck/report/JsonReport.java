@@ -1,5 +1,6 @@
 package braid.tck.report;
 
+import braid.tck.clause.Catalogue;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -11,10 +12,13 @@ import tools.jackson.core.json.JsonFactory;
 /// A [Matrix] for programs.
 ///
 /// ```
-/// {"targets": [{"name", "side": "device"|"driver", "kept", "broken", "open", "notes": [],
-///   "complete", "tests": [{"name", "clauses": [], "result": "passed"|"failed"|"left out",
-///     "detail", "party": "device"|"driver"|"front-end", "tolerated", "repeat"}]}]}
+/// {"specifications": [], "targets": [{"name", "side": "device"|"driver", "kept", "broken", "open",
+///   "notes": [], "complete", "tests": [{"name", "clauses": [], "judged": [], "rings": [],
+///     "result": "passed"|"failed"|"left out", "detail", "party": "device"|"driver"|"front-end",
+///     "tolerated", "repeat"}]}]}
 /// ```
+///
+/// `judged` has the clauses for which the result counts, and `rings` its ring formats.
 ///
 /// Only a failed test has the last two keys, which are those of its [Remark].
 public final class JsonReport {
@@ -25,6 +29,9 @@ public final class JsonReport {
     try (Writer out = Files.newBufferedWriter(file);
         JsonGenerator json = new JsonFactory().createGenerator(ObjectWriteContext.empty(), out)) {
       json.writeStartObject();
+      json.writeArrayPropertyStart("specifications");
+      Catalogue.all().revisions().forEach(json::writeString);
+      json.writeEndArray();
       json.writeArrayPropertyStart("targets");
       for (Column column : matrix.columns()) {
         target(json, column);
@@ -52,6 +59,12 @@ public final class JsonReport {
       json.writeStringProperty("name", verdict.shape().name());
       json.writeArrayPropertyStart("clauses");
       verdict.shape().clauses().forEach(json::writeString);
+      json.writeEndArray();
+      json.writeArrayPropertyStart("judged");
+      verdict.judgedClauses().forEach(json::writeString);
+      json.writeEndArray();
+      json.writeArrayPropertyStart("rings");
+      verdict.coverage().ringNames().forEach(json::writeString);
       json.writeEndArray();
       json.writeStringProperty(
           "result", verdict.leftOut() ? "left out" : verdict.passed() ? "passed" : "failed");

@@ -52,6 +52,13 @@ public final class JunitReport {
       throws XMLStreamException {
     String rules = String.join(", ", verdict.shape().clauses());
     startTest(xml, (remark.frontEnd() ? "front-end: " : "") + rules, verdict.shape().name());
+    if (!verdict.coverage().rings().isEmpty()) {
+      xml.writeStartElement("properties");
+      xml.writeEmptyElement("property");
+      xml.writeAttribute("name", "rings");
+      xml.writeAttribute("value", String.join(", ", verdict.coverage().ringNames().toList()));
+      xml.writeEndElement();
+    }
     String evidence = verdict.outcome() + ": " + verdict.detail();
     if (verdict.leftOut()) {
       result(xml, "skipped", verdict.detail(), "");

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// What the kit found about several targets, rule by rule.
 ///
@@ -42,35 +43,45 @@ public record Matrix(List<Column> columns) {
   /// What was found about a rule.
   ///
   /// @param evidence of each test that failed, or why it was left out
-  public record Cell(State state, List<String> evidence) {}
+  /// @param coverage the sessions for which a rule is kept or broken
+  public record Cell(State state, List<String> evidence, Coverage coverage) {
+    /// Returns the ring format if the state holds for only one.
+    public Optional<VirtqueueFormat> onlyFormat() {
+      return coverage.rings().stream().filter(_ -> coverage.rings().size() == 1).findAny();
+    }
+  }
 
   /// A target's cell for a rule.
   public static Cell cell(Column column, Rule rule) {
     if (column.device() != rule.device()) {
-      return new Cell(State.OTHER_SIDE, List.of());
+      return new Cell(State.OTHER_SIDE, List.of(), Coverage.NONE);
     }
     return cell(
         column.findings().verdicts().stream()
             .filter(verdict -> verdict.shape().clauses().contains(rule.id()))
+            .map(verdict ->
+                verdict.leftOut() || verdict.judgedClauses().contains(rule.id())
+                    ? verdict
+                    : Verdict.skipped(verdict.shape(), "not negotiated: " + rule.needs()))
             .toList());
   }
 
   private static Cell cell(List<Verdict> verdicts) {
-    List<String> failed = new ArrayList<>();
-    List<String> left = new ArrayList<>();
-    for (Verdict verdict : verdicts) {
-      String line = verdict.shape().name() + ": " + verdict.detail();
-      if (!verdict.passed()) {
-        failed.add(line);
-      } else if (verdict.leftOut()) {
-        left.add(line);
-      }
-    }
+    List<Verdict> failed = verdicts.stream().filter(each -> !each.passed()).toList();
     if (!failed.isEmpty()) {
-      return new Cell(State.BROKEN, failed);
+      return new Cell(State.BROKEN, evidence(failed), Verdict.coverageOf(failed));
     }
-    boolean tried = verdicts.size() > left.size();
-    return tried ? new Cell(State.KEPT, List.of()) : new Cell(State.LEFT_OUT, left);
+    List<Verdict> passed = verdicts.stream().filter(each -> !each.leftOut()).toList();
+    return passed.isEmpty()
+        ? new Cell(State.LEFT_OUT, evidence(verdicts), Coverage.NONE)
+        : new Cell(State.KEPT, evidence(passed), Verdict.coverageOf(passed));
+  }
+
+  private static List<String> evidence(List<Verdict> verdicts) {
+    return verdicts.stream()
+        .filter(each -> !each.detail().isEmpty())
+        .map(each -> each.shape().name() + ": " + each.detail())
+        .toList();
   }
 
   /// The rules that some test shows for one of the columns, by the heading of their section.

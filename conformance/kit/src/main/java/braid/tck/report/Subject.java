@@ -1,6 +1,7 @@
 package braid.tck.report;
 
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A back-end under test.
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param peer           destination of its frames
 /// @param connector      how its sessions begin
 /// @param farTap         the TAP to which the back-end forwards its frames, null when there is none
+/// @param observer       learns what the kit's sessions at `socket` use, from any thread
 public record Subject(
     Path socket,
     int patienceMillis,
@@ -22,7 +24,8 @@ public record Subject(
     long mac,
     long peer,
     Connector connector,
-    @Nullable String farTap) {
+    @Nullable String farTap,
+    Consumer<Coverage> observer) {
   /// A back-end whose far end, if it has one, is a socket.
   public Subject(
       Path socket,
@@ -32,7 +35,7 @@ public record Subject(
       long mac,
       long peer,
       Connector connector) {
-    this(socket, patienceMillis, echo, far, mac, peer, connector, null);
+    this(socket, patienceMillis, echo, far, mac, peer, connector, null, _ -> {});
   }
 
   /// One socket.
@@ -47,7 +50,7 @@ public record Subject(
 
   /// The same back-end, with another socket at the far end.
   public Subject withFar(Path other) {
-    return new Subject(socket, patienceMillis, false, other, mac, peer, connector);
+    return new Subject(socket, patienceMillis, false, other, mac, peer, connector, null, observer);
   }
 
   /// The same back-end, with a TAP at the far end. The back-end holds the TAP's descriptor, and the
@@ -55,12 +58,18 @@ public record Subject(
   ///
   /// @param interfaceName in the network namespace of the thread that runs the tests
   public Subject withFarTap(String interfaceName) {
-    return new Subject(socket, patienceMillis, false, null, mac, peer, connector, interfaceName);
+    return new Subject(
+        socket, patienceMillis, false, null, mac, peer, connector, interfaceName, observer);
   }
 
   /// The same back-end, reached in another way.
   public Subject by(Connector other) {
-    return new Subject(socket, patienceMillis, echo, far, mac, peer, other, farTap);
+    return new Subject(socket, patienceMillis, echo, far, mac, peer, other, farTap, observer);
+  }
+
+  /// The same back-end, with another observer.
+  public Subject observedBy(Consumer<Coverage> other) {
+    return new Subject(socket, patienceMillis, echo, far, mac, peer, connector, farTap, other);
   }
 
   /// The far end as a subject of its own, with another address.

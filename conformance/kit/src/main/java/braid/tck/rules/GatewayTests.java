@@ -13,6 +13,7 @@ import braid.tck.wire.GatewayFrames;
 import braid.tck.wire.Packet;
 import braid.tck.wire.TestFrames;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,12 +34,16 @@ final class GatewayTests {
 
   private GatewayTests() {}
 
-  private static List<Question> questions(Subject subject) {
+  private static GatewayFrames frames(Subject subject) {
     Gateway gateway = Gateway.of(subject);
     if (gateway == null) {
       throw new NotApplicable("it needs a device that is a gateway (--gateway)");
     }
-    GatewayFrames frames = gateway.frames();
+    return gateway.frames();
+  }
+
+  private static List<Question> questions(Subject subject) {
+    GatewayFrames frames = frames(subject);
     return List.of(
         new Question("ARP", frames::arpRequest, frames::isArpReply),
         new Question(
@@ -56,10 +61,9 @@ final class GatewayTests {
         driver.share();
         driver.start();
         driver.send(Packet.of(questions(subject).getFirst().request.get()));
-        check.run(
-            driver,
-            question,
-            Gateway.ask(driver, question.request, question.isReply, question.protocol));
+        Packet reply = Gateway.ask(driver, question.request, question.isReply, question.protocol);
+        frames(subject).checkHeaders(reply);
+        check.run(driver, question, reply);
       } catch (NotApplicable e) {
         unanswered = e;
       } catch (RuleViolation e) {
@@ -107,6 +111,7 @@ final class GatewayTests {
 
   @Clause({"5.1.6.4.1-12", "5.1.6.4.1-13"})
   static void withGuestCsumAGatewaysChecksumsAreCompleteOrMarked(Subject subject, Setup setup) {
+    AtomicBoolean unfinished = new AtomicBoolean();
     each(
         subject,
         setup.must(Bits.GUEST_CSUM),
@@ -115,10 +120,14 @@ final class GatewayTests {
           if ((reply.flags() & Packet.NEEDS_CSUM) != 0 && TestFrames.known(whole)) {
             TestFrames.complete(whole);
             LargeFrame.sameOrPrepared(whole, reply, true);
+            unfinished.set(true);
           } else if ((reply.flags() & (Packet.NEEDS_CSUM | Packet.DATA_VALID)) == 0) {
             RuleViolation.unless(GatewayFrames.hasRightChecksums(whole), "right checksums", reply);
           }
         });
+    if (!unfinished.get()) {
+      throw new NotApplicable("the gateway's TCP answer does not have NEEDS_CSUM");
+    }
   }
 
   @Clause("Ring states-1")

@@ -155,7 +155,8 @@ public final class DeviceRun {
       }
     }
     return Verdict.failed(
-        sawDeath.shape(), sawDeath.detail() + "; this test alone did not repeat that");
+            sawDeath.shape(), sawDeath.detail() + "; this test alone did not repeat that")
+        .in(sawDeath.coverage());
   }
 
   private @Nullable Death diesSoon() {
@@ -165,7 +166,8 @@ public final class DeviceRun {
 
   private static Verdict blame(Verdict verdict, String evidence) {
     boolean more = !verdict.passed() && !verdict.detail().contains(evidence);
-    return Verdict.failed(verdict.shape(), evidence + (more ? "; " + verdict.detail() : ""));
+    return Verdict.failed(verdict.shape(), evidence + (more ? "; " + verdict.detail() : ""))
+        .in(verdict.coverage());
   }
 
   /// Keeps the fault that one test has found from failing the later ones.

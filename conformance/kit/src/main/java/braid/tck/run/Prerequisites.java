@@ -47,9 +47,10 @@ final class Prerequisites {
     return verdict.passed() || !isBasic(test) || !test.name().contains(", second ")
         ? verdict
         : Verdict.failed(
-            test,
-            verdict.detail()
-                + "\nhint: the device offers MQ. Start it with two queue pairs (testpmd: queues=2, --rxq=2 and --txq=2), or use --skip ', second '");
+                test,
+                verdict.detail()
+                    + "\nhint: the device offers MQ. Start it with two queue pairs (testpmd: queues=2, --rxq=2 and --txq=2), or use --skip ', second '")
+            .in(verdict.coverage());
   }
 
   /// Whether this test's failure reports that a well-behaved guest is not served. That guest uses

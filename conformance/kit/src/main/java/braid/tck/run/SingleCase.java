@@ -2,12 +2,15 @@ package braid.tck.run;
 
 import braid.tck.hostile.KitGuest;
 import braid.tck.report.Case;
+import braid.tck.report.Coverage;
 import braid.tck.report.NotApplicable;
 import braid.tck.report.Outcome;
 import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
 import braid.tck.report.Verdict;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 
 /// Turns the outcome of one test into a verdict.
 public final class SingleCase {
@@ -24,6 +27,13 @@ public final class SingleCase {
 
   /// Runs the test. After a hostile one, the back-end must also serve a well-behaved guest.
   public static Verdict run(Case test, Subject subject) {
+    AtomicReference<Coverage> used = new AtomicReference<>(Coverage.NONE);
+    Subject observed = subject.observedBy(more -> used.accumulateAndGet(more, Coverage::plus));
+    Verdict verdict = judge(test, observed);
+    return verdict.leftOut() ? verdict : verdict.in(Objects.requireNonNull(used.get()));
+  }
+
+  private static Verdict judge(Case test, Subject subject) {
     Outcome outcome;
     try {
       outcome = test.body().run(subject);
@@ -41,7 +51,7 @@ public final class SingleCase {
     if (outcome == Outcome.KEPT) {
       return new Verdict(test, outcome, true, "");
     }
-    Verdict next = goodGuest(subject);
+    Verdict next = goodGuest(subject.observedBy(_ -> {}));
     if (next.leftOut()) {
       return Verdict.skipped(test, next.detail());
     }

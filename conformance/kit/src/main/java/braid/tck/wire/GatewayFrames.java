@@ -1,5 +1,6 @@
 package braid.tck.wire;
 
+import braid.tck.report.RuleViolation;
 import java.nio.ByteBuffer;
 
 /// The requests with which a guest makes its gateway answer, and the reading of those answers.
@@ -22,6 +23,7 @@ public record GatewayFrames(long guestMac, int guest, long gatewayMac, int gatew
   private static final int ICMP = 1;
   private static final int TCP = 6;
   private static final int UDP = 17;
+  private static final int DONT_FRAGMENT = 0x4000;
   private static final int FRAME_MIN = 60;
   private static final int IP = TestFrames.ETHERNET;
   private static final int TRANSPORT = TestFrames.TRANSPORT;
@@ -85,15 +87,51 @@ public record GatewayFrames(long guestMac, int guest, long gatewayMac, int gatew
     return isFromGateway(frame, ICMP, 8) && frame[TRANSPORT] == 0;
   }
 
-  /// Returns the [#ping] to which this reply belongs, with the reply's length, destination and
-  /// data. The two are equal unless the reply is damaged. Checksums are left to
-  /// [#hasRightChecksums].
-  public byte[] pingOf(byte[] reply) {
+  /// Checks the fields of a reply to ARP, ping or TCP that its sender cannot choose: its addresses,
+  /// and the form of its IPv4 header. Checksums are left to [#hasRightChecksums].
+  ///
+  /// @throws RuleViolation if one is wrong
+  public void checkHeaders(Packet reply) {
+    ByteBuffer in = ByteBuffer.wrap(reply.frame());
+    boolean arp = in.getChar(12) == ARP;
+    RuleViolation.unless(
+        reply.destination() == guestMac || (arp && reply.destination() == TestFrames.BROADCAST),
+        "a reply to the guest's MAC address %012x".formatted(guestMac),
+        reply);
+    RuleViolation.unless(
+        reply.source() == gatewayMac && gatewayMac != 0 && !Packet.group(gatewayMac),
+        "a reply from the gateway's one unicast MAC address; it was %012x".formatted(gatewayMac),
+        reply);
+    RuleViolation.unless(
+        in.getInt(arp ? 38 : 30) == guest, "a reply to the guest's IPv4 address", reply);
+    RuleViolation.unless(
+        arp
+            ? in.getInt(14) == 0x0001_0800 && in.getChar(18) == 0x0604
+            : in.get(IP) == 0x45 && (in.getChar(20) & ~DONT_FRAGMENT) == 0 && in.get(22) != 0,
+        arp ? "ARP for Ethernet and IPv4" : "a whole IPv4 packet without options, and with a TTL",
+        reply);
+  }
+
+  /// Returns the [#ping] to which this reply belongs, with the reply's length, code and data. The
+  /// two are equal unless the reply is damaged. Of the fields that are made anew, the gateway may
+  /// choose the TOS, the identification, DF and the TTL, and all others are checked here.
+  ///
+  /// @throws RuleViolation if one of those is wrong
+  public byte[] pingOf(Packet packet) {
+    checkHeaders(packet);
+    byte[] reply = packet.frame();
+    RuleViolation.unless(
+        (packet.flags() & Packet.NEEDS_CSUM) == 0
+            ? hasRightChecksums(reply)
+            : TestFrames.sum(reply, IP, TRANSPORT, 0) == 0xffff,
+        "a reply to a ping with right checksums",
+        packet);
     int payload = reply.length - TRANSPORT;
-    ByteBuffer frame = ipv4(ICMP, payload).putInt(8 << 24).put(reply, TRANSPORT + 4, payload - 4);
+    ByteBuffer frame = ipv4(ICMP, payload).put((byte) 8).put(reply[TRANSPORT + 1]);
+    frame.putShort((short) 0).put(reply, TRANSPORT + 4, payload - 4);
     frame.putShort(
         TRANSPORT + 2, (short) ~TestFrames.sum(frame.array(), TRANSPORT, reply.length, 0));
-    return frame.put(16, reply, 16, 2).put(26, reply, 30, 4).array();
+    return frame.put(16, reply, 16, 2).array();
   }
 
   /// A SYN to a port that is seldom open. The `number` chooses the guest's port.

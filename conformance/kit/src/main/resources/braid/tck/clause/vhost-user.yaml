@@ -1,13 +1,24 @@
 # The rules of the vhost-user protocol (QEMU's docs/interop/vhost-user.rst) for a network device and
 # its front-end, in our own words. The format is that of virtio.yaml; a section is a heading there,
 # or a message without VHOST_USER_.
+#
+# The document has no version of its own. Where it has changed, a program that follows an earlier
+# text fails no MUST.
 document: vhost-user
+revision: as of QEMU 11.2
+needs:
+  GET_QUEUE_NUM-1: protocol feature MQ
+  IOTLB_MSG-1: protocol feature REPLY_ACK
+  NET_SET_MTU-1: protocol feature REPLY_ACK
+  NET_SET_MTU-2: protocol feature REPLY_ACK
+  SET_BACKEND_REQ_FD-1: protocol feature REPLY_ACK
 reasons:
   - &other only other kinds of device have it
   - &inside nothing outside the other side's own program depends on it
   - &qemu no front-end that the kit can drive sends it
   - &migration it needs a migration; the tests of migrating guests cover it
   - &choice it is a choice of the other side, and each is right
+  - &unoffered the kit does not negotiate its protocol feature
 sections:
   - section: Header
     side: back-end
@@ -28,6 +39,10 @@ sections:
     side: back-end
     clauses:
       - [is, "a region has a guest address, a size, a front-end address and an offset in its file"]
+  - section: Overlapping regions
+    side: front-end
+    clauses:
+      - [must not, give regions whose guest addresses or front-end addresses overlap, the text before QEMU 11.1 allows it]
   - section: Communication
     side: back-end
     clauses:
@@ -37,6 +52,7 @@ sections:
     side: front-end
     clauses:
       - [is, "descriptors come with the messages that have some, and with no other"]
+      - [should, send descriptors with the first byte of their message, the text before QEMU 10.2 does not ask for it]
   - section: Ring states
     side: back-end
     clauses:
@@ -44,11 +60,16 @@ sections:
       - [must, "take frames from a disabled ring that was started, and throw them away"]
       - [must not, give frames to a disabled ring]
       - [must, work on a ring that is started and enabled]
-      - [must, start a ring at its first kick]
+      - [must, "start a ring at SET_VRING_KICK, or at its first kick as the text before QEMU 11.1 says"]
       - [must, stop a ring at GET_VRING_BASE]
       - [must, enable all rings at SET_FEATURES without PROTOCOL_FEATURES]
       - [must, remember whether a stopped ring is enabled]
       - [must, take a new configuration of a ring that runs]
+      - [should not, rely on a kick after SET_VRING_KICK, the kit always sends that kick]
+  - section: Ring start
+    side: front-end
+    clauses:
+      - [should, "kick a ring after SET_VRING_KICK, so that a back-end of the text before QEMU 11.1 finds the buffers that wait in it"]
   - section: Suspended device state
     side: back-end
     clauses:
@@ -80,6 +101,7 @@ sections:
     side: back-end
     clauses:
       - [is, ring addresses are the front-end's and buffers the guest's]
+      - [is, "with GPA_ADDRESSES, ring addresses are the guest's too", *unoffered]
   - section: IOMMU support
     side: back-end
     clauses:
@@ -160,6 +182,11 @@ sections:
       - [is, "for a packed ring, it answers with both positions and wrap counters"]
       - [is, a ring that is started again at its answer goes on without loss]
       - [is, a ring that is stopped already answers with the same position]
+      - [must, complete the buffers in use before it stops the ring, "the text before QEMU 11.0 does not ask for it"]
+  - section: GET_VRING_BASE_SKIP_DRAIN
+    side: back-end
+    clauses:
+      - [must, stop the ring at once and note its buffers as in flight, *unoffered]
   - section: Reserved number
     side: front-end
     clauses:
@@ -293,6 +320,10 @@ sections:
     side: back-end
     clauses:
       - [is, it answers whether the state was taken, "no front-end asks a network device for it"]
+  - section: GET_SHMEM_CONFIG
+    side: back-end
+    clauses:
+      - [is, it answers with the sizes of its shared memory regions, *other]
   - section: BACKEND_IOTLB_MSG
     side: front-end
     clauses:
@@ -326,6 +357,14 @@ sections:
     side: front-end
     clauses:
       - [is, it answers with a shared buffer, *other]
+  - section: BACKEND_SHMEM_MAP
+    side: front-end
+    clauses:
+      - [must, acknowledge it when asked to, *other]
+  - section: BACKEND_SHMEM_UNMAP
+    side: front-end
+    clauses:
+      - [must, acknowledge it when asked to, *other]
   - section: REPLY_ACK
     side: back-end
     clauses:

@@ -4,7 +4,17 @@
 # must, must not, should, should not, or is: a statement of how something works, which the
 # specification does not mark as a requirement. A clause's number is its section's and its place
 # there, so new ones go to the end.
+#
+# Some tests also run without the feature that one of their rules is about. `needs` names it, and
+# the test's pass counts for that rule only if it was negotiated.
 document: VIRTIO
+revision: 1.3 (csd01)
+needs:
+  2.7.7.2-5: EVENT_IDX
+  2.7.10-2: EVENT_IDX
+  2.8.10-7: EVENT_IDX
+  5.1.4.2-7: MTU
+  5.1.4.2-13: CTRL_RX_EXTRA
 reasons:
   - &machine the machine's own virtio device sees this; a vhost-user back-end does not
   - &frontEnd the front-end does this; the back-end is not asked
@@ -406,7 +416,7 @@ sections:
       - [must not, write a queue size that is not a power of 2 for a split ring]
       - [must, set a queue up before it enables it]
       - [must, wait for a status of 0 after a reset, *machine]
-      - [must not, write 0 to queue_enable, *machine]
+      - [must not, write 0 to queue_enable]
       - [must, wait for a queue's reset, *machine]
       - [must, use administration queues from their own range, *machine]
   - section: "4.1.4.5.2"

@@ -3,14 +3,23 @@ package braid.tck.device;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import braid.tck.clause.Catalogue;
+import braid.tck.driver.NetDriver;
 import braid.tck.driver.Setup;
 import braid.tck.program.BootPlan;
 import braid.tck.program.JudgedMachine.Step;
+import braid.tck.program.QemuComplaint;
+import braid.tck.program.QemuComplaint.Heard;
+import braid.tck.report.Column;
 import braid.tck.report.Findings;
+import braid.tck.report.Matrix;
+import braid.tck.report.Matrix.State;
 import braid.tck.report.Outcome;
 import braid.tck.report.Verdict;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Packet;
+import braid.tck.wire.PayloadBytes;
+import braid.tck.wire.Request;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -20,6 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A whole run on guests with planted faults: its boots, its offers and its evidence.
 @Tag("extended")
@@ -28,6 +39,9 @@ class GuestRunTest {
   private static final String FLAGS = "unknown flags are ignored";
   private static final String LENGTH = "a wrong length of headers is borne";
   private static final String SHORT_FRAME = "a frame without a whole header";
+
+  private static final String QUEUE_ENABLE = "queue enable is not set to 0";
+  private static final String SET_UP = "a ring is set up before it is started";
 
   @TempDir Path folder;
   private ScriptedGuest guest;
@@ -249,5 +263,151 @@ class GuestRunTest {
     run(ANSWERS);
     assertThat(verdict("no notification comes before driver ok").detail()).contains("Fedora");
     assertThat(verdict("status bits come in their order").leftOut()).isTrue();
+  }
+
+  /// vhost-user lets a front-end leave the first kick out since QEMU 11.1.
+  @Test
+  void aFrontEndThatStartsItsRingsWithoutAKickFailsNoMust() {
+    patienceMillis = 500;
+    bootTime = Duration.ofSeconds(10);
+    guest.setup = Setup.SPLIT.without(Bits.PROTOCOL);
+    guest.starts =
+        driver -> {
+          driver.makeRings();
+          driver.refill(driver.rx(0), 64);
+          driver.rx(0).kick().drain();
+          driver.rings().forEach(driver::tell);
+          driver.status(15);
+        };
+    run(ANSWERS);
+
+    assertThat(verdict(ANSWERS).outcome()).isEqualTo(Outcome.KEPT);
+    assertThat(failed()).containsExactly("a ring with waiting buffers gets its first kick");
+    assertThat(Catalogue.all().find(verdict(failed().getFirst()).shape().clauses().getFirst()))
+        .allMatch(rule -> rule.kind().equals("should"));
+  }
+
+  private static void giveKickDescriptors(NetDriver driver) {
+    for (NetDriver.Ring ring : driver.rings()) {
+      byte[] index = new PayloadBytes().u64(ring.index()).done();
+      driver.must(Request.SET_VRING_KICK, index, ring.kick().fd());
+    }
+  }
+
+  /// Before QEMU 11.1 a ring started only at its first kick.
+  @Test
+  void aFrontEndMayGiveTheKickDescriptorBeforeTheAddresses() {
+    guest.starts =
+        driver -> {
+          driver.makeRings();
+          giveKickDescriptors(driver);
+          driver.again();
+        };
+    run(ANSWERS);
+
+    assertThat(failed()).isEmpty();
+    assertThat(verdict(SET_UP).outcome()).isEqualTo(Outcome.KEPT);
+  }
+
+  @Test
+  void aKickOfARingWithoutAddressesFails() {
+    patienceMillis = 250;
+    bootTime = Duration.ofSeconds(2);
+    guest.starts =
+        driver -> {
+          driver.makeRings();
+          giveKickDescriptors(driver);
+        };
+    run(ANSWERS);
+
+    assertThat(failed()).contains(SET_UP);
+  }
+
+  @Test
+  void aRuleAboutAFeatureThatWasNeverNegotiatedIsNotKept() {
+    guest.setup = Setup.SPLIT;
+    run(ANSWERS);
+    Column column = new Column("", false, findings, notes);
+
+    assertThat(List.of("5.1.6.3.1-2", "5.1.4.2-7", "2.2.1-2", "5.1.4.2-13"))
+        .map(id -> Matrix.cell(column, Catalogue.all().rule(id)).state())
+        .containsExactly(State.KEPT, State.LEFT_OUT, State.KEPT, State.LEFT_OUT);
+  }
+
+  @Test
+  void aDriverWithoutACallDescriptorGetsNoSpuriousNotification() {
+    guest.setup = Setup.SPLIT;
+    guest.starts =
+        driver -> {
+          driver.start();
+          for (NetDriver.Ring ring : driver.rings()) {
+            driver.must(
+                Request.SET_VRING_CALL,
+                new PayloadBytes().u64(ring.index() | Request.NO_FD).done());
+          }
+        };
+    run("without reason");
+
+    assertThat(verdict("a notification without reason is borne").leftOut()).isTrue();
+  }
+
+  @Test
+  void aPassSaysWhichRingFormatItHasNotSeen() {
+    guest.setup = Setup.SPLIT;
+    guest.packedSetup = Setup.PACKED.must(Bits.IN_ORDER);
+    run("receive buffers return in any order");
+
+    assertThat(verdict("receive buffers return in any order").outcome()).isEqualTo(Outcome.KEPT);
+    assertThat(verdict("receive buffers return in any order").detail())
+        .isEqualTo("not with packed rings: IN_ORDER was negotiated");
+  }
+
+  @Test
+  void theMachinesComplaintsFailTheirRulesOrBecomeNotes() {
+    guest.setup = Setup.SPLIT;
+    guest.complaints =
+        List.of(
+            new Heard(QemuComplaint.QUEUE_DISABLED, "one", true),
+            new Heard(QemuComplaint.LOOP, "two", true),
+            new Heard(QemuComplaint.OTHER_BUFFER, "three", true));
+    run(ANSWERS);
+
+    assertThat(failed()).containsExactly("chains end", QUEUE_ENABLE);
+    assertThat(verdict(QUEUE_ENABLE).detail()).startsWith("QEMU complained: one");
+    assertThat(notes).singleElement().asString().endsWith("three");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, false, KEPT", "false, false, LEFT_OUT", "true, true, LEFT_OUT"})
+  void aMachinesSilenceCountsOnlyWhereItWouldHaveComplained(
+      boolean traced, boolean complainsOfSomeDevice, Outcome outcome) {
+    guest.setup = Setup.SPLIT;
+    guest.steps = traced ? List.of(new Step(Step.Kind.STATUS, 3)) : List.of();
+    if (complainsOfSomeDevice) {
+      guest.complaints = List.of(new Heard(QemuComplaint.QUEUE_DISABLED, "a line", false));
+    }
+    run(ANSWERS);
+
+    assertThat(verdict(QUEUE_ENABLE).outcome()).isEqualTo(outcome);
+  }
+
+  @Test
+  void eachComplaintNamesATestOrNoRule() {
+    List<String> tested =
+        DriverJudge.cases().stream().flatMap(test -> test.clauses().stream()).toList();
+
+    assertThat(QemuComplaint.values())
+        .flatExtracting(kind -> List.of(kind.rule(false), kind.rule(true)))
+        .allMatch(rule -> rule.isEmpty() || tested.contains(rule));
+  }
+
+  @Test
+  void theTestsWithAPhaseAreThoseThatDoNotOnlyWatch() {
+    DriverJudge.Options options = new DriverJudge.Options(folder, false, 1, false, true, false, 1);
+    JudgedBoot boot = new JudgedBoot(options, new Offer("", 0), null, new PhaseSchedule(), _ -> {});
+
+    assertThat(boot.phases)
+        .map(Phase::rule)
+        .hasSameElementsAs(Stream.of(DriverRule.values()).filter(DriverRule::hasPhase).toList());
   }
 }

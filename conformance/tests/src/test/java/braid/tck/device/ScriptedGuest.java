@@ -4,6 +4,7 @@ import braid.tck.driver.Arrival;
 import braid.tck.driver.NetDriver;
 import braid.tck.driver.Setup;
 import braid.tck.program.JudgedMachine;
+import braid.tck.program.QemuComplaint;
 import braid.tck.report.NotApplicable;
 import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -30,6 +32,9 @@ final class ScriptedGuest implements JudgedMachine {
   /// What the driver does with the largest queues, or null if the machine has only one size.
   Setup largeSetup;
 
+  /// What the driver does from the offer of packed rings on, or null for the same as before.
+  Setup packedSetup;
+
   /// The machine ends when it receives such a packet.
   Predicate<Packet> endsAt = _ -> false;
 
@@ -38,6 +43,9 @@ final class ScriptedGuest implements JudgedMachine {
 
   boolean endsAtBoot;
 
+  /// Sets the rings up, and offers the receive buffers.
+  Consumer<NetDriver> starts = NetDriver::start;
+
   /// Changes each packet that is sent.
   UnaryOperator<Packet> sends = packet -> packet;
 
@@ -45,6 +53,7 @@ final class ScriptedGuest implements JudgedMachine {
   String panic;
 
   List<Step> steps = List.of();
+  List<QemuComplaint.Heard> complaints = List.of();
 
   private final Path socket;
   private volatile boolean stop;
@@ -60,6 +69,9 @@ final class ScriptedGuest implements JudgedMachine {
   @Override
   public void start(long features) {
     offers.add(features);
+    if (packedSetup != null && (features & Bits.PACKED) != 0) {
+      setup = packedSetup;
+    }
     marks = 0;
     stop = false;
     end = null;
@@ -87,7 +99,7 @@ final class ScriptedGuest implements JudgedMachine {
       try {
         driver.agree();
         driver.share();
-        driver.start();
+        starts.accept(driver);
         driver.send(sends.apply(Packet.of(arp(-1, 1, address))));
         serve(driver);
       } catch (RuleViolation e) {
@@ -177,5 +189,17 @@ final class ScriptedGuest implements JudgedMachine {
   @Override
   public List<Step> initialization(int start) {
     return steps;
+  }
+
+  @Override
+  public List<QemuComplaint.Heard> takeComplaints() {
+    List<QemuComplaint.Heard> taken = complaints;
+    complaints = List.of();
+    return taken;
+  }
+
+  @Override
+  public boolean checksQueueEnable() {
+    return !steps.isEmpty();
   }
 }

@@ -95,4 +95,15 @@ class GatewayTest {
           .noneMatch(Verdict::passed);
     }
   }
+
+  @Test
+  void answersWithDataValidShowNothingOfNeedsCsum() throws Exception {
+    Mutant valid = Mutant.ofReference("RingPump", "    odd(bytes);", "    bytes[0] = 2;");
+    try (AutoCloseable _ =
+        valid.in(ReferenceGateway.class, "braid.tck.device").apply(folder.resolve("s"), folder)) {
+      assertThat(judge(GATEWAY, 10_000, test -> test.name().contains("with guest csum a gateway")))
+          .singleElement()
+          .matches(Verdict::leftOut);
+    }
+  }
 }

@@ -32,6 +32,13 @@ record Mutant(
     List<String> breaks,
     List<String> tests,
     boolean packed) {
+  /// One change of a class of the reference device.
+  static Mutant ofReference(String in, String piece, String replacement) {
+    return one(
+        Map.of("module", "conformance/kit", "package", "braid.tck.device"),
+        Map.of("in", in, "change", List.of(List.of(piece, replacement)), "tests", List.of(in)));
+  }
+
   /// Reads a list of them from a file beside this class.
   static List<Mutant> read(String file) throws IOException {
     try (InputStream in = Mutant.class.getResourceAsStream(file)) {

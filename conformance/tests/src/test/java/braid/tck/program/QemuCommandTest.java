@@ -138,4 +138,11 @@ class QemuCommandTest {
   void unsafeArgumentsAreRefused(String arguments) {
     assertThatThrownBy(() -> line(10, false, arguments)).isInstanceOf(StartException.class);
   }
+
+  @Test
+  void theMonitorNeedsNoDeprecatedOptionAndTheUsersLogMaskComesLast() {
+    assertThat(line(11, false, "-d int"))
+        .containsSubsequence(" -qmp chardev:kit-monitor ", "-d guest_errors ", " -d int ")
+        .doesNotContain(" -mon ");
+  }
 }

@@ -8,5 +8,11 @@ mutants:
   - {in: RingPump, change: [["    odd(bytes);", "    if (bytes[35] == 6) { bytes[62] ^= 1; }"]], tests: [without guest csum a gateways checksums are complete, with guest csum a gateways checksums are complete or marked]}
   - {in: RingPump, change: [["!queue.started || !queue.enabled", "!queue.started || (!queue.enabled && packet.frame()[23] != 6)"]], tests: [a gateway puts no answer into a disabled ring]}
   - {in: RingPump, change: [["!queue.started || !queue.enabled", "!queue.addressed || !queue.enabled"], ["!filled.isEmpty() && queue.started", "!filled.isEmpty()"]], tests: [a gateway puts no answer into a stopped ring, "a stopped ring is not touched and goes on afterwards, receive queue"]}
+  # Each of these damages a part of a ping's reply that its request does not have.
+  - {in: RingPump, change: [["    odd(bytes);", "    if (bytes[35] == 1) { Arrays.fill(bytes, 12, 18, (byte) 0); }"]], tests: ["a buffer is used, receive queue"]}
+  - {in: RingPump, change: [["    odd(bytes);", "    if (bytes[35] == 1) { bytes[23] ^= 1; }"]], tests: ["a buffer is used, receive queue"]}
+  - {in: RingPump, change: [["    odd(bytes);", "    if (bytes[35] == 1) { bytes[34] ^= 1; }"]], tests: ["a buffer is used, receive queue"]}
+  - {in: RingPump, change: [["    odd(bytes);", "    if (bytes[35] == 1) { bytes[48] ^= 1; }"]], tests: ["a buffer is used, receive queue"]}
+  - {in: RingPump, change: [["    odd(bytes);", "    if (bytes[35] == 6) { bytes[17] ^= 1; }"]], tests: [without merging a gateways answers have one buffer]}
   # The kit meets this one while it still looks for the gateway.
   - {in: RingPump, change: [["new Done(chain, length)", "new Done(chain, 4)"]], tests: ["a buffer is used, receive queue"]}

@@ -84,13 +84,16 @@ public final class RunOptions {
     boolean incomplete = found.findings().gone();
     Map<String, Verdict> byName = new HashMap<>();
     found.findings().verdicts().forEach(verdict -> byName.put(verdict.shape().name(), verdict));
+    List<String> notes = new ArrayList<>(found.notes());
     List<Verdict> verdicts = new ArrayList<>();
     Map<String, Remark> remarks = new HashMap<>();
     for (Case test : all) {
       Verdict verdict = byName.get(test.name());
       String whySkipped = selection.whySkipped(test);
-      // A failure that may have ended the run is shown even if its test was not chosen.
-      if (verdict == null || (!whySkipped.isEmpty() && (verdict.passed() || !incomplete))) {
+      if (verdict == null || !whySkipped.isEmpty()) {
+        if (verdict != null && !verdict.passed() && incomplete) {
+          notes.add("the run may have ended because of this: " + verdict.detail());
+        }
         verdict = Verdict.skipped(test, whySkipped);
       }
       verdicts.add(verdict);
@@ -99,9 +102,9 @@ public final class RunOptions {
           new Remark(
               found.remark(verdict).frontEnd(),
               policy.whyTolerated(test),
-              repeat(isolation.prefix(), test)));
+              repeat(isolation.prefix(), TestSelection.textFor(test, all))));
     }
-    List<String> notes = new ArrayList<>(found.notes());
+    notes.addAll(selection.notes());
     notes.addAll(policy.unexpectedPasses(verdicts));
     notes.addAll(policy.hiddenTests(verdicts));
     if (!isolation.complete() && !verdicts.stream().allMatch(Verdict::passed)) {
@@ -127,7 +130,7 @@ public final class RunOptions {
   }
 
   /// Returns the user's command with `--only` in place of the options of this class.
-  private String repeat(List<String> isolation, Case test) {
+  private String repeat(List<String> isolation, String test) {
     CommandSpec whole = Objects.requireNonNull(command);
     ParseResult given = whole.commandLine().getParseResult();
     List<String> words = new ArrayList<>(isolation);
@@ -141,7 +144,7 @@ public final class RunOptions {
         }
       }
     }
-    words.addAll(List.of("--only", test.name()));
+    words.addAll(List.of("--only", test));
     if (given.hasMatchedPositional(0)) {
       words.add("--");
       words.addAll(given.matchedPositional(0).originalStringValues());

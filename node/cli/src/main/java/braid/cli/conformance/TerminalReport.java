@@ -5,12 +5,15 @@ import braid.tck.clause.Rule;
 import braid.tck.report.Column;
 import braid.tck.report.Matrix;
 import braid.tck.report.Verdict;
+import braid.tck.report.VirtqueueFormat;
 import java.io.Console;
 import java.io.PrintWriter;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -85,6 +88,7 @@ final class TerminalReport {
     }
     out.println();
     UnjudgedAreas.lines(column).forEach(out::println);
+    ringFormats(column);
 
     column.notes().forEach(out::println);
     long failed = column.findings().failed();
@@ -101,6 +105,33 @@ final class TerminalReport {
         tolerated > 0 ? "; failures tolerated: " + tolerated : "",
         column.findings().gone() ? "; the run ended early" : "");
     out.flush();
+  }
+
+  /// Says for which ring formats the passes hold.
+  private void ringFormats(Column column) {
+    Stream<Verdict> partial =
+        column.findings().verdicts().stream()
+            .filter(each -> each.passed() && !each.leftOut() && !each.detail().isEmpty());
+    group(partial, each -> each.detail().lines().findFirst().orElse(""))
+        .forEach((gap, tests) ->
+            out.printf(
+                "passed: %s – %s%n",
+                tests.stream().map(each -> each.shape().name()).collect(Collectors.joining("; ")),
+                gap));
+    List<Set<VirtqueueFormat>> kept =
+        Catalogue.all().rules().stream()
+            .map(rule -> Matrix.cell(column, rule))
+            .filter(cell -> cell.state() == Matrix.State.KEPT)
+            .map(cell -> cell.coverage().rings())
+            .filter(rings -> !rings.isEmpty())
+            .toList();
+    if (!kept.isEmpty()) {
+      out.printf(
+          "rules kept with both ring formats: %d; only with split rings: %d; only with packed rings: %d%n",
+          Collections.frequency(kept, Set.of(VirtqueueFormat.values())),
+          Collections.frequency(kept, Set.of(VirtqueueFormat.SPLIT)),
+          Collections.frequency(kept, Set.of(VirtqueueFormat.PACKED)));
+    }
   }
 
   private static String heading(Column column, Verdict failed) {
@@ -140,7 +171,7 @@ final class TerminalReport {
     Map<String, int[]> counts = new TreeMap<>();
     for (Verdict verdict : verdicts) {
       if (!verdict.leftOut()) {
-        for (String clause : verdict.shape().clauses()) {
+        for (String clause : verdict.judgedClauses()) {
           Rule rule = Catalogue.all().rule(clause);
           int[] count =
               counts.computeIfAbsent(rule == null ? clause : rule.section(), _ -> new int[2]);

@@ -126,8 +126,8 @@ class ConformanceCommandTest {
             0,
             repeat().replaceFirst("^.*?braid conformance", "braid conformance")
                 + " --expected-failures known");
-    assertThat(out).contains("[expected failure]", "failures tolerated: 2");
-    assertThat(tests("failed")).hasSize(2);
+    assertThat(out).contains("[expected failure]", "failures tolerated: 1");
+    assertThat(tests("failed")).as("the command repeats one test").hasSize(1);
     assertThat(count("failure")).isZero();
   }
 
@@ -231,5 +231,33 @@ class ConformanceCommandTest {
       assertThat(count("skipped")).isEqualTo(Conformance.cases().size());
     }
     awaitNoProcess();
+  }
+
+  @Test
+  void aSkippedTestIsNotReportedAsFailedWhenTheRunEndsEarly() throws Exception {
+    String out = run(1, "braid conformance driver --socket s --wait 1 --skip 'the guest answers'");
+
+    assertThat(tests("failed")).isEmpty();
+    assertThat(count("failure")).isZero();
+    assertThat(count("error")).isOne();
+    assertThat(out)
+        .contains("no front-end has connected", "skipped by --skip: the guest answers")
+        .doesNotContain("FAIL");
+  }
+
+  @Test
+  void reportsNameTheRingFormatsAndTheRevisions() throws Exception {
+    String out =
+        run(
+            0,
+            "braid conformance device --socket a.sock --echo --start \"$BACK_END\" --wait 120 --only 'Ring states-7' --only 'version 1 is offered' --only 'frames of all lengths leave unchanged'");
+
+    assertThat(tests("passed"))
+        .map(test -> test.path("rings").toString())
+        .containsExactly("[]", "[\"split\"]", "[\"split\"]", "[\"packed\"]");
+    assertThat(out).contains("both ring formats: 1; only with split rings: 1");
+    assertThat(read("x")).contains("name=\"rings\" value=\"packed\"");
+    assertThat(read("h")).contains("only split", "QEMU 11.2");
+    assertThat(read("j")).contains("QEMU 11.2", "1.3");
   }
 }
