@@ -1,6 +1,7 @@
 package braid.tck.driver;
 
 import braid.tck.driver.Virtqueue.Piece;
+import braid.tck.wire.Packet;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -38,7 +39,7 @@ public record BufferLayout(List<Integer> cuts, int direct, int tableFlags, byte 
 
   /// With receive buffers that hold no zeros, so that a field shows which was not written.
   public BufferLayout poisoned() {
-    return new BufferLayout(cuts, direct, tableFlags, (byte) 0xee);
+    return new BufferLayout(cuts, direct, tableFlags, Packet.FILLER);
   }
 
   /// The most entries that a buffer with `more` additional descriptors takes in the ring.

@@ -421,11 +421,10 @@ public final class NetDriver extends Session implements TrafficEndpoint {
     RuleViolation.unless(
         head.length >= headerBytes(), "a used length that covers the header", head.length);
     int count = has(Bits.MRG_RXBUF) ? Packet.read(head).buffers() : 1;
-    if (count == 0) {
+    if (count == 0 || count == Packet.UNWRITTEN) {
       throw new RuleViolation(
-          "with MRG_RXBUF, num_buffers is 0 in a frame of "
-              + (head.length - headerBytes())
-              + " bytes");
+          "with MRG_RXBUF, num_buffers %s in a frame of %d bytes"
+              .formatted(count == 0 ? "is 0" : "was not written", head.length - headerBytes()));
     }
     ByteArrayOutputStream frame = new ByteArrayOutputStream(head.length);
     frame.write(head, headerBytes(), head.length - headerBytes());

@@ -7,6 +7,7 @@ import braid.tck.report.Subject;
 import braid.tck.wire.Packet;
 import braid.tck.wire.TestFrames;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// Frames in a transmit queue, which are compared at the far end if there is one.
@@ -14,6 +15,9 @@ public final class TransmitTraffic extends QueueTraffic {
   private final @Nullable Ends ends;
   private final long peer;
   private final ArrayDeque<byte[]> expected = new ArrayDeque<>();
+
+  /// A frame that was sent on the disabled ring, and must never arrive.
+  private byte @Nullable [] discarded;
 
   /// The burst is so long that the network may drop some of it.
   private boolean lossy;
@@ -55,8 +59,16 @@ public final class TransmitTraffic extends QueueTraffic {
     }
   }
 
+  /// Sends a frame while the ring is disabled, and waits until the device has returned its buffer.
+  /// Later traffic fails if the frame arrives.
+  public void sendDiscarded(int bytes) {
+    discarded = frame(bytes);
+    driver.send(Packet.of(discarded));
+    driver.sent();
+  }
+
   /// A frame that would reach the far end, if there is one.
-  public byte[] frame(int bytes) {
+  private byte[] frame(int bytes) {
     return ends == null ? TestFrames.plain(peer, driver.mac(), bytes, bytes) : ends.outward(bytes);
   }
 
@@ -80,6 +92,10 @@ public final class TransmitTraffic extends QueueTraffic {
       Arrival arrival = ends.poll(ends.far());
       if (arrival == null) {
         break;
+      }
+      if (Arrays.equals(discarded, arrival.packet().frame())) {
+        throw new RuleViolation(
+            "the device passed on a frame from the disabled ring, which it has to throw away");
       }
       if (!lossy) {
         RuleViolation.unless(!expected.isEmpty(), "each frame once", arrival.packet());

@@ -11,7 +11,6 @@ import braid.tck.driver.ReceiveTraffic;
 import braid.tck.driver.TransmitTraffic;
 import braid.tck.report.RuleViolation;
 import braid.tck.wire.Bits;
-import braid.tck.wire.Packet;
 import braid.tck.wire.PayloadBytes;
 import braid.tck.wire.Request;
 
@@ -120,15 +119,9 @@ final class RingStateTests {
           NetDriver driver = traffic.driver();
           traffic.run(1);
           driver.enable(traffic.ring(), false);
-          driver.send(Packet.of(((TransmitTraffic) traffic).frame(1000)));
-          driver.sent();
+          ((TransmitTraffic) traffic).sendDiscarded(1000);
           driver.enable(traffic.ring(), true);
-          try {
-            traffic.run(1);
-          } catch (RuleViolation e) {
-            throw new RuleViolation(
-                "after a frame of 1000 bytes in the disabled ring: " + e.getMessage());
-          }
+          traffic.run(1);
           // The test has seen nothing unless the far end shows the frames.
           traffic.layout(BufferLayout.WHOLE);
         });

@@ -33,6 +33,12 @@ public record Packet(byte[] header, byte[] frame) {
   /// In gso_type: congestion was met.
   public static final int ECN = 0x80;
 
+  /// What the kit puts into a receive buffer to see which fields the device writes.
+  public static final byte FILLER = (byte) 0xee;
+
+  /// A field of 16 bits that still holds the [#FILLER].
+  public static final int UNWRITTEN = 0xeeee;
+
   private static final int GROUP = 0x01;
 
   /// A frame that needs nothing.
@@ -143,17 +149,23 @@ public record Packet(byte[] header, byte[] frame) {
 
   @Override
   public String toString() {
-    return ("a header with flags %d, gso_type %d, hdr_len %d, gso_size %d, csum_start %d,"
-            + " csum_offset %d and num_buffers %d, before a frame of %d bytes: %s")
+    return ("a header with flags %s, gso_type %s, hdr_len %s, gso_size %s, csum_start %s,"
+            + " csum_offset %s and num_buffers %s, before a frame of %d bytes: %s")
         .formatted(
-            flags(),
-            gsoType(),
-            headerLength(),
-            gsoSize(),
-            checksumStart(),
-            checksumOffset(),
-            buffers(),
+            field(flags(), FILLER & 0xff),
+            field(gsoType(), FILLER & 0xff),
+            field(headerLength(), UNWRITTEN),
+            field(gsoSize(), UNWRITTEN),
+            field(checksumStart(), UNWRITTEN),
+            field(checksumOffset(), UNWRITTEN),
+            field(buffers(), UNWRITTEN),
             frame.length,
             Hex.of(frame, 64));
+  }
+
+  private static String field(int value, int filler) {
+    return value == filler
+        ? "0x%x (the kit's filler, so not written)".formatted(value)
+        : Integer.toString(value);
   }
 }

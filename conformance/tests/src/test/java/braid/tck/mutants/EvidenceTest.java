@@ -10,9 +10,12 @@ import braid.tck.report.Matrix;
 import braid.tck.report.Matrix.State;
 import braid.tck.report.Subject;
 import braid.tck.report.Verdict;
+import braid.tck.wire.Packet;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,5 +50,34 @@ class EvidenceTest {
     assertThat(List.of(unseen, seen))
         .map(id -> Matrix.cell(column, Catalogue.all().rule(id)).state())
         .containsExactly(State.LEFT_OUT, State.KEPT);
+  }
+
+  @Test
+  void aNumBuffersThatWasNotWrittenIsNamedAsSuch() throws Exception {
+    Mutant device =
+        Mutant.ofReference(
+            "RingPump", "    odd(bytes);", "    bytes[10] = (byte) 0xee; bytes[11] = (byte) 0xee;");
+
+    assertThat(judge(device, "with merging each frame of a burst counts its one buffer").detail())
+        .contains("num_buffers was not written")
+        .doesNotContain("61166");
+  }
+
+  @Test
+  void aHeadersUnwrittenFieldsAreNotShownAsNumbers() {
+    byte[] header = new byte[Packet.HEADER];
+    Arrays.fill(header, 10, 12, (byte) 0xee);
+
+    assertThat(new Packet(header, new byte[60]).toString())
+        .contains("csum_offset 0 and num_buffers 0xeeee (the kit's filler, so not written)");
+  }
+
+  @Test
+  void aFrameFromADisabledRingIsNamedAsSuch() throws Exception {
+    Mutant device = Mutant.ofReference("RingPump", "queue.enabled && bytes.length", "bytes.length");
+
+    assertThat(judge(device, "a disabled transmit ring is emptied for nobody").detail())
+        .startsWith("the device passed on a frame from the disabled ring")
+        .doesNotContain("changed");
   }
 }
