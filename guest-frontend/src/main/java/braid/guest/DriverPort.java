@@ -26,7 +26,7 @@ public interface DriverPort extends Port, AutoCloseable {
   /// Receive buffers in frames that are held: 0 when everything came back.
   int heldBuffers();
 
-  /// Stops the device, which reads and writes nothing any more, and takes its frames back; on the
+  /// Stops the device, and takes its frames back as soon as it cannot read them any more; on the
   /// worker, or when it has ended.
   @Override
   void close();

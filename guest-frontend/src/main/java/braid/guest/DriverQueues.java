@@ -3,6 +3,7 @@ package braid.guest;
 import braid.port.Counter;
 import braid.port.Frame;
 import braid.port.PortCounters;
+import braid.port.Worker;
 import braid.virtio.Feature;
 import braid.virtio.ring.DriverQueue;
 import braid.virtio.ring.IndirectTables;
@@ -285,6 +286,12 @@ final class DriverQueues {
     for (int pair = 0; pair < receive.length; pair++) {
       receive[pair].disarm();
       transmit[pair].disarm();
+    }
+  }
+
+  void confine(Worker worker) {
+    for (ReceiveQueue receiver : receivers) {
+      receiver.confine(worker);
     }
   }
 

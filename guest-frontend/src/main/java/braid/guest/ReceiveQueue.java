@@ -7,6 +7,7 @@ import braid.port.FramePool;
 import braid.port.FrameSource;
 import braid.port.Memory;
 import braid.port.PortCounters;
+import braid.port.Worker;
 import braid.virtio.Feature;
 import braid.virtio.net.NetHeader;
 import braid.virtio.ring.Burst;
@@ -82,6 +83,7 @@ final class ReceiveQueue implements FrameSource {
   private long delta;
   private boolean merge;
   private long features;
+  private @Nullable Worker owner;
 
   /// Lays out the buffers in `memory`.
   ReceiveQueue(DmaMemory memory, int buffers, PortCounters counters) {
@@ -325,6 +327,22 @@ final class ReceiveQueue implements FrameSource {
 
   @Override
   public void reclaim(Frame frame) {
+    checkThread();
+    takeBack(frame);
+  }
+
+  /// From now on the release of a frame throws on other threads.
+  void confine(Worker worker) {
+    owner = worker;
+  }
+
+  private void checkThread() {
+    if (owner != null) {
+      owner.checkThread("a received frame");
+    }
+  }
+
+  private void takeBack(Frame frame) {
     int buffer = bufferOf(frame);
     while (buffer != NONE) {
       int following = follower[buffer];
@@ -338,9 +356,10 @@ final class ReceiveQueue implements FrameSource {
 
   @Override
   public int reclaim(Frame[] released, int from, int to) {
+    checkThread();
     int i = from;
     while (i < to && released[i].madeBy(this)) {
-      reclaim(released[i++]);
+      takeBack(released[i++]);
     }
     return i - from;
   }

@@ -3,6 +3,7 @@ package braid.guest;
 import braid.port.Counter;
 import braid.port.Ethernet;
 import braid.port.Frame;
+import braid.port.FramePool;
 import braid.port.FrameSource;
 import braid.port.Memory;
 import braid.port.PortCounters;
@@ -191,19 +192,54 @@ final class TransmitQueue {
     queue = null;
     enabled = 1;
     for (int slot = oldest(); slot >= 0; slot = oldest()) {
-      inFlight--;
-      switch (state[slot]) {
-        case DEVICE -> {
-          putOrphan(frameOf(slot));
-          free(slot);
-        }
-        case SHARED -> state[slot] = VIEW;
-        default -> {
-          frameOf(slot).release();
-          free(slot);
+      detach(slot);
+    }
+  }
+
+  /// The device gets no further frame, but may still be reading. The frames of which it has only
+  /// copies become orphans.
+  void detachCopied() {
+    var reachable = new DmaMapping(memory.memory().address(), memory.memory().byteSize(), 0);
+    queue = null;
+    for (int slot = 0; slot < slots; slot++) {
+      if (atDevice(slot) && !reachable.has(frameOf(slot))) {
+        detach(slot);
+      }
+    }
+  }
+
+  private void detach(int slot) {
+    inFlight--;
+    switch (state[slot]) {
+      case DEVICE -> {
+        putOrphan(frameOf(slot));
+        free(slot);
+      }
+      case SHARED -> state[slot] = VIEW;
+      default -> {
+        frameOf(slot).release();
+        free(slot);
+      }
+    }
+  }
+
+  private boolean atDevice(int slot) {
+    return state[slot] == DEVICE || state[slot] == SHARED || state[slot] == RECALLED;
+  }
+
+  /// Whether the device has a frame of a pool with fewer than `frames` left, whose user may be
+  /// waiting for it.
+  boolean holdsOfPoolBelow(int frames) {
+    int left = inFlight;
+    for (int slot = 0; slot < slots && left > 0; slot++) {
+      if (atDevice(slot)) {
+        left--;
+        if (frameOf(slot).source() instanceof FramePool pool && pool.available() < frames) {
+          return true;
         }
       }
     }
+    return false;
   }
 
   /// How many frames can be given now, even if they all take the fullest ring.
@@ -408,8 +444,7 @@ final class TransmitQueue {
   private int oldest() {
     int oldest = -1;
     for (int slot = 0; slot < slots; slot++) {
-      boolean atDevice = state[slot] == DEVICE || state[slot] == SHARED || state[slot] == RECALLED;
-      if (atDevice && (oldest < 0 || order[slot] < order[oldest])) {
+      if (atDevice(slot) && (oldest < 0 || order[slot] < order[oldest])) {
         oldest = slot;
       }
     }

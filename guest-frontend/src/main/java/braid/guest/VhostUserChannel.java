@@ -21,7 +21,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -41,8 +40,10 @@ import org.slf4j.LoggerFactory;
 /// With REPLY_ACK every request is acknowledged: a back-end reports what it cannot do, and settings
 /// are in force when the call returns.
 ///
-/// **Thread**: one caller at a time (the lock of [VhostUserTransport]); [#close] and [#awaitEnd]
-/// from any.
+/// After a request has failed, only [#hangUp] and [#close] may follow: a late answer would be taken
+/// for that to the next request.
+///
+/// **Thread**: the connector of [VhostUserTransport]; [#close] and [#ended] from any.
 final class VhostUserChannel implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(VhostUserChannel.class);
 
@@ -64,22 +65,24 @@ final class VhostUserChannel implements AutoCloseable {
 
   private final UnixSocket socket;
   private final Runnable configChanged;
-  private final BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
+  private final Runnable onEnd;
+  private final BlockingQueue<Answer> answers = new LinkedBlockingQueue<>(1);
   private final CountDownLatch ended = new CountDownLatch(1);
-  private @Nullable UnixSocket backendRequests;
+  private volatile @Nullable UnixSocket backendRequests;
   private long features;
   private long protocol;
 
   /// @param socket        closed by this
   /// @param configChanged run on a thread of this when the back-end reports a change
-  VhostUserChannel(UnixSocket socket, Runnable configChanged) {
+  /// @param onEnd         run on a thread of this once it has [#ended]
+  VhostUserChannel(UnixSocket socket, Runnable configChanged, Runnable onEnd) {
+    this.onEnd = onEnd;
     this.socket = socket;
     this.configChanged = configChanged;
   }
 
   /// Starts to read.
   void open() {
-    socket.timeouts(Duration.ZERO, VhostUserTransport.ANSWER);
     start("vhost-user replies", this::readAnswers);
   }
 
@@ -89,15 +92,40 @@ final class VhostUserChannel implements AutoCloseable {
 
   private void readAnswers() {
     try {
-      Answer answer = read(socket);
-      while (answer != null) {
-        answers.add(answer);
-        answer = read(socket);
+      if (!readUntilEnd()) {
+        socket.endOutput();
+        discardUntilEnd();
       }
-    } catch (ProtocolException | LinuxException | IllegalStateException e) {
+    } catch (LinuxException | IllegalStateException e) {
       LOG.debug("vhost-user connection ends: {}", e.getMessage());
     } finally {
       ended.countDown();
+      onEnd.run();
+    }
+  }
+
+  /// Returns false when the back-end has sent something else than one answer for each request.
+  private boolean readUntilEnd() {
+    try {
+      Answer answer = read(socket);
+      while (answer != null && answers.offer(answer)) {
+        answer = read(socket);
+      }
+      return answer == null;
+    } catch (ProtocolException e) {
+      LOG.debug("vhost-user connection is broken: {}", e.getMessage());
+      return false;
+    }
+  }
+
+  private void discardUntilEnd() {
+    List<Fd> fds = new ArrayList<>();
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment bytes = arena.allocate(VhostUserHeader.BYTES);
+      while (socket.receive(bytes, fds) != UnixSocket.END) {
+        fds.forEach(Fd::close);
+        fds.clear();
+      }
     }
   }
 
@@ -128,8 +156,14 @@ final class VhostUserChannel implements AutoCloseable {
     return segment.toArray(ValueLayout.JAVA_BYTE);
   }
 
-  /// Returns when the connection has ended.
-  void awaitEnd() {
+  /// Whether the back-end has closed the connection, or [#close] has.
+  boolean ended() {
+    return ended.getCount() == 0;
+  }
+
+  /// Ends our side, and waits without limit until the back-end has ended its own.
+  void hangUp() {
+    socket.endOutput();
     boolean interrupted = false;
     while (true) {
       try {
@@ -180,7 +214,7 @@ final class VhostUserChannel implements AutoCloseable {
         if (answer != null) {
           return VhostUserCodec.reply(request, answer.header, answer.payload);
         }
-        if (ended.getCount() == 0 && answers.isEmpty()) {
+        if (ended() && answers.isEmpty()) {
           throw new TransportException("the back-end hung up instead of answering " + request);
         }
       }
@@ -188,8 +222,6 @@ final class VhostUserChannel implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new TransportException("interrupted while waiting for an answer to " + request, e);
     }
-    // A late answer would be taken for that to the next request.
-    close();
     throw new TransportException("the back-end does not answer " + request);
   }
 

@@ -11,6 +11,9 @@ import braid.virtio.Features;
 import braid.virtio.ProtocolException;
 import braid.virtio.net.NetConfig;
 import braid.virtio.ring.RingAreas;
+import braid.virtio.vhostuser.VhostUserRequest;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,16 +50,21 @@ import org.slf4j.LoggerFactory;
 /// Such a back-end expects the front-end to serve the control queue, so the device then has no
 /// control queue and one pair.
 ///
-/// **Threads**: a connector thread of its own connects, and connects again; the driver's calls come
-/// from its worker. Both hold this object's lock while they talk to the back-end, so a call waits
-/// for its answer, [#ANSWER] at most. **Reset** of a back-end that does not answer fails: it still
-/// has the memory.
+/// **Memory.** A back-end has the memory from the start of its rings until it has confirmed their
+/// stop, or has closed the connection. One that fails in between is hung up on, and the device is
+/// [#busy] until that back-end has hung up too: a stopped process may go on at any time.
+///
+/// **Threads**: only a connector thread of its own talks to the back-end, and never with this
+/// object's lock. The driver's calls note what is to be done, so its worker never waits.
 public final class VhostUserTransport implements VirtioTransport {
   /// Longest wait for an answer.
   static final Duration ANSWER = Duration.ofSeconds(2);
 
   private static final Logger LOG = LoggerFactory.getLogger(VhostUserTransport.class);
   private static final long RETRY_NANOS = 20_000_000;
+  private static final long RETRY_AFTER_FAULT_NANOS = 1_000_000_000;
+  private static final String UNANSWERED =
+      "it does not answer. It may be stopped, or serve another driver";
   private static final int QUEUE_SIZE_MAX = 1024;
 
   private static final int QUEUES_MAX = 2 * DriverQueues.DEVICE_PAIRS_MAX + 1;
@@ -72,6 +80,20 @@ public final class VhostUserTransport implements VirtioTransport {
     static final QueueLimits ONE_PAIR = new QueueLimits(1, NetConfig.Scaling.NONE);
   }
 
+  /// What a back-end says of itself when it is greeted.
+  private record Offer(long features, @Nullable NetConfig config) {}
+
+  /// The driver's settings when the rings are started.
+  private record Start(
+      long features, int status, SortedMap<Integer, RingAreas> rings, List<EventFd> kick) {}
+
+  private enum Step {
+    START,
+    STOP,
+    READ_CONFIG,
+    END
+  }
+
   private final Path path;
   private final DmaMemory memory;
   private final long mac;
@@ -84,14 +106,16 @@ public final class VhostUserTransport implements VirtioTransport {
   private final EventFd[] call = {EventFd.create(), EventFd.create()};
 
   private final List<IoUring.Watch> watches = new ArrayList<>();
-  private final Thread connector;
   private final CountDownLatch firstConnection = new CountDownLatch(1);
 
   // All fields below are guarded by this object's lock.
   private final SortedMap<Integer, RingAreas> rings = new TreeMap<>();
   private @Nullable VhostUserChannel channel;
   private @Nullable Events events;
+
+  /// Of the back-end that connected last, so that the device keeps its address without one.
   private @Nullable NetConfig backendConfig;
+
   private long offered;
   private long taken;
   private int status;
@@ -105,15 +129,26 @@ public final class VhostUserTransport implements VirtioTransport {
   /// The rings were in use by a back-end that is gone; the driver has not reset them yet.
   private boolean stale;
 
+  /// A back-end was greeted, and has not failed since.
+  private boolean connected;
+
+  /// A back-end may be using the rings.
+  private boolean held;
+
   private boolean started;
+  private boolean stopWanted;
+  private boolean configWanted;
   private boolean closed;
+  private String problem = UNANSWERED;
+
+  /// Why the last start or stop has failed; empty if it has not.
+  private String failure = "";
 
   private VhostUserTransport(Path path, DmaMemory memory, long mac, Executor worker) {
     this.path = path;
     this.memory = memory;
     this.mac = mac;
     this.worker = worker;
-    this.connector = Threads.restarting("vhost-user " + path.getFileName(), this::keepConnected);
   }
 
   /// Connects to the socket of a back-end, and again whenever the connection is lost.
@@ -125,23 +160,34 @@ public final class VhostUserTransport implements VirtioTransport {
   /// @throws TransportException when there is none in that time
   public static VhostUserTransport connect(
       Path path, DmaMemory memory, long mac, Executor worker, Duration wait) {
-    return new VhostUserTransport(path, memory, mac, worker).begin(wait);
+    VhostUserTransport transport = connectLater(path, memory, mac, worker);
+    String why;
+    try {
+      if (transport.firstConnection.await(wait.toNanos(), TimeUnit.NANOSECONDS)) {
+        return transport;
+      }
+      why = " within " + wait.toSeconds() + " s: " + transport.problem();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      why = " before the wait was interrupted";
+    }
+    transport.close();
+    throw new TransportException("no vhost-user back-end at " + path + why);
   }
 
-  private VhostUserTransport begin(Duration wait) {
-    connector.start();
-    boolean connected = false;
-    try {
-      connected = firstConnection.await(wait.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  /// The same without waiting: it is [#busy] until its first connection.
+  ///
+  /// @throws TransportException when no socket can have this path
+  public static VhostUserTransport connectLater(
+      Path path, DmaMemory memory, long mac, Executor worker) {
+    if (path.toString().getBytes(StandardCharsets.UTF_8).length > UnixSocket.PATH_BYTES_MAX) {
+      throw new TransportException(
+          "a socket's path has %d bytes at most. Choose a shorter one than %s"
+              .formatted(UnixSocket.PATH_BYTES_MAX, path));
     }
-    if (connected) {
-      return this;
-    }
-    close();
-    throw new TransportException(
-        "no vhost-user back-end at " + path + " within " + wait.toSeconds() + " s: start it first");
+    var transport = new VhostUserTransport(path, memory, mac, worker);
+    Threads.restarting("vhost-user " + path.getFileName(), transport::keepConnected).start();
+    return transport;
   }
 
   // The connector thread.
@@ -149,11 +195,7 @@ public final class VhostUserTransport implements VirtioTransport {
   private void keepConnected() {
     while (!isClosed()) {
       UnixSocket socket = nextSocket();
-      if (socket == null) {
-        LockSupport.parkNanos(RETRY_NANOS);
-        continue;
-      }
-      serve(socket);
+      LockSupport.parkNanos(socket == null ? RETRY_NANOS : serve(socket));
     }
   }
 
@@ -163,99 +205,231 @@ public final class VhostUserTransport implements VirtioTransport {
 
   private @Nullable UnixSocket nextSocket() {
     try {
-      return UnixSocket.connect(path);
+      return UnixSocket.connect(path, ANSWER);
     } catch (LinuxException e) {
+      problem(
+          switch (e.errorName()) {
+            case "EAGAIN" -> UNANSWERED;
+            case "ENOENT", "ECONNREFUSED" ->
+                Files.isRegularFile(path) || Files.isDirectory(path)
+                    ? "this file is no socket. Name the one at which the back-end listens"
+                    : "nothing listens there, so start it first";
+            default -> String.valueOf(e.getMessage());
+          });
       return null;
     }
   }
 
   /// One connection, from its first message to its end.
-  private void serve(UnixSocket socket) {
-    VhostUserChannel fresh = new VhostUserChannel(socket, this::configChanged);
+  ///
+  /// @return the nanoseconds to pause before the next one
+  private long serve(UnixSocket socket) {
+    VhostUserChannel fresh = new VhostUserChannel(socket, this::configChanged, this::wake);
     try {
       fresh.open();
-      synchronized (this) {
-        if (closed) {
-          return;
-        }
-        greet(fresh);
-        channel = fresh;
-        startIfReady();
+      if (adopt(fresh)) {
+        greeted(greet(fresh));
+        follow(fresh);
       }
-      firstConnection.countDown();
+      return 0;
+    } catch (ProtocolException | TransportException | LinuxException | IllegalStateException e) {
+      // The last one comes from a descriptor that the driver has closed meanwhile.
+      boolean alive = !fresh.ended();
+      if (!failed(String.valueOf(e.getMessage()))) {
+        return RETRY_NANOS;
+      }
       tellDriver();
-      fresh.awaitEnd();
-      LOG.info("{}: back-end hung up", path);
-    } catch (LinuxException e) {
-      // It hung up before its first answer: it may be shutting down.
-      LOG.debug("{}: {}", path, e.getMessage());
-      LockSupport.parkNanos(RETRY_NANOS);
-    } catch (ProtocolException | TransportException e) {
-      LOG.warn("{}: {}", path, e.getMessage());
-      LockSupport.parkNanos(RETRY_NANOS);
+      fresh.hangUp();
+      return alive ? RETRY_AFTER_FAULT_NANOS : RETRY_NANOS;
     } finally {
       fresh.close();
-      lost(fresh);
+      if (lost()) {
+        tellDriver();
+      }
     }
   }
 
-  private synchronized void greet(VhostUserChannel fresh) throws ProtocolException {
+  private synchronized boolean adopt(VhostUserChannel fresh) {
+    channel = fresh;
+    problem = UNANSWERED;
+    return !closed;
+  }
+
+  private Offer greet(VhostUserChannel fresh) throws ProtocolException {
     fresh.negotiate();
-    long features = fresh.features();
+    // Addresses are not translated here, and dirty pages not logged.
+    long features = fresh.features() & ~Features.of(Feature.ACCESS_PLATFORM, Feature.LOG_ALL);
     if (!fresh.hasMultiqueue()) {
       features &= ~Negotiation.MULTIQUEUE_FEATURES;
     }
-    if (fresh.hasConfig()) {
-      NetConfig told;
-      try {
-        told = fresh.config(features);
-      } catch (ProtocolException e) {
-        // The device is still usable if only the fields of these features are missing or wrong.
-        LOG.debug("{}: {}", path, e.getMessage());
-        features &= ~(Negotiation.MULTIQUEUE_FEATURES | Feature.SPEED_DUPLEX.mask());
-        told = fresh.config(features);
-      }
-      backendConfig = told;
-      backendLimits = new QueueLimits(told.maxPairs(), told.scaling());
-    } else {
-      features = (features & ~CONFIG_FEATURES) | Features.of(Feature.MAC, Feature.STATUS);
+    if (!fresh.hasConfig()) {
+      return new Offer(
+          (features & ~CONFIG_FEATURES) | Features.of(Feature.MAC, Feature.STATUS), null);
     }
-    // Addresses are not translated here, and dirty pages not logged.
-    offered = features & ~Features.of(Feature.ACCESS_PLATFORM, Feature.LOG_ALL);
+    try {
+      return new Offer(features, fresh.config(features));
+    } catch (ProtocolException e) {
+      // The device is still usable if only the fields of these features are missing or wrong.
+      LOG.debug("{}: {}", path, e.getMessage());
+      features &= ~(Negotiation.MULTIQUEUE_FEATURES | Feature.SPEED_DUPLEX.mask());
+      return new Offer(features, fresh.config(features));
+    }
   }
 
-  private void lost(VhostUserChannel ended) {
+  private void greeted(Offer offer) {
     synchronized (this) {
-      if (channel != ended) {
-        return;
+      NetConfig told = offer.config;
+      offered = offer.features;
+      backendConfig = told;
+      backendLimits =
+          told == null ? QueueLimits.ONE_PAIR : new QueueLimits(told.maxPairs(), told.scaling());
+      if (status == 0) {
+        limits = backendLimits;
       }
-      channel = null;
-      stale |= started;
-      started = false;
-      backendConfig = null;
+      connected = true;
+      problem = "";
     }
+    firstConnection.countDown();
     tellDriver();
+  }
+
+  /// Makes the back-end follow the driver, until the connection or this object ends.
+  private void follow(VhostUserChannel present) throws ProtocolException {
+    int queues = 0;
+    while (true) {
+      switch (nextStep(present)) {
+        case START -> queues = start(present);
+        case STOP -> {
+          present.stop(queues);
+          stopped();
+        }
+        case READ_CONFIG -> readConfig(present);
+        case END -> {
+          return;
+        }
+      }
+      tellDriver();
+    }
+  }
+
+  private synchronized Step nextStep(VhostUserChannel present) {
+    while (!present.ended() && (held || !closed)) {
+      if (stopWanted) {
+        return Step.STOP;
+      } else if (startable()) {
+        return Step.START;
+      } else if (configWanted) {
+        configWanted = false;
+        return Step.READ_CONFIG;
+      }
+      try {
+        wait();
+      } catch (InterruptedException _) {
+        // Nobody else knows this thread, which ends with this object.
+      }
+    }
+    if (!closed) {
+      LOG.info("{}: back-end hung up", path);
+    }
+    return Step.END;
+  }
+
+  /// Starts the rings, and returns how many they are.
+  private int start(VhostUserChannel present) throws ProtocolException {
+    Start with = beginStart();
+    if (with == null) {
+      return 0;
+    }
+    present.setFeatures(with.features);
+    present.setMemory(memory);
+    for (Map.Entry<Integer, RingAreas> ring : with.rings.entrySet()) {
+      int queue = ring.getKey();
+      present.setQueue(queue, ring.getValue(), with.kick.get(queue).fd(), call[queue % 2].fd());
+    }
+    present.enable(with.rings.size(), with.status);
+    // A back-end need not report what changed before it knew the driver's features.
+    readConfig(present);
+    // For buffers that were offered before the back-end started.
+    with.rings.keySet().forEach(queue -> with.kick.get(queue).signal());
+    synchronized (this) {
+      started = !stopWanted;
+      notifyAll();
+    }
+    return with.rings.size();
+  }
+
+  /// Returns null when the driver has been reset meanwhile.
+  private synchronized @Nullable Start beginStart() {
+    if (!startable()) {
+      return null;
+    }
+    held = true;
+    failure = "";
+    return new Start(taken, status, new TreeMap<>(rings), List.copyOf(kick));
+  }
+
+  private synchronized void stopped() {
+    held = false;
+    stopWanted = false;
+    notifyAll();
+  }
+
+  private void readConfig(VhostUserChannel present) throws ProtocolException {
+    if (present.hasConfig()) {
+      NetConfig told = present.config(deviceFeatures());
+      synchronized (this) {
+        backendConfig = told;
+      }
+    }
+  }
+
+  /// The back-end has refused a request, or has not answered it.
+  ///
+  /// @return whether it may still be using the rings
+  private boolean failed(String why) {
+    boolean news;
+    boolean holds;
+    synchronized (this) {
+      news = !closed && !why.equals(failure);
+      // A back-end that serves another driver leaves the first request unanswered.
+      problem = why.endsWith(VhostUserRequest.GET_FEATURES.toString()) ? UNANSWERED : why;
+      failure = why;
+      holds = held;
+      started = false;
+      stale |= held && !stopWanted;
+      connected = false;
+      notifyAll();
+    }
+    if (news) {
+      LOG.warn("{}: {}", path, why);
+    }
+    return holds;
+  }
+
+  /// The connection has ended. Returns whether the driver has known of it.
+  private synchronized boolean lost() {
+    boolean known = connected || held;
+    stale |= held && !stopWanted;
+    problem = connected ? "the back-end has hung up" : problem;
+    channel = null;
+    connected = false;
+    started = false;
+    stopped();
+    return known;
   }
 
   /// The back-end reports a changed configuration; on a thread of the channel.
-  private void configChanged() {
-    synchronized (this) {
-      VhostUserChannel present = channel;
-      if (present == null) {
-        return;
-      }
-      try {
-        readConfig(present);
-      } catch (ProtocolException | TransportException | LinuxException e) {
-        LOG.warn("{}: configuration not read: {}", path, e.getMessage());
-        return;
-      }
-    }
-    tellDriver();
+  private synchronized void configChanged() {
+    configWanted = true;
+    notifyAll();
   }
 
-  private synchronized void readConfig(VhostUserChannel present) throws ProtocolException {
-    backendConfig = present.config(offered);
+  private synchronized void wake() {
+    notifyAll();
+  }
+
+  private synchronized void problem(String why) {
+    problem = why;
   }
 
   private void tellDriver() {
@@ -276,47 +450,58 @@ public final class VhostUserTransport implements VirtioTransport {
   private synchronized boolean needsReset() {
     boolean otherQueues =
         (taken & Negotiation.MULTIQUEUE_FEATURES) != 0 && !limits.equals(backendLimits);
-    return channel != null && (stale || (taken & ~offered) != 0 || otherQueues);
+    return connected && (stale || (taken & ~offered) != 0 || otherQueues);
   }
 
-  private synchronized void startIfReady() throws ProtocolException {
-    VhostUserChannel present = channel;
-    boolean ready = (status & DeviceStatus.DRIVER_OK_BIT) != 0 && !started;
-    if (present == null || rings.size() < 2 || !ready || needsReset()) {
-      return;
-    }
-    present.setFeatures(taken);
-    present.setMemory(memory);
-    for (Map.Entry<Integer, RingAreas> ring : rings.entrySet()) {
-      int queue = ring.getKey();
-      present.setQueue(queue, ring.getValue(), kick.get(queue).fd(), call[queue % 2].fd());
-    }
-    present.enable(rings.size(), status);
-    started = true;
-    if (present.hasConfig()) {
-      // A back-end need not report what changed before it knew the driver's features.
-      readConfig(present);
-    }
-    // For buffers that were offered before the back-end started.
-    rings.keySet().forEach(this::notifyQueue);
+  private synchronized boolean startable() {
+    boolean ready = (status & DeviceStatus.DRIVER_OK_BIT) != 0 && rings.size() >= 2;
+    return ready && connected && !held && !needsReset();
+  }
+
+  private synchronized boolean startsOrStops() {
+    return held ? !started : startable();
   }
 
   @Override
   public synchronized void reset() {
-    VhostUserChannel present = channel;
-    if (started && present != null) {
-      try {
-        present.stop(rings.size());
-      } catch (ProtocolException | LinuxException e) {
-        throw new TransportException(path + " does not stop its rings: " + e.getMessage(), e);
-      }
-    }
+    stopWanted = held;
+    failure = held ? failure : "";
     started = false;
     stale = false;
     status = 0;
     taken = 0;
     rings.clear();
     limits = backendLimits;
+    notifyAll();
+  }
+
+  @Override
+  public synchronized boolean busy() {
+    return startsOrStops() || (firstConnection.getCount() > 0 && !closed);
+  }
+
+  /// Each request to the back-end takes [#ANSWER] at most. An interrupt is kept for later.
+  @Override
+  public synchronized void awaitIdle() {
+    boolean interrupted = false;
+    while (startsOrStops() && (failure.isEmpty() || (channel != null && channel.ended()))) {
+      try {
+        wait();
+      } catch (InterruptedException _) {
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+    if (!failure.isEmpty() && (held || stale)) {
+      throw new TransportException(path + ": " + failure);
+    }
+  }
+
+  @Override
+  public synchronized String problem() {
+    return problem;
   }
 
   // The device as the driver sees it.
@@ -352,11 +537,7 @@ public final class VhostUserTransport implements VirtioTransport {
     if ((bits & DeviceStatus.FEATURES_OK_BIT) != 0 && (taken & ~offered) != 0) {
       status &= ~DeviceStatus.FEATURES_OK_BIT;
     }
-    try {
-      startIfReady();
-    } catch (ProtocolException e) {
-      throw new TransportException(path + " does not start its rings: " + e.getMessage(), e);
-    }
+    notifyAll();
   }
 
   @Override
@@ -381,7 +562,7 @@ public final class VhostUserTransport implements VirtioTransport {
   public synchronized NetConfig config() {
     NetConfig told = backendConfig;
     // With a new back-end the link is there again; the driver has to begin anew to use it.
-    boolean there = started || (stale && channel != null);
+    boolean there = started || (stale && connected);
     int up = there ? NetConfig.LINK_UP : 0;
     QueueLimits queues =
         (taken & Negotiation.MULTIQUEUE_FEATURES) != 0 ? limits : QueueLimits.ONE_PAIR;
@@ -417,27 +598,16 @@ public final class VhostUserTransport implements VirtioTransport {
     events = told;
   }
 
+  /// It does not wait: the connector stops the rings, and then ends the connection.
   @Override
   public void close() {
     watches.forEach(IoUring.Watch::close);
     synchronized (this) {
-      if (closed) {
-        return;
-      }
       closed = true;
-      events = null;
-      if (channel != null) {
+      reset();
+      if (channel != null && !held) {
         channel.close();
       }
-    }
-    boolean interrupted = Thread.interrupted();
-    try {
-      connector.join(ANSWER.toMillis());
-    } catch (InterruptedException e) {
-      interrupted = true;
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
     }
     kick.forEach(EventFd::close);
     for (EventFd each : call) {

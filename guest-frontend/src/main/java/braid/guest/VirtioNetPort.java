@@ -8,6 +8,7 @@ import braid.port.Frame;
 import braid.port.LinkState;
 import braid.port.Memory;
 import braid.port.PortCounters;
+import braid.port.Worker;
 import braid.virtio.DeviceStatus;
 import braid.virtio.Feature;
 import braid.virtio.Features;
@@ -16,6 +17,7 @@ import braid.virtio.net.NetHeader;
 import braid.virtio.ring.RingFault;
 import braid.virtio.ring.SplitRing;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,6 +40,10 @@ import org.slf4j.LoggerFactory;
 ///                              │ ring broken, gone, or opening failed
 ///                              └───────────► BROKEN ─┘
 /// ```
+/// **Waiting.** A reset or a start may take the transport any time ([VirtioTransport#busy]). The
+/// port has no link meanwhile and leaves the device's buffers alone, and [#changed] takes the next
+/// step.
+///
 /// **Link down.** When the host's back-end dies, QEMU reports link down and stops using the rings.
 /// A while later the port resets the device, which makes every buffer ours again: frames not
 /// recalled yet wait for [#recall]. It initialises the device again at once, up to DRIVER_OK, so
@@ -83,10 +89,15 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
 
   private static final long RETRY_NANOS = 1_000_000_000L;
 
+  /// No interrupt tells of the end of a PCI function's reset.
+  private static final long RESET_POLL_NANOS = 100_000_000;
+
   private static final Logger LOG = LoggerFactory.getLogger(VirtioNetPort.class);
 
   private enum State {
     CLOSED,
+    RESETTING,
+    STARTING,
     RUNNING,
     BROKEN
   }
@@ -120,6 +131,10 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
   /// The control queue while the device has a command, otherwise null.
   private @Nullable ControlRing awaited;
 
+  /// Why it is broken; empty once it has started again.
+  private volatile String fault = "";
+
+  private final CompletableFuture<@Nullable Void> opened = new CompletableFuture<>();
   private volatile int pairs = 1;
   private volatile long features;
   private volatile NetConfig config =
@@ -198,7 +213,34 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
   ///
   /// @throws TransportException when it lacks what we need; the message has the remedy
   public void open() {
+    transport.reset();
+    transport.awaitIdle();
     initialise();
+    transport.awaitIdle();
+    started();
+    opened();
+  }
+
+  /// Opens it as soon as its device lets it, in place of [#open]. It is called on the worker after
+  /// [#watch], and does not wait.
+  ///
+  /// @return completes on the worker when the device first runs. It fails with the
+  ///     [TransportException] of [#open], after which the port still tries again
+  public CompletableFuture<@Nullable Void> openLater() {
+    state = State.RESETTING;
+    changed();
+    return opened;
+  }
+
+  /// Why the device does not work, with the remedy; empty if it does, also without a carrier. Any
+  /// thread.
+  public String problem() {
+    String unreachable = transport.problem();
+    return unreachable.isEmpty() ? fault : unreachable;
+  }
+
+  private void opened() {
+    opened.complete(null);
     LOG.info(
         "{} on {}: {}, link {}",
         name,
@@ -224,9 +266,15 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
     return transmitter.reads(range);
   }
 
+  /// From now on the release of a received frame throws [IllegalStateException] on other threads.
+  public void confine(Worker worker) {
+    queues.confine(worker);
+  }
+
   /// Sets what runs on the worker when the device asks for announcements, as it does after a live
   /// migration. It should send gratuitous ARP or the like for every address behind this port; the
-  /// driver then acknowledges the request. Call this before [#watch].
+  /// driver then acknowledges the request. It also runs when the device has a link after a reset.
+  /// Call this before [#watch].
   public void onAnnounce(Runnable listener) {
     announce = listener;
   }
@@ -271,8 +319,8 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
     return optional | (settings.filter().filtersVlans() ? Feature.CTRL_VLAN.mask() : 0);
   }
 
+  /// Sets up a device that was reset.
   private void initialise() {
-    transport.reset();
     transport.status(DeviceStatus.ACKNOWLEDGE.bits());
     transport.status(DeviceStatus.DRIVER.bits());
     try {
@@ -285,11 +333,37 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
       throw e;
     }
     transport.status(DeviceStatus.DRIVER_OK.bits());
+    state = State.STARTING;
+  }
+
+  /// Takes the steps after a reset for which the transport is ready.
+  private void advance() {
+    if (state == State.RESETTING && !transport.busy()) {
+      detach();
+      initialise();
+    }
+    if (state == State.RESETTING) {
+      retryAt = clock.nanos() + RESET_POLL_NANOS;
+    }
+    if (state == State.STARTING && !transport.busy()) {
+      started();
+      // The bond may not have seen that the link was down, and a new back-end knows no station.
+      if (link.up() && opened.isDone()) {
+        announce.run();
+      }
+    }
+  }
+
+  private void started() {
     state = State.RUNNING;
+    fault = "";
     armed = true;
     config = transport.config();
     link = linkOf(config);
     settings.reset(features, queues.pairs(), config.scaling());
+    if (link.up()) {
+      transmitter.resendOrphans();
+    }
     flush();
     submitCommand();
   }
@@ -370,8 +444,16 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
 
   @Override
   public void changed() {
+    if (closed) {
+      takeBack();
+      return;
+    }
+    attempt(this::advance);
     if (state == State.RUNNING) {
       attempt(this::look);
+    }
+    if (state == State.RUNNING && !opened.isDone() && transport.problem().isEmpty()) {
+      opened();
     }
   }
 
@@ -435,13 +517,9 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
     }
     attempt(() -> {
       transport.reset();
-      detach();
-      initialise();
+      state = State.RESETTING;
+      advance();
     });
-    if (link.up()) {
-      transmitter.resendOrphans();
-      flush();
-    }
   }
 
   private void attempt(Runnable work) {
@@ -453,17 +531,31 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
   }
 
   private void broken(String why) {
-    if (state != State.BROKEN) {
+    if (fault.isEmpty()) {
       LOG.warn("{} on {} does not work: {}; tried again every second", name, transport.name(), why);
     }
+    fault = why;
+    if (!opened.isDone()) {
+      opened.completeExceptionally(new TransportException(why));
+    }
+    mendAt = Long.MAX_VALUE;
     state = State.BROKEN;
     link = LinkState.DOWN;
     retryAt = clock.nanos() + RETRY_NANOS;
   }
 
+  private boolean retries() {
+    return state == State.BROKEN || state == State.RESETTING;
+  }
+
   private void retry() {
-    if (clock.nanos() - retryAt >= 0) {
+    if (clock.nanos() - retryAt < 0) {
+      return;
+    }
+    if (state == State.BROKEN) {
       restart("next attempt");
+    } else {
+      changed();
     }
   }
 
@@ -482,7 +574,7 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
       takeAnswer(control);
     }
     if (state != State.RUNNING) {
-      if (state == State.BROKEN) {
+      if (retries()) {
         retry();
       }
       return 0;
@@ -586,14 +678,18 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
     armed = true;
     // Completions need an interrupt only when their frames or their room are needed.
     int pressing = Math.max(1, options.framesInFlight() / 2);
-    boolean more = queues.arm(transmitter.inFlight() >= pressing || transmitter.room() == 0);
+    boolean more =
+        queues.arm(
+            transmitter.inFlight() >= pressing
+                || transmitter.room() == 0
+                || transmitter.holdsOfPoolBelow(pressing));
     ControlRing control = awaited;
     return (control != null && control.arm()) || more;
   }
 
   @Override
   public long deadline() {
-    return state == State.BROKEN ? retryAt : mendAt;
+    return retries() ? retryAt : mendAt;
   }
 
   @Override
@@ -637,7 +733,9 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
     return queues.held();
   }
 
-  /// Resets the device and gives everything back; on the worker, or when it has ended.
+  /// Resets the device and gives everything back; on the worker, or when it has ended. It does not
+  /// wait for a vhost-user back-end. Frames that one still reads in place are released later, on
+  /// the worker, when it has stopped.
   @Override
   public void close() {
     if (closed) {
@@ -645,14 +743,25 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
     }
     closed = true;
     link = LinkState.DOWN;
+    mendAt = Long.MAX_VALUE;
+    complete();
     if (state != State.CLOSED) {
       attemptReset();
     }
     state = State.CLOSED;
     LOG.info("{} ends: {}", name, nonZero());
-    detach();
-    transmitter.dropOrphans();
     transport.close();
+    takeBack();
+  }
+
+  /// Releases the frames that the device of a closed port cannot read any more.
+  private void takeBack() {
+    if (transport.busy()) {
+      transmitter.detachCopied();
+    } else {
+      detach();
+    }
+    transmitter.dropOrphans();
   }
 
   private String nonZero() {

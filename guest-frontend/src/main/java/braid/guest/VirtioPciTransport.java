@@ -81,6 +81,7 @@ public final class VirtioPciTransport implements VirtioTransport {
   private final long[] notifyAt = new long[2 * DriverQueues.DEVICE_PAIRS_MAX + 1];
   private final List<EventFd> events = new ArrayList<>();
   private final List<IoUring.Watch> watches = new ArrayList<>();
+  private volatile boolean resetting;
   private final int vectors;
   private long features;
 
@@ -181,19 +182,36 @@ public final class VirtioPciTransport implements VirtioTransport {
   @Override
   public void reset() {
     status(0);
-    for (int i = 0; i < RESET_READS_MAX; i++) {
+    if (status() == GONE) {
+      throw new TransportException(device.address() + " is gone");
+    }
+    resetting = true;
+  }
+
+  @Override
+  public boolean busy() {
+    if (resetting) {
       // 4.1.4.3.2: the reset is over when the status reads 0.
       int status = status();
-      if (status == 0) {
-        return;
-      }
-      if (status == GONE) {
-        throw new TransportException(device.address() + " is gone");
+      resetting = status != 0 && status != GONE;
+    }
+    return resetting;
+  }
+
+  @Override
+  public void awaitIdle() {
+    for (int i = 0; busy(); i++) {
+      if (i == RESET_READS_MAX) {
+        throw new TransportException(
+            device.address() + " does not reset: status 0x" + Integer.toHexString(status()));
       }
       LockSupport.parkNanos(RESET_READ_NANOS);
     }
-    throw new TransportException(
-        device.address() + " does not reset: status 0x" + Integer.toHexString(status()));
+  }
+
+  @Override
+  public String problem() {
+    return resetting ? "it does not finish its reset" : "";
   }
 
   @Override
@@ -312,6 +330,7 @@ public final class VirtioPciTransport implements VirtioTransport {
 
   @Override
   public void close() {
+    resetting = false;
     watches.forEach(IoUring.Watch::close);
     try (device) {
       device.busMaster(false);

@@ -46,8 +46,24 @@ public interface VirtioTransport extends AutoCloseable {
   /// Writes the device status; bits are only added, see [#reset] (VIRTIO 1.3, 2.1.1).
   void status(int bits);
 
-  /// Resets the device and waits until that is done: afterwards it accesses no memory.
+  /// Resets the device. Once it is not [#busy], it accesses no memory.
   void reset();
+
+  /// Whether the device has yet to appear, or to carry out the last [#reset], DRIVER_OK or
+  /// [#close]. That may never end. Ask again at each [Events#changed], and now and then.
+  default boolean busy() {
+    return false;
+  }
+
+  /// Waits for the last [#reset], DRIVER_OK or [#close]; never on the worker.
+  ///
+  /// @throws TransportException when the device refuses, or does not answer in time
+  default void awaitIdle() {}
+
+  /// Why the device cannot be reached, with the remedy; empty when it can. Any thread.
+  default String problem() {
+    return "";
+  }
 
   /// Most entries the device takes for a queue, 0 when it has no such queue.
   int queueSizeMax(int queue);

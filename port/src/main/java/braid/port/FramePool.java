@@ -16,6 +16,7 @@ public final class FramePool implements FrameSource {
   private final Frame[] all;
   private final Frame[] free;
   private int freeCount;
+  private @Nullable Worker owner;
 
   /// Cuts `memory` into frames.
   ///
@@ -42,6 +43,18 @@ public final class FramePool implements FrameSource {
     freeCount = count;
   }
 
+  /// From now on [#take] and a frame's release throw [IllegalStateException] on other threads.
+  public FramePool confine(Worker worker) {
+    owner = worker;
+    return this;
+  }
+
+  private void checkThread() {
+    if (owner != null) {
+      owner.checkThread("this pool and its frames");
+    }
+  }
+
   /// Bytes of memory that `count` frames of `frameBytes` need.
   public static long bytesFor(int count, int frameBytes) {
     return (long) count * strideOf(frameBytes);
@@ -57,6 +70,7 @@ public final class FramePool implements FrameSource {
   /// Takes an empty frame, or null when all are out. Its token is 0; the holder gives it another by
   /// [Frame#token(int)].
   public @Nullable Frame take() {
+    checkThread();
     if (freeCount == 0) {
       return null;
     }
@@ -66,6 +80,7 @@ public final class FramePool implements FrameSource {
 
   @Override
   public void reclaim(Frame frame) {
+    checkThread();
     free[freeCount++] = frame;
   }
 

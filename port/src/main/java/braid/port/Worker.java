@@ -214,6 +214,15 @@ public final class Worker implements AutoCloseable {
   /// @throws EndedException when the worker has ended; it was not asked then
   /// @throws X what the question threw
   public <T, X extends Exception> T call(Question<T, X> question) throws X {
+    return call(question, true);
+  }
+
+  /// The same for a caller that must know the outcome. An interrupt is kept for later.
+  public <T, X extends Exception> T callUninterruptibly(Question<T, X> question) throws X {
+    return call(question, false);
+  }
+
+  private <T, X extends Exception> T call(Question<T, X> question, boolean interruptible) throws X {
     if (Thread.currentThread() == thread) {
       return question.ask();
     }
@@ -228,10 +237,17 @@ public final class Worker implements AutoCloseable {
         answer.completeExceptionally(t);
       }
     });
+    boolean interrupted = false;
     try {
       while (true) {
         try {
           return answer.get(100, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+          interrupted = true;
+          if (interruptible) {
+            throw new IllegalStateException(
+                "interrupted while worker " + thread.getName() + " works", e);
+          }
         } catch (TimeoutException e) {
           if (ended() && !answer.isDone()) {
             throw new EndedException(thread.getName(), failure);
@@ -245,9 +261,10 @@ public final class Worker implements AutoCloseable {
       @SuppressWarnings("unchecked") // a question throws an X, or what needs no declaration
       X thrown = (X) Objects.requireNonNull(e.getCause());
       throw thrown;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while worker " + thread.getName() + " works", e);
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 
@@ -285,6 +302,18 @@ public final class Worker implements AutoCloseable {
   /// The thread has ended, by [#close] or by a fault: what it owned is anybody's.
   public boolean ended() {
     return thread.getState() == Thread.State.TERMINATED;
+  }
+
+  /// Refuses a call from another thread while the worker runs.
+  ///
+  /// @param what is being used, such as `this pool`
+  /// @throws IllegalStateException with the remedy
+  public void checkThread(String what) {
+    if (!owns() && !ended()) {
+      throw new IllegalStateException(
+          "only the worker %s may use %s. Do that in a Pump, or through Worker.run"
+              .formatted(thread.getName(), what));
+    }
   }
 
   /// This thread is the worker's.

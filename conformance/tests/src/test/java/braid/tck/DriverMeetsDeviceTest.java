@@ -194,7 +194,7 @@ class DriverMeetsDeviceTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void aDeviceThatRestartsWhileTheDriverIsBusyIsUsedAgain(int restarts) throws Exception {
-    awaitNotifications(1);
+    awaitNotifications(2); // connected, and started
     link(true);
     echo(64);
     guest.run(() -> {

@@ -8,19 +8,19 @@ import braid.port.Worker;
 ///
 /// @param ring in which the worker sleeps
 public record DeviceWorker(Worker worker, IoUring ring) {
-  /// Runs a command on the worker, and waits for it.
+  /// Runs a command on the worker, and waits for it. An interrupt is kept for later, because the
+  /// command would run all the same.
   public void run(Runnable command) {
-    try {
-      worker.run(command::run);
-    } catch (Worker.EndedException _) {
+    call(() -> {
       command.run();
-    }
+      return true;
+    });
   }
 
   /// The same with a result.
   public <T> T call(Worker.Question<T, RuntimeException> question) {
     try {
-      return worker.call(question);
+      return worker.ended() ? question.ask() : worker.callUninterruptibly(question);
     } catch (Worker.EndedException _) {
       return question.ask();
     }

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// One DMA area for the frames of an interface and the buffers of all its devices. So a device
 /// reads every frame in place, also one that another device has received.
 ///
-/// Each device has a slot of the area. A slot is used again once its device is closed, and all
-/// frames that it received have been released.
+/// Each device has a slot of the area. A slot is used again once its device is closed and has
+/// confirmed its reset, and all frames that it received have been released.
 ///
 /// **Thread**: one control thread at a time.
 public final class SharedArea {
@@ -65,7 +65,7 @@ public final class SharedArea {
       }
     }
     throw new TransportException(
-        "the stack has memory for %d devices. Remove one and release its frames, or build the stack with more spareDevices"
+        "the stack has memory for %d devices. Remove one, release its frames and end its back-end if that hangs, or build the stack with more spareDevices"
             .formatted(slots.length));
   }
 
@@ -74,7 +74,7 @@ public final class SharedArea {
     return user == null || worker.call(user::memoryUnused);
   }
 
-  /// Whether all devices are closed, and all frames that they received have been released.
+  /// Whether all slots are free.
   public boolean unused() {
     return IntStream.range(0, slots.length).allMatch(this::isFree);
   }

@@ -12,7 +12,7 @@ import braid.guest.VirtioTransport;
 import braid.kernel.net.Link;
 import braid.kernel.uring.IoUring;
 import braid.kernel.vfio.PciFunction;
-import braid.port.Port;
+import braid.virtio.Feature;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,13 +20,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A device that our own virtio driver has, through VFIO or a vhost-user socket.
 ///
 /// Each PCI function has an I/O address space of its own, so that it can come and go alone. It can
 /// access the memory that it was opened with, and read the frames that [#follow] names.
 public final class VirtioDriver implements DeviceDriver {
+  private static final Logger LOG = LoggerFactory.getLogger("braid.guest");
+
   /// The limits within which a device is used.
   ///
   /// @param pairsMax       the most queue pairs, each of which takes 1.25 MiB; 0 for one pair and
@@ -68,6 +78,8 @@ public final class VirtioDriver implements DeviceDriver {
 
   /// The worker's.
   private boolean stopped;
+
+  private CompletableFuture<@Nullable Void> opened = CompletableFuture.completedFuture(null);
 
   private VirtioDriver(
       DeviceWorker worker, Setup setup, VirtioTransport transport, @Nullable VfioNics owner) {
@@ -112,17 +124,93 @@ public final class VirtioDriver implements DeviceDriver {
   /// @throws TransportException when nobody serves the socket, or the device lacks what is needed
   public static VirtioDriver connect(
       DeviceWorker worker, Setup setup, Path socket, Duration timeout, Runnable announce) {
+    VirtioDriver driver = connectLater(worker, setup, socket, announce);
+    try {
+      awaitAny(List.of(driver), timeout);
+      return driver;
+    } catch (TransportException e) {
+      driver.close();
+      throw e;
+    }
+  }
+
+  /// The same without waiting. The device has no link until its back-end has started it.
+  public static VirtioDriver connectLater(
+      DeviceWorker worker, Setup setup, Path socket, Runnable announce) {
     long mac = MemberAddresses.of(UUID.randomUUID().toString());
     var transport =
-        VhostUserTransport.connect(socket, setup.memory, mac, worker.worker()::submit, timeout);
-    return new VirtioDriver(worker, setup, transport, null).start(() -> {}, announce);
+        VhostUserTransport.connectLater(socket, setup.memory, mac, worker.worker()::submit);
+    VirtioDriver driver = new VirtioDriver(worker, setup, transport, null);
+    driver.port.onAnnounce(announce);
+    driver.opened =
+        worker.call(() -> {
+          driver.watch(() -> {});
+          return driver.port.openLater();
+        });
+    return driver;
+  }
+
+  /// Waits until one of these devices has been [#opened].
+  ///
+  /// @throws TransportException with the reason of each, or when the caller is interrupted
+  public static void awaitAny(List<VirtioDriver> drivers, Duration timeout) {
+    var one = new CompletableFuture<@Nullable Void>();
+    for (VirtioDriver driver : drivers) {
+      var _ = driver.opened.thenRun(() -> one.complete(null));
+    }
+    await(CompletableFuture.anyOf(one, all(drivers)), timeout);
+    if (drivers.stream().noneMatch(VirtioDriver::opened)) {
+      throw new TransportException(
+          drivers.stream().map(it -> it.whyNotOpened(timeout)).collect(Collectors.joining("; ")));
+    }
+  }
+
+  /// Waits until each of these devices has been [#opened] or has failed, or the time is over.
+  ///
+  /// @throws TransportException when the caller is interrupted
+  public static void awaitAll(List<VirtioDriver> drivers, Duration timeout) {
+    await(all(drivers), timeout);
+  }
+
+  private static CompletableFuture<?> all(List<VirtioDriver> drivers) {
+    return CompletableFuture.allOf(
+        drivers.stream().map(it -> it.opened).toArray(CompletableFuture<?>[]::new));
+  }
+
+  private static void await(CompletableFuture<?> event, Duration timeout) {
+    try {
+      event.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException | TimeoutException _) {
+      // Each device knows its own state.
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new TransportException("interrupted while waiting for a device");
+    }
+  }
+
+  private String whyNotOpened(Duration timeout) {
+    String why = problem().isEmpty() ? "it does not start the device" : problem();
+    return opened.isDone()
+        ? why
+        : "no vhost-user back-end at %s within %d s: %s"
+            .formatted(transport.name(), timeout.toSeconds(), why);
+  }
+
+  /// Whether the device has run, so that its address and its offloads are known.
+  public boolean opened() {
+    return opened.state() == Future.State.SUCCESS;
+  }
+
+  /// See [VirtioNetPort#problem].
+  public String problem() {
+    return port.problem();
   }
 
   private VirtioDriver start(Runnable unplugged, Runnable announce) {
     try {
       port.open();
       port.onAnnounce(announce);
-      worker.worker().run(() -> watch(unplugged));
+      worker.run(() -> watch(unplugged));
       return this;
     } catch (RuntimeException e) {
       worker.run(this::stop);
@@ -153,7 +241,7 @@ public final class VirtioDriver implements DeviceDriver {
   }
 
   @Override
-  public Port port() {
+  public VirtioNetPort port() {
     return port;
   }
 
@@ -164,7 +252,7 @@ public final class VirtioDriver implements DeviceDriver {
 
   /// The device's MTU in bytes; 0 if it states none.
   public int mtu() {
-    return port.config().mtu();
+    return Feature.MTU.in(port.negotiated()) ? port.config().mtu() : 0;
   }
 
   @Override
@@ -193,23 +281,21 @@ public final class VirtioDriver implements DeviceDriver {
     }
   }
 
-  /// Whether it is closed, and no received frame lies in its memory any more; on the worker.
+  /// Whether it is closed, its device cannot access its memory any more, and no received frame lies
+  /// there; on the worker.
   public boolean memoryUnused() {
-    return stopped && port.heldBuffers() == 0;
+    return stopped && !transport.busy() && port.heldBuffers() == 0;
   }
 
   @Override
   public void close() {
-    if (owner == null) {
-      try {
-        // A back-end that hangs keeps this thread waiting for its answer, and not the worker.
-        transport.reset();
-      } catch (TransportException _) {
-        // The connection has ended with that.
-      }
-    }
     try {
       worker.run(this::stop);
+      transport.awaitIdle();
+      // A worker that has ended gets no event.
+      worker.run(port::changed);
+    } catch (TransportException e) {
+      LOG.warn("{}. It keeps its memory until it hangs up", e.getMessage());
     } finally {
       if (owner != null) {
         owner.close();

@@ -33,7 +33,7 @@ public final class UnixSocket implements AutoCloseable {
   public static final int FDS_MAX = 32;
 
   /// Most bytes of a path that the kernel takes, without the closing zero.
-  private static final int PATH_BYTES_MAX = 107;
+  public static final int PATH_BYTES_MAX = 107;
 
   private final Fd fd;
   private final Message incoming = new Message();
@@ -47,14 +47,21 @@ public final class UnixSocket implements AutoCloseable {
   ///
   /// @throws LinuxException ENOENT or ECONNREFUSED when no process listens
   public static UnixSocket connect(Path path) {
-    Fd fd = newSocket("connect to " + path);
+    return connect(path, Duration.ZERO);
+  }
+
+  /// The same with a limit for connecting and for each send; zero for none. A listener that accepts
+  /// nothing makes `connect` wait once its backlog is full.
+  public static UnixSocket connect(Path path, Duration limit) {
+    UnixSocket socket = new UnixSocket(newSocket("connect to " + path));
     try {
-      Linux.check(connect(fd, path), "connect", "connect to " + path);
+      socket.timeout(Sys.SO_SNDTIMEO(), limit);
+      Linux.check(connect(socket.fd, path), "connect", "connect to " + path);
+      return socket;
     } catch (RuntimeException e) {
-      fd.close();
+      socket.close();
       throw e;
     }
-    return new UnixSocket(fd);
   }
 
   /// Two sockets joined to each other.

@@ -110,6 +110,16 @@ public final class DeviceRelay {
     }
 
     @Override
+    public boolean busy() {
+      return device.busy();
+    }
+
+    @Override
+    public void awaitIdle() {
+      device.awaitIdle();
+    }
+
+    @Override
     public int queueSizeMax(int queue) {
       return device.queueSizeMax(queue);
     }
