@@ -78,6 +78,9 @@ public final class DeviceScan {
   /// By the index of the interface, so that sysfs is read once for each.
   private final Map<Integer, Optional<VirtioNic>> virtio = new HashMap<>();
 
+  /// Why this process may not probe; null unless that has happened.
+  private volatile @Nullable String denied;
+
   /// @param probed runs on a probe's thread when it has ended
   public DeviceScan(Selection spec, Clock clock, Runnable probed) {
     this(spec, clock, probed, DeviceScan::probe);
@@ -214,9 +217,26 @@ public final class DeviceScan {
     }
     progress.probe =
         CompletableFuture.supplyAsync(
-            () -> prober.apply(link), task -> Threads.daemon("braid-probe", task).start());
+            () -> tryProbe(link), task -> Threads.daemon("braid-probe", task).start());
     var _ = progress.probe.thenRun(probed);
     return Optional.empty();
+  }
+
+  private Optional<NodeProbe.Result> tryProbe(Link link) {
+    try {
+      return prober.apply(link);
+    } catch (LinuxException e) {
+      if (Set.of("EPERM", "EACCES").contains(e.errorName())) {
+        denied = "this user may not look for a node on " + link.name() + ". Run it as root";
+      }
+      LOG.debug("{} cannot be probed: {}", link.name(), e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /// Why NICs were not probed, with the remedy; empty if nothing has prevented that.
+  public Optional<String> whyNotProbed() {
+    return Optional.ofNullable(denied);
   }
 
   private static Progress arrived(long now) {
@@ -245,30 +265,34 @@ public final class DeviceScan {
 
   /// Probes an interface. One that is down is up for that time, without IPv6.
   ///
-  /// @return empty when there is no verdict, because it had no carrier or has gone
-  private static Optional<NodeProbe.Result> probe(Link link) {
+  /// @return empty when there is no verdict, because it had no carrier
+  private static Optional<NodeProbe.Result> probe(Link seen) {
     try (Netlink netlink = new Netlink()) {
+      // It may have been set up since the scan.
+      Link link = netlink.requireLink(seen.name());
+      if (link.up()) {
+        return ask(netlink, link);
+      }
       boolean ipv6Disabled = KernelInterfaces.ipv6Disabled(link.name());
       try {
-        if (!link.up()) {
-          KernelInterfaces.disableIpv6(link, true);
-          netlink.setUp(link.index(), true);
-        }
-        NodeProbe.Result result = NodeProbe.ask(link);
-        boolean carrier = netlink.link(link.name()).filter(Link::carrier).isPresent();
-        return result.answered() || carrier ? Optional.of(result) : Optional.empty();
+        KernelInterfaces.disableIpv6(link, true);
+        netlink.setUp(link.index(), true);
+        return ask(netlink, link);
       } finally {
-        if (!link.up()) {
-          // An address shows that the network manager has taken the interface meanwhile.
-          if (netlink.addresses().stream().noneMatch(address -> address.link() == link.index())) {
+        List<Link> links = netlink.links();
+        for (Link now : links.stream().filter(it -> it.index() == link.index()).toList()) {
+          if (now.up() && !KernelInterfaces.takenSince(link, links, netlink)) {
             netlink.setUp(link.index(), false);
           }
-          KernelInterfaces.disableIpv6(link, ipv6Disabled);
+          KernelInterfaces.disableIpv6(now, ipv6Disabled);
         }
       }
-    } catch (LinuxException e) {
-      LOG.debug("{} cannot be probed: {}", link.name(), e.getMessage());
-      return Optional.empty();
     }
+  }
+
+  private static Optional<NodeProbe.Result> ask(Netlink netlink, Link link) {
+    NodeProbe.Result result = NodeProbe.ask(link);
+    boolean carrier = netlink.link(link.name()).filter(Link::carrier).isPresent();
+    return result.answered() || carrier ? Optional.of(result) : Optional.empty();
   }
 }

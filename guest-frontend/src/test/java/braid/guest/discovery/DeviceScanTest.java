@@ -2,8 +2,12 @@ package braid.guest.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import braid.kernel.LinuxException;
+import braid.kernel.jextract.Sys;
 import braid.kernel.net.Link;
+import braid.kernel.net.Netlink;
 import braid.port.time.SimClock;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -40,6 +44,40 @@ class DeviceScanTest {
   @Test
   void aNodeWhoseAnswersCameTooLateIsFoundByALaterProbe() {
     assertThat(isFound(2)).isTrue();
+  }
+
+  @Test
+  void aUserWhoMayNotProbeIsToldSo() {
+    DeviceScan scan =
+        new DeviceScan(
+            DeviceScan.Selection.ALL,
+            new SimClock(0),
+            () -> {},
+            _ -> {
+              throw new LinuxException("socket", Sys.EPERM(), "make a packet socket");
+            });
+
+    scan.advance(NIC);
+    scan.awaitProbes();
+
+    assertThat(scan.whyNotProbed().orElseThrow()).contains("probed0", "as root");
+  }
+
+  @Test
+  void anInterfaceThatWasConfiguredDuringItsProbeIsNotTakenDownAgain() {
+    int index = 999_999;
+    Link down = new Link(index, "probed0", 0, 1, 1500, 0, "", false);
+    Link up = new Link(index, "probed0", UP, 1, 1500, 0, "", true);
+    Link vlan = new Link(index + 1, "probed0.7", UP, 1, 1500, 0, "vlan", true, index, List.of());
+    try (Netlink netlink = new Netlink()) {
+      assertThat(KernelInterfaces.takenSince(down, List.of(up, LINK), netlink)).isFalse();
+      assertThat(
+              List.of(
+                  List.of(up, vlan),
+                  List.of(new Link(index, "probed0", UP, 1, 1500, 7, "", true)),
+                  List.of(new Link(index, "probed0", UP, 1, 9000, 0, "", true))))
+          .allMatch(links -> KernelInterfaces.takenSince(down, links, netlink));
+    }
   }
 
   @Test
