@@ -166,7 +166,7 @@ final class BondReceiver {
       }
       return false;
     }
-    stations.snooper.received(frame);
+    stations.received(frame, now);
     if (balance.heard(frame, type, now)) {
       counters.controlReceived.add(1);
       return false;

@@ -22,11 +22,16 @@ import org.jspecify.annotations.Nullable;
 
 /// The stations behind a bond, and their announcement at the active member.
 ///
-/// A bond behind a [Switch] uses that switch's table. Any other bond keeps a table of its own with
-/// one port, the bond's upper side, and stores there the segments in which its hosts have sent.
+/// A bond behind a [Switch] uses that switch's table, and one with [LearnedHosts] theirs. Any other
+/// bond keeps a table of its own with one port, the bond's upper side, and stores there the
+/// segments in which its hosts have sent.
 ///
 /// **Refreshing.** While a station's frames leave under other source addresses, switches
 /// do not learn from its traffic. Stations that send are announced again every 30 s then.
+///
+/// **Repeating.** A guest's announcements can be lost as a whole: a node that is late reads those
+/// of two devices together, and leaves the address with the one that it reads first. Hosts that
+/// only answer would never correct that, so [LearnedHosts] are announced again 1, 3 and 7 s later.
 ///
 /// **Thread**: the bond's.
 final class BondStations implements AnnounceTarget, StationPort {
@@ -35,6 +40,9 @@ final class BondStations implements AnnounceTarget, StationPort {
 
   /// Most queries that wait for a host without a switch.
   private static final int QUERIES_MAX = 32;
+
+  private static final long FIRST_REPEAT_NANOS = 1_000_000_000;
+  private static final int REPEATS = 3;
 
   private static final long NEVER_NANOS = Long.MAX_VALUE / 4;
 
@@ -48,12 +56,14 @@ final class BondStations implements AnnounceTarget, StationPort {
   private final MembersInUse inUse;
   private final StationTable table;
 
-  /// Null behind a switch.
+  /// Null unless the table is its own.
   private final @Nullable PortStations own;
 
   private final Queue<Frame> queries = new ArrayDeque<>(QUERIES_MAX);
   private boolean refreshes;
   private long refreshAt = Long.MAX_VALUE;
+  private long repeatAt = Long.MAX_VALUE;
+  private int repeated;
 
   BondStations(
       LocalAddresses hosts,
@@ -67,6 +77,10 @@ final class BondStations implements AnnounceTarget, StationPort {
       this.table = hub.stations();
       this.own = null;
       hub.onUnannounced(this::announcePort);
+    } else if (hosts instanceof LearnedHosts learned) {
+      this.table = learned.table;
+      this.own = null;
+      learned.attach(this);
     } else {
       this.table = new StationTable(4 * StationTable.PORT_QUOTA, NEVER_NANOS, now);
       this.own = table.add(this);
@@ -85,11 +99,21 @@ final class BondStations implements AnnounceTarget, StationPort {
   void sent(Frame frame, long now) {
     if (own != null && hosts.contains(frame.mac(Ethernet.SOURCE))) {
       table.seen(own, Segments.of(frame), frame.mac(Ethernet.SOURCE), now);
+    } else if (hosts instanceof LearnedHosts learned) {
+      learned.sent(frame, now);
     }
     snooper.sent(frame, now);
     if (refreshes && inUse.size() > 1) {
       refreshLater(now);
     }
+  }
+
+  /// Reads a frame of the LAN that goes to the hosts.
+  void received(Frame frame, long now) {
+    if (hosts instanceof LearnedHosts learned) {
+      learned.received(frame, now);
+    }
+    snooper.received(frame);
   }
 
   /// Notes that an address is in use from which switches may see no frames.
@@ -117,6 +141,10 @@ final class BondStations implements AnnounceTarget, StationPort {
       table.seen(own, 0, first, now);
     }
     announcer.announce(this, now, now);
+    if (hosts instanceof LearnedHosts) {
+      repeated = 0;
+      repeatAt = now + FIRST_REPEAT_NANOS;
+    }
   }
 
   /// The stations may have been behind another member or bond until now.
@@ -131,7 +159,9 @@ final class BondStations implements AnnounceTarget, StationPort {
 
   /// When [#turn] has something to do.
   long dueAt() {
-    return inUse.size() == 0 ? Long.MAX_VALUE : Math.min(announcer.dueAt(), refreshAt);
+    return inUse.size() == 0
+        ? Long.MAX_VALUE
+        : Math.min(announcer.dueAt(), Math.min(refreshAt, repeatAt));
   }
 
   /// Sends the announcements that are due.
@@ -146,6 +176,10 @@ final class BondStations implements AnnounceTarget, StationPort {
       for (AnnounceTarget alias : aliases) {
         announcer.refresh(alias, since, now);
       }
+    }
+    if (now >= repeatAt) {
+      repeatAt = ++repeated < REPEATS ? now + (FIRST_REPEAT_NANOS << repeated) : Long.MAX_VALUE;
+      announcer.refresh(this, now - NEVER_NANOS, now);
     }
     announcer.send(now);
   }
