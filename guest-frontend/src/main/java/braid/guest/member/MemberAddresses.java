@@ -24,6 +24,13 @@ public final class MemberAddresses {
     return LOCAL | ((hash ^ (hash >>> 32)) & 0xff_ffff_ffffL);
   }
 
+  /// The name from which the address of a guest's further device is derived.
+  ///
+  /// @param number of the device, from 2 on
+  public static String deviceName(long guest, int number) {
+    return "device " + number + " of " + Macs.text(guest);
+  }
+
   /// The address from which a bond sends its own frames through a dedicated device.
   public static long ofMember(long device) {
     return of("member " + Macs.text(device));

@@ -1,14 +1,17 @@
 package braid.ssi.view;
 
+import braid.ssi.wire.Macs;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// The NICs behind one device of a guest. It holds no addresses.
+/// The NICs behind one device of a guest. It holds no address but the guest's own.
 ///
 /// Format 1, in network byte order. A name is a length (1 byte) and that many ASCII characters.
 ///
@@ -17,10 +20,11 @@ import java.util.regex.Pattern;
 /// | head | flags (1), VLAN (2), the node's name, number of NICs (1) |
 /// | each NIC | length of the rest (1), state (1), cause (1), Mbit/s (4), MTU (2), name |
 /// | tail, with its flag | number of NICs without a device (1), and each of those as above |
+/// | guest, with its flag | address (6), number of counts (1), one for each [RefusalCause] (8) |
 ///
-/// The flags are dedicated (1), aliases (2) and tail (4). Every dedicated device permits aliases,
-/// and a front-end of 3429368a pools only with that flag. A reader skips further bytes of a NIC and
-/// of the list, so that later releases can add fields.
+/// The flags are dedicated (1), aliases (2), tail (4) and guest (8). Every dedicated device permits
+/// aliases, and a front-end of 3429368a pools only with that flag. A reader skips further bytes of
+/// a NIC and of the list, so that later releases can add fields.
 ///
 /// @param node      the node that serves the device
 /// @param dedicated the device stands for exactly one NIC, as in the per-NIC layout
@@ -28,8 +32,14 @@ import java.util.regex.Pattern;
 /// @param nics      at most [#NICS_MAX]
 /// @param withoutDevice on a dedicated device, the NICs of the node's bond for which the guest has
 ///                  no device; at most [#NICS_MAX] together with `nics`
+/// @param guest     what the node says of the guest itself
 public record NicList(
-    String node, boolean dedicated, int vlan, List<Nic> nics, List<Nic> withoutDevice) {
+    String node,
+    boolean dedicated,
+    int vlan,
+    List<Nic> nics,
+    List<Nic> withoutDevice,
+    Guest guest) {
   /// As many as a bond can have members.
   public static final int NICS_MAX = 64;
 
@@ -45,6 +55,7 @@ public record NicList(
   private static final int DEDICATED = 1;
   private static final int ALIASES = 2;
   private static final int TAIL = 4;
+  private static final int GUEST = 8;
   private static final int VLAN_MAX = 4094;
   private static final int MTU_MAX = 65_535;
 
@@ -107,6 +118,24 @@ public record NicList(
     }
   }
 
+  /// The guest behind the device.
+  ///
+  /// @param mac     of a per-NIC guest its own address, which its first device has; otherwise 0
+  /// @param refused how many frames of the device's present driver the node has dropped, where
+  ///     there are any
+  public record Guest(long mac, Map<RefusalCause, Long> refused) {
+    /// Nothing is to be said, or the node is too old to say it.
+    public static final Guest NONE = new Guest(0, Map.of());
+
+    /// @throws IllegalArgumentException for a group address, or a count that is not positive
+    public Guest {
+      refused = Map.copyOf(refused);
+      if ((mac != 0 && !Macs.station(mac)) || refused.values().stream().anyMatch(n -> n <= 0)) {
+        throw new IllegalArgumentException("a guest has an invalid address or count");
+      }
+    }
+  }
+
   /// @throws IllegalArgumentException for a name or number that the format does not allow
   public NicList {
     nics = List.copyOf(nics);
@@ -117,20 +146,39 @@ public record NicList(
     }
   }
 
+  /// A list that says nothing of the guest.
+  public NicList(
+      String node, boolean dedicated, int vlan, List<Nic> nics, List<Nic> withoutDevice) {
+    this(node, dedicated, vlan, nics, withoutDevice, Guest.NONE);
+  }
+
   /// A list that names no NIC without a device.
   public NicList(String node, boolean dedicated, int vlan, List<Nic> nics) {
     this(node, dedicated, vlan, nics, List.of());
+  }
+
+  /// The same NICs, with what is said of the guest.
+  public NicList with(Guest told) {
+    return new NicList(node, dedicated, vlan, nics, withoutDevice, told);
   }
 
   /// The list in format 1.
   public byte[] encode() {
     ByteBuffer out = ByteBuffer.allocate(BYTES_MAX);
     int flags = (dedicated ? DEDICATED | ALIASES : 0) | (withoutDevice.isEmpty() ? 0 : TAIL);
+    flags |= guest.equals(Guest.NONE) ? 0 : GUEST;
     out.put((byte) flags).putShort((short) vlan);
     putName(out, node);
     putNics(out, nics);
     if (!withoutDevice.isEmpty()) {
       putNics(out, withoutDevice);
+    }
+    if ((flags & GUEST) != 0) {
+      out.putShort((short) (guest.mac >>> 32)).putInt((int) guest.mac);
+      out.put((byte) RefusalCause.values().length);
+      for (RefusalCause why : RefusalCause.values()) {
+        out.putLong(guest.refused.getOrDefault(why, 0L));
+      }
     }
     byte[] bytes = new byte[out.position()];
     out.get(0, bytes);
@@ -167,10 +215,24 @@ public record NicList(
       String node = name(in);
       List<Nic> nics = nics(in);
       List<Nic> tail = (flags & TAIL) == 0 ? List.of() : nics(in);
-      return Optional.of(new NicList(node, (flags & DEDICATED) != 0, vlan, nics, tail));
+      Guest guest = (flags & GUEST) == 0 ? Guest.NONE : guest(in);
+      return Optional.of(new NicList(node, (flags & DEDICATED) != 0, vlan, nics, tail, guest));
     } catch (BufferUnderflowException | IllegalArgumentException _) {
       return Optional.empty();
     }
+  }
+
+  private static Guest guest(ByteBuffer in) {
+    long mac = Short.toUnsignedLong(in.getShort()) << 32 | Integer.toUnsignedLong(in.getInt());
+    RefusalCause[] known = RefusalCause.values();
+    Map<RefusalCause, Long> refused = new EnumMap<>(RefusalCause.class);
+    for (int i = 0, count = Byte.toUnsignedInt(in.get()); i < count; i++) {
+      long frames = in.getLong();
+      if (frames != 0 && i < known.length) {
+        refused.put(known[i], frames);
+      }
+    }
+    return new Guest(mac, refused);
   }
 
   private static List<Nic> nics(ByteBuffer in) {

@@ -24,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -97,6 +98,18 @@ class ViewTest {
     byte[] bytes = list.encode();
     ViewMessage.fragment(frame, NODE, ViewMessage.versionOf(bytes, bytes.length), bytes, 0);
     return frame;
+  }
+
+  @Test
+  void whatIsSaidOfTheGuestFollowsTheBytesThatAnOlderReaderKnows() {
+    NicList told =
+        FIRST.with(new NicList.Guest(0x82aa_bbcc_ddeeL, Map.of(RefusalCause.VLAN, 1L << 40)));
+    byte[] bytes = told.encode();
+    assertThat(NicList.decode(bytes)).contains(told);
+
+    bytes[0] = FIRST.encode()[0];
+
+    assertThat(NicList.decode(bytes)).contains(FIRST);
   }
 
   @Test

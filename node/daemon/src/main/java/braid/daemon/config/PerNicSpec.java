@@ -1,5 +1,6 @@
 package braid.daemon.config;
 
+import braid.guest.member.MemberAddresses;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -91,7 +92,7 @@ public record PerNicSpec(
     if (number == 1) {
       return guestMac;
     }
-    String name = "device " + number + " of " + MacAddresses.text(guestMac);
+    String name = MemberAddresses.deviceName(guestMac, number);
     return transparent ? MacAddresses.ofAddedDevice(name) : MacAddresses.of(name);
   }
 

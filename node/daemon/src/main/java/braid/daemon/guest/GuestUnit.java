@@ -27,6 +27,7 @@ import braid.ssi.guard.AddressConflict;
 import braid.ssi.guard.SourceAddresses;
 import braid.ssi.monitor.Continuity;
 import braid.ssi.monitor.MepPort;
+import braid.ssi.view.NicList;
 import braid.ssi.view.ViewPort;
 import braid.ssi.vswitch.RateLimit;
 import braid.ssi.vswitch.SwitchPortConfig;
@@ -692,6 +693,12 @@ public final class GuestUnit {
   /// Its attachment, if that is a kernel interface; any thread.
   public Optional<KernelAttachment> tap() {
     return attachment instanceof KernelAttachment tap ? Optional.of(tap) : Optional.empty();
+  }
+
+  /// What its list of NICs says of the guest itself; any thread.
+  public NicList.Guest listed() {
+    long own = dedicatedNic().isEmpty() ? 0 : spec.perNic().guestMac();
+    return new NicList.Guest(own, connection.refused());
   }
 
   /// What answers its requests for the list of NICs.

@@ -3,15 +3,20 @@ package braid.daemon.guest;
 import braid.daemon.runtime.SwitchUsers;
 import braid.kernel.net.LoopProbe;
 import braid.port.Clock;
+import braid.port.Counter;
 import braid.port.LinkState;
 import braid.port.Port;
 import braid.port.hold.DelayedReceiver;
 import braid.ssi.guard.GuardPort;
 import braid.ssi.guard.SourceAddresses;
+import braid.ssi.view.RefusalCause;
 import braid.ssi.vswitch.PortHooks;
 import braid.ssi.vswitch.RateLimit;
 import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchPortConfig;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -34,7 +39,10 @@ final class SwitchConnection {
   private final SourceAddresses addresses;
   private final Clock clock;
   private final Consumer<LinkState> linkListener;
-  private @Nullable Plugged port;
+  private volatile @Nullable Plugged port;
+
+  /// What the port had refused when its present driver came.
+  private volatile Map<RefusalCause, Long> refusedBefore = Map.of();
 
   /// The debt of the rate limit when the last port was removed, see [PortHooks].
   private long paidUntil = Long.MIN_VALUE;
@@ -56,6 +64,7 @@ final class SwitchConnection {
     PortHooks.oweUntil(users.hub(), name, paidUntil);
     GuardPort guard =
         new GuardPort(wrapper.apply(end), users.lan(clock), addresses, LoopProbe.GROUP, clock);
+    refusedBefore = Map.of();
     port = new Plugged(users, name, guard);
     return guard;
   }
@@ -84,7 +93,29 @@ final class SwitchConnection {
   void occupied(boolean occupied) {
     if (port != null) {
       port.hub().occupied(port.name, occupied);
+      refusedBefore = refusedSince(Map.of());
     }
+  }
+
+  /// How many frames of the present driver the port has dropped, where there are any; any thread.
+  Map<RefusalCause, Long> refused() {
+    return refusedSince(refusedBefore);
+  }
+
+  private Map<RefusalCause, Long> refusedSince(Map<RefusalCause, Long> before) {
+    Plugged now = port;
+    List<Counter> counters = now == null ? List.of() : now.guard.counters().all();
+    Map<RefusalCause, Long> all = new EnumMap<>(RefusalCause.class);
+    for (RefusalCause why : RefusalCause.values()) {
+      long frames =
+          counters.stream()
+              .filter(counter -> why.counters().contains(counter.name()))
+              .mapToLong(Counter::get)
+              .sum();
+      all.put(why, frames - before.getOrDefault(why, 0L));
+    }
+    all.values().removeIf(frames -> frames <= 0);
+    return all;
   }
 
   Optional<byte[]> saveStations() {
