@@ -32,6 +32,11 @@ public final class ClusterNics {
   ///
   /// @param reason why it is in its state; may be empty
   public record Row(String name, State state, String reason, int speedMbps, int mtu) {
+    /// Whether it works, and the guest has no device for it.
+    public boolean withoutDevice() {
+      return reason.equals(NO_DEVICE);
+    }
+
     /// Whether it is down because an operator has removed it or stopped its node.
     public boolean retired() {
       return reason.equals(Cause.REMOVED.text()) || reason.equals(Cause.STOPPED.text());

@@ -13,8 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The devices of a front-end, which it keeps in one bond.
@@ -118,6 +121,23 @@ public final class Members {
           () -> added.stream().allMatch(Device::known),
           LIST_TIMEOUT);
     }
+  }
+
+  /// The own address of the per-NIC guest that these devices belong to; empty if they show none.
+  /// Without a link no node sends a list, but the first device has the address from which those of
+  /// the others are derived.
+  public OptionalLong guestAddress() {
+    Set<Long> macs = devices.stream().map(Device::mac).collect(Collectors.toSet());
+    Stream<Long> told =
+        devices.stream().map(Device::list).filter(Objects::nonNull).map(it -> it.guest().mac());
+    Stream<Long> derived =
+        devices.stream()
+            .map(Device::mac)
+            .filter(first ->
+                IntStream.rangeClosed(2, DEVICES_MAX)
+                    .mapToObj(number -> MemberAddresses.deviceName(first, number))
+                    .anyMatch(name -> macs.contains(MemberAddresses.of(name))));
+    return Stream.concat(told, derived).mapToLong(mac -> mac).filter(mac -> mac != 0).findFirst();
   }
 
   /// Makes each device a member as its node's list requires.

@@ -6,6 +6,7 @@ import braid.kernel.net.Netlink;
 import braid.port.Clock;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /// Offers a stack each virtio NIC on which a node answers, as the service finds them.
@@ -49,6 +50,11 @@ final class PciScan {
   /// A NIC cannot be used. It is offered again when its carrier has been lost and is back.
   void refuse(Candidate nic) {
     scan.refuse(nic);
+  }
+
+  /// See [DeviceScan#whyNotProbed].
+  Optional<String> whyNotProbed() {
+    return scan.whyNotProbed();
   }
 
   /// Waits for the probes, so that none leaves an interface changed.

@@ -12,6 +12,7 @@ import braid.guest.member.SharedArea;
 import braid.guest.member.VirtioDriver;
 import braid.kernel.uring.IoUring;
 import braid.kernel.vfio.PciFunction;
+import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Port;
 import braid.port.Worker;
@@ -44,7 +45,8 @@ import org.slf4j.LoggerFactory;
 /// ```
 /// The port is a bond. It fails over when a device loses its link or its socket, and when a node
 /// that has answered its continuity check falls silent. It does so inside [Port#receive], so a pump
-/// must call that in every turn, with a `max` of 0 if it has no room.
+/// must call that in every turn, with a `max` of 0 if it has no room. Whatever stops the frames
+/// throws at the faulty call, or shows in [#problems].
 ///
 /// **Memory.** All devices share one area with [#pool]. So no frame of that pool is copied, nor one
 /// that the port has received and is given back to send.
@@ -64,10 +66,11 @@ public final class SsiStack implements AutoCloseable {
   /// How long opening waits for the members' first checks.
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(1);
 
+  /// How often opening waits for a list that may name the address of a device that is down.
+  private static final int LIST_WAITS = 3;
+
   /// A device that hangs can keep frames that another has received, but only half of its buffers.
   private static final VirtioDriver.Limits LIMITS = new VirtioDriver.Limits(1, 128);
-
-  private record Status(List<ClusterNic> nics, List<SsiDevice> devices) {}
 
   private final DeviceWorker worker;
   private final boolean sockets;
@@ -77,14 +80,18 @@ public final class SsiStack implements AutoCloseable {
   private final SharedArea area;
   private final StackDevices devices;
   private final FramePool pool;
-  private final Port port;
+  private final ProgramPort port;
+  private final StackState state;
+  private final StackProblems problems;
+
+  /// Held for the whole of a change by the program. This object's own lock comes after it, and is
+  /// not held while a back-end is awaited, so the state stays current.
+  private final Object changing = new Object();
 
   /// Null if the program names its devices.
   private final @Nullable PciScan scan;
 
-  private volatile Status status = new Status(List.of(), List.of());
   private volatile Offloads offloads = Offloads.ALL;
-  private volatile @Nullable Consumer<List<ClusterNic>> listener;
   private volatile boolean closed;
 
   private SsiStack(Builder settings, DeviceWorker worker) {
@@ -98,8 +105,10 @@ public final class SsiStack implements AutoCloseable {
     long poolBytes = FramePool.bytesFor(settings.frames, settings.frameBytes);
     this.area = new SharedArea(worker, sockets, poolBytes, slots, LIMITS);
     this.devices = new StackDevices(worker, bond, members, area, settings.connectTimeout);
-    this.pool = new FramePool(area.frames(), settings.frameBytes, 0);
-    this.port = new WorkerOnlyPort(bond.bond(), worker.worker());
+    this.pool = new FramePool(area.frames(), settings.frameBytes, 0).confine(worker.worker());
+    this.port = new ProgramPort(bond.bond(), worker.worker());
+    this.state = new StackState(worker.worker(), port.counters());
+    this.problems = new StackProblems(port, pool);
   }
 
   /// Settings without a device yet.
@@ -161,7 +170,8 @@ public final class SsiStack implements AutoCloseable {
       return this;
     }
 
-    /// Sets [SsiStack#mac], as the low 48 bits; the default is the first device's address.
+    /// Sets [SsiStack#mac], as the low 48 bits; a node must allow it. The default is a per-NIC
+    /// guest's own address, or else that of the first device that runs.
     public Builder mac(long address) {
       Macs.check(address);
       mac = address;
@@ -192,7 +202,8 @@ public final class SsiStack implements AutoCloseable {
       return this;
     }
 
-    /// Sets how long to wait for a socket's back-end, an hour at most; the default is 10 s.
+    /// Sets how long to wait for the first back-end, or an added one: an hour at most; the default
+    /// is 10 s.
     public Builder connectTimeout(Duration timeout) {
       if (!timeout.isPositive() || timeout.toHours() > 0) {
         throw new IllegalArgumentException(
@@ -202,8 +213,10 @@ public final class SsiStack implements AutoCloseable {
       return this;
     }
 
-    /// Opens the devices, and waits 1.5 s at most for their lists and checks. After a failure
-    /// every NIC is with its former driver again.
+    /// Opens the devices. Once one of them runs, it waits 3.5 s at most for the others, their lists
+    /// and their checks. Sockets that are not served yet are down, and join later. The link may
+    /// still be down: see [SsiStack#awaitLink]. After a failure or an interrupt every NIC is with
+    /// its former driver again.
     ///
     /// @param worker is started, sleeps in an [IoUring] or its fallback, and stays the caller's
     public SsiStack open(Worker worker) {
@@ -269,16 +282,35 @@ public final class SsiStack implements AutoCloseable {
     if (scan != null) {
       takeFirst(scan);
     } else if (sockets) {
-      settings.sockets.forEach(devices::connect);
+      devices.connectAll(settings.sockets);
     } else {
       settings.locations.forEach(devices::take);
     }
-    bond.mac(settings.mac != 0 ? settings.mac : members.devices().getFirst().mac());
     members.awaitLists(members.devices());
+    bond.mac(settings.mac != 0 ? settings.mac : defaultAddress());
     members.join(mac());
     DiscardingPump.runUntil(worker, List.of(port), bond::checked, CHECK_TIMEOUT);
+    checkInterrupt();
+    worker.run(() -> worker.worker().add(port.keeper()));
     follow();
+    state.start();
     Threads.restarting("braid-ssi", this::monitor).start();
+  }
+
+  private long defaultAddress() {
+    List<Device> running =
+        members.devices().stream().filter(it -> StackDevices.driver(it).opened()).toList();
+    boolean missing = running.size() < members.devices().size();
+    for (int i = 1; i < LIST_WAITS && missing && members.guestAddress().isEmpty(); i++) {
+      members.awaitLists(running);
+    }
+    return members.guestAddress().orElse(running.getFirst().mac());
+  }
+
+  private static void checkInterrupt() {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new TransportException("interrupted while waiting for a device");
+    }
   }
 
   private void takeFirst(PciScan from) {
@@ -298,46 +330,34 @@ public final class SsiStack implements AutoCloseable {
     }
     if (members.devices().isEmpty()) {
       throw new TransportException(
-          obstacles.isEmpty()
-              ? "no node answers on a virtio NIC of this machine. Check 'braid status' on the host, or name the devices with sockets or pciFunctions"
-              : obstacles.getFirst());
+          obstacles.stream()
+              .findFirst()
+              .or(from::whyNotProbed)
+              .orElse(
+                  "no node answers on a virtio NIC of this machine. Check 'braid status' on the host, or name the devices with sockets or pciFunctions"));
     }
   }
 
-  /// The stack's own thread. It calls the listener without the lock, so that may change the stack.
+  /// The stack's own thread. It goes on after the worker's end, so a NIC can still be unplugged.
   private void monitor() {
-    Status reported = null;
-    Consumer<List<ClusterNic>> told = null;
-    while (awaitChange()) {
-      Status now = status;
-      Consumer<List<ClusterNic>> current = listener;
-      if (current != null && !(current.equals(told) && now.equals(reported))) {
-        told = current;
-        reported = now;
-        try {
-          current.accept(now.nics);
-        } catch (RuntimeException e) {
-          LOG.error("the listener of the stack has failed", e);
-        }
+    while (!closed) {
+      try {
+        changes.tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS);
+      } catch (InterruptedException _) {
+        // Nobody else knows this thread, which ends with the stack.
       }
+      changes.drainPermits();
+      locked(() -> {
+        if (!closed) {
+          followPlugs();
+          follow();
+        }
+      });
     }
   }
 
-  /// Follows the next change, and returns false when the stack is closed.
-  private boolean awaitChange() {
-    try {
-      changes.tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException _) {
-      // Only a listener can have interrupted this thread, which ends with the stack.
-    }
-    changes.drainPermits();
-    synchronized (this) {
-      if (!closed) {
-        followPlugs();
-        follow();
-      }
-      return !closed;
-    }
+  private synchronized void locked(Runnable action) {
+    action.run();
   }
 
   private void followPlugs() {
@@ -363,22 +383,32 @@ public final class SsiStack implements AutoCloseable {
     List<ClusterNics.Source> sources = new ArrayList<>();
     List<SsiDevice> shown = new ArrayList<>();
     for (Device device : members.devices()) {
-      NicList.State state = states.getOrDefault(device, NicList.State.DOWN);
+      NicList.State use = states.getOrDefault(device, NicList.State.DOWN);
       NicList list = device.list();
       if (list != null) {
-        sources.add(new ClusterNics.Source(list, state));
+        sources.add(new ClusterNics.Source(list, use));
       }
       String node = list == null ? "" : list.node();
-      shown.add(new SsiDevice(device.name(), device.key(), NicUse.of(state), node));
+      shown.add(new SsiDevice(device.name(), device.key(), NicUse.of(use), node));
     }
-    List<ClusterNic> nics =
-        ClusterNics.of(sources).all().stream()
-            .map(it ->
-                new ClusterNic(
-                    it.name(), NicUse.of(it.state()), it.reason(), it.speedMbps(), it.mtu()))
-            .toList();
+    List<ClusterNic> nics = ClusterNics.of(sources).all().stream().map(SsiStack::nic).toList();
+    List<Device> all = members.devices();
     offloads = members.offloads();
-    status = new Status(nics, List.copyOf(shown));
+    port.mtu(
+        all.stream()
+            .mapToInt(it -> StackDevices.driver(it).mtu())
+            .filter(bytes -> bytes > 0)
+            .min()
+            .orElse(Frame.BYTES_MAX));
+    worker.run(() -> problems.look(all, worker.worker().clock().nanos()));
+    state.publish(new StackState.Status(nics, List.copyOf(shown), problems.report()));
+  }
+
+  private static ClusterNic nic(ClusterNics.Row row) {
+    return row.withoutDevice()
+        ? new ClusterNic(row.name(), NicUse.DOWN, row.reason(), 0, row.mtu())
+        : new ClusterNic(
+            row.name(), NicUse.of(row.state()), row.reason(), row.speedMbps(), row.mtu());
   }
 
   /// The one port of all devices. Its link is up while a device can be used; without one, and
@@ -392,10 +422,10 @@ public final class SsiStack implements AutoCloseable {
     return pool;
   }
 
-  /// The source address for the program's frames, as the low 48 bits. The stack announces this one
-  /// after a failover, and pools only its traffic.
+  /// The source address for the program's frames, as the low 48 bits. After a failover the stack
+  /// announces this one, and each other that has sent in the last 300 s and not from the LAN since.
   public long mac() {
-    return bond.first();
+    return bond.mac();
   }
 
   /// The work that frames may leave to the devices, because all of them can do it.
@@ -406,42 +436,73 @@ public final class SsiStack implements AutoCloseable {
   /// The cluster's NICs by name; empty unless a node sends a list. A node tells their true names
   /// only if the settings of its guest have `view: on`.
   public List<ClusterNic> nics() {
-    return status.nics;
+    return state.status().nics();
   }
 
   /// The devices, the oldest first.
   public List<SsiDevice> devices() {
-    return status.devices;
+    return state.status().devices();
   }
 
-  /// Sets who gets [#nics] now, and after each change of them or of [#devices]. It replaces the
-  /// former listener. Changes that follow each other quickly may come as one.
+  /// Why frames do not move, each in a sentence whose words may change between releases; empty
+  /// while all is well. Each also has a counter of [#port], and a log line. While the worker has
+  /// ended or is blocked, all NICs and devices are down as well.
+  public List<String> problems() {
+    return state.status().problems();
+  }
+
+  /// Waits until a device is active; on any thread but the worker.
   ///
-  /// @param next runs on the stack's own thread, and may change the stack. While it blocks, the
-  ///     port still fails over, but the lists are not updated
-  public void onChange(Consumer<List<ClusterNic>> next) {
-    listener = next;
-    changes.release();
+  /// @return false when the time is over, the stack is closed or its worker has ended
+  public boolean awaitLink(Duration timeout) throws InterruptedException {
+    checkNotOn(worker.worker());
+    return state.awaitLink(timeout);
   }
 
-  /// Adds the device behind a socket to a stack of sockets. After a failure nothing has changed.
+  /// Sets who gets [#nics] now, and after each change of them, of [#devices] or of [#problems]. It
+  /// replaces the former listener. Changes that follow each other quickly may come as one.
+  ///
+  /// @param next runs on the stack's own thread, and may change the stack
+  public void onChange(Consumer<List<ClusterNic>> next) {
+    state.listen(next);
+  }
+
+  /// Adds the device behind a socket to a stack of sockets, once its back-end has started it. After
+  /// a failure or an interrupt nothing has changed.
   public void addSocket(Path socket) {
     change(() -> {
       checkKind(true);
-      members.awaitLists(List.of(devices.connect(socket)));
+      VirtioDriver driver;
+      synchronized (this) {
+        driver = devices.connect(socket);
+      }
+      devices.await(driver);
+      locked(() -> admit(members.add(StackDevices.location(socket), driver)));
     });
   }
 
-  /// Adds a virtio NIC to a stack of PCI functions. After a failure nothing has changed.
+  /// Adds a virtio NIC to a stack of PCI functions. After a failure or an interrupt nothing has
+  /// changed.
   public void addPciFunction(String address) {
-    change(() -> {
-      checkKind(false);
-      Device device = devices.take(address);
-      if (scan != null) {
-        scan.taken(device.key());
-      }
+    change(() ->
+        locked(() -> {
+          checkKind(false);
+          Device device = devices.take(address);
+          admit(device);
+          if (scan != null) {
+            scan.taken(device.key());
+          }
+        }));
+  }
+
+  private void admit(Device device) {
+    try {
       members.awaitLists(List.of(device));
-    });
+      checkInterrupt();
+    } catch (RuntimeException e) {
+      devices.close(device);
+      throw e;
+    }
   }
 
   private void checkKind(boolean socket) {
@@ -456,20 +517,24 @@ public final class SsiStack implements AutoCloseable {
   ///
   /// @param location as [SsiDevice#location] has it, or as it was given
   public void remove(String location) {
-    change(() -> {
-      String key =
-          sockets ? StackDevices.location(Path.of(location)) : StackDevices.location(location);
-      devices.close(
-          devices
-              .find(location)
-              .or(() -> devices.find(key))
-              .orElseThrow(() ->
-                  new IllegalArgumentException(
-                      "the stack has no device "
-                          + location
-                          + ". It has "
-                          + devices().stream().map(SsiDevice::location).toList())));
-    });
+    change(() -> devices.release(detach(location)));
+  }
+
+  private synchronized Device detach(String location) {
+    String key =
+        sockets ? StackDevices.location(Path.of(location)) : StackDevices.location(location);
+    Device device =
+        devices
+            .find(location)
+            .or(() -> devices.find(key))
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "the stack has no device %s. It has %s"
+                        .formatted(
+                            location, devices().stream().map(SsiDevice::location).toList())));
+    members.remove(device);
+    follow();
+    return device;
   }
 
   /// Changes the mode: active-backup uses one device, balance-tlb sends through all, and
@@ -480,14 +545,13 @@ public final class SsiStack implements AutoCloseable {
 
   private void change(Runnable action) {
     checkWorker(worker.worker());
-    synchronized (this) {
+    synchronized (changing) {
       if (closed) {
         throw new IllegalStateException("the stack is closed. Open a new one");
       }
       action.run();
-      follow();
+      locked(this::follow);
     }
-    changes.release();
   }
 
   /// Closes the devices, and returns each NIC to its former driver, also if the worker has ended.
@@ -495,10 +559,12 @@ public final class SsiStack implements AutoCloseable {
   @Override
   public void close() {
     checkNotOn(worker.worker());
-    // An interrupt would end the waits for the worker, and leave the NICs with VFIO.
+    // An interrupt could end a write to sysfs, and leave the NICs with VFIO.
     boolean interrupted = Thread.interrupted();
     try {
-      closeOnce();
+      synchronized (changing) {
+        closeOnce();
+      }
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();
@@ -511,16 +577,21 @@ public final class SsiStack implements AutoCloseable {
       return;
     }
     closed = true;
+    state.close();
     changes.release();
     if (scan != null) {
       scan.close();
     }
-    worker.run(bond.bond()::close);
+    worker.run(() -> {
+      worker.worker().remove(port.keeper());
+      bond.bond().close();
+    });
     members.devices().reversed().forEach(devices::close);
     if (worker.call(this::emptyPool) && area.unused()) {
       area.close();
     } else {
-      LOG.warn("the program still holds frames of the stack, so its memory stays mapped");
+      LOG.warn(
+          "the program or a back-end still holds frames of the stack, so its memory stays mapped");
     }
   }
 

@@ -9,18 +9,19 @@ import braid.ssi.bond.ActiveChange;
 import braid.ssi.bond.Bond;
 import braid.ssi.bond.BondConfig;
 import braid.ssi.bond.BondListener;
+import braid.ssi.bond.LearnedHosts;
 import braid.ssi.bond.MemberConfig;
 import braid.ssi.bond.MemberState;
 import braid.ssi.monitor.CcmInterval;
 import braid.ssi.monitor.Continuity;
 import braid.ssi.view.NicList;
-import braid.ssi.wire.LocalAddresses;
 import java.lang.foreign.Arena;
+import java.security.SecureRandom;
 
 /// The bond of a stack, with the settings that the service has by default.
 ///
 /// **Thread**: as [Members.Hooks] says; the listener's methods run on the worker.
-final class StackBond implements Members.Hooks, BondListener, LocalAddresses {
+final class StackBond implements Members.Hooks, BondListener {
   /// A node reports a failed NIC at once, so the interval only limits how soon a node that hangs is
   /// noticed.
   private static final BondConfig CONFIG =
@@ -35,8 +36,8 @@ final class StackBond implements Members.Hooks, BondListener, LocalAddresses {
   private final Runnable changed;
   private final Bond bond;
 
-  /// Set before the first member joins; the worker's command publishes it.
-  private long mac;
+  private final LearnedHosts hosts = new LearnedHosts(new SecureRandom().nextLong());
+  private volatile long mac;
 
   /// @param changed runs on the worker after each change of a member or of a node's list
   StackBond(DeviceWorker worker, BondMode mode, Runnable changed) {
@@ -46,12 +47,17 @@ final class StackBond implements Members.Hooks, BondListener, LocalAddresses {
     var control = new FramePool(memory, CONTROL_BYTES, 0);
     var clock = worker.worker().clock();
     this.bond =
-        worker.call(() -> new Bond("ssi0", this, CONFIG.withMode(mode), control, clock, this));
+        worker.call(() -> new Bond("ssi0", hosts, CONFIG.withMode(mode), control, clock, this));
   }
 
   /// Sets the address of the stack's user, once.
   void mac(long address) {
     mac = address;
+    worker.run(() -> hosts.fix(address, worker.worker().clock().nanos()));
+  }
+
+  long mac() {
+    return mac;
   }
 
   void mode(BondMode mode) {
@@ -64,16 +70,6 @@ final class StackBond implements Members.Hooks, BondListener, LocalAddresses {
         .noneMatch(it ->
             it.link().up()
                 && (it.state() == MemberState.DOWN || it.state() == MemberState.PROBING));
-  }
-
-  @Override
-  public boolean contains(long address) {
-    return address == mac;
-  }
-
-  @Override
-  public long first() {
-    return mac;
   }
 
   @Override

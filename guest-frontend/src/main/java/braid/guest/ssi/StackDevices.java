@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
 final class StackDevices {
   private static final Logger LOG = LoggerFactory.getLogger("braid.guest");
 
+  /// How long opening waits for further devices once the first one runs.
+  private static final Duration GRACE = Duration.ofSeconds(1);
+
   private final DeviceWorker worker;
   private final StackBond bond;
   private final Members members;
@@ -72,10 +75,37 @@ final class StackDevices {
         "the stack has the device " + location + " already. Name each device once");
   }
 
-  Device connect(Path socket) {
+  /// The driver of a stack's device.
+  static VirtioDriver driver(Device device) {
+    return (VirtioDriver) device.driver();
+  }
+
+  /// Adds devices, and waits until one of them runs. The others go on connecting.
+  ///
+  /// @throws TransportException when none does, with the reason of each
+  void connectAll(List<Path> sockets) {
+    List<VirtioDriver> all =
+        sockets.stream().map(it -> driver(members.add(location(it), connect(it)))).toList();
+    VirtioDriver.awaitAny(all, connectTimeout);
+    VirtioDriver.awaitAll(all, GRACE);
+  }
+
+  /// Begins to connect to a socket. The caller adds the driver to the members, or closes it.
+  VirtioDriver connect(Path socket) {
     return open(
         location(socket),
-        setup -> VirtioDriver.connect(worker, setup, socket, connectTimeout, this::announce));
+        setup -> VirtioDriver.connectLater(worker, setup, socket, this::announce));
+  }
+
+  /// Waits for a driver of [#connect], and closes it if it does not come to run. It uses nothing of
+  /// the stack, so other threads may do so meanwhile.
+  void await(VirtioDriver driver) {
+    try {
+      VirtioDriver.awaitAny(List.of(driver), connectTimeout);
+    } catch (TransportException e) {
+      driver.close();
+      throw e;
+    }
   }
 
   Device take(String address) {
@@ -85,9 +115,11 @@ final class StackDevices {
       throw new TransportException(
           "PCI function " + function + " is no virtio NIC. Name one that 'lspci -D' shows as such");
     }
-    return open(
+    return members.add(
         function.address(),
-        setup -> VirtioDriver.take(worker, setup, function, bond::changed, this::announce));
+        open(
+            function.address(),
+            setup -> VirtioDriver.take(worker, setup, function, bond::changed, this::announce)));
   }
 
   /// Takes a NIC that a scan has found.
@@ -110,11 +142,13 @@ final class StackDevices {
     return Optional.of(message);
   }
 
-  private Device open(String location, Function<VirtioDriver.Setup, VirtioDriver> opener) {
+  private VirtioDriver open(String location, Function<VirtioDriver.Setup, VirtioDriver> opener) {
     if (find(location).isPresent()) {
       throw twice(location);
     }
-    return members.add(location, area.open(Device.nameOf(members.freeNumber()), opener));
+    VirtioDriver driver = area.open(Device.nameOf(members.freeNumber()), opener);
+    worker.run(() -> driver.port().confine(worker.worker()));
+    return driver;
   }
 
   /// On the worker: a device asks for announcements, as after a live migration.
@@ -129,6 +163,12 @@ final class StackDevices {
   /// Takes a device out of the bond, and gives a PCI function back to its former driver.
   void close(Device device) {
     members.remove(device);
+    release(device);
+  }
+
+  /// The second half of [#close], which may wait for a back-end. Like [#await] it uses nothing of
+  /// the stack.
+  void release(Device device) {
     try {
       device.driver().close();
     } catch (LinuxException e) {

@@ -19,6 +19,7 @@ import braid.ssi.view.ViewPort;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// A vhost-user back-end that answers each test frame. With a list it behaves as a node does.
@@ -29,6 +30,9 @@ final class EchoBackend implements Pump, AutoCloseable {
   final Path socket;
   final AtomicInteger echoed = new AtomicInteger();
 
+  /// The source of each RARP frame that it has got.
+  final List<Long> announced = new CopyOnWriteArrayList<>();
+
   /// It keeps its socket and its link, and moves nothing.
   volatile boolean hangs;
 
@@ -37,6 +41,7 @@ final class EchoBackend implements Pump, AutoCloseable {
   private final ViewPort view;
   private final Port guest;
   private final Frame[] batch = new Frame[1];
+  private final FramePool lan = new FramePool(Arena.ofAuto().allocate(16 * 192, 64), 192, 0);
   private volatile byte[] list;
 
   /// @param node whether it answers continuity checks
@@ -65,6 +70,20 @@ final class EchoBackend implements Pump, AutoCloseable {
     return new NicList("alpha", true, 0, List.of(only)).encode();
   }
 
+  /// Sends the guest a broadcast of the LAN.
+  void broadcastFrom(long source) {
+    worker.run(() -> {
+      Frame frame = lan.take();
+      Ethernet.write(frame, 60, Ethernet.BROADCAST, source, TYPE);
+      guest.send(new Frame[] {frame}, 1);
+      guest.flush();
+    });
+  }
+
+  void link(LinkState state) {
+    endpoint.link(state);
+  }
+
   void list(byte[] next) {
     list = next;
     worker.wake();
@@ -77,6 +96,9 @@ final class EchoBackend implements Pump, AutoCloseable {
     }
     int count = guest.receive(batch, 1);
     view.publish(list);
+    if (count == 1 && Ethernet.type(batch[0]) == Ethernet.TYPE_RARP) {
+      announced.add(batch[0].mac(Ethernet.SOURCE));
+    }
     if (count == 1 && Ethernet.type(batch[0]) == TYPE && guest.room() > 0) {
       batch[0].putMac(Ethernet.DESTINATION, batch[0].mac(Ethernet.SOURCE));
       batch[0].putMac(Ethernet.SOURCE, PEER);

@@ -9,114 +9,20 @@ import static org.awaitility.Awaitility.await;
 import braid.guest.TransportException;
 import braid.kernel.uring.IoUring;
 import braid.port.Clock;
-import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.ParkWaiter;
-import braid.port.Pump;
 import braid.port.Worker;
 import braid.ssi.BondMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// A program's stack over real sockets. It needs neither root nor io_uring.
-class SsiStackTest {
-  private static final long MAC = 0x0200_0000_0001L;
-
-  @TempDir Path folder;
-  private final Worker worker =
-      new Worker("program", Clock.SYSTEM, IoUring.withFallback(64), 0).start();
-  private final List<EchoBackend> backends = new ArrayList<>();
-  private final AtomicInteger answers = new AtomicInteger();
-  private SsiStack stack;
-
-  @AfterEach
-  void close() {
-    if (stack != null) {
-      stack.close();
-    }
-    worker.close();
-    backends.forEach(EchoBackend::close);
-    assertThat(worker.failure()).isNull();
-  }
-
-  private EchoBackend backend(String name, boolean node, byte[] list) {
-    backends.add(new EchoBackend(folder.resolve(name), MAC + backends.size(), node, list));
-    return backends.getLast();
-  }
-
-  private EchoBackend nodeFor(String host) {
-    return backend(host, true, EchoBackend.dedicatedTo(host + "/lan"));
-  }
-
-  private static SsiStack.Builder over(EchoBackend... all) {
-    return SsiStack.builder().sockets(Stream.of(all).map(each -> each.socket).toList());
-  }
-
-  private void open(SsiStack.Builder settings) {
-    stack = settings.open(worker);
-    worker.run(() -> worker.add(new Receiver()));
-  }
-
-  private final class Receiver implements Pump {
-    private final Frame[] batch = new Frame[32];
-
-    @Override
-    public int pump() {
-      int count = stack.port().receive(batch, batch.length);
-      Frame.release(batch, 0, count);
-      answers.addAndGet(count);
-      stack.port().flush();
-      return count;
-    }
-
-    @Override
-    public boolean arm() {
-      return stack.port().arm();
-    }
-
-    @Override
-    public long deadline() {
-      return stack.port().deadline();
-    }
-  }
-
-  private void send() {
-    worker.run(() -> {
-      Frame frame = stack.pool().take();
-      if (frame != null) {
-        Ethernet.write(frame, 1000, EchoBackend.PEER, stack.mac(), EchoBackend.TYPE);
-        stack.port().send(new Frame[] {frame}, 1);
-        stack.port().flush();
-      }
-    });
-  }
-
-  /// Sends frames until that back-end has answered one, and the program has got an answer.
-  private void awaitTrafficThrough(EchoBackend backend) {
-    int echoed = backend.echoed.get();
-    int received = answers.get();
-    await()
-        .pollInterval(Duration.ofMillis(10))
-        .until(() -> {
-          send();
-          return backend.echoed.get() > echoed && answers.get() > received;
-        });
-  }
-
-  private void awaitNics(String expected) {
-    await().untilAsserted(() -> assertThat(stack.nics()).hasToString(expected));
-  }
-
+class SsiStackTest extends StackFixture {
   @Test
   void onOtherBackEndsItFailsOverWhenASocketEndsAndReturns() {
     EchoBackend first = backend("a", false, null);
@@ -198,18 +104,13 @@ class SsiStackTest {
   }
 
   @Test
-  void aSocketThatNobodyServesChangesNothingAndAFailedStartReleasesTheOthers() {
+  void aSocketThatNobodyServesIsNotAdded() {
     EchoBackend alpha = nodeFor("alpha");
     Path nobody = folder.resolve("nobody");
-    Duration second = Duration.ofSeconds(1);
-    assertThatThrownBy(
-            () -> over(alpha).sockets(List.of(nobody)).connectTimeout(second).open(worker))
+    open(over(alpha).connectTimeout(Duration.ofSeconds(2)));
+    assertThatThrownBy(() -> stack.addSocket(nobody))
         .isInstanceOf(TransportException.class)
         .hasMessageContainingAll(nobody.toString(), "start it first");
-
-    // A back-end serves one driver at a time.
-    open(over(alpha).connectTimeout(second));
-    assertThatThrownBy(() -> stack.addSocket(nobody)).isInstanceOf(TransportException.class);
 
     assertThat(stack.devices()).hasSize(1);
     awaitTrafficThrough(alpha);
