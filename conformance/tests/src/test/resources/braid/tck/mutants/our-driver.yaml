@@ -33,6 +33,6 @@ mutants:
   - {in: ControlCommand, change: [["data.putShort((short) pairs);", "data.putShort((short) 0);"]], breaks: [5.1.6.5.7.1-1]}
   - {in: DriverQueues, change: [["      receivers[pair].attach(rx[pair], delta, features);", "      receivers[0].attach(rx[0], delta, features);"]], breaks: [5.1.6.3.1-4]}
   - {in: ControlRing, change: [["if (queue.kickNeeded()) {", "if (true) {"]], breaks: [2.7.10.1-7]}
-  - {in: VirtioNetPort, change: [["announce.run();", ""]], breaks: [5.1.6.5.4.1-1]}
+  - {in: VirtioNetPort, change: [["announce.run();\n        submitCommand();", "submitCommand();"]], breaks: [5.1.6.5.4.1-1]}
   - {in: DeviceSettings, change: [["acknowledgementDue = true;", ""]], breaks: [5.1.6.5.4.1-2]}
-  - {in: VhostUserTransport, change: [["present.config(offered);", "present.config(offered & ~Features.of(Feature.RSS, Feature.SPEED_DUPLEX));"]], breaks: [5.1.4.2-11]}
+  - {in: VhostUserTransport, change: [["present.config(deviceFeatures());", "present.config(deviceFeatures() & ~Features.of(Feature.RSS, Feature.SPEED_DUPLEX));"]], breaks: [5.1.4.2-11]}
