@@ -9,6 +9,7 @@ module braid.directory {
   requires org.jgroups;
   requires org.jgroups.raft;
   requires tools.jackson.core;
+  requires tools.jackson.jr.ob;
 
   exports braid.directory to
       braid.cli,

@@ -3,7 +3,6 @@ package braid.directory;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -17,15 +16,13 @@ import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.jr.ob.JSON;
 
 /// JSON in files and between nodes, as maps, lists, texts, whole numbers and truths.
 ///
-/// By streams: a library that binds records would make every start of a node wait for it.
+/// It uses Jackson's light binder, because the mapper would make every start of a node wait.
 final class JsonFields {
-  /// What `null` is read as.
-  static final Object NONE = new Object();
-
-  private static final JsonFactory JSON =
+  private static final JsonFactory FACTORY =
       JsonFactory.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .streamReadConstraints(
@@ -38,11 +35,13 @@ final class JsonFields {
                   .build())
           .build();
 
+  private static final JSON BINDER = JSON.builder(FACTORY).build();
+
   private JsonFields() {}
 
   static byte[] bytes(Consumer<JsonGenerator> writer) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), out)) {
+    try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
       writer.accept(json.writeStartObject());
       json.writeEndObject();
     }
@@ -54,9 +53,9 @@ final class JsonFields {
   /// @throws IllegalArgumentException when it is none, or beyond a limit
   static Map<?, ?> parse(byte[] bytes) {
     String text = new String(bytes, StandardCharsets.UTF_8);
-    try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), text)) {
+    try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), text)) {
       if (json.nextToken() == JsonToken.START_OBJECT
-          && value(json) instanceof Map<?, ?> object
+          && BINDER.anyFrom(json) instanceof Map<?, ?> object
           && json.nextToken() == null) {
         return object;
       }
@@ -66,36 +65,13 @@ final class JsonFields {
     }
   }
 
-  private static Object value(JsonParser json) {
-    return switch (json.currentToken()) {
-      case START_OBJECT -> {
-        Map<String, Object> object = new HashMap<>();
-        for (String name = json.nextName(); name != null; name = json.nextName()) {
-          json.nextToken();
-          object.put(name, value(json));
-        }
-        yield object;
-      }
-      case START_ARRAY -> {
-        List<Object> list = new ArrayList<>();
-        while (json.nextToken() != JsonToken.END_ARRAY) {
-          list.add(value(json));
-        }
-        yield list;
-      }
-      case VALUE_NUMBER_INT -> json.getLongValue();
-      case VALUE_NUMBER_FLOAT -> json.getDoubleValue();
-      case VALUE_TRUE, VALUE_FALSE -> json.getBooleanValue();
-      case VALUE_NULL -> NONE;
-      default -> json.getString();
-    };
-  }
-
   /// A field that must be there.
   ///
   /// @throws IllegalArgumentException when it is missing or of another type
   static <T> T get(Map<?, ?> object, String name, Class<T> type) {
-    Object value = object.get(name);
+    // The binder reads a whole number into the smallest type that holds it.
+    Object found = object.get(name);
+    Object value = found instanceof Integer small ? Long.valueOf(small) : found;
     if (!type.isInstance(value)) {
       String expected = type.getSimpleName().toLowerCase(Locale.ROOT);
       throw new IllegalArgumentException("'" + name + "' is missing, or no " + expected);

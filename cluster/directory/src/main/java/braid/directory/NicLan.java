@@ -1,6 +1,7 @@
 package braid.directory;
 
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -144,7 +145,9 @@ public record NicLan(
 
     private static List<Long> numbers(Map<?, ?> lan, String name) {
       List<?> list = JsonFields.get(lan, name, List.class);
-      return list.stream().map(one -> JsonFields.get(Map.of(name, one), name, Long.class)).toList();
+      return list.stream()
+          .map(one -> JsonFields.get(Collections.singletonMap(name, one), name, Long.class))
+          .toList();
     }
   }
 
@@ -240,6 +243,8 @@ public record NicLan(
 
   private static List<Integer> ids(Map<?, ?> lan, String name) {
     List<?> list = JsonFields.get(lan, name, List.class);
-    return list.stream().map(id -> JsonFields.integer(Map.of(name, id), name)).toList();
+    return list.stream()
+        .map(id -> JsonFields.integer(Collections.singletonMap(name, id), name))
+        .toList();
   }
 }

@@ -148,7 +148,7 @@ record Publication(String node, long incarnation, long sequence, List<NicRecord>
     if (!MAC.matcher(mac).matches()) {
       throw new IllegalArgumentException("'mac' is not six octets, such as 02:00:5e:00:00:01");
     }
-    boolean lent = !JsonFields.NONE.equals(nic.get("fabric_address"));
+    boolean lent = nic.get("fabric_address") != null || !nic.containsKey("fabric_address");
     return new NicRecord(
         node,
         JsonFields.get(nic, "nic", String.class),

@@ -24,7 +24,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Converts the protocol's ordinary messages with Jackson's parser and generator alone. Setting up
-/// the mapper would take half of the time of a command that asks one question.
+/// the mapper would take half of the time of a command that asks one question, and Jackson's light
+/// binder makes no [JsonNode].
 ///
 /// Each method returns what the mapper of [Json] would, or throws [NeedsMapper]. So the mapper
 /// alone decides about missing keys and unusual values, and words all errors.
