@@ -210,7 +210,7 @@ case_bad_images() {
 case_plain() {
   boot
   shows 'ssi0 is up'
-  sh -ec "$(grep -ao '.* link set to-a down' "$screen")"
+  sh -ec "$(grep -ao '.* link set to-alpha down' "$screen")"
   eventually guest_prints 'ping -c 1 -W 2 10.77.0.1' 'status=0'
   press 'poweroff -f\n'
   ends_with 0

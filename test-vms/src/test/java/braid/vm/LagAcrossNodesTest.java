@@ -2,11 +2,12 @@ package braid.vm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import braid.vm.demo.ClusterScene;
+import braid.vm.demo.FaultKind;
 import braid.vm.demo.LagSwitch;
 import braid.vm.measure.Iperf;
+import braid.vm.wiring.DefaultCluster;
+import braid.vm.wiring.Topology;
 import java.nio.file.Path;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,36 +23,30 @@ class LagAcrossNodesTest {
   @Test
   void theSwitchSpreadsWhatItSendsOverThreeNodesAndLosesOneAndGetsItBack() {
     try (Testbed testbed = Testbed.open(Path.of("target", "logs", "lag-across-nodes"))) {
-      ClusterScene scene =
-          ClusterScene.start(
-              testbed, new ClusterScene.Settings("", NODES, 0, LagSwitch.BOND, false, true));
-      LagSwitch other = new LagSwitch(scene, NODES);
-      UmlVm guest = scene.guest();
+      DefaultCluster cluster = LagSwitch.cluster(testbed, 0);
+      LagSwitch other = new LagSwitch(cluster);
+      UmlVm guest = cluster.boot(cluster.alpha(), Topology.GUEST);
       Pings pings = new Pings(20, 50, LagSwitch.ADDRESS);
       pings.assertAnswered(guest);
 
-      long[] before = received(scene);
+      long[] before = received(cluster);
       Iperf.Result inward = Iperf.run(guest, LagSwitch.ADDRESS, FLOWS, 3, true);
       assertThat(inward.megabits()).hasSize(FLOWS);
-      long[] after = received(scene);
+      long[] after = received(cluster);
       for (int i = 0; i < NODES; i++) {
         assertThat(after[i] - before[i]).as("bytes by node %d's uplink", i).isGreaterThan(100_000);
       }
 
-      scene.killNode(1);
+      FaultKind.KILL.set(cluster, cluster.beta(), true);
       other.awaitLinks(NODES - 1);
       pings.assertAnswered(guest);
-      scene.startNode(1);
+      FaultKind.KILL.set(cluster, cluster.beta(), false);
       other.awaitLinks(NODES);
       pings.assertAnswered(guest);
     }
   }
 
-  private static long[] received(ClusterScene scene) {
-    return IntStream.range(0, NODES)
-        .mapToLong(i ->
-            Long.parseLong(
-                scene.space(i).run("cat", "/sys/class/net/eth0/statistics/rx_bytes").strip()))
-        .toArray();
+  private static long[] received(DefaultCluster cluster) {
+    return cluster.hosts().stream().mapToLong(host -> host.receivedBytes("eth0")).toArray();
   }
 }

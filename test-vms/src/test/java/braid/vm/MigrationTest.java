@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.vm.demo.MigrationDemo;
 import braid.vm.demo.MigrationScene;
-import braid.vm.demo.Scene;
+import braid.vm.wiring.Topology;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -55,7 +55,7 @@ class MigrationTest {
 
   private static void assertReached(MigrationScene scene) {
     // The LAN learns where the guest is when the guest announces itself.
-    scene.lan().run("ping", "-c", "1", "-w", "20", Scene.GUEST);
-    new Pings(20, 10, Scene.GUEST).assertAnswered(scene.lan());
+    scene.lan().run("ping", "-c", "1", "-w", "20", Topology.GUEST);
+    new Pings(20, 10, Topology.GUEST).assertAnswered(scene.lan());
   }
 }

@@ -44,21 +44,7 @@ final class DefaultsRig implements FaultRig {
   @Override
   public void set(FaultKind kind, boolean broken) {
     Lan network = borrowing ? cluster.clusterSwitch() : cluster.lan();
-    String port = Topology.port(lender());
-    boolean carrier = kind == FaultKind.CARRIER || kind == FaultKind.LATE_CARRIER;
-    if (kind == FaultKind.LATE_CARRIER && broken) {
-      network.silence(port);
-      Deadline.pause(FaultKind.CARRIER_DELAY);
-    }
-    if (carrier && broken) {
-      network.unplug(port);
-    } else if (carrier) {
-      network.plug(port);
-    } else if (broken) {
-      network.silence(port);
-    } else {
-      network.restore(port);
-    }
+    kind.setAtPort(network, Topology.port(lender()), broken);
     Deadline.pause(UNDISTURBED);
   }
 

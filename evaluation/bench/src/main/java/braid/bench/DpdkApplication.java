@@ -3,8 +3,8 @@ package braid.bench;
 import braid.vm.Child;
 import braid.vm.Namespace;
 import braid.vm.Testbed;
-import braid.vm.demo.Scene;
 import braid.vm.measure.UdpProbe;
+import braid.vm.wiring.Topology;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /// and the traffic's end is in a namespace behind the latter. It polls a whole processor.
 final class DpdkApplication implements End {
   private static final Duration WAIT = Duration.ofMinutes(1);
-  private static final String MAC = Scene.MAC;
+  private static final String MAC = Topology.GUEST_MAC;
 
   private final Child testpmd;
   private final UdpProbe probe;
@@ -38,9 +38,10 @@ final class DpdkApplication implements End {
     testpmd.console().await(Pattern.compile("Done|Press enter|testpmd>"), WAIT);
     setup.commands.forEach(testpmd::say);
     testpmd.say("start");
-    space.address("dtap0", Scene.GUEST + "/24");
+    space.address("dtap0", Topology.GUEST + "/24");
     space.ip("link", "set", "dtap0", "up");
-    probe = UdpProbe.start(testbed, prefix + "udp", space, lan, Scene.GUEST, Scene.PEER, port);
+    probe =
+        UdpProbe.start(testbed, prefix + "udp", space, lan, Topology.GUEST, Topology.GATEWAY, port);
   }
 
   /// The devices and commands of an application.

@@ -3,7 +3,6 @@ package braid.bench;
 import braid.vm.Deadline;
 import braid.vm.Guest;
 import braid.vm.Testbed;
-import braid.vm.demo.Scene;
 import braid.vm.measure.Iperf;
 import braid.vm.measure.UdpProbe;
 import braid.vm.wiring.DefaultCluster;
@@ -38,10 +37,10 @@ final class FrontEndModes {
     Iperf.serve(testbed, cluster.lan().namespace());
     cluster.alpha().run("braid guests add vm2");
     transparent = launch(FrontEndVm.define(cluster.alpha(), "--transparent"));
-    double early = untilConnected(transparent, Scene.GUEST);
+    double early = untilConnected(transparent, Topology.GUEST);
     replacing = launch(FrontEndVm.define("vm2", cluster.alpha()));
     start = List.of(early, untilConnected(replacing, OTHER_ADDRESS));
-    transparent.connect(Scene.GUEST);
+    transparent.connect(Topology.GUEST);
     replacing.connect(OTHER_ADDRESS);
   }
 
@@ -87,7 +86,7 @@ final class FrontEndModes {
 
   private List<Double> pauses(Consumer<FrontEndVm> fault) {
     List<UdpProbe> probes =
-        List.of(probe(transparent, Scene.GUEST), probe(replacing, OTHER_ADDRESS));
+        List.of(probe(transparent, Topology.GUEST), probe(replacing, OTHER_ADDRESS));
     Deadline.pause(Duration.ofMillis(500));
     int mark = transparent.log().mark();
     fault.accept(transparent);

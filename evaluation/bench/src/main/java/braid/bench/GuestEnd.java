@@ -4,8 +4,8 @@ import braid.vm.Guest;
 import braid.vm.Lan;
 import braid.vm.QemuVm;
 import braid.vm.Testbed;
-import braid.vm.demo.Scene;
 import braid.vm.measure.UdpProbe;
+import braid.vm.wiring.Topology;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /// A guest and its traffic with the peer on the LAN.
@@ -18,7 +18,7 @@ record GuestEnd(Guest vm, UdpProbe probe) implements End {
     return new GuestEnd(
         vm,
         UdpProbe.start(
-            testbed, prefix + "udp", vm, lan.namespace(), Scene.GUEST, Scene.PEER, port));
+            testbed, prefix + "udp", vm, lan.namespace(), Topology.GUEST, Topology.GATEWAY, port));
   }
 
   /// An emulated guest uses the processor even without traffic, user-mode Linux does not.

@@ -7,12 +7,12 @@ import braid.vm.Namespace;
 import braid.vm.Nic;
 import braid.vm.QemuVm;
 import braid.vm.Testbed;
-import braid.vm.demo.Scene;
 import braid.vm.measure.Environment;
 import braid.vm.measure.ResultFile;
 import braid.vm.measure.Traffic;
 import braid.vm.measure.UdpProbe;
 import braid.vm.measure.UdpReport;
+import braid.vm.wiring.Topology;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -194,7 +194,7 @@ final class RestartBench {
       this.socket = testbed.directory().resolve("vm1.sock");
       // Not the node's: the peer keeps its address there.
       host.ip("link", "add", "br0", "type", "bridge");
-      host.address("br0", Scene.PEER + "/24");
+      host.address("br0", Topology.GATEWAY + "/24");
       host.ip("link", "set", "br0", "up");
       this.node = node(READY);
       standBy();
@@ -242,11 +242,13 @@ final class RestartBench {
               .nic(
                   new Nic.VhostUser(
                       socket,
-                      Scene.MAC + STAYS_UP + (front == Front.QEMU_PACKED ? ",packed=on" : "")))
-              .address(Scene.GUEST + "/24")
+                      Topology.GUEST_MAC
+                          + STAYS_UP
+                          + (front == Front.QEMU_PACKED ? ",packed=on" : "")))
+              .address(Topology.GUEST + "/24")
               .start(testbed);
       vm.awaitReady(Guest.BOOT);
-      return UdpProbe.start(testbed, "udp", vm, host, Scene.GUEST, Scene.PEER, PORT);
+      return UdpProbe.start(testbed, "udp", vm, host, Topology.GUEST, Topology.GATEWAY, PORT);
     }
 
     private void follow() {

@@ -9,7 +9,6 @@ import braid.vm.Deadline;
 import braid.vm.Guest;
 import braid.vm.Nic;
 import braid.vm.Testbed;
-import braid.vm.demo.Scene;
 import braid.vm.measure.Iperf;
 import braid.vm.wiring.DefaultCluster;
 import braid.vm.wiring.FrontEndVm;
@@ -131,7 +130,7 @@ final class SsiBench {
     if (options.parts().contains(Part.START)) {
       early = StartRates.measure(frontEnd, out);
     } else {
-      frontEnd.connect(Scene.GUEST);
+      frontEnd.connect(Topology.GUEST);
     }
     vm.check(STOCK_SET_UP);
     if (options.parts().contains(Part.STEADY)) {
@@ -148,7 +147,7 @@ final class SsiBench {
     int processors = options.processors().getLast();
     FrontEndVm frontEnd = twoDevices(testbed, processors, FrontEndVm::defineWithoutIommu);
     Guest vm = frontEnd.vm();
-    frontEnd.connect(Scene.GUEST);
+    frontEnd.connect(Topology.GUEST);
     vm.check(STOCK_SET_UP);
     List<Entrant> sides =
         List.of(
@@ -164,7 +163,7 @@ final class SsiBench {
     FrontEndVm frontEnd =
         twoDevices(testbed, options.processors().getLast(), FrontEndVm::defineWithoutAddedDevice);
     Guest vm = frontEnd.vm();
-    frontEnd.connect(Scene.GUEST);
+    frontEnd.connect(Topology.GUEST);
     vm.check(STOCK_SET_UP);
     warmUp(() -> eachWay(vm, Topology.GATEWAY));
     return way(
@@ -197,7 +196,7 @@ final class SsiBench {
             cluster,
             options.processors().getLast(),
             host -> FrontEndVm.define(host, layout));
-    frontEnd.connect(Scene.GUEST);
+    frontEnd.connect(Topology.GUEST);
     frontEnd.vm().check(STOCK_SET_UP);
     warmUp(() -> onOurDriver(frontEnd));
     return way(name, () -> onOurDriver(frontEnd), () -> eachWay(frontEnd.vm(), STOCK_PEER));
@@ -286,7 +285,7 @@ final class SsiBench {
         FrontEndVm.define(cluster.alpha(), "--per-nic").mode("balance-tlb");
     definition.machine().processors(options.processors().getLast());
     FrontEndVm frontEnd = definition.start(testbed);
-    frontEnd.connect(Scene.GUEST);
+    frontEnd.connect(Topology.GUEST);
     Entrant three = Entrant.of("three uplinks", () -> flows(cluster, frontEnd.vm(), true));
     Entrant one = Entrant.of("one uplink", () -> flows(cluster, frontEnd.vm(), false));
     // A limited uplink makes TCP send small frames, and few of them, so the JIT needs all the time.

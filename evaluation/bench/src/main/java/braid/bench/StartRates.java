@@ -1,6 +1,5 @@
 package braid.bench;
 
-import braid.vm.demo.Scene;
 import braid.vm.measure.Iperf;
 import braid.vm.wiring.FrontEndVm;
 import braid.vm.wiring.Topology;
@@ -31,7 +30,7 @@ final class StartRates {
   static List<Rates> measure(FrontEndVm frontEnd, PrintStream out) {
     frontEnd.awaitLaunch();
     long launch = System.nanoTime();
-    frontEnd.connect(Scene.GUEST);
+    frontEnd.connect(Topology.GUEST);
     double connected = secondsSince(launch);
     out.printf(Locale.ROOT, "%5.1f s after the launch: the gateway answers%n", connected);
     List<Sample> samples = new ArrayList<>();

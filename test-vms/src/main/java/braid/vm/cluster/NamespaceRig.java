@@ -152,20 +152,9 @@ final class NamespaceRig implements Rig {
     @Override
     public void limitPort(int megabits) {
       if (megabits > 0 || limited) {
-        limit(cluster.lan().namespace(), port, megabits);
-        limit(machine.network(), TOPOLOGY.lanNic(), megabits);
+        cluster.limitPort(machine, megabits);
       }
       limited = megabits > 0;
-    }
-
-    /// The burst holds one frame of TCP segmentation offload.
-    private static void limit(Namespace network, String sender, int megabits) {
-      String command =
-          megabits == 0
-              ? "tc qdisc del dev %s root".formatted(sender)
-              : "tc qdisc replace dev %s root tbf rate %dmbit burst 70kb latency 25ms"
-                  .formatted(sender, megabits);
-      network.run(command.split(" ", -1));
     }
 
     @Override

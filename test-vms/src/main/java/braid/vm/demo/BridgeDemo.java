@@ -59,7 +59,7 @@ final class BridgeDemo {
         QemuVm.builder("vm")
             .namespace(alpha.network())
             .nic(new Nic.Tap("tap100i0", "02:00:00:00:77:01"))
-            .address(Scene.GUEST + "/24")
+            .address(Topology.GUEST + "/24")
             .start(cluster.testbed());
     guest.awaitReady(Guest.BOOT);
     guest.pingUntilAnswered(Topology.GATEWAY);

@@ -18,7 +18,9 @@ import braid.vm.measure.ResultFile;
 import braid.vm.measure.TcpReport;
 import braid.vm.measure.Traffic;
 import braid.vm.measure.UdpProbe;
+import braid.vm.wiring.DefaultCluster;
 import braid.vm.wiring.TcpTransfer;
+import braid.vm.wiring.Topology;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -166,12 +168,9 @@ public final class ClusterDemo {
   private void aggregated(Path logs) {
     try (Testbed testbed = Testbed.open(logs)) {
       say("start", "three nodes whose uplinks are one aggregated link (LACP) of a Linux bond");
-      ClusterScene scene =
-          ClusterScene.start(
-              testbed,
-              new ClusterScene.Settings("", NODES, RATE_MBIT, LagSwitch.BOND, false, true));
-      LagSwitch _ = new LagSwitch(scene, NODES);
-      UmlVm guest = scene.guest();
+      DefaultCluster cluster = LagSwitch.cluster(testbed, RATE_MBIT);
+      new LagSwitch(cluster);
+      UmlVm guest = cluster.boot(cluster.alpha(), Topology.GUEST);
       say("warm up", "16 flows to the guest for " + extent.warmUp + " s");
       Iperf.run(guest, LagSwitch.ADDRESS, 16, extent.warmUp, true);
       Iperf.Result result = Iperf.run(guest, LagSwitch.ADDRESS, 16, extent.seconds, true);

@@ -5,6 +5,7 @@ import braid.vm.TestbedException;
 import braid.vm.measure.Environment;
 import braid.vm.measure.Traffic;
 import braid.vm.measure.UdpProbe;
+import braid.vm.wiring.Topology;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Consumer;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -21,8 +21,8 @@ import tools.jackson.databind.node.ObjectNode;
 /// and shows what the guest noticed.
 ///
 /// Each round: a second without any fault (its longest gap is the floor that this machine has
-/// anyway), the fault on node A, the bond moves to node B, the fault is removed, the bond moves
-/// back to node A. Packets are counted between marks taken before the fault, after the move, before
+/// anyway), the fault on alpha, the bond moves to beta, the fault is removed, the bond moves
+/// back to alpha. Packets are counted between marks taken before the fault, after the move, before
 /// the repair and after the move back.
 public final class FailoverDemo {
   private static final Duration SETTLE = Duration.ofMillis(700);
@@ -32,27 +32,17 @@ public final class FailoverDemo {
 
   static final String FLOOR = "no fault (floor)";
 
-  /// A way to break the path through node A, and to repair it.
-  private record Kind(
-      String name, String what, Consumer<FailoverRig> fault, Consumer<FailoverRig> repair) {}
+  /// A way to break the path through alpha, and to repair it.
+  private record Kind(String name, String what, FaultKind fault) {}
 
   private static final List<Kind> KINDS =
       List.of(
-          new Kind(
-              "carrier off",
-              "cable out of node A's NIC",
-              r -> r.scene().carrier(0, false),
-              r -> r.scene().carrier(0, true)),
-          new Kind(
-              "kill -9",
-              "kill -9 of node A's process",
-              r -> r.scene().killNode(0),
-              r -> r.scene().startNode(0)),
+          new Kind("carrier off", "cable out of alpha's NIC", FaultKind.CARRIER),
+          new Kind("kill -9", "kill -9 of alpha's process", FaultKind.KILL),
           new Kind(
               "silent blackhole",
-              "the switch forwards nothing for node A's NIC any more",
-              r -> r.scene().silence(0, true),
-              r -> r.scene().silence(0, false)));
+              "the switch forwards nothing for alpha's NIC any more",
+              FaultKind.SILENT));
 
   private final PrintStream out;
   private final long tcpBytes;
@@ -86,10 +76,10 @@ public final class FailoverDemo {
   public ObjectNode run(Path logs, int rounds, List<String> guestOptions) {
     try (Testbed testbed = Testbed.open(logs)) {
       say("start", "two nodes, a LAN with a peer, a virtual machine (QEMU without KVM: a minute)");
-      FailoverRig rig = FailoverRig.start(testbed, guestOptions);
-      say("guest", "ssi0 is up at " + Scene.GUEST + ", load average " + Environment.load());
+      FailoverRig rig = new FailoverRig(testbed, guestOptions);
+      say("guest", "ssi0 is up at " + Topology.GUEST + ", load average " + Environment.load());
       GuestTraffic traffic =
-          new GuestTraffic(testbed, "", rig.vm(), rig.scene().lan().namespace(), rate);
+          new GuestTraffic(testbed, "", rig.vm(), rig.hosts().lan().namespace(), rate);
       say(
           "traffic",
           "UDP %1$d packets/s and TCP %1$d kB/s each way; a round of faults warms up the guest's JVM"
@@ -133,7 +123,7 @@ public final class FailoverDemo {
     log.await("n0");
     UdpProbe.Mark before = traffic.mark();
     log.say("fault", kind.what);
-    kind.fault.accept(rig);
+    kind.fault.set(rig.hosts(), rig.hosts().alpha(), true);
     log.await("n1");
     double detection = log.silenceMillis();
     log.pause(SETTLE);
@@ -141,7 +131,7 @@ public final class FailoverDemo {
     Recovery afterFault = traffic.awaitRecovery();
     UdpProbe.Mark repair = traffic.mark();
     log.say("repair", kind.name + " ends");
-    kind.repair.accept(rig);
+    kind.fault.set(rig.hosts(), rig.hosts().alpha(), false);
     log.await("n0");
     log.pause(SETTLE);
     UdpProbe.Mark end = traffic.mark();

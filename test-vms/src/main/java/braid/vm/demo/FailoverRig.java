@@ -5,6 +5,8 @@ import braid.vm.Console;
 import braid.vm.Guest;
 import braid.vm.QemuVm;
 import braid.vm.Testbed;
+import braid.vm.wiring.DefaultCluster;
+import braid.vm.wiring.Topology;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,14 +21,18 @@ public final class FailoverRig {
   private final QemuVm vm;
   private final Agent.Call stack;
 
-  private FailoverRig(FailoverScene scene, Testbed testbed, List<String> guestOptions) {
-    this.scene = scene;
-    this.vm = scene.machine(scene.prefix + "vm").start(testbed);
+  /// Starts all; returns when `ssi0` has its address and the gateway answers.
+  ///
+  /// @param guestOptions more options of `braid guest`
+  public FailoverRig(Testbed testbed, List<String> guestOptions) {
+    this.scene = new FailoverScene(testbed).withNodes("server");
+    this.vm = scene.machine("vm").start(testbed);
     vm.awaitReady(Guest.BOOT);
     // Faults are more frequent here than in practice: without a limit the hold time would double
     // each time.
     List<String> command =
-        new ArrayList<>(List.of("braid", "guest", "--arp-target", Scene.PEER, "--hold-max", "500"));
+        new ArrayList<>(
+            List.of("braid", "guest", "--arp-target", Topology.GATEWAY, "--hold-max", "500"));
 
     if (!guestOptions.contains("--arp-interval")) {
       command.addAll(List.of("--arp-interval", "10"));
@@ -34,29 +40,14 @@ public final class FailoverRig {
     command.addAll(guestOptions);
     this.stack = vm.agent().start(String.join(" ", command));
     stack.output().await(GUEST_READY, WAIT);
-    vm.check("ip address add " + Scene.GUEST + "/24 dev ssi0");
+    vm.check("ip address add " + Topology.GUEST + "/24 dev ssi0");
     // The interface is there before its first member is: seconds earlier, on a busy host.
-    vm.pingUntilAnswered(Scene.PEER);
+    vm.pingUntilAnswered(Topology.GATEWAY);
   }
 
-  /// Starts all; returns when `ssi0` has its address and the peer answers.
-  ///
-  /// @param guestOptions more options of `braid guest`
-  public static FailoverRig start(Testbed testbed, List<String> guestOptions) {
-    return start(testbed, "", guestOptions);
-  }
-
-  /// Starts one of several on a testbed.
-  ///
-  /// @param prefix       of the names of its namespaces and processes
-  /// @param guestOptions more options of `braid guest`
-  public static FailoverRig start(Testbed testbed, String prefix, List<String> guestOptions) {
-    return new FailoverRig(FailoverScene.start(testbed, prefix, ""), testbed, guestOptions);
-  }
-
-  /// The hosts.
-  public FailoverScene scene() {
-    return scene;
+  /// The hosts and their LAN.
+  public DefaultCluster hosts() {
+    return scene.hosts();
   }
 
   /// The machine.

@@ -1,84 +1,54 @@
 package braid.vm.demo;
 
 import braid.vm.AppDisk;
-import braid.vm.Child;
 import braid.vm.Nic;
 import braid.vm.QemuVm;
 import braid.vm.Testbed;
+import braid.vm.wiring.DefaultCluster;
+import braid.vm.wiring.Machine;
+import braid.vm.wiring.Topology;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
-/// The hosts of the failover demo: two node processes in two namespaces, each with one NIC on a LAN
-/// with a peer in it, and how a virtual machine is attached to both.
+/// Two hosts whose nodes form no cluster, and a virtual machine that is attached to both, so that
+/// only a bond in the guest can fail over.
 ///
 /// ```
-///   VM: ssi0 ── n0 ── a.sock ── node A: brd-a0 ─ br0 ─ eth0 ── to-a ┐
-///        │                                                          ├ LAN br0, peer 10.77.0.1
-///        └───── n1 ── b.sock ── node B: brd-b0 ─ br0 ─ eth0 ── to-b ┘
+///   VM: ssi0 ── n0 ── alpha.sock ── node alpha ── eth0 ── to-alpha ┐
+///        │                                                         ├ LAN, gateway 10.77.0.1
+///        └───── n1 ── beta.sock ─── node beta ─── eth0 ── to-beta ─┘
 /// ```
-/// To compare, [OpenVswitch] can stand in the place of both nodes.
-public final class FailoverScene extends Scene {
-  /// Huge pages of 2 MiB for [#overOpenVswitch].
-  public static final int OPEN_VSWITCH_PAGES = 2 * OpenVswitch.HUGE_PAGES;
+public final class FailoverScene {
+  private final DefaultCluster hosts;
 
-  private final String guestKeys;
-  private final List<OpenVswitch> switches = new ArrayList<>();
-
-  private FailoverScene(Testbed testbed, String prefix, String guestKeys, boolean openVswitch) {
-    super(testbed, prefix, 2);
-    this.guestKeys = guestKeys;
-    for (int i = 0; i < 2; i++) {
-      if (openVswitch) {
-        String name = prefix + "ovs-" + letter(i);
-        switches.add(new OpenVswitch(testbed, name, space(i), socket(i)));
-      }
-      startNode(i);
-    }
+  /// Wires the hosts, and starts no node.
+  public FailoverScene(Testbed testbed) {
+    hosts = DefaultCluster.wired(testbed, Topology.TWO_HOSTS);
   }
 
-  /// Starts the nodes.
-  public static FailoverScene start(Testbed testbed) {
-    return start(testbed, "", "");
-  }
-
-  /// Starts the nodes of one of several scenes on a testbed.
+  /// Starts a node on each host, and waits until both serve.
   ///
-  /// @param prefix    of the names of its namespaces and processes
-  /// @param guestKeys more keys of the nodes' guests, each with a comma before it
-  public static FailoverScene start(Testbed testbed, String prefix, String guestKeys) {
-    return new FailoverScene(testbed, prefix, guestKeys, false);
-  }
-
-  /// The same with Open vSwitch in place of our nodes. It needs [#OPEN_VSWITCH_PAGES], and
-  /// front-ends that listen at [#socket].
-  ///
-  /// @param prefix of the names of its namespaces and processes
-  public static FailoverScene overOpenVswitch(Testbed testbed, String prefix) {
-    FailoverScene scene = new FailoverScene(testbed, prefix, "", true);
-    scene.lan().checksums();
-    return scene;
-  }
-
-  /// Open vSwitch does.
-  @Override
-  boolean polls() {
-    return !switches.isEmpty();
-  }
-
-  @Override
-  Child launch(int node, String name) {
-    if (polls()) {
-      return switches.get(node).start(name);
+  /// @param mode of the guests' sockets: `server`, or `client` for front-ends that listen
+  public FailoverScene withNodes(String mode) {
+    for (Machine host : hosts.hosts()) {
+      host.shell(
+          """
+          mkdir -p /etc/braid
+          cat >%s <<'END'
+          nics: {lan: {packet: eth0}}
+          guests: {vm1: {socket: "%s", nic: lan, mode: %s}}
+          END
+          """
+              .formatted(Machine.CONFIGURATION, socket(host), mode));
+      host.startNode();
     }
-    String nic = letter(node) + "0";
-    return startBraid(
-        node,
-        name,
-        "--nic",
-        nic + "=tap:brd-" + nic + ",bridge=br0,uplink=eth0",
-        "--guest",
-        "vm1=" + socket(node) + ",nic=" + nic + guestKeys);
+    hosts.hosts().forEach(Machine::awaitNode);
+    return this;
+  }
+
+  /// The hosts and their LAN.
+  public DefaultCluster hosts() {
+    return hosts;
   }
 
   /// A machine with a NIC on each node and `braid` inside, not started.
@@ -88,29 +58,27 @@ public final class FailoverScene extends Scene {
 
   /// A machine with a NIC on each node and nothing of ours inside, not started.
   public QemuVm.Builder stockMachine(String name) {
-    QemuVm.Builder machine = QemuVm.builder(name);
-    for (int i = 0; i < 2; i++) {
-      machine.nic(new Nic.VhostUser(socket(i), "02:00:00:00:77:0" + (i + 1)));
-    }
-    return machine;
+    return QemuVm.builder(name)
+        .nic(new Nic.VhostUser(socket(hosts.alpha()), Topology.GUEST_MAC))
+        .nic(new Nic.VhostUser(socket(hosts.beta()), "02:00:00:00:77:02"));
   }
 
-  /// The vhost-user socket of a node's guest.
-  public Path socket(int node) {
-    return testbed.directory().resolve(prefix + letter(node) + ".sock");
+  /// The vhost-user socket of a host's guest.
+  public Path socket(Machine host) {
+    return hosts.testbed().directory().resolve(host.name() + ".sock");
   }
 
   /// Commands for another terminal.
-  String howToHurt() {
-    String lanName = lan().namespace().name();
-    String ip = String.join(" ", testbed.fromOutside(List.of("ip")));
-    String bridge = String.join(" ", testbed.fromOutside(List.of("/sbin/bridge")));
+  String faultCommands() {
+    String lan = hosts.lan().namespace().name();
+    String ip = String.join(" ", hosts.testbed().fromOutside(List.of("ip")));
+    String bridge = String.join(" ", hosts.testbed().fromOutside(List.of("/sbin/bridge")));
     return """
     From another terminal:
-      %s -n %s link set to-a down            # carrier off on node A's NIC (up: back)
-      %s -n %s link set dev to-a state 0 # silent black hole (state 3: back)
-      kill -9 %d                             # node A's process
+      %s -n %s link set to-alpha down            # carrier off on alpha's NIC (up: back)
+      %s -n %s link set dev to-alpha state 0 # silent black hole (state 3: back)
+      kill -9 %d                             # alpha's node
     """
-        .formatted(ip, lanName, bridge, lanName, node(0).pid());
+        .formatted(ip, lan, bridge, lan, hosts.alpha().node().pid());
   }
 }

@@ -1,7 +1,14 @@
 package braid.vm.demo;
 
+import braid.control.Json;
 import braid.vm.Deadline;
+import braid.vm.Lan;
+import braid.vm.wiring.DefaultCluster;
+import braid.vm.wiring.Machine;
+import braid.vm.wiring.Topology;
 import java.time.Duration;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// A way to take the path in use away.
 public enum FaultKind {
@@ -23,6 +30,8 @@ public enum FaultKind {
 
   /// The time for which a gigabit copper port may keep its carrier after the cable is pulled.
   public static final Duration CARRIER_DELAY = Duration.ofMillis(750);
+
+  private static final Pattern ADDRESS = Pattern.compile("inet (10\\.[0-9.]+)/");
 
   private final String text;
   private final String back;
@@ -47,29 +56,57 @@ public enum FaultKind {
     return this == DRAIN || this == REMOVAL;
   }
 
-  /// Makes it happen to a node, or ends it.
-  public void set(Scene scene, int node, boolean on) {
+  /// Makes it happen to a host, or ends it.
+  public void set(DefaultCluster cluster, Machine host, boolean on) {
     switch (this) {
-      case CARRIER -> scene.carrier(node, !on);
+      case CARRIER, SILENT, LATE_CARRIER -> setAtPort(cluster.lan(), Topology.port(host), on);
       case KILL -> {
         if (on) {
-          scene.killNode(node);
+          host.node().signal("KILL");
         } else {
-          scene.startNode(node);
+          host.startNode();
+          host.awaitNode();
         }
       }
-      case SILENT -> scene.silence(node, on);
-      case LATE_CARRIER -> {
+      case CUT -> cut(cluster, host, on);
+      case DRAIN -> host.ask(on ? "nic.drain" : "nic.resume", Json.object().put("name", "lan"));
+      case REMOVAL -> {
         if (on) {
-          scene.silence(node, true);
-          Deadline.pause(CARRIER_DELAY);
+          host.ask("nic.remove", Json.object().put("name", "lan").put("force", true));
+        } else {
+          host.ask("reload");
         }
-        // A port whose carrier returns forwards again.
-        scene.carrier(node, !on);
       }
-      case CUT -> ((ClusterScene) scene).isolate(node, on);
-      case DRAIN -> ((ClusterScene) scene).drain(node, on);
-      case REMOVAL -> ((ClusterScene) scene).remove(node, on);
     }
+  }
+
+  /// Makes a fault of a cable happen at a switch's port, or ends it. A cut is a silence there.
+  public void setAtPort(Lan network, String port, boolean on) {
+    boolean carrier = this == CARRIER || this == LATE_CARRIER;
+    if (this == LATE_CARRIER && on) {
+      network.silence(port);
+      Deadline.pause(CARRIER_DELAY);
+    }
+    // A port whose carrier returns forwards again.
+    if (carrier && on) {
+      network.unplug(port);
+    } else if (carrier) {
+      network.plug(port);
+    } else if (on) {
+      network.silence(port);
+    } else {
+      network.restore(port);
+    }
+  }
+
+  /// On every path: the host sends nothing to any address of the others.
+  private static void cut(DefaultCluster cluster, Machine host, boolean on) {
+    String routes =
+        cluster.hosts().stream()
+            .filter(other -> !other.equals(host))
+            .flatMap(other -> ADDRESS.matcher(other.network().ip("-4", "address")).results())
+            .map(address -> "route " + (on ? "add" : "delete") + " blackhole " + address.group(1))
+            .collect(Collectors.joining("\n"));
+    host.shell("echo '" + routes + "' | ip -batch -");
   }
 }

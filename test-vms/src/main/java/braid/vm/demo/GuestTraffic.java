@@ -13,6 +13,7 @@ import braid.vm.measure.ReportLine;
 import braid.vm.measure.TcpReport;
 import braid.vm.measure.Traffic;
 import braid.vm.measure.UdpProbe;
+import braid.vm.wiring.Topology;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,8 +50,8 @@ final class GuestTraffic {
   /// Begins, and returns when both TCP streams carry data.
   ///
   /// @param prefix of the names of its logs
-  /// @param vm     at [Scene#GUEST]
-  /// @param lan    with [Scene#PEER]
+  /// @param vm     at [Topology#GUEST]
+  /// @param lan    with [Topology#GATEWAY]
   /// @param rate   UDP packets a second, and kB/s of TCP
   GuestTraffic(Testbed testbed, String prefix, Guest vm, Namespace lan, int rate) {
     this(
@@ -59,7 +60,14 @@ final class GuestTraffic {
         (log, arguments) -> testbed.start(prefix + log, lan, withProgram(arguments)),
         () ->
             UdpProbe.start(
-                testbed, prefix + "peer-udp", vm, lan, Scene.GUEST, Scene.PEER, UDP_PORT, rate));
+                testbed,
+                prefix + "peer-udp",
+                vm,
+                lan,
+                Topology.GUEST,
+                Topology.GATEWAY,
+                UDP_PORT,
+                rate));
   }
 
   /// Begins between alpha's guest and the gateway of a test cluster.
@@ -68,7 +76,9 @@ final class GuestTraffic {
         guest.vm(),
         rate,
         (_, arguments) -> gateway.start(("traffic " + arguments).split(" ", -1)),
-        () -> UdpProbe.start(guest.vm(), gateway::start, Scene.GUEST, Scene.PEER, UDP_PORT, rate));
+        () ->
+            UdpProbe.start(
+                guest.vm(), gateway::start, Topology.GUEST, Topology.GATEWAY, UDP_PORT, rate));
   }
 
   /// @param peer starts the traffic program there, given the name of a log and the arguments
@@ -80,11 +90,11 @@ final class GuestTraffic {
     tcpReceive.console().await(Pattern.compile("^listening"), STANDSTILL);
     inGuest("tcp-receive " + TO_GUEST_PORT, "tcp-receive");
     vm.check("until grep -q listening /tmp/tcp-receive.log; do sleep 0.1; done");
-    inGuest(send.formatted(Scene.PEER, TO_PEER_PORT, GUEST_SEED), "tcp-send");
+    inGuest(send.formatted(Topology.GATEWAY, TO_PEER_PORT, GUEST_SEED), "tcp-send");
     // Nothing floods the guest before it has connected. A JVM that has just started under emulation
     // may take a fifth of what is sent, and connect(2) gives up when three ARP answers are lost.
     tcpReceive.console().await(PROGRESS, STANDSTILL);
-    tcpSend = peer.apply("peer-tcp-send", send.formatted(Scene.GUEST, TO_GUEST_PORT, PEER_SEED));
+    tcpSend = peer.apply("peer-tcp-send", send.formatted(Topology.GUEST, TO_GUEST_PORT, PEER_SEED));
     tcpSend.console().await(PROGRESS, STANDSTILL);
     udp = probe.get();
   }

@@ -5,6 +5,7 @@ import braid.vm.Namespace;
 import braid.vm.Nic;
 import braid.vm.QemuVm;
 import braid.vm.Testbed;
+import braid.vm.wiring.Topology;
 import java.nio.file.Path;
 import java.util.function.Function;
 
@@ -55,7 +56,7 @@ public final class MigrationScene {
     this.space = testbed.namespace("hosts");
     space.ip("link", "add", BRIDGE, "type", "bridge", "mcast_snooping", "0");
     space.ip("link", "set", BRIDGE, "up");
-    space.address(BRIDGE, Scene.PEER + "/24");
+    space.address(BRIDGE, Topology.GATEWAY + "/24");
     for (int host = 0; host < 2; host++) {
       start(host);
     }
@@ -99,14 +100,14 @@ public final class MigrationScene {
   public Function<String, QemuVm.Builder> host(int host) {
     Nic nic =
         backend == Backend.QEMU
-            ? new Nic.Tap(tap(host), Scene.MAC)
-            : new Nic.VhostUser(socket(host), Scene.MAC);
+            ? new Nic.Tap(tap(host), Topology.GUEST_MAC)
+            : new Nic.VhostUser(socket(host), Topology.GUEST_MAC);
     return name ->
         QemuVm.builder(name)
             .version(version)
             .namespace(space)
             .nic(nic)
-            .address(Scene.GUEST + "/24");
+            .address(Topology.GUEST + "/24");
   }
 
   /// Where the peer is.

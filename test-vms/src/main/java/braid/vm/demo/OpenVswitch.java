@@ -36,7 +36,7 @@ public final class OpenVswitch {
   /// @param name   of its files and logs, unique within the testbed
   /// @param space  with `eth0`
   /// @param socket where the front-end listens
-  OpenVswitch(Testbed testbed, String name, Namespace space, Path socket) {
+  public OpenVswitch(Testbed testbed, String name, Namespace space, Path socket) {
     this(testbed, name, space);
     set("add-port", "br0", "eth0");
     set("add-port", "br0", "vh0");

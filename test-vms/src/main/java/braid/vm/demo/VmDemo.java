@@ -1,6 +1,7 @@
 package braid.vm.demo;
 
 import braid.vm.Testbed;
+import braid.vm.wiring.Topology;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -15,20 +16,20 @@ final class VmDemo {
   /// @return QEMU's exit status
   static int run(Path logs, List<String> guestOptions) {
     try (Testbed testbed = Testbed.open(logs)) {
-      FailoverScene scene = FailoverScene.start(testbed);
+      FailoverScene scene = new FailoverScene(testbed).withNodes("server");
       String script =
           "braid guest --arp-target %s %s >/tmp/braid.log 2>&1 &\n"
-                  .formatted(Scene.PEER, String.join(" ", guestOptions))
+                  .formatted(Topology.GATEWAY, String.join(" ", guestOptions))
               + "until grep -q 'ssi0: ready' /tmp/braid.log; do sleep 0.2; done\n"
               + "ip address add "
-              + Scene.GUEST
+              + Topology.GUEST
               + "/24 dev ssi0\n"
               + "echo; echo \"ssi0 is up at "
-              + Scene.GUEST
+              + Topology.GUEST
               + "; the peer is "
-              + Scene.PEER
+              + Topology.GATEWAY
               + ". braid guest logs to /tmp/braid.log. Leave with: poweroff -f\"\n";
-      System.out.print(scene.howToHurt());
+      System.out.print(scene.faultCommands());
       return scene.machine("vm").script(script).startOnTerminal(testbed).awaitExit();
     }
   }

@@ -11,6 +11,7 @@ import braid.vm.TestbedException;
 import braid.vm.measure.EchoRequests;
 import braid.vm.measure.Environment;
 import braid.vm.measure.Iperf;
+import braid.vm.wiring.Topology;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,7 +86,7 @@ public final class VtdDemo {
     Namespace lan = testbed.namespace("lan");
     lan.ip("link", "add", BRIDGE, "type", "bridge", "mcast_snooping", "0");
     lan.ip("link", "set", BRIDGE, "up");
-    lan.address(BRIDGE, Scene.PEER + "/24");
+    lan.address(BRIDGE, Topology.GATEWAY + "/24");
     for (String tap : List.of("nic0", "nic1")) {
       lan.tap(tap);
       lan.ip("link", "set", tap, "master", BRIDGE, "up");
@@ -98,7 +99,7 @@ public final class VtdDemo {
     startNode(host, pci);
     timeline.say("node", "drives two of them: virtio-net a0, Intel 82574L a1");
     start(host, "guest", "guest --socket /run/vm1.sock", "ssi0: ready");
-    host.check("ip address add " + Scene.GUEST + "/24 dev ssi0");
+    host.check("ip address add " + Topology.GUEST + "/24 dev ssi0");
     end(host, "node", "-9");
     String left = host.check("/app/bin/braid clean --dry-run");
     ok &= left.lines().filter(line -> line.contains("given back")).count() == 2;
@@ -188,8 +189,8 @@ public final class VtdDemo {
       Iperf.serve(testbed, lan);
       serving = true;
     }
-    double away = Iperf.sample(host, Scene.PEER, false);
-    double here = Iperf.sample(host, Scene.PEER, true);
+    double away = Iperf.sample(host, Topology.GATEWAY, false);
+    double here = Iperf.sample(host, Topology.GATEWAY, true);
     ok &= away > 0 && here > 0;
     timeline.say(
         nic,
@@ -203,7 +204,7 @@ public final class VtdDemo {
   }
 
   private int answeredPings(Guest host, String nic) {
-    EchoRequests pings = new EchoRequests(PINGS, 20, Scene.PEER);
+    EchoRequests pings = new EchoRequests(PINGS, 20, Topology.GATEWAY);
     List<Integer> missing =
         pings.unanswered(host.agent().run("/bin/" + pings.command(), WAIT).text());
     if (!missing.isEmpty()) {
@@ -247,7 +248,7 @@ public final class VtdDemo {
           echo "$eth of $(basename $(readlink $dir/driver))"
           ip address flush dev $eth; ip link set $eth down
           """
-              .formatted(pci.get(i), Scene.GUEST, Scene.PEER);
+              .formatted(pci.get(i), Topology.GUEST, Topology.GATEWAY);
       Agent.Result said = host.agent().run(script, WAIT);
       all &= said.text().contains(" of ");
       timeline.say("back", pci.get(i) + " is the kernel's again: " + said.text());

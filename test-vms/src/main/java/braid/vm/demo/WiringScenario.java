@@ -58,7 +58,7 @@ final class WiringScenario {
     result.put("wiring", topology.label());
     checkIdleLoad();
     checkStatus();
-    UmlVm guest = cluster.boot(cluster.alpha(), Scene.GUEST);
+    UmlVm guest = cluster.boot(cluster.alpha(), Topology.GUEST);
     awaitGateway(guest);
     transfer = TcpTransfer.start(testbed, lan, guest, TCP_BYTES_PER_SECOND);
     probe =
@@ -67,8 +67,8 @@ final class WiringScenario {
             "udp",
             guest,
             lan.namespace(),
-            Scene.GUEST,
-            Scene.PEER,
+            Topology.GUEST,
+            Topology.GATEWAY,
             PROBE_PORT,
             PROBE_RATE);
   }

@@ -6,6 +6,7 @@ import braid.vm.Child;
 import braid.vm.Deadline;
 import braid.vm.Guest;
 import braid.vm.Lan;
+import braid.vm.Namespace;
 import braid.vm.Testbed;
 import braid.vm.TestbedException;
 import braid.vm.UmlVm;
@@ -74,6 +75,11 @@ public final class DefaultCluster {
     return cluster;
   }
 
+  /// Only wires the hosts. They have no configuration and no node, and know nothing of each other.
+  public static DefaultCluster wired(Testbed testbed, Topology topology) {
+    return new DefaultCluster(testbed, topology);
+  }
+
   /// Wires the hosts, makes the cluster on [#alpha], and returns when that node serves. A guest can
   /// boot there while [#joinOthers] adds the other hosts.
   public static DefaultCluster startFirstHost(Testbed testbed, Topology topology) {
@@ -130,6 +136,11 @@ public final class DefaultCluster {
     return hosts.subList(1, hosts.size());
   }
 
+  /// The owner of its namespaces and processes.
+  public Testbed testbed() {
+    return testbed;
+  }
+
   /// How it is wired.
   public Topology topology() {
     return topology;
@@ -174,6 +185,24 @@ public final class DefaultCluster {
                 address + "/24"));
     guest.awaitReady(Guest.BOOT);
     return guest;
+  }
+
+  /// Limits a host's cable to the LAN, in both directions.
+  ///
+  /// @param megabits per second; 0 lifts a limit
+  public void limitPort(Machine host, int megabits) {
+    limit(lan.namespace(), Topology.port(host), megabits);
+    limit(host.network(), topology.lanNic(), megabits);
+  }
+
+  /// The burst holds one frame of TCP segmentation offload.
+  private static void limit(Namespace network, String sender, int megabits) {
+    String command =
+        megabits == 0
+            ? "tc qdisc del dev %s root".formatted(sender)
+            : "tc qdisc replace dev %s root tbf rate %dmbit burst 70kb latency 25ms"
+                .formatted(sender, megabits);
+    network.run(command.split(" ", -1));
   }
 
   /// Cuts a host's power, so that it sends no last message.

@@ -27,6 +27,12 @@ public enum Topology {
   /// The address of the LAN's switch, which is the hosts' default gateway.
   public static final String GATEWAY = "10.77.0.1";
 
+  /// The address on the LAN that demos and benchmarks give their guest.
+  public static final String GUEST = "10.77.0.2";
+
+  /// That guest's MAC address, whichever uplink it uses.
+  public static final String GUEST_MAC = "02:00:00:00:77:01";
+
   private static final List<String> NAMES = List.of("alpha", "beta", "gamma");
 
   /// Its name on a command line: `one-nic`.
