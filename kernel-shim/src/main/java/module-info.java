@@ -32,6 +32,7 @@ module braid.kernel {
       braid.daemon,
       braid.fabric,
       braid.host,
+      braid.tck,
       braid.vm;
   exports braid.kernel.socket to
       braid.control,

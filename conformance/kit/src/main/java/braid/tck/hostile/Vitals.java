@@ -1,10 +1,12 @@
 package braid.tck.hostile;
 
+import braid.kernel.process.ProgramRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -42,11 +44,9 @@ public record Vitals(long rssKib, long descriptors, long threads) {
 
   private static String jcmd(ProcessHandle jvm, String command) throws IOException {
     Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-    Process process =
-        new ProcessBuilder(jcmd.toString(), Long.toString(jvm.pid()), command)
-            .redirectErrorStream(true)
-            .start();
-    return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    List<String> words = List.of(jcmd.toString(), Long.toString(jvm.pid()), command);
+    ProgramRun run = ProgramRun.of(words, Duration.ofMinutes(1));
+    return run.output() + run.errors();
   }
 
   /// The present values.

@@ -1,11 +1,13 @@
 package braid.tck.program;
 
+import braid.kernel.process.ProgramRun;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -19,7 +21,7 @@ public record InstalledQemu(
     String program, int majorVersion, boolean kvm, Architecture architecture) {
   private static final Pattern VERSION = Pattern.compile("QEMU emulator version (\\d{1,4})");
   private static final Pattern VIRTUALIZATION = Pattern.compile("\\b(vmx|svm)\\b");
-  private static final int VERSION_SECONDS = 30;
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /// Asks the program for its version, and for its machines if its name has no architecture.
   ///
@@ -41,18 +43,17 @@ public record InstalledQemu(
       // The kit itself runs only on x86-64, where KVM serves no other architecture.
       boolean kvm = architecture == Architecture.X86 && kvmIsUsable();
       return new InstalledQemu(program, Integer.parseInt(version.group(1)), kvm, architecture);
-    } catch (IOException _) {
-      throw new StartException(program + " is missing or not executable" + remedy);
+    } catch (IOException e) {
+      String why =
+          e.getCause() instanceof TimeoutException
+              ? " gives " + e.getMessage()
+              : " is missing or not executable";
+      throw new StartException(program + why + remedy);
     }
   }
 
   private static String output(String... command) throws IOException {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    process.onExit().completeOnTimeout(process, VERSION_SECONDS, TimeUnit.SECONDS).join();
-    byte[] output = process.getInputStream().readNBytes(process.getInputStream().available());
-    process.descendants().forEach(ProcessHandle::destroyForcibly);
-    process.destroyForcibly();
-    return new String(output, StandardCharsets.UTF_8);
+    return ProgramRun.of(List.of(command), TIMEOUT).output();
   }
 
   /// Returns whether this user can run ordinary guests under KVM. The device alone does not show

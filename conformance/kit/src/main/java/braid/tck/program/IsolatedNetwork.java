@@ -1,7 +1,8 @@
 package braid.tck.program;
 
+import braid.kernel.process.ProgramRun;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -37,12 +38,11 @@ public final class IsolatedNetwork {
     for (String options : List.of("-n", "-Urn")) {
       List<String> words = List.of("unshare", options, "sh", "-c", SET_UP, "sh");
       try {
-        Process trial =
-            new ProcessBuilder(Stream.concat(words.stream(), Stream.of("true")).toList())
-                .redirectErrorStream(true)
-                .start();
-        problem = new String(trial.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        if (trial.onExit().join().exitValue() == 0) {
+        ProgramRun trial =
+            ProgramRun.of(
+                Stream.concat(words.stream(), Stream.of("true")).toList(), Duration.ofMinutes(1));
+        problem = trial.errors();
+        if (trial.status() == 0) {
           return words;
         }
       } catch (IOException e) {
