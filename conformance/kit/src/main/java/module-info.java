@@ -5,7 +5,7 @@ module braid.tck {
   requires static transitive org.jspecify;
   requires transitive braid.kernel;
   requires java.xml;
-  requires tools.jackson.core;
+  requires transitive tools.jackson.databind;
   requires org.snakeyaml.engine;
   requires info.picocli;
 

@@ -35,7 +35,7 @@ public final class QemuVm implements Guest {
     this.process = process;
     this.agentChannel = connect(agentSocket);
     this.agent = Agent.on(name, agentChannel);
-    this.qmp = Qmp.on(connect(qmpSocket));
+    this.qmp = new Qmp(connect(qmpSocket));
   }
 
   /// Which QEMU, and what each needs for vhost-user under emulation.

@@ -1,45 +1,24 @@
 package braid.vm;
 
-import java.io.BufferedReader;
+import braid.tck.program.QmpClient;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.OutputStream;
-import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Talks to a QEMU over its machine protocol socket: one command at a time, events are skipped.
-/// Thread safe.
+/// Runs commands of QEMU's machine protocol, and waits for their results. Thread safe.
 public final class Qmp implements AutoCloseable {
-  private final SocketChannel channel;
-  private final BufferedReader in;
-  private final OutputStream out;
+  private final QmpClient client;
 
-  private Qmp(SocketChannel channel) {
-    this.channel = channel;
-    this.in =
-        new BufferedReader(
-            new InputStreamReader(Channels.newInputStream(channel), StandardCharsets.UTF_8));
-    this.out = Channels.newOutputStream(channel);
-  }
-
-  /// Leaves the capabilities phase.
+  /// Waits until QEMU takes commands.
   ///
   /// @param channel to QEMU, just connected; closed with this
-  /// @return closed by the caller
-  static Qmp on(SocketChannel channel) {
-    try {
-      Qmp qmp = new Qmp(channel);
-      qmp.read(); // the greeting
-      qmp.execute("qmp_capabilities", JsonNodeFactory.instance.objectNode());
-      return qmp;
-    } catch (IOException e) {
-      throw new TestbedException("QEMU does not greet", e);
-    }
+  Qmp(SocketChannel channel) {
+    client = QmpClient.open(channel, _ -> {});
+    execute("query-version", JsonNodeFactory.instance.objectNode());
   }
 
   /// Runs a command.
@@ -47,22 +26,15 @@ public final class Qmp implements AutoCloseable {
   /// @param command its name
   /// @param arguments empty if it has none
   /// @return what is under "return"
-  public synchronized JsonNode execute(String command, ObjectNode arguments) {
-    ObjectNode request =
-        JsonNodeFactory.instance.objectNode().put("execute", command).set("arguments", arguments);
+  public JsonNode execute(String command, ObjectNode arguments) {
+    String request = "QMP " + command + " " + arguments + ": ";
     try {
-      out.write((request + "\n").getBytes(StandardCharsets.UTF_8));
-      out.flush();
-      while (true) {
-        ObjectNode answer = read();
-        if (answer.get("error") != null) {
-          throw new TestbedException("QMP " + request + ": " + answer.get("error"));
-        } else if (answer.get("return") != null) {
-          return answer.get("return");
-        }
-      }
-    } catch (IOException e) {
-      throw new TestbedException("QMP " + request + ": QEMU is gone", e);
+      return client.execute(command, arguments).get();
+    } catch (ExecutionException e) {
+      throw new TestbedException(request + Objects.requireNonNull(e.getCause()).getMessage(), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new TestbedException(request + "interrupted", e);
     }
   }
 
@@ -74,18 +46,10 @@ public final class Qmp implements AutoCloseable {
     execute("set_link", JsonNodeFactory.instance.objectNode().put("name", nic).put("up", up));
   }
 
-  private ObjectNode read() throws IOException {
-    String line = in.readLine();
-    if (line == null) {
-      throw new IOException("closed by QEMU");
-    }
-    return JsonMapper.shared().readTree(line).asObject();
-  }
-
   @Override
   public void close() {
     try {
-      channel.close();
+      client.close();
     } catch (IOException e) {
       throw new TestbedException("closing QMP", e);
     }

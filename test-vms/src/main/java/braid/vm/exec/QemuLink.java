@@ -1,19 +1,18 @@
 package braid.vm.exec;
 
-import braid.control.Json;
+import braid.tck.program.QmpClient;
 import braid.vm.Testbed;
 import braid.vm.TestbedException;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /// The way to run programs in a QEMU guest: a virtio-serial port for its `vmexecd`, and a monitor
 /// whose events say when the guest is reset or paused. Thread safe once it is connected.
@@ -22,7 +21,7 @@ public final class QemuLink {
   private final Path monitorSocket;
   private final GuestChannel channel;
   private final AtomicInteger resets = new AtomicInteger();
-  private volatile @Nullable SocketChannel monitor;
+  private volatile @Nullable QmpClient monitor;
   private volatile long pid;
   private volatile @Nullable String pause;
 
@@ -57,25 +56,12 @@ public final class QemuLink {
           () -> Channels.newInputStream(frames),
           () -> Channels.newOutputStream(frames),
           Integer.MAX_VALUE);
-      SocketChannel events = SocketChannel.open(UnixDomainSocketAddress.of(monitorSocket));
-      monitor = events;
-      send("{\"execute\": \"qmp_capabilities\"}");
-      Thread.ofPlatform().daemon().name("events of " + name).start(() -> follow(events));
+      monitor =
+          QmpClient.open(SocketChannel.open(UnixDomainSocketAddress.of(monitorSocket)), this::take);
     } catch (IOException e) {
       throw new TestbedException("QEMU could not run " + name + ". See its message or its log", e);
     }
     return new GuestLauncher(name, channel);
-  }
-
-  private void follow(SocketChannel events) {
-    try (BufferedReader in =
-        new BufferedReader(Channels.newReader(events, StandardCharsets.UTF_8))) {
-      for (String line = in.readLine(); line != null; line = in.readLine()) {
-        take(Json.parse(line));
-      }
-    } catch (IOException _) {
-      // The port reports QEMU's end.
-    }
   }
 
   private void take(JsonNode message) {
@@ -93,7 +79,7 @@ public final class QemuLink {
       case "STOP", "SUSPEND" -> pause = Objects.requireNonNullElse(pause, "it is paused");
       case "RESUME", "WAKEUP" -> pause = null;
       default -> {
-        // Other events and the answers to commands change nothing.
+        // Other events change nothing.
       }
     }
   }
@@ -115,21 +101,13 @@ public final class QemuLink {
   /// Lets the guest reboot from now on. Until then a kernel that QEMU loads ends QEMU by a reboot,
   /// so that a panic during the boot does not repeat for ever.
   public void allowReboots() {
-    send("{\"execute\": \"set-action\", \"arguments\": {\"reboot\": \"reset\"}}");
+    Objects.requireNonNull(monitor)
+        .send("set-action", JsonNodeFactory.instance.objectNode().put("reboot", "reset"));
   }
 
   /// Allows reboots, resets the machine, and does not wait.
   public void reset() {
     allowReboots();
-    send("{\"execute\": \"system_reset\"}");
-  }
-
-  private synchronized void send(String command) {
-    try {
-      Channels.newOutputStream(Objects.requireNonNull(monitor))
-          .write((command + "\n").getBytes(StandardCharsets.US_ASCII));
-    } catch (IOException _) {
-      // The port reports QEMU's end.
-    }
+    Objects.requireNonNull(monitor).send("system_reset", JsonNodeFactory.instance.objectNode());
   }
 }
