@@ -64,6 +64,14 @@ import org.slf4j.LoggerFactory;
 public final class Wiring {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
 
+  private enum State {
+    /// The first configuration is not in force yet.
+    STARTING,
+    RUNNING,
+    /// The node ends, or has handed its guests over.
+    ENDED
+  }
+
   private final NodeThreads threads;
   private final NicInterfaces bridges;
   private final Cluster cluster;
@@ -86,14 +94,10 @@ public final class Wiring {
   /// The node that this one replaces, while it starts.
   private @Nullable Predecessor predecessor;
 
-  /// The first configuration is in force.
-  private boolean started;
+  private State state = State.STARTING;
 
   /// The node ends, or hands over to a process that installs its own filters.
   private boolean offloadSuspended;
-
-  /// The node ends, or has handed its guests over.
-  private boolean ended;
 
   private Runnable devicesFollowed = () -> {};
 
@@ -222,7 +226,7 @@ public final class Wiring {
 
   /// While another process has the guests' queues, their devices stay where they are.
   private void followDevices() {
-    if (predecessor == null && !ended) {
+    if (predecessor == null && state != State.ENDED) {
       List<String> problems = new ArrayList<>();
       attempt(
           problems,
@@ -329,6 +333,19 @@ public final class Wiring {
   /// @return the failures, a line each: those things are unchanged, or removed
   List<String> apply(ConfigDiff diff, NodeConfig next) {
     List<String> problems = new ArrayList<>();
+    removeUsers(problems, diff, next);
+    moveGuests(problems, diff, next);
+    protectBridges(problems, next);
+    replaceMembers(problems, diff, next);
+    startGuests(problems, next);
+    followDevices();
+    planning.follow();
+    followOffload();
+    return problems;
+  }
+
+  /// Closes the guests and bridges that go, and the guests that cannot be changed while they run.
+  private void removeUsers(List<String> problems, ConfigDiff diff, NodeConfig next) {
     for (KernelAttachment tap : taps()) {
       if (next.guests().stream().noneMatch(guest -> guest.tap().equals(tap.location()))) {
         tap.abandon();
@@ -344,6 +361,10 @@ public final class Wiring {
         close(change.after().name());
       }
     }
+  }
+
+  /// Changes the NICs, moves running guests, and closes the bonds that they have left.
+  private void moveGuests(List<String> problems, ConfigDiff diff, NodeConfig next) {
     for (ConfigDiff.Change<NicSpec> change : diff.nics().changed()) {
       attempt(problems, change.after(), () -> change(change.after(), next));
     }
@@ -351,13 +372,23 @@ public final class Wiring {
     diff.guests().changed().forEach(change -> move(problems, change.after()));
     retainDedicated(problems, next.guests());
     diff.bonds().removed().forEach(bond -> closeBond(bond.name()));
+  }
+
+  /// At the start a bridge that cannot be protected is no problem: it waits for the host.
+  private void protectBridges(List<String> problems, NodeConfig next) {
     List<String> unprotected = protection.apply(next);
-    // At the start a bridge waits for the host instead.
-    problems.addAll(started ? unprotected : List.of());
-    if (!started && predecessor == null) {
+    if (state != State.STARTING) {
+      problems.addAll(unprotected);
+      return;
+    }
+    if (predecessor == null) {
       cluster.listen();
     }
-    started = true;
+    state = State.RUNNING;
+  }
+
+  /// Gives the bonds their members, and then closes the NICs that go.
+  private void replaceMembers(List<String> problems, ConfigDiff diff, NodeConfig next) {
     reconciler.invalidate();
     updateMembers(problems, bonds(), diff.nics().removed());
     diff.nics().removed().forEach(nic -> closeNic(nic.name()));
@@ -365,6 +396,10 @@ public final class Wiring {
     if (!diff.nics().removed().isEmpty()) {
       protection.follow();
     }
+  }
+
+  /// Opens the new guests, and lets them run when the MTUs and the reserved addresses are right.
+  private void startGuests(List<String> problems, NodeConfig next) {
     List<GuestUnit> fresh = new ArrayList<>();
     for (GuestSpec guest : next.guests()) {
       if (!guests.containsKey(guest.name())) {
@@ -377,10 +412,6 @@ public final class Wiring {
     if (!taps().isEmpty()) {
       followTaps(host());
     }
-    followDevices();
-    planning.follow();
-    followOffload();
-    return problems;
   }
 
   /// New NICs and bonds, and new settings of old bonds: all of them, or none.
@@ -564,7 +595,7 @@ public final class Wiring {
 
   /// @param wanted the guests that are about to be opened or changed
   private void retainDedicated(List<String> problems, List<GuestSpec> wanted) {
-    if (!ended) {
+    if (state != State.ENDED) {
       attempt(problems, "per-NIC guests", () -> dedicated.retain(wanted, guests.values(), bonds));
     }
   }
@@ -751,7 +782,7 @@ public final class Wiring {
 
   /// Leaves the host and the other nodes to the process that has taken over.
   public void handedOver() {
-    ended = true;
+    state = State.ENDED;
     reconciler.stop();
     endSessions(true);
   }
@@ -763,7 +794,7 @@ public final class Wiring {
 
   /// Moves the borrowers to other NICs, says goodbye, and removes everything, guests first.
   public void close() {
-    ended = true;
+    state = State.ENDED;
     if (threads.failure().isEmpty()) {
       cluster.moveAllBorrowers();
       endSessions(false);
