@@ -185,7 +185,7 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
         host.link(nic.spec().interfaceName())
             .filter(tap -> tap.master() == at.bridge().index())
             .orElse(null);
-    bypassed = nic.bypass().active();
+    bypassed = nic.ports().bypass().active();
     return at.with(vlanPorts.follow(netlink, host, at, lending, bypassed));
   }
 
@@ -286,7 +286,7 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
   /// Whether the bypass of its NIC has begun or ended since the last [#follow].
   public boolean bypassChanged() {
     NicUnit nic = nic();
-    return started && nic != null && nic.bypass().active() != bypassed;
+    return started && nic != null && nic.ports().bypass().active() != bypassed;
   }
 
   /// Once a second: measures the uplink's traffic, which does not pass the node.
@@ -298,7 +298,7 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
     }
     try {
       long beacons =
-          nic.counted().counters().all().stream()
+          nic.ports().counted().counters().all().stream()
               .filter(counter -> counter.name().startsWith("beacon_"))
               .mapToLong(Counter::get)
               .sum();

@@ -51,12 +51,7 @@ public record NicSpec(
     /// By a driver of ours for a PCI function, through VFIO.
     VFIO,
     /// By our virtio-net driver, as the front-end of a vhost-user socket.
-    VHOST_USER;
-
-    /// Whether Braid's own driver runs such a NIC, so that the kernel has no interface of it.
-    public boolean ownDriver() {
-      return this == VFIO || this == VHOST_USER;
-    }
+    VHOST_USER
   }
 
   /// Treatment of the host's addresses on the uplink.

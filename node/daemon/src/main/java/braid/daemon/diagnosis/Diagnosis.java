@@ -262,7 +262,9 @@ public final class Diagnosis {
       found.add(stranded(unit));
     }
     String unreached =
-        unit.host().failure().isEmpty() ? unit.bypass().failure() : unit.host().failure();
+        unit.ports().host().failure().isEmpty()
+            ? unit.ports().bypass().failure()
+            : unit.ports().host().failure();
     if (!unreached.isEmpty()) {
       found.add(
           Condition.of(
@@ -297,13 +299,13 @@ public final class Diagnosis {
                 case TAP, PACKET, MACVTAP, XDP ->
                     "See the cable and 'ip link show " + ShellWord.of(watched) + "'";
               }));
-    } else if (!unit.unconnected().isEmpty()) {
+    } else if (!unit.use().unconnected().isEmpty()) {
       found.add(
           Condition.of(
               Kind.NIC_UNCONNECTED,
               nic,
               onlyWay(nic, bonds) ? Level.FAULT : level,
-              unit + ": its frames reach no other host, " + unit.unconnected(),
+              unit + ": its frames reach no other host, " + unit.use().unconnected(),
               "Name its uplink in the configuration, or put "
                   + unit.spec().interfaceName()
                   + " into a bridge with a network"));
@@ -369,7 +371,8 @@ public final class Diagnosis {
               && usable.stream().anyMatch(member -> member.name().equals(nic))
               && usable.stream()
                   .allMatch(member ->
-                      member instanceof LocalMember local && !local.nic().unconnected().isEmpty());
+                      member instanceof LocalMember local
+                          && !local.nic().use().unconnected().isEmpty());
         });
   }
 

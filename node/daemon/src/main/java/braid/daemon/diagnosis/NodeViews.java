@@ -252,7 +252,7 @@ public final class NodeViews {
       }
     }
     for (NicUnit nic : wiring.nics()) {
-      ports.add(new Listed(nic.capturePort(), PortKind.NIC, nic));
+      ports.add(new Listed(nic.ports().capturePort(), PortKind.NIC, nic));
       nic.switchUsers()
           .hub()
           .ports()
@@ -309,7 +309,9 @@ public final class NodeViews {
       Map<String, CapturePort> taps = new TreeMap<>();
       standbyPorts().forEach(point -> taps.put(point.name(), point));
       wiring.guests().forEach(one -> taps.put(one.capturePort().name(), one.capturePort()));
-      wiring.nics().forEach(one -> taps.put(one.capturePort().name(), one.capturePort()));
+      wiring
+          .nics()
+          .forEach(one -> taps.put(one.ports().capturePort().name(), one.ports().capturePort()));
       for (BondUnit bond : wiring.allBonds()) {
         taps.put(bond.capturePort().name(), bond.capturePort());
         for (MemberUnit member : bond.members()) {

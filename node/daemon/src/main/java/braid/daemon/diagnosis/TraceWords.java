@@ -174,7 +174,9 @@ final class TraceWords {
     return way
         + " has carrier"
         + speed(nic.link().speedMbps())
-        + (nic.unconnected().isEmpty() ? "" : "; reaches no other host: " + nic.unconnected());
+        + (nic.use().unconnected().isEmpty()
+            ? ""
+            : "; reaches no other host: " + nic.use().unconnected());
   }
 
   private static String speed(int mbps) {

@@ -61,7 +61,11 @@ final class UplinkCheck {
     if (nic.kind() == NicSpec.Kind.PACKET) {
       return Optional.empty();
     }
-    boolean exclusive = nic.kind() == NicSpec.Kind.XDP || nic.kind() == NicSpec.Kind.VFIO;
+    boolean exclusive =
+        switch (nic.kind()) {
+          case XDP, VFIO -> true;
+          case TAP, PACKET, MACVTAP, VHOST_USER -> false;
+        };
     Optional<Objection> user = exclusive ? cutOff(ours) : Optional.empty();
     if (user.isPresent()) {
       return user;

@@ -24,7 +24,7 @@ final class DmaMapper {
 
   /// Brings the mappings in step with these NICs and guests. It is called once a second.
   void follow(Collection<NicUnit> nics, List<VhostAttachment> guests) {
-    List<VfioUplink> devices = nics.stream().flatMap(nic -> nic.device().stream()).toList();
+    List<VfioUplink> devices = nics.stream().flatMap(nic -> nic.ports().device().stream()).toList();
     if (!devices.isEmpty() && threads.oneWorker()) {
       List<Region> memory = new ArrayList<>();
       for (VhostAttachment guest : guests) {

@@ -3,7 +3,6 @@ package braid.daemon.wiring;
 import braid.daemon.config.Field;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.config.MacAddresses;
-import braid.daemon.config.NicSpec;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.nic.beacon.NicEvidence;
 import braid.daemon.nic.uplink.NicUnit;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The records that this node publishes for its NICs.
 public final class NicRecords {
-  /// What the kernel or the driver does, but for AF_XDP.
+  /// What the kernel or the driver does for a NIC with offloads.
   private static final List<String> OFFLOADS = List.of("csum", "ecn", "tso4", "tso6", "uso");
 
   private NicRecords() {}
@@ -40,9 +39,9 @@ public final class NicRecords {
                         : nic.spec().mac(),
                     Field.word(nic.spec().kind()),
                     nic.link().speedMbps(),
-                    nic.link().up() && nic.lending() == PlanRule.LENT,
+                    nic.link().up() && nic.use().lending() == PlanRule.LENT,
                     nic.mtu(),
-                    nic.spec().kind() == NicSpec.Kind.XDP ? List.of() : OFFLOADS,
+                    nic.type().offloads() ? OFFLOADS : List.of(),
                     loads.getOrDefault(nic.spec().name(), 0),
                     address,
                     users(wiring, nic.spec().name()))
@@ -51,7 +50,8 @@ public final class NicRecords {
   }
 
   private static NicLan lan(Planning planning, NicUnit nic) {
-    boolean withheld = nic.lending() == PlanRule.DRAINED || nic.lending() == PlanRule.BORROWING;
+    boolean withheld =
+        nic.use().lending() == PlanRule.DRAINED || nic.use().lending() == PlanRule.BORROWING;
     return NicEvidence.write(
         planning.beacons().facts(nic),
         planning.beacons().vlans(),

@@ -120,8 +120,9 @@ public final class Nics {
     int quiet = 0;
     while (quiet < QUIET_LOOKS) {
       long moved =
-          threads.call(() -> nic.counted().counters().txFrames.get() + cluster.received(name));
-      boolean idle = threads.call(() -> nic.inFlight() == 0 && drained(wiring, name));
+          threads.call(
+              () -> nic.ports().counted().counters().txFrames.get() + cluster.received(name));
+      boolean idle = threads.call(() -> nic.ports().inFlight() == 0 && drained(wiring, name));
       quiet = idle && moved == before ? quiet + 1 : 0;
       before = moved;
       if (quiet < QUIET_LOOKS && System.nanoTime() > end) {

@@ -84,7 +84,10 @@ final class PlanFacts {
 
   private OwnNic own(NicUnit nic) {
     return new OwnNic(
-        beacons.facts(nic), nic.draining(), nic.borrowing(), nic.unconnected().isEmpty());
+        beacons.facts(nic),
+        nic.use().draining(),
+        nic.borrowing(),
+        nic.use().unconnected().isEmpty());
   }
 
   /// On the worker.

@@ -611,7 +611,7 @@ public final class Wiring {
 
   /// The map of NICs changed, or a session may have died: members come and go.
   public void follow() {
-    nics.values().forEach(nic -> nic.unconnected(neighbours.missing(nic.spec())));
+    nics.values().forEach(nic -> nic.use().unconnected(neighbours.missing(nic.spec())));
     planning.follow();
     List<String> problems = new ArrayList<>();
     reseatByPlan(problems, bonds(), List.of());
@@ -683,7 +683,7 @@ public final class Wiring {
   }
 
   private static boolean connected(BondUnit bond, NicUnit nic) {
-    return nic.unconnected().isEmpty() && bond.plan().admitted().contains(nic.spec().name());
+    return nic.use().unconnected().isEmpty() && bond.plan().admitted().contains(nic.spec().name());
   }
 
   /// The operator named this NIC; `*` matches only those on the bond's LAN.
@@ -703,7 +703,7 @@ public final class Wiring {
 
   /// Moves traffic off a NIC, or lets it come back.
   public void drain(NicUnit nic, boolean on) {
-    nic.draining(on);
+    nic.use().draining(on);
     planning.replan();
   }
 
@@ -727,7 +727,7 @@ public final class Wiring {
       planning.beacons().remove(unit);
       cluster.withdraw(unit, "the NIC was removed");
       discard(unit);
-      LOG.info("{}: {}", name, CounterText.text(unit.counted()));
+      LOG.info("{}: {}", name, CounterText.text(unit.ports().counted()));
     }
   }
 
@@ -767,7 +767,7 @@ public final class Wiring {
         !guests.isEmpty()
             && !protection.all().isEmpty()
             && threads.call(() -> guests.values().stream().anyMatch(GuestUnit::ready));
-    nics.values().forEach(nic -> nic.bypass().guestsRun(guestsRun));
+    nics.values().forEach(nic -> nic.ports().bypass().guestsRun(guestsRun));
     nics.values().forEach(nic -> nic.refresh(host));
     localPaths.follow(guests.values(), bonds, nics);
     protection.measure();

@@ -17,6 +17,7 @@ import braid.daemon.config.GuestSpec;
 import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.guest.GuestUnit;
+import braid.daemon.nic.uplink.NicPorts;
 import braid.daemon.nic.uplink.NicUnit;
 import braid.daemon.nic.vtd.VfioUplink;
 import braid.daemon.runtime.NodeThreads;
@@ -48,7 +49,9 @@ class VfioBalloonTest {
     VfioUplink device = mock();
     NicUnit nic = mock();
     when(nic.spec()).thenReturn(spec);
-    when(nic.device()).thenReturn(Optional.of(device));
+    NicPorts ports = mock(NicPorts.class);
+    when(nic.ports()).thenReturn(ports);
+    when(ports.device()).thenReturn(Optional.of(device));
     List<Region> mapped = new ArrayList<>();
     try (var _ = mockStatic(NicUnit.class, _ -> nic);
         var _ =

@@ -13,6 +13,7 @@ import braid.daemon.cluster.Cluster;
 import braid.daemon.config.ConfigDiff;
 import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
+import braid.daemon.nic.uplink.NicPorts;
 import braid.daemon.nic.uplink.NicUnit;
 import braid.daemon.nic.vtd.VfioUplink;
 import braid.daemon.runtime.NodeThreads;
@@ -35,7 +36,9 @@ class VfioWorkersTest {
     VfioUplink device = mock();
     NicUnit nic = mock();
     when(nic.spec()).thenReturn(spec);
-    when(nic.device()).thenReturn(Optional.of(device));
+    NicPorts ports = mock(NicPorts.class);
+    when(nic.ports()).thenReturn(ports);
+    when(ports.device()).thenReturn(Optional.of(device));
     try (var _ = mockStatic(NicUnit.class, _ -> nic);
         var lending = mockConstruction(DmaUpdates.class);
         EventHub events = new EventHub(InstantSource.system());

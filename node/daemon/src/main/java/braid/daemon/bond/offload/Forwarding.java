@@ -88,7 +88,7 @@ record Forwarding(
     if (nic != null && (!nic.link().up() || nic.borrowing())) {
       return "its NIC is not in use";
     }
-    if (nic != null && nic.bypass().active()) {
+    if (nic != null && nic.ports().bypass().active()) {
       return "its NIC is connected around the bridge";
     }
     boolean many = branch.hops().stream().anyMatch(hop -> hop.hub().stations().size() > LOCAL_MAX);

@@ -36,7 +36,7 @@ record OffloadedTraffic(Counts out, Counts in) {
     }
     NicUnit nic = branch.uplink().nic();
     if (nic != null) {
-      nic.carriedOffloaded();
+      nic.use().carriedOffloaded();
     }
   }
 

@@ -3,6 +3,7 @@ package braid.daemon.bond.offload;
 import braid.daemon.config.NicSpec;
 import braid.daemon.host.HostView;
 import braid.daemon.host.Uplinks;
+import braid.daemon.nic.uplink.NicType;
 import braid.daemon.nic.uplink.NicUnit;
 import braid.kernel.filter.Redirect.End;
 import braid.kernel.net.Link;
@@ -39,25 +40,25 @@ public record Uplink(
   /// The interface of a NIC; empty if it has none, or none that tc sees.
   static Optional<Uplink> of(NicUnit nic, List<Link> links) {
     NicSpec spec = nic.spec();
-    if (nic.incomplete() || spec.kind() == NicSpec.Kind.XDP || spec.kind().ownDriver()) {
+    if (nic.incomplete() || !(nic.type() instanceof NicType.KernelNic type)) {
       return Optional.empty();
     }
     return links.stream()
         .filter(link -> HostView.named(link, spec.interfaceName()))
         .findFirst()
-        .map(link -> of(nic, link, links));
+        .map(link -> of(nic, type, link, links));
   }
 
-  private static Uplink of(NicUnit nic, Link link, List<Link> links) {
+  private static Uplink of(NicUnit nic, NicType.KernelNic type, Link link, List<Link> links) {
     Link shared =
         links.stream().filter(other -> other.index() == link.master()).findFirst().orElse(link);
     return new Uplink(
         link,
-        nic.spec().kind() == NicSpec.Kind.TAP,
-        nic.wire().orElse(null) instanceof PacketSocket socket ? socket : null,
-        nic.spec().kind() == NicSpec.Kind.MACVTAP ? List.of() : hostMacs(shared, links),
+        type instanceof NicType.TapNic,
+        nic.ports().wire().orElse(null) instanceof PacketSocket socket ? socket : null,
+        type.sharedWithHost() ? hostMacs(shared, links) : List.of(),
         shared.equals(link) ? Set.of(link.index()) : Uplinks.layers(shared, links),
-        nic.capturePort(),
+        nic.ports().capturePort(),
         nic);
   }
 

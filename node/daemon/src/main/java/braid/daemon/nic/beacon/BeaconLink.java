@@ -57,15 +57,15 @@ final class BeaconLink {
     this.wire =
         new KernelPort(
             nic.spec().name() + "/beacons", socket, threads.ring(), threads.clock(), received);
-    this.host = new KernelInterface(link, socket, nic.counted().counters());
+    this.host = new KernelInterface(link, socket, nic.ports().counted().counters());
     boolean onUplink = settings.mac() != link.mac();
     var parts =
         new BeaconMonitor.Parts(
-            nic.beacons(),
+            nic.ports().beacons(),
             wire,
             host,
             pool,
-            nic.arpBudget(),
+            nic.ports().arpBudget(),
             key,
             guests,
             () -> onUplink && nic.borrowing());
@@ -73,7 +73,7 @@ final class BeaconLink {
     this.monitor = new BeaconMonitor(parts, settings, threads.clock(), random, this::reported);
     this.report = monitor.report();
     threads.run(() -> {
-      nic.beacons().monitor(monitor);
+      nic.ports().beacons().monitor(monitor);
       threads.worker().add(monitor);
     });
   }
@@ -116,7 +116,7 @@ final class BeaconLink {
 
   void close() {
     threads.run(() -> {
-      nic.beacons().monitor(null);
+      nic.ports().beacons().monitor(null);
       threads.worker().remove(monitor);
       wire.close();
       host.close();

@@ -31,7 +31,7 @@ final class UplinkLoad {
     ProtectedBridge bridge = bridged ? nic.bridge() : null;
     boolean busy = bridge != null && bridge.busy();
     if (now - measuredAt >= PERIOD_NANOS) {
-      PortCounters counters = nic.counted().counters();
+      PortCounters counters = nic.ports().counted().counters();
       long in = bridge == null ? counters.rxBytes.get() : busy ? read(wire, "rx_bytes") : UNKNOWN;
       long out = bridge == null ? counters.txBytes.get() : busy ? read(wire, "tx_bytes") : UNKNOWN;
       long bytes = received == UNKNOWN ? 0 : Math.max(in - received, out - sent);
@@ -41,7 +41,9 @@ final class UplinkLoad {
       received = in;
       sent = out;
     }
-    return saturated ? Load.SATURATED : busy || nic.carriesOffloaded() ? Load.BUSY : Load.IDLE;
+    return saturated
+        ? Load.SATURATED
+        : busy || nic.use().carriesOffloaded() ? Load.BUSY : Load.IDLE;
   }
 
   private static long read(Link wire, String counter) {

@@ -35,15 +35,15 @@ final class NicMeter {
     static Reading of(NicUnit nic, Bytes user, boolean borrows) {
       NicSpec spec = nic.spec();
       String link = spec.watched();
-      boolean kernel = nic.wire().isPresent() || spec.kind() == NicSpec.Kind.XDP;
+      boolean kernel = nic.type().hasInterface() && !nic.waiting();
       boolean wired = kernel && !link.equals(spec.made());
       boolean trusted = spec.speedMbps() > 0 || (wired && LinkFacts.SYSTEM.physical(link));
       return new Reading(
           Clock.SYSTEM.nanos(),
           trusted ? nic.link().speedMbps() : 0,
           wired ? Bytes.of(LinkFacts.SYSTEM, link) : new Bytes(-1, -1),
-          Bytes.of(nic.counted().counters()),
-          Bytes.of(nic.borrowed()),
+          Bytes.of(nic.ports().counted().counters()),
+          Bytes.of(nic.use().borrowed()),
           user,
           borrows);
     }

@@ -23,7 +23,7 @@ public final class NicLoads {
     Map<String, Integer> loads = new HashMap<>();
     long now = System.nanoTime();
     for (NicUnit nic : nics) {
-      PortCounters counters = nic.counted().counters();
+      PortCounters counters = nic.ports().counted().counters();
       Seen before = last.get(nic);
       if (before == null || now - before.at >= LOOK_NANOS) {
         long in = counters.rxBytes.get();

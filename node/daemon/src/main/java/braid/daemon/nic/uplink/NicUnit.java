@@ -9,40 +9,18 @@ import braid.daemon.host.HostView;
 import braid.daemon.host.Preflight;
 import braid.daemon.host.Speeds;
 import braid.daemon.host.snapshot.HostSnapshot;
-import braid.daemon.nic.bypass.Bypass;
-import braid.daemon.nic.driver.DriverUplink;
-import braid.daemon.nic.driver.VhostUserUplink;
-import braid.daemon.nic.hostpath.HostAccess;
 import braid.daemon.nic.queues.InterfaceQueues;
-import braid.daemon.nic.queues.SendLimitControl;
-import braid.daemon.nic.vtd.VfioUplink;
-import braid.daemon.runtime.ControlFrames;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.SwitchUsers;
 import braid.kernel.LinuxException;
 import braid.kernel.net.FrameFile;
 import braid.kernel.net.Link;
 import braid.kernel.net.PacketSocket;
-import braid.kernel.net.Tap;
 import braid.kernel.net.Wire;
 import braid.kernel.net.XdpSocket;
-import braid.nic.UplinkPort;
-import braid.nic.XdpPort;
-import braid.port.Cable;
 import braid.port.Clock;
 import braid.port.LinkState;
-import braid.port.Port;
-import braid.port.PortCounters;
 import braid.port.text.ShellWord;
-import braid.port.wrap.CapturePort;
-import braid.ssi.beacon.BeaconFilter;
-import braid.ssi.monitor.ArpLimiter;
-import braid.ssi.monitor.ProbeBudget;
-import braid.ssi.plan.PlanRule;
-import braid.ssi.vswitch.Switch;
-import braid.ssi.vswitch.SwitchConfig;
-import java.lang.foreign.MemorySegment;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -53,17 +31,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A NIC of this node in the running wiring: a switch that all its users share, and the way to the
-/// wire, one of six.
+/// A NIC of this node in the running wiring. It opens the wire of its [NicType] for its [NicPorts],
+/// and follows the host's interfaces.
 ///
-/// ```
-///   bond0, vm1, beta/bond0 ── ends ── Switch ── Cable ─┬─ KernelPort ─┬─ TAP brd-a0 ── br0 ── eth0
-///                                                      │              ├─ packet socket ── eth0
-///                                                      │              └─ macvtap ── eth0
-///                                                      ├─ XdpPort ── AF_XDP socket ── eth0
-///                                                      ├─ VfioUplink ── PCI function
-///                                                      └─ VhostUserUplink ── socket
-/// ```
 /// **A NIC that vanishes** (USB pulled, interface deleted) loses its carrier and stays: bonds use
 /// their other members. When the interface is back it is put into its bridge again; a deleted TAP
 /// is made again, and so is the socket of one that was deleted. **A NIC that cannot be opened**
@@ -73,30 +43,15 @@ import org.slf4j.LoggerFactory;
 public final class NicUnit {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
 
-  private static final int ARP_ANSWERS = 64;
   private static final int EPERM = 1;
 
   /// An attempt that fails sets interfaces up and down, so it is not repeated at once.
   private static final long RETRY_NANOS = 10_000_000_000L;
 
-  /// Offloaded frames are counted twice a second, and the beacons follow once a second.
-  private static final long BUSY_NANOS = 2_000_000_000L;
-
   private final NodeThreads threads;
   private final NicInterfaces bridges;
-  private final SwitchUsers users;
-  private final HostAccess host;
-  private final Bypass bypass;
-  private final CapturePort capturePort;
-  private final BeaconFilter beacons;
-  private final ArpLimiter arp;
-  private final Cable cable;
-  private final ControlFrames arpAnswers = ControlFrames.of(ARP_ANSWERS);
-  private final PortCounters borrowed = new PortCounters();
-  private volatile UplinkPort port;
-
-  private InterfaceQueues queues;
-  private SendLimitControl sendLimit;
+  private final NicPorts ports;
+  private final NicUse use = new NicUse();
 
   private AutoUplink auto = new AutoUplink();
   private NodeConfig config;
@@ -112,12 +67,8 @@ public final class NicUnit {
   private long retryAt = Clock.SYSTEM.nanos();
   private volatile boolean held;
   private volatile LinkState state = LinkState.DOWN;
-  private volatile boolean draining;
   private volatile @Nullable ProtectedBridge bridge;
-  private volatile String unconnected = "";
-  private volatile PlanRule lending = PlanRule.LENT;
   private volatile int mtu;
-  private volatile long offloadedAt = Clock.SYSTEM.nanos() - BUSY_NANOS;
 
   private NicUnit(NodeThreads threads, NicInterfaces bridges, NicSpec spec, NodeConfig config) {
     this.threads = threads;
@@ -126,22 +77,7 @@ public final class NicUnit {
     this.configured = spec;
     this.spec = spec;
     this.mtu = config.mtuOf(spec);
-    this.queues = absent(threads, spec);
-    this.port = queues.port();
-    this.sendLimit = new SendLimitControl(threads, queues);
-    Switch hub = new Switch(spec.name() + "/switch", SwitchConfig.NIC, threads.clock());
-    this.host = new HostAccess(threads, hub, port);
-    this.bypass = new Bypass(threads, bridges, host.path(), this::borrowing);
-    this.capturePort = new CapturePort(bypass.port());
-    this.users = new SwitchUsers(hub, host.path()::local);
-    this.beacons = new BeaconFilter(capturePort);
-    this.arp = new ArpLimiter(beacons, arpAnswers.pool(), threads.clock());
-
-    this.cable = new Cable(hub.uplink(), arp);
-  }
-
-  private static InterfaceQueues absent(NodeThreads threads, NicSpec spec) {
-    return new InterfaceQueues(threads, new AbsentPort(spec.name()), MemorySegment.NULL);
+    this.ports = new NicPorts(threads, bridges, spec.name(), this::link, this::borrowing);
   }
 
   /// Connects it with the host's interfaces, and with a switch that has no user yet.
@@ -156,10 +92,10 @@ public final class NicUnit {
       unit.resolve();
       unit.connect(Optional.empty());
     } catch (RuntimeException e) {
-      unit.arpAnswers.retire(threads);
+      unit.ports.discard();
       throw e;
     }
-    threads.run(() -> threads.worker().add(unit.cable));
+    unit.ports.start();
     return unit;
   }
 
@@ -194,7 +130,7 @@ public final class NicUnit {
       }
       unit.note(e);
     }
-    threads.run(() -> threads.worker().add(unit.cable));
+    unit.ports.start();
     return unit;
   }
 
@@ -245,9 +181,7 @@ public final class NicUnit {
       phase.set(NicState.WAITING);
       state = LinkState.DOWN;
     }
-    host.close();
-    bypass.close();
-    replace(absent(threads, spec));
+    ports.detach(held);
     bridges.disconnect(spec);
   }
 
@@ -262,27 +196,9 @@ public final class NicUnit {
 
   /// Opens what the frames go through. A TAP is there afterwards, and is still to be connected.
   private Wire wire(NicSpec spec, int mtu) {
-    int count = InterfaceQueues.wanted(threads);
-    if (spec.kind() == NicSpec.Kind.TAP) {
-      return Tap.open(spec.interfaceName(), count);
-    }
-    bridges.connect(spec, mtu);
-    try {
-      String uplink = spec.interfaceName();
-      return switch (spec.kind()) {
-        case TAP, MACVTAP -> Tap.of(bridges.require(String.valueOf(spec.made())), count);
-        case PACKET -> PacketSocket.open(bridges.require(uplink), count);
-        case XDP ->
-            XdpPort.open(
-                bridges.require(uplink), () -> NodeThreads.memory(XdpPort.MEMORY_BYTES), count);
-        case VFIO -> VfioUplink.open(threads, spec.name(), uplink, this::deviceChanged);
-        case VHOST_USER ->
-            VhostUserUplink.open(threads, spec.name(), Path.of(uplink), this::deviceChanged);
-      };
-    } catch (RuntimeException e) {
-      bridges.disconnect(spec);
-      throw e;
-    }
+    int queues = InterfaceQueues.wanted(threads);
+    return NicType.of(spec)
+        .open(new NicType.Opener(threads, bridges, mtu, queues, this::deviceChanged));
   }
 
   /// Its present configuration, with the interfaces that `auto` has found.
@@ -290,24 +206,24 @@ public final class NicUnit {
     return spec;
   }
 
+  /// The type of [#spec]; any thread.
+  public NicType type() {
+    return NicType.of(spec);
+  }
+
+  /// The ports between its users and its wire; any thread.
+  public NicPorts ports() {
+    return ports;
+  }
+
+  /// What others have noted about its use; any thread.
+  public NicUse use() {
+    return use;
+  }
+
   /// The switch for its users; the worker's.
   public SwitchUsers switchUsers() {
-    return users;
-  }
-
-  /// What keeps beacons from its users; the worker's.
-  public BeaconFilter beacons() {
-    return beacons;
-  }
-
-  /// The ARP probes that its port may still send; the worker's.
-  public ProbeBudget arpBudget() {
-    return arp.budget();
-  }
-
-  /// Where its frames can be captured.
-  public CapturePort capturePort() {
-    return capturePort;
+    return ports.switchUsers();
   }
 
   /// Carrier and speed as last reported; any thread.
@@ -347,35 +263,6 @@ public final class NicUnit {
     return nic.auto() && nic.bridge() != null && nic.uplink() == null;
   }
 
-  /// Why its frames reach no other host, empty when they may; any thread.
-  public String unconnected() {
-    return unconnected;
-  }
-
-  /// Notes why its frames reach no other host.
-  ///
-  /// @param why empty when they may
-  /// @return true when this has changed
-  public boolean unconnected(String why) {
-    boolean changed = unconnected.isEmpty() != why.isEmpty();
-    unconnected = why;
-    return changed;
-  }
-
-  /// The rule by which the plan lends it to other nodes, or does not; any thread.
-  public PlanRule lending() {
-    return lending;
-  }
-
-  /// Sets that rule; any thread, one at a time.
-  ///
-  /// @return whether it is another one
-  public boolean lending(PlanRule next) {
-    boolean changed = lending != next;
-    lending = next;
-    return changed;
-  }
-
   /// The protected bridge that its frames go through, or null; any thread.
   public @Nullable ProtectedBridge bridge() {
     return bridge;
@@ -390,30 +277,6 @@ public final class NicUnit {
   public boolean borrowing() {
     ProtectedBridge through = bridge;
     return through != null && through.borrowing();
-  }
-
-  /// No new traffic is to use it; any thread.
-  public boolean draining() {
-    return draining;
-  }
-
-  public void draining(boolean on) {
-    draining = on;
-  }
-
-  /// Notes that the kernel has just forwarded frames of a guest through it; any thread.
-  public void carriedOffloaded() {
-    offloadedAt = Clock.SYSTEM.nanos();
-  }
-
-  /// Whether it has lately done that; any thread.
-  public boolean carriesOffloaded() {
-    return Clock.SYSTEM.nanos() - offloadedAt < BUSY_NANOS;
-  }
-
-  /// Frames that the kernel has not taken yet; the worker.
-  public int inFlight() {
-    return port.pending();
   }
 
   /// An interface changed; the link monitor's thread. The worker is notified of the carrier at
@@ -458,7 +321,7 @@ public final class NicUnit {
     }
     state = next;
     // Also when nothing changed, so that this code is warm when it matters.
-    threads.worker().submit(() -> tell(next));
+    threads.worker().submit(() -> ports.tell(next));
     return news;
   }
 
@@ -467,14 +330,11 @@ public final class NicUnit {
   private void readLink() {
     synchronized (this) {
       state =
-          spec.kind().ownDriver()
-              ? port.link()
-              : bridges
-                  .find(spec.watched())
-                  .map(link -> stateOf(link, true))
-                  .orElse(LinkState.DOWN);
+          type().hasInterface()
+              ? bridges.find(spec.watched()).map(link -> stateOf(link, true)).orElse(LinkState.DOWN)
+              : ports.counted().link();
     }
-    threads.run(() -> tell(state));
+    threads.run(() -> ports.tell(state));
   }
 
   /// The link of a device that we drive ourselves changed; the worker.
@@ -482,7 +342,7 @@ public final class NicUnit {
     LinkState next = link.up() ? new LinkState(true, spec.speedMbps()) : link;
     boolean news = next.up() != state.up();
     state = next;
-    users.link(next);
+    switchUsers().link(next);
     if (news) {
       NodeEvent event =
           new NodeEvent.LinkChanged(spec.name(), spec.interfaceName(), next.up(), true);
@@ -502,11 +362,6 @@ public final class NicUnit {
       return new LinkState(true, spec.speedMbps());
     }
     return new LinkState(true, Speeds.of(link.name()));
-  }
-
-  private void tell(LinkState next) {
-    port.setLink(next);
-    users.link(next);
   }
 
   /// Opens a NIC that waits, follows the interface of `auto`, and restores the TAP, the bridge
@@ -566,15 +421,12 @@ public final class NicUnit {
 
   private void repair() {
     String made = spec.made();
-    if (!spec.kind().ownDriver()
-        && !spec.watched().equals(made)
-        && !bridges.present(spec.watched())) {
+    if (type().hasInterface() && !spec.watched().equals(made) && !bridges.present(spec.watched())) {
       return;
     }
-    if (made == null || !bridges.present(made) || threads.call(port::gone)) {
-      if (spec.kind() == NicSpec.Kind.XDP) {
-        threads.run(port::close); // a queue has one AF_XDP socket
-        port.giveBack();
+    if (made == null || !bridges.present(made) || ports.gone()) {
+      if (type().closesBeforeReopening()) {
+        ports.closeWire();
       }
       attach(wire(spec, mtu));
     }
@@ -615,9 +467,11 @@ public final class NicUnit {
         followHost(now);
       }
       if (phase.get().connected() && !held) {
-        sendLimit.update(spec, now);
+        ports.limitSending(spec, now);
         ProtectedBridge through = bridge;
-        bypass.update(spec, config, through != null && through.beaconMac(this) != 0, now.links());
+        ports
+            .bypass()
+            .update(spec, config, through != null && through.beaconMac(this) != 0, now.links());
       }
     } catch (LinuxException | ConfigException e) {
       LOG.warn("{}: {}", this, e.getMessage());
@@ -626,56 +480,23 @@ public final class NicUnit {
 
   private void followHost(HostView now) {
     PacketSocket socket =
-        queues.file().orElse(null) instanceof PacketSocket packets ? packets : null;
+        ports.wire().orElse(null) instanceof PacketSocket packets ? packets : null;
     // Linux turns LRO off for the ports of a bridge, so a TAP gets no frames that a NIC has merged.
-    queues.receiveMtu(
+    boolean tap = type() instanceof NicType.TapNic;
+    ports.receiveMtu(
         now.links().stream()
-            .filter(link -> spec.kind() != NicSpec.Kind.TAP && link.name().equals(spec.watched()))
+            .filter(link -> !tap && link.name().equals(spec.watched()))
             .mapToInt(Link::mtu)
             .findFirst()
             .orElse(Integer.MAX_VALUE));
-    host.update(spec, config, socket, state.up(), now);
-  }
-
-  /// The way of other nodes' frames around its bridge.
-  public Bypass bypass() {
-    return bypass;
-  }
-
-  /// Its guests' way to the host.
-  public HostAccess host() {
-    return host;
+    ports.host().update(spec, config, socket, state.up(), now);
   }
 
   private void attach(Wire wire) {
-    sendLimit.lift();
-    if (queues.attach(wire)) {
-      threads.run(() -> tell(state));
-    } else if (wire instanceof DriverUplink device) {
-      replace(new InterfaceQueues(threads, device, device.memory()));
-    } else {
-      if (wire instanceof XdpSocket) {
-        LOG.info("{}: {}", spec, wire); // says whether frames are copied
-      }
-      replace(new InterfaceQueues(threads, spec.name(), wire, true));
+    if (wire instanceof XdpSocket) {
+      LOG.info("{}: {}", spec, wire); // says whether frames are copied
     }
-  }
-
-  private void replace(InterfaceQueues next) {
-    InterfaceQueues before = queues;
-    sendLimit.lift();
-    sendLimit = new SendLimitControl(threads, next);
-    queues = next;
-    port = next.port();
-    hold(held);
-    threads.run(() -> {
-      before.port().close();
-      host.path().attach(sendLimit.port());
-      users.hub().feed(sendLimit.port(), true);
-      tell(state);
-      port.begin();
-    });
-    before.retire();
+    ports.attach(wire, held);
   }
 
   private Wire successor(NicSpec next, int nextMtu) {
@@ -729,7 +550,7 @@ public final class NicUnit {
     } else if (!incomplete()) {
       bridges.mtu(next, nextMtu);
     }
-    if (!next.kind().ownDriver()) {
+    if (type().hasInterface()) {
       bridges.find(next.watched()).ifPresent(link -> linkEvent(link, true));
     }
     refresh();
@@ -750,58 +571,16 @@ public final class NicUnit {
   /// Removes it; its users were removed before.
   public void close() {
     phase.set(NicState.CLOSED);
-    sendLimit.lift();
-    host.close();
-    bypass.close();
-    threads.run(() -> {
-      threads.worker().remove(cable);
-      // Sends the last frames of its former users.
-      while (cable.pump() > 0 && users.hub().uplink().arm()) {
-        threads.ring().poll();
-      }
-      users.hub().discard();
-      port.close();
-    });
-    queues.retire();
-    arpAnswers.retire(threads);
-  }
-
-  /// The device, if it is one that we drive ourselves; any thread.
-  public Optional<VfioUplink> device() {
-    return port instanceof VfioUplink device ? Optional.of(device) : Optional.empty();
-  }
-
-  /// What its frames go through, if another process can go on with it; stays owned by this.
-  public Optional<FrameFile> wire() {
-    return queues.file();
+    ports.close();
   }
 
   /// Lets frames from the network wait in the kernel, or takes them again.
   public void hold(boolean on) {
     held = on;
-    if (on) {
-      sendLimit.lift();
-      bypass.suspend();
-    } else if (bridge != null || spec.auto()) {
+    if (!on && (bridge != null || spec.auto())) {
       threads.later(this::refresh);
     }
-    queues.hold(on);
-  }
-
-  /// None that was read is still to be passed on.
-  public boolean quiet() {
-    return queues.quiet();
-  }
-
-  /// The bytes that pooling bonds of other nodes have received and sent through it, although they
-  /// could have used their own NICs. The worker counts, and any thread may read.
-  public PortCounters borrowed() {
-    return borrowed;
-  }
-
-  /// The port that counts, for the log.
-  public Port counted() {
-    return port;
+    ports.hold(on);
   }
 
   @Override

@@ -9,7 +9,7 @@ import braid.daemon.config.NodeConfig;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.guest.KernelAttachment;
 import braid.daemon.host.snapshot.HostSnapshot;
-import braid.daemon.nic.queues.QueueDescriptors;
+import braid.daemon.nic.uplink.NicType;
 import braid.daemon.runtime.PrivateFolder;
 import braid.directory.NicRecord;
 import braid.host.session.IncomingSession;
@@ -154,10 +154,9 @@ public final class Predecessor implements AutoCloseable {
 
   /// What the frames of a NIC go through, if the old node has it too; hold them until [#go]. Once.
   public Optional<FrameFile> wire(NicSpec spec) {
-    return spec.kind() == NicSpec.Kind.PACKET
-        ? QueueDescriptors.socket(key(spec), spec.interfaceName(), this::descriptor)
-        : QueueDescriptors.tap(key(spec), String.valueOf(spec.made()), this::descriptor)
-            .map(tap -> tap);
+    return NicType.of(spec) instanceof NicType.KernelNic type
+        ? type.inherit(key(spec), this::descriptor)
+        : Optional.empty();
   }
 
   /// The interface or the bridge on which the old node has a `packet: auto` NIC; before [#wire].

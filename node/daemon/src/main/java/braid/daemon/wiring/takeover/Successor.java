@@ -107,7 +107,7 @@ public final class Successor implements AutoCloseable {
       Runnable committed,
       Path socket) {
     for (NicUnit nic : nics) {
-      if (nic.wire().isEmpty()) {
+      if (nic.ports().wire().isEmpty()) {
         throw new RefusedException(
             RefusedException.Kind.CONFLICT,
             nic.spec() + " is of a kind that only one process can have, so it cannot be handed on",
@@ -132,7 +132,7 @@ public final class Successor implements AutoCloseable {
   /// Everything goes on meanwhile, but front-ends get answers only to IOTLB messages.
   private void offer() {
     for (NicUnit nic : nics) {
-      nic.wire().ifPresent(wire -> offer(Predecessor.key(nic.spec()), wire));
+      nic.ports().wire().ifPresent(wire -> offer(Predecessor.key(nic.spec()), wire));
     }
     bridges.forEach(bridge -> bridge.descriptors().forEach(this::offer));
     for (GuestUnit guest : guests) {
@@ -266,7 +266,8 @@ public final class Successor implements AutoCloseable {
 
   /// Frames that had been read have all been passed on.
   private boolean quiet() {
-    return nics.stream().allMatch(NicUnit::quiet) && taps().allMatch(KernelAttachment::quiet);
+    return nics.stream().allMatch(nic -> nic.ports().quiet())
+        && taps().allMatch(KernelAttachment::quiet);
   }
 
   private Stream<KernelAttachment> taps() {
