@@ -131,6 +131,15 @@ class LostMajorityTest {
 
   @Test
   void aNodeWithoutTheCapabilityMarksIsExcludedWithTheRemedy() {
+    // The default policy would go on naming the sender by the address that it had first.
+    for (String host : List.of("a", "b")) {
+      hosts
+          .get(host)
+          .channel()
+          .getProtocolStack()
+          .getTransport()
+          .setMessageProcessingPolicy("submit");
+    }
     // From now on its messages look like those of a release without generations.
     ((ExtendedUUID) hosts.get("c").channel().getAddress()).remove("braid-generations");
 
@@ -142,7 +151,8 @@ class LostMajorityTest {
           assertThat(new ChannelMembers(hosts.get("a").channel()).present())
               .containsExactly("a", "b");
         });
-    hosts.runGuest("a", MAC + 1);
+    Ownership owner = hosts.claim("a", MAC + 1);
+    await().untilAsserted(() -> assertThat(hosts.get("b").owner(MAC + 1)).contains(owner));
     assertThat(hosts.get("c").owner(MAC + 1)).isEmpty();
   }
 
