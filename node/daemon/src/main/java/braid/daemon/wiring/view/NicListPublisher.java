@@ -64,8 +64,8 @@ public final class NicListPublisher {
       if (port.subscribed()) {
         byte[] list =
             switch (guest.spec().view()) {
-              case ON -> list(guest, known).encode();
-              case NEUTRAL -> neutral(guest, list(guest, known)).encode();
+              case ON -> list(guest, known).with(guest.listed()).encode();
+              case NEUTRAL -> neutral(guest, list(guest, known)).with(guest.listed()).encode();
               case OFF -> withoutNames(guest);
             };
         if (!port.publishes(list)) {
@@ -108,7 +108,9 @@ public final class NicListPublisher {
     State state = device.showsLink() ? State.ACTIVE : State.DOWN;
     NicList.Nic nic = new NicList.Nic(device.dedicatedNic(), state, Cause.NONE, 0, 0);
     NicList named = new NicList(cluster.node(), true, 0, List.of(nic));
-    return NeutralNames.ofDevice(named, device.spec().perNic().device()).encode();
+    return NeutralNames.ofDevice(named, device.spec().perNic().device())
+        .with(device.listed())
+        .encode();
   }
 
   /// The list of a per-NIC guest's device.
