@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// Lists the nodes, their NICs, and the owners of guests' MAC addresses. Control plane only: no
-/// frame waits for it, and traffic goes on without it.
+/// Lists the nodes, their NICs, and the owners of guests' MAC addresses. Control plane only:
+/// traffic goes on without it.
 ///
 /// It has two kinds of data, with different needs:
 ///

@@ -34,7 +34,7 @@ public final class GuardPort extends ThroughPort {
   private final ArrayDeque<Frame> waiting = new ArrayDeque<>(Cable.BATCH);
   private final Frame[] one = new Frame[1];
 
-  /// The first waiting frame waits for a probe or its turn, not for room.
+  /// The first waiting frame waits for a probe, its turn or another owner, not for room.
   private boolean probing;
 
   /// Connects a guest's addresses with its port.
@@ -95,10 +95,17 @@ public final class GuardPort extends ThroughPort {
     if (frame.length() > STANDARD_FRAME_BYTES && frame.gsoType() == 0) {
       addresses.evidence().jumbo().add(source, frame.length() - VlanTag.payload(frame), now);
     }
-    return !forbidden(destination)
-        && (!addresses.learns()
-            || addresses.sends(source, Ethernet.group(destination), now)
-            || !Macs.station(source));
+    if (forbidden(destination)) {
+      return false;
+    }
+    return !Macs.station(source) || (hasSource(frame, now) && !addresses.awaitsOwner(source, now));
+  }
+
+  /// Whether the guest need not learn the frame's source address.
+  private boolean hasSource(Frame frame, long now) {
+    return !addresses.learns()
+        || addresses.sends(
+            frame.mac(Ethernet.SOURCE), Ethernet.group(frame.mac(Ethernet.DESTINATION)), now);
   }
 
   /// The guest's own answer to a probe for its address must not count as another station's.
@@ -127,7 +134,10 @@ public final class GuardPort extends ThroughPort {
       waiting.removeFirst().release();
       return;
     }
-    SourceAddresses.Verdict verdict = addresses.claim(frame.mac(Ethernet.SOURCE), now);
+    SourceAddresses.Verdict verdict =
+        hasSource(frame, now)
+            ? SourceAddresses.Verdict.WAIT
+            : addresses.claim(frame.mac(Ethernet.SOURCE), now);
     probing = verdict == SourceAddresses.Verdict.WAIT;
     if (verdict == SourceAddresses.Verdict.DROP) {
       spoofed.add(1);

@@ -117,7 +117,7 @@ public final class LanStations {
     }
     if (holder != null) {
       host.returned(now);
-      holder.revoke(source);
+      holder.yieldToLan(source);
     }
     if (Ethernet.innerType(frame) == Ethernet.TYPE_RARP) {
       host.moved();

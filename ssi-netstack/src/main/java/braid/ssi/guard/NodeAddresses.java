@@ -9,11 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The addresses that are in use on one node: the host's, its gateways' and its guests'.
 ///
-/// **Thread**: the worker's, except [#reserve]. Look-ups for frames do not allocate.
+/// **Thread**: the worker's, except [#reserve] and [#ownedElsewhere]. Look-ups for frames do not
+/// allocate.
 public final class NodeAddresses {
   private final List<SourceAddresses> guests = new ArrayList<>();
   private volatile long[] host = {};
   private volatile long[] gateways = {};
+  private volatile long[] elsewhere = {};
 
   /// Without addresses.
   public NodeAddresses() {}
@@ -22,6 +24,15 @@ public final class NodeAddresses {
   public void reserve(LongStream ofHost, LongStream ofGateways) {
     host = ofHost.sorted().toArray();
     gateways = ofGateways.sorted().toArray();
+  }
+
+  /// Replaces the addresses that guests of other nodes are known to have; any thread.
+  public void ownedElsewhere(LongStream macs) {
+    elsewhere = macs.sorted().toArray();
+  }
+
+  boolean isOwnedElsewhere(long mac) {
+    return Arrays.binarySearch(elsewhere, mac) >= 0;
   }
 
   /// Adds a guest, whose addresses no other one may learn.

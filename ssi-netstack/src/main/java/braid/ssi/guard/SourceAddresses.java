@@ -30,6 +30,12 @@ public final class SourceAddresses {
   private static final long BONDED_WAIT_NANOS = 2 * MS;
   private static final long CONTESTED_WAIT_NANOS = 200 * MS;
 
+  /// How long a guest's first frames wait at most while another node owns their address. That node
+  /// may hang, so the guest cannot wait for an answer.
+  private static final long OWNER_WAIT_NANOS = 2_000 * MS;
+
+  private static final long OWNER_POLL_NANOS = MS;
+
   /// How long after it was sent a flooded frame may come back.
   private static final long ECHO_NANOS = 100 * MS;
 
@@ -90,6 +96,17 @@ public final class SourceAddresses {
 
   private long waitsUntil;
 
+  /// The source of its first frame since its driver came, 0 before that frame.
+  private long firstSource;
+
+  private long firstFrameAt;
+
+  /// No other node's guest is known to have [#firstSource], or it has waited long enough.
+  private boolean admitted;
+
+  /// See [#lost()].
+  private long lost;
+
   /// The time up to which its attempts to learn an address have used their rate.
   private long attemptsUntil = Long.MIN_VALUE / 2;
 
@@ -127,6 +144,7 @@ public final class SourceAddresses {
     }
     if (!learning) {
       count = 0;
+      lost = 0;
       conflict = null;
     }
   }
@@ -171,6 +189,9 @@ public final class SourceAddresses {
   /// Its driver has left, and another guest may follow.
   public void forget() {
     evidence.clear();
+    firstSource = 0;
+    admitted = false;
+    lost = 0;
     boolean hadBond = bonded;
     bonded = false;
     conflict = null;
@@ -185,6 +206,12 @@ public final class SourceAddresses {
   /// Its one learned address; 0 while there is none, and with a bond, whose addresses move.
   public long address() {
     return count == 0 || bonded ? 0 : learned[0];
+  }
+
+  /// The [#address] that a station of the LAN has taken back, until it learns one again; otherwise
+  /// 0. That station may be a clone of this guest.
+  public long lost() {
+    return bonded ? 0 : lost;
   }
 
   /// The [#address] that it had until its driver left; 0 when there is none, or somebody else on
@@ -282,6 +309,25 @@ public final class SourceAddresses {
     return index >= 0;
   }
 
+  /// Whether its frames must wait until [#waitsUntil], because a guest of another node has the
+  /// source address of the first. One frame of a clone would make the LAN's switches send that
+  /// guest's traffic here. A guest with a bond of its own may be on both nodes.
+  boolean awaitsOwner(long source, long now) {
+    if (admitted) {
+      return false;
+    }
+    if (firstSource == 0) {
+      firstSource = source;
+      firstFrameAt = now;
+    }
+    admitted =
+        (bonded && learns)
+            || !registry.isOwnedElsewhere(firstSource)
+            || now - firstFrameAt >= OWNER_WAIT_NANOS;
+    waitsUntil = now + OWNER_POLL_NANOS;
+    return !admitted;
+  }
+
   /// Decides on a station's address that it has not learned, and learns it if it may.
   Verdict claim(long mac, long now) {
     LanStations hosts = lan;
@@ -337,6 +383,7 @@ public final class SourceAddresses {
     probed = 0;
     conflict = null;
     previous = 0;
+    lost = 0;
     previousMachine = guest.machine();
     floodedAt[count] = flooded;
     learned[count++] = mac;
@@ -405,6 +452,13 @@ public final class SourceAddresses {
 
   private boolean sameMachine(SourceAddresses other) {
     return guest.machine() != 0 && guest.machine() == other.guest.machine();
+  }
+
+  /// A station of the LAN uses a learned address.
+  void yieldToLan(long mac) {
+    lost = mac;
+    firstSource = 0; // a wait for the owner begins anew with the next attempt
+    revoke(mac);
   }
 
   /// A learned address belongs to somebody else.

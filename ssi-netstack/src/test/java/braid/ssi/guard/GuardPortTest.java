@@ -165,6 +165,73 @@ class GuardPortTest {
     assertThat(guest.sendsAs(OWN)).isFalse();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void noFrameOfACloneLeavesUntilTheOtherNodeHasGivenTheAddressUp(boolean learns) {
+    if (!learns) {
+      guest.addresses.configure(SwitchPortConfig.guest(OWN), false);
+    }
+    registry.ownedElsewhere(LongStream.of(OWN));
+    assertThat(neighbour.sendsAs(OTHER)).isTrue();
+
+    assertThat(guest.sendsAs(OWN)).isFalse();
+    assertThat(guest.addresses.address()).as("to be claimed").isEqualTo(learns ? OWN : 0);
+    clock.advance(1_900 * MS);
+    guest.port.flush();
+    assertThat(take(net)).isEmpty();
+
+    registry.ownedElsewhere(LongStream.empty());
+    assertThat(guest.waits()).isEqualTo(MS);
+    assertThat(sources(take(net))).containsExactly(OWN);
+  }
+
+  @Test
+  void anOwnerThatHangsDelaysAGuestByTwoSecondsAtEachStartAndNeverLater() {
+    registry.ownedElsewhere(LongStream.of(OWN));
+    for (int start = 0; start < 2; start++) {
+      assertThat(guest.sendsAs(OWN)).isFalse();
+      clock.advance(2_000 * MS);
+      guest.port.flush();
+      assertThat(sources(take(net))).containsExactly(OWN);
+      assertThat(guest.sendsAs(OWN)).isTrue();
+      guest.addresses.forget();
+    }
+  }
+
+  @Test
+  void aCloneThatTheOwnerHasPushedBackWaitsAgainWhenItsProbeGetsNoAnswer() {
+    registry.ownedElsewhere(LongStream.of(STATION));
+    assertThat(guest.sendsAs(STATION)).isFalse();
+    stationSpeaks();
+    guest.port.flush();
+
+    clock.advance(10_000 * MS);
+    guest.port.flush();
+
+    assertThat(guest.addresses.address()).isEqualTo(STATION);
+    assertThat(sources(take(net))).containsExactly(PROBE);
+  }
+
+  @Test
+  void aGuestWithABondDoesNotWaitForItsOwnOtherNode() {
+    registry.ownedElsewhere(LongStream.of(OWN));
+    guest.bonds = true;
+
+    assertThat(guest.sendsAs(OWN)).isTrue();
+  }
+
+  @Test
+  void anAddressThatTheLanTookBackIsKnownUntilTheDriverLeaves() {
+    assertThat(guest.sendsAs(STATION)).isTrue();
+    stationSpeaks();
+    assertThat(guest.addresses.address()).isZero();
+    assertThat(guest.addresses.lost()).isEqualTo(STATION);
+
+    guest.addresses.forget();
+
+    assertThat(guest.addresses.lost()).isZero();
+  }
+
   private List<RefusedAddress> refusedAfter(long millis) {
     clock.advance(millis * MS);
     return guest.addresses.refusedSince(0);

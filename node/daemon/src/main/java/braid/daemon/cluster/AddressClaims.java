@@ -6,22 +6,27 @@ import braid.daemon.guest.GuestUnit;
 import braid.daemon.runtime.NodeThreads;
 import braid.directory.Directory;
 import braid.directory.DirectoryException;
+import braid.directory.NicMap;
 import braid.directory.Ownership;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Claims the addresses of our guests in the directory, as they come and go.
 ///
-/// A guest's network works from the start, without waiting for the answer; only while a guest of
-/// another node has the address is it refused. While the directory cannot decide, claims are
-/// repeated and guests go on. A grant that is revoked later is claimed again.
+/// A guest's network works from the start, without waiting for the answer, unless its address is one
+/// [#ofOthers]. Only while a guest of another node has the address is it refused. While the
+/// directory cannot decide, claims are repeated and guests go on. A grant that is revoked later is
+/// claimed again.
 ///
 /// **Thread**: the control thread.
 final class AddressClaims {
@@ -57,6 +62,15 @@ final class AddressClaims {
   AddressClaims(NodeThreads threads, Directory directory) {
     this.threads = threads;
     this.directory = directory;
+  }
+
+  /// The addresses that the guests of other nodes have, as far as these nodes are present.
+  static LongStream ofOthers(NicMap map, String node) {
+    Set<String> others = new HashSet<>(map.members());
+    others.remove(node);
+    return map.owners().stream()
+        .filter(owner -> others.contains(owner.node()))
+        .mapToLong(Ownership::mac);
   }
 
   /// A guest's driver is ready, or gone.

@@ -454,6 +454,7 @@ public final class Cluster implements AutoCloseable {
     if (!before.owners().equals(now.owners())
         || !before.members().equals(now.members())
         || before.stale() != now.stale()) {
+      threads.addresses().ownedElsewhere(AddressClaims.ofOthers(now, node()));
       threads.run(() -> lenders.values().forEach(export -> export.owners(now)));
       reconcile();
     }

@@ -421,7 +421,7 @@ public final class GuestUnit {
   }
 
   /// What the worker knows of the guest.
-  private record Seen(boolean ready, long learned, String conflict) {}
+  private record Seen(boolean ready, long learned, long lost, String conflict) {}
 
   /// Once a second. No event tells that a refused guest's front-end has gone, which may be long
   /// after its driver. Other guests cost the worker nothing here.
@@ -442,9 +442,13 @@ public final class GuestUnit {
       report(0);
       refuse("");
     }
-    Seen seen = threads.call(() -> new Seen(ready(), addresses.address(), conflictText()));
+    Seen seen =
+        threads.call(
+            () -> new Seen(ready(), addresses.address(), addresses.lost(), conflictText()));
     address = spec.learns() ? seen.learned : spec.deviceMac(node);
-    report(seen.ready ? address : 0);
+    // A guest that gave its claim up for a frame of its clone would leave the address to the clone.
+    long claimed = address == 0 && seen.lost == reported ? reported : address;
+    report(seen.ready ? claimed : 0);
     if (!seen.conflict.isEmpty() && !seen.conflict.equals(conflict)) {
       threads.events().publish(new NodeEvent.GuestRefused(spec.name(), seen.conflict));
     }

@@ -18,7 +18,9 @@ import braid.daemon.runtime.NodeThreads;
 import braid.directory.Directory;
 import braid.directory.DirectoryException;
 import braid.directory.DirectoryException.Reason;
+import braid.directory.NicMap;
 import braid.directory.Ownership;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +65,15 @@ class DirectoryErrorsTest {
     verify(guest).refuse("why");
     claims.reconcile();
     verify(guest).refuse("");
+  }
+
+  @Test
+  void onlyTheAddressesOfOtherPresentNodesMakeAGuestWait() {
+    List<Ownership> owners =
+        List.of(new Ownership(1, "a", 1), new Ownership(2, "b", 1), new Ownership(3, "gone", 1));
+    NicMap map = new NicMap(1, List.of("a", "b"), 3, List.of(), owners, null);
+
+    assertThat(AddressClaims.ofOthers(map, "a")).containsExactly(2L);
   }
 
   @Test
