@@ -18,6 +18,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,7 @@ final class BridgeAnnouncer implements AutoCloseable {
   private final Netlink netlink;
   private final RecentStations recent;
   private final AddressEvidence evidence = new AddressEvidence();
+  private final QuietStations quiet = new QuietStations();
   private final GuestDevices devices;
   private final FrameSocket socket = new FrameSocket(0);
   private final ControlFrames memory = ControlFrames.of(1);
@@ -90,8 +92,23 @@ final class BridgeAnnouncer implements AutoCloseable {
 
   /// Renews the evidence that depends on earlier readings, and [#unreadable]. It sends nothing.
   void survey(BridgeLinks at, long now) {
-    noteRouters(stations(at), now);
+    BridgeStations stations = stations(at);
+    noteRouters(stations, now);
+    if (stations.complete()) {
+      quiet.survey(stations.entries(), entry -> stations.hasPort(entry.port()) && stayed(entry));
+    }
     devices.read(at, host.latest(), now);
+  }
+
+  private boolean stayed(BridgeDatabase.FdbEntry entry) {
+    return livePort(entry)
+        .filter(port ->
+            new BridgeDatabase(netlink, port.master()).portOf(entry.mac(), entry.vlan()) == 0)
+        .isPresent();
+  }
+
+  private Optional<Link> livePort(BridgeDatabase.FdbEntry entry) {
+    return host.latest().link(entry.port()).filter(port -> port.carrier() && port.master() != 0);
   }
 
   private void noteRouters(BridgeStations stations, long now) {
@@ -108,6 +125,7 @@ final class BridgeAnnouncer implements AutoCloseable {
   /// The way to the LAN has changed.
   void restart(long now) {
     queue.clear();
+    quiet.flushed();
     rounds = 0;
     dueAt = now;
     hostAt = now;
@@ -137,7 +155,7 @@ final class BridgeAnnouncer implements AutoCloseable {
     return new BridgeStations(at, host.latest());
   }
 
-  /// The snapshot's stations, and the recent ones of ports that have not been read yet.
+  /// The snapshot's stations, the quiet ones, and the recent ones of ports that have not been read yet.
   ///
   /// @param repair recent stations that the FDB has lost are put back, and are returned too
   private List<BridgeDatabase.FdbEntry> entries(
@@ -145,6 +163,9 @@ final class BridgeAnnouncer implements AutoCloseable {
     readAt = now + READ_NANOS;
     noteRouters(stations, now);
     List<BridgeDatabase.FdbEntry> entries = new ArrayList<>(stations.entries());
+    quiet.all().stream()
+        .filter(entry -> stations.hasPort(entry.port()) && livePort(entry).isPresent())
+        .forEach(entries::add);
     for (BridgeDatabase.FdbEntry lost : recent.update(entries, stations::unread, echoes, now)) {
       if (stations.unread(lost.port())
           || (repair && stations.hasPort(lost.port()) && relearn(at, lost))) {
