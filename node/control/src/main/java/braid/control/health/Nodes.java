@@ -86,6 +86,11 @@ public final class Nodes {
     removed.retainAll(departed.keySet());
   }
 
+  /// Whether a node is absent, and has neither said goodbye nor been removed.
+  public synchronized boolean lost(String node, Collection<String> present) {
+    return seen.containsKey(node) && !present.contains(node) && !departed.containsKey(node);
+  }
+
   /// Nodes that were seen before and are not now.
   public synchronized List<String> absent(Collection<String> present) {
     Set<String> here = Set.copyOf(present);

@@ -55,6 +55,8 @@ class NodesTest {
   void aRemovedNodeIsNeitherMissedNorStopped() {
     at(0, "a", "b", "c", "d");
     nodes.removed("d", START);
+    assertThat(nodes.lost("d", List.of("a", "b"))).isFalse();
+    assertThat(nodes.lost("c", List.of("a", "b"))).isTrue();
     assertThat(at(2, "a", "b", "c")).isEmpty();
     assertThat(nodes.stopped()).isEmpty();
   }

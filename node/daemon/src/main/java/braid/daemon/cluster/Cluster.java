@@ -545,7 +545,7 @@ public final class Cluster implements AutoCloseable {
 
   /// Whether a node is absent without a goodbye, and has not been removed; any thread.
   public boolean lost(String other) {
-    return nodes.absent(map.members()).contains(other) && !stopped().contains(other);
+    return nodes.lost(other, map.members());
   }
 
   /// The nodes that are absent after a goodbye, sorted; any thread.
