@@ -2,10 +2,12 @@ package braid.cli;
 
 import braid.control.EventHub;
 import braid.control.NodeView;
+import braid.control.WholeGuest;
 import braid.daemon.Node;
 import braid.kernel.process.Supervisor;
 import braid.port.thread.Threads;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -76,8 +78,9 @@ final class Supervision implements AutoCloseable {
 
   /// The node in one line.
   static String state(NodeView.Status node) {
-    long attached = node.guests().stream().filter(NodeView.Guest::attached).count();
-    String guests = attached + " of " + node.guests().size() + " guests attached";
+    List<WholeGuest> machines = WholeGuest.of(node);
+    long attached = machines.stream().filter(WholeGuest::attached).count();
+    String guests = attached + " of " + machines.size() + " guests attached";
     return node.conditions().isEmpty()
         ? guests
         : guests + "; " + node.conditions().getFirst().line();

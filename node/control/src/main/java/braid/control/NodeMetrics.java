@@ -71,6 +71,13 @@ final class NodeMetrics {
         "1 when the guest is kept off the network.",
         labels("guest"),
         call -> status.guests().forEach(g -> call.call(bit(!g.refusal().isEmpty()), g.name())));
+    gauge(
+        "braid_guest_sends_through",
+        "1 for each NIC through which a per-NIC guest sends.",
+        labels("guest", "nic"),
+        call ->
+            WholeGuest.of(status)
+                .forEach(g -> g.nics().forEach(nic -> call.call(1, g.name(), nic))));
   }
 
   private void bridges(List<NodeView.Bridge> all) {

@@ -197,6 +197,8 @@ public final class NodeView {
   ///     offload
   /// @param fixedMemory  it is declared to have neither a balloon nor virtio-mem
   /// @param connected    a VMM is connected, whether or not the driver is ready
+  /// @param sendsThrough the NIC through which a `per-nic` guest sends by this device now, as
+  ///     `NODE/NIC`; else empty
   public record Guest(
       String name,
       String socket,
@@ -213,7 +215,8 @@ public final class NodeView {
       boolean offloaded,
       String notOffloaded,
       boolean fixedMemory,
-      boolean connected) {}
+      boolean connected,
+      String sendsThrough) {}
 
   /// A bond.
   ///

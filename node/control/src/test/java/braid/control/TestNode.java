@@ -230,7 +230,8 @@ public final class TestNode implements NodeControl, Tracer, BondListener, AutoCl
                 false,
                 "",
                 false,
-                true && "".isEmpty())),
+                true && "".isEmpty(),
+                "")),
         List.of(bondView()),
         List.of(
             new NodeView.Peer(

@@ -9,7 +9,9 @@ import braid.vm.cluster.LanClient;
 import braid.vm.cluster.TestCluster;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -53,8 +55,14 @@ class GuestBondPoolingTest {
     upload(beta, "braid guest --socket /run/braid/vm1.sock", "10.77.0.61", 1, client);
     awaitShare("beta's guest has its port to itself", () -> received(client), beta::sentBytes, 0.9);
 
+    awaitShown("alpha/lan", "gamma/lan");
+
     client.check("ip link set eth0 down");
     awaitBorrowed(beta);
+    awaitShown("alpha/lan", "beta/lan", "gamma/lan");
+    assertThat(cluster.host("alpha").braid("status"))
+        .containsPattern("app .* all: alpha/lan, ")
+        .doesNotContain("app:2");
   }
 
   @Test
@@ -84,6 +92,21 @@ class GuestBondPoolingTest {
             .formatted(frontEnd, address, flows, to.address());
     List<String> command = List.of("unshare", "--net", "sh", "-c", script);
     cluster.testbed().start("guest-" + host.name(), null, host.commandLine(command));
+  }
+
+  /// Waits until the host says that the guest sends through just these NICs.
+  private void awaitShown(String... nics) {
+    cluster.await(
+        "the host to show " + List.of(nics),
+        () ->
+            cluster
+                .host("alpha")
+                .ask("guests")
+                .valueStream()
+                .map(device -> device.required("sends_through").stringValue())
+                .filter(nic -> !nic.isEmpty())
+                .collect(Collectors.toSet())
+                .equals(Set.of(nics)));
   }
 
   private void awaitBorrowed(ClusterHost lender) {

@@ -2,6 +2,7 @@ package braid.cli.operator;
 
 import braid.cli.operator.Table.Mood;
 import braid.control.NodeView;
+import braid.control.WholeGuest;
 import braid.control.health.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,7 +34,7 @@ final class StatusScreen {
   private final Instant now;
   private final List<Problem> problems;
   private final List<NodeView.Bond> bonds;
-  private final List<NodeView.Guest> guests;
+  private final List<WholeGuest> guests;
 
   private StatusScreen(NodeView.Status node, Instant now) {
     this.node = node;
@@ -45,8 +46,8 @@ final class StatusScreen {
             bond -> !fine(node, bond));
     this.guests =
         firstThose(
-            firstThose(node.guests(), NodeView.Guest::attached),
-            guest -> !guest.refusal().isEmpty());
+            firstThose(WholeGuest.of(node), WholeGuest::attached),
+            guest -> !guest.telling().refusal().isEmpty());
   }
 
   /// The screen, with a line end after each line.
@@ -160,8 +161,8 @@ final class StatusScreen {
             .allMatch(bridge -> bridge.state() == NodeView.BridgeState.PROTECTED);
   }
 
-  private static boolean standsBy(NodeView.Member member) {
-    return member.state().equals("up") && !member.active() && !member.draining();
+  private static boolean usable(NodeView.Member member) {
+    return member.state().equals("up") && !member.draining();
   }
 
   private static List<String> names(NodeView.Bond bond, Predicate<NodeView.Member> which) {
@@ -186,15 +187,14 @@ final class StatusScreen {
     for (NodeView.Bond bond : bonds.subList(0, rows)) {
       Optional<NodeView.Bridge> bridge = bridge(node, bond);
       String state = bond.up() ? bridge.map(it -> NodeView.word(it.state())).orElse("up") : "down";
-      List<String> unusable = names(bond, member -> !member.active() && !standsBy(member));
+      Predicate<NodeView.Member> used = member -> WholeGuest.uses(guests, bond, member);
+      List<String> unusable = names(bond, member -> !used.test(member) && !usable(member));
       table
           .row()
           .cell((bridge.isPresent() ? "bridge " : "bond ") + bond.name())
           .cell(state, fine(node, bond) ? Mood.GOOD : Mood.BAD)
-          .cell(
-              cell(names(bond, NodeView.Member::active))
-                  + bridge.map(StatusScreen::uplink).orElse(""))
-          .cell(cell(names(bond, StatusScreen::standsBy)))
+          .cell(cell(names(bond, used)) + bridge.map(StatusScreen::uplink).orElse(""))
+          .cell(cell(names(bond, used.negate().and(StatusScreen::usable))))
           .cell(cell(unusable), unusable.isEmpty() ? Mood.PLAIN : Mood.BAD);
     }
     return section(table, rows, bonds.size(), "bridges and bonds") + risks();
@@ -210,7 +210,7 @@ final class StatusScreen {
             .toList();
     if (causes.isEmpty()) {
       return bonds.stream().allMatch(NodeView.Bond::redundant)
-              && guests.stream().filter(NodeView.Guest::attached).allMatch(this::onBond)
+              && guests.stream().filter(WholeGuest::attached).allMatch(this::onBond)
           ? "No single link or node can cut the traffic off.\n"
           : "";
     }
@@ -225,7 +225,7 @@ final class StatusScreen {
   }
 
   /// Otherwise it is on one NIC, and does not fail over.
-  private boolean onBond(NodeView.Guest guest) {
+  private boolean onBond(WholeGuest guest) {
     return bonds.stream().anyMatch(bond -> bond.name().equals(guest.uplink()));
   }
 
@@ -233,16 +233,18 @@ final class StatusScreen {
     if (guests.isEmpty()) {
       return "";
     }
-    boolean taps = Screens.anyTap(guests);
+    boolean taps = Screens.anyTap(node.guests());
     Table table =
         new Table("GUEST", "STATE", "MAC", "UPLINK", taps ? "OFFLOAD" : "").within(COLUMNS);
-    for (NodeView.Guest guest : guests.subList(0, rows)) {
+    for (WholeGuest machine : guests.subList(0, rows)) {
+      NodeView.Guest guest = machine.telling();
+      String nics = machine.nics().isEmpty() ? "" : ": " + few(machine.nics());
       table
           .row()
-          .cell(guest.name())
+          .cell(machine.name())
           .cell(Screens.state(guest), Screens.mood(guest))
-          .cell(guest.mac())
-          .cell(guest.uplink())
+          .cell(machine.devices().getFirst().mac())
+          .cell(guest.uplink() + nics)
           .cell(taps ? Screens.offload(guest) : "");
     }
     return section(table, rows, guests.size(), "guests");

@@ -1,12 +1,15 @@
 package braid.cli.operator;
 
 import braid.control.NodeView;
+import braid.control.WholeGuest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A line of `braid top`: something that moves frames, its state and its rates.
@@ -62,17 +65,24 @@ record TopRow(
     }
 
     TopRow row(String kind, String name, String within, String state, boolean wrong, String port) {
+      return row(kind, name, within, state, wrong, List.of(port));
+    }
+
+    TopRow row(
+        String kind, String name, String within, String state, boolean wrong, List<String> ports) {
+      ToLongFunction<String> sum =
+          counter -> ports.stream().mapToLong(port -> of(port, counter)).sum();
       return new TopRow(
           kind,
           name,
           within,
           state,
           wrong,
-          of(port, "rx_frames"),
-          of(port, "tx_frames"),
-          8 * of(port, "rx_bytes"),
-          8 * of(port, "tx_bytes"),
-          drops(port));
+          sum.applyAsLong("rx_frames"),
+          sum.applyAsLong("tx_frames"),
+          8 * sum.applyAsLong("rx_bytes"),
+          8 * sum.applyAsLong("tx_bytes"),
+          ports.stream().mapToLong(this::drops).sum());
     }
   }
 
@@ -99,11 +109,17 @@ record TopRow(
               bridge.state() != NodeView.BridgeState.PROTECTED,
               bridge.standby()));
     }
-    now.guests().forEach(guest -> rows.add(guest(guest, rates)));
+    List<WholeGuest> machines = WholeGuest.of(now);
+    machines.forEach(guest -> rows.add(guest(guest, rates)));
     for (NodeView.Bond bond : now.bonds()) {
       String state = bond.up() ? bond.mode() : "DOWN";
-      rows.add(rates.row("bond", bond.name(), "", state, !bond.up(), bond.name()));
-      bond.members().forEach(member -> rows.add(member(bond.name(), member, rates)));
+      Stream<String> devices =
+          bond.members().stream().map(member -> WholeGuest.devicesPort(bond, member));
+      List<String> counted = Stream.concat(Stream.of(bond.name()), devices).toList();
+      rows.add(rates.row("bond", bond.name(), "", state, !bond.up(), counted));
+      bond.members()
+          .forEach(member ->
+              rows.add(member(bond, member, WholeGuest.uses(machines, bond, member), rates)));
     }
     for (NodeView.Port port : now.ports()) {
       if (port.kind() == NodeView.PortKind.NIC || port.kind() == NodeView.PortKind.SESSION) {
@@ -122,20 +138,27 @@ record TopRow(
     return ports;
   }
 
-  private static TopRow guest(NodeView.Guest guest, Rates rates) {
+  private static TopRow guest(WholeGuest machine, Rates rates) {
+    NodeView.Guest guest = machine.telling();
     boolean refused = !guest.refusal().isEmpty();
-    return rates.row("guest", guest.name(), "", Screens.state(guest), refused, guest.name());
+    return rates.row("guest", machine.name(), "", Screens.state(guest), refused, machine.ports());
   }
 
-  private static TopRow member(String bond, NodeView.Member member, Rates rates) {
+  private static TopRow member(
+      NodeView.Bond of, NodeView.Member member, boolean used, Rates rates) {
+    String bond = of.name();
     String local = bond + "@" + member.name();
     String port = rates.now.containsKey(local) ? local : member.name() + " (" + bond + ")";
     boolean up = member.state().equals("up");
     String state =
-        member.draining()
-            ? "draining"
-            : up ? (member.active() ? "in use" : "stands by") : member.state();
-    return rates.row("member", member.name(), bond, state, !up, port);
+        member.draining() ? "draining" : up ? (used ? "in use" : "stands by") : member.state();
+    return rates.row(
+        "member",
+        member.name(),
+        bond,
+        state,
+        !up,
+        List.of(port, WholeGuest.devicesPort(of, member)));
   }
 
   /// The text is in its name, kind, bond or state.

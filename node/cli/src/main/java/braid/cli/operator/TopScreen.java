@@ -2,6 +2,7 @@ package braid.cli.operator;
 
 import braid.cli.operator.Table.Mood;
 import braid.control.NodeView;
+import braid.control.WholeGuest;
 import braid.control.health.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -123,7 +124,8 @@ record TopScreen(
                 paused + TIME.format(now.atZone(zone)),
                 width),
             Mood.HEAD));
-    long guests = status.guests().stream().filter(NodeView.Guest::attached).count();
+    List<WholeGuest> machines = WholeGuest.of(status);
+    long guests = machines.stream().filter(WholeGuest::attached).count();
     long bonds = status.bonds().stream().filter(NodeView.Bond::up).count();
     List<NodeView.Port> nics =
         status.ports().stream().filter(port -> port.kind() == NodeView.PortKind.NIC).toList();
@@ -131,7 +133,7 @@ record TopScreen(
         "guests %d of %d  bonds %d of %d up  NICs %d of %d up  nodes %d"
             .formatted(
                 guests,
-                status.guests().size(),
+                machines.size(),
                 bonds,
                 status.bonds().size(),
                 nics.stream().filter(NodeView.Port::up).count(),

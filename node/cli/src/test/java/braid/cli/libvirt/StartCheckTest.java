@@ -115,7 +115,8 @@ class StartCheckTest {
             false,
             "",
             false,
-            connected && "".isEmpty());
+            connected && "".isEmpty(),
+            "");
     return Optional.of(Json.of(listed ? List.of(guest) : List.of()));
   }
 

@@ -236,7 +236,8 @@ class ScreensTest {
                     false,
                     "",
                     false,
-                    true && "".isEmpty())),
+                    true && "".isEmpty(),
+                    "")),
             List.of(bond),
             List.of(
                 new NodeView.Peer(

@@ -91,7 +91,8 @@ class StatusScreenTest {
         false,
         "",
         false,
-        true && "".isEmpty());
+        true && "".isEmpty(),
+        "");
   }
 
   private static NodeView.Status node(boolean ownNicWorks, Condition... conditions) {
@@ -208,7 +209,10 @@ class StatusScreenTest {
 
   @Test
   void whatNeedsAttentionIsNotCutFromALongList() {
-    List<NodeView.Guest> guests = new ArrayList<>(Collections.nCopies(500, guest("vm", "")));
+    List<NodeView.Guest> guests = new ArrayList<>();
+    for (int i = 0; i < 500; i++) {
+      guests.add(guest("vm" + i, ""));
+    }
     guests.add(guest("last", "its address is taken"));
     assertThat(screen(node(List.of(bond("vmbr0", true)), guests, List.of(), List.of())))
         .containsPattern("last +REFUSED")

@@ -95,7 +95,8 @@ class TopScreenTest {
         false,
         "",
         false,
-        attached && "".isEmpty());
+        attached && "".isEmpty(),
+        "");
   }
 
   private static NodeView.Member member(String name, String state, boolean used) {

@@ -1,17 +1,21 @@
 package braid.control.page;
 
 import braid.control.NodeView;
+import braid.control.WholeGuest;
 import braid.control.health.Condition;
 import braid.control.health.Kind;
 import braid.control.health.Level;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +30,14 @@ final class Overview {
   private final NodeView.Status status;
   private final Map<String, OutIn> now;
   private final Map<String, OutIn> last;
+  private final List<WholeGuest> machines;
+
+  /// The subjects of all conditions.
+  private final Set<String> warned;
+
+  /// What is wrong with a NIC as a member of some bond, by its name.
+  private final Map<String, String> troubles = new HashMap<>();
+
   private final List<String> notes = new ArrayList<>();
 
   /// @param status the node's
@@ -35,13 +47,21 @@ final class Overview {
     this.status = status;
     this.now = now;
     this.last = last;
+    this.warned = status.conditions().stream().map(Condition::subject).collect(Collectors.toSet());
+    this.machines = WholeGuest.of(status);
+    for (NodeView.Bond bond : status.bonds()) {
+      for (NodeView.Member member : bond.members()) {
+        if (troubled(bond, member)) {
+          troubles.putIfAbsent(member.name(), state(bond, member));
+        }
+      }
+    }
   }
 
   PageState state(Instant time, History history, Recent recent) {
     List<PageState.Guest> guests =
         Stream.concat(
-                status.bridges().stream().map(this::bridge),
-                status.guests().stream().map(this::guest))
+                status.bridges().stream().map(this::bridge), machines.stream().map(this::guest))
             .toList();
     Level level = PageState.worst(status, guests);
     if (history.without() > 0) {
@@ -71,9 +91,9 @@ final class Overview {
     return all.subList(0, most);
   }
 
-  private PageState.Guest guest(NodeView.Guest guest) {
+  private PageState.Guest guest(WholeGuest guest) {
     Condition worst = aboutGuest(guest);
-    String cut = guest.attached() ? cut(guest, worst) : "";
+    String cut = guest.attached() ? cut(guest.telling(), worst) : "";
     Level level = !cut.isEmpty() ? Level.FAULT : worst == null ? Level.OK : worst.level();
     String says = guest.attached() ? "connected" : "not connected";
     String key = Rates.guest(guest.name());
@@ -81,6 +101,7 @@ final class Overview {
         guest.name(),
         key,
         guest.uplink(),
+        nicsOf(guest),
         guest.attached(),
         level,
         !cut.isEmpty() ? cut : worst == null ? says : worst.text(),
@@ -88,18 +109,30 @@ final class Overview {
         sample(key));
   }
 
+  /// The members of its bond through which a guest sends.
+  private List<String> nicsOf(WholeGuest guest) {
+    return members(guest.uplink(), guest::uses);
+  }
+
+  private List<String> members(String uplink, Predicate<NodeView.Member> which) {
+    NodeView.Bond bond = bond(uplink);
+    return bond == null
+        ? List.of()
+        : bond.members().stream().filter(which).map(NodeView.Member::name).toList();
+  }
+
   /// A bridge is shown as the guest of its bond. Only frames of its standby port are counted.
   private PageState.Guest bridge(NodeView.Bridge bridge) {
     Optional<Condition> worst =
         status.conditions().stream()
-            .filter(each ->
-                about(each, "bridge-", bridge.name()) || about(each, "bond-", bridge.name()))
+            .filter(each -> about(each, "bridge-", bridge.name()) || aboutBond(each, bridge.name()))
             .max(Comparator.comparing(Condition::level));
     String key = Rates.guest(bridge.standby());
     return new PageState.Guest(
         bridge.name(),
         key,
         bridge.name(),
+        members(bridge.name(), NodeView.Member::active),
         !bridge.uplink().isEmpty(),
         worst.map(Condition::level).orElse(Level.OK),
         worst.map(Condition::text).orElse("protected bridge on " + bridge.uplink()),
@@ -135,25 +168,21 @@ final class Overview {
   }
 
   /// The worst condition about a guest, or a fault of what is behind it.
-  private @Nullable Condition aboutGuest(NodeView.Guest guest) {
-    NodeView.Bond bond = bond(guest.uplink());
-    Set<String> nics = new HashSet<>();
-    if (bond == null) {
-      nics.add(guest.uplink());
-    } else {
-      bond.members().stream()
-          .filter(NodeView.Member::active)
-          .forEach(member -> nics.add(member.name()));
-    }
+  private @Nullable Condition aboutGuest(WholeGuest guest) {
+    List<String> nics = bond(guest.uplink()) == null ? List.of(guest.uplink()) : nicsOf(guest);
     return status.conditions().stream()
         .filter(each ->
-            about(each, "guest-", guest.name())
+            guest.ports().stream().anyMatch(device -> about(each, "guest-", device))
                 || (each.level() == Level.FAULT
                     && (each.kind().equals(Kind.WORKER_STOPPED.text())
-                        || about(each, "bond-", guest.uplink())
+                        || aboutBond(each, guest.uplink())
                         || nics.stream().anyMatch(nic -> about(each, "nic-", nic)))))
         .max(Comparator.comparing(Condition::level))
         .orElse(null);
+  }
+
+  private static boolean aboutBond(Condition condition, String bond) {
+    return about(condition, "bond-", bond) || about(condition, Kind.LAN_UNREACHABLE.text(), bond);
   }
 
   private static boolean about(Condition condition, String kinds, String subject) {
@@ -177,14 +206,16 @@ final class Overview {
 
   private PageState.Nic nic(String name, String node, boolean up, long speed) {
     String key = Rates.nic(name);
+    String trouble = troubles.getOrDefault(name, "");
     Level worst =
         status.conditions().stream()
             .filter(each -> about(each, "nic-", name))
             .map(Condition::level)
             .max(Comparator.naturalOrder())
-            .orElse(up ? Level.OK : Level.WARNING);
+            .orElse(up && trouble.isEmpty() ? Level.OK : Level.WARNING);
+    String says = !up ? "no carrier" : trouble.isEmpty() ? "up" : trouble;
     return new PageState.Nic(
-        name, key, node, up, worst, speed, now.getOrDefault(key, OutIn.NONE), sample(key));
+        name, key, node, up, says, worst, speed, now.getOrDefault(key, OutIn.NONE), sample(key));
   }
 
   private OutIn sample(String key) {
@@ -197,19 +228,35 @@ final class Overview {
         bond.name(),
         bond.mode(),
         bond.up(),
-        bond.members().stream().map(member -> member(bond.name(), member)).toList());
+        bond.members().stream().map(member -> member(bond, member)).toList());
   }
 
-  private PageState.Member member(String bond, NodeView.Member member) {
-    boolean usable = member.up() && !member.state().equals("down");
+  private boolean troubled(NodeView.Bond bond, NodeView.Member member) {
+    return !state(bond, member).equals("up") && !state(bond, member).equals("holding");
+  }
+
+  /// A member that the bond could use, but about which a condition warns, is `impaired`.
+  private String state(NodeView.Bond bond, NodeView.Member member) {
+    if (member.draining()) {
+      return "draining";
+    }
+    if (member.up()
+        && member.state().equals("up")
+        && warned.contains(bond.name() + " " + member.name())) {
+      return "impaired";
+    }
+    return member.up() ? member.state() : "down";
+  }
+
+  private PageState.Member member(NodeView.Bond bond, NodeView.Member member) {
     return new PageState.Member(
         member.name(),
         member.node(),
-        member.draining() ? "draining" : member.up() ? member.state() : "down",
-        member.active(),
-        usable ? Level.OK : Level.WARNING,
+        state(bond, member),
+        WholeGuest.uses(machines, bond, member),
+        troubled(bond, member) ? Level.WARNING : Level.OK,
         member.speedMbps(),
         member.failures(),
-        now.getOrDefault(Rates.member(bond, member.name()), OutIn.NONE));
+        now.getOrDefault(Rates.member(bond.name(), member.name()), OutIn.NONE));
   }
 }

@@ -43,6 +43,7 @@ record PageState(
   /// @param name     its name
   /// @param key      of its history
   /// @param uplink   the bond or NIC behind it
+  /// @param nics     the members of that bond through which it sends
   /// @param attached its driver is ready
   /// @param level    `fault`: it has no network
   /// @param says     the same in words
@@ -52,6 +53,7 @@ record PageState(
       String name,
       String key,
       String uplink,
+      List<String> nics,
       boolean attached,
       Level level,
       String says,
@@ -64,6 +66,7 @@ record PageState(
   /// @param key       of its history
   /// @param node      whose it is
   /// @param up        carrier
+  /// @param says      its state in words
   /// @param level     `warning` without carrier, or when a condition is about it
   /// @param speedMbps of its line, 0 for unknown
   /// @param now       rate of this node's traffic, bit/s
@@ -73,6 +76,7 @@ record PageState(
       String key,
       String node,
       boolean up,
+      String says,
       Level level,
       long speedMbps,
       OutIn now,
@@ -90,7 +94,7 @@ record PageState(
   ///
   /// @param name      the NIC's name, as in [Nic]
   /// @param node      whose it is
-  /// @param state     `up`, `down`, `probing`, `holding`, `draining`
+  /// @param state     `up`, `down`, `probing`, `holding`, `draining`, `impaired`
   /// @param active    frames are sent through it
   /// @param level     `warning` when it cannot be used
   /// @param speedMbps of its line, 0 for unknown

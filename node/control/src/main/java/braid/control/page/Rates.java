@@ -1,6 +1,7 @@
 package braid.control.page;
 
 import braid.control.NodeView;
+import braid.control.WholeGuest;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
@@ -37,7 +38,8 @@ final class Rates {
       if (port.kind() == NodeView.PortKind.GUEST) {
         // What a guest's port gives is what the guest sends.
         OutIn sent = sent(port);
-        bytes.put(guest(port.name()), new OutIn(sent.in(), sent.out()));
+        bytes.merge(
+            guest(WholeGuest.nameOf(port.name())), new OutIn(sent.in(), sent.out()), OutIn::plus);
       } else if (port.kind() == NodeView.PortKind.NIC) {
         bytes.put(nic(port.name()), sent(port));
       }
@@ -52,6 +54,13 @@ final class Rates {
           bytes.put(member(bond.name(), member.name()), sent(port));
           if (port.name().equals(remote)) {
             bytes.merge(nic(member.name()), sent(port), OutIn::plus);
+          }
+        }
+        NodeView.Port devices = ports.get(WholeGuest.devicesPort(bond, member));
+        if (devices != null) {
+          bytes.merge(member(bond.name(), member.name()), sent(devices), OutIn::plus);
+          if (!member.node().equals(status.node())) {
+            bytes.merge(nic(member.name()), sent(devices), OutIn::plus);
           }
         }
       }

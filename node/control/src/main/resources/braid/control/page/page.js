@@ -139,6 +139,12 @@ function fill(tr, { key, name, below, level, says, detail, now }) {
   hour.firstChild.dataset.of = key;
 }
 
+function redraw() {
+  tables(shown);
+  plots();
+  load();
+}
+
 // A long table is cut, what is wrong first, and can be searched.
 function table(id, all) {
   const section = at(id);
@@ -153,16 +159,16 @@ function table(id, all) {
     button.type = "button";
     button.addEventListener("click", () => {
       more.dataset.many = more.dataset.many ? "" : "yes";
-      show(shown);
+      redraw();
     });
-    search.addEventListener("input", () => show(shown));
+    search.addEventListener("input", redraw);
     more.append(search, button, make("span"));
     section.append(more);
   }
   let few = all;
   if (more) {
     const most = more.dataset.many ? MANY : FEW;
-    const part = more.firstChild.value.toLowerCase();
+    const part = more.firstChild.value.trim().toLowerCase();
     const fitting = all.filter((one) => one.name.toLowerCase().includes(part));
     const order = { fault: 0, warning: 1, ok: 2, idle: 3 };
     const first = new Set([...fitting].sort((a, b) => order[a.level] - order[b.level]).slice(0, most));
@@ -182,16 +188,16 @@ function words(guest) {
 }
 
 function tables(state) {
-  const used = new Map(state.bonds.map((one) => [one.name, one.members.filter((each) => each.active).map((each) => each.name)]));
-  const names = (nics) => (nics.length > 2 ? `${nics.length} NICs` : nics.join(", ") || "none");
-  const way = (uplink) => (used.has(uplink) ? `${uplink} → ${names(used.get(uplink))}` : uplink);
+  const bonded = new Set(state.bonds.map((one) => one.name));
+  const names = (nics) => (nics.length > 3 ? `${nics.length} NICs` : nics.join(", ") || "none");
+  const way = ({ uplink, nics }) => (bonded.has(uplink) ? `${uplink} → ${names(nics)}` : uplink);
   table(
     "guests",
-    state.guests.map((one) => ({ ...one, below: way(one.uplink), says: words(one), detail: "", level: one.attached ? one.level : "idle" })),
+    state.guests.map((one) => ({ ...one, below: way(one), says: words(one), detail: "", level: one.attached ? one.level : "idle" })),
   );
   table(
     "nics",
-    state.nics.map((one) => ({ ...one, below: one.node, detail: one.speed_mbps > 0 ? speed(one.speed_mbps) : "", says: one.up ? "up" : "no carrier" })),
+    state.nics.map((one) => ({ ...one, below: one.node, detail: one.speed_mbps > 0 ? speed(one.speed_mbps) : "" })),
   );
 }
 
@@ -282,16 +288,20 @@ function events(state) {
 
 // The whole
 
+function headline(level, text) {
+  at("mark").className = `mark ${level}`;
+  say(at("mark"), MARKS[level]);
+  if (at("headline").textContent !== text) {
+    say(at("headline"), text);
+    announce(text);
+  }
+  document.title = `${MARKS[level]} ${text} – ${shown?.node ?? ""}`;
+}
+
 function show(state) {
   const fresh = remember(state);
   shown = state;
-  at("mark").className = `mark ${state.level}`;
-  say(at("mark"), MARKS[state.level]);
-  if (at("headline").textContent !== state.headline) {
-    say(at("headline"), state.headline);
-    announce(state.headline);
-  }
-  document.title = `${MARKS[state.level]} ${state.headline} – ${state.node}`;
+  headline(state.level, state.headline);
   events(state);
   if (state.node) {
     say(at("node"), `Node ${state.node}, Braid ${state.version}.`);
@@ -314,6 +324,7 @@ let heard = Date.now();
 let full = false;
 
 function lost(why) {
+  headline("fault", "No news from the node");
   at("content").classList.add("old");
   say(at("connection"), `${why} Last news at ${shown ? clock(shown.time) : "–"}; trying again.`);
   at("connection").className = "fault";

@@ -86,9 +86,11 @@ function stack(column, x, width) {
   return { column, labels, height: y - (ROW - BOX) };
 }
 
+// Names often differ only at their end, so the middle is left out.
 function fit(text, width, letter) {
   const most = Math.max(3, Math.floor((width - 16) / letter));
-  return text.length > most ? `${text.slice(0, most - 1)}…` : text;
+  const end = Math.floor((most - 1) / 2);
+  return text.length > most ? `${text.slice(0, most - 1 - end)}…${text.slice(-end)}` : text;
 }
 
 function drawn(box) {
@@ -118,13 +120,11 @@ function line({ a, b, kind, traffic }) {
 
 // The same for those who do not see it.
 function words(state) {
-  const active = new Map(
-    state.bonds.map((bond) => [bond.name, bond.members.filter((one) => one.active).map((one) => one.name).join(", ")]),
-  );
+  const bonded = new Set(state.bonds.map((bond) => bond.name));
   const told = state.guests.slice(0, MOST).map((guest) => {
     if (!guest.attached) return `${guest.name} is not connected`;
     if (guest.level === "fault") return `${guest.name} has no network`;
-    const through = active.has(guest.uplink) ? `${guest.uplink}, which uses ${active.get(guest.uplink) || "no NIC"}` : guest.uplink;
+    const through = bonded.has(guest.uplink) ? `${guest.uplink}, which uses ${guest.nics.join(", ") || "no NIC"}` : guest.uplink;
     return `${guest.name} goes through ${through}`;
   });
   return `${told.join("; ")}. The tables below have all of it.`;
@@ -134,7 +134,7 @@ export function draw(svg, state) {
   const all = things(state);
   const total = Math.max(280, svg.clientWidth);
   const columns = [
-    few(all.guests, (one) => troubles[one.level], "guests"),
+    few(all.guests, (one) => (one.attached ? 1 + troubles[one.level] : 0), "guests"),
     few(all.bonds, (one) => troubles[one.level], "bonds"),
     few(all.nics, (one) => (all.used.has(one.name) ? 3 : troubles[one.level]), "nics"),
   ].filter((column) => column.length > 0);

@@ -18,6 +18,11 @@ class OverviewTest {
   private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
 
   private static NodeView.Guest guest(String name, boolean attached, String refusal) {
+    return device(name, attached, refusal, "");
+  }
+
+  private static NodeView.Guest device(
+      String name, boolean attached, String refusal, String sendsThrough) {
     return new NodeView.Guest(
         name,
         "/s",
@@ -34,7 +39,8 @@ class OverviewTest {
         false,
         "",
         false,
-        attached && "".isEmpty());
+        attached,
+        sendsThrough);
   }
 
   private static PageState state(
@@ -42,6 +48,9 @@ class OverviewTest {
     NodeView.Member member =
         new NodeView.Member(
             "a0", "alpha", "up", true, false, bondUp, 1_000, 0, 0, 0, 0, 0, "", "", 0, "");
+    NodeView.Member lender =
+        new NodeView.Member(
+            "beta/b0", "beta", "up", false, false, bondUp, 1_000, 0, 1, 0, 0, 0, "", "", 0, "");
     NodeView.Status status =
         new NodeView.Status(
             "alpha",
@@ -64,7 +73,7 @@ class OverviewTest {
                     1_000,
                     "a0",
                     Map.of(),
-                    List.of(member),
+                    List.of(member, lender),
                     List.of(),
                     false,
                     List.of())),
@@ -95,6 +104,36 @@ class OverviewTest {
     assertThat(state(true, List.of(), vm1, guest("vm2", true, "its address is another's")))
         .returns("vm2 has no network", PageState::headline)
         .returns("its address is another's", state -> state.guests().get(1).says());
+  }
+
+  @Test
+  void noGuestHasItsNetworkWhileNoNicReachesTheLan() {
+    Condition silent = Condition.of(Kind.LAN_UNREACHABLE, "bond0", Level.FAULT, "no LAN", "");
+
+    assertThat(state(true, List.of(silent), guest("vm1", true, "")).headline())
+        .isEqualTo("vm1 has no network");
+  }
+
+  @Test
+  void aPerNicGuestIsOneGuestOnTheNicsThatItSendsThrough() {
+    PageState state =
+        state(true, List.of(), device("vm1", true, "", ""), device("vm1:2", true, "", "beta/b0"));
+
+    assertThat(state.headline()).isEqualTo("vm1 has its network");
+    assertThat(state.guests().getFirst().nics()).containsExactly("beta/b0");
+    assertThat(state.bonds().getFirst().members())
+        .extracting(PageState.Member::active)
+        .containsExactly(false, true);
+  }
+
+  @Test
+  void aNicThatAConditionWarnsOfIsMarked() {
+    Condition lossy = Condition.of(Kind.MEMBER_LOSSY, "bond0 beta/b0", Level.WARNING, "loses", "");
+
+    assertThat(state(true, List.of(lossy)).nics())
+        .singleElement()
+        .returns(Level.WARNING, PageState.Nic::level)
+        .returns("impaired", PageState.Nic::says);
   }
 
   @Test

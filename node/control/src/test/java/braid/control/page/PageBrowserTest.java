@@ -188,5 +188,8 @@ class PageBrowserTest {
 
     server.close();
     browser.await("document.getElementById('connection').textContent.startsWith('Not connected')");
+    assertThat(browser.value("document.title").stringValue()).startsWith("✖ No news from the node");
+    assertThat(browser.value("document.getElementById('headline').textContent").stringValue())
+        .isEqualTo("No news from the node");
   }
 }

@@ -193,7 +193,8 @@ final class PaintedNode implements NodeControl, AutoCloseable {
             false,
             "",
             false,
-            attached && "".isEmpty()));
+            attached && "".isEmpty(),
+            ""));
     // The port takes what comes from the network, and gives what the guest sends.
     ports.add(port(name, NodeView.PortKind.GUEST, attached, in, out));
   }

@@ -154,7 +154,8 @@ public final class NodeViews {
                 wiring.offload().state(guest).offloaded(),
                 wiring.offload().obstacle(guest),
                 guest.spec().vhostUser().fixedMemory(),
-                guest.vhost().filter(vhost -> vhost.server().connected()).isPresent()))
+                guest.vhost().filter(vhost -> vhost.server().connected()).isPresent(),
+                guest.sendsThrough()))
         .toList();
   }
 

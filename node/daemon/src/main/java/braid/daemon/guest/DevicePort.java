@@ -37,6 +37,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread**: the worker's. Allocates only when an address moves, and for a report.
 final class DevicePort extends ThroughPort {
+  /// A device that sends less carries only probes: about 160 kbit/s.
+  private static final long SENDING_BYTES = 20_000;
+
+  private static final long SECOND_NANOS = 1_000_000_000;
+
   private final Switch hub;
   private final DeviceGroup group;
   private final SourceAddresses addresses;
@@ -47,6 +52,9 @@ final class DevicePort extends ThroughPort {
   private final SharedLoad.User load;
   private final LoadFlags flags = new LoadFlags();
   private GuestSpec spec;
+  private long sampledBytes;
+  private long sampledAt;
+  private boolean busy;
 
   /// Joins `group`, and holds no shared address yet.
   ///
@@ -71,6 +79,7 @@ final class DevicePort extends ThroughPort {
     this.dropHeld = port.counters().shared("tx_drop_other_device");
     this.dropOwn = port.counters().shared("rx_drop_own");
     this.load = nic.join(port.counters());
+    this.sampledAt = clock.nanos();
     group.devices.add(this);
     configureGroup();
   }
@@ -174,6 +183,19 @@ final class DevicePort extends ThroughPort {
       out = Math.max(out, device.load.out());
     }
     return flags.next(seen, active, in, out);
+  }
+
+  /// Whether the guest sends through it: from its own address, or much from others in the last
+  /// second.
+  boolean sends() {
+    long now = clock.nanos();
+    if (now - sampledAt >= SECOND_NANOS) {
+      long bytes = counters().txBytes.get();
+      busy = (bytes - sampledBytes) * (double) SECOND_NANOS / (now - sampledAt) >= SENDING_BYTES;
+      sampledBytes = bytes;
+      sampledAt = now;
+    }
+    return busy || held().contains(spec.perNic().guestMac());
   }
 
   /// Leaves the group; before the port is removed from its switch.

@@ -112,6 +112,11 @@ sealed interface DeviceRole {
     return List.of();
   }
 
+  /// Whether a per-NIC guest sends through this device.
+  default boolean sends() {
+    return false;
+  }
+
   Saved save();
 
   void restore(Saved saved);
@@ -231,6 +236,11 @@ sealed interface DeviceRole {
       return port == null ? List.of() : port.vlans();
     }
 
+    @Override
+    public boolean sends() {
+      return port != null && port.sends();
+    }
+
     private void releaseAddresses() {
       if (port != null) {
         port.release();
@@ -285,6 +295,11 @@ sealed interface DeviceRole {
     @Override
     public List<Integer> vlans() {
       return plain.vlans();
+    }
+
+    @Override
+    public boolean sends() {
+      return plain.sends();
     }
 
     @Override

@@ -551,8 +551,15 @@ public final class GuestUnit {
         && DeviceRole.same(spec, next);
   }
 
+  /// The NIC of [#leadsTo] if the machine sends through this device, otherwise empty; the worker.
+  public String sendsThrough() {
+    return role.sends() && showsLink && ready() ? leadsTo() : "";
+  }
+
   /// How its machine uses it; the worker.
   public DeviceUse use() {
+    // This call comes once a second, and so keeps the measurement of its rate recent.
+    role.sends();
     return new DeviceUse(
         attachment.connection() != 0,
         vhost().filter(vhost -> vhost.server().awaitsLink()).isPresent(),
