@@ -74,7 +74,12 @@ final class SsiPooling {
     uploads.signal("CONT");
     await("a first use of all ports", Duration.ofSeconds(1), PoolingVerdict::spread);
     // A sender that has not filled its one port may become faster without any pooling.
-    PortMeter.Rates pooled = awaitVerdict(Math.max(alone.total(), PORT_MEGABITS));
+    double onePort = Math.max(alone.total(), PORT_MEGABITS);
+    PortMeter.Rates pooled = awaitVerdict(onePort);
+    if (verdict == PoolingVerdict.DOUBLED) {
+      // That window has only just reached the mark, and began while the rate was still rising.
+      pooled = awaitVerdict(onePort);
+    }
     double gain = pooled.total() / alone.total();
     log.say(
         "pooling", String.format(Locale.ROOT, "%s, or %.1f times as much", describe(pooled), gain));
