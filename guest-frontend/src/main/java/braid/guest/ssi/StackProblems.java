@@ -8,7 +8,6 @@ import braid.ssi.view.NicList;
 import braid.ssi.view.RefusalCause;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -73,7 +72,12 @@ final class StackProblems {
   }
 
   private static String counterOf(RefusalCause why) {
-    return "tx_drop_node_" + why.name().toLowerCase(Locale.ROOT);
+    return switch (why) {
+      case ADDRESS -> "tx_drop_node_address";
+      case VLAN -> "tx_drop_node_vlan";
+      case GROUP -> "tx_drop_node_group";
+      case HEADER -> "tx_drop_node_header";
+    };
   }
 
   /// Reads the state, and adds the drops of the devices and their nodes to the port's counters.

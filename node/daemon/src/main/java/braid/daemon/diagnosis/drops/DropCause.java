@@ -77,6 +77,17 @@ enum DropCause {
   REPORTED_ELSEWHERE(
       0, "rx_drop_flood_limit", "rx_drop_not_owner", "tx_drop_host_unreached", "fault_dropped"),
 
+  /// Only a program's `SsiStack` has these, and reports them among its problems.
+  LIBRARY(
+      0,
+      "rx_drop_unread",
+      "tx_drop_device_header",
+      "tx_drop_device_link_down",
+      "tx_drop_device_orphaned",
+      "tx_drop_node_address",
+      "tx_drop_node_group",
+      "tx_drop_node_header",
+      "tx_drop_node_vlan"),
   /// A queue or a pool is full under load, while other frames of the same sender pass.
   CONGESTION(
       0,

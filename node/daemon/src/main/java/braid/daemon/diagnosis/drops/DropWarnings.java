@@ -81,7 +81,8 @@ public record DropWarnings(
               "frames for " + who + " exceed its MTU or its buffers",
               "Raise its 'mtu' and the MTU in the machine, or lower the sender's");
       case UNUSABLE -> unusable(drops, who);
-      case BYPASS, NO_LINK, REPORTED_ELSEWHERE, CONGESTION, IN_FLIGHT, INTENDED -> Optional.empty();
+      case BYPASS, NO_LINK, REPORTED_ELSEWHERE, LIBRARY, CONGESTION, IN_FLIGHT, INTENDED ->
+          Optional.empty();
     };
   }
 
