@@ -1,5 +1,6 @@
 package braid.kernel.process;
 
+import braid.port.thread.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -63,6 +64,6 @@ public record ProgramRun(int status, String output, String errors) {
             throw new UncheckedIOException(e);
           }
         },
-        task -> Thread.ofPlatform().daemon().name("program output").start(task));
+        task -> Threads.daemon("program output", task).start());
   }
 }
