@@ -126,7 +126,7 @@ final class NicExport implements SessionHandler {
   /// A NIC that is drained, or has no network, is reported as down: the bonds of other nodes take
   /// back their unacknowledged frames and use another one.
   private void tell(FabricPort session, MepPort mep, LinkState state) {
-    LinkState shown = nic.use().lending() != PlanRule.LENT ? LinkState.DOWN : state;
+    LinkState shown = nic.usage().lending() != PlanRule.LENT ? LinkState.DOWN : state;
     session.announce(shown);
     mep.uplink(shown);
   }

@@ -299,13 +299,13 @@ public final class Diagnosis {
                 case TAP, PACKET, MACVTAP, XDP ->
                     "See the cable and 'ip link show " + ShellWord.of(watched) + "'";
               }));
-    } else if (!unit.use().unconnected().isEmpty()) {
+    } else if (!unit.usage().unconnected().isEmpty()) {
       found.add(
           Condition.of(
               Kind.NIC_UNCONNECTED,
               nic,
               onlyWay(nic, bonds) ? Level.FAULT : level,
-              unit + ": its frames reach no other host, " + unit.use().unconnected(),
+              unit + ": its frames reach no other host, " + unit.usage().unconnected(),
               "Name its uplink in the configuration, or put "
                   + unit.spec().interfaceName()
                   + " into a bridge with a network"));
@@ -372,7 +372,7 @@ public final class Diagnosis {
               && usable.stream()
                   .allMatch(member ->
                       member instanceof LocalMember local
-                          && !local.nic().use().unconnected().isEmpty());
+                          && !local.nic().usage().unconnected().isEmpty());
         });
   }
 

@@ -174,9 +174,9 @@ final class TraceWords {
     return way
         + " has carrier"
         + speed(nic.link().speedMbps())
-        + (nic.use().unconnected().isEmpty()
+        + (nic.usage().unconnected().isEmpty()
             ? ""
-            : "; reaches no other host: " + nic.use().unconnected());
+            : "; reaches no other host: " + nic.usage().unconnected());
   }
 
   private static String speed(int mbps) {

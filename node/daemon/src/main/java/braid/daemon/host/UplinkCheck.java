@@ -61,12 +61,7 @@ final class UplinkCheck {
     if (nic.kind() == NicSpec.Kind.PACKET) {
       return Optional.empty();
     }
-    boolean exclusive =
-        switch (nic.kind()) {
-          case XDP, VFIO -> true;
-          case TAP, PACKET, MACVTAP, VHOST_USER -> false;
-        };
-    Optional<Objection> user = exclusive ? cutOff(ours) : Optional.empty();
+    Optional<Objection> user = exclusive() ? cutOff(ours) : Optional.empty();
     if (user.isPresent()) {
       return user;
     }
@@ -97,6 +92,14 @@ final class UplinkCheck {
                   + "'), or name another interface"));
     }
     return nic.move() ? movable() : reached();
+  }
+
+  /// Whether the kernel's stack gets no frame of the interface any more.
+  private boolean exclusive() {
+    return switch (nic.kind()) {
+      case XDP, VFIO -> true;
+      case TAP, PACKET, MACVTAP, VHOST_USER -> false;
+    };
   }
 
   /// What would get no frames any more once an AF_XDP socket or VFIO has them; a bridge or a

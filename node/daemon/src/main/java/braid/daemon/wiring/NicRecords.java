@@ -39,7 +39,7 @@ public final class NicRecords {
                         : nic.spec().mac(),
                     Field.word(nic.spec().kind()),
                     nic.link().speedMbps(),
-                    nic.link().up() && nic.use().lending() == PlanRule.LENT,
+                    nic.link().up() && nic.usage().lending() == PlanRule.LENT,
                     nic.mtu(),
                     nic.type().offloads() ? OFFLOADS : List.of(),
                     loads.getOrDefault(nic.spec().name(), 0),
@@ -51,7 +51,7 @@ public final class NicRecords {
 
   private static NicLan lan(Planning planning, NicUnit nic) {
     boolean withheld =
-        nic.use().lending() == PlanRule.DRAINED || nic.use().lending() == PlanRule.BORROWING;
+        nic.usage().lending() == PlanRule.DRAINED || nic.usage().lending() == PlanRule.BORROWING;
     return NicEvidence.write(
         planning.beacons().facts(nic),
         planning.beacons().vlans(),

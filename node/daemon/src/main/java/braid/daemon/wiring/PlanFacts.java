@@ -85,9 +85,9 @@ final class PlanFacts {
   private OwnNic own(NicUnit nic) {
     return new OwnNic(
         beacons.facts(nic),
-        nic.use().draining(),
+        nic.usage().draining(),
         nic.borrowing(),
-        nic.use().unconnected().isEmpty());
+        nic.usage().unconnected().isEmpty());
   }
 
   /// On the worker.

@@ -145,7 +145,7 @@ public final class Planning {
       }
     }
     for (NicUnit nic : nics) {
-      if (nic.use().lending(next.lending().getOrDefault(nic.spec().name(), PlanRule.LENT))) {
+      if (nic.usage().lending(next.lending().getOrDefault(nic.spec().name(), PlanRule.LENT))) {
         cluster.refresh(nic);
       }
     }

@@ -611,7 +611,7 @@ public final class Wiring {
 
   /// The map of NICs changed, or a session may have died: members come and go.
   public void follow() {
-    nics.values().forEach(nic -> nic.use().unconnected(neighbours.missing(nic.spec())));
+    nics.values().forEach(nic -> nic.usage().unconnected(neighbours.missing(nic.spec())));
     planning.follow();
     List<String> problems = new ArrayList<>();
     reseatByPlan(problems, bonds(), List.of());
@@ -683,7 +683,8 @@ public final class Wiring {
   }
 
   private static boolean connected(BondUnit bond, NicUnit nic) {
-    return nic.use().unconnected().isEmpty() && bond.plan().admitted().contains(nic.spec().name());
+    return nic.usage().unconnected().isEmpty()
+        && bond.plan().admitted().contains(nic.spec().name());
   }
 
   /// The operator named this NIC; `*` matches only those on the bond's LAN.
@@ -703,7 +704,7 @@ public final class Wiring {
 
   /// Moves traffic off a NIC, or lets it come back.
   public void drain(NicUnit nic, boolean on) {
-    nic.use().draining(on);
+    nic.usage().draining(on);
     planning.replan();
   }
 

@@ -90,7 +90,7 @@ public final class LocalPaths {
 
   /// A drained NIC that has a link would carry the frames to the LAN.
   private static boolean bridged(NicUnit nic) {
-    return nic.spec().bridge() != null && !(nic.use().draining() && nic.link().up());
+    return nic.spec().bridge() != null && !(nic.usage().draining() && nic.link().up());
   }
 
   /// The NIC on the bridge of the host's default route comes first.

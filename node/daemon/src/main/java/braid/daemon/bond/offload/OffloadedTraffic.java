@@ -36,7 +36,7 @@ record OffloadedTraffic(Counts out, Counts in) {
     }
     NicUnit nic = branch.uplink().nic();
     if (nic != null) {
-      nic.use().carriedOffloaded();
+      nic.usage().carriedOffloaded();
     }
   }
 

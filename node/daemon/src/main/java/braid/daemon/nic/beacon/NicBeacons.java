@@ -174,7 +174,7 @@ final class NicBeacons {
     return new NicFacts(
         name,
         node + "/" + name,
-        nic.link().up() && nic.use().unconnected().isEmpty(),
+        nic.link().up() && nic.usage().unconnected().isEmpty(),
         false,
         true,
         address,

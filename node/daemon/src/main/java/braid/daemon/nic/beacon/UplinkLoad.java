@@ -43,7 +43,7 @@ final class UplinkLoad {
     }
     return saturated
         ? Load.SATURATED
-        : busy || nic.use().carriesOffloaded() ? Load.BUSY : Load.IDLE;
+        : busy || nic.usage().carriesOffloaded() ? Load.BUSY : Load.IDLE;
   }
 
   private static long read(Link wire, String counter) {

@@ -37,7 +37,7 @@ public final class LoadReporter extends ThroughPort {
   /// @param pool has the frames for reports; one is enough
   public LoadReporter(Port session, NicUnit nic, NodeThreads threads, FramePool pool) {
     super(session);
-    this.borrowed = nic.use().borrowed();
+    this.borrowed = nic.usage().borrowed();
     this.pool = pool;
     this.clock = threads.clock();
     this.measurement =

@@ -43,7 +43,7 @@ final class NicMeter {
           trusted ? nic.link().speedMbps() : 0,
           wired ? Bytes.of(LinkFacts.SYSTEM, link) : new Bytes(-1, -1),
           Bytes.of(nic.ports().counted().counters()),
-          Bytes.of(nic.use().borrowed()),
+          Bytes.of(nic.usage().borrowed()),
           user,
           borrows);
     }

@@ -51,7 +51,7 @@ public final class NicUnit {
   private final NodeThreads threads;
   private final NicInterfaces bridges;
   private final NicPorts ports;
-  private final NicUse use = new NicUse();
+  private final NicUsage usage = new NicUsage();
 
   private AutoUplink auto = new AutoUplink();
   private NodeConfig config;
@@ -217,8 +217,8 @@ public final class NicUnit {
   }
 
   /// What others have noted about its use; any thread.
-  public NicUse use() {
-    return use;
+  public NicUsage usage() {
+    return usage;
   }
 
   /// The switch for its users; the worker's.

@@ -7,7 +7,7 @@ import braid.ssi.plan.PlanRule;
 /// What the plan, the operator and the data path have noted about the use of a NIC, for each other.
 ///
 /// **Thread**: any; each value has one writer at a time.
-public final class NicUse {
+public final class NicUsage {
   /// Offloaded frames are counted twice a second, and the beacons follow once a second.
   private static final long BUSY_NANOS = 2_000_000_000L;
 
@@ -17,7 +17,7 @@ public final class NicUse {
   private volatile PlanRule lending = PlanRule.LENT;
   private volatile long offloadedAt = Clock.SYSTEM.nanos() - BUSY_NANOS;
 
-  NicUse() {}
+  NicUsage() {}
 
   /// Why its frames reach no other host, empty when they may.
   public String unconnected() {
