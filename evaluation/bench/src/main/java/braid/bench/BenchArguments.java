@@ -28,7 +28,10 @@ public final class BenchArguments {
       command.addOption((option.endsWith("=") ? spec.type(String[].class) : spec).build());
     }
     try {
-      parsed = new CommandLine(command).parseArgs(args.toArray(String[]::new));
+      parsed =
+          new CommandLine(command)
+              .setOverwrittenOptionsAllowed(true)
+              .parseArgs(args.toArray(String[]::new));
     } catch (ParameterException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }

@@ -65,7 +65,7 @@ public final class Sim {
     }
     Sim sim = new Sim();
     try {
-      new CommandLine(sim).parseArgs(args);
+      new CommandLine(sim).setOverwrittenOptionsAllowed(true).parseArgs(args);
     } catch (CommandLine.ParameterException e) {
       usage(String.valueOf(e.getMessage()));
     }

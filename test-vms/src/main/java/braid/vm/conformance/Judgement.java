@@ -106,7 +106,8 @@ public final class Judgement {
   }
 
   private static int run(String[] args) throws IOException {
-    Arguments given = CommandLine.populateCommand(new Arguments(), args);
+    Arguments given = new Arguments();
+    new CommandLine(given).setOverwrittenOptionsAllowed(true).parseArgs(args);
     if (given.help) {
       System.out.print(USAGE);
       return 0;

@@ -76,7 +76,7 @@ final class BridgeSoak {
   public static void main(String[] args) {
     Arguments given = new Arguments();
     try {
-      CommandLine line = new CommandLine(given);
+      CommandLine line = new CommandLine(given).setOverwrittenOptionsAllowed(true);
       line.parseArgs(args);
       if (Math.min(given.faults, given.seed) < 1 || Math.max(given.faults, given.seed) > 999) {
         throw new CommandLine.ParameterException(line, "a number is out of range");

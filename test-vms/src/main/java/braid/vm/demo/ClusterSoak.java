@@ -155,7 +155,7 @@ public final class ClusterSoak {
   public static void main(String[] args) throws IOException {
     Arguments arguments = new Arguments();
     try {
-      new CommandLine(arguments).parseArgs(args);
+      new CommandLine(arguments).setOverwrittenOptionsAllowed(true).parseArgs(args);
     } catch (CommandLine.ParameterException e) {
       System.err.println("soak: " + e.getMessage());
       System.exit(2);

@@ -41,7 +41,7 @@ public record SoakOptions(long seconds, long seed) {
     }
     Arguments given = new Arguments();
     try {
-      new CommandLine(given).parseArgs(args);
+      new CommandLine(given).setOverwrittenOptionsAllowed(true).parseArgs(args);
     } catch (CommandLine.ParameterException e) {
       wrong(String.valueOf(e.getMessage()), help);
     }
