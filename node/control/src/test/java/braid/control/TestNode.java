@@ -230,7 +230,7 @@ public final class TestNode implements NodeControl, Tracer, BondListener, AutoCl
                 false,
                 "",
                 false,
-                true && "".isEmpty(),
+                true,
                 "")),
         List.of(bondView()),
         List.of(

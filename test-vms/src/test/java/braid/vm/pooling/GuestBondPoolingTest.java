@@ -60,9 +60,6 @@ class GuestBondPoolingTest {
     client.check("ip link set eth0 down");
     awaitBorrowed(beta);
     awaitShown("alpha/lan", "beta/lan", "gamma/lan");
-    assertThat(cluster.host("alpha").braid("status"))
-        .containsPattern("app .* all: alpha/lan, ")
-        .doesNotContain("app:2");
   }
 
   @Test

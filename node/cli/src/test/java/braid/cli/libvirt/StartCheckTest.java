@@ -100,23 +100,8 @@ class StartCheckTest {
         connected || "added".equals(served.get("origin")) || Files.exists(registration());
     var guest =
         new NodeView.Guest(
-            "web",
-            SOCKET,
-            connected,
-            MAC,
-            1500,
-            "all",
-            "",
-            1,
-            "server",
-            "",
-            false,
-            "",
-            false,
-            "",
-            false,
-            connected && "".isEmpty(),
-            "");
+            "web", SOCKET, connected, MAC, 1500, "all", "", 1, "server", "", false, "", false, "",
+            false, connected, "");
     return Optional.of(Json.of(listed ? List.of(guest) : List.of()));
   }
 

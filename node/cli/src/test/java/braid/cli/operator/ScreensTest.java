@@ -236,7 +236,7 @@ class ScreensTest {
                     false,
                     "",
                     false,
-                    true && "".isEmpty(),
+                    true,
                     "")),
             List.of(bond),
             List.of(

@@ -75,6 +75,10 @@ class StatusScreenTest {
   }
 
   private static NodeView.Guest guest(String name, String refusal) {
+    return device(name, refusal, "");
+  }
+
+  private static NodeView.Guest device(String name, String refusal, String sendsThrough) {
     return new NodeView.Guest(
         name,
         "",
@@ -91,8 +95,8 @@ class StatusScreenTest {
         false,
         "",
         false,
-        true && "".isEmpty(),
-        "");
+        true,
+        sendsThrough);
   }
 
   private static NodeView.Status node(boolean ownNicWorks, Condition... conditions) {
@@ -220,6 +224,18 @@ class StatusScreenTest {
   }
 
   @Test
+  void aPerNicGuestIsOneRowWithTheNicsThatItUses() {
+    List<NodeView.Guest> devices =
+        List.of(
+            device("app", "", ""),
+            device("app:2", "", "beta/lan"),
+            device("app:3", "", "gamma/lan"));
+    assertThat(screen(node(List.of(bond("all", true)), devices, List.of(), List.of())))
+        .containsPattern("app .* all: beta/lan, gamma/lan")
+        .doesNotContain("app:2", "app:3");
+  }
+
+  @Test
   void anyNodeFitsOnOneScreen() {
     SplittableRandom random = new SplittableRandom(62);
     for (int round = 0; round < 200; round++) {
@@ -233,7 +249,9 @@ class StatusScreenTest {
           screen(
               node(
                   Collections.nCopies(random.nextInt(30), bond(name, random.nextBoolean())),
-                  Collections.nCopies(random.nextInt(30), guest(name, "")),
+                  IntStream.range(0, random.nextInt(30))
+                      .mapToObj(i -> guest(name + i, ""))
+                      .toList(),
                   conditions,
                   Collections.nCopies(random.nextInt(3), text)));
       assertThat(screen.lines())

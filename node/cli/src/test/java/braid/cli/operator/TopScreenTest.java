@@ -80,23 +80,8 @@ class TopScreenTest {
     String socket = "/run/braid/" + name + ".sock";
     String mac = "02:16:3e:00:00:0" + name.charAt(name.length() - 1);
     return new NodeView.Guest(
-        name,
-        socket,
-        attached,
-        mac,
-        1500,
-        "bond0",
-        "",
-        1,
-        "server",
-        "",
-        false,
-        "",
-        false,
-        "",
-        false,
-        attached && "".isEmpty(),
-        "");
+        name, socket, attached, mac, 1500, "bond0", "", 1, "server", "", false, "", false, "",
+        false, attached, "");
   }
 
   private static NodeView.Member member(String name, String state, boolean used) {

@@ -193,7 +193,7 @@ final class PaintedNode implements NodeControl, AutoCloseable {
             false,
             "",
             false,
-            attached && "".isEmpty(),
+            attached,
             ""));
     // The port takes what comes from the network, and gives what the guest sends.
     ports.add(port(name, NodeView.PortKind.GUEST, attached, in, out));
