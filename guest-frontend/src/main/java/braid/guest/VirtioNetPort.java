@@ -126,6 +126,7 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
   private boolean closed;
   private long retryAt;
   private long offered;
+  private long declined;
   private Runnable announce = () -> {};
 
   /// The control queue while the device has a command, otherwise null.
@@ -266,6 +267,13 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
     return transmitter.reads(range);
   }
 
+  /// Makes the device finish each frame that the driver receives: it then has its checksums, and is
+  /// one packet. Call this before [#open].
+  public void declineReceiveOffloads() {
+    // The other receive offloads depend on this one (VIRTIO 1.3, 5.1.3.1).
+    declined = Feature.GUEST_CSUM.mask();
+  }
+
   /// From now on the release of a received frame throws [IllegalStateException] on other threads.
   public void confine(Worker worker) {
     queues.confine(worker);
@@ -324,7 +332,7 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
     transport.status(DeviceStatus.ACKNOWLEDGE.bits());
     transport.status(DeviceStatus.DRIVER.bits());
     try {
-      offered = transport.deviceFeatures();
+      offered = transport.deviceFeatures() & ~declined;
       features = Negotiation.agree(transport, offered, accepted());
       boolean multiqueue = (features & Negotiation.MULTIQUEUE_FEATURES) != 0;
       queues.open(transport, features, multiqueue ? devicePairs() : 1);

@@ -85,6 +85,9 @@ public record NetDevice(long mac, int mtu, int pairs, long features) {
   public static final long NEED_CONFIG =
       Features.of(STATUS, CTRL_VQ, SPEED_DUPLEX, HASH_REPORT) | NEED_CONTROL;
 
+  private static final long SENDING_OFFLOADS =
+      Features.of(CSUM, HOST_TSO4, HOST_TSO6, HOST_ECN, HOST_UFO, HOST_USO);
+
   private static final NetConfig.Scaling SCALING =
       new NetConfig.Scaling(ToeplitzHash.KEY_BYTES, ReceiveScaling.ENTRIES_MAX, ToeplitzHash.TYPES);
 
@@ -105,18 +108,26 @@ public record NetDevice(long mac, int mtu, int pairs, long features) {
     }
   }
 
-  /// A card with one pair of queues and every feature.
+  /// A card with one pair of queues, as below.
   public static NetDevice of(long mac, int mtu) {
     return of(mac, mtu, 1);
   }
 
-  /// A card with every feature that is of use.
+  /// A card whose guest sends finished frames: each has its checksums, and none is to be segmented.
+  /// It has every other feature that is of use.
   ///
   /// A driver asks for the hash of each frame when it can have it, and with one pair of queues it
   /// costs more than it saves.
   public static NetDevice of(long mac, int mtu, int pairs) {
     long several = SEVERAL_PAIRS | HASH_REPORT.mask();
-    return new NetDevice(mac, mtu, pairs, pairs == 1 ? FEATURES & ~several : FEATURES);
+    long features = FEATURES & ~SENDING_OFFLOADS;
+    return new NetDevice(mac, mtu, pairs, pairs == 1 ? features & ~several : features);
+  }
+
+  /// The same card, whose guest may leave checksums and segmentation to the program. A frame can
+  /// then have 64 KiB: see [braid.port.Frame#needsChecksum] and [braid.port.Frame#gsoType].
+  public NetDevice withOffloads() {
+    return new NetDevice(mac, mtu, pairs, features | SENDING_OFFLOADS);
   }
 
   /// Its configuration space. A link whose speed is known is full duplex.

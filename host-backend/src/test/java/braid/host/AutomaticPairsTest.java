@@ -51,7 +51,7 @@ class AutomaticPairsTest {
     far.run(() -> far.add(echo));
     var settings =
         new VhostUserEndpoint.Settings(
-            "vm", node.socket(device), false, NetDevice.of(TestNode.MAC, 1500));
+            "vm", node.socket(device), false, NetDevice.of(TestNode.MAC, 1500).withOffloads());
     server = new VhostUserEndpoint(settings, whole, Clock.SYSTEM, () -> true);
     server.automaticPairs(true);
     server.start();
@@ -131,7 +131,8 @@ class AutomaticPairsTest {
     whole.grow(4);
     try (TestFrontEnd frontEnd = new TestFrontEnd(node.socket(device), guest)) {
       frontEnd.likeUserModeLinux(ANY);
-      assertThat(frontEnd.number(new GetFeatures())).isEqualTo(NetDevice.of(1, 1500).features());
+      assertThat(frontEnd.number(new GetFeatures()))
+          .isEqualTo(NetDevice.of(1, 1500).withOffloads().features());
       assertEchoed(frontEnd);
       int ack = guest.command(3, 0);
       frontEnd.kicks[2].signal();

@@ -22,7 +22,10 @@ final class LoopMain {
     VhostUserEndpoint server =
         new VhostUserEndpoint(
             new VhostUserEndpoint.Settings(
-                "loop", Path.of(args[0]), false, NetDevice.of(0x02_00_00_00_00_01L, 1500)),
+                "loop",
+                Path.of(args[0]),
+                false,
+                NetDevice.of(0x02_00_00_00_00_01L, 1500).withOffloads()),
             device,
             worker,
             Clock.SYSTEM,

@@ -62,7 +62,7 @@ class SessionTakeoverTest {
     node.worker.run(() -> node.worker.add(new Echo(next.port())));
     var settings =
         new VhostUserEndpoint.Settings(
-            name, node.socket(next), false, NetDevice.of(TestNode.MAC, 1500, 2));
+            name, node.socket(next), false, NetDevice.of(TestNode.MAC, 1500, 2).withOffloads());
     device = next;
     endpoint = new VhostUserEndpoint(settings, next, node.worker, Clock.SYSTEM, () -> false);
     node.servers.add(endpoint);

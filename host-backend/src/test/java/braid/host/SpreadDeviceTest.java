@@ -61,7 +61,10 @@ class SpreadDeviceTest {
     server =
         new VhostUserEndpoint(
             new VhostUserEndpoint.Settings(
-                "vm", directory.resolve("vm"), false, NetDevice.of(TestNode.MAC, 1500)),
+                "vm",
+                directory.resolve("vm"),
+                false,
+                NetDevice.of(TestNode.MAC, 1500).withOffloads()),
             device,
             Clock.SYSTEM,
             () -> false);

@@ -117,7 +117,10 @@ final class TestNode implements AutoCloseable {
     VhostUserEndpoint server =
         new VhostUserEndpoint(
             new VhostUserEndpoint.Settings(
-                device.pair(0).name(), socket(device), client, NetDevice.of(MAC, mtu)),
+                device.pair(0).name(),
+                socket(device),
+                client,
+                NetDevice.of(MAC, mtu).withOffloads()),
             spread.containsKey(device) ? spread.get(device) : new SpreadDevice(device, worker),
             Clock.SYSTEM,
             hang);

@@ -440,15 +440,39 @@ public final class Frame {
     assert room : "more pieces than fit";
   }
 
+  /// Copies `length` bytes of the frame from `offset` on into an array, across head and pieces. A
+  /// guest can change its pieces at any time, so judge the copy and do not read them twice.
+  ///
+  /// @throws IndexOutOfBoundsException beyond [#length] or the array; nothing is copied then
+  public void read(int offset, byte[] into, int at, int length) {
+    Objects.checkFromIndexSize(offset, length, length());
+    Objects.checkFromIndexSize(at, length, into.length);
+    int skip = offset;
+    int done = 0;
+    for (int i = -1; done < length; i++) {
+      int part = i < 0 ? headLength : pieceLength[i];
+      int bytes = Math.min(part - skip, length - done);
+      if (bytes > 0) {
+        Memory.read((i < 0 ? head() : pieceAddress[i]) + skip, into, at + done, bytes);
+        done += bytes;
+      }
+      skip = Math.max(0, skip - part);
+    }
+  }
+
+  /// Copies `length` bytes of an array into the head at `offset`. Like the `put` methods it leaves
+  /// [#headLength()] as it is.
+  ///
+  /// @throws IndexOutOfBoundsException beyond [#headCapacity] or the array; nothing is copied then
+  public void put(int offset, byte[] from, int at, int length) {
+    Objects.checkFromIndexSize(at, length, from.length);
+    Memory.write(from, at, toWrite(offset, length), length);
+  }
+
   /// A copy of the frame's bytes for tests, captures and logs; allocates.
   public byte[] toBytes() {
     byte[] out = new byte[length()];
-    Memory.read(head(), out, 0, headLength);
-    int at = headLength;
-    for (int i = 0; i < pieces; i++) {
-      Memory.read(pieceAddress[i], out, at, pieceLength[i]);
-      at += pieceLength[i];
-    }
+    read(0, out, 0, out.length);
     return out;
   }
 

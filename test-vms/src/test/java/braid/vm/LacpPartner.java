@@ -147,7 +147,10 @@ final class LacpPartner {
       servers.add(
           new VhostUserEndpoint(
               new VhostUserEndpoint.Settings(
-                  "n" + i, directory.resolve("n" + i), false, NetDevice.of(GUEST_MAC + i, 1500)),
+                  "n" + i,
+                  directory.resolve("n" + i),
+                  false,
+                  NetDevice.of(GUEST_MAC + i, 1500).withOffloads()),
               device,
               worker,
               Clock.SYSTEM,

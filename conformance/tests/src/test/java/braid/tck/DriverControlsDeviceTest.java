@@ -107,7 +107,7 @@ class DriverControlsDeviceTest {
     host.add(new Cable(device.port(), echo));
     host.add(new Echo(echo.far()));
     host.start();
-    NetDevice shown = NetDevice.of(MAC, 1500, pairs);
+    NetDevice shown = NetDevice.of(MAC, 1500, pairs).withOffloads();
     var settings = new VhostUserEndpoint.Settings("vm", folder.resolve("s"), false, shown);
     server = new VhostUserEndpoint(settings, device, host, Clock.SYSTEM, () -> false).start();
   }

@@ -91,7 +91,7 @@ class DriverMeetsDeviceTest {
   private VhostUserEndpoint serve() {
     return new VhostUserEndpoint(
             new VhostUserEndpoint.Settings(
-                "vm", folder.resolve("s"), false, NetDevice.of(MAC, 1500)),
+                "vm", folder.resolve("s"), false, NetDevice.of(MAC, 1500).withOffloads()),
             device,
             host,
             Clock.SYSTEM,

@@ -44,7 +44,10 @@ class FarTapTest {
             TAP, tap, ring, Clock.SYSTEM, Arena.global().allocate(KernelPort.memoryFor(64), 64));
     var settings =
         new VhostUserEndpoint.Settings(
-            "near", folder.resolve("near"), false, NetDevice.of(0x0200_0000_0101L, 1500));
+            "near",
+            folder.resolve("near"),
+            false,
+            NetDevice.of(0x0200_0000_0101L, 1500).withOffloads());
     VhostUserEndpoint server =
         new VhostUserEndpoint(settings, device, worker, Clock.SYSTEM, () -> false);
     worker.add(new Cable(device.port(), port));

@@ -167,7 +167,7 @@ class UsoPathTest {
 
   /// Joins the two sides by driver and device.
   private void join(Side near, Side far, boolean uso) {
-    NetDevice all = NetDevice.of(0x0200_0000_0042L, 1500);
+    NetDevice all = NetDevice.of(0x0200_0000_0042L, 1500).withOffloads();
     NetDevice card =
         new NetDevice(all.mac(), all.mtu(), 1, uso ? all.features() : all.features() & ~USO);
     VhostNetDevice device = new VhostNetDevice("device", host.clock(), ring);

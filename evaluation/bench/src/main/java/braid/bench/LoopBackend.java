@@ -60,7 +60,8 @@ final class LoopBackend {
       worker.add(echo);
       worker.start();
       VhostUserEndpoint.Settings settings =
-          new VhostUserEndpoint.Settings("loop", Path.of(args[0]), false, NetDevice.of(MAC, MTU));
+          new VhostUserEndpoint.Settings(
+              "loop", Path.of(args[0]), false, NetDevice.of(MAC, MTU).withOffloads());
       try (VhostUserEndpoint server =
           new VhostUserEndpoint(settings, device, worker, Clock.SYSTEM, () -> false)) {
         server.start();

@@ -59,7 +59,8 @@ final class UplinkBackend {
     VhostNetDevice device = new VhostNetDevice(port.name(), worker.clock(), ring);
     worker.add(new Cable(device.pair(0), port));
     var settings =
-        new VhostUserEndpoint.Settings(port.name(), socket, false, NetDevice.of(mac, MTU));
+        new VhostUserEndpoint.Settings(
+            port.name(), socket, false, NetDevice.of(mac, MTU).withOffloads());
     return new VhostUserEndpoint(settings, device, worker, Clock.SYSTEM, () -> false);
   }
 }

@@ -42,7 +42,8 @@ public final class VirtioDriver implements DeviceDriver {
   /// @param pairsMax       the most queue pairs, each of which takes 1.25 MiB; 0 for one pair and
   ///     no control queue
   /// @param framesInFlight the most transmitted frames that it holds, and keeps when it hangs
-  public record Limits(int pairsMax, int framesInFlight) {
+  /// @param receiveOffloads whether received frames may lack checksums, or be several packets
+  public record Limits(int pairsMax, int framesInFlight, boolean receiveOffloads) {
     /// The memory that such a device needs.
     public long memoryBytes() {
       return VirtioNetPort.memoryBytes(options(), Math.max(1, pairsMax));
@@ -93,6 +94,9 @@ public final class VirtioDriver implements DeviceDriver {
         pairsMax == 0
             ? new VirtioNetPort(setup.name, transport, setup.memory, clock, options)
             : new VirtioNetPort(setup.name, transport, setup.memory, clock, options, pairsMax);
+    if (!setup.limits.receiveOffloads) {
+      port.declineReceiveOffloads();
+    }
   }
 
   /// Takes a function from its driver and starts it. After a failure that driver has it again.

@@ -12,6 +12,7 @@ import braid.guest.member.SharedArea;
 import braid.guest.member.VirtioDriver;
 import braid.kernel.uring.IoUring;
 import braid.kernel.vfio.PciFunction;
+import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Port;
@@ -20,6 +21,7 @@ import braid.port.thread.Threads;
 import braid.ssi.BondMode;
 import braid.ssi.view.NicList;
 import braid.ssi.wire.Macs;
+import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +29,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -70,7 +73,19 @@ public final class SsiStack implements AutoCloseable {
   private static final int LIST_WAITS = 3;
 
   /// A device that hangs can keep frames that another has received, but only half of its buffers.
-  private static final VirtioDriver.Limits LIMITS = new VirtioDriver.Limits(1, 128);
+  private static final int FRAMES_IN_FLIGHT = 128;
+
+  private static final int FRAMES = 1024;
+  private static final int FRAME_BYTES = 2048;
+  private static final int MTU = 1500;
+
+  /// What a frame of the pool needs besides its payload: both headers, and two VLAN tags.
+  private static final int OVERHEAD_BYTES =
+      Frame.HEADER_BYTES + Ethernet.HEADER_BYTES + 2 * Ethernet.TAG_BYTES;
+
+  /// The devices get their memory before they tell their MTU, so the default pool has room for
+  /// jumbo frames. Beyond that MTU it has fewer frames.
+  private static final long DEFAULT_POOL_BYTES = FramePool.bytesFor(FRAMES, 9000 + OVERHEAD_BYTES);
 
   private final DeviceWorker worker;
   private final boolean sockets;
@@ -79,7 +94,6 @@ public final class SsiStack implements AutoCloseable {
   private final Members members;
   private final SharedArea area;
   private final StackDevices devices;
-  private final FramePool pool;
   private final ProgramPort port;
   private final StackState state;
   private final StackProblems problems;
@@ -92,6 +106,11 @@ public final class SsiStack implements AutoCloseable {
   private final @Nullable PciScan scan;
 
   private volatile Offloads offloads = Offloads.ALL;
+  private volatile int mtu = MTU;
+
+  /// Made when the MTU is known, before the program gets the stack.
+  private volatile @Nullable FramePool pool;
+
   private volatile boolean closed;
 
   private SsiStack(Builder settings, DeviceWorker worker) {
@@ -102,13 +121,16 @@ public final class SsiStack implements AutoCloseable {
     this.scan = settings.allPci ? new PciScan(changes::release) : null;
     int found = settings.allPci ? PciFunction.virtioNet().size() : settings.locations.size();
     int slots = Math.min(found + settings.spareDevices, Members.DEVICES_MAX);
-    long poolBytes = FramePool.bytesFor(settings.frames, settings.frameBytes);
-    this.area = new SharedArea(worker, sockets, poolBytes, slots, LIMITS);
+    long poolBytes =
+        settings.frames == 0
+            ? DEFAULT_POOL_BYTES
+            : FramePool.bytesFor(settings.frames, settings.frameBytes);
+    var limits = new VirtioDriver.Limits(1, FRAMES_IN_FLIGHT, settings.receiveOffloads);
+    this.area = new SharedArea(worker, sockets, poolBytes, slots, limits);
     this.devices = new StackDevices(worker, bond, members, area, settings.connectTimeout);
-    this.pool = new FramePool(area.frames(), settings.frameBytes, 0).confine(worker.worker());
     this.port = new ProgramPort(bond.bond(), worker.worker());
     this.state = new StackState(worker.worker(), port.counters());
-    this.problems = new StackProblems(port, pool);
+    this.problems = new StackProblems(port);
   }
 
   /// Settings without a device yet.
@@ -127,8 +149,12 @@ public final class SsiStack implements AutoCloseable {
     private boolean allPci;
     private BondMode mode = BondMode.ACTIVE_BACKUP;
     private long mac;
-    private int frames = 1024;
-    private int frameBytes = 2048;
+    private boolean receiveOffloads;
+
+    /// Both are 0 for the default pool.
+    private int frames;
+
+    private int frameBytes;
     private int spareDevices = 4;
     private Duration connectTimeout = Duration.ofSeconds(10);
 
@@ -181,7 +207,8 @@ public final class SsiStack implements AutoCloseable {
     /// Sets the size of [SsiStack#pool], which has 512 MiB at most.
     ///
     /// @param count of frames; the default is 1,024
-    /// @param bytes of each with its 12-byte virtio header, 128 at least; the default is 2,048
+    /// @param bytes of each with its 12-byte virtio header, 128 at least; the default is 2,048, or
+    ///     what [SsiStack#mtu] needs
     public Builder frames(int count, int bytes) {
       if (count < 1 || bytes < FRAME_BYTES_MIN || (long) count * (bytes + 128L) > POOL_BYTES_MAX) {
         throw new IllegalArgumentException(
@@ -190,6 +217,13 @@ public final class SsiStack implements AutoCloseable {
       }
       frames = count;
       frameBytes = bytes;
+      return this;
+    }
+
+    /// Lets received frames lack their checksums, and hold up to 64 KiB of packets that the program
+    /// has to split: see [Frame#needsChecksum] and [Frame#gsoType]. By default the device does both.
+    public Builder withOffloads() {
+      receiveOffloads = true;
       return this;
     }
 
@@ -287,6 +321,8 @@ public final class SsiStack implements AutoCloseable {
       settings.locations.forEach(devices::take);
     }
     members.awaitLists(members.devices());
+    followMtu();
+    pool = newPool(settings).confine(worker.worker());
     bond.mac(settings.mac != 0 ? settings.mac : defaultAddress());
     members.join(mac());
     DiscardingPump.runUntil(worker, List.of(port), bond::checked, CHECK_TIMEOUT);
@@ -295,6 +331,26 @@ public final class SsiStack implements AutoCloseable {
     follow();
     state.start();
     Threads.restarting("braid-ssi", this::monitor).start();
+  }
+
+  private FramePool newPool(Builder settings) {
+    MemorySegment memory = area.frames();
+    if (settings.frames > 0) {
+      return new FramePool(memory, settings.frameBytes, 0);
+    }
+    int bytes = Math.max(FRAME_BYTES, mtu + OVERHEAD_BYTES);
+    long used = Math.min(memory.byteSize(), FramePool.bytesFor(FRAMES, bytes));
+    return new FramePool(memory.asSlice(0, used), bytes, 0);
+  }
+
+  private void followMtu() {
+    OptionalInt stated =
+        members.devices().stream()
+            .mapToInt(it -> StackDevices.driver(it).mtu())
+            .filter(bytes -> bytes > 0)
+            .min();
+    mtu = stated.orElse(MTU);
+    port.mtu(stated.orElse(Frame.BYTES_MAX));
   }
 
   private long defaultAddress() {
@@ -394,13 +450,8 @@ public final class SsiStack implements AutoCloseable {
     List<ClusterNic> nics = ClusterNics.of(sources).all().stream().map(SsiStack::nic).toList();
     List<Device> all = members.devices();
     offloads = members.offloads();
-    port.mtu(
-        all.stream()
-            .mapToInt(it -> StackDevices.driver(it).mtu())
-            .filter(bytes -> bytes > 0)
-            .min()
-            .orElse(Frame.BYTES_MAX));
-    worker.run(() -> problems.look(all, worker.worker().clock().nanos()));
+    followMtu();
+    worker.run(() -> problems.look(all, pool(), worker.worker().clock().nanos()));
     state.publish(new StackState.Status(nics, List.copyOf(shown), problems.report()));
   }
 
@@ -412,14 +463,19 @@ public final class SsiStack implements AutoCloseable {
   }
 
   /// The one port of all devices. Its link is up while a device can be used; without one, and
-  /// after [#close], it drops what is sent. Received frames may use the offloads of virtio-net.
+  /// after [#close], it drops what is sent.
   public Port port() {
     return port;
   }
 
   /// Frames that the devices read in place. After [#close] it is empty.
   public FramePool pool() {
-    return pool;
+    return Objects.requireNonNull(pool);
+  }
+
+  /// The most bytes of payload in a frame: the least MTU that a device states, or else 1,500.
+  public int mtu() {
+    return mtu;
   }
 
   /// The source address for the program's frames, as the low 48 bits. After a failover the stack
@@ -600,9 +656,10 @@ public final class SsiStack implements AutoCloseable {
   ///
   /// @return whether the program holds none
   private boolean emptyPool() {
-    boolean balanced = pool.balanced();
-    while (pool.available() > 0) {
-      pool.take();
+    FramePool made = pool;
+    boolean balanced = made == null || made.balanced();
+    while (made != null && made.available() > 0) {
+      made.take();
     }
     return balanced;
   }

@@ -38,7 +38,7 @@ final class StackProblems {
   private static final Map<String, String> DROPS =
       Map.ofEntries(
           Map.entry(ProgramPort.DROP_SHORT, "they have no Ethernet header. Set their headLength"),
-          Map.entry(ProgramPort.DROP_LONG, "they exceed the devices' MTU. Send shorter ones"),
+          Map.entry(ProgramPort.DROP_LONG, "they exceed the devices' MTU. See mtu()"),
           Map.entry(ProgramPort.DROP_UNREAD, "no pump calls receive. Call it in every turn"),
           Map.entry("tx_drop_no_member", "no device has a link. Wait for it with awaitLink"),
           Map.entry("tx_drop_member_full", "the device has no room. Ask room() before send"),
@@ -58,7 +58,6 @@ final class StackProblems {
   private record Stall(String counter, String text, long progress, long since) {}
 
   private final ProgramPort port;
-  private final FramePool pool;
   private final Map<Device, Map<String, Long>> deviceTotals = new HashMap<>();
   private final Map<String, Long> totals = new HashMap<>();
   private final Map<String, Long> droppedAt = new HashMap<>();
@@ -66,9 +65,8 @@ final class StackProblems {
   private Map<String, String> shown = Map.of();
   private long now;
 
-  StackProblems(ProgramPort port, FramePool pool) {
+  StackProblems(ProgramPort port) {
     this.port = port;
-    this.pool = pool;
   }
 
   private static String counterOf(RefusalCause why) {
@@ -83,7 +81,7 @@ final class StackProblems {
   /// Reads the state, and adds the drops of the devices and their nodes to the port's counters.
   ///
   /// @param nanos on the worker's clock
-  void look(List<Device> devices, long nanos) {
+  void look(List<Device> devices, FramePool pool, long nanos) {
     now = nanos;
     Map<String, Stall> found = new HashMap<>();
     if (pool.available() == 0) {

@@ -47,6 +47,10 @@ final class EchoBackend implements Pump, AutoCloseable {
   /// @param node whether it answers continuity checks
   /// @param list what it sends as its list; null for none
   EchoBackend(Path socket, long mac, boolean node, byte[] list) {
+    this(socket, NetDevice.of(mac, 1500).withOffloads(), node, list);
+  }
+
+  EchoBackend(Path socket, NetDevice nic, boolean node, byte[] list) {
     this.socket = socket;
     this.list = list;
     IoUring ring = IoUring.withFallback(64);
@@ -58,7 +62,7 @@ final class EchoBackend implements Pump, AutoCloseable {
     checked.uplink(LinkState.UP);
     guest = node ? checked : device.port();
     worker.add(this);
-    var settings = new VhostUserEndpoint.Settings("echo", socket, false, NetDevice.of(mac, 1500));
+    var settings = new VhostUserEndpoint.Settings("echo", socket, false, nic);
     endpoint = new VhostUserEndpoint(settings, device, worker, Clock.SYSTEM, () -> false);
     worker.start();
     endpoint.start();

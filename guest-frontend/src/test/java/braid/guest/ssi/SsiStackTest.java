@@ -3,23 +3,36 @@ package braid.guest.ssi;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatIndexOutOfBoundsException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import braid.guest.Offloads;
 import braid.guest.TransportException;
+import braid.host.NetDevice;
 import braid.kernel.uring.IoUring;
 import braid.port.Clock;
+import braid.port.Ethernet;
 import braid.port.Frame;
+import braid.port.Memory;
 import braid.port.ParkWaiter;
 import braid.port.Worker;
 import braid.ssi.BondMode;
+import braid.virtio.net.NetHeader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A program's stack over real sockets. It needs neither root nor io_uring.
 class SsiStackTest extends StackFixture {
@@ -54,6 +67,81 @@ class SsiStackTest extends StackFixture {
 
     awaitTrafficThrough(beta);
     await().until(() -> reported.getLast().matches("\\[alpha/lan down.*, beta/lan active]"));
+  }
+
+  @Test
+  void atAJumboMtuTheDefaultPoolFitsAndThePayloadIsReadAcrossPieces() {
+    EchoBackend jumbo = new EchoBackend(folder.resolve("a"), NetDevice.of(MAC, 9000), false, null);
+    backends.add(jumbo);
+    stack = over(jumbo).open(worker);
+    byte[] payload = new byte[stack.mtu()];
+    new Random(1).nextBytes(payload);
+
+    Frame answer = echo(payload, _ -> {});
+
+    byte[] got = new byte[9002];
+    assertThat(answer.pieces()).isEqualTo(2);
+    for (int from : new int[] {0, 4069, 4070, 8166, 8999, 9000}) {
+      answer.read(Ethernet.HEADER_BYTES + from, got, 2, 9000 - from);
+      assertThat(Arrays.copyOfRange(got, 2, 9002 - from))
+          .isEqualTo(Arrays.copyOfRange(payload, from, 9000));
+    }
+    assertThatIndexOutOfBoundsException().isThrownBy(() -> answer.read(9011, got, 0, 4));
+    assertThatIndexOutOfBoundsException().isThrownBy(() -> answer.read(0, got, 9000, 4));
+    assertThatIndexOutOfBoundsException().isThrownBy(() -> answer.put(4082, got, 0, 4));
+    assertThatIndexOutOfBoundsException().isThrownBy(() -> answer.put(0, got, 0, -1));
+    assertThat(stack.pool().size()).isEqualTo(1024);
+    worker.run(answer::release);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReceivedFrameLacksItsChecksumOnlyIfTheProgramHasAskedForThat(boolean asked) {
+    SsiStack.Builder settings = over(backend("a", false, null));
+    stack = (asked ? settings.withOffloads() : settings).open(worker);
+
+    Frame answer =
+        echo(
+            new byte[100],
+            frame -> {
+              Memory.putByte(frame.base(), (byte) NetHeader.F_NEEDS_CSUM);
+              Memory.putShort(frame.base() + Frame.CSUM_START, (short) 34);
+            });
+
+    assertThat(answer.needsChecksum()).isEqualTo(asked);
+    assertThat(answer.u16(34)).isEqualTo(asked ? 0 : 0xffff);
+    worker.run(answer::release);
+  }
+
+  @Test
+  void aDeviceLetsItsGuestLeaveWorkOnlyIfTheProgramHasAskedForThat() {
+    NetDevice plain = NetDevice.of(MAC, 1500);
+
+    assertThat(Offloads.of(plain.features()))
+        .isEqualTo(new Offloads(false, false, false, false, false));
+    assertThat(Offloads.of(plain.withOffloads().features())).isEqualTo(Offloads.ALL);
+  }
+
+  /// Sends one frame, and returns the answer.
+  private Frame echo(byte[] payload, Consumer<Frame> beforeSending) {
+    CompletableFuture<Frame> answer = new CompletableFuture<>();
+    worker.run(() -> {
+      worker.add(
+          new Receiver() {
+            @Override
+            public int pump() {
+              Frame[] one = new Frame[1];
+              return stack.port().receive(one, 1) == 1 && answer.complete(one[0]) ? 1 : 0;
+            }
+          });
+      Frame frame = stack.pool().take();
+      int bytes = Ethernet.HEADER_BYTES + payload.length;
+      Ethernet.write(frame, bytes, EchoBackend.PEER, MAC, EchoBackend.TYPE);
+      frame.put(Ethernet.HEADER_BYTES, payload, 0, payload.length);
+      beforeSending.accept(frame);
+      stack.port().send(new Frame[] {frame}, 1);
+    });
+    return answer.orTimeout(10, TimeUnit.SECONDS).join();
   }
 
   @Test

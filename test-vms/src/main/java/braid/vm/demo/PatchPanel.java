@@ -50,7 +50,7 @@ final class PatchPanel {
                 wire.name(),
                 directory.resolve(wire.name()),
                 false,
-                NetDevice.of(FIRST_MAC + number, MTU)),
+                NetDevice.of(FIRST_MAC + number, MTU).withOffloads()),
             device,
             worker,
             Clock.SYSTEM,

@@ -8,8 +8,6 @@ import braid.kernel.uring.IoUring;
 import braid.port.Clock;
 import braid.port.LinkState;
 import braid.port.Worker;
-import braid.virtio.Feature;
-import braid.virtio.Features;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,7 +47,7 @@ public final class SocketLan implements AutoCloseable {
   public Jack addPort(String name, Path socket) {
     long mac = FIRST_MAC + endpoints.size();
     // Without checksum offload there is no segmentation offload either, as on a wire.
-    long features = Features.reduce(NetDevice.of(mac, MTU).features() & ~Feature.CSUM.mask());
+    long features = NetDevice.of(mac, MTU).features();
     VhostNetDevice device = worker.call(() -> new VhostNetDevice(name, worker.clock(), ring));
     VhostUserEndpoint endpoint =
         new VhostUserEndpoint(

@@ -38,7 +38,7 @@ final class Node implements AutoCloseable {
       VhostNetDevice device = new VhostNetDevice(guest, worker.clock(), ring);
       worker.add(new Echo(device.pair(0)));
       devices.add(device);
-      NetDevice shown = NetDevice.of(0x020000000000L + servers.size(), 1500);
+      NetDevice shown = NetDevice.of(0x020000000000L + servers.size(), 1500).withOffloads();
       servers.add(
           new VhostUserEndpoint(
               new VhostUserEndpoint.Settings(guest, directory.resolve(guest), client, shown),

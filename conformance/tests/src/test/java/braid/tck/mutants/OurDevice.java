@@ -63,7 +63,7 @@ public final class OurDevice implements BiFunction<Path, Path, AutoCloseable> {
     for (Path socket : List.of(near, far)) {
       String name = socket.getFileName().toString();
       VhostNetDevice device = new VhostNetDevice(name, worker.clock(), ring, pool, PAIRS);
-      NetDevice shown = NetDevice.of(MAC + devices.size(), 1500, PAIRS);
+      NetDevice shown = NetDevice.of(MAC + devices.size(), 1500, PAIRS).withOffloads();
       devices.add(device);
       servers.add(
           new VhostUserEndpoint(

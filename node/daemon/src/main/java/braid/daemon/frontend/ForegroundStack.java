@@ -137,7 +137,8 @@ public final class ForegroundStack implements AutoCloseable {
     List<Path> sockets = options.sockets;
     List<PciFunction> functions = sockets.isEmpty() ? functions() : List.of();
     int count = sockets.size() + functions.size();
-    var limits = new VirtioDriver.Limits(0, InterfaceMemory.DEVICE_FRAMES);
+    var limits =
+        new VirtioDriver.Limits(0, InterfaceMemory.DEVICE_FRAMES, /* receiveOffloads= */ true);
     SharedArea area =
         new SharedArea(worker, !sockets.isEmpty(), InterfaceMemory.BYTES, count, limits);
     undo.own(area::close);

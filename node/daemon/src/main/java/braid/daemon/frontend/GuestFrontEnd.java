@@ -63,7 +63,7 @@ public final class GuestFrontEnd {
 
   /// Our driver uses four pairs of queues if the device has them.
   private static final VirtioDriver.Limits LIMITS =
-      new VirtioDriver.Limits(4, InterfaceMemory.DEVICE_FRAMES);
+      new VirtioDriver.Limits(4, InterfaceMemory.DEVICE_FRAMES, /* receiveOffloads= */ true);
 
   /// How long the redirects of the previous process stay if the bond gets no link.
   private static final long REDIRECTS_NANOS = Duration.ofSeconds(10).toNanos();

@@ -72,7 +72,7 @@ public final class VhostAttachment implements Attachment {
                 spec.name(),
                 spec.socket(),
                 spec.mode() == GuestSpec.Mode.CLIENT,
-                NetDevice.of(mac, spec.mtu(), spec.queues())),
+                NetDevice.of(mac, spec.mtu(), spec.queues()).withOffloads()),
             device,
             Clock.SYSTEM,
             hangUpOnLinkDown);

@@ -343,7 +343,8 @@ public final class GuestRehearsal implements AutoCloseable {
 
   private VhostUserEndpoint endpoint(VhostNetDevice of, BooleanSupplier hangUpOnLinkDown) {
     VhostUserEndpoint.Settings settings =
-        new VhostUserEndpoint.Settings("rehearsal", socket, false, NetDevice.of(GUEST_MAC, MTU));
+        new VhostUserEndpoint.Settings(
+            "rehearsal", socket, false, NetDevice.of(GUEST_MAC, MTU).withOffloads());
     return undo.own(new VhostUserEndpoint(settings, of, node, Clock.SYSTEM, hangUpOnLinkDown));
   }
 
