@@ -30,6 +30,7 @@
 #include <linux/if_tun.h>
 #include <linux/if_xdp.h>
 #include <linux/io_uring.h>
+#include <linux/mman.h>
 #include <linux/neighbour.h>
 #include <linux/net_namespace.h>
 #include <linux/netfilter.h>

@@ -117,10 +117,8 @@ public final class Mapping implements AutoCloseable {
   /// @param length bytes, a multiple of 2 MiB
   /// @throws LinuxException ENOMEM when the pool (`vm.nr_hugepages`) has too few
   public static Mapping huge(long length) {
-    // MAP_HUGE_2MB of linux/mman.h: the size's logarithm, from bit 26 on.
-    int size = Long.numberOfTrailingZeros(HUGE_PAGE_BYTES) << 26;
     return ofNoFile(
-        Sys.MAP_HUGETLB() | size,
+        Sys.MAP_HUGETLB() | Sys.MAP_HUGE_2MB(),
         length,
         "get " + length + " bytes of huge pages (vm.nr_hugepages)");
   }

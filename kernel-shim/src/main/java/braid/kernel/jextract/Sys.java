@@ -1166,6 +1166,15 @@ public class Sys extends Sys$shared {
     public static int NLM_F_ACK() {
         return NLM_F_ACK;
     }
+    private static final int NLM_F_ECHO = (int)8L;
+    /**
+     * {@snippet lang=c :
+     * #define NLM_F_ECHO 8
+     * }
+     */
+    public static int NLM_F_ECHO() {
+        return NLM_F_ECHO;
+    }
     private static final int NLM_F_DUMP_INTR = (int)16L;
     /**
      * {@snippet lang=c :
@@ -1543,6 +1552,15 @@ public class Sys extends Sys$shared {
      */
     public static int XDP_PGOFF_RX_RING() {
         return XDP_PGOFF_RX_RING;
+    }
+    private static final int MLOCK_ONFAULT = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * #define MLOCK_ONFAULT 1
+     * }
+     */
+    public static int MLOCK_ONFAULT() {
+        return MLOCK_ONFAULT;
     }
     private static final int NUD_REACHABLE = (int)2L;
     /**
@@ -2461,6 +2479,15 @@ public class Sys extends Sys$shared {
      */
     public static int IFLA_ALT_IFNAME() {
         return IFLA_ALT_IFNAME;
+    }
+    private static final int IFLA_PERM_ADDRESS = (int)54L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_PERM_ADDRESS = 54
+     * }
+     */
+    public static int IFLA_PERM_ADDRESS() {
+        return IFLA_PERM_ADDRESS;
     }
     private static final int IFLA_INET6_ADDR_GEN_MODE = (int)8L;
     /**
@@ -4253,15 +4280,6 @@ public class Sys extends Sys$shared {
     public static int MFD_ALLOW_SEALING() {
         return MFD_ALLOW_SEALING;
     }
-    private static final int MLOCK_ONFAULT = (int)1L;
-    /**
-     * {@snippet lang=c :
-     * #define MLOCK_ONFAULT 1
-     * }
-     */
-    public static int MLOCK_ONFAULT() {
-        return MLOCK_ONFAULT;
-    }
     private static final int RLIMIT_RTTIME = (int)15L;
     /**
      * {@snippet lang=c :
@@ -4819,6 +4837,15 @@ public class Sys extends Sys$shared {
      */
     public static int IORING_FEAT_EXT_ARG() {
         return IORING_FEAT_EXT_ARG;
+    }
+    private static final int MAP_HUGE_2MB = (int)1409286144L;
+    /**
+     * {@snippet lang=c :
+     * #define MAP_HUGE_2MB 1409286144
+     * }
+     */
+    public static int MAP_HUGE_2MB() {
+        return MAP_HUGE_2MB;
     }
     private static final int NETNSA_NSID_NOT_ASSIGNED = (int)-1L;
     /**

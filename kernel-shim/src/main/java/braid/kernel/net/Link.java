@@ -34,9 +34,6 @@ public record Link(
     int lower,
     List<String> altnames,
     long permanentMac) {
-  /// Of linux/if_link.h.
-  private static final int IFLA_PERM_ADDRESS = 54;
-
   /// An interface without a permanent address.
   public Link(
       int index,
@@ -103,7 +100,7 @@ public record Link(
         (flags & Sys.IFF_LOWER_UP()) != 0,
         NetlinkMessage.number(NetlinkMessage.find(attributes, Sys.IFLA_LINK()), 0),
         parseAltnames(NetlinkMessage.find(attributes, Sys.IFLA_PROP_LIST())),
-        NetlinkMessage.mac(NetlinkMessage.find(attributes, IFLA_PERM_ADDRESS)));
+        NetlinkMessage.mac(NetlinkMessage.find(attributes, Sys.IFLA_PERM_ADDRESS())));
   }
 
   private static List<String> parseAltnames(MemorySegment properties) {
