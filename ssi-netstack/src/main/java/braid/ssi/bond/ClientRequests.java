@@ -6,6 +6,7 @@ import braid.ssi.clients.Client;
 import braid.ssi.clients.ClientTable;
 import braid.ssi.clients.Pace;
 import braid.ssi.clients.RequestLimit;
+import braid.ssi.monitor.ArpProbe;
 import braid.ssi.wire.LocalAddresses;
 
 /// Tells clients the MAC address that they are to send to, and watches the hosts of those that hold
@@ -187,7 +188,8 @@ final class ClientRequests {
       counters.noControlFrame.add(1);
       return false;
     }
-    if (limited(client, now)) {
+    boolean trial = limited(client, now);
+    if (trial) {
       member.requestLimit().sent(now);
     } else if (client.wanted() != client.host()) {
       client.expectToFollow();
@@ -196,6 +198,9 @@ final class ClientRequests {
       aliases.handOut(client.host(), member, now);
     }
     client.ask(frame, now);
+    if (trial) {
+      ArpProbe.markTrial(frame, client.wanted() != client.host());
+    }
     one[0] = frame;
     member.port().send(one, 1);
     counters.clientsTold.add(1);

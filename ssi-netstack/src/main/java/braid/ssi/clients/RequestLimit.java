@@ -1,20 +1,19 @@
 package braid.ssi.clients;
 
+import braid.ssi.monitor.TrialRequests;
+
 /// Limits the requests to clients that one bond sends through one port.
 ///
 /// A switch with ARP inspection drops ARP that states an alias, and shuts a port down at 15 ARP
 /// frames a second. So until a client has lately followed an alias here, the port is tried with one
 /// client at a time, ever more rarely, and carries at most two requests a second.
+/// [TrialRequests] keeps the requests of all bonds on a port to the same rate.
 ///
 /// **Thread**: the bond's. Times are nanoseconds.
 public final class RequestLimit {
-  /// More than half a second, because queues on the way to the switch bring frames closer together.
-  private static final long GAP_NANOS = 550_000_000;
-
   /// The time that a client has to follow, which is enough for two requests.
   private static final long TRIAL_NANOS = 1_000_000_000;
 
-  private static final long LATELY_NANOS = 10_000_000_000L;
   private static final int DOUBLINGS_MAX = 8;
 
   private long followedUntil = Long.MIN_VALUE;
@@ -28,7 +27,7 @@ public final class RequestLimit {
 
   /// Notes that a client has answered or sent to the alias that it was told on this port.
   public void followed(long now) {
-    followedUntil = now + LATELY_NANOS;
+    followedUntil = now + TrialRequests.LIFTED_NANOS;
     retryAt = Long.MIN_VALUE;
     trials = 0;
   }
@@ -64,6 +63,6 @@ public final class RequestLimit {
 
   /// Counts a request that was sent under the limit.
   public void sent(long now) {
-    freeAt = now + GAP_NANOS;
+    freeAt = now + TrialRequests.GAP_NANOS;
   }
 }

@@ -27,9 +27,12 @@ import org.jspecify.annotations.Nullable;
 /// Beyond 64 targets (an address, a VLAN and a kind of sender each), silent ones make room; beyond
 /// 512 waiting probes, further ones get no answer.
 ///
+/// The requests with which pooling tries a port have a limit of their own, see [TrialRequests].
+///
 /// **Thread**: the worker.
 public final class ArpLimiter extends ThroughPort {
   private static final String SHARED = "arp_probes_shared";
+  private static final String HELD = "arp_trials_held_back";
   private static final int TARGETS = 64;
   private static final int WAITERS = 512;
   private static final int SEARCH = 7;
@@ -72,10 +75,12 @@ public final class ArpLimiter extends ThroughPort {
   private final FramePool pool;
   private final Clock clock;
   private final ProbeBudget budget = new ProbeBudget();
+  private final TrialRequests trials = new TrialRequests();
   private final Target[] targets = new Target[TARGETS];
   private final Waiter[] waiters = new Waiter[WAITERS];
   private PortCounters counted;
   private Counter shared;
+  private Counter held;
   private int targetCount;
   private int waiterCount;
 
@@ -91,6 +96,7 @@ public final class ArpLimiter extends ThroughPort {
     this.clock = clock;
     this.counted = nic.counters();
     this.shared = counted.shared(SHARED);
+    this.held = counted.shared(HELD);
     for (int i = 0; i < TARGETS; i++) {
       targets[i] = new Target();
     }
@@ -109,10 +115,14 @@ public final class ArpLimiter extends ThroughPort {
     int kept = 0;
     for (int i = 0; i < count; i++) {
       Frame frame = frames[i];
-      if (!ArpProbe.limited(frame) || admits(frame, clock.nanos())) {
+      boolean trial = TrialRequests.counts(ArpProbe.mark(frame));
+      if (trial
+          ? trials.admits(frame, clock.nanos())
+          : !ArpProbe.limited(frame) || admits(frame, clock.nanos())) {
         frames[kept++] = frame;
       } else {
-        countShared();
+        followCounters();
+        (trial ? held : shared).add(1);
         frame.release();
       }
     }
@@ -120,12 +130,12 @@ public final class ArpLimiter extends ThroughPort {
   }
 
   /// The port inside may have been replaced, and its counters with it.
-  private void countShared() {
+  private void followCounters() {
     if (!counters().equals(counted)) {
       counted = counters();
       shared = counted.shared(SHARED);
+      held = counted.shared(HELD);
     }
-    shared.add(1);
   }
 
   private boolean admits(Frame probe, long now) {
@@ -237,9 +247,10 @@ public final class ArpLimiter extends ThroughPort {
       return got;
     }
     got = super.receive(into, max);
-    for (int i = 0; i < got && targetCount > 0; i++) {
+    for (int i = 0; i < got && (targetCount > 0 || trials.awaitsReply()); i++) {
       if (ArpProbe.operation(into[i]) == ArpProbe.REPLY) {
         replied(into[i]);
+        trials.replied(into[i], clock.nanos());
       }
     }
     return got;

@@ -25,6 +25,12 @@ public final class ArpProbe implements TargetProbe.Question {
   /// In the padding of a probe that [ArpLimiter] counts: "BRDL".
   private static final int LIMITED = 0x4252_444c;
 
+  /// In the padding of a request that [TrialRequests] counts: "BRDA" if it states an alias, and
+  /// "BRDO" if it states the host's own address.
+  static final int STATES_ALIAS = 0x4252_4441;
+
+  static final int STATES_OWN = 0x4252_444f;
+
   private final int address;
 
   /// Asks the first host of `target`.
@@ -85,9 +91,24 @@ public final class ArpProbe implements TargetProbe.Question {
 
   /// `frame` is a probe that counts against its port's budget.
   static boolean limited(Frame frame) {
-    return operation(frame) == REQUEST
-        && frame.headLength() >= BYTES + shift(frame) + Integer.BYTES
-        && frame.i32(BYTES + shift(frame)) == LIMITED;
+    return mark(frame) == LIMITED;
+  }
+
+  /// What the padding of a request begins with; 0 for any other frame.
+  static int mark(Frame frame) {
+    boolean padded =
+        operation(frame) == REQUEST && frame.headLength() >= BYTES + shift(frame) + Integer.BYTES;
+    return padded ? frame.i32(BYTES + shift(frame)) : 0;
+  }
+
+  /// Marks a padded request to a client, so that its port limits it together with those of other
+  /// bonds. Any other frame stays as it is.
+  ///
+  /// @param alias it states an alias, and not the host's own address
+  public static void markTrial(Frame frame, boolean alias) {
+    if (operation(frame) == REQUEST) {
+      frame.put32(BYTES + shift(frame), alias ? STATES_ALIAS : STATES_OWN);
+    }
   }
 
   /// Writes a host's answer to a probe, untagged.
