@@ -25,7 +25,7 @@ public record NicBacklog(QdiscCounts qdisc, long inFlight) {
 
   /// Asks the kernel.
   public static NicBacklog of(Netlink netlink, Link nic) {
-    // The kernel empties the qdisc of an interface without carrier, and reading it takes a dump.
+    // The kernel empties the qdisc of an interface without carrier.
     QdiscCounts qdisc =
         nic.carrier() ? QdiscCounts.of(netlink, Set.of(nic.index())) : new QdiscCounts(0, 0);
     return new NicBacklog(qdisc, inFlight(nic));

@@ -1,5 +1,6 @@
 package braid.kernel.net;
 
+import braid.kernel.LinuxException;
 import braid.kernel.jextract.Sys;
 import braid.kernel.netlink.NetlinkMessage;
 import java.lang.foreign.MemorySegment;
@@ -22,22 +23,36 @@ public record QdiscCounts(long sent, long backlog) {
   /// The sums for the root qdiscs of some interfaces; any thread.
   ///
   /// @param links their indexes; one that is gone counts as 0
-  /// @throws braid.kernel.LinuxException when the kernel refuses
+  /// @throws LinuxException when the kernel refuses
   public static QdiscCounts of(Netlink netlink, Set<Integer> links) {
-    List<QdiscCounts> roots =
-        netlink.list(
-            NetlinkMessage.all(Sys.RTM_GETQDISC(), TCMSG_BYTES, 0),
-            "list queueing disciplines",
-            ArrayList<QdiscCounts>::new,
-            (found, body) -> {
-              if (body.get(INT, TCM_PARENT) == Sys.TC_H_ROOT()
-                  && links.contains(body.get(INT, TCM_IFINDEX))) {
-                found.add(parse(NetlinkMessage.find(body.asSlice(TCMSG_BYTES), Sys.TCA_STATS())));
-              }
-            });
+    List<QdiscCounts> roots = new ArrayList<>();
+    links.forEach(link -> addRoot(netlink, link, roots));
     return new QdiscCounts(
         roots.stream().mapToLong(QdiscCounts::sent).sum(),
         roots.stream().mapToLong(QdiscCounts::backlog).sum());
+  }
+
+  /// A dump would list each queue of each interface, and hold the kernel's configuration lock
+  /// meanwhile.
+  private static void addRoot(Netlink netlink, int link, List<QdiscCounts> roots) {
+    NetlinkMessage request =
+        new NetlinkMessage(Sys.RTM_GETQDISC(), Sys.NLM_F_ACK() | Sys.NLM_F_ECHO());
+    MemorySegment body = request.body(TCMSG_BYTES);
+    body.set(INT, TCM_IFINDEX, link);
+    body.set(INT, TCM_PARENT, Sys.TC_H_ROOT());
+    try {
+      netlink.read(
+          request,
+          "read the queueing discipline of interface " + link,
+          Integer.MAX_VALUE,
+          qdisc ->
+              roots.add(parse(NetlinkMessage.find(qdisc.asSlice(TCMSG_BYTES), Sys.TCA_STATS()))));
+    } catch (LinuxException e) {
+      // EINVAL: the interface has never been up, and so has only the kernel's built-in qdisc.
+      if (e.errno() != Sys.ENODEV() && e.errno() != Sys.ENOENT() && e.errno() != Sys.EINVAL()) {
+        throw e;
+      }
+    }
   }
 
   private static QdiscCounts parse(MemorySegment stats) {

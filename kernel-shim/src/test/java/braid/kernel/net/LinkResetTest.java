@@ -9,6 +9,7 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -87,6 +88,14 @@ class LinkResetTest {
 
     assertThat(ip("-4 route show table all")).isEqualTo(before);
     assertThat(ip("-6 route")).contains("default via fd09::1");
+  }
+
+  @Test
+  void anInterfaceThatIsGoneOrWasNeverUpHasAnEmptyQueue() {
+    ip("link add e1 type veth peer name p1");
+
+    assertThat(QdiscCounts.of(netlink, Set.of(netlink.requireLink("e1").index(), 999_999)))
+        .isEqualTo(new QdiscCounts(0, 0));
   }
 
   @Test
