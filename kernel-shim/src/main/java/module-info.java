@@ -43,5 +43,6 @@ module braid.kernel {
       braid.tck,
       braid.vm;
   exports braid.kernel.sys to
+      braid.daemon,
       braid.nic;
 }

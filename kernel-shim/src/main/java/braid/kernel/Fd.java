@@ -3,6 +3,7 @@ package braid.kernel;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.stat;
 import braid.kernel.jextract.timespec;
+import braid.kernel.sys.DeferredCloses;
 import braid.kernel.sys.Linux;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -144,7 +145,7 @@ public final class Fd implements AutoCloseable {
 
   private void giveBack() {
     // An error here would report an earlier write that was lost; none of our files has such.
-    Linux.close(number);
+    DeferredCloses.closeDescriptor(number);
   }
 
   /// A second descriptor of the same open file, close-on-exec, with an owner of its own.

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// One of an interface's statistics, read from sysfs. A netlink request would have to wait while
 /// any interface of the host is being configured.
 ///
-/// **Thread**: one at a time. [#read] allocates nothing.
+/// **Thread**: one at a time, and no worker: [#read] runs the driver, which may wait for the NIC.
+/// It allocates nothing.
 public final class InterfaceCounter implements AutoCloseable {
   /// A 64-bit number in decimal, and a line end.
   private static final int TEXT_BYTES = 21;

@@ -228,6 +228,10 @@ public final class BeaconMonitor implements Pump {
       heard(batch[i]);
       batch[i].release();
     }
+    if (traffic.complete()) {
+      traffic.take(now);
+      turn.wake();
+    }
     if (now >= turn.next()) {
       turn.begin(now);
       if (carrier && !peers.none()) {
@@ -295,7 +299,7 @@ public final class BeaconMonitor implements Pump {
         congestion.patience(
             delay == Long.MAX_VALUE ? 0 : delay, busy(now) && watched, losing(), onlyPeers, now);
     long earliest = resumedAt + Witness.RETRY_NANOS;
-    boolean read = reading == ReceiveState.EMPTY && !parts.nic.blocked();
+    boolean read = reading == ReceiveState.EMPTY && !parts.nic.blocked() && !traffic.awaited(now);
     for (int i = 0; i < witnesses.size(); i++) {
       witnesses.get(i).witness.judge(turn, earliest, read, transit);
     }
@@ -485,7 +489,10 @@ public final class BeaconMonitor implements Pump {
 
   @Override
   public boolean arm() {
-    return parts.wire.arm() || parts.nic.link().up() != carrier || parts.nic.unicasts() != unicasts;
+    return parts.wire.arm()
+        || traffic.complete()
+        || parts.nic.link().up() != carrier
+        || parts.nic.unicasts() != unicasts;
   }
 
   @Override

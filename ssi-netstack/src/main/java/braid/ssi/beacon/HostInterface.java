@@ -15,6 +15,13 @@ public interface HostInterface {
   /// How much of what [#send] has accepted is still in the host, in any unit of size.
   long queued();
 
+  /// Begins a reading of the counters. Only one is under way at a time. It may have to wait for the
+  /// NIC, so another thread takes it, and then wakes the worker.
+  void readCounters();
+
+  /// Whether that reading is complete. The three counters have its values until the next begins.
+  boolean countersRead();
+
   /// The bytes that have arrived so far, beacons included. It stays 0 if they cannot be counted.
   long receivedBytes();
 

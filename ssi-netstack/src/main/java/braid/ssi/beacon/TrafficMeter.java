@@ -22,6 +22,9 @@ final class TrafficMeter {
 
   private static final long ROUTINE_NANOS = 9 * MS;
 
+  /// A reading that has taken longer may have missed the latest arrivals.
+  private static final long PROMPT_NANOS = 10 * MS;
+
   /// Arrivals have not stopped before this time is over, however regular they were.
   private static final long STOPPED_NANOS = 25 * MS;
 
@@ -40,6 +43,14 @@ final class TrafficMeter {
   private final BeaconSender sender;
   private final RecentMaximum pauses = new RecentMaximum(SECOND);
   private final RecentMaximum frameBytes = new RecentMaximum(SECOND / 2);
+
+  /// A reading is under way, which began at [#begunAt].
+  private boolean reading;
+
+  private long begunAt;
+
+  /// Since when no reading has been prompt; [Long#MAX_VALUE] if the last one was.
+  private long lateSince = Long.MAX_VALUE;
 
   // As of the last reading.
   private long readAt = NEVER;
@@ -71,6 +82,10 @@ final class TrafficMeter {
   private long sendingUntil = NEVER;
   private long bulkUntil = NEVER;
   private boolean arrivalExpected;
+
+  /// A reply came before the reading began, so that must show an arrival.
+  private boolean arrivalDue;
+
   private long staleUntil = NEVER;
 
   TrafficMeter(HostInterface wire, BeaconSender sender) {
@@ -78,13 +93,38 @@ final class TrafficMeter {
     this.wire = wire;
   }
 
-  /// Reads the counters, unless that was done a moment ago.
+  /// Begins a reading of the counters, unless that was done a moment ago.
   ///
   /// @param waiting a probe has no reply
   void read(long now, boolean waiting) {
-    if (now - readAt < (waiting ? CLOSE_NANOS : ROUTINE_NANOS)) {
+    if (reading || now - readAt < (waiting ? CLOSE_NANOS : ROUTINE_NANOS)) {
       return;
     }
+    reading = true;
+    begunAt = now;
+    lateSince = Math.min(lateSince, now);
+    arrivalDue = arrivalExpected;
+    arrivalExpected = false;
+    wire.readCounters();
+    if (complete()) {
+      take(now);
+    }
+  }
+
+  /// Whether a reading waits for [#take].
+  boolean complete() {
+    return reading && wire.countersRead();
+  }
+
+  /// Whether a verdict is to wait for a reading. A NIC whose counters hang gets one all the same.
+  boolean awaited(long now) {
+    return now >= lateSince && now - lateSince < Congestion.PATIENCE_NANOS;
+  }
+
+  /// Evaluates a reading that is [#complete].
+  void take(long now) {
+    reading = false;
+    lateSince = now - begunAt <= PROMPT_NANOS ? Long.MAX_VALUE : lateSince;
     long receivedBefore = received;
     long sentBefore = sent;
     received = wire.receivedBytes();
@@ -94,8 +134,9 @@ final class TrafficMeter {
     long frameNanos = 0;
     if (received != receivedBefore) {
       changedAt = now;
+      arrivalExpected = false; // the reading may include a reply that came while it was taken
       frameNanos = arrived(in, now) * BYTE_NANOS;
-    } else if (arrivalExpected) {
+    } else if (arrivalDue) {
       staleUntil = now + STALE_NANOS;
     }
     measureRate(in, now);
@@ -108,7 +149,6 @@ final class TrafficMeter {
       // A large frame may have come at the end of a long time between two readings.
       bulkUntil = Math.max(bulkUntil, now + frameNanos);
     }
-    arrivalExpected = false;
     ownFrames = 0;
     ownBytes = 0;
     probes = 0;

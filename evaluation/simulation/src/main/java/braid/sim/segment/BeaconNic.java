@@ -79,7 +79,8 @@ final class BeaconNic {
     this.jack = jack;
     this.data = new JackPort(name, jack, world.frames, _ -> {});
     this.wire = new JackPort(name, jack, world.frames, _ -> {});
-    this.host = new JackInterface(jack, world.clock, this::send);
+    this.host =
+        new JackInterface(jack, world.clock, this::send, nanos -> world.after(nanos, node::wake));
     this.filter = new BeaconFilter(data);
     jack.station = this::arrived;
     jack.behind = this::carries;

@@ -213,6 +213,23 @@ class FullPortsInVirtualTimeTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"100, 600", "2000, 600", "30000, 1200"})
+  void aFullPortIsLeftOnlyAfterItsFaultWhenReadingsTakeTime(int micros, int withinMillis) {
+    start(Kind.SENDS_NOTHING);
+    run.world.nics.forEach(nic -> nic.host.readNanos = micros * 1_000L);
+    fill(Direction.IN, Sender.UDP, Onset.BURST, 100, 30, 10_000);
+    isLeftWithin(withinMillis);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"100, 32", "2000, 40", "60000000, 600"})
+  void aQuietPortIsLeftHoweverLongAReadingTakes(int micros, int withinMillis) {
+    start(Kind.SENDS_NOTHING);
+    run.world.nics.forEach(nic -> nic.host.readNanos = micros * 1_000L);
+    isLeftWithin(withinMillis);
+  }
+
+  @ParameterizedTest
   @EnumSource
   void countersThatLagCauseNoFailoverWhileAQueueFills(Direction direction) {
     start(List.of());

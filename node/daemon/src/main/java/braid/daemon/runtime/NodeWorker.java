@@ -2,6 +2,7 @@ package braid.daemon.runtime;
 
 import braid.daemon.host.Rings;
 import braid.host.GuestPool;
+import braid.kernel.sys.DeferredCloses;
 import braid.kernel.uring.IoUring;
 import braid.port.Clock;
 import braid.port.Worker;
@@ -46,18 +47,27 @@ public final class NodeWorker implements AutoCloseable {
 
   /// Does something on the worker and waits until it is done; never called by another worker. When
   /// the worker has ended its ports are anybody's, and it is done here.
+  ///
+  /// Descriptors that the action closes go back to the kernel on the calling thread, before this
+  /// returns, because that may wait for the kernel's configuration lock or for a NIC.
   public <X extends Exception> void run(Worker.Command<X> action) throws X {
-    try {
-      worker.run(action);
-    } catch (Worker.EndedException _) {
+    call(() -> {
       action.run();
-    }
+      return true;
+    });
   }
 
   /// Asks something of the worker, or of its ports when it has ended.
   <T, X extends Exception> T call(Worker.Question<T, X> question) throws X {
-    try {
-      return worker.call(question);
+    try (DeferredCloses closes = new DeferredCloses()) {
+      return worker.call(() -> {
+        closes.begin();
+        try {
+          return question.ask();
+        } finally {
+          closes.end();
+        }
+      });
     } catch (Worker.EndedException _) {
       return question.ask();
     }

@@ -57,7 +57,8 @@ final class BeaconLink {
     this.wire =
         new KernelPort(
             nic.spec().name() + "/beacons", socket, threads.ring(), threads.clock(), received);
-    this.host = new KernelInterface(link, socket, nic.ports().counted().counters());
+    this.host =
+        new KernelInterface(link, socket, nic.ports().counted().counters(), threads.worker()::wake);
     boolean onUplink = settings.mac() != link.mac();
     var parts =
         new BeaconMonitor.Parts(

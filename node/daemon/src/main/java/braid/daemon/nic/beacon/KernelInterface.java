@@ -1,6 +1,5 @@
 package braid.daemon.nic.beacon;
 
-import braid.kernel.link.InterfaceCounter;
 import braid.kernel.link.ProbeOutput;
 import braid.kernel.net.Link;
 import braid.kernel.net.PacketSocket;
@@ -13,22 +12,19 @@ import braid.ssi.beacon.HostInterface;
 /// **Thread**: the worker, once it has been made.
 final class KernelInterface implements HostInterface, AutoCloseable {
   private final ProbeOutput output;
-  private final InterfaceCounter receivedBytes;
-  private final InterfaceCounter receivedFrames;
-  private final InterfaceCounter sentBytes;
+  private final CounterReader counters;
 
   /// The traffic that the kernel's counters leave out.
   private final PortCounters uncounted;
 
   /// @param socket on `link`; it stays the caller's
   /// @param nic    the counters of the NIC that leads to `link`
-  KernelInterface(Link link, PacketSocket socket, PortCounters nic) {
+  /// @param wake   wakes the worker, from another thread
+  KernelInterface(Link link, PacketSocket socket, PortCounters nic, Runnable wake) {
     this.output = new ProbeOutput(socket);
-    this.receivedBytes = InterfaceCounter.open(link, "rx_bytes");
-    this.receivedFrames = InterfaceCounter.open(link, "rx_packets");
-    this.sentBytes = InterfaceCounter.open(link, "tx_bytes");
+    this.counters = new CounterReader(link, wake);
     // A bridge's own device does not count what the bridge forwards.
-    boolean complete = receivedBytes.available() && !link.kind().equals("bridge");
+    boolean complete = counters.available() && !link.kind().equals("bridge");
     this.uncounted = complete ? new PortCounters() : nic;
   }
 
@@ -43,24 +39,32 @@ final class KernelInterface implements HostInterface, AutoCloseable {
   }
 
   @Override
+  public void readCounters() {
+    counters.begin();
+  }
+
+  @Override
+  public boolean countersRead() {
+    return counters.complete();
+  }
+
+  @Override
   public long receivedBytes() {
-    return receivedBytes.read() + uncounted.rxBytes.get();
+    return counters.receivedBytes() + uncounted.rxBytes.get();
   }
 
   @Override
   public long receivedFrames() {
-    return receivedFrames.read() + uncounted.rxFrames.get();
+    return counters.receivedFrames() + uncounted.rxFrames.get();
   }
 
   @Override
   public long sentBytes() {
-    return sentBytes.read() + uncounted.txBytes.get();
+    return counters.sentBytes() + uncounted.txBytes.get();
   }
 
   @Override
   public void close() {
-    receivedBytes.close();
-    receivedFrames.close();
-    sentBytes.close();
+    counters.close();
   }
 }
