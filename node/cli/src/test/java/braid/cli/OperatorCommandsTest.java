@@ -258,11 +258,11 @@ class OperatorCommandsTest {
   @Test
   void eventsFiltered() {
     node.events().publish(new NodeEvent.GuestAttached("vm7"));
-    node.events().publish(new NodeEvent.FramesDropped("vm7@bond0", "tx_drop_spoofed", 3));
+    node.events().publish(TestNode.dropped("vm7@bond0", "tx_drop_spoofed", 3));
     await().until(() -> table("events").contains("tx_drop_spoofed"));
     assertThat(table("events", "--guest", "vm7").lines()).hasSize(2);
     assertThat(table("events", "--guest", "vm7", "--type", "frames-dropped,link-changed"))
-        .endsWith(" ! port vm7@bond0: tx_drop_spoofed 3\n")
+        .endsWith(" ! port vm7@bond0: tx_drop_spoofed 3 (a cause)\n")
         .hasLineCount(1);
     assertThat(table("events", "--guest", "vm7", "--since", "10m", "-n", "1")).hasLineCount(1);
     assertThat(table("events", "--guest", "vm7", "--since", "0s")).isEmpty();

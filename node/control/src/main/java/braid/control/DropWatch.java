@@ -22,6 +22,13 @@ public final class DropWatch implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofSeconds(1);
   private static final int PAUSE_MAX = 60;
 
+  /// Makes the event for a counter that has risen.
+  @FunctionalInterface
+  public interface Explainer {
+    /// Returns the event for so many frames since the last one about this counter.
+    NodeEvent.FramesDropped explain(String port, String counter, long frames);
+  }
+
   /// The state of one counter.
   private static final class Seen {
     long value;
@@ -35,6 +42,7 @@ public final class DropWatch implements AutoCloseable {
   }
 
   private final Supplier<List<NodeView.Port>> ports;
+  private final Explainer explainer;
   private final EventHub events;
   private final Map<String, Seen> seen = new HashMap<>();
   private Set<String> knownPorts = Set.of();
@@ -44,14 +52,16 @@ public final class DropWatch implements AutoCloseable {
   ///
   /// @param ports  the ports and their counters now; counters at 0 may be left out
   /// @param events gets the events
-  public static DropWatch start(Supplier<List<NodeView.Port>> ports, EventHub events) {
-    DropWatch watch = new DropWatch(ports, events);
+  public static DropWatch start(
+      Supplier<List<NodeView.Port>> ports, Explainer explainer, EventHub events) {
+    DropWatch watch = new DropWatch(ports, explainer, events);
     watch.thread.start();
     return watch;
   }
 
-  DropWatch(Supplier<List<NodeView.Port>> ports, EventHub events) {
+  DropWatch(Supplier<List<NodeView.Port>> ports, Explainer explainer, EventHub events) {
     this.ports = ports;
+    this.explainer = explainer;
     this.events = events;
     this.thread = Threads.restarting("braid-drops", this::run);
   }
@@ -104,7 +114,7 @@ public final class DropWatch implements AutoCloseable {
     if (value < before.value) {
       before.value = value; // another port of this name, which counts from 0
     } else if (value > before.value && before.silent >= before.pause) {
-      events.publish(new NodeEvent.FramesDropped(port.name(), counter, value - before.value));
+      events.publish(explainer.explain(port.name(), counter, value - before.value));
       // A guest must not get a line for each drop by leaving short gaps between them.
       boolean steady = before.reported && before.silent < before.pause + PAUSE_MAX;
       before.reported = true;

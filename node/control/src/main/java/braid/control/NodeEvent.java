@@ -137,7 +137,7 @@ public sealed interface NodeEvent
 
     @Override
     public boolean warning() {
-      return to.equals("none") || dropped > 0;
+      return (to.equals("none") || dropped > 0) && !WholeGuest.servesDevices(bond);
     }
   }
 
@@ -333,11 +333,13 @@ public sealed interface NodeEvent
   /// @param port    its name
   /// @param counter the drop's counter, such as `tx_drop_full`
   /// @param frames  since the last such event
-  record FramesDropped(String port, String counter, long frames) implements NodeEvent, Warning {
-    /// CoDel's drops are how senders learn that a link is full.
+  /// @param cause   what the counter means, in words
+  /// @param normal  such drops are part of a full link or of a failover
+  record FramesDropped(String port, String counter, long frames, String cause, boolean normal)
+      implements NodeEvent {
     @Override
     public boolean warning() {
-      return !counter.equals("tx_drop_queue_delay");
+      return !normal;
     }
 
     @Override
@@ -347,7 +349,7 @@ public sealed interface NodeEvent
 
     @Override
     public String text() {
-      return "port %s: %s %d".formatted(port, counter, frames);
+      return "port %s: %s %d (%s)".formatted(port, counter, frames, cause);
     }
   }
 

@@ -45,6 +45,12 @@ public record WholeGuest(String name, List<NodeView.Guest> devices) {
     return bond.name() + ":" + clusterName(member);
   }
 
+  /// Whether a bond is only the way of per-NIC guests' devices to one NIC, so that they choose
+  /// another device when it has no member.
+  public static boolean servesDevices(String bond) {
+    return bond.contains(":");
+  }
+
   private static String clusterName(NodeView.Member member) {
     return member.name().contains("/") ? member.name() : member.node() + "/" + member.name();
   }

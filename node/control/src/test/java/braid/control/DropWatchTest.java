@@ -22,28 +22,22 @@ class DropWatchTest {
   void aCounterThatWasLeftOutCountsFromZero() throws Exception {
     NodeView.Port clean = new NodeView.Port("a0", NodeView.PortKind.NIC, true, 0, Map.of());
     var looks = List.of(List.of(clean), List.of(port(3))).iterator();
-    DropWatch watch = new DropWatch(looks::next, hub);
+    DropWatch watch = new DropWatch(looks::next, TestNode::dropped, hub);
     try (EventHub.Reader reader = hub.subscribe(0)) {
       watch.look();
       watch.look();
       assertThat(reader.next(Duration.ofSeconds(60)))
           .extracting(EventHub.Entry::event)
-          .isEqualTo(new NodeEvent.FramesDropped("a0", "tx_drop_full", 3));
+          .isEqualTo(TestNode.dropped("a0", "tx_drop_full", 3));
     }
-    hub.close();
-  }
-
-  @Test
-  void onlyTheDropsOfAFullLinkAreNoWarning() {
-    assertThat(new NodeEvent.FramesDropped("a0", "tx_drop_queue_delay", 3).warning()).isFalse();
-    assertThat(new NodeEvent.FramesDropped("a0", "tx_drop_full", 3).warning()).isTrue();
     hub.close();
   }
 
   @Test
   void dropsInEverySecondLookAreReportedAtGrowingIntervalsToo() throws Exception {
     AtomicInteger looks = new AtomicInteger();
-    DropWatch watch = new DropWatch(() -> List.of(port(looks.getAndIncrement() / 2)), hub);
+    DropWatch watch =
+        new DropWatch(() -> List.of(port(looks.getAndIncrement() / 2)), TestNode::dropped, hub);
     try (EventHub.Reader reader = hub.subscribe(0)) {
       for (int second = 0; second < 600; second++) {
         watch.look();
@@ -70,12 +64,13 @@ class DropWatchTest {
                   }
                   return List.of(port(look));
                 },
+                TestNode::dropped,
                 hub)) {
       await()
           .untilAsserted(() ->
               assertThat(reader.next(Duration.ZERO))
                   .extracting(EventHub.Entry::event)
-                  .isEqualTo(new NodeEvent.FramesDropped("a0", "tx_drop_full", 1)));
+                  .isEqualTo(TestNode.dropped("a0", "tx_drop_full", 1)));
     }
     assertThat(Threads.failures())
         .anySatisfy(failure -> {

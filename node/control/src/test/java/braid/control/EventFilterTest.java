@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import braid.control.NodeEvent.ActiveChanged;
 import braid.control.NodeEvent.ConditionRaised;
-import braid.control.NodeEvent.FramesDropped;
 import braid.control.NodeEvent.GuestAttached;
 import braid.control.NodeEvent.LinkChanged;
 import braid.control.NodeEvent.MemberChanged;
@@ -24,7 +23,7 @@ class EventFilterTest {
   private static final List<NodeEvent> EVENTS =
       List.of(
           new GuestAttached("vm1"),
-          new FramesDropped("vm1@bond0", "tx_drop_spoofed", 3),
+          TestNode.dropped("vm1@bond0", "tx_drop_spoofed", 3),
           new MemberChanged("bond0", "beta/b0", "up", "down"),
           new ActiveChanged("bond0", "a0", "beta/b0", "carrier", 0, 0, 0),
           new LinkChanged("a0", "eth0", false, true),

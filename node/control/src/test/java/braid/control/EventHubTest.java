@@ -148,7 +148,7 @@ class EventHubTest {
             new NodeEvent.NicChanged("a0", NodeEvent.NicChange.DRAINED),
             new NodeEvent.ConfigApplied("f.yaml", List.of("nic a1: added")),
             new NodeEvent.ConfigRefused("f.yaml", "f.yaml:3: unknown key"),
-            new NodeEvent.FramesDropped("a0", "tx_drop_full", 12),
+            TestNode.dropped("a0", "tx_drop_full", 12),
             new NodeEvent.Operated("root", "reload {}"),
             new NodeEvent.NodeChanged("a", "ready", ""),
             new NodeEvent.EventsLost(3));
@@ -190,6 +190,7 @@ class EventHubTest {
                         true,
                         0,
                         Map.of("tx_drop_full", drops[0], "tx_frames", drops[0]))),
+            TestNode::dropped,
             hub);
     try (EventHub.Reader reader = hub.subscribe(0)) {
       watch.look();
@@ -202,8 +203,7 @@ class EventHubTest {
       for (long frames : new long[] {10, 10, 20, 40}) {
         EventHub.Entry entry = reader.next(SOON);
         assertThat(entry).isNotNull();
-        assertThat(entry.event())
-            .isEqualTo(new NodeEvent.FramesDropped("a0", "tx_drop_full", frames));
+        assertThat(entry.event()).isEqualTo(TestNode.dropped("a0", "tx_drop_full", frames));
       }
       for (int second = 0; second < 100; second++) {
         watch.look();
@@ -213,8 +213,7 @@ class EventHubTest {
       for (long frames : new long[] {70, 1}) {
         EventHub.Entry entry = reader.next(SOON);
         assertThat(entry).isNotNull();
-        assertThat(entry.event())
-            .isEqualTo(new NodeEvent.FramesDropped("a0", "tx_drop_full", frames));
+        assertThat(entry.event()).isEqualTo(TestNode.dropped("a0", "tx_drop_full", frames));
       }
       drops[0] = 0;
       watch.look();

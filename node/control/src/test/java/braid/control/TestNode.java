@@ -463,4 +463,9 @@ public final class TestNode implements NodeControl, Tracer, BondListener, AutoCl
     events.close();
     arena.close();
   }
+
+  /// An event about drops that need a look.
+  public static NodeEvent.FramesDropped dropped(String port, String counter, long frames) {
+    return new NodeEvent.FramesDropped(port, counter, frames, "a cause", false);
+  }
 }

@@ -407,7 +407,7 @@ public final class Node implements NodeControl, AutoCloseable {
       door = "no command reaches this node: " + e.getMessage() + " Name one by 'control'";
     }
     undo.own(new WebPages()).open(wanted, this, waiting);
-    undo.own(DropWatch.start(this::sampleDrops, events));
+    undo.own(DropWatch.start(this::sampleDrops, DropWarnings::event, events));
   }
 
   /// On the worker `on`: ends the session of a peer that took its memory away; any other fault

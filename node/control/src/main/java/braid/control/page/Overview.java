@@ -201,7 +201,27 @@ final class Overview {
             .filter(member -> !member.node().equals(status.node()) && seen.add(member.name()))
             .map(member -> nic(member.name(), member.node(), member.up(), member.speedMbps()))
             .sorted(Comparator.comparing(PageState.Nic::node).thenComparing(PageState.Nic::name));
-    return Stream.concat(own, others).toList();
+    List<PageState.Nic> known = Stream.concat(own, others).toList();
+    return Stream.concat(known.stream(), lostHosts(known)).toList();
+  }
+
+  /// The directory forgets the NICs of a lost host, so one entry stands for them.
+  private Stream<PageState.Nic> lostHosts(List<PageState.Nic> known) {
+    return status.conditions().stream()
+        .filter(each -> each.kind().equals(Kind.NODE_LOST.text()))
+        .map(Condition::subject)
+        .filter(node -> known.stream().noneMatch(nic -> nic.node().equals(node)))
+        .map(node ->
+            new PageState.Nic(
+                node + "/*",
+                Rates.nic(node + "/*"),
+                node,
+                false,
+                "its host does not answer",
+                Level.WARNING,
+                0,
+                OutIn.NONE,
+                OutIn.NONE));
   }
 
   private PageState.Nic nic(String name, String node, boolean up, long speed) {

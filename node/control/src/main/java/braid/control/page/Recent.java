@@ -5,6 +5,7 @@ import static org.slf4j.event.Level.WARN;
 
 import braid.control.EventHub;
 import braid.control.NodeEvent;
+import braid.control.WholeGuest;
 import braid.control.health.Level;
 import braid.port.time.LogLimiter;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 
 /// The last events and failovers. Events that repeat are summed up as in the log ([LogPace]), and
 /// failovers of a bond that a plot could not show apart are one. One thread.
@@ -28,7 +30,8 @@ final class Recent {
   /// @param time   when it happened
   /// @param level  `ok` for those that need no look
   /// @param text   the log's line
-  record Line(long number, Instant time, Level level, String text) {}
+  /// @param moved  it says that a bond's traffic has left a member
+  record Line(long number, Instant time, Level level, String text, boolean moved) {}
 
   /// The traffic of a bond left a member.
   ///
@@ -47,23 +50,36 @@ final class Recent {
           () -> now, (level, text) -> line(level == WARN ? Level.WARNING : Level.OK, text));
   private long number;
 
+  /// The event that is being added is a failover.
+  private boolean moved;
+
   void add(EventHub.Entry entry) {
     NodeEvent event = entry.event();
     now = entry.time();
+    Optional<Failover> failover =
+        failoverOf(event).filter(it -> !WholeGuest.servesDevices(it.bond));
+    pace.turn(); // Sums of earlier events are not about this one.
+    moved = failover.isPresent();
     if (event.error()) {
       line(Level.FAULT, event.text());
     } else {
       pace.line(event.repeats(), event.warning() ? WARN : INFO, event.text());
     }
+    moved = false;
+    failover.ifPresent(this::failover);
+  }
+
+  private Optional<Failover> failoverOf(NodeEvent event) {
     if (event instanceof NodeEvent.ActiveChanged change && !change.from().equals("none")) {
-      failover(new Failover(now, change.bond(), change.from(), change.to(), 1));
-    } else if (event instanceof NodeEvent.MemberLeft left) {
-      failover(new Failover(now, left.bond(), left.member(), "", 1));
+      return Optional.of(new Failover(now, change.bond(), change.from(), change.to(), 1));
     }
+    return event instanceof NodeEvent.MemberLeft left
+        ? Optional.of(new Failover(now, left.bond(), left.member(), "", 1))
+        : Optional.empty();
   }
 
   private void line(Level level, String text) {
-    lines.addFirst(new Line(++number, now, level, text));
+    lines.addFirst(new Line(++number, now, level, text, moved));
     if (lines.size() > LINES_MAX) {
       lines.removeLast();
     }

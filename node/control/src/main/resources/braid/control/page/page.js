@@ -276,12 +276,12 @@ function events(state) {
     time.dateTime = one.time;
     const text = make("span");
     if (one.level !== "ok") text.append(make("b", one.level, `${MARKS[one.level]} ${one.level}: `));
-    text.append(one.text);
+    text.append(one.moved ? make("b", "", one.text) : one.text);
     made.append(time, text);
     return made;
   };
   list(at("events"), state.events, (one) => `${one.number} ${one.time}`, create, () => {});
-  const news = state.events.find((one) => one.level !== "ok");
+  const news = state.events.find((one) => one.level !== "ok" || one.moved);
   if (news && news.number > newest && newest > 0) announce(news.text);
   newest = Math.max(1, state.events[0]?.number ?? 0);
 }

@@ -25,7 +25,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Debian's Chromium without a window, with one page, driven by its DevTools protocol.
-final class Browser implements AutoCloseable, WebSocket.Listener {
+public final class Browser implements AutoCloseable, WebSocket.Listener {
   private static final int PATIENCE_SECONDS = 60;
 
   private final Process process;
@@ -37,7 +37,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
   private final WebSocket socket;
 
   /// @param profile an empty folder
-  Browser(Path profile) throws IOException, InterruptedException {
+  public Browser(Path profile) throws IOException, InterruptedException {
     process =
         new ProcessBuilder(
                 "/usr/bin/chromium",
@@ -117,7 +117,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
   }
 
   /// Goes to a page, and waits until its files are there.
-  void open(String url) {
+  public void open(String url) {
     call("Page.navigate", Json.object().put("url", url));
     String there = "location.href === '" + url + "' && document.readyState === 'complete'";
     Awaitility.await(url)
@@ -128,7 +128,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
   }
 
   /// The value of an expression in the page.
-  JsonNode value(String expression) {
+  public JsonNode value(String expression) {
     JsonNode result =
         call(
             "Runtime.evaluate",

@@ -144,9 +144,13 @@ enum DropCause {
     this.counters = List.of(counters);
   }
 
+  static Optional<DropCause> of(String counter) {
+    return Optional.ofNullable(BY_COUNTER.get(counter));
+  }
+
   /// The cause of a counter, if it can raise a warning.
   static Optional<DropCause> watched(String counter) {
-    return Optional.ofNullable(BY_COUNTER.get(counter)).filter(cause -> cause.gapSeconds > 0);
+    return of(counter).filter(cause -> cause.gapSeconds > 0);
   }
 
   static Set<String> allCounters() {

@@ -1,5 +1,6 @@
 package braid.daemon.diagnosis.drops;
 
+import braid.control.NodeEvent;
 import braid.control.health.Condition;
 import braid.control.health.Kind;
 import braid.control.health.Level;
@@ -33,6 +34,33 @@ public record DropWarnings(
     Supplier<? extends Collection<GuestUnit>> guests,
     Function<String, Optional<AutoGuestSpec>> automatic) {
   private static final int GUESTS_NAMED = 4;
+
+  /// The event for frames that a port has dropped, with the meaning of its counter.
+  public static NodeEvent.FramesDropped event(String port, String counter, long frames) {
+    DropCause cause = DropCause.of(counter).orElse(DropCause.UNUSABLE);
+    String words =
+        switch (cause) {
+          case ADDRESS -> "their source address is not allowed";
+          case VLAN_TAG -> "the guest may not send VLAN tags";
+          case BACKLOG -> "their receiver did not take them in time";
+          case UNCLAIMED -> "the front-end has not claimed this device";
+          case TWO_DEVICES -> "another device of the guest has their address";
+          case TOO_LONG -> "they exceed the MTU or the buffers";
+          case BYPASS -> "the lent uplink refuses them";
+          case UNUSABLE -> "they are malformed or cannot be handled";
+          case NO_LINK -> "there was no link";
+          case REPORTED_ELSEWHERE, LIBRARY -> "'braid status' says why if it lasts";
+          case CONGESTION -> "the link is full, which tells senders to slow down";
+          case IN_FLIGHT -> "they were under way when their path ended";
+          case INTENDED -> "they are not meant for this port";
+        };
+    boolean normal =
+        switch (cause) {
+          case CONGESTION, IN_FLIGHT, INTENDED, TWO_DEVICES -> true;
+          default -> false;
+        };
+    return new NodeEvent.FramesDropped(port, counter, frames, words, normal);
+  }
 
   /// The warnings that hold now.
   public List<Condition> conditions(NicMap map) {

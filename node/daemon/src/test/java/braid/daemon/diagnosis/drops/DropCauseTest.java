@@ -51,4 +51,12 @@ class DropCauseTest {
         .isNotEmpty()
         .allMatch(NodeView.Port::loss);
   }
+
+  @Test
+  void dropsOnAFullLinkAreExplainedAndNoWarning() {
+    var full = DropWarnings.event("a0", "tx_drop_busy", 108);
+    assertThat(full.text()).startsWith("port a0: tx_drop_busy 108 (the link is full");
+    assertThat(full.warning()).isFalse();
+    assertThat(DropWarnings.event("vm1", "tx_drop_spoofed", 1).warning()).isTrue();
+  }
 }
