@@ -185,6 +185,7 @@ final class PerNicBench {
       String port = Topology.port(alpha);
       rest();
       measure(new Row(load, NO_FAULT), () -> {});
+      Deadline.pause(UNDISTURBED); // An outage that begins at a window's last packet counts in it.
       measure(new Row(load, "silent port"), () -> leave(alpha, () -> cluster.lan().silence(port)));
       cluster.lan().restore(port);
       rest();

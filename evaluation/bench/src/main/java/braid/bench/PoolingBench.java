@@ -18,9 +18,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
-/// What a guest gains when its bond pools the LAN ports of three hosts. The peer is a guest on a
-/// Linux bridge with one such port.
+/// What a guest behind our driver and device gains when its node pools the LAN ports of three hosts.
+/// The peer is a guest on a Linux bridge with one such port.
 final class PoolingBench {
+  /// The README's figure names this speed.
+  private static final int SECOND_LINK_MBPS = 10_000;
+
   /// A LAN host sends to the guest through one port, so it takes several to fill all ports.
   private static final int LAN_HOSTS = 6;
 
@@ -144,7 +147,8 @@ final class PoolingBench {
   private static Rig start(Testbed testbed) {
     PathRig hosts = new PathRig(testbed, Topology.CLUSTER_SWITCH, 1);
     DefaultCluster cluster = hosts.cluster();
-    Namespace guest = hosts.bridgedTapGuest(cluster.alpha()).guest();
+    ShapedLink.secondLinks(cluster, SECOND_LINK_MBPS);
+    Namespace guest = hosts.vhostGuest().guest();
     cluster.alpha().run("braid bond set all mode=balance-alb --save");
     PathPeers bridge = PathPeers.bridge(testbed);
     return new Rig(

@@ -26,7 +26,14 @@ final class ShapedLink {
     }
   }
 
-  /// The same for a rate so low that the bucket of [#sender] would add a long queue. This FIFO
+  /// Sets the rate of each host's cable to the cluster's own switch.
+  static void secondLinks(DefaultCluster cluster, int mbps) {
+    for (Machine host : cluster.hosts()) {
+      cable(host.network(), "eth1", cluster.clusterSwitch().namespace(), Topology.port(host), mbps);
+    }
+  }
+
+  /// As [#lanCables], for a rate so low that the bucket of [#sender] would add a long queue. This FIFO
   /// holds 20 ms and one bucket of 32 kB.
   static void slowLanCables(DefaultCluster cluster, int mbps) {
     for (Machine host : cluster.hosts()) {

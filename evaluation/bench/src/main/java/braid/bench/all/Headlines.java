@@ -19,19 +19,15 @@ final class Headlines {
   record Section(
       String marker, List<String> sources, Function<Map<String, List<JsonNode>>, String> render) {}
 
-  /// The figures of the bond, and those of the parts around it. Each half takes about half an hour.
+  /// The figures of failover and of pooling, and those of the parts around the bond.
   static final List<Section> SECTIONS =
       List.of(
-          new Section("headlines", List.of("per-nic", "pooling"), Headlines::bond),
+          new Section("headlines", List.of("per-nic"), Headlines::perNicGuest),
+          new Section("pooling-headline", List.of("pooling"), Headlines::pooling),
           new Section(
               "further-headlines", List.of("path", "bridge", "ssi", "restart"), Headlines::others));
 
   private Headlines() {}
-
-  private static String bond(Map<String, List<JsonNode>> results) {
-    return perNicGuest(Figures.of(results, "per-nic").getFirst())
-        + pooling(Figures.of(results, "pooling").getFirst());
-  }
 
   private static String others(Map<String, List<JsonNode>> results) {
     JsonNode bridge = Figures.of(results, "bridge").getFirst();
@@ -42,9 +38,10 @@ final class Headlines {
         + footprint(bridge);
   }
 
-  private static String perNicGuest(JsonNode result) {
+  private static String perNicGuest(Map<String, List<JsonNode>> results) {
+    JsonNode result = Figures.of(results, "per-nic").getFirst();
     return """
-    - When a switch port silently drops all traffic, a guest with its own bond pauses for **%s ms**. If uploads fill the port it is %s ms, and with downloads %s ms.
+    - When a switch port silently drops all traffic, a network namespace with its own bond and 1,000 packets a second pauses for **%s ms**, or for %s ms if uploads fill its 20 Mbit/s and %s ms if downloads do. [An idle or isolated port takes longer](docs/beacons.md), and so does an emulated guest.
     """
         .formatted(
             millis(OutageTables.perNicSilent(result, "light traffic")),
@@ -54,16 +51,17 @@ final class Headlines {
 
   private static String silentPort(JsonNode bridge) {
     return """
-    - Behind a silent port, a busy protected bridge pauses for **%s ms**, and one with RSTP for %s ms.
+    - Behind a silent port, a protected bridge with 1,000 packets a second pauses for **%s ms**, and one with RSTP for %s ms.
     """
         .formatted(
             millis(OutageTables.bridgeOutage(bridge, "Braid", "silent").median()),
             millis(OutageTables.bridgeOutage(bridge, "RSTP", "silent").median()));
   }
 
-  private static String pooling(JsonNode result) {
+  private static String pooling(Map<String, List<JsonNode>> results) {
+    JsonNode result = Figures.of(results, "pooling").getFirst();
     return """
-    - Three pooled gigabit ports send **%s times** as much as one port.
+    - With warm nodes, twelve streams and a second link of 10 Gbit/s, a network namespace behind Braid's driver and device sends **%s times** as much through three gigabit ports as through one. A gigabit second link allows 2 at most.
     """
         .formatted(figure(RateTables.POOLED.ratio(result, "1 Gbit/s ports, out").median()));
   }
@@ -88,7 +86,7 @@ final class Headlines {
 
   private static String crash(JsonNode restart) {
     return """
-    - The worst outage is a crash of an attached VM's own node, which took up to **%s ms**. A protected bridge keeps forwarding then.
+    - When an attached VM's own node crashes and is started again at once, the VM pauses for up to **%s ms**. A protected bridge keeps forwarding then.
     """
         .formatted(millis(number(restart.required("qemu kill"), "outage_longest_ms")));
   }

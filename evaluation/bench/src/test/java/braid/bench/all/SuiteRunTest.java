@@ -41,7 +41,9 @@ class SuiteRunTest {
   @BeforeEach
   void writePages() throws IOException {
     Files.createDirectories(root.resolve("docs/pictures"));
-    Files.writeString(root.resolve("README.md"), marked("headlines") + marked("further-headlines"));
+    Files.writeString(
+        root.resolve("README.md"),
+        marked("headlines") + marked("pooling-headline") + marked("further-headlines"));
     Files.createDirectories(root.resolve("docs/appendix"));
     Files.writeString(root.resolve(APPENDIX), marked("frontend"));
     Files.writeString(
@@ -131,12 +133,12 @@ class SuiteRunTest {
     assertThat(root.resolve(APPENDIX)).content().contains("`./dev bench frontend ");
     assertThat(readme())
         .contains(
-            "pauses for **40.0 ms**. If uploads fill the port it is 41.0 ms, and with downloads 42.0",
+            "pauses for **40.0 ms**, or for 41.0 ms if uploads fill its 20 Mbit/s and 42.0 ms if",
             "pauses for **9.0 ms**, and one with RSTP for 4,029 ms.",
-            "send **3.00 times** as much",
+            "sends **3.00 times** as much",
             "sends **8.00 Gbit/s**, and one on a Linux bridge 20 Gbit/s",
             "receives at **0.75** of",
-            "took up to **1,184 ms**.",
+            "pauses for up to **1,184 ms**.",
             "takes **139 MiB** and 7.70 % of a core",
             "`./dev bench all` at commit first (");
   }
