@@ -100,8 +100,12 @@ public final class E1000Port implements DriverPort {
   }
 
   private void start() {
-    int control = registers.read(E1000Registers.CTRL);
-    registers.write(E1000Registers.CTRL, control | E1000Registers.CTRL_SET_LINK_UP);
+    E1000Setup setup = new E1000Setup(registers, () -> LockSupport.parkNanos(RESET_READ_NANOS));
+    setup.avoidErrata();
+    if (!setup.powerPhyUp()) {
+      LOG.warn("{}: the PHY of {} does not answer, so it may get no link", name, device.address());
+    }
+    registers.set(E1000Registers.CTRL, E1000Registers.CTRL_SET_LINK_UP);
     for (int i = 0; i < E1000Registers.MTA_WORDS; i++) {
       registers.write(E1000Registers.MTA + 4 * i, 0);
     }
@@ -231,12 +235,13 @@ public final class E1000Port implements DriverPort {
     link = LinkState.DOWN;
     watches.forEach(IoUring.Watch::close);
     try (device) {
-      // QEMU's model goes on when VFIO resets it, so this comes first.
-      reset();
+      // A reset would keep the worker waiting, so that is left to VFIO. QEMU's model goes on after
+      // that one, unless it has been stopped.
+      registers.write(E1000Registers.IMC, -1);
+      registers.write(E1000Registers.RCTL, 0);
+      registers.write(E1000Registers.TCTL, 0);
       device.busMaster(false);
       device.interruptsOff();
-    } catch (TransportException e) {
-      LOG.warn("{}: {}; it is stopped by the bus", name, e.getMessage());
     } finally {
       events.forEach(EventFd::close);
       sender.stop();

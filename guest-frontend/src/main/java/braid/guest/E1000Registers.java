@@ -18,6 +18,42 @@ final class E1000Registers {
 
   static final int STATUS_LINK_UP = 1 << 1;
 
+  /// Extended device control. Its bit 22 has to be set; bit 31 lets a write to [#IMS] clear the
+  /// pending bits of MSI-X.
+  static final int CTRL_EXT = 0x0018;
+
+  static final int CTRL_EXT_REQUIRED = 1 << 22;
+  static final int CTRL_EXT_PBA_CLEAR = 1 << 31;
+
+  /// Access to the PHY's registers: data in the low 16 bits, and the register from bit 16 on.
+  static final int MDIC = 0x0020;
+
+  static final int MDIC_PHY = 1 << 21;
+  static final int MDIC_WRITE = 1 << 26;
+  static final int MDIC_READ = 1 << 27;
+  static final int MDIC_READY = 1 << 28;
+  static final int MDIC_ERROR = 1 << 30;
+
+  /// Extended configuration control. Software may use [#MDIC] once its bit reads as set.
+  static final int EXTCNF_CTRL = 0x0f00;
+
+  static final int EXTCNF_CTRL_SOFTWARE_OWNS_MDIO = 1 << 5;
+
+  /// Receive filter control. Accelerated interrupts for TCP's ACKs are spurious with MSI-X.
+  static final int RFCTL = 0x5008;
+
+  static final int RFCTL_NO_ACK_INTERRUPTS = 1 << 12;
+
+  /// PCI Express control. Its bit 22 has to be set; bit 27 enters L1 without waiting for L0s.
+  static final int GCR = 0x5b00;
+
+  static final int GCR_REQUIRED = 1 << 22 | 1 << 27;
+
+  /// Its bit 0 avoids an erratum by which completions are lost, and sending hangs.
+  static final int GCR2 = 0x5b64;
+
+  static final int GCR2_REQUIRED = 1;
+
   /// Interrupt cause: reading clears it.
   static final int ICR = 0x00c0;
 
@@ -86,6 +122,11 @@ final class E1000Registers {
 
   void write(int register, int value) {
     Mmio.write32(bar, register, value);
+  }
+
+  /// Sets some bits of a register, and keeps the others.
+  void set(int register, int bits) {
+    write(register, read(register) | bits);
   }
 
   /// Sets the place of a ring, which is empty then.

@@ -79,8 +79,7 @@ final class E1000Sender {
 
   void start(E1000Registers registers) {
     registers.ring(E1000Registers.TDBAL, ring + delta, ENTRIES * ENTRY_BYTES);
-    int control = registers.read(E1000Registers.TXDCTL);
-    registers.write(E1000Registers.TXDCTL, control | E1000Registers.TXDCTL_REQUIRED);
+    registers.set(E1000Registers.TXDCTL, E1000Registers.TXDCTL_REQUIRED);
     registers.write(E1000Registers.TIPG, E1000Registers.TIPG_VALUE);
   }
 
