@@ -49,10 +49,13 @@ final class LinkProtocols {
     // Probes for loops go to any address, and come back through a guest that bridges two devices.
     return switch (VlanTag.type(frame)) {
       case 0x8102, // Avaya and Extreme: SLPP
+          0x8104, // its earlier number
           0x8899, // Realtek
-          0x9000, // Cisco's keepalive, D-Link
+          0x9000, // the Configuration Testing Protocol: Cisco, D-Link, Dell
+          0x9001, // FS
           0x9003, // MikroTik
-          0x9998 -> // Huawei
+          0x9998, // Huawei's switches
+          0x999a -> // Huawei's routers
           true;
       default -> false;
     };

@@ -155,7 +155,7 @@ class SwitchGuardTest {
     "010fe2000007, 8918", "0180c200008a, 0032", "0180c2008585, 0032", "0900090913a6, 0032",
     "01001d000005, 0026", "00e02b000000, 0032", "00e02b000004, 0800", "ffffffffffff, 8899",
     "020000000077, 9000", "cf0000000000, 9000", "030000000077, 8102", "ffffffffffff, 9998",
-    "030000000077, 9003"
+    "030000000077, 9003", "ffffffffffff, 999a", "0180c2b0000a, 9001", "030000000077, 8104"
   })
   void noFrameAtWhichASwitchShutsItsPortReachesTheUplink(String address, String type) {
     Port session = hub.attach("session", SwitchPortConfig.OPEN.reserved(true));
