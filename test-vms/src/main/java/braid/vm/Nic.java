@@ -57,7 +57,7 @@ public sealed interface Nic {
   }
 
   private static List<String> tap(String id, String name) {
-    return List.of("-netdev", "tap,id=" + id + ",ifname=" + name + ",script=no,downscript=no");
+    return List.of("-netdev", "tap,id=" + id + ",ifname=" + name + ",script=,downscript=");
   }
 
   /// All arguments of QEMU for this NIC: the device is named `idN`, the back-end `netN`.

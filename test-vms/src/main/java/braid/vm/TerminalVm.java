@@ -26,7 +26,8 @@ public final class TerminalVm {
     List<String> command = new ArrayList<>(machine);
     String file = log.toString().replace(",", ",,");
     command.addAll(List.of("-chardev", "stdio,id=terminal,mux=on,signal=off,logfile=" + file));
-    command.addAll(List.of("-display", "none", "-serial", "chardev:terminal", "-mon", "terminal"));
+    command.addAll(
+        List.of("-display", "none", "-serial", "chardev:terminal", "-monitor", "chardev:terminal"));
     try {
       Files.writeString(log, "");
       TerminalVm vm = new TerminalVm(testbed.process(command).inheritIO().start(), agentSocket);

@@ -51,7 +51,7 @@ class StandbyTest {
                 "-device",
                 "pcie-root-port,id=port1,chassis=1,slot=1",
                 "-netdev",
-                "tap,id=own,ifname=own,script=no,downscript=no",
+                "tap,id=own,ifname=own,script=,downscript=",
                 "-device",
                 "e1000e,id=primary,bus=port1,netdev=own,mac="
                     + MAC

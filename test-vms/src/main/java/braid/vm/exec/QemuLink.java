@@ -39,7 +39,7 @@ public final class QemuLink {
       "-device", "virtio-serial-pci,id=exec-bus,max_ports=2",
       "-device", "virtserialport,bus=exec-bus.0,chardev=exec,name=braid.exec",
       "-chardev", "socket,id=events,path=" + monitorSocket + ",server=on,wait=off",
-      "-mon", "chardev=events,mode=control"
+      "-qmp", "chardev:events"
     };
   }
 

@@ -56,7 +56,7 @@ final class Hypervisor {
     Stream<String> arguments() {
       return Stream.of(
           "-netdev",
-          "tap,id=%s,ifname=%s,script=no,downscript=no".formatted(nic, tap),
+          "tap,id=%s,ifname=%s,script=,downscript=".formatted(nic, tap),
           "-device",
           "%s,netdev=%s,mac=%s,romfile=".formatted(model, nic, mac));
     }

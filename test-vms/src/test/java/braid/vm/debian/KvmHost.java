@@ -26,7 +26,7 @@ final class KvmHost {
   private static final List<String> HARDWARE =
       List.of(
           "-cpu", "EPYC,+svm,+npt,+vgif,+x2apic",
-          "-netdev", "tap,id=eno1,ifname=to-host,script=no,downscript=no",
+          "-netdev", "tap,id=eno1,ifname=to-host,script=,downscript=",
           "-device", "igb,netdev=eno1,mac=02:00:00:00:0e:01,romfile=");
 
   private static final String SET_UP =

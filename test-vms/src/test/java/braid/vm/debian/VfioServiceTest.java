@@ -111,7 +111,7 @@ class VfioServiceTest {
     String hardware =
         "-device intel-iommu,intremap=on,caching-mode=on,device-iotlb=on"
             + " -device pcie-root-port,id=first,chassis=1 -device pcie-root-port,id=second,chassis=2"
-            + " -netdev tap,id=lan,ifname=nic0,script=no,downscript=no"
+            + " -netdev tap,id=lan,ifname=nic0,script=,downscript="
             + " -device virtio-net-pci,bus=first,netdev=lan,iommu_platform=on,ats=on"
             + " -device virtio-net-pci,bus=second,iommu_platform=on,ats=on";
     List<Path> files = List.of(DebianPackage.file(), DebianPackage.classArchive(testbed));
