@@ -17,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Alpha borrows the uplink of beta, which has a packet filter. Each test leaves the cluster
 /// healthy.
@@ -304,8 +306,24 @@ class LenderFirewallTest {
         "table bridge test { chain in { type filter hook input priority 0;"
             + " iifname to-beta ether type ip drop; }; }");
 
-    assertThatThrownBy(() -> alpha.run("braid drill"))
+    assertThatThrownBy(() -> alpha.run("braid drill --full"))
         .hasMessageFindingMatch("beta/lan .* ARP is answered through it, but ping is not");
+  }
+
+  /// Whichever member gets the traffic, one of the two cases has the fault at the other.
+  @ParameterizedTest
+  @ValueSource(strings = {"beta", "gamma"})
+  void aDefaultDrillFindsAnyMemberThatDoesNotReachTheGateway(String lender) {
+    lan.run(
+        "nft",
+        "table bridge test { chain in { type filter hook input priority 0; iifname to-"
+            + lender
+            + " arp saddr ip != "
+            + cluster.address(cluster.nodes().hosts().get(lender.equals("beta") ? 1 : 2))
+            + " drop; }; }");
+
+    assertThatThrownBy(() -> alpha.run("braid drill"))
+        .hasMessageFindingMatch(lender + "/lan +- +no answer through it");
   }
 
   @Test

@@ -30,9 +30,20 @@ public record DrillReport(
   /// @param reason why, and how to test it if there is a way
   public record Untested(String guest, String reason) {}
 
-  /// One change of the active member.
+  /// One change of the active member, or the check of a member that gets no traffic.
   ///
   /// @param pauseMicros from the order to change until the target's answer; 0 after a failure
-  /// @param failure     empty when the target answered through that member
-  public record Step(String member, long pauseMicros, String failure) {}
+  /// @param failure     empty when that member works
+  /// @param checkOnly   the member was checked without a change, so there is no pause
+  public record Step(String member, long pauseMicros, String failure, boolean checkOnly) {
+    /// A change, or a member that was not tried.
+    public Step(String member, long pauseMicros, String failure) {
+      this(member, pauseMicros, failure, false);
+    }
+
+    /// The check of a member that gets no traffic.
+    public static Step checked(String member, String failure) {
+      return new Step(member, 0, failure, true);
+    }
+  }
 }

@@ -93,11 +93,12 @@ public interface NodeControl {
   /// @throws RefusedException when the node cannot save any
   Provisioning provisioning();
 
-  /// Fails over to each standby member in turn, and returns to the first one whatever happens.
+  /// Fails over to one standby member, checks the others, and returns whatever happens.
   ///
   /// @param name   a bridge or bond; empty for all bridges, or all bonds if there is no bridge
   /// @param target an IPv4 address on the LAN; empty for the default gateway
-  List<DrillReport> drill(String name, String target);
+  /// @param full   fails over to each standby member in turn
+  List<DrillReport> drill(String name, String target, boolean full);
 
   /// The node's events.
   EventHub events();

@@ -137,8 +137,10 @@ final class Operations {
         "bridge.unprotect",
         List.of("name"),
         args -> node.provisioning().unprotect(args.text("name")));
-    Answer drill = args -> Json.of(node.drill(args.text("name", ""), args.text("target", "")));
-    all.put("drill", new Operation(List.of("name", "target"), true, drill, null));
+    Answer drill =
+        args ->
+            Json.of(node.drill(args.text("name", ""), args.text("target", ""), args.truth("full")));
+    all.put("drill", new Operation(List.of("name", "target", "full"), true, drill, null));
   }
 
   private void save(String name, List<String> keys, Predicate<Arguments> change) {
@@ -259,6 +261,7 @@ final class Operations {
         .put("protocol", Protocol.VERSION)
         .put("node", status.node())
         .put("version", status.version())
+        .put("heap_bytes", Runtime.getRuntime().maxMemory())
         .set("operations", Json.of(all.keySet()));
   }
 

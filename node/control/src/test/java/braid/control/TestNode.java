@@ -419,7 +419,7 @@ public final class TestNode implements NodeControl, Tracer, BondListener, AutoCl
   }
 
   @Override
-  public List<DrillReport> drill(String name, String target) {
+  public List<DrillReport> drill(String name, String target, boolean full) {
     throw new RefusedException(RefusedException.Kind.CONFLICT, "this node runs no drills");
   }
 

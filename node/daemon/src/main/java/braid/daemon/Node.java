@@ -356,8 +356,8 @@ public final class Node implements NodeControl, AutoCloseable {
   }
 
   @Override
-  public List<DrillReport> drill(String name, String target) {
-    return drill.run(name, target);
+  public List<DrillReport> drill(String name, String target, boolean full) {
+    return drill.run(name, target, full);
   }
 
   @Override

@@ -205,14 +205,14 @@ class PerNicTest {
 
   @Test
   void aDrillNamesTheRunningGuestsThatItDoesNotMove() {
-    assertThat(node.drill("all", "").getFirst().untested()).isEmpty();
+    assertThat(node.drill("all", "", false).getFirst().untested()).isEmpty();
     try (TestGuest first = connect("vm1.sock");
         TestGuest peer = connect("peer.sock")) {
       awaitFrame(first, peer, GUEST);
-      assertThat(node.drill("all", "").getFirst().untested())
+      assertThat(node.drill("all", "", false).getFirst().untested())
           .singleElement()
           .matches(it -> it.guest().equals("vm1") && it.reason().contains("braid nic drain"));
-      assertThat(node.drill("", "").getFirst().untested())
+      assertThat(node.drill("", "", false).getFirst().untested())
           .extracting(DrillReport.Untested::guest)
           .containsExactly("peer", "vm1");
     }

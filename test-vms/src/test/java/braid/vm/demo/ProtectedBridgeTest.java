@@ -222,9 +222,10 @@ class ProtectedBridgeTest {
   void aDrillTriesEachStandbyAndReturnsWithoutItsClient() {
     for (String name : List.of("vmbr0", "all")) {
       cluster.nodes().awaitAllMembers();
-      assertThat(alpha.run("braid drill " + name))
+      assertThat(alpha.run("braid drill --full " + name))
           .containsPattern("beta/lan +[0-9.]+ ms")
-          .contains("gamma/lan", "drill of " + name + ": passed");
+          .containsPattern("gamma/lan +[0-9.]+ ms")
+          .contains("drill of " + name + ": passed");
     }
     assertThatThrownBy(() -> alpha.run("braid drill --target 10.77.0.99"))
         .hasMessageContainingAll("failed with 1", "no answer");
@@ -237,6 +238,42 @@ class ProtectedBridgeTest {
         .pollInterval(Duration.ofMillis(10))
         .until(() -> BridgeCluster.bridge(alpha).required("failovers").longValue() > before);
     drill.kill();
+  }
+
+  /// A switch of an EVPN fabric freezes an address that moves five times in three minutes.
+  @ParameterizedTest
+  @ValueSource(strings = {"vmbr0", "all"})
+  void aDefaultDrillMovesTrafficThereAndBackOnce(String name) {
+    cluster.nodes().awaitAllMembers();
+
+    List<String> lines = alpha.run("braid drill " + name).lines().toList();
+
+    assertThat(lines).filteredOn(line -> line.matches(".* [0-9.]+ ms .*")).hasSize(2);
+    assertThat(lines)
+        .filteredOn(line -> line.matches("(beta|gamma)/lan +- +checked without moving traffic"))
+        .hasSize(1);
+    assertThat(lines).contains("drill of " + name + ": passed");
+  }
+
+  @Test
+  void theLanSeesAStationAtOnlyOneLenderInADefaultDrill() {
+    cluster.nodes().awaitAllMembers();
+    Namespace lan = cluster.nodes().lan().namespace();
+    String count =
+        "iifname to-%s ether saddr " + BridgeCluster.mac(container, "eth0") + " counter;";
+    lan.run(
+        "nft",
+        "table bridge moves { chain pre { type filter hook prerouting priority 0; %s %s }; }"
+            .formatted(count.formatted("beta"), count.formatted("gamma")));
+    try {
+      alpha.run("braid drill");
+
+      assertThat(lan.run("nft", "list table bridge moves"))
+          .containsOnlyOnce("packets 0 ")
+          .containsPattern("packets [1-9]");
+    } finally {
+      lan.run("nft", "delete table bridge moves");
+    }
   }
 
   @Test

@@ -2,6 +2,7 @@ package braid.cli.operator;
 
 import braid.control.DrillReport;
 import braid.control.Json;
+import braid.port.text.PlainText;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -11,6 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// `braid drill`.
 @Command(
@@ -19,8 +21,9 @@ import tools.jackson.databind.JsonNode;
     description = {
       "Fails over on purpose, and asks the gateway through each standby member.",
       "",
-      "Real traffic takes each path for a moment. The node returns by itself to the member"
-          + " that was in use, also when this command is killed."
+      "Real traffic takes the best standby member for a moment, so each address moves there and"
+          + " back once. The others are checked without traffic. The node returns by itself to the"
+          + " member that was in use, also when this command is killed."
     },
     footer = {
       "",
@@ -44,14 +47,22 @@ public final class DrillCommand implements Callable<Integer> {
       description = "The host of the LAN to ask by ARP; default: the gateway.")
   private String target = "";
 
+  @Option(
+      names = "--full",
+      description =
+          "Move the traffic to each standby member in turn. A switch that limits how often an"
+              + " address may move, as in an EVPN fabric, can then freeze the addresses.")
+  private boolean full;
+
   /// Made by picocli.
   public DrillCommand() {}
 
   @Override
   public Integer call() {
+    ObjectNode request = Json.object().put("name", name).put("target", target);
+    // A node that has not been upgraded yet refuses the key.
     JsonNode result =
-        operator.ask(
-            "drill", Json.object().put("name", name).put("target", target), DrillReport.PATIENCE);
+        operator.ask("drill", full ? request.put("full", true) : request, DrillReport.PATIENCE);
     List<DrillReport> reports =
         result.valueStream().map(each -> Json.read(DrillReport.class, each)).toList();
     String warnings =
@@ -66,7 +77,9 @@ public final class DrillCommand implements Callable<Integer> {
     Table table = new Table("MEMBER", ">PAUSE", "RESULT");
     for (DrillReport.Step step : report.steps()) {
       table.row().cell(step.member());
-      if (step.failure().isEmpty()) {
+      if (step.failure().isEmpty() && step.checkOnly()) {
+        table.cell("-").cell("checked without moving traffic", Table.Mood.GOOD);
+      } else if (step.failure().isEmpty()) {
         table
             .cell(String.format(Locale.ROOT, "%.1f ms", step.pauseMicros() / 1e3))
             .cell(report.target() + " answers", Table.Mood.GOOD);
@@ -76,10 +89,10 @@ public final class DrillCommand implements Callable<Integer> {
     }
     return table
         + report.untested().stream()
-            .map(it -> Table.clean("not tested: guest " + it.guest() + ": " + it.reason()) + "\n")
+            .map(it -> PlainText.of("not tested: guest " + it.guest() + ": " + it.reason()) + "\n")
             .collect(Collectors.joining())
         + "drill of "
-        + Table.clean(report.name())
+        + PlainText.of(report.name())
         + (report.passed() ? ": passed\n" : ": FAILED\n");
   }
 }

@@ -225,7 +225,7 @@ final class PaintedNode implements NodeControl, AutoCloseable {
   }
 
   @Override
-  public List<DrillReport> drill(String name, String target) {
+  public List<DrillReport> drill(String name, String target, boolean full) {
     throw new RefusedException(RefusedException.Kind.CONFLICT, "this node runs no drills");
   }
 

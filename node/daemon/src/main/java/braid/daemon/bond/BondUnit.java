@@ -268,7 +268,7 @@ public final class BondUnit implements BondListener {
     }
   }
 
-  /// The ports by which the standby members of a bridge are checked, by name; any thread.
+  /// The ports by which its members are checked, by name; any thread. A bridge's uplink has none.
   public Map<String, CheckPort> checkPorts() {
     return Map.copyOf(checkPorts);
   }
@@ -344,8 +344,7 @@ public final class BondUnit implements BondListener {
     if (member instanceof RemoteMember remote) {
       remote.onLeaving(() -> threads.worker().submit(() -> followLeaving(remote)));
     }
-    // A bridge's uplink joins first, so every later member is a standby.
-    if (members.get(spec.settings().choice().primary()) instanceof UplinkMember) {
+    if (!(member instanceof UplinkMember)) {
       CheckPort checked = new CheckPort(port);
       checkPorts.put(member.name(), checked);
       port = checked;

@@ -57,6 +57,9 @@ public final class CheckPort extends ThroughPort {
   }
 
   private int without(int offset, Frame[] frames, int count) {
+    if (mac == -1) {
+      return count;
+    }
     int kept = 0;
     for (int i = 0; i < count; i++) {
       Frame frame = frames[i];

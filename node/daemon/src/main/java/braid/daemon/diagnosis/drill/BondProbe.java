@@ -13,7 +13,6 @@ import braid.ssi.monitor.ArpProbe;
 import braid.ssi.vswitch.SwitchPortConfig;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 
 /// Asks as a guest does: from a port of a bond's switch, with a link-local address. The methods of
 /// [Pump] are the worker's.
@@ -47,12 +46,7 @@ final class BondProbe implements GatewayProbe, Pump {
   @Override
   public boolean answered(Duration patience) {
     threads.run(this::ask);
-    try {
-      return replies.tryAcquire(patience.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
+    return GatewayProbe.await(replies, patience);
   }
 
   private void ask() {

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -51,6 +52,9 @@ public final class Drill {
   private static final Duration CHANGE = Duration.ofSeconds(2);
   private static final Duration POLL = Duration.ofNanos(200_000);
 
+  private static final String DOWN = "it is down or drained";
+  private static final String NO_ANSWER = "no answer through it";
+
   private final NodeThreads threads;
   private final Wiring wiring;
   private final String node;
@@ -68,7 +72,7 @@ public final class Drill {
   /// See [braid.control.NodeControl#drill].
   ///
   /// @throws RefusedException for wrong arguments, or while another drill runs
-  public List<DrillReport> run(String name, String target) {
+  public List<DrillReport> run(String name, String target, boolean full) {
     int address = address(target);
     List<BondUnit> bridges = wiring.protection().all().stream().map(BridgeUnit::bond).toList();
     Collection<BondUnit> bonds =
@@ -85,7 +89,7 @@ public final class Drill {
       throw new RefusedException(Kind.CONFLICT, "another drill is running", "Wait for its end.");
     }
     try {
-      List<DrillReport> reports = bonds.stream().map(bond -> run(bond, address)).toList();
+      List<DrillReport> reports = bonds.stream().map(bond -> run(bond, address, full)).toList();
       return threads.call(() -> UntestedGuests.addTo(reports, wiring.guests(), name.isEmpty()));
     } finally {
       running.set(false);
@@ -103,7 +107,7 @@ public final class Drill {
     }
   }
 
-  private DrillReport run(BondUnit unit, int given) {
+  private DrillReport run(BondUnit unit, int given, boolean full) {
     BridgeUnit bridge = wiring.protection().get(unit.spec().name());
     if (bridge != null && !bridge.obstacle().isEmpty()) {
       return notRun(unit, "", bridge.obstacle());
@@ -141,7 +145,7 @@ public final class Drill {
       }
       probe.calibrate(GAP);
       List<DrillReport.Step> steps =
-          visitAll(unit, probe, bridge == null ? Map.of() : checks.now(bridge));
+          steps(unit, probe, bridge == null ? Map.of() : checks.now(bridge), full);
       return new DrillReport(
           unit.spec().name(),
           target,
@@ -185,56 +189,109 @@ public final class Drill {
     return threads.call(unit.bond()::members);
   }
 
-  private List<DrillReport.Step> visitAll(
-      BondUnit unit, GatewayProbe probe, Map<String, StandbyCheck> checked) {
+  /// A switch may freeze an address that moves often, so traffic visits only the best standby member
+  /// unless the drill is `full`. To a switch, the members of a link aggregation are one port.
+  private List<DrillReport.Step> steps(
+      BondUnit unit, GatewayProbe probe, Map<String, StandbyCheck> checked, boolean full) {
     Bond bond = unit.bond();
+    boolean visitsAll = full || unit.spec().settings().aggregated();
     String first = threads.call(bond::activeMember);
     String pinned = threads.call(bond::pinned);
-    List<DrillReport.Step> steps = new ArrayList<>();
+    Map<String, DrillReport.Step> steps = new TreeMap<>();
+    List<String> visited = new ArrayList<>();
+    List<String> others = new ArrayList<>();
+    DrillReport.Step back;
     try {
-      members(unit).stream()
-          .filter(member -> !member.name().equals(first))
-          .sorted(Comparator.comparing(MemberStatus::name))
-          .forEach(member -> steps.add(standbyStep(unit, member, probe, checked)));
-      steps.add(visit(unit, first, probe));
-      return steps;
+      for (MemberStatus member : standbys(unit, first)) {
+        String name = member.name();
+        String obstacle = obstacle(unit, member, checked.getOrDefault(name, StandbyCheck.UNKNOWN));
+        if (!obstacle.isEmpty()) {
+          steps.put(name, new DrillReport.Step(name, 0, obstacle));
+        } else {
+          (visitsAll || visited.isEmpty() ? visited : others).add(name);
+        }
+      }
+      visited.forEach(name -> steps.put(name, visit(unit, name, probe)));
+      back = visit(unit, first, probe);
     } finally {
       // Not waited for, because this thread may be interrupted.
       threads.worker().submit(() -> Stream.of(first, "", pinned).forEach(bond::setActive));
     }
+    List<String> asked =
+        others.isEmpty() ? others : Stream.concat(others.stream(), visited.stream()).toList();
+    List<String> reached =
+        asked.stream().filter(name -> checks.reaches(unit, name, probe.target())).toList();
+    for (String name : others) {
+      boolean passed = StandbyCheck.PASSED.equals(checked.get(name));
+      steps.put(name, DrillReport.Step.checked(name, failure(name, reached, passed)));
+    }
+    return Stream.concat(steps.values().stream(), Stream.of(back)).toList();
   }
 
-  /// Real traffic is not moved to a member that would lose some of it, or is on another LAN.
-  private DrillReport.Step standbyStep(
-      BondUnit unit, MemberStatus member, GatewayProbe probe, Map<String, StandbyCheck> checked) {
+  /// The members other than `active`, the best first.
+  private List<MemberStatus> standbys(BondUnit unit, String active) {
+    return members(unit).stream()
+        .filter(member -> !member.name().equals(active))
+        .sorted(
+            Comparator.comparing(
+                    (MemberStatus member) -> !(unit.member(member.name()) instanceof UplinkMember))
+                .thenComparing(MemberStatus::fitness)
+                .thenComparing(MemberStatus::priority, Comparator.reverseOrder())
+                .thenComparingInt(MemberStatus::distance)
+                .thenComparing(MemberStatus::name))
+        .toList();
+  }
+
+  /// Why real traffic is not moved to a member: it would lose some, or is on another LAN.
+  private String obstacle(BondUnit unit, MemberStatus member, StandbyCheck check) {
     String name = member.name();
-    StandbyCheck check = checked.getOrDefault(name, StandbyCheck.UNKNOWN);
     if (check.failed()) {
-      return new DrillReport.Step(name, 0, "not tried: it " + check.problem());
+      return "not tried: it " + check.problem();
     }
-    return member.fitness() == Fitness.LAST
-        ? new DrillReport.Step(name, 0, "not tried: " + unit.plan().member(name).finding().text())
-        : visit(unit, name, probe);
+    if (member.fitness() == Fitness.LAST) {
+      return "not tried: " + unit.plan().member(name).finding().text();
+    }
+    return member.fitness().compareTo(Fitness.LAST) > 0 ? DOWN : dependence(unit, name);
+  }
+
+  /// Empty unless a bridge would cut its own session by using this member.
+  private String dependence(BondUnit unit, String member) {
+    BridgeUnit bridge = wiring.protection().get(unit.spec().name());
+    return bridge == null || LenderPath.awaitIndependent(threads, bridge, member)
+        ? ""
+        : "not tried: it is reachable only over " + bridge.uplink();
+  }
+
+  /// Judges a member that has got no traffic. A target that is in a VLAN, or ignores link-local
+  /// senders, answers through no member, and then only the standby check is evidence.
+  ///
+  /// @param reached the members through which the target has answered
+  /// @param passed  the member has passed the standby check
+  private static String failure(String member, List<String> reached, boolean passed) {
+    if (!reached.isEmpty()) {
+      return reached.contains(member) ? "" : NO_ANSWER;
+    }
+    return passed ? "" : "it cannot be checked without moving traffic. See --full";
   }
 
   private DrillReport.Step visit(BondUnit unit, String member, GatewayProbe probe) {
     within(GAP, GAP, () -> false);
     BridgeUnit bridge = wiring.protection().get(unit.spec().name());
-    if (bridge != null && !LenderPath.awaitIndependent(threads, bridge, member)) {
-      return new DrillReport.Step(
-          member, 0, "not tried: it is reachable only over " + bridge.uplink());
+    String dependence = dependence(unit, member);
+    if (!dependence.isEmpty()) {
+      return new DrillReport.Step(member, 0, dependence);
     }
     boolean standby = !(unit.member(member) instanceof UplinkMember);
     long start = Clock.SYSTEM.nanos();
     if (!threads.call(() -> unit.bond().setActive(member))) {
-      return new DrillReport.Step(member, 0, "it is down or drained");
+      return new DrillReport.Step(member, 0, DOWN);
     }
     if (bridge != null && !within(CHANGE, POLL, () -> bridge.failedOver() == standby)) {
       return new DrillReport.Step(member, 0, "the bridge did not change over. See 'braid status'");
     }
     boolean answered = answers(probe);
     long micros = TimeUnit.NANOSECONDS.toMicros(Clock.SYSTEM.nanos() - start);
-    String failure = answered ? probe.unanswered(GAP) : "no answer through it";
+    String failure = answered ? probe.unanswered(GAP) : NO_ANSWER;
     if (!threads.call(unit.bond()::activeMember).equals(member)) {
       return new DrillReport.Step(member, 0, "it failed when it was used");
     }

@@ -4,6 +4,8 @@ import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.ssi.monitor.ArpProbe;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 /// Asks one host of the LAN by ARP, and by ICMP if it can. One thread.
 interface GatewayProbe extends AutoCloseable {
@@ -37,6 +39,16 @@ interface GatewayProbe extends AutoCloseable {
         && ArpProbe.operation(frame) == ArpProbe.REPLY
         && ArpProbe.senderIp(frame) == target
         && frame.mac(Ethernet.DESTINATION) == mac;
+  }
+
+  /// Takes one of the replies that the worker counts, if one comes within `patience`.
+  static boolean await(Semaphore replies, Duration patience) {
+    try {
+      return replies.tryAcquire(patience.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   @Override

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// Checks the standby members of all protected bridges without moving traffic, and tells their
 /// bonds the results. Test packets leave by the member, cross the LAN to the bridge's own uplink
@@ -41,6 +42,11 @@ public final class StandbyChecks implements AutoCloseable {
 
   /// The high 16 bits of the addresses that test packets have in a member; locally administered.
   private static final long PREFIX = 0x06b7;
+
+  /// These requests come on top of the port's probes, and must stay below a switch's limit for ARP.
+  private static final Duration ARP_GAP = Duration.ofMillis(350);
+
+  private static final int ARP_TRIES = 6;
 
   private static final int SMALL_FRAMES = 128;
   private static final int LARGE_FRAMES = 16;
@@ -162,12 +168,30 @@ public final class StandbyChecks implements AutoCloseable {
         .forEach((name, port) -> {
           MemberCheck check = known.members.get(port);
           if (check != null && working.contains(name) && !closed) {
-            long hash = MacAddresses.of(node + " " + bridge.spec().name() + " " + name);
-            RoundTrip path = echo.through(port, PREFIX << 32 | (hash & 0xffff_ffffL));
+            RoundTrip path = echo.through(port, address(bond, name));
             check.round(path, mtu, known.tags, known.carried, !bridge.borrowing());
             bond.checked(name, check.result());
           }
         });
+  }
+
+  /// The source of test packets in a member.
+  private long address(BondUnit bond, String member) {
+    long hash = MacAddresses.of(node + " " + bond.spec().name() + " " + member);
+    return PREFIX << 32 | (hash & 0xffff_ffffL);
+  }
+
+  /// Whether a host of the LAN answers untagged ARP through a member of any bond. No traffic moves.
+  ///
+  /// @param target its IPv4 address, in network order
+  synchronized boolean reaches(BondUnit bond, String member, int target) {
+    CheckPort port = bond.checkPorts().get(member);
+    if (port == null || closed) {
+      return false;
+    }
+    try (var probe = new StandbyProbe(threads, port, small.pool(), address(bond, member), target)) {
+      return IntStream.range(0, ARP_TRIES).anyMatch(_ -> probe.answered(ARP_GAP));
+    }
   }
 
   private void readVlans(HostSnapshot host, Link bridge, Link uplink, Known known) {
