@@ -30,6 +30,8 @@ module braid.daemon {
       braid.cli;
   exports braid.daemon.host.rights to
       braid.cli;
+  exports braid.daemon.state to
+      braid.cli;
   exports braid.daemon.vmm to
       braid.cli;
   exports braid.daemon.warmup to

@@ -127,6 +127,7 @@ class SavedChangesTest {
     refuses("braid guests set vm2 socket=/run/braid/vm1.sock", "two guests");
 
     host.shell("sed -i.old 's/\\ball\\b/other/' " + Machine.CONFIGURATION);
+    refuses("braid config check " + Machine.CONFIGURATION, "saved guest vm2");
     refuses("braid reload", "saved guest vm2");
     host.shell(
         "mv %1$s.old %1$s; mount -o remount,size=64k /var/lib; ! cat /dev/zero >/var/lib/full"

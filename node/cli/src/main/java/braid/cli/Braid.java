@@ -33,6 +33,7 @@ import braid.kernel.LinuxException;
 import braid.kernel.process.Journal;
 import braid.pki.PkiException;
 import braid.port.text.Failures;
+import braid.port.text.PlainText;
 import braid.tck.program.StartException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -212,18 +213,18 @@ public final class Braid implements Runnable {
     if (failure instanceof ConfigException
         || failure instanceof PkiException
         || failure instanceof StartException) {
-      err.println("braid: " + failure.getMessage());
+      err.println(PlainText.lines("braid: " + failure.getMessage()));
       return 2;
     }
     if (failure instanceof RefusedException refused) {
-      err.println("braid: " + refused.getMessage());
+      err.println(PlainText.lines("braid: " + refused.getMessage()));
       return refused.kind() == RefusedException.Kind.INVALID ? 2 : 1;
     }
     if (failure instanceof LinuxException
         || failure instanceof FabricException
         || failure instanceof DirectoryException
         || failure instanceof TransportException) {
-      err.println("braid: " + failure.getMessage());
+      err.println(PlainText.lines("braid: " + failure.getMessage()));
     } else if (failure instanceof UncheckedIOException) {
       err.println("braid: a file or a connection failed: " + Failures.words(failure));
     } else {

@@ -4,7 +4,9 @@ import braid.control.ControlClient;
 import braid.control.Json;
 import braid.control.RefusedException;
 import braid.control.health.Finding;
+import braid.control.health.Kind;
 import braid.control.health.Level;
+import braid.daemon.config.Capacity;
 import braid.daemon.config.DidYouMean;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.config.LocatedConfig;
@@ -14,9 +16,13 @@ import braid.daemon.host.HostChecks;
 import braid.daemon.host.Preflight;
 import braid.daemon.host.SocketFiles;
 import braid.daemon.host.SocketReach;
+import braid.daemon.state.LayeredConfig;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -24,6 +30,7 @@ import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
 
 /// `braid config`: checks a configuration without a node.
 @Command(
@@ -64,7 +71,13 @@ final class ConfigCommand implements Runnable {
     LocatedConfig written = NodeYaml.located(file);
     NodeConfig config = written.config();
     HostChecks.requireIoUring();
-    if (runs(config)) {
+    Optional<Running> node = running(config);
+    NodeConfig all =
+        node.map(it -> LayeredConfig.reloaded(config, subject -> !it.unfit.contains(subject)))
+            .orElse(config);
+    long heapBytes = node.map(Running::heapBytes).orElse(Runtime.getRuntime().maxMemory());
+    Capacity.checkChange(all, config.beforeStart(), heapBytes, written.places());
+    if (node.isPresent()) {
       Preflight.checkBeside(config, written.places());
     } else {
       Preflight.check(config, config.beforeStart(), written.places());
@@ -98,16 +111,34 @@ final class ConfigCommand implements Runnable {
     out.flush();
   }
 
-  /// A node of this name is running.
-  private static boolean runs(NodeConfig config) {
+  /// What a reload depends on.
+  ///
+  /// @param unfit the subjects of the node's conditions about its configuration
+  private record Running(long heapBytes, Set<String> unfit) {}
+
+  /// The node of this name, if it is running.
+  private static Optional<Running> running(NodeConfig config) {
     Path socket = config.control() == null ? ControlClient.DEFAULT : config.control();
     if (!SocketFiles.isSocket(socket)) {
-      return false;
+      return Optional.empty();
     }
     try (ControlClient client = ControlClient.connect(socket)) {
-      return client.ask("hello", Json.object()).path("node").stringValue("").equals(config.node());
+      JsonNode hello = client.ask("hello", Json.object());
+      if (!hello.path("node").stringValue("").equals(config.node())) {
+        return Optional.empty();
+      }
+      Set<String> unfit =
+          client
+              .ask("status", Json.object())
+              .path("conditions")
+              .valueStream()
+              .filter(each -> each.path("kind").stringValue("").equals(Kind.CONFIG.text()))
+              .map(each -> each.path("subject").stringValue(""))
+              .collect(Collectors.toSet());
+      long own = Runtime.getRuntime().maxMemory();
+      return Optional.of(new Running(hello.path("heap_bytes").longValue(own), unfit));
     } catch (RefusedException e) {
-      return false;
+      return Optional.empty();
     }
   }
 }

@@ -1,6 +1,7 @@
 package braid.cli;
 
 import braid.kernel.process.Journal;
+import braid.port.text.PlainText;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.LocalTime;
@@ -26,7 +27,9 @@ final class LogLine extends Formatter {
 
   @Override
   public String format(LogRecord record) {
-    String text = formatMessage(record) + trace(record);
+    // A name in the message must neither control a terminal nor pass for a line of its own.
+    String message = formatMessage(record).stripTrailing().replace("\n", "\n  ");
+    String text = PlainText.lines(message + trace(record));
     if (journal) {
       String level = "<" + priority(record.getLevel()) + ">";
       return level + text.stripTrailing().replace("\n", "\n" + level) + "\n";

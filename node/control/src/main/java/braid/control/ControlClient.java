@@ -100,7 +100,7 @@ public final class ControlClient implements AutoCloseable {
   public JsonNode ask(String op, ObjectNode args, Duration longer) {
     long id = ++ids;
     try {
-      write(Protocol.request(id, op, args));
+      request(id, op, args);
       waitMillis = PATIENCE.plus(longer).toMillis();
       JsonNode result = reply(id).get("result");
       return result == null ? Json.object() : result;
@@ -116,7 +116,7 @@ public final class ControlClient implements AutoCloseable {
   public ObjectNode stream(String op, ObjectNode args, Items items) throws IOException {
     long id = ++ids;
     try {
-      write(Protocol.request(id, op, args));
+      request(id, op, args);
       streaming = id;
       waitMillis = 0;
       while (true) {
@@ -186,6 +186,17 @@ public final class ControlClient implements AutoCloseable {
         throw Protocol.refusal(error);
       }
       return reply;
+    }
+  }
+
+  /// A node that refuses a client says why and hangs up, perhaps before the request is written.
+  private void request(long id, String op, ObjectNode args) throws IOException {
+    try {
+      write(Protocol.request(id, op, args));
+    } catch (IOException e) {
+      waitMillis = PATIENCE.toMillis();
+      reply(id);
+      throw e;
     }
   }
 

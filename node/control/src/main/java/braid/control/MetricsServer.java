@@ -2,12 +2,15 @@ package braid.control;
 
 import braid.control.health.Health;
 import braid.control.health.Level;
+import braid.port.text.PlainText;
 import com.sun.net.httpserver.HttpExchange;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /// `/metrics` for Prometheus, `/healthz` for alerts and `/readyz` for supervisors that restart
@@ -20,6 +23,14 @@ import java.util.stream.Collectors;
 ///
 /// **Threads**: a virtual one for each request; the node is asked once for each.
 public final class MetricsServer implements AutoCloseable {
+  /// An answer holds the state of every guest, which is megabytes on a large node.
+  private static final int ANSWERS_MAX = 4;
+
+  private static final int WAIT_SECONDS = 5;
+
+  // Apart, so that slow scrapers do not make the node look unhealthy.
+  private final Semaphore scrapes = new Semaphore(ANSWERS_MAX, true);
+  private final Semaphore checks = new Semaphore(ANSWERS_MAX, true);
   private final NodeControl node;
   private final WebServer web;
   private final ExpositionFormats formats = ExpositionFormats.init();
@@ -46,10 +57,28 @@ public final class MetricsServer implements AutoCloseable {
 
   private void serve(HttpExchange exchange) throws IOException {
     switch (exchange.getRequestURI().getPath()) {
-      case "/metrics" -> metrics(exchange);
-      case "/healthz" -> health(exchange);
-      case "/readyz" -> ready(exchange);
+      case "/metrics" -> inTurn(scrapes, exchange, this::metrics);
+      case "/healthz" -> inTurn(checks, exchange, this::health);
+      case "/readyz" -> inTurn(checks, exchange, this::ready);
       default -> web.say(exchange, 404, "there are /metrics, /healthz and /readyz\n");
+    }
+  }
+
+  private void inTurn(Semaphore turns, HttpExchange exchange, WebServer.Site page)
+      throws IOException {
+    try {
+      if (!turns.tryAcquire(WAIT_SECONDS, TimeUnit.SECONDS)) {
+        web.say(exchange, 503, "too many requests are waiting\n");
+        return;
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt(); // the server is closing
+      return;
+    }
+    try {
+      page.serve(exchange);
+    } finally {
+      turns.release();
     }
   }
 
@@ -80,7 +109,7 @@ public final class MetricsServer implements AutoCloseable {
 
   private static String lines(NodeView.Status status) {
     return status.conditions().stream()
-        .map(each -> NodeView.word(each.level()) + ": " + each.line() + "\n")
+        .map(each -> NodeView.word(each.level()) + ": " + PlainText.of(each.line()) + "\n")
         .collect(Collectors.joining());
   }
 

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /// HTTP for reading only: what [MetricsServer] and the live page have in common.
 ///
 /// A client has 10 s to send its request, and 10 s to read each piece of the answer; then it is
-/// disconnected.
+/// disconnected. So is one whose request line or headers exceed 16 KiB, and the 257th.
 ///
 /// **Threads**: a virtual one for each request.
 public final class WebServer implements AutoCloseable {
@@ -40,7 +40,13 @@ public final class WebServer implements AutoCloseable {
   /// Set before the first use of the JDK's server, which has no such limits by itself. Its limit
   /// for answers would end the page's stream, so [#write] has one of its own.
   private static final Map<String, String> LIMITS =
-      Map.of("sun.net.httpserver.maxReqTime", "10", "jdk.httpserver.maxConnections", "256");
+      Map.of(
+          "sun.net.httpserver.maxReqTime",
+          "10",
+          "jdk.httpserver.maxConnections",
+          "256",
+          "sun.net.httpserver.maxReqHeaderSize",
+          "16384");
 
   /// Answers requests.
   @FunctionalInterface

@@ -339,6 +339,13 @@ class ControlServerTest {
     try (Raw extra = new Raw()) {
       assertThat(error(extra.reply())).contains("64 clients");
     }
+    try (ControlClient late = ControlClient.connect(path);
+        Raw later = new Raw()) {
+      // Clients are refused in their order, so the node has hung up on the first by now.
+      later.reply();
+      assertThatThrownBy(() -> late.ask("status", Json.object()))
+          .hasMessageContaining("64 clients");
+    }
     for (Raw raw : clients) {
       raw.close();
     }

@@ -73,6 +73,21 @@ class MetricsServerTest {
   }
 
   @Test
+  void aNameInAConditionStaysOneLineOfText() throws Exception {
+    node.conditions.add(Condition.of(Kind.CONFIG, "e", Level.WARNING, "e\u001b[7m\nok", ""));
+
+    assertThat(get("/healthz").body()).isEqualTo("ok\nwarning: e\ufffd[7m\ufffdok\n");
+  }
+
+  @Test
+  void aRequestWithHugeHeadersIsCutAndOthersAreAnswered() throws Exception {
+    assertThatThrownBy(() -> get("/readyz", "Cookie", "x".repeat(20_000)))
+        .isInstanceOf(IOException.class);
+
+    assertThat(get("/readyz", "Cookie", "x".repeat(8_000)).statusCode()).isEqualTo(200);
+  }
+
+  @Test
   void openMetricsWhenAskedFor() throws Exception {
     HttpResponse<String> answer = get("/metrics", "Accept", "application/openmetrics-text");
     assertThat(answer.headers().firstValue("Content-Type").orElse(""))

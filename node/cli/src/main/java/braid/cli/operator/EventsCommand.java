@@ -2,6 +2,7 @@ package braid.cli.operator;
 
 import braid.control.ControlClient;
 import braid.control.Json;
+import braid.port.text.PlainText;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -124,6 +125,6 @@ public final class EventsCommand implements Runnable {
     return TIME.format(Instant.parse(event.path("time").stringValue("")))
         + " "
         + mark
-        + Table.clean(event.path("text").stringValue(""));
+        + PlainText.of(event.path("text").stringValue(""));
   }
 }

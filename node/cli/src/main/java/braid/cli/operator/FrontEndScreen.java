@@ -4,6 +4,7 @@ import braid.cli.operator.Table.Mood;
 import braid.control.NodeView;
 import braid.control.health.Condition;
 import braid.control.health.Level;
+import braid.port.text.PlainText;
 import java.util.List;
 
 /// `braid status` in a guest: the front-end's interface, the cluster's NICs behind it, and the
@@ -37,7 +38,7 @@ final class FrontEndScreen {
         .filter(note -> !note.isEmpty())
         .distinct()
         .flatMap(note ->
-            Table.wrapped(Table.clean("The kernel's driver is used, because " + note + "."), 80)
+            Table.wrapped(PlainText.of("The kernel's driver is used, because " + note + "."), 80)
                 .stream())
         .forEach(line -> out.append(line).append('\n'));
     return out.toString();

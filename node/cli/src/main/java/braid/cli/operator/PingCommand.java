@@ -3,6 +3,7 @@ package braid.cli.operator;
 import braid.control.Json;
 import braid.control.PingAnswer;
 import braid.control.RefusedException;
+import braid.port.text.PlainText;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.concurrent.Callable;
@@ -87,7 +88,7 @@ public final class PingCommand implements Callable<Integer> {
                     answer.connected() ? "connected, TLS 1.3" : "not connected");
     String result =
         answer.micros() == 0
-            ? "no answer: " + Table.clean(answer.reason())
+            ? "no answer: " + PlainText.of(answer.reason())
             : "%s ms%s"
                 .formatted(
                     millis(answer.micros()), answer.carrier() ? "" : ", its NIC has no carrier");

@@ -5,6 +5,7 @@ import braid.control.NodeView;
 import braid.control.Provisioning;
 import braid.control.health.Kind;
 import braid.port.Clock;
+import braid.port.text.PlainText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +64,7 @@ public final class ProtectCommand implements Runnable {
         result
             .path("steps")
             .valueStream()
-            .map(step -> "\n  " + Table.clean(step.stringValue("")))
+            .map(step -> "\n  " + PlainText.of(step.stringValue("")))
             .collect(Collectors.joining());
     String notes =
         steps
@@ -102,7 +103,7 @@ public final class ProtectCommand implements Runnable {
         .stream()
         .filter(condition -> condition.kind().equals(Kind.BRIDGE_UNPROTECTED.text()))
         .filter(condition -> condition.subject().equals(bridge))
-        .map(condition -> Table.clean(condition.line()))
+        .map(condition -> PlainText.of(condition.line()))
         .findFirst();
   }
 }

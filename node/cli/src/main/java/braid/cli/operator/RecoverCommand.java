@@ -2,6 +2,7 @@ package braid.cli.operator;
 
 import braid.control.ClusterControl;
 import braid.control.Json;
+import braid.port.text.PlainText;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,7 +42,7 @@ public final class RecoverCommand implements Runnable {
           result
               .path("lost")
               .valueStream()
-              .map(node -> "\n  braid cluster remove " + Table.clean(node.stringValue("")))
+              .map(node -> "\n  braid cluster remove " + PlainText.of(node.stringValue("")))
               .collect(Collectors.joining());
       operator.done(
           result,

@@ -1,6 +1,7 @@
 package braid.cli.operator;
 
 import braid.control.Json;
+import braid.port.text.PlainText;
 import java.util.StringJoiner;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,7 +28,7 @@ public final class ReloadCommand implements Runnable {
   public void run() {
     JsonNode result = operator.ask("reload", Json.object());
     StringJoiner lines = new StringJoiner("\n").setEmptyValue("nothing differs");
-    result.path("changes").forEach(line -> lines.add(Table.clean(line.stringValue(""))));
+    result.path("changes").forEach(line -> lines.add(PlainText.of(line.stringValue(""))));
     operator.done(result, lines.toString());
   }
 }

@@ -6,6 +6,7 @@ import braid.control.TraceResult;
 import braid.control.health.Condition;
 import braid.control.health.Health;
 import braid.control.health.Level;
+import braid.port.text.PlainText;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -210,7 +211,7 @@ final class Screens {
         .map(each ->
             "note: %s of %s: %s"
                 .formatted(String.join(", ", each.getValue()), bond.name(), each.getKey()))
-        .flatMap(line -> Table.wrapped(Table.clean(line), Table.COLUMNS).stream())
+        .flatMap(line -> Table.wrapped(PlainText.of(line), Table.COLUMNS).stream())
         .map(line -> line + "\n")
         .collect(Collectors.joining());
   }
@@ -357,7 +358,7 @@ final class Screens {
     String head =
         map.stale()
             ? "map %d, STALE for %s: %s"
-                .formatted(map.version(), ago(map.since(), now), Table.clean(map.reason()))
+                .formatted(map.version(), ago(map.since(), now), PlainText.of(map.reason()))
             : "map %d, fresh".formatted(map.version());
     Table table =
         new Table("NODE", "NIC", "KIND", "MAC", "LINK", ">SPEED", ">MTU", ">LOAD", "OFFLOADS");

@@ -1,5 +1,6 @@
 package braid.cli.operator;
 
+import braid.port.text.PlainText;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -83,20 +84,8 @@ public final class Table {
 
   /// The row's next cell.
   public Table cell(Object text, Mood mood) {
-    rows.getLast().add(new Cell(clean(String.valueOf(text)), mood));
+    rows.getLast().add(new Cell(PlainText.of(String.valueOf(text)), mood));
     return this;
-  }
-
-  /// `text` without control characters.
-  static String clean(String text) {
-    StringBuilder out = new StringBuilder(text.length());
-    text.codePoints()
-        .forEach(c -> out.appendCodePoint(Character.isISOControl(c) || isFormat(c) ? '\ufffd' : c));
-    return out.toString();
-  }
-
-  private static boolean isFormat(int c) {
-    return Character.getType(c) == Character.FORMAT;
   }
 
   @Override

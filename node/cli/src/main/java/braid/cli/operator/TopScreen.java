@@ -4,6 +4,7 @@ import braid.cli.operator.Table.Mood;
 import braid.control.NodeView;
 import braid.control.WholeGuest;
 import braid.control.health.Level;
+import braid.port.text.PlainText;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -141,7 +142,7 @@ record TopScreen(
                 status.directory().nodes().size());
     lines.add(new Line(totals, Mood.PLAIN));
     if (!trouble.isEmpty()) {
-      lines.add(new Line("LOST     " + Table.clean(trouble), Mood.BAD));
+      lines.add(new Line("LOST     " + PlainText.of(trouble), Mood.BAD));
       return lines;
     }
     List<Problem> conditions = Problems.of(status);
@@ -150,7 +151,7 @@ record TopScreen(
     }
     for (Problem each : conditions.subList(0, Math.min(CONDITIONS, conditions.size()))) {
       String mark = each.level() == Level.FAULT ? "FAULT    " : "WARNING  ";
-      lines.add(new Line(mark + Table.clean(each.text()), Mood.BAD));
+      lines.add(new Line(mark + PlainText.of(each.text()), Mood.BAD));
     }
     if (conditions.size() > CONDITIONS) {
       String more = "         and " + (conditions.size() - CONDITIONS) + " more: braid status";
@@ -166,7 +167,7 @@ record TopScreen(
       lines.add(new Line("LAST 10 MINUTES", Mood.HEAD));
       events
           .subList(events.size() - most, events.size())
-          .forEach(line -> lines.add(new Line(Table.clean(line), Mood.PLAIN)));
+          .forEach(line -> lines.add(new Line(PlainText.of(line), Mood.PLAIN)));
     }
     String sort = view.sort().name().toLowerCase(Locale.ROOT);
     String keys =
@@ -206,7 +207,7 @@ record TopScreen(
 
   /// Members stand below their bond, elsewhere its name stands before theirs.
   private String label(TopRow row) {
-    String name = Table.clean(row.name());
+    String name = PlainText.of(row.name());
     if (row.within().isEmpty()) {
       return name;
     }

@@ -3,6 +3,7 @@ package braid.cli.operator;
 import braid.control.Json;
 import braid.control.NodeView;
 import braid.control.health.Kind;
+import braid.port.text.PlainText;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -19,7 +20,7 @@ final class UnprotectedInterfaces {
         .stream()
         .filter(condition -> condition.kind().equals(Kind.INTERFACE_UNPROTECTED.text()))
         .filter(condition -> bridges.contains(condition.subject().split("/", 2)[0]))
-        .map(condition -> "warning: " + Table.clean(condition.line()) + "\n")
+        .map(condition -> "warning: " + PlainText.of(condition.line()) + "\n")
         .collect(Collectors.joining());
   }
 }

@@ -3,6 +3,7 @@ package braid.cli.operator;
 import braid.control.ClusterControl;
 import braid.control.Json;
 import braid.control.NodeView;
+import braid.port.text.PlainText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -77,7 +78,7 @@ public final class VotersCommand implements Runnable {
   static String names(JsonNode array) {
     return array
         .valueStream()
-        .map(name -> Table.clean(name.stringValue("")))
+        .map(name -> PlainText.of(name.stringValue("")))
         .collect(Collectors.joining(" "));
   }
 }

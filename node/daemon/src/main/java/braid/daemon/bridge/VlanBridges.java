@@ -7,7 +7,6 @@ import braid.kernel.net.IpAddress;
 import braid.kernel.net.Link;
 import braid.kernel.net.LinkDetails;
 import braid.port.Ethernet;
-import braid.port.text.ShellWord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -129,8 +128,7 @@ public final class VlanBridges {
     String name = bridge.name();
     if (host.details(device).vlanProtocol() != Ethernet.TYPE_VLAN
         || host.details(device).vlanId() == 0) {
-      return Optional.of(
-          "it has no 802.1Q tag. Run 'braid protect " + ShellWord.of(name) + "' on each host");
+      return Optional.of("it has no 802.1Q tag. " + BridgeSpec.howToProtect(name));
     } else if (!stacked.isEmpty()) {
       return Optional.of(
           stacked.getFirst().name() + " is stacked on it. Make that a VLAN device of " + name);
@@ -139,8 +137,7 @@ public final class VlanBridges {
     } else if (Uplinks.of(bridge, host.links(), false).size() > 1) {
       return Optional.of(name + " has several uplinks. Remove the others");
     } else if (settings.vlanType() != 0) {
-      return Optional.of(
-          name + " is VLAN-aware. Run 'braid protect " + ShellWord.of(name) + "' on each host");
+      return Optional.of(name + " is VLAN-aware. " + BridgeSpec.howToProtect(name));
     } else if (bridges.size() == MAX) {
       return Optional.of(
           "%s has more than %d VLAN devices in bridges. Use one VLAN-aware bridge"

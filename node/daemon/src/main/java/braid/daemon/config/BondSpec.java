@@ -23,6 +23,7 @@ public record BondSpec(
     int remoteMax,
     BondConfig settings) {
   private static final int PRIORITY_MAX = 1_000_000;
+  private static final int PATTERNS_MAX = 256;
   private static final int REMOTE_DEFAULT = 8;
 
   /// Half of what a bond can have: a new member comes before the old one goes.
@@ -43,7 +44,9 @@ public record BondSpec(
   static BondSpec read(String name, Field field) {
     field.only(BondKeys.ALL);
     List<MemberPattern> members =
-        field.items("members").stream().map(text -> MemberPattern.of(text, field)).toList();
+        field.items("members", PATTERNS_MAX).stream()
+            .map(text -> MemberPattern.of(text, field))
+            .toList();
     if (members.isEmpty()) {
       throw field.lacks("members", "a0+b/b0");
     }

@@ -70,6 +70,14 @@ public record BridgeSpec(BondSpec bond, boolean filterBorrowed, boolean resetNic
         + (name().length() <= SHORT_NAME ? name() : Integer.toHexString(name().hashCode()));
   }
 
+  /// How to protect a bridge, as a sentence without its full stop. Linux allows more names than a
+  /// node does.
+  public static String howToProtect(String bridge) {
+    return Field.isName(bridge)
+        ? "Run 'braid protect " + bridge + "' on each host"
+        : "To protect it, first give it a name of letters, digits, '.', '_' and '-'";
+  }
+
   /// Whether an interface has the name of some bridge's standby port.
   public static boolean isStandby(String interfaceName) {
     return interfaceName.startsWith(STANDBY);

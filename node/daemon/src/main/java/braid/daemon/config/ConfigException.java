@@ -5,6 +5,9 @@ package braid.daemon.config;
 public final class ConfigException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  /// The characters that are kept at each end of a long message.
+  private static final int END_MAX = 600;
+
   /// An error with everything that the operator needs to fix it.
   ///
   /// @param where   file and line, or the option as it was given
@@ -25,6 +28,13 @@ public final class ConfigException extends RuntimeException {
   /// @param where   file and line, or the option as it was given
   /// @param message problem and remedy
   public ConfigException(String where, String message) {
-    super(where + ": " + message);
+    super(shortened(where + ": " + message));
+  }
+
+  /// A message repeats wrong input, which may be long. The place and the remedy are at its ends.
+  private static String shortened(String text) {
+    return text.length() <= 2 * END_MAX
+        ? text
+        : text.substring(0, END_MAX) + "[...]" + text.substring(text.length() - END_MAX);
   }
 }

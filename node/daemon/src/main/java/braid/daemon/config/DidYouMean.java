@@ -8,9 +8,11 @@ public final class DidYouMean {
   /// Words that differ in more letters than this are not suggested.
   private static final int MISTYPED_MAX = 3;
 
+  private static final int LISTED_MAX = 40;
+
   private DidYouMean() {}
 
-  /// The remedy for an unknown word: the nearest known one and the whole list.
+  /// The remedy for an unknown word: the nearest known one, and the first 40 of the list.
   public static String didYouMean(String word, List<String> known) {
     if (known.isEmpty()) {
       return "There is none at all";
@@ -18,13 +20,20 @@ public final class DidYouMean {
     String best = "";
     int bestDistance = MISTYPED_MAX + 1;
     for (String candidate : known) {
+      if (Math.abs(word.length() - candidate.length()) > MISTYPED_MAX) {
+        continue;
+      }
       int distance = distance(word.toLowerCase(Locale.ROOT), candidate);
       if (distance < bestDistance && distance < candidate.length()) {
         bestDistance = distance;
         best = candidate;
       }
     }
-    String list = "Known: " + String.join(", ", known);
+    int more = Math.max(0, known.size() - LISTED_MAX);
+    String list =
+        "Known: "
+            + String.join(", ", known.subList(0, known.size() - more))
+            + (more > 0 ? " and " + more + " more" : "");
     return best.isEmpty() ? list : "Did you mean '" + best + "'? " + list;
   }
 

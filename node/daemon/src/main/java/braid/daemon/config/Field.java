@@ -5,7 +5,6 @@ import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +31,7 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
   private static final int SOCKET_NAME_LEAST = 5;
 
   private static final int NAME_MAX = 63;
+  private static final int ITEMS_MAX = 4096;
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]*");
   private static final Pattern INTERFACE = Pattern.compile("[^\\s/:,=+%]+");
 
@@ -273,17 +273,31 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
           case Value.Pairs _ ->
               throw wrong(key, key + " should be a list", "Write " + key + ": [ONE, TWO, ...]");
         };
-    List<String> seen = new ArrayList<>();
+    checkSize(key, items.size(), ITEMS_MAX);
+    Set<String> seen = new HashSet<>();
     for (String item : items) {
       if (item.isBlank()) {
         throw wrong(key, "'" + key + "' of " + what + " has an empty entry", "Remove it");
       }
-      if (seen.contains(item)) {
+      if (!seen.add(item)) {
         throw wrong(key, "'" + key + "' of " + what + " has '" + item + "' twice", "Keep one");
       }
-      seen.add(item);
     }
     return items;
+  }
+
+  /// The same for a list of at most `max` entries.
+  List<String> items(String key, int max) {
+    List<String> items = items(key);
+    checkSize(key, items.size(), max);
+    return items;
+  }
+
+  private void checkSize(String key, int size, int max) {
+    if (size > max) {
+      throw wrong(
+          key, "'" + key + "' of " + what + " has " + size + " entries", "Give at most " + max);
+    }
   }
 
   /// Names with a whole number each: YAML's mapping, or an option's `a0:10+b/b0:5`.
@@ -297,6 +311,7 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
   Map<String, String> texts(String key, char between) {
     Map<String, String> texts = new LinkedHashMap<>();
     if (value(key) instanceof Value.Pairs map) {
+      checkSize(key, map.pairs().size(), ITEMS_MAX);
       map.pairs().forEach((name, text) -> texts.put(name, text.text()));
       return texts;
     }
@@ -319,9 +334,9 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
     return value == null ? otherwise : macOf(key, value);
   }
 
-  /// A list of unicast MAC addresses.
-  List<Long> macs(String key) {
-    return items(key).stream().map(text -> macOf(key, text)).toList();
+  /// A list of at most `max` unicast MAC addresses.
+  List<Long> macs(String key, int max) {
+    return items(key, max).stream().map(text -> macOf(key, text)).toList();
   }
 
   private long macOf(String key, String value) {
@@ -385,6 +400,11 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
     return text.getBytes(StandardCharsets.UTF_8).length;
   }
 
+  /// Whether a node, NIC, bond, guest or protected bridge may have this name.
+  static boolean isName(String name) {
+    return name.length() <= NAME_MAX && NAME.matcher(name).matches();
+  }
+
   /// Returns `name` if it is valid.
   public String name(String name) {
     return named("", name);
@@ -392,7 +412,7 @@ public record Field(String what, String where, Map<String, Value> values, @Nulla
 
   /// Returns `name`, from `key`, if it is valid.
   String named(String key, String name) {
-    if (name.length() > NAME_MAX || !NAME.matcher(name).matches()) {
+    if (!isName(name)) {
       throw new ConfigException(
           at(key),
           "'" + name + "' is not a valid name",

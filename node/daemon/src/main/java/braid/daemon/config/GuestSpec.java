@@ -1,6 +1,7 @@
 package braid.daemon.config;
 
 import braid.host.NetDevice;
+import braid.ssi.vswitch.SwitchPortConfig;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -183,6 +184,9 @@ public record GuestSpec(
           "pcap",
           "drop");
 
+  /// With the guest's own address they fill a port of the switch.
+  private static final int ALLOW_MAX = SwitchPortConfig.MACS_MAX - 1;
+
   private static final int RATE_MAX = 10_000_000;
 
   /// Which side makes the guest's socket.
@@ -263,7 +267,7 @@ public record GuestSpec(
         field.number("vlan", 1, 4094, 0),
         field.megabits("rate", RATE_MAX, 0),
         field.flag("anti-spoof", antiSpoof),
-        field.macs("allow"),
+        field.macs("allow", ALLOW_MAX),
         field.path("pcap"),
         field.percent("drop", 0, 0),
         kernel ? field.interfaceName("tap", field.required("tap", "braid0")) : "",
@@ -350,7 +354,7 @@ public record GuestSpec(
         vlan,
         rateMbps,
         guarded,
-        field.has("allow") || !guarded ? field.macs("allow") : allow,
+        field.has("allow") || !guarded ? field.macs("allow", ALLOW_MAX) : allow,
         pcap,
         drop,
         tap,

@@ -39,6 +39,7 @@ public final class NodeChecks {
   /// while the node runs.
   public static NodeConfig consistent(NodeConfig config, SourceLocations places) {
     NodeChecks checks = new NodeChecks(config, places);
+    Capacity.check(config, places);
     checks.nics();
     checks.bonds();
     checks.guests();

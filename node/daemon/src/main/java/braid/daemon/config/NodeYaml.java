@@ -232,7 +232,10 @@ public final class NodeYaml {
             .build();
     try {
       Optional<Node> composed =
-          new Composer(settings, new ParserImpl(settings, new StreamReader(settings, text)))
+          new Composer(
+                  settings,
+                  new LimitedParser(
+                      new ParserImpl(settings, new StreamReader(settings, text)), file))
               .getSingleNode();
       return composed.orElseThrow(() ->
           new ConfigException(file.toString(), "the file is empty", "Give nics: and guests:"));

@@ -16,12 +16,17 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 /// The entries of a file's mappings, with those that merge keys (`<<: *name`) bring. Keys that are
 /// written twice stay, for the caller to refuse.
 final class YamlMappings {
+  private static final int DEPTH_MAX = 100;
+  private static final int MERGED_MAX = 200_000;
+
   private final Path file;
 
   /// Each mapping is merged once, however often it is referred to.
   private final IdentityHashMap<Node, List<NodeTuple>> merged = new IdentityHashMap<>();
 
   private final Set<Node> merging = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  private int mergedEntries;
 
   YamlMappings(Path file) {
     this.file = file;
@@ -43,6 +48,10 @@ final class YamlMappings {
     if (!merging.add(node)) {
       throw new ConfigException(at(node), what + " merges itself", "Remove that '<<'");
     }
+    if (merging.size() > DEPTH_MAX) {
+      throw new ConfigException(
+          at(node), "merges are nested more than " + DEPTH_MAX + " deep", "Write some of them out");
+    }
     List<NodeTuple> all = new ArrayList<>();
     List<Node> sources = new ArrayList<>();
     for (NodeTuple entry : mapping.getValue()) {
@@ -55,10 +64,15 @@ final class YamlMappings {
     }
     Set<String> keys = new HashSet<>(all.stream().map(YamlMappings::key).toList());
     for (Node source : sources) {
-      entries(source, "'<<' of " + what).stream()
-          .filter(entry -> keys.add(key(entry)))
-          .forEach(all::add);
+      List<NodeTuple> brought = entries(source, "'<<' of " + what);
+      mergedEntries += brought.size();
+      if (mergedEntries > MERGED_MAX) {
+        throw new ConfigException(
+            at(node), "merges bring more than " + MERGED_MAX + " keys in all", "Merge fewer");
+      }
+      brought.stream().filter(entry -> keys.add(key(entry))).forEach(all::add);
     }
+    merging.remove(node);
     merged.put(node, all);
     return all;
   }

@@ -1,6 +1,7 @@
 package braid.daemon.host;
 
 import braid.daemon.config.BondSpec;
+import braid.daemon.config.Capacity;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.DidYouMean;
 import braid.daemon.config.DirectorySpec;
@@ -125,6 +126,7 @@ public final class Preflight {
   /// @throws LinuxException when this process lacks the rights
   public static void checkStart(NodeConfig config, SourceLocations places) {
     Preflight checks = new Preflight(config, config.beforeStart(), places);
+    Capacity.checkStart(config, Runtime.getRuntime().maxMemory(), places);
     checks.control();
     config.nics().stream().filter(nic -> nic.kind() == NicSpec.Kind.TAP).forEach(checks::tapIsFree);
     config.guests().stream()

@@ -22,6 +22,7 @@ import braid.daemon.wiring.Reconfiguration;
 import braid.daemon.wiring.start.WaitingGuests;
 import braid.daemon.wiring.takeover.Predecessor;
 import braid.kernel.LinuxException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -123,6 +124,27 @@ public final class LayeredConfig {
     return before == null ? config : withAutomatic(config, layers, before::connected);
   }
 
+  /// A file with the saved changes, as a reload would apply it. Without them if this user cannot
+  /// read them.
+  ///
+  /// @param inForce whether the running node applies the saved entry of a condition's subject
+  /// @throws ConfigException when such an entry would no longer fit
+  public static NodeConfig reloaded(NodeConfig file, Predicate<String> inForce) {
+    StateFile store = StateFile.of(file);
+    Layers next = Layers.of(file, Files.isReadable(store.path()) ? store.read() : SavedState.EMPTY);
+    next.unfit.forEach((subject, why) -> {
+      if (inForce.test(subject)) {
+        throw noLongerFits(store, subject, why);
+      }
+    });
+    return next.config;
+  }
+
+  private static ConfigException noLongerFits(StateFile store, String subject, String why) {
+    return new ConfigException(
+        store.path().toString(), why + "; or first change or remove the saved " + subject);
+  }
+
   private SavedState read() {
     return bystander ? SavedState.EMPTY : store.read();
   }
@@ -162,9 +184,7 @@ public final class LayeredConfig {
                 ? !layers.unfit.containsKey(section.subject(name))
                 : section.in(layers.config, name);
         if (why != null && inForce) {
-          throw new ConfigException(
-              store.path().toString(),
-              why + "; or first change or remove the saved " + section.subject(name));
+          throw noLongerFits(store, section.subject(name), why);
         }
       }
     }

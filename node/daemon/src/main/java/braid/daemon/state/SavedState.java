@@ -77,16 +77,22 @@ record SavedState(ObjectNode json) {
     /// @throws ConfigException  when it does not fit
     /// @throws RefusedException when its bond is missing
     NodeConfig apply(NodeConfig config, String name, Map<String, String> settings) {
+      return checked(with(config, name, settings), name);
+    }
+
+    private NodeConfig checked(NodeConfig config, String name) {
+      return NodeChecks.consistent(config, new SourceLocations(subject(name)));
+    }
+
+    private NodeConfig with(NodeConfig config, String name, Map<String, String> settings) {
       Field field = Field.ofTexts(subject(name), subject(name), settings);
-      NodeConfig next =
-          switch (this) {
-            case NIC -> Nics.added(config, new NodeView.NicSpec(name, settings));
-            case BOND -> Bonds.with(config, name, settings);
-            case GUEST -> config.withGuest(name, GuestSpec.read(name, field));
-            case OVERRIDE -> overridden(config, name, field);
-            case BRIDGE -> config.withBridge(name, BridgeSpec.read(name, field));
-          };
-      return NodeChecks.consistent(next, new SourceLocations(subject(name)));
+      return switch (this) {
+        case NIC -> Nics.added(config, new NodeView.NicSpec(name, settings));
+        case BOND -> Bonds.with(config, name, settings);
+        case GUEST -> config.withGuest(name, GuestSpec.read(name, field));
+        case OVERRIDE -> overridden(config, name, field);
+        case BRIDGE -> config.withBridge(name, BridgeSpec.read(name, field));
+      };
     }
 
     private static NodeConfig overridden(NodeConfig config, String name, Field field) {
@@ -210,19 +216,36 @@ record SavedState(ObjectNode json) {
   NodeConfig over(NodeConfig file, Map<String, String> unfit) {
     NodeConfig config = file;
     for (Section section : Section.values()) {
-      for (String name : names(section)) {
-        // Options go with their bond, and overrides with their guest.
-        boolean skipped =
-            section.in(file, name)
-                || (section == Section.BOND && file.bond(name).isEmpty())
-                || (section == Section.OVERRIDE && file.guest(name).isEmpty());
-        try {
-          config = skipped ? config : section.apply(config, name, settings(section, name));
-        } catch (ConfigException | RefusedException e) {
-          unfit.put(section.subject(name), String.valueOf(e.getMessage()));
-        }
-      }
+      // Options go with their bond, and overrides with their guest.
+      List<String> names =
+          names(section).stream()
+              .filter(name -> !section.in(file, name))
+              .filter(name -> section != Section.BOND || file.bond(name).isPresent())
+              .filter(name -> section != Section.OVERRIDE || file.guest(name).isPresent())
+              .toList();
+      config = names.isEmpty() ? config : over(config, section, names, unfit);
     }
     return config;
+  }
+
+  /// A check reads the whole configuration. So entries are checked together, and in halves if some
+  /// do not fit.
+  private NodeConfig over(
+      NodeConfig config, Section section, List<String> names, Map<String, String> unfit) {
+    try {
+      NodeConfig next = config;
+      for (String name : names) {
+        next = section.with(next, name, settings(section, name));
+      }
+      return section.checked(next, names.getFirst());
+    } catch (ConfigException | RefusedException e) {
+      if (names.size() == 1) {
+        unfit.put(section.subject(names.getFirst()), String.valueOf(e.getMessage()));
+        return config;
+      }
+      int half = names.size() / 2;
+      NodeConfig first = over(config, section, names.subList(0, half), unfit);
+      return over(first, section, names.subList(half, names.size()), unfit);
+    }
   }
 }

@@ -3,6 +3,7 @@ package braid.daemon.wiring;
 import braid.control.EventHub;
 import braid.control.NodeEvent;
 import braid.daemon.bond.MemberUnit;
+import braid.daemon.config.Capacity;
 import braid.daemon.config.ConfigDiff;
 import braid.daemon.config.ConfigException;
 import braid.daemon.config.LocatedConfig;
@@ -90,6 +91,8 @@ public final class Reconfiguration {
     if (diff.isEmpty()) {
       return List.of();
     }
+    Capacity.checkChange(
+        wanted.config(), config, Runtime.getRuntime().maxMemory(), wanted.places());
     Preflight.check(next, devices(config), wanted.places());
     wiring.openNew(diff, next);
     settle.run();

@@ -2,6 +2,7 @@ package braid.daemon.bond.localpath;
 
 import braid.daemon.bond.BondUnit;
 import braid.daemon.bond.LocalMember;
+import braid.daemon.config.BridgeSpec;
 import braid.daemon.config.GuestSpec;
 import braid.daemon.config.NicSpec;
 import braid.daemon.guest.GuestUnit;
@@ -10,7 +11,6 @@ import braid.daemon.runtime.ControlFrames;
 import braid.daemon.runtime.NodeThreads;
 import braid.daemon.runtime.SwitchUsers;
 import braid.port.Cable;
-import braid.port.text.ShellWord;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -105,8 +105,8 @@ public final class LocalPaths {
   }
 
   private static String adviceFor(String bridge) {
-    return "in a failover, guests cannot reach this host or the machines on %s. Run 'braid protect %s' on each host"
-        .formatted(bridge, ShellWord.of(bridge));
+    return "in a failover, guests cannot reach this host or the machines on %s. %s"
+        .formatted(bridge, BridgeSpec.howToProtect(bridge));
   }
 
   private void retain(Set<Ends> wanted) {
