@@ -30,7 +30,10 @@ public final class ClusterHost extends Computer {
   private boolean hasGuest;
 
   ClusterHost(Testbed testbed, ClusterWiring wiring, Rig.Chassis chassis, int index) {
-    super(Rig.HOSTS.get(index), new LocalLauncher(testbed, Rig.HOSTS.get(index), chassis::enter));
+    super(
+        Rig.HOSTS.get(index),
+        new LocalLauncher(
+            testbed, Rig.HOSTS.get(index), chassis::enter, wiring == ClusterWiring.NAMESPACES));
     this.testbed = testbed;
     this.wiring = wiring;
     this.chassis = chassis;

@@ -50,7 +50,7 @@ public enum ClusterWiring {
         """
         PATH=$PATH:/usr/sbin:/sbin
         [ "$(id -u)" = 0 ] || set -- --map-root-user
-        exec unshare "$@" --mount --net --uts ip link add type veth
+        exec unshare "$@" --mount-proc --pid --fork --net --uts ip link add type veth
         """;
     try (IoUring ring = IoUring.withFallback(16)) {
       return !ring.isFallback()

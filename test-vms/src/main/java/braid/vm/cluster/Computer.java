@@ -15,7 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 ///
 /// A guest runs 256 programs at once, and further ones wait for their turn. Its programs fail with
 /// a [TestbedException] if it reboots or panics, is paused for 20 s, or hangs for a minute. Hosts
-/// and clients that are namespaces share the files and processes of this machine.
+/// and clients that are namespaces can read this machine's files, but change only those in
+/// [TestCluster#results], and see only their own programs.
 ///
 /// The methods of this class may be called by any thread.
 public abstract sealed class Computer permits ClusterHost, ClusterGuest, LanClient {

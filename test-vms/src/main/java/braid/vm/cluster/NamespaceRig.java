@@ -2,7 +2,6 @@ package braid.vm.cluster;
 
 import braid.port.text.ShellWord;
 import braid.vm.Child;
-import braid.vm.GuestFiles;
 import braid.vm.Namespace;
 import braid.vm.Testbed;
 import braid.vm.exec.Launcher;
@@ -13,18 +12,19 @@ import braid.vm.wiring.Topology;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /// The wiring [ClusterWiring#NAMESPACES]: a [DefaultCluster] with a switch between its hosts.
 final class NamespaceRig implements Rig {
   private static final Topology TOPOLOGY = Topology.CLUSTER_SWITCH;
 
   private final Testbed testbed;
+  private final Path results;
   private final DefaultCluster cluster;
 
   /// @param additions YAML for the end of a host's configuration, by the host's name
-  NamespaceRig(Testbed testbed, Map<String, String> additions) {
+  NamespaceRig(Testbed testbed, Map<String, String> additions, Path results) {
     this.testbed = testbed;
+    this.results = results;
     cluster = DefaultCluster.start(testbed, TOPOLOGY, host -> append(host, additions));
   }
 
@@ -54,37 +54,28 @@ final class NamespaceRig implements Rig {
   }
 
   private LanClient client(String name, String address, Namespace network) {
-    List<String> enter = network.within(withPath());
-    Launcher launcher = new LocalLauncher(testbed, name, words -> concat(enter, words));
+    Confinement programs =
+        new Confinement(testbed, name, network.within(List.of()), false, results);
+    Launcher launcher = new LocalLauncher(testbed, name, programs::enter, true);
     launcher.start(IPERF_SERVER).console().await(IPERF_LISTENS, Computer.PATIENCE);
     return new LanClient(name, address, launcher, network);
-  }
-
-  /// Returns the words before a command that put the traffic program on its PATH, as in a guest.
-  /// They also hide `reboot` and its kin, which would act on the user's own machine.
-  private static List<String> withPath() {
-    GuestFiles files = GuestFiles.here();
-    String script = "PATH=$1:$PATH:$2; shift 2; exec \"$@\"";
-    return List.of("sh", "-c", script, "sh", "" + files.noPower(), "" + files.guest());
-  }
-
-  private static List<String> concat(List<String> first, List<String> second) {
-    return Stream.concat(first.stream(), second.stream()).toList();
   }
 
   private final class NamespaceChassis implements Chassis {
     private final Machine machine;
     private final String port;
+    private final Confinement programs;
     private boolean limited;
 
     NamespaceChassis(Machine machine) {
       this.machine = machine;
       port = Topology.port(machine);
+      programs = new Confinement(testbed, machine.name(), machine.inside("env"), true, results);
     }
 
     @Override
     public List<String> enter(List<String> command) {
-      return concat(concat(machine.inside("env"), withPath()), command);
+      return programs.enter(command);
     }
 
     @Override

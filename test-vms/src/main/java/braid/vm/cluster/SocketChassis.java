@@ -12,12 +12,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A host of a [SocketRig]: a node with a directory of its own, whose NIC is a port of the LAN.
 final class SocketChassis implements Rig.Chassis {
   private static final Pattern READY = Pattern.compile("node is ready");
+
+  private static final Pattern WRITE = Pattern.compile("(?s)(?:--write|-[hV]*w)=?(.*)");
 
   /// The commands that only ask the node. The others would read or change this machine.
   private static final List<String> COMMANDS =
@@ -39,6 +42,7 @@ final class SocketChassis implements Rig.Chassis {
   private final Testbed testbed;
   private final String name;
   private final Path home;
+  private final Path results;
   private final SocketLan.Jack jack;
   private @Nullable Child node;
   private int starts;
@@ -46,7 +50,8 @@ final class SocketChassis implements Rig.Chassis {
   private boolean powered = true;
 
   /// @param home has the host's certificates
-  SocketChassis(Testbed testbed, String name, Path home, SocketLan lan) {
+  SocketChassis(Testbed testbed, String name, Path home, Path results, SocketLan lan) {
+    this.results = results;
     this.testbed = testbed;
     this.name = name;
     this.home = home;
@@ -89,11 +94,42 @@ final class SocketChassis implements Rig.Chassis {
           "'braid %s' needs the wiring 'namespaces'. With sockets a host has these commands: %s"
               .formatted(verb, String.join(", ", COMMANDS)));
     }
+    if (verb.equals("capture")) {
+      refuseOtherFiles(arguments, results);
+    }
     List<String> line = new ArrayList<>(List.of("env", "BRAID_SOCKET=" + controlSocket()));
     // A path with '=' in it would be one more variable for env.
     line.addAll(List.of("sh", "-c", "exec \"$@\"", "sh"));
     line.addAll(BraidProgram.command(arguments.toArray(String[]::new)));
     return line;
+  }
+
+  /// Of the [#COMMANDS] only `capture` writes a file, and no namespace confines it here.
+  static void refuseOtherFiles(List<String> arguments, Path results) {
+    for (int i = 0; i < arguments.size(); i++) {
+      Matcher option = WRITE.matcher(arguments.get(i));
+      if (option.matches()) {
+        boolean apart = option.group(1).isEmpty() && i + 1 < arguments.size();
+        String file = apart ? arguments.get(i + 1) : option.group(1);
+        if (!file.equals("-") && !isIn(results, Path.of(file))) {
+          throw new TestbedException(
+              "a host writes files only in %s. Give an absolute path there, or '-w -'"
+                  .formatted(results));
+        }
+      }
+    }
+  }
+
+  private static boolean isIn(Path folder, Path file) {
+    Path parent = file.getParent();
+    try {
+      return file.isAbsolute()
+          && parent != null
+          && !Files.isSymbolicLink(file)
+          && parent.toRealPath().startsWith(folder);
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   @Override

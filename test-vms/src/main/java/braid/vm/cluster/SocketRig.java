@@ -30,7 +30,7 @@ final class SocketRig implements Rig {
   private final Supplier<LanClient> gateway;
 
   /// @param additions YAML for the end of a host's configuration, by the host's name
-  SocketRig(Testbed testbed, Map<String, String> additions) {
+  SocketRig(Testbed testbed, Map<String, String> additions, Path results) {
     this.testbed = testbed;
     lan = testbed.own(new SocketLan());
     gateway = boot("gateway", Topology.GATEWAY);
@@ -40,7 +40,7 @@ final class SocketRig implements Rig {
       for (String name : HOSTS) {
         Path home = testbed.directory().resolve(name);
         certs("issue", "--ca", authority.toString(), "--node", name, "--out", home.toString());
-        SocketChassis host = new SocketChassis(testbed, name, home, lan);
+        SocketChassis host = new SocketChassis(testbed, name, home, results, lan);
         host.configure("127.0.0.1:" + LoopbackPorts.reserve(), additions.getOrDefault(name, ""));
         host.launchNode();
         hosts.add(host);

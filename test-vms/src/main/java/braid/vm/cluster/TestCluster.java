@@ -3,6 +3,8 @@ package braid.vm.cluster;
 import braid.vm.Deadline;
 import braid.vm.Testbed;
 import braid.vm.TestbedException;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 ///   }
 /// }
 /// ```
-/// Closing it removes all its processes and files but the logs, and so does the end of the JVM,
+/// Closing it removes all its processes and files but the logs and results, and so does the end of the JVM,
 /// even by SIGKILL. Several clusters can run at once. One thread at a time may use a cluster.
 public final class TestCluster implements AutoCloseable {
   private static final int CLIENTS_MAX = 64;
@@ -32,6 +34,7 @@ public final class TestCluster implements AutoCloseable {
 
   private final Testbed testbed;
   private final ClusterWiring wiring;
+  private final Path results;
   private final Rig rig;
   private final List<ClusterHost> hosts = new ArrayList<>();
   private final LanClient gateway;
@@ -40,10 +43,15 @@ public final class TestCluster implements AutoCloseable {
   private TestCluster(Testbed testbed, ClusterWiring wiring, Map<String, String> additions) {
     this.testbed = testbed;
     this.wiring = wiring;
+    try {
+      results = Files.createDirectories(testbed.logs().resolve("results")).toRealPath();
+    } catch (IOException e) {
+      throw new TestbedException("cannot make the folder for results in " + testbed.logs(), e);
+    }
     rig =
         switch (wiring) {
-          case NAMESPACES -> new NamespaceRig(testbed, additions);
-          case SOCKETS -> new SocketRig(testbed, additions);
+          case NAMESPACES -> new NamespaceRig(testbed, additions, results);
+          case SOCKETS -> new SocketRig(testbed, additions, results);
         };
     for (Rig.Chassis chassis : rig.hosts()) {
       hosts.add(new ClusterHost(testbed, wiring, chassis, hosts.size()));
@@ -125,6 +133,12 @@ public final class TestCluster implements AutoCloseable {
   /// Returns the owner of its processes, which can start further ones.
   public Testbed testbed() {
     return testbed;
+  }
+
+  /// Returns the one folder of this machine that programs of hosts and clients can write: `results`
+  /// among the logs. They find it under this path, and in the variable `BRAID_RESULTS`.
+  public Path results() {
+    return results;
   }
 
   /// Returns alpha, beta and gamma.

@@ -3,6 +3,7 @@ package braid.vm.exec;
 import braid.port.text.ShellWord;
 import braid.vm.Child;
 import braid.vm.Console;
+import braid.vm.Deadline;
 import braid.vm.Job;
 import braid.vm.Testbed;
 import braid.vm.TestbedException;
@@ -13,6 +14,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
@@ -21,11 +23,15 @@ public final class LocalLauncher implements Launcher {
   private final Testbed testbed;
   private final String name;
   private final UnaryOperator<List<String>> enter;
+  private final boolean forks;
   private final AtomicInteger jobs = new AtomicInteger();
 
   /// @param name  begins the names of the jobs' log files
   /// @param enter gives the command line that runs a command in the right place
-  public LocalLauncher(Testbed testbed, String name, UnaryOperator<List<String>> enter) {
+  /// @param forks that command line runs the command as its only child
+  public LocalLauncher(
+      Testbed testbed, String name, UnaryOperator<List<String>> enter, boolean forks) {
+    this.forks = forks;
     this.testbed = testbed;
     this.name = name;
     this.enter = enter;
@@ -41,10 +47,10 @@ public final class LocalLauncher implements Launcher {
     } catch (IOException _) {
       // It has ended already.
     }
-    return new LocalJob(child, family);
+    return new LocalJob(child, family, forks);
   }
 
-  private record LocalJob(Child child, ProcessFamily family) implements Job {
+  private record LocalJob(Child child, ProcessFamily family, boolean forks) implements Job {
     @Override
     public Console console() {
       return child.console();
@@ -52,6 +58,16 @@ public final class LocalLauncher implements Launcher {
 
     @Override
     public void signal(String signal) {
+      // A parent cannot pass SIGSTOP or SIGKILL on.
+      while (forks && child.alive()) {
+        Optional<ProcessHandle> program =
+            ProcessHandle.of(child.pid()).flatMap(parent -> parent.children().findFirst());
+        if (program.isPresent()) {
+          Testbed.run(List.of("sh", "-c", "kill \"-$0\" $1", signal, "" + program.get().pid()));
+          return;
+        }
+        Deadline.pause(Duration.ofMillis(5));
+      }
       child.signal(signal);
     }
 

@@ -231,6 +231,22 @@ abstract class ClusterContract {
   }
 
   @Test
+  void noComputerDeletesAFileOfThisMachine() throws IOException {
+    Path victim = Files.createTempFile(cluster.testbed().logs(), "victim", "").toAbsolutePath();
+    for (Computer computer : List.of(guest, cluster.gateway())) {
+      computer.run("rm", "-f", victim.toString());
+    }
+    if (wiring() == ClusterWiring.SOCKETS) {
+      assertThatThrownBy(() -> alpha.run("rm", victim.toString())).hasMessageContaining("wiring");
+      assertThatThrownBy(() -> alpha.run("braid", "capture", "lan", "-w", victim.toString()))
+          .hasMessageContaining("only in");
+    } else {
+      assertThat(alpha.run("rm", victim.toString()).output()).contains("Read-only");
+    }
+    assertThat(Files.deleteIfExists(victim)).isTrue();
+  }
+
+  @Test
   void wrongRequestsNameTheirCause() {
     assertThat(alpha.braid("bond show")).contains("beta/lan");
     assertThatThrownBy(() -> alpha.braid("bond set none mode=flowlet"))
