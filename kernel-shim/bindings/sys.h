@@ -40,6 +40,7 @@
 #include <linux/netfilter/xt_physdev.h>
 #include <linux/netfilter_bridge.h>
 #include <linux/netlink.h>
+#include <linux/nexthop.h>
 #include <linux/pci_regs.h>
 #include <linux/pkt_cls.h>
 #include <linux/pkt_sched.h>
@@ -61,6 +62,7 @@
 #define OFFSETOF_br_port_msg_ifindex ((int) offsetof(struct br_port_msg, ifindex))
 #define OFFSETOF_flock_l_len ((int) offsetof(struct flock, l_len))
 #define OFFSETOF_flock_l_start ((int) offsetof(struct flock, l_start))
+#define OFFSETOF_ndmsg_ndm_flags ((int) offsetof(struct ndmsg, ndm_flags))
 #define OFFSETOF_ndmsg_ndm_ifindex ((int) offsetof(struct ndmsg, ndm_ifindex))
 #define OFFSETOF_ndmsg_ndm_state ((int) offsetof(struct ndmsg, ndm_state))
 #define OFFSETOF_nlmsghdr_nlmsg_type ((int) offsetof(struct nlmsghdr, nlmsg_type))
@@ -84,6 +86,7 @@
 #define SIZEOF_flock ((int) sizeof(struct flock))
 #define SIZEOF_ndmsg ((int) sizeof(struct ndmsg))
 #define SIZEOF_nfgenmsg ((int) sizeof(struct nfgenmsg))
+#define SIZEOF_nhmsg ((int) sizeof(struct nhmsg))
 #define SIZEOF_rtnexthop ((int) sizeof(struct rtnexthop))
 #define SIZEOF_tc_u32_key ((int) sizeof(struct tc_u32_key))
 #define SIZEOF_tc_u32_sel ((int) sizeof(struct tc_u32_sel))

@@ -1571,6 +1571,15 @@ public class Sys extends Sys$shared {
     public static int NUD_REACHABLE() {
         return NUD_REACHABLE;
     }
+    private static final int NUD_NOARP = (int)64L;
+    /**
+     * {@snippet lang=c :
+     * #define NUD_NOARP 64
+     * }
+     */
+    public static int NUD_NOARP() {
+        return NUD_NOARP;
+    }
     private static final int NUD_PERMANENT = (int)128L;
     /**
      * {@snippet lang=c :
@@ -2534,6 +2543,15 @@ public class Sys extends Sys$shared {
     public static int IFLA_BR_VLAN_PROTOCOL() {
         return IFLA_BR_VLAN_PROTOCOL;
     }
+    private static final int IFLA_BR_VLAN_DEFAULT_PVID = (int)39L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_BR_VLAN_DEFAULT_PVID = 39
+     * }
+     */
+    public static int IFLA_BR_VLAN_DEFAULT_PVID() {
+        return IFLA_BR_VLAN_DEFAULT_PVID;
+    }
     private static final int IFLA_BRPORT_STATE = (int)1L;
     /**
      * {@snippet lang=c :
@@ -2777,6 +2795,15 @@ public class Sys extends Sys$shared {
     public static int NDA_CACHEINFO() {
         return NDA_CACHEINFO;
     }
+    private static final int NDA_PROBES = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.NDA_PROBES = 4
+     * }
+     */
+    public static int NDA_PROBES() {
+        return NDA_PROBES;
+    }
     private static final int NDA_VLAN = (int)5L;
     /**
      * {@snippet lang=c :
@@ -2795,6 +2822,15 @@ public class Sys extends Sys$shared {
     public static int NDA_MASTER() {
         return NDA_MASTER;
     }
+    private static final int NDA_FLAGS_EXT = (int)15L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.NDA_FLAGS_EXT = 15
+     * }
+     */
+    public static int NDA_FLAGS_EXT() {
+        return NDA_FLAGS_EXT;
+    }
     private static final int NETNSA_NSID = (int)1L;
     /**
      * {@snippet lang=c :
@@ -2812,6 +2848,33 @@ public class Sys extends Sys$shared {
      */
     public static int NETNSA_FD() {
         return NETNSA_FD;
+    }
+    private static final int NF_INET_PRE_ROUTING = (int)0L;
+    /**
+     * {@snippet lang=c :
+     * enum nf_inet_hooks.NF_INET_PRE_ROUTING = 0
+     * }
+     */
+    public static int NF_INET_PRE_ROUTING() {
+        return NF_INET_PRE_ROUTING;
+    }
+    private static final int NF_INET_FORWARD = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum nf_inet_hooks.NF_INET_FORWARD = 2
+     * }
+     */
+    public static int NF_INET_FORWARD() {
+        return NF_INET_FORWARD;
+    }
+    private static final int NF_INET_POST_ROUTING = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * enum nf_inet_hooks.NF_INET_POST_ROUTING = 4
+     * }
+     */
+    public static int NF_INET_POST_ROUTING() {
+        return NF_INET_POST_ROUTING;
     }
     private static final int NFPROTO_INET = (int)1L;
     /**
@@ -2893,6 +2956,24 @@ public class Sys extends Sys$shared {
      */
     public static int NFT_JUMP() {
         return NFT_JUMP;
+    }
+    private static final int NFT_GOTO = (int)-4L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_verdicts.NFT_GOTO = -4
+     * }
+     */
+    public static int NFT_GOTO() {
+        return NFT_GOTO;
+    }
+    private static final int NFT_RETURN = (int)-5L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_verdicts.NFT_RETURN = -5
+     * }
+     */
+    public static int NFT_RETURN() {
+        return NFT_RETURN;
     }
     private static final int NFT_MSG_NEWTABLE = (int)0L;
     /**
@@ -3614,6 +3695,15 @@ public class Sys extends Sys$shared {
     public static int NFTA_MATCH_INFO() {
         return NFTA_MATCH_INFO;
     }
+    private static final int NHA_OIF = (int)5L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.NHA_OIF = 5
+     * }
+     */
+    public static int NHA_OIF() {
+        return NHA_OIF;
+    }
     private static final int TCA_ACT_OPTIONS = (int)2L;
     /**
      * {@snippet lang=c :
@@ -3901,6 +3991,15 @@ public class Sys extends Sys$shared {
      */
     public static int RTM_GETNSID() {
         return RTM_GETNSID;
+    }
+    private static final int RTM_GETNEXTHOP = (int)106L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.RTM_GETNEXTHOP = 106
+     * }
+     */
+    public static int RTM_GETNEXTHOP() {
+        return RTM_GETNEXTHOP;
     }
     private static final int RTM_NEWLINKPROP = (int)108L;
     /**
@@ -4847,6 +4946,24 @@ public class Sys extends Sys$shared {
     public static int MAP_HUGE_2MB() {
         return MAP_HUGE_2MB;
     }
+    private static final int NTF_PROXY = (int)8L;
+    /**
+     * {@snippet lang=c :
+     * #define NTF_PROXY 8
+     * }
+     */
+    public static int NTF_PROXY() {
+        return NTF_PROXY;
+    }
+    private static final int NTF_EXT_LEARNED = (int)16L;
+    /**
+     * {@snippet lang=c :
+     * #define NTF_EXT_LEARNED 16
+     * }
+     */
+    public static int NTF_EXT_LEARNED() {
+        return NTF_EXT_LEARNED;
+    }
     private static final int NETNSA_NSID_NOT_ASSIGNED = (int)-1L;
     /**
      * {@snippet lang=c :
@@ -5423,6 +5540,15 @@ public class Sys extends Sys$shared {
     public static int OFFSETOF_flock_l_start() {
         return OFFSETOF_flock_l_start;
     }
+    private static final int OFFSETOF_ndmsg_ndm_flags = (int)10L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_ndmsg_ndm_flags 10
+     * }
+     */
+    public static int OFFSETOF_ndmsg_ndm_flags() {
+        return OFFSETOF_ndmsg_ndm_flags;
+    }
     private static final int OFFSETOF_ndmsg_ndm_ifindex = (int)4L;
     /**
      * {@snippet lang=c :
@@ -5629,6 +5755,15 @@ public class Sys extends Sys$shared {
      */
     public static int SIZEOF_nfgenmsg() {
         return SIZEOF_nfgenmsg;
+    }
+    private static final int SIZEOF_nhmsg = (int)8L;
+    /**
+     * {@snippet lang=c :
+     * #define SIZEOF_nhmsg 8
+     * }
+     */
+    public static int SIZEOF_nhmsg() {
+        return SIZEOF_nhmsg;
     }
     private static final int SIZEOF_rtnexthop = (int)8L;
     /**

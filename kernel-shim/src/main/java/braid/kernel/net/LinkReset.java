@@ -7,14 +7,18 @@ import braid.kernel.netlink.NetlinkMessage;
 import braid.kernel.netlink.NetlinkSocket;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Sets a NIC down and up. That frees the frames in its queues, and lets its driver start the
 /// hardware anew.
 ///
-/// The kernel takes the NIC's VLAN devices down with it, and deletes the IPv6 addresses and the
-/// routes of all of them. It then brings every VLAN device up, even one that was down. [#finish]
-/// undoes both.
+/// The kernel takes the NIC's VLAN devices down with it, and deletes the IPv6 addresses, the routes
+/// and the neighbours of all of them. It then brings every VLAN device up, even one that was down.
+/// [#finish] undoes both. It cannot restore nexthop objects; see [#losesNexthops].
 ///
 /// **Thread**: one at a time; a driver may block it for seconds. **Errors**: [LinuxException].
 public final class LinkReset {
@@ -41,6 +45,7 @@ public final class LinkReset {
       }
     }
     reset.repairs.addAll(AddressMove.restoration(netlink, affected));
+    reset.repairs.addAll(StaticNeighbours.restoration(netlink, indexes(affected)));
     String tried = "reset " + nic.name();
     try (NetlinkSocket socket = new NetlinkSocket(0)) {
       int errno =
@@ -52,6 +57,36 @@ public final class LinkReset {
       }
     }
     return reset;
+  }
+
+  /// Whether a reset could delete nexthop objects, and the routes that use them. The kernel does so
+  /// when their interface loses its carrier, and accepts them again only with one.
+  public static boolean losesNexthops(Netlink netlink, Link nic) {
+    List<Link> all = netlink.links();
+    List<Link> above = new ArrayList<>(List.of(nic));
+    for (int i = 0; i < above.size() && i < all.size(); i++) {
+      Link below = above.get(i);
+      // A veth's `lower` is its peer, and a bridge that has failed over keeps its carrier.
+      all.stream()
+          .filter(link ->
+              link.index() == below.master()
+                  ? !link.kind().equals("bridge")
+                  : link.lower() == below.index() && !link.kind().equals("veth"))
+          .forEach(above::add);
+    }
+    Set<Integer> used =
+        netlink.list(
+            NetlinkMessage.all(Sys.RTM_GETNEXTHOP(), Sys.SIZEOF_nhmsg(), 0),
+            "list nexthop objects",
+            HashSet<Integer>::new,
+            (links, body) ->
+                links.add(
+                    NetlinkMessage.unsigned(body.asSlice(Sys.SIZEOF_nhmsg()), Sys.NHA_OIF())));
+    return !Collections.disjoint(used, indexes(above));
+  }
+
+  private static Set<Integer> indexes(List<Link> links) {
+    return links.stream().map(Link::index).collect(Collectors.toSet());
   }
 
   private static List<Link> withVlanDevices(Link nic, List<Link> all) {

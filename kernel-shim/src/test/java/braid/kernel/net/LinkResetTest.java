@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -96,6 +97,41 @@ class LinkResetTest {
 
     assertThat(QdiscCounts.of(netlink, Set.of(netlink.requireLink("e1").index(), 999_999)))
         .isEqualTo(new QdiscCounts(0, 0));
+  }
+
+  @Test
+  void neighboursThatAreNotLearnedAreAsBefore() throws Exception {
+    Stream.of(
+            "10.9.0.1 lladdr 02:00:00:00:00:01",
+            "fd09::1 lladdr 02:00:00:00:00:02 router",
+            "10.9.0.3 lladdr 02:00:00:00:00:03 nud noarp",
+            "10.9.0.4 lladdr 02:00:00:00:00:04 nud stale extern_learn",
+            "proxy 10.9.0.9",
+            "proxy fd09::9")
+        .forEach(entry -> ip("neighbour add " + entry + " dev e0"));
+    Supplier<List<String>> entries =
+        () ->
+            (ip("neighbour show nud all") + "\n" + ip("neighbour show proxy"))
+                .lines()
+                .filter(line -> line.matches("(10.9.0.|fd09::)[1349] .*"))
+                .sorted()
+                .toList();
+    List<String> before = entries.get();
+    reset();
+    assertThat(entries.get()).hasSize(6).isEqualTo(before);
+  }
+
+  @Test
+  void nexthopObjectsOnItOrAboveItAreFound() {
+    ip("link add m0 link e0 up type macvlan");
+    space.awaitUp("m0");
+    for (String link : List.of("p0", "e0", "m0")) {
+      ip("nexthop add id 1 dev " + link);
+      assertThat(LinkReset.losesNexthops(netlink, netlink.requireLink("e0")))
+          .as(link)
+          .isEqualTo(!link.equals("p0"));
+      ip("nexthop delete id 1");
+    }
   }
 
   @Test

@@ -131,12 +131,14 @@ final class HungNicReset implements AutoCloseable {
     if (!detector.hangs(sent, () -> NicBacklog.of(kernel, nic), now)) {
       return;
     }
-    if (hasVirtualFunctions(nic)) {
+    String obstacle = obstacle(kernel, nic);
+    if (!obstacle.isEmpty()) {
       detector.pause(now);
       LOG.warn(
-          "bridge {}: {} holds frames and sends none. It is not reset, because its virtual functions may still work",
+          "bridge {}: {} holds frames and sends none. It is not reset, because {}",
           bridge,
-          nic.name());
+          nic.name(),
+          obstacle);
     } else if (ONE_AT_A_TIME.tryAcquire()) {
       holdUplink.accept(detector.pause(now));
       LOG.warn("bridge {}: {} holds frames and sends none, so it is reset", bridge, nic.name());
@@ -152,6 +154,13 @@ final class HungNicReset implements AutoCloseable {
       }
       finish();
     }
+  }
+
+  private static String obstacle(Netlink kernel, Link nic) {
+    if (hasVirtualFunctions(nic)) {
+      return "its virtual functions may still work";
+    }
+    return LinkReset.losesNexthops(kernel, nic) ? "that would delete nexthop objects" : "";
   }
 
   private static boolean hasVirtualFunctions(Link nic) {
