@@ -136,6 +136,16 @@ class PackagedRightsTest {
   }
 
   @Test
+  void deletingTheListOfEarlierGuestsClosesTheirSockets() {
+    host.shell("mkdir /var/lib/braid; echo '{\"format\": 1}' >/var/lib/braid/state.json");
+    start();
+    assertThat(groups()).containsExactly("vm1.sock kvm");
+    host.shell("cd /var/lib/braid; until grep -q kvm state.json; do sleep 0.1; done; rm *.kvm");
+    restart();
+    assertThat(groups()).containsExactly("vm1.sock root");
+  }
+
+  @Test
   void aTakeoverKeepsTheGroupKvmAndRefusesAReadOnlyFolder() {
     host.shell(
         """

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 /// The guests whose sockets stay in the group `kvm`. Up to release 3429368a that was the default on
 /// a host without the group `libvirt-qemu`, and their VMMs may depend on it.
 ///
-/// Their names are in a file beside the saved changes, one on each line. This release writes that
-/// file before any saved change, so saved changes without it are those of an earlier release. A
+/// Their names are in a file beside the saved changes, one on each line. It is made once, for
+/// saved changes that lack this release's mark, so deleting it closes all sockets. A
 /// guest leaves the file when it is removed or gets a `socket-group`, and none is ever added.
 ///
 /// **Thread**: the control thread, or the starting one before.
@@ -40,12 +40,14 @@ public final class KvmGuests {
   /// Reads the file, or makes it at the first start after an earlier release.
   ///
   /// @param config with the saved guests
-  public void open(NodeConfig config) {
+  /// @param marked the saved changes say that the file was made, or is not needed
+  public void open(NodeConfig config, boolean marked) {
     try {
       names.addAll(Files.readAllLines(file(config)));
     } catch (NoSuchFileException _) {
-      if (Files.exists(config.stateFile())
-          || withDefaultGroup(config).anyMatch(guest -> isKvm(guest.socket()))) {
+      if (!marked
+          && (Files.exists(config.stateFile())
+              || withDefaultGroup(config).anyMatch(guest -> isKvm(guest.socket())))) {
         withDefaultGroup(config).filter(KvmGuests::wasKvm).forEach(it -> names.add(it.name()));
         write(config);
       }
@@ -75,11 +77,9 @@ public final class KvmGuests {
     return config.guests().stream().filter(it -> it.listens() && it.access().group() == null);
   }
 
-  /// Call this before changes are saved, when their folder exists.
-  public void beforeSaving(NodeConfig config) {
-    if (Files.notExists(file(config))) {
-      write(config);
-    }
+  /// Whether the file exists, so that the saved changes are to get the mark.
+  public boolean listed(NodeConfig config) {
+    return Files.exists(file(config));
   }
 
   /// Forgets the guests that `config` lacks or gives a group.

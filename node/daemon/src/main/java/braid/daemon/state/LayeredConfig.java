@@ -78,9 +78,9 @@ public final class LayeredConfig {
   ///
   /// @throws ConfigException when the takeover would lose a folder that the node writes to
   public void beforeTakeover(LocatedConfig file) {
-    NodeConfig config = Layers.of(file.config(), read()).config;
-    ReadOnlyFolders.refuse(config, file.places());
-    kvmGuests.open(config);
+    Layers found = Layers.of(file.config(), read());
+    ReadOnlyFolders.refuse(found.config, file.places());
+    kvmGuests.open(found.config, found.saved.marked());
   }
 
   /// The configuration to start with. What does not fit becomes a condition.
@@ -111,7 +111,8 @@ public final class LayeredConfig {
       }
     }
     if (before == null && !bystander) {
-      kvmGuests.open(layers.config);
+      // Saved changes that cannot be read may have the mark.
+      kvmGuests.open(layers.config, saved().marked() || layers.unfit.containsKey(STATE));
     }
     if (!layers.unfit.containsKey(STATE)) {
       kvmGuests.retain(layers.config);
@@ -222,7 +223,7 @@ public final class LayeredConfig {
           "it was changed since the node read it",
           "Run 'braid reload' first");
     }
-    Layers after = Layers.of(layers.file, state);
+    Layers after = Layers.of(layers.file, state.withMark());
     String why = after.unfit.get(subject);
     if (why != null) {
       throw new ConfigException("without the unsaved changes", why);
@@ -232,16 +233,28 @@ public final class LayeredConfig {
     if (state.equals(saved()) && ConfigDiff.between(before, next).isEmpty()) {
       return false;
     }
-    Runnable change =
-        () -> {
-          apply(next, subject);
-          kvmGuests.beforeSaving(next);
-        };
-    store.replace(state, change, () -> apply(before, subject));
+    store.replace(after.saved, () -> apply(next, subject), () -> apply(before, subject));
     layers = after;
     kvmGuests.retain(after.config);
     waiting.retain(after.config, next);
     return true;
+  }
+
+  /// Not at the start, because a takeover that fails must leave the file as the old node knows it.
+  private void markSavedChanges() {
+    Layers now = layers;
+    if (now.saved.marked() || now.unfit.containsKey(STATE) || !kvmGuests.listed(now.config)) {
+      return;
+    }
+    try {
+      if (read().equals(now.saved)) {
+        SavedState marked = now.saved.withMark();
+        store.replace(marked, () -> {}, () -> {});
+        layers = new Layers(now.file, marked, now.config, now.unfit);
+      }
+    } catch (ConfigException | RefusedException _) {
+      // The next second tries again, and a command that saves reports the cause.
+    }
   }
 
   private void apply(NodeConfig next, String from) {
@@ -300,6 +313,7 @@ public final class LayeredConfig {
   public void followDomains() {
     Map<String, String> unfit = new TreeMap<>();
     if (!bystander) {
+      markSavedChanges();
       for (GuestSpec guest : running().guests()) {
         if (guest.perNic().on()) {
           attempt(unfit, "devices of " + guest, () -> addDevices(guest));

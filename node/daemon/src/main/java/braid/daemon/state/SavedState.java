@@ -39,6 +39,8 @@ record SavedState(ObjectNode json) {
   private static final String ADDRESS_OVERRIDES = "address-overrides";
   private static final String GUEST_COMMANDS = "guest-commands";
 
+  private static final String KVM_MARK = "kvm-guests-listed";
+
   /// The keys for which [#command] is known.
   static final List<String> TRACKED_KEYS = List.of("vlan", "mac");
 
@@ -122,6 +124,15 @@ record SavedState(ObjectNode json) {
       }
     }
     return new SavedState(object);
+  }
+
+  /// Whether its guests keep the group `kvm` only if [braid.daemon.host.KvmGuests] lists them.
+  boolean marked() {
+    return json.has(KVM_MARK);
+  }
+
+  SavedState withMark() {
+    return new SavedState(json.deepCopy().put(KVM_MARK, true));
   }
 
   Collection<String> names(Section section) {
