@@ -98,7 +98,14 @@ public final class LibvirtHost {
                 cp -a %2$s/etc %2$s/layer/
                 mkdir %2$s/layer/work
                 mount -t overlay overlay -o lowerdir=%1$s/etc:/etc,upperdir=%2$s/layer/etc,workdir=%2$s/layer/work /etc
+                # The checkout, the cache or the JDK may be there.
+                cd /var
                 mount --bind %2$s/var /var
+                for kept in %5$s; do
+                  mkdir -p "/var/$kept"
+                  mount --no-canonicalize --rbind "$kept" "/var/$kept"
+                done
+                cd /
                 # virt-install does not start without this list of names.
                 install -D /dev/null /var/lib/usbutils/usb.ids
                 mount --bind %2$s/run /run
@@ -116,8 +123,20 @@ public final class LibvirtHost {
                 hostname %3$s
                 PATH=/run/bin:$PATH exec libvirtd --listen
                 """
-                    .formatted(packages, root, space.name(), files.virtinst())));
+                    .formatted(packages, root, space.name(), files.virtinst(), keptInVar())));
     await().atMost(WAIT).until(() -> Files.exists(root.resolve("run/libvirt/libvirt-sock")));
+  }
+
+  /// Shell words for the folders below /var that the host's programs come from, relative to it.
+  private static String keptInVar() {
+    return Stream.concat(
+            Stream.of(
+                Path.of(".."), GuestFiles.here().cache(), Path.of(System.getProperty("java.home"))),
+            Stream.of(System.getProperty("user.home") + "/.m2").map(Path::of))
+        .map(folder -> folder.toAbsolutePath().normalize())
+        .filter(folder -> folder.startsWith("/var") && Files.isDirectory(folder))
+        .map(folder -> quoted(Path.of("/var").relativize(folder).toString()))
+        .collect(Collectors.joining(" "));
   }
 
   private static String quoted(String word) {
@@ -192,11 +211,16 @@ public final class LibvirtHost {
     return run("virsh", "dumpxml", "--inactive", "--security-info", domain);
   }
 
+  /// One of its files, as other processes reach it.
+  Path file(String path) {
+    return Path.of("/proc/" + daemon.pid() + "/root" + path);
+  }
+
   /// Connects to the agent of a running domain.
   ///
   /// @param socket of the domain's channel, as this host sees it
   public Agent agent(String socket) throws IOException {
-    var address = UnixDomainSocketAddress.of("/proc/" + daemon.pid() + "/root" + socket);
+    var address = UnixDomainSocketAddress.of(file(socket));
     SocketChannel channel = testbed.own(SocketChannel.open(address));
     Agent agent = new Agent(socket, Channels.newOutputStream(channel));
     var answers = new BufferedReader(Channels.newReader(channel, StandardCharsets.ISO_8859_1));

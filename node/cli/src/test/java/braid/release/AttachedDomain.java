@@ -1,5 +1,6 @@
 package braid.release;
 
+import braid.port.text.ShellWord;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -7,27 +8,39 @@ import java.nio.file.Path;
 final class AttachedDomain {
   /// Starts libvirtd from the packages that `./dev setup` has unpacked, and then the node.
   static final String HOST =
-      """
-      packages=${BRAID_CACHE:-$HOME/.cache/braid}/libvirt/root
-      mkdir /run/etc /run/work
-      mount -t overlay overlay -o "lowerdir=$packages/usr:/usr" /usr
-      mount -t overlay overlay -o "lowerdir=$packages/etc:/etc,upperdir=/run/etc,workdir=/run/work" /etc
-      mount -t tmpfs tmpfs /var
-      mkdir /var/lib
-      ln -s /run /var/run
-      getent group kvm || echo kvm:x:64054: >>/etc/group
-      getent group libvirt-qemu || echo libvirt-qemu:x:64055: >>/etc/group
-      getent passwd libvirt-qemu || echo libvirt-qemu:x:64055:64055::/:/bin/false >>/etc/passwd
-      printf '%s\\n' 'security_driver = "none"' 'cgroup_controllers = []' >/etc/libvirt/qemu.conf
-      echo 'auth_unix_rw = "none"' >/etc/libvirt/libvirtd.conf
-      # With a /dev/kvm that only root may open, libvirt probes QEMU many times in each command.
-      install -m 0 /dev/null /run/no-kvm
-      [ ! -e /dev/kvm ] || mount --bind /run/no-kvm /dev/kvm
-      export PATH=/usr/sbin:/usr/bin
-      libvirtd &
-      until [ -e /run/libvirt/libvirt-sock ]; do kill -0 $!; sleep 0.1; done
-      definition() { virsh dumpxml --inactive web1; }
-      """
+      "CHECKOUT="
+          + ShellWord.of(Path.of("..").toAbsolutePath().normalize().toString())
+          + "\n"
+          + """
+          packages=${BRAID_CACHE:-$HOME/.cache/braid}/libvirt/root
+          mkdir /run/etc /run/work
+          mount -t overlay overlay -o "lowerdir=$packages/usr:/usr" /usr
+          mount -t overlay overlay -o "lowerdir=$packages/etc:/etc,upperdir=/run/etc,workdir=/run/work" /etc
+          (
+            cd /var
+            mount -t tmpfs tmpfs /var
+            # The jars, the JDK and the checkout may be there.
+            for kept in "$HOME" "${program[0]%/bin/java}" "$CHECKOUT"; do
+              [[ $kept = /var/?* ]] || continue
+              mkdir -p "$kept"
+              mount --no-canonicalize --rbind "${kept#/var/}" "$kept"
+            done
+          )
+          mkdir -p /var/lib
+          ln -s /run /var/run
+          getent group kvm || echo kvm:x:64054: >>/etc/group
+          getent group libvirt-qemu || echo libvirt-qemu:x:64055: >>/etc/group
+          getent passwd libvirt-qemu || echo libvirt-qemu:x:64055:64055::/:/bin/false >>/etc/passwd
+          printf '%s\\n' 'security_driver = "none"' 'cgroup_controllers = []' >/etc/libvirt/qemu.conf
+          echo 'auth_unix_rw = "none"' >/etc/libvirt/libvirtd.conf
+          # With a /dev/kvm that only root may open, libvirt probes QEMU many times in each command.
+          install -m 0 /dev/null /run/no-kvm
+          [ ! -e /dev/kvm ] || mount --bind /run/no-kvm /dev/kvm
+          export PATH=/usr/sbin:/usr/bin
+          libvirtd &
+          until [ -e /run/libvirt/libvirt-sock ]; do kill -0 $!; sleep 0.1; done
+          definition() { virsh dumpxml --inactive web1; }
+          """
           + StoredFiles.BRIDGED_HOST;
 
   private static final String DOMAIN =
