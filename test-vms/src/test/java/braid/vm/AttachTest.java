@@ -82,7 +82,7 @@ class AttachTest {
             "-    <interface type='bridge'>",
             "+    <interface type='vhostuser'>",
             "package in the machine first",
-            "Anti-spoofing",
+            "anti-spoof=off",
             "memory is shared",
             "domifstat",
             "--receive-offloads off",
@@ -192,7 +192,8 @@ class AttachTest {
     // libvirt sorts the controllers that it has added when it next reads the definition.
     host.run("sh", "-c", "virsh dumpxml \"$0\" | virsh define /dev/stdin", name);
     String before = state();
-    assertThat(host.braid("attach", name, "--ssi")).contains("guest my-old-vm-s-id");
+    refuses("is a macvtap", "attach", name);
+    assertThat(host.braid("attach", name, "--ssi", "--force")).contains("guest my-old-vm-s-id");
     assertThat(host.definition(name)).contains("memAccess='shared'");
     assertThat(devicesInQemu(name))
         .contains("ctrl_vlan = false", "rx_queue_size = 512", "iommu_platform = true");
@@ -218,12 +219,13 @@ class AttachTest {
     refuses("Choose one with --mac: 52:54:00:00:00:0a (network lan)", "attach", "vm1");
     host.braid("attach", "vm1", "--mac", "52:54:00:00:00:0A");
     refuses("network 'nat', but bond all uses br0", "attach", "vm1", "--mac", "52:54:00:00:00:0b");
-    host.braid("attach", "vm1", "--mac", "52:54:00:00:00:0b", "--force", "--anti-spoof", "off");
+    host.braid("attach", "vm1", "--mac", "52:54:00:00:00:0b", "--force", "--anti-spoof", "on");
     host.shell("virt-clone --original vm1 --name copy --auto-clone");
     refuses("is a clone", "attach", "copy");
     host.braid("detach", "copy");
     assertThat(host.shell("virsh dumpxml copy; virsh undefine copy")).doesNotContain("braid");
-    assertThat(savedGuests()).contains("vm1-00000a", "vlan:20", "vm1-00000b", "anti-spoof:off");
+    assertThat(savedGuests())
+        .contains("vm1-00000a", "vlan:20", "vm1-00000b", "anti-spoof:off", "anti-spoof:on");
     host.braid("detach", "vm1");
     assertThat(state()).isEqualTo(before);
   }

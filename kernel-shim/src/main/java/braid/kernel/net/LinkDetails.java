@@ -37,10 +37,27 @@ public record LinkDetails(
         .getFirst();
   }
 
+  /// The VLAN that a bridge gives to a new port; 0 for none. Any thread.
+  public static int defaultPvid(Netlink netlink, Link bridge) {
+    return netlink
+        .list(
+            NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_ACK(), bridge.index()),
+            "look at bridge " + bridge.name(),
+            ArrayList<Integer>::new,
+            (found, body) ->
+                found.add(
+                    NetlinkMessage.unsigned(
+                        data(body.asSlice(ifinfomsg.sizeof())), Sys.IFLA_BR_VLAN_DEFAULT_PVID())))
+        .getFirst();
+  }
+
+  private static MemorySegment data(MemorySegment attributes) {
+    return NetlinkMessage.find(
+        NetlinkMessage.find(attributes, Sys.IFLA_LINKINFO()), Sys.IFLA_INFO_DATA());
+  }
+
   static LinkDetails parse(String kind, MemorySegment attributes) {
-    MemorySegment data =
-        NetlinkMessage.find(
-            NetlinkMessage.find(attributes, Sys.IFLA_LINKINFO()), Sys.IFLA_INFO_DATA());
+    MemorySegment data = data(attributes);
     MemorySegment counts = NetlinkMessage.find(attributes, Sys.IFLA_STATS64());
     boolean bridge = kind.equals("bridge");
     boolean filters = bridge && NetlinkMessage.unsigned(data, Sys.IFLA_BR_VLAN_FILTERING()) != 0;

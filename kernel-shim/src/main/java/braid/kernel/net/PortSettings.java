@@ -4,6 +4,7 @@ import braid.kernel.jextract.Sys;
 import braid.kernel.netlink.NetlinkMessage;
 import java.lang.foreign.MemorySegment;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /// The settings of a bridge port that decide which frames pass it, apart from its VLANs.
@@ -78,6 +79,29 @@ public record PortSettings(Map<Integer, Integer> values) {
     }
     next.put(MULTICAST_ROUTER, active ? router : 0);
     return new PortSettings(next);
+  }
+
+  /// Those that keep frames from a station which a new port would pass, in the words of `bridge link`.
+  public List<String> restrictions() {
+    Map<String, Boolean> all =
+        Map.of(
+            "isolated on",
+            values.getOrDefault(ISOLATED, 0) != 0,
+            "locked on",
+            values.getOrDefault(LOCKED, 0) != 0,
+            "proxy_arp on",
+            values.getOrDefault(PROXY_ARP, 0) != 0,
+            "neigh_suppress on",
+            values.getOrDefault(NEIGHBOUR_SUPPRESS, 0) != 0,
+            "learning off",
+            values.getOrDefault(LEARNING, 1) == 0,
+            "flood off",
+            values.getOrDefault(Sys.IFLA_BRPORT_UNICAST_FLOOD(), 1) == 0,
+            "mcast_flood off",
+            values.getOrDefault(MULTICAST_FLOOD, 1) == 0,
+            "bcast_flood off",
+            values.getOrDefault(Sys.IFLA_BRPORT_BCAST_FLOOD(), 1) == 0);
+    return all.keySet().stream().filter(flag -> all.getOrDefault(flag, false)).sorted().toList();
   }
 
   void write(NetlinkMessage out) {

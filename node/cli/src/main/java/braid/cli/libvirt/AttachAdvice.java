@@ -69,7 +69,7 @@ record AttachAdvice(Domain domain, Attacher.Request request, UndoLog.Guest guest
                 ? "The guest has view=on, so that list names the hosts and their NICs. 'braid guests set %s view=' hides the names."
                 : "That list names the hosts and their NICs only after 'braid guests set %s view=on'.")
             .formatted(guest.name()));
-    if (!"off".equals(request.settings().get("anti-spoof"))) {
+    if (!"off".equals(guest.settings().get("anti-spoof"))) {
       lines.add(
           "Anti-spoofing will stop further MAC addresses, such as those of macvlan containers. Permit them with --allow or --anti-spoof off, or later with 'braid guests set'.");
     }

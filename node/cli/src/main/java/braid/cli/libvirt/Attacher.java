@@ -28,7 +28,7 @@ public final class Attacher {
   /// @param mac      chooses the interface; empty for the only one
   /// @param settings of the guest, besides those that are carried over
   /// @param frontEnd the machine gets an IOMMU
-  /// @param force    the interface may be on another network than the node
+  /// @param force    the machine may reach others than before, and be reached by them
   /// @param qemu     finds the version of an emulator, which runs with KVM or without
   public record Request(
       String mac,
@@ -84,12 +84,12 @@ public final class Attacher {
     if (request.frontEnd) {
       settings.put("view", "on");
     }
+    if (!port.oneAddress() && !settings.containsKey("allow") && !settings.containsKey("per-nic")) {
+      settings.putIfAbsent("anti-spoof", "off");
+    }
     GuestPlan plan = node.plan(name, settings, port.hostInterface());
-    if (!plan.otherNetwork().isEmpty() && !request.force) {
-      throw new RefusedException(
-          CONFLICT,
-          "interface %s is on %s, but %s".formatted(mac, port.place(), plan.otherNetwork()),
-          "Add --force to move it to the node's network, where its IP addresses may not work and other hosts can reach it.");
+    if (!request.force) {
+      refuseOtherReach(nic, port, plan);
     }
     new DomainEdit(definition, nic, pieces(plan, port)).apply();
     UndoLog.Guest guest =
@@ -110,6 +110,29 @@ public final class Attacher {
     commit(guest, backup, earlier.isEmpty());
     notes.add("'braid detach' undoes this. The former definition is in " + backup.file() + ".");
     return new DomainReport(domain.name(), List.of(name), true, "", notes);
+  }
+
+  /// One refusal names all that `--force` would accept.
+  private void refuseOtherReach(XmlElement nic, FormerPort port, GuestPlan plan) {
+    List<String> reasons = new ArrayList<>();
+    if (!plan.otherNetwork().isEmpty()) {
+      reasons.add("is on %s, but %s".formatted(port.place(), plan.otherNetwork()));
+    }
+    if (port.macvtap()) {
+      reasons.add("is a macvtap, which keeps the machine from its host");
+    }
+    List<String> lost = HostRestrictions.of(domain, nic, port);
+    if (!lost.isEmpty()) {
+      reasons.add("would bypass " + String.join(", ", lost));
+    }
+    if (!reasons.isEmpty()) {
+      throw new RefusedException(
+          CONFLICT,
+          "interface " + nic.text("mac/@address") + " " + String.join("; it also ", reasons),
+          plan.otherNetwork().isEmpty()
+              ? "Leave the machine on its bridge and see 'braid protect --help', or add --force if it may do without that."
+              : "Add --force to move it to the node's network, where its IP addresses may not work and other hosts can reach it.");
+    }
   }
 
   private XmlElement chooseInterface() {
@@ -217,13 +240,9 @@ public final class Attacher {
     Qemu qemu =
         request.qemu.apply(
             definition.text("devices/emulator"), definition.get("type").equals("kvm"));
-    List<Vmm.Piece> pieces =
-        new ArrayList<>(
-            request.frontEnd
-                ? Vmm.LIBVIRT.frontEndPieces(devices, qemu, Vmm.MEMORY)
-                : Vmm.LIBVIRT.pieces(devices.getFirst(), qemu, Vmm.MEMORY));
-    pieces.add(Vmm.fixedOffloads(request.frontEnd ? devices : devices.subList(0, 1)));
-    return pieces;
+    return request.frontEnd
+        ? Vmm.LIBVIRT.frontEndPieces(devices, qemu, Vmm.MEMORY)
+        : Vmm.LIBVIRT.pieces(devices.getFirst(), qemu, Vmm.MEMORY);
   }
 
   private void commit(UndoLog.Guest guest, DefinitionBackup backup, boolean first) {

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Tells the node of a starting domain, by the file that the hook itself writes for other domains.
@@ -17,11 +18,14 @@ import java.util.stream.Collectors;
 /// @param file in the hook's folder, named after the domain's UUID
 record DomainRegistration(Path file) {
   /// Asks for an automatic guest for each of these interfaces.
-  void write(List<SocketInterface> automatic) {
+  ///
+  /// @param unguarded the sockets of those that were attached without anti-spoofing
+  void write(List<SocketInterface> automatic, Set<String> unguarded) {
     String lines =
         automatic.stream()
-            .map(
-                nic -> "%s %s %d %s\n".formatted(nic.mode(), nic.mac(), nic.queues(), nic.socket()))
+            .map(nic ->
+                "%s %s %d %s\n".formatted(nic.mode(), nic.mac(), nic.queues(), nic.socket())
+                    + (unguarded.contains(nic.socket()) ? "unguarded " + nic.socket() + "\n" : ""))
             .collect(Collectors.joining());
     try {
       Path hidden = Files.writeString(file.resolveSibling("." + file.getFileName()), lines);

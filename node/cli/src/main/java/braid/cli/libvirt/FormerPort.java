@@ -15,7 +15,14 @@ import java.util.stream.Stream;
 /// @param hostInterface the bridge or interface that it is connected to; empty for none
 /// @param place         the same for messages
 /// @param settings      those of a guest that keep its address, VLAN, MTU and queues
-record FormerPort(String hostInterface, String place, Map<String, String> settings) {
+/// @param macvtap       it is no port of a bridge, and does not reach its host
+/// @param oneAddress    it gets unicast only for the interface's MAC address
+record FormerPort(
+    String hostInterface,
+    String place,
+    Map<String, String> settings,
+    boolean macvtap,
+    boolean oneAddress) {
   /// The children of an interface that describe the host's side, which the guest replaces.
   static final List<String> REPLACED =
       List.of("source", "target", "vlan", "mtu", "tune", "backend", "port");
@@ -27,6 +34,7 @@ record FormerPort(String hostInterface, String place, Map<String, String> settin
   /// Restrictions and switches that an interface, a port group or a network may have.
   private static final String LOST =
       "bandwidth | virtualport | port[@isolated='yes'] | vlan[@trunk='yes'] | link[@state='down']"
+          + " | vlan[tag[2] or tag/@nativeMode]"
           + " | source[@mode='private'] | forward[@mode='private' or @mode='hostdev']";
 
   /// Reads an `<interface>`, and refuses one that would lose something.
@@ -50,8 +58,44 @@ record FormerPort(String hostInterface, String place, Map<String, String> settin
       host = network.text("bridge/@name | self::*[not(bridge/@name)]/forward/interface/@dev");
       place = "libvirt's network '" + network.text("name") + "'";
     }
+    refuseLosses(layers, subject, place);
+    Map<String, String> settings = new TreeMap<>();
+    Map.of(
+            "mac",
+            "mac/@address",
+            "vlan",
+            "vlan/tag/@id[. > 0]",
+            "mtu",
+            "mtu/@size",
+            "queues",
+            "driver/@queues")
+        .forEach((key, path) ->
+            layers.stream()
+                .filter(layer -> layer.has(path))
+                .findFirst()
+                .ifPresent(layer -> settings.put(key, layer.text(path))));
+    XmlElement last = layers.getLast();
+    boolean macvtap =
+        type.equals("direct")
+            || last.has(
+                "forward[@mode='vepa' or @mode='passthrough'] | self::*[not(bridge/@name)]/forward[@mode='bridge']");
+    boolean ownFilters =
+        layers.stream()
+            .map(layer -> layer.get("trustGuestRxFilters"))
+            .filter(value -> !value.isEmpty())
+            .findFirst()
+            .orElse("no")
+            .equals("yes");
+    boolean oneAddress =
+        macvtap
+            ? !ownFilters && !last.has("*[@mode='passthrough']")
+            : last.has("bridge[@macTableManager='libvirt']");
+    return new FormerPort(host, place, settings, macvtap, oneAddress);
+  }
+
+  private static void refuseLosses(List<XmlElement> layers, String subject, String place) {
     for (XmlElement layer : layers) {
-      boolean own = layer.equals(nic);
+      boolean own = layer.equals(layers.getFirst());
       Stream<XmlElement> unknown =
           layer.all("*").stream()
               .filter(
@@ -69,22 +113,6 @@ record FormerPort(String hostInterface, String place, Map<String, String> settin
                 .formatted(own ? "edit" : "net-edit"));
       }
     }
-    Map<String, String> settings = new TreeMap<>();
-    Map.of(
-            "mac",
-            "mac/@address",
-            "vlan",
-            "vlan/tag/@id[. > 0]",
-            "mtu",
-            "mtu/@size",
-            "queues",
-            "driver/@queues")
-        .forEach((key, path) ->
-            layers.stream()
-                .filter(layer -> layer.has(path))
-                .findFirst()
-                .ifPresent(layer -> settings.put(key, layer.text(path))));
-    return new FormerPort(host, place, settings);
   }
 
   private static void refuseDevice(XmlElement nic, String subject) {

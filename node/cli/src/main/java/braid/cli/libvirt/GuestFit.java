@@ -15,7 +15,8 @@ record GuestFit(
     UndoLog.Guest recorded, SocketInterface nic, Map<String, String> served, boolean attachedHere) {
   /// The settings that `attach` records for any domain. All others come from its options.
   private static final Set<String> PLAIN =
-      Set.of("socket", "mac", "vlan", "mtu", "queues", "view", "bond", "nic", "devices");
+      Set.of(
+          "socket", "mac", "vlan", "mtu", "queues", "view", "bond", "nic", "devices", "anti-spoof");
 
   /// Whether an automatic guest must not take the place of the node's own.
   boolean needsOwnGuest() {

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /// Refuses the start of an attached domain that cannot work. QEMU waits for its socket without a
 /// limit, and at boot libvirt waits for QEMU before it starts another domain or serves a client.
@@ -75,7 +76,12 @@ public final class StartCheck {
       List<SocketInterface> connecting = nics.stream().filter(SocketInterface::connects).toList();
       // The registration would replace the automatic guest of another machine at the same socket.
       awaitSockets(connecting, false);
-      registration.write(automatic);
+      registration.write(
+          automatic,
+          recorded.stream()
+              .filter(guest -> "off".equals(guest.settings().get("anti-spoof")))
+              .map(UndoLog.Guest::socket)
+              .collect(Collectors.toSet()));
       for (UndoLog.Guest guest : recorded) {
         boolean keep = guest.keepsCarrier() && domain.all("devices/interface").size() == 1;
         at(guest.socket(), nics).ifPresent(nic -> registration.keepCarrier(nic, keep));

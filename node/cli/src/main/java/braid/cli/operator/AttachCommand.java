@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -66,8 +67,9 @@ public final class AttachCommand implements Runnable {
   @Option(
       names = "--anti-spoof",
       paramLabel = "on|off",
-      description = "Whether frames from other MAC addresses are dropped; default on.")
-  private OnOff antiSpoof = OnOff.ON;
+      description =
+          "Whether frames from other MAC addresses are dropped; default off, as on a bridge. --allow and --per-nic turn it on.")
+  private @Nullable OnOff antiSpoof;
 
   @Option(
       names = "--receive-offloads",
@@ -86,7 +88,8 @@ public final class AttachCommand implements Runnable {
 
   @Option(
       names = "--force",
-      description = "Attach an interface that is on another network than the node.")
+      description =
+          "Attach it although that changes who can reach it: it is on another network than the node, on a macvtap, or behind the host's firewall.")
   private boolean force;
 
   /// Made by picocli.
@@ -96,7 +99,7 @@ public final class AttachCommand implements Runnable {
   public void run() {
     Map<String, String> settings = new TreeMap<>();
     settings.put("allow", String.join("+", allow));
-    settings.put("anti-spoof", antiSpoof == OnOff.OFF ? "off" : "");
+    settings.put("anti-spoof", antiSpoof == null ? "" : antiSpoof == OnOff.OFF ? "off" : "on");
     settings.put("receive-offloads", receiveOffloads == OnOff.OFF ? "off" : "");
     settings.put("bond", bond);
     settings.put("nic", nic);

@@ -58,7 +58,8 @@ class DomainEditTest {
     assertThat(domain.text("memoryBacking/access/@mode")).isEqualTo("shared");
     assertThat(domain.text("memoryBacking/source/@type")).isEqualTo(source);
     assertThat(new UndoLog(domain).undo()).isEmpty();
-    assertThat(domain).hasToString(before);
+    // libvirt drops a prefix that is no longer used.
+    assertThat(domain.set("xmlns:qemu", "")).hasToString(before);
   }
 
   @Test

@@ -140,6 +140,7 @@ public record GuestSpec(
           SocketSpec.MODE,
           "mode",
           "queues",
+          "trunk",
           "fixed-memory",
           "receive-offloads");
 
@@ -171,6 +172,7 @@ public record GuestSpec(
           "mtu",
           "queues",
           "vlan",
+          "trunk",
           "rate",
           "anti-spoof",
           "allow",
@@ -323,6 +325,11 @@ public record GuestSpec(
   /// It is on a vhost-user socket, and no kernel interface.
   public boolean vhost() {
     return tap.isEmpty();
+  }
+
+  /// It may use VLANs of its own.
+  public boolean trunk() {
+    return vlan == 0 && vhostUser.trunk();
   }
 
   /// The node makes its socket.

@@ -6,12 +6,14 @@ package braid.daemon.config;
 ///     pages that the IOMMU maps, so a `vfio` NIC may read its memory in place
 /// @param receiveOffloads the guest gets large frames and partial checksums if it negotiates them
 /// @param automaticQueues the guest has no key `queues`, so its VMM chooses the number of pairs
-public record VhostSpec(boolean fixedMemory, boolean receiveOffloads, boolean automaticQueues) {
-  static final VhostSpec DEFAULT = new VhostSpec(false, true, false);
+/// @param trunk a guest without `vlan` may send and receive tagged frames
+public record VhostSpec(
+    boolean fixedMemory, boolean receiveOffloads, boolean automaticQueues, boolean trunk) {
+  static final VhostSpec DEFAULT = new VhostSpec(false, true, false, true);
 
   /// Reads them from all keys of a guest.
   static VhostSpec read(Field field) {
-    return new VhostSpec(false, true, !field.has("queues") && !field.has("tap")).with(field);
+    return new VhostSpec(false, true, !field.has("queues") && !field.has("tap"), true).with(field);
   }
 
   /// The same with the keys that `field` has.
@@ -19,6 +21,7 @@ public record VhostSpec(boolean fixedMemory, boolean receiveOffloads, boolean au
     return new VhostSpec(
         field.flag("fixed-memory", fixedMemory),
         field.flag("receive-offloads", receiveOffloads),
-        automaticQueues);
+        automaticQueues,
+        field.flag("trunk", trunk));
   }
 }

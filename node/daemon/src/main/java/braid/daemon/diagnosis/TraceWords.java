@@ -41,7 +41,9 @@ final class TraceWords {
           case "tx_drop_spoofed" -> "its source address is not the guest's (anti-spoof)";
           case "tx_drop_neighbour_spoofed" -> "it states another's address (anti-spoof)";
           case "tx_drop_tagged" ->
-              "the guest is in VLAN " + guest.vlan() + " and may not send tagged frames";
+              "the guest "
+                  + (guest.vlan() == 0 ? "has 'trunk: off'" : "is in VLAN " + guest.vlan())
+                  + " and may not send tagged frames";
           default -> "its port refuses it";
         };
     return why + ", counted as " + counter;

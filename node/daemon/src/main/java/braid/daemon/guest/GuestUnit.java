@@ -341,7 +341,7 @@ public final class GuestUnit {
         spec.rateMbps() == 0 ? RateLimit.NONE : RateLimit.of(spec.rateMbps() * MEGABIT);
     SwitchPortConfig end =
         SwitchPortConfig.guest(macs.stream().mapToLong(Long::longValue).toArray());
-    return end.vlan(spec.vlan()).trunk(spec.vlan() == 0).limits(sending, RateLimit.NONE);
+    return end.vlan(spec.vlan()).trunk(spec.trunk()).limits(sending, RateLimit.NONE);
   }
 
   /// On the worker: the link behind changed.

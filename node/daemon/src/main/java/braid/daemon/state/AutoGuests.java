@@ -13,11 +13,14 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Finds the vhost-user interfaces of libvirt's domains. Both sources are files that outlive the
@@ -25,7 +28,7 @@ import java.util.stream.Stream;
 ///
 /// | source | has |
 /// |---|---|
-/// | a file for each domain, which the libvirt hook writes | lines `MODE MAC QUEUES PATH` |
+/// | a file for each domain, which the libvirt hook writes | lines `MODE MAC QUEUES PATH`, and `unguarded PATH` for one that was attached without anti-spoofing |
 /// | the folder `hotplug` | sockets at which a QEMU listens; no hook is told of a hot-plug |
 ///
 /// One thread.
@@ -52,7 +55,8 @@ record AutoGuests(Path sockets, Path domains) {
     if (template == null) {
       return List.of();
     }
-    Map<Path, Map<String, String>> found = interfaces();
+    Map<Path, Map<String, String>> found =
+        interfaces(!template.settings().containsKey("anti-spoof"));
     for (GuestSpec guest : config.guests()) {
       // Also the sockets of devices whose NICs this node has not seen yet.
       int devices =
@@ -82,7 +86,8 @@ record AutoGuests(Path sockets, Path domains) {
         : "auto-" + Integer.toHexString(socket.toString().hashCode());
   }
 
-  private Map<Path, Map<String, String>> interfaces() {
+  /// @param followsDomains a domain decides whether it has anti-spoofing
+  private Map<Path, Map<String, String>> interfaces(boolean followsDomains) {
     Map<Path, Map<String, String>> found = new TreeMap<>();
     List<Path> plugged =
         files(sockets.resolve("hotplug")).stream().filter(SocketFiles::isSocket).toList();
@@ -92,24 +97,31 @@ record AutoGuests(Path sockets, Path domains) {
         .filter(socket -> bound.contains(" " + socket + "\n"))
         .forEach(
             socket -> found.put(socket, Map.of("socket", socket.toString(), "mode", "client")));
-    files(domains).stream()
-        .flatMap(file -> text(file).lines())
+    Set<String> lines =
+        files(domains).stream()
+            .flatMap(file -> text(file).lines())
+            .collect(Collectors.toCollection(LinkedHashSet::new));
+    lines.stream()
         .map(LINE::matcher)
         .filter(Matcher::matches)
         .forEach(line -> {
           Path socket = Path.of(line.group(4)).normalize();
           if (socket.startsWith(sockets)) {
-            found.put(
-                socket,
-                Map.of(
-                    "socket",
-                    socket.toString(),
-                    "mode",
-                    line.group(1).equals("client") ? "server" : "client",
-                    "mac",
-                    line.group(2),
-                    "queues",
-                    line.group(3)));
+            Map<String, String> own =
+                new TreeMap<>(
+                    Map.of(
+                        "socket",
+                        socket.toString(),
+                        "mode",
+                        line.group(1).equals("client") ? "server" : "client",
+                        "mac",
+                        line.group(2),
+                        "queues",
+                        line.group(3)));
+            if (followsDomains && lines.contains("unguarded " + line.group(4))) {
+              own.put("anti-spoof", "off");
+            }
+            found.put(socket, own);
           }
         });
     return found;

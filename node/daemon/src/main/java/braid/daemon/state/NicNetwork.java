@@ -24,13 +24,12 @@ record NicNetwork(NicSpec nic, HostSnapshot host) {
   /// @param tag the VLAN of that port, or 0
   Optional<Integer> vlanFor(Link link, int tag) {
     if (link.name().equals(entry()) || link.altnames().contains(entry())) {
-      return tag == 0 || host.details(link).vlanType() == 0
-          ? Optional.of(tag)
-          : throughFilter(link, tag);
+      return tag == 0 || !filters(link) ? Optional.of(tag) : throughFilter(link, tag);
     }
     if (link.kind().equals("bridge")) {
       return Uplinks.of(link, host.links(), false).stream()
-          .flatMap(uplink -> vlanFor(uplink, tag).stream())
+          .flatMap(
+              uplink -> tagAt(link, uplink, tag).flatMap(outer -> vlanFor(uplink, outer)).stream())
           .findFirst();
     }
     // A VLAN device on a port of the NIC's bridge does not qualify: it takes that VLAN's frames
@@ -40,20 +39,28 @@ record NicNetwork(NicSpec nic, HostSnapshot host) {
         : Optional.empty();
   }
 
-  /// Whether a guest without `vlan` could reach VLANs that `link` keeps from an untagged port.
-  boolean escapesVlanFilter(Link link) {
-    if (host.details(link).vlanType() == 0) {
-      return false;
-    }
-    return host.link(nic.interfaceName())
-        .filter(_ -> link.name().equals(nic.bridge()))
-        .map(tap -> host.vlans(tap).stream().anyMatch(range -> !range.pvid()))
-        .orElse(true);
+  private boolean filters(Link link) {
+    return host.details(link).vlanType() != 0;
   }
 
-  private Optional<Integer> throughFilter(Link bridge, int tag) {
+  /// The node's port gets the uplink's VLANs when its bridge is protected, so a guest stays on its
+  /// network only if both ports have that one in the same form.
+  private Optional<Integer> throughFilter(Link bridge, int vlan) {
     return host.link(nic.interfaceName())
-        .filter(tap -> host.vlans(tap).stream().anyMatch(range -> range.contains(tag)))
-        .map(tap -> host.pvid(bridge, tap) == tag ? 0 : tag);
+        .flatMap(tap -> tagAt(bridge, tap, vlan))
+        .filter(tag ->
+            Uplinks.of(bridge, host.links(), false).stream()
+                .allMatch(uplink -> tagAt(bridge, uplink, vlan).equals(Optional.of(tag))));
+  }
+
+  /// The tag that a VLAN of a bridge has beyond a port: 0 for none, and empty if the port lacks it.
+  private Optional<Integer> tagAt(Link bridge, Link port, int vlan) {
+    if (vlan == 0 || !filters(bridge)) {
+      return Optional.of(vlan);
+    }
+    return host.vlans(port).stream()
+        .filter(range -> range.contains(vlan))
+        .findFirst()
+        .map(_ -> host.pvid(bridge, port) == vlan ? 0 : vlan);
   }
 }

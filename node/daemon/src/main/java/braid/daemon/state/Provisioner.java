@@ -27,6 +27,8 @@ import braid.daemon.wiring.Wiring;
 import braid.kernel.filter.BridgePortRules;
 import braid.kernel.net.BridgeLease;
 import braid.kernel.net.Link;
+import braid.kernel.net.LinkDetails;
+import braid.kernel.net.Netlink;
 import braid.port.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -149,7 +151,13 @@ public final class Provisioner implements Provisioning {
     return Section.GUEST.apply(config.running(), name, settings).guest(name).orElseThrow();
   }
 
-  /// Puts the VLAN and the MTU of a port on the host's interface into `settings`.
+  private static int defaultPvid(Link bridge) {
+    try (Netlink netlink = new Netlink()) {
+      return LinkDetails.defaultPvid(netlink, bridge);
+    }
+  }
+
+  /// Puts the VLANs and the MTU of a port on the host's interface into `settings`.
   ///
   /// @return see [GuestPlan#otherNetwork]
   private String inheritNetwork(
@@ -162,19 +170,30 @@ public final class Provisioner implements Provisioning {
             .map(nic -> new NicNetwork(nic, host))
             .toList();
     Optional<Link> link = host.link(interfaceName);
+    Optional<Link> filtering = link.filter(it -> host.details(it).vlanType() != 0);
+    int own = guest.vlan() != 0 ? guest.vlan() : filtering.map(Provisioner::defaultPvid).orElse(0);
+    if (filtering.isPresent()) {
+      // The node's port may carry more VLANs, now or after 'braid protect'.
+      settings.put("trunk", "off");
+      if (own == 0) {
+        return "that bridge gives its ports no VLAN";
+      }
+    }
     for (NicNetwork network : networks) {
-      Optional<Integer> vlan = link.flatMap(it -> network.vlanFor(it, guest.vlan()));
+      Optional<Integer> vlan = link.flatMap(it -> network.vlanFor(it, own));
       if (vlan.isPresent()) {
         settings.compute("vlan", (_, _) -> vlan.get() == 0 ? null : vlan.get().toString());
+        if (vlan.get() != 0) {
+          settings.remove("trunk");
+        }
         settings.putIfAbsent("mtu", Integer.toString(link.orElseThrow().mtu()));
-        return vlan.get() == 0 && network.escapesVlanFilter(link.orElseThrow())
-            ? "the guest could also reach other VLANs, which that bridge's filter prevents now"
-            : "";
+        return "";
       }
     }
     List<String> entries = networks.stream().map(NicNetwork::entry).toList();
-    if (entries.contains(interfaceName) && guest.vlan() != 0) {
-      return "the node's port there does not carry VLAN " + guest.vlan();
+    if (entries.contains(interfaceName) && own != 0) {
+      return "the node's port there and the uplink do not both carry VLAN %d in the same way. 'braid protect' gives that port the uplink's VLANs"
+          .formatted(own);
     }
     return guest.behind()
         + " uses "

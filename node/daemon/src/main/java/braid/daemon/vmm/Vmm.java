@@ -26,6 +26,9 @@ public enum Vmm {
   /// A guest has it without being told.
   private static final int USUAL_MTU = 1500;
 
+  private static final String FIXED_OFFLOADS =
+      "      <qemu:property name='ctrl_guest_offloads' type='bool' value='false'/>\n";
+
   private static final String FIXED_MEMORY =
       "The guest has fixed-memory, so its machine must have no balloon and no virtio-mem.";
 
@@ -161,6 +164,8 @@ public enum Vmm {
               "<memballoon model='none'/>\n"));
     }
     note.clear();
+    // QEMU would confirm a guest's change of offloads without telling the node.
+    note.add("The guest cannot change its receive offloads. A domain has only one such element.");
     StringBuilder properties = new StringBuilder();
     if (qemu.noMsiX()) {
       note.add("Without KVM, QEMU 7.2 crashes unless the device has no MSI-X vectors.");
@@ -170,20 +175,8 @@ public enum Vmm {
       note.add("The MTU, which libvirt 9 cannot set by its own element here.");
       properties.append(property("host_mtu", devices.getFirst().mtu()));
     }
-    if (!note.isEmpty()) {
-      pieces.add(overrides(devices, note, properties.toString()));
-    }
+    pieces.add(overrides(devices, note, properties + FIXED_OFFLOADS));
     return pieces;
-  }
-
-  /// The XML for libvirt that makes a guest's change of its receive offloads fail, because QEMU
-  /// would confirm it without telling the node. libvirt applies it since 8.2.
-  ///
-  /// @param devices of one guest
-  public static Piece fixedOffloads(List<GuestDevice> devices) {
-    String property =
-        "      <qemu:property name='ctrl_guest_offloads' type='bool' value='false'/>\n";
-    return overrides(devices, List.of("The guest cannot change its receive offloads."), property);
   }
 
   private static Piece overrides(List<GuestDevice> devices, List<String> note, String properties) {

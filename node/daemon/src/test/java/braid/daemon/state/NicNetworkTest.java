@@ -32,7 +32,11 @@ class NicNetworkTest {
               new LinkDetails(false, 0, 20, 0, 0),
               6,
               new LinkDetails(false, 0, 30, 0, 0)),
-          Map.of(3, List.of(new Vlans(1, 1, true, true), new Vlans(20, 30, false, false))),
+          Map.of(
+              1,
+              List.of(new Vlans(1, 1, true, true), new Vlans(21, 30, false, false)),
+              3,
+              List.of(new Vlans(1, 1, true, true), new Vlans(20, 30, false, false))),
           List.of(),
           HostSnapshot.EMPTY.routes(),
           HostSnapshot.EMPTY.stations());
@@ -44,21 +48,16 @@ class NicNetworkTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
-      value = {"tap:brd-a,bridge=br0|br0|true", "packet:eth0|br0|true", "packet:eth0|br20|false"})
-  void anUntaggedGuestWouldEscapeAVlanFilter(String nic, String link, boolean escapes) {
-    NicNetwork network = new NicNetwork(NicSpec.option("a=" + nic), HOST);
-    assertThat(network.escapesVlanFilter(HOST.link(link).orElseThrow())).isEqualTo(escapes);
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
       textBlock =
           """
           packet:eth0          | eth0   | 0  | 0
           packet:eth0          | br20   | 0  | 20
           packet:eth0          | br20   | 5  |
           packet:eth0          | virbr0 | 0  |
+          packet:eth0          | br0    | 1  | 0
+          packet:eth0          | br0    | 30 | 30
+          packet:eth0          | br0    | 40 |
+          tap:brd-a,bridge=br0 | br0    | 20 |
           tap:brd-a,bridge=br0 | br0    | 1  | 0
           tap:brd-a,bridge=br0 | br0    | 30 | 30
           tap:brd-a,bridge=br0 | br0    | 40 |

@@ -46,7 +46,7 @@ class VmmTest {
     assertThat(attribute(all, "reconnect", "enabled")).isEqualTo("yes");
     assertThat(attribute(all, "driver", "queues")).isEqualTo("4");
     assertThat(attribute(all, "alias", "name")).as("libvirt takes no dot").isEqualTo("ua-vm_1");
-    assertThat(all.getElementsByTagName("qemu:override").getLength()).isZero();
+    assertThat(attribute(all, "qemu:property", "name")).isEqualTo("ctrl_guest_offloads");
   }
 
   @Test
@@ -87,7 +87,7 @@ class VmmTest {
   void anUnusualMtuIsTold() throws Exception {
     GuestDevice jumbo = new GuestDevice("vm1", "/run/x.sock", MAC, 9000, 1, false);
     Element all = parsed(jumbo, BOOKWORM);
-    assertThat(all.getElementsByTagName("qemu:property").getLength()).isEqualTo(1);
+    assertThat(all.getElementsByTagName("qemu:property").getLength()).isEqualTo(2);
     assertThat(attribute(all, "qemu:property", "name")).isEqualTo("host_mtu");
     assertThat(attribute(all, "qemu:property", "value")).isEqualTo("9000");
     assertThat(Vmm.QEMU.text(jumbo, BOOKWORM, "1G")).contains(",host_mtu=9000\n");
@@ -125,10 +125,8 @@ class VmmTest {
         .contains("size=2G,share=on", "-m 2G", "queues=2", "mac=" + MAC + ",mq=on")
         .contains(override ? ",vectors=0\n" : ",vectors=6\n");
     Element all = parsed(device, qemu);
-    assertThat(all.getElementsByTagName("qemu:override").getLength()).isEqualTo(override ? 1 : 0);
-    if (override) {
-      assertThat(attribute(all, "qemu:device", "alias")).isEqualTo(attribute(all, "alias", "name"));
-    }
+    assertThat(all.getElementsByTagName("qemu:property").getLength()).isEqualTo(override ? 2 : 1);
+    assertThat(attribute(all, "qemu:device", "alias")).isEqualTo(attribute(all, "alias", "name"));
   }
 
   @Test

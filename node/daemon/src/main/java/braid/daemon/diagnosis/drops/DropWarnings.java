@@ -171,19 +171,20 @@ public record DropWarnings(
   private Optional<Condition> tagged(GuestUnit guest, Lasting drops) {
     int vlan = guest.spec().vlan();
     return sender(guest, drops, DropEvidence::tagged)
-        .filter(_ -> vlan != 0)
+        .filter(_ -> !guest.spec().trunk())
         .map(sender ->
             Condition.of(
                 Kind.GUEST_VLAN,
                 GuestUnit.guestName(guest.spec()),
                 Level.WARNING,
-                "%s is confined to VLAN %d, so the frames that %s tags%s are dropped"
+                "%s is confined to %s, so the frames that %s tags%s are dropped"
                     .formatted(
                         guest,
-                        vlan,
+                        vlan == 0 ? "untagged frames" : "VLAN " + vlan,
                         MacAddresses.text(sender.mac()),
                         sender.detail() > 0 ? " for VLAN " + sender.detail() : ""),
-                "Send untagged frames in the guest. If it may reach every VLAN, remove its key 'vlan'"));
+                "Send untagged frames in the guest. If it may reach every VLAN, remove its key "
+                    + (vlan == 0 ? "'trunk'" : "'vlan'")));
   }
 
   private Optional<SenderLog.Sender> sender(
