@@ -145,6 +145,7 @@ public final class Device {
     if (!wanted.equals(member)) {
       leave();
       port.name(wanted.name());
+      worker.run(() -> hooks.bond().repeatAnnouncements());
       hooks.add(this, wanted);
       member = wanted;
       worker.run(() -> hooks.bond().pooling().watch(wanted.name(), load));

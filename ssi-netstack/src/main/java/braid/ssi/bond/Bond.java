@@ -225,6 +225,12 @@ public final class Bond implements Port, AutoCloseable {
     return true;
   }
 
+  /// From now on each announcement is repeated 1, 3 and 7 s later. A guest's bond needs that,
+  /// because a node that is starting may lose the first ones.
+  public void repeatAnnouncements() {
+    stations.repeats = true;
+  }
+
   /// Announces the hosts' addresses again, as after a failover. A device asks for that when its
   /// machine has moved to another host.
   public void announce() {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Repeating.** A guest's announcements can be lost as a whole: a node that is late reads those
 /// of two devices together, and leaves the address with the one that it reads first. Hosts that
-/// only answer would never correct that, so [LearnedHosts] are announced again 1, 3 and 7 s later.
+/// only answer would never correct that, so a guest's bond announces again 1, 3 and 7 s later.
 ///
 /// **Thread**: the bond's.
 final class BondStations implements AnnounceTarget, StationPort {
@@ -51,6 +51,9 @@ final class BondStations implements AnnounceTarget, StationPort {
 
   /// The aliases of receive balancing that stations of the LAN may use.
   final List<AnnounceTarget> aliases = new ArrayList<>();
+
+  /// The members are a guest's devices.
+  boolean repeats;
 
   private final LocalAddresses hosts;
   private final MembersInUse inUse;
@@ -141,7 +144,7 @@ final class BondStations implements AnnounceTarget, StationPort {
       table.seen(own, 0, first, now);
     }
     announcer.announce(this, now, now);
-    if (hosts instanceof LearnedHosts) {
+    if (repeats) {
       repeated = 0;
       repeatAt = now + FIRST_REPEAT_NANOS;
     }
