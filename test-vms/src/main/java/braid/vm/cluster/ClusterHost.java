@@ -3,16 +3,21 @@ package braid.vm.cluster;
 import braid.control.ControlClient;
 import braid.control.Json;
 import braid.vm.Child;
+import braid.vm.Deadline;
 import braid.vm.Namespace;
 import braid.vm.Testbed;
 import braid.vm.TestbedException;
 import braid.vm.cluster.ClusterFault.Kind;
 import braid.vm.exec.LocalLauncher;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -127,6 +132,46 @@ public final class ClusterHost extends Computer {
   /// Returns the command line by which another process of this user runs a program on the host.
   public List<String> commandLine(List<String> command) {
     return testbed.fromOutside(chassis.enter(command));
+  }
+
+  /// Adds a guest with a device for each host's NIC, for a program with an `SsiStack`, and returns
+  /// its [#sockets]. Every user may connect, and the guest learns the NICs' names.
+  public List<Path> addGuest(String name) {
+    List<String> command =
+        new ArrayList<>(
+            List.of("braid", "guests", "add", name, "per-nic=on", "view=on", "socket-mode=0666"));
+    if (wiring == ClusterWiring.SOCKETS) {
+      command.add("socket=" + chassis.controlSocket().resolveSibling(name + ".sock"));
+    }
+    checked(String.join(" ", command), run(command.toArray(String[]::new)));
+    Deadline deadline = Deadline.in(PATIENCE);
+    while (sockets(name).size() < usableNics().size()
+        || !sockets(name).stream().allMatch(Files::exists)) {
+      if (deadline.passed()) {
+        throw new TestbedException(name + " has got only the sockets " + sockets(name));
+      }
+      Deadline.pause(Duration.ofMillis(100));
+    }
+    return sockets(name);
+  }
+
+  /// Returns the sockets of a guest's devices, as processes of this user reach them on any host.
+  ///
+  /// @throws TestbedException if the node has no such guest
+  public List<Path> sockets(String guest) {
+    List<Path> found =
+        ask("guests")
+            .valueStream()
+            .filter(
+                it -> it.required("name").stringValue().matches(Pattern.quote(guest) + "(:\\d+)?"))
+            .map(it -> it.required("socket").stringValue())
+            .filter(socket -> !socket.isEmpty())
+            .map(this::file)
+            .toList();
+    if (found.isEmpty()) {
+      throw new TestbedException(name() + " has no guest '" + guest + "' with a socket");
+    }
+    return found;
   }
 
   /// Boots a guest with Linux's own virtio driver as `vm1`, and waits until it has its address. It

@@ -22,6 +22,16 @@ public final class LanClient extends Computer {
     return address;
   }
 
+  /// Gives it an IPv6 address in `fd77::/64`, and returns that: `fd77::21` for 10.77.0.21.
+  public String enableIpv6() {
+    String address6 = "fd77::" + address.substring(Rig.NETWORK.length());
+    // With its path, because the shell of the QEMU guests would take BusyBox's.
+    check(
+        "set -- $(/bin/ip -o address show to %s); /bin/ip address replace %s/64 dev $2 nodad"
+            .formatted(address, address6));
+    return address6;
+  }
+
   /// Returns its network namespace. That of the gateway also holds the LAN's switch.
   ///
   /// @throws TestbedException with [ClusterWiring#SOCKETS]
