@@ -22,6 +22,7 @@
     <module>virtio-spec</module>
     <module>kernel-shim</module>
     <module>ssi-netstack</module>
+    <module>node/nic</module>
     <module>host-backend</module>
     <module>guest-frontend</module>
     <module>cluster/pki</module>
@@ -30,7 +31,6 @@
     <module>conformance/kit</module>
     <module>conformance/relay</module>
     <module>conformance/tests</module>
-    <module>node/nic</module>
     <module>node/control</module>
     <module>node/daemon</module>
     <module>node/cli</module>

@@ -57,7 +57,7 @@ need_long_tests() {
   need_browser
   need_packages "the tests of completion" fish zsh
   need_packages "the tests of network boot" dnsmasq-base ipxe-qemu ovmf u-boot-qemu u-boot-tools
-  need_packages "the tests with network daemons" keepalived dnsmasq-base radvd
+  need_packages "the tests with network daemons" keepalived dnsmasq-base radvd bind9-dnsutils curl
 }
 
 need_all_tests() {

@@ -12,6 +12,7 @@
     <dependency><groupId>braid</groupId><artifactId>virtio-spec</artifactId></dependency>
     <dependency><groupId>braid</groupId><artifactId>kernel-shim</artifactId></dependency>
     <dependency><groupId>braid</groupId><artifactId>ssi-netstack</artifactId></dependency>
+    <dependency><groupId>braid</groupId><artifactId>nic</artifactId></dependency>
     <dependency><groupId>braid</groupId><artifactId>host-backend</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
     <dependency><groupId>braid</groupId><artifactId>port</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

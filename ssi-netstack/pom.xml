@@ -9,6 +9,8 @@
   <description>The single system image: bond, monitors, announcements</description>
   <dependencies>
     <dependency><groupId>braid</groupId><artifactId>port</artifactId></dependency>
+    <!-- Only for programs that use the datagram channel, which name Netty themselves. -->
+    <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId><optional>true</optional></dependency>
     <dependency><groupId>braid</groupId><artifactId>port</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -7,6 +7,7 @@ module braid.guest {
   requires transitive braid.virtio;
   requires transitive braid.kernel;
   requires transitive braid.ssi;
+  requires braid.nic;
 
   exports braid.guest;
   exports braid.guest.ssi;

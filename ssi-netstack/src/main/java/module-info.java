@@ -4,8 +4,12 @@
 module braid.ssi {
   requires static transitive org.jspecify;
   requires transitive braid.port;
+  requires static io.netty.buffer;
+  requires static io.netty.common;
+  requires static io.netty.transport;
 
   exports braid.ssi;
+  exports braid.ssi.ip;
   exports braid.ssi.announce to
       braid.daemon;
   exports braid.ssi.beacon to

@@ -10,5 +10,6 @@ module braid.nic {
   exports braid.nic to
       braid.bench,
       braid.daemon,
+      braid.guest,
       braid.vm;
 }

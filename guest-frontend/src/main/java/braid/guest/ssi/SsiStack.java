@@ -19,10 +19,14 @@ import braid.port.Port;
 import braid.port.Worker;
 import braid.port.thread.Threads;
 import braid.ssi.BondMode;
+import braid.ssi.ip.IpConfig;
+import braid.ssi.ip.IpHost;
+import braid.ssi.ip.IpPrefix;
 import braid.ssi.view.NicList;
 import braid.ssi.wire.Macs;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,6 +37,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +51,8 @@ import org.slf4j.LoggerFactory;
 ///   ...
 /// }
 /// ```
+/// A server needs no pump of its own: see [#tap] and [#host].
+///
 /// The port is a bond. It fails over when a device loses its link or its socket, and when a node
 /// that has answered its continuity check falls silent. It does so inside [Port#receive], so a pump
 /// must call that in every turn, with a `max` of 0 if it has no room. Whatever stops the frames
@@ -83,9 +90,10 @@ public final class SsiStack implements AutoCloseable {
   private static final int OVERHEAD_BYTES =
       Frame.HEADER_BYTES + Ethernet.HEADER_BYTES + 2 * Ethernet.TAG_BYTES;
 
-  /// The devices get their memory before they tell their MTU, so the default pool has room for
-  /// jumbo frames. Beyond that MTU it has fewer frames.
-  private static final long DEFAULT_POOL_BYTES = FramePool.bytesFor(FRAMES, 9000 + OVERHEAD_BYTES);
+  /// The devices get their memory before they tell their MTU, so the default pool has what a TAP
+  /// needs, which also holds jumbo frames. Beyond an MTU of 12,000 it has fewer frames.
+  private static final long DEFAULT_POOL_BYTES =
+      FramePool.bytesFor(StackTap.FRAMES, StackTap.FRAME_BYTES);
 
   private final DeviceWorker worker;
   private final boolean sockets;
@@ -112,6 +120,11 @@ public final class SsiStack implements AutoCloseable {
   private volatile @Nullable FramePool pool;
 
   private volatile boolean closed;
+
+  /// At most one of them takes the port's frames.
+  private @Nullable StackTap tap;
+
+  private @Nullable IpHost host;
 
   private SsiStack(Builder settings, DeviceWorker worker) {
     this.worker = worker;
@@ -451,7 +464,11 @@ public final class SsiStack implements AutoCloseable {
     List<Device> all = members.devices();
     offloads = members.offloads();
     followMtu();
-    worker.run(() -> problems.look(all, pool(), worker.worker().clock().nanos()));
+    StackTap kernel = tap;
+    if (kernel != null) {
+      kernel.follow(mtu, offloads);
+    }
+    worker.run(() -> problems.look(all, pool(), kernel, worker.worker().clock().nanos()));
     state.publish(new StackState.Status(nics, List.copyOf(shown), problems.report()));
   }
 
@@ -466,6 +483,65 @@ public final class SsiStack implements AutoCloseable {
   /// after [#close], it drops what is sent.
   public Port port() {
     return port;
+  }
+
+  /// Makes the stack an interface of the kernel, on which any server can run. It has the stack's MAC
+  /// address, follows its MTU, carrier and speed, and goes with [#close]. It takes all frames of
+  /// [#port] and the memory of [#pool], which is empty from then on. It needs `CAP_NET_ADMIN`.
+  ///
+  /// @param name of the interface, 1 to 15 bytes
+  /// @param addresses that it gets, such as `10.77.0.50/24`
+  public void tap(String name, String... addresses) {
+    List<IpPrefix> prefixes = Stream.of(addresses).map(IpPrefix::of).toList();
+    change(() ->
+        locked(() -> {
+          checkUnused();
+          if (area.frames().byteSize() < DEFAULT_POOL_BYTES) {
+            throw new IllegalStateException(
+                "a TAP needs the memory of the default pool. Open the stack without frames(count, bytes)");
+          }
+          List<Frame> pooled = worker.call(this::takeWholePool);
+          try {
+            tap = new StackTap(worker, this, area.frames(), name, prefixes);
+          } catch (RuntimeException e) {
+            worker.run(() -> pooled.forEach(Frame::release));
+            throw e;
+          }
+        }));
+  }
+
+  private List<Frame> takeWholePool() {
+    if (!pool().balanced()) {
+      throw new IllegalStateException(
+          "frames of the pool are in use, and a TAP needs their memory. Make it before you send");
+    }
+    return Stream.generate(pool()::take).limit(pool().size()).toList();
+  }
+
+  /// Runs an IP host on the stack until [#close], which takes all frames of [#port]. It needs no
+  /// privilege. Netty's channels reach it through [braid.ssi.ip.SsiEventLoop].
+  public IpHost host(IpConfig config) {
+    synchronized (changing) {
+      change(() ->
+          locked(() -> {
+            checkUnused();
+            var clock = worker.worker().clock();
+            var random = new SecureRandom();
+            IpHost made =
+                worker.call(
+                    () -> new IpHost(config, port, pool(), mac(), this::mtu, clock, random));
+            worker.run(() -> worker.worker().add(made));
+            host = made;
+          }));
+      return Objects.requireNonNull(host);
+    }
+  }
+
+  private void checkUnused() {
+    if (tap != null || host != null) {
+      throw new IllegalStateException(
+          "the stack has a TAP or an IP host already. Give that one all addresses, or open another stack");
+    }
   }
 
   /// Frames that the devices read in place. After [#close] it is empty.
@@ -638,12 +714,23 @@ public final class SsiStack implements AutoCloseable {
     if (scan != null) {
       scan.close();
     }
+    StackTap kernel = tap;
+    IpHost own = host;
     worker.run(() -> {
+      if (kernel != null) {
+        kernel.close();
+      }
+      if (own != null) {
+        own.close();
+        worker.worker().remove(own);
+      }
       worker.worker().remove(port.keeper());
       bond.bond().close();
     });
     members.devices().reversed().forEach(devices::close);
-    if (worker.call(this::emptyPool) && area.unused()) {
+    boolean allBack =
+        worker.call(() -> kernel == null ? emptyPool() : kernel.port().outstanding() == 0);
+    if (allBack && area.unused()) {
       area.close();
     } else {
       LOG.warn(

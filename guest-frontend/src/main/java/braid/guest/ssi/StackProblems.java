@@ -4,6 +4,7 @@ import braid.guest.VirtioNetPort;
 import braid.guest.member.Device;
 import braid.port.Counter;
 import braid.port.FramePool;
+import braid.port.Port;
 import braid.ssi.view.NicList;
 import braid.ssi.view.RefusalCause;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +42,15 @@ final class StackProblems {
           Map.entry(ProgramPort.DROP_SHORT, "they have no Ethernet header. Set their headLength"),
           Map.entry(ProgramPort.DROP_LONG, "they exceed the devices' MTU. See mtu()"),
           Map.entry(ProgramPort.DROP_UNREAD, "no pump calls receive. Call it in every turn"),
+          Map.entry("rx_drop_ip_conflict", "another station uses an IP address of the host"),
+          Map.entry(
+              "rx_drop_ip_fragment", "the IP host joins no fragments. Send shorter datagrams"),
+          Map.entry("rx_drop_ip_invalid", "their headers or checksums are wrong"),
+          Map.entry("rx_drop_ip_socket_full", "a channel does not read, and its SO_RCVBUF is full"),
+          Map.entry("tx_drop_ip_no_room", "the port or the pool is exhausted"),
+          Map.entry("tx_drop_ip_no_route", "the IP host has no gateway. Add one to its IpConfig"),
+          Map.entry("tx_drop_ip_too_long", "they exceed the MTU of the stack or of their path"),
+          Map.entry("tx_drop_ip_unresolved", "their next hop does not tell its MAC address"),
           Map.entry("tx_drop_no_member", "no device has a link. Wait for it with awaitLink"),
           Map.entry("tx_drop_member_full", "the device has no room. Ask room() before send"),
           Map.entry(
@@ -58,7 +69,7 @@ final class StackProblems {
   private record Stall(String counter, String text, long progress, long since) {}
 
   private final ProgramPort port;
-  private final Map<Device, Map<String, Long>> deviceTotals = new HashMap<>();
+  private final Map<Port, Map<String, Long>> deviceTotals = new HashMap<>();
   private final Map<String, Long> totals = new HashMap<>();
   private final Map<String, Long> droppedAt = new HashMap<>();
   private Map<String, Stall> stalls = Map.of();
@@ -81,16 +92,24 @@ final class StackProblems {
   /// Reads the state, and adds the drops of the devices and their nodes to the port's counters.
   ///
   /// @param nanos on the worker's clock
-  void look(List<Device> devices, FramePool pool, long nanos) {
+  void look(List<Device> devices, FramePool pool, @Nullable StackTap tap, long nanos) {
     now = nanos;
     Map<String, Stall> found = new HashMap<>();
-    if (pool.available() == 0) {
+    List<Port> present = devices.stream().map(Device::port).toList();
+    deviceTotals
+        .keySet()
+        .removeIf(it -> !present.contains(it) && (tap == null || !it.equals(tap.port())));
+    if (tap != null) {
+      if (tap.port().gone()) {
+        note(found, "", "tap_deleted", "the TAP was deleted. Open the stack again", 0);
+      }
+      countDrops(tap.port(), "_drop_tap_");
+    } else if (pool.available() == 0) {
       String text = "the pool is empty. Send or release each frame that you take";
       note(found, "", "pool_empty", text, port.counters().txFrames.get());
     }
     String noRoom = "the pump takes no frames: it calls receive only with a max of 0";
     note(found, "", "receive_without_room", noRoom, port.reads());
-    deviceTotals.keySet().retainAll(devices);
     for (Device device : devices) {
       VirtioNetPort driver = StackDevices.driver(device).port();
       String about = "device " + device.key() + ": ";
@@ -113,22 +132,26 @@ final class StackProblems {
     found.put(about + counter, new Stall(counter, about + text, progress, since));
   }
 
-  private void countDrops(Device device) {
-    for (Counter counter : device.port().counters().all()) {
+  private void countDrops(Port of, String infix) {
+    for (Counter counter : of.counters().all()) {
       if (counter.name().contains("_drop_")) {
-        add(device, counter.name().replace("_drop_", "_drop_device_"), counter.get());
+        add(of, counter.name().replace("_drop_", infix), counter.get());
       }
     }
+  }
+
+  private void countDrops(Device device) {
+    countDrops(device.port(), "_drop_device_");
     NicList list = device.list();
     if (list != null) {
       for (RefusalCause why : RefusalCause.values()) {
-        add(device, counterOf(why), list.guest().refused().getOrDefault(why, 0L));
+        add(device.port(), counterOf(why), list.guest().refused().getOrDefault(why, 0L));
       }
     }
   }
 
   /// @param total begins again at 0 with each session of a node
-  private void add(Device device, String counter, long total) {
+  private void add(Port device, String counter, long total) {
     Long before = deviceTotals.computeIfAbsent(device, _ -> new HashMap<>()).put(counter, total);
     port.counters().shared(counter).add(before == null || total < before ? total : total - before);
   }

@@ -144,16 +144,25 @@ public final class Netlink extends NetlinkClient.Owner implements AutoCloseable 
   /// @param prefix length of the network part in bits
   /// @throws LinuxException when the kernel refuses
   public void addAddress(int index, InetAddress address, int prefix) {
+    addAddress(index, address, prefix, 0);
+  }
+
+  /// The same without IPv6's search for duplicates, during which nobody could bind the address.
+  public void addUsableAddress(int index, InetAddress address, int prefix) {
+    addAddress(index, address, prefix, Sys.IFA_F_NODAD());
+  }
+
+  private void addAddress(int index, InetAddress address, int prefix, int addressFlags) {
     int flags = Sys.NLM_F_ACK() | Sys.NLM_F_CREATE() | Sys.NLM_F_REPLACE();
     request(
-        about(new IpAddress(index, address, prefix), Sys.RTM_NEWADDR(), flags),
+        about(new IpAddress(index, address, prefix), Sys.RTM_NEWADDR(), flags, addressFlags),
         "give interface " + index + " the address " + address.getHostAddress() + "/" + prefix);
   }
 
   /// Takes an address from its interface. One that is gone already is no error.
   public void removeAddress(IpAddress address) {
     try {
-      request(about(address, Sys.RTM_DELADDR(), Sys.NLM_F_ACK()), "remove address " + address);
+      request(about(address, Sys.RTM_DELADDR(), Sys.NLM_F_ACK(), 0), "remove address " + address);
     } catch (LinuxException e) {
       if (e.errno() != Sys.EADDRNOTAVAIL()) {
         throw e;
@@ -161,12 +170,13 @@ public final class Netlink extends NetlinkClient.Owner implements AutoCloseable 
     }
   }
 
-  private static NetlinkMessage about(IpAddress address, int type, int flags) {
+  private static NetlinkMessage about(IpAddress address, int type, int flags, int addressFlags) {
     byte[] bytes = address.address().getAddress();
     NetlinkMessage message = new NetlinkMessage(type, flags);
     MemorySegment body = message.body(ifaddrmsg.sizeof());
     ifaddrmsg.ifa_family(body, (byte) (bytes.length == 4 ? Sys.AF_INET() : Sys.AF_INET6()));
     ifaddrmsg.ifa_prefixlen(body, (byte) address.prefix());
+    ifaddrmsg.ifa_flags(body, (byte) addressFlags);
     ifaddrmsg.ifa_index(body, address.link());
     return message.attribute(Sys.IFA_LOCAL(), bytes).attribute(Sys.IFA_ADDRESS(), bytes);
   }

@@ -80,6 +80,7 @@ class LibraryExamplesTest {
     run(user, "mvn -f examples/echo-device package");
     run(user, "mvn -f examples/ping-driver package");
     run(user, "mvn -f examples/bonded-guest package");
+    run(user, "mvn -f examples/dns-server package");
     // BondedGuestTest runs it with just these jars.
     assertThat(user.resolve("examples/bonded-guest/target/lib").toFile().list())
         .extracting(jar -> jar.replaceFirst("-\\d.*", ""))
@@ -88,6 +89,7 @@ class LibraryExamplesTest {
             "virtio-spec",
             "kernel-shim",
             "ssi-netstack",
+            "nic",
             "guest-frontend",
             "slf4j-api",
             "slf4j-jdk14",

@@ -26,6 +26,7 @@ import braid.guest.member.Device;
 import braid.guest.member.DeviceDriver;
 import braid.guest.member.DeviceWorker;
 import braid.guest.member.Members;
+import braid.guest.member.TapLink;
 import braid.guest.member.UplinkChanges;
 import braid.guest.member.VirtioDriver;
 import braid.kernel.LinuxException;
@@ -74,11 +75,6 @@ public final class GuestFrontEnd {
   /// @param memory of our driver; null for the kernel's
   private record Opened(
       Candidate nic, DeviceDriver driver, String note, @Nullable DmaMemory memory) {}
-
-  /// A takeover of the node, or a device's move to another NIC, leaves the bond without a link for
-  /// a moment. If the interface lost its carrier then, Linux would forget its neighbours, and the
-  /// first ARP request could come before the carrier is back, which costs a second.
-  private static final Duration CARRIER_DELAY = Duration.ofSeconds(2);
 
   private final NodeThreads threads;
   private final Wiring wiring;
@@ -313,7 +309,7 @@ public final class GuestFrontEnd {
     if (!guest.equals(adapted)) {
       adapted = guest;
       BurstPort.insert(threads, guest.viewPort());
-      tap.delayCarrierLoss(CARRIER_DELAY);
+      tap.delayCarrierLoss(TapLink.GUEST_DELAY);
     }
     transparent.ifPresent(path ->
         path.follow(

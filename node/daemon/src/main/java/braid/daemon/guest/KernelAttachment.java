@@ -6,13 +6,13 @@ import braid.daemon.nic.queues.InterfaceQueues;
 import braid.daemon.nic.queues.QueueDescriptors;
 import braid.daemon.runtime.NodeThreads;
 import braid.guest.Offloads;
+import braid.guest.member.TapLink;
 import braid.kernel.Fd;
 import braid.kernel.LinuxException;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
 import braid.kernel.net.Tap;
 import braid.nic.UplinkPort;
-import braid.port.Clock;
 import braid.port.Counter;
 import braid.port.LinkState;
 import braid.port.Port;
@@ -49,17 +49,12 @@ public final class KernelAttachment implements Attachment {
   private final UplinkPort port;
   private Tap tap;
   private boolean made;
-  private LinkState link = LinkState.DOWN;
+  private final TapLink shown = new TapLink();
   private Runnable linkListener = () -> {};
-  private int shownSpeed = -1;
-  private Offloads offloads = Offloads.ALL;
   private boolean held = true;
   private boolean checked;
   private boolean keepsCarrier;
   private Duration carrierDelay = Duration.ZERO;
-
-  /// Until when the carrier outlasts the link, on the system's clock.
-  private long carrierUntil = Clock.SYSTEM.nanos();
 
   private volatile String obstacle = "";
 
@@ -162,10 +157,7 @@ public final class KernelAttachment implements Attachment {
 
   /// Sets what the kernel may leave undone in the frames that it sends.
   public void offload(Offloads can) {
-    if (!can.equals(offloads)) {
-      tap.offload(can.checksum(), can.tso4(), can.tso6(), can.ecn(), can.uso());
-      offloads = can;
-    }
+    shown.offload(tap, can);
   }
 
   /// Sets whether TCP segments are joined before they are written to the TAP.
@@ -198,8 +190,7 @@ public final class KernelAttachment implements Attachment {
           return;
         }
         tap = next;
-        offloads = Offloads.ALL;
-        shownSpeed = -1;
+        shown.replaced();
       }
     } catch (LinuxException e) {
       obstacle = String.valueOf(e.getMessage());
@@ -239,12 +230,7 @@ public final class KernelAttachment implements Attachment {
   private void showCarrier() {
     try {
       if (checked && !held && tap.fd().isOpen()) {
-        boolean delayed = Clock.SYSTEM.nanos() - carrierUntil < 0;
-        tap.carrier((link.up() || keepsCarrier || delayed) && obstacle.isEmpty());
-        if (link.up() && link.speedMbps() != shownSpeed) {
-          shownSpeed = link.speedMbps();
-          tap.speed(shownSpeed);
-        }
+        shown.show(tap, keepsCarrier, obstacle.isEmpty());
       }
     } catch (LinuxException _) {
       // The interface was deleted; the next one gets the carrier.
@@ -276,7 +262,7 @@ public final class KernelAttachment implements Attachment {
 
   /// The link of the bond or NIC behind it, as last reported.
   public LinkState link() {
-    return link;
+    return shown.link();
   }
 
   /// No frame that was read is still to be passed on.
@@ -310,11 +296,9 @@ public final class KernelAttachment implements Attachment {
 
   @Override
   public void link(LinkState state) {
-    if (link.up() && !state.up() && carrierDelay.isPositive()) {
-      carrierUntil = Clock.SYSTEM.nanos() + carrierDelay.toNanos();
+    if (shown.link(state, carrierDelay)) {
       threads.after(carrierDelay.toMillis(), this::showCarrier);
     }
-    link = state;
     showCarrier();
     linkListener.run();
   }

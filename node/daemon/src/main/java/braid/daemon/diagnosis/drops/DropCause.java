@@ -80,10 +80,18 @@ enum DropCause {
   /// Only a program's `SsiStack` has these, and reports them among its problems.
   LIBRARY(
       0,
+      "rx_drop_ip_conflict",
+      "rx_drop_ip_fragment",
+      "rx_drop_ip_invalid",
+      "rx_drop_ip_socket_full",
       "rx_drop_unread",
       "tx_drop_device_header",
       "tx_drop_device_link_down",
       "tx_drop_device_orphaned",
+      "tx_drop_ip_no_room",
+      "tx_drop_ip_no_route",
+      "tx_drop_ip_too_long",
+      "tx_drop_ip_unresolved",
       "tx_drop_node_address",
       "tx_drop_node_group",
       "tx_drop_node_header",
