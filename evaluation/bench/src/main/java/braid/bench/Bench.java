@@ -102,6 +102,8 @@ public final class Bench {
           + "\n"
           + BridgeBench.USAGE
           + "\n"
+          + UdpEchoBench.USAGE
+          + "\n"
           + MaintenanceBench.USAGE
           + "\n"
           + RestartBench.Options.USAGE;
@@ -140,6 +142,7 @@ public final class Bench {
       case "workers" -> args -> new WorkersBench(TurnOptions.parse(args, 3, 2), System.out)::run;
       case "fairness" -> args -> new FairnessBench(TurnOptions.parse(args, 3, 2), System.out)::run;
       case "per-nic" -> args -> new PerNicBench(TurnOptions.parse(args, 3, 1.5), System.out)::run;
+      case "udp-echo" -> args -> new UdpEchoBench(TurnOptions.parse(args, 5, 2), System.out)::run;
       case "node" -> Bench::node;
       case "fabric" -> args -> new FabricBench(FabricBench.Options.parse(args), System.out)::run;
       case "restart" -> args -> new RestartBench(RestartBench.Options.parse(args), System.out)::run;
