@@ -7,6 +7,8 @@
   <artifactId>nic</artifactId>
   <name>Braid: nic</name>
   <description>Physical NICs as ports: a TAP in their bridge, a packet socket, a macvtap, AF_XDP</description>
+  <!-- The library needs this jar, but it exports nothing to programs. -->
+  <properties><maven.javadoc.skip>true</maven.javadoc.skip></properties>
   <dependencies>
     <dependency><groupId>braid</groupId><artifactId>port</artifactId></dependency>
     <dependency><groupId>braid</groupId><artifactId>kernel-shim</artifactId></dependency>

@@ -35,7 +35,7 @@ final class UdpEchoServer extends SimpleChannelInboundHandler<DatagramPacket> {
     context.flush();
   }
 
-  /// Serves.
+  /// Serves port 7, and prints `ready`.
   ///
   /// @param args the socket; `tap` for Netty's io_uring transport, or `host` for the IP host
   public static void main(String[] args) throws InterruptedException {
