@@ -12,6 +12,9 @@ module braid.tck {
   exports braid.tck to
       braid.cli,
       braid.vm;
+  exports braid.tck.choice to
+      braid.cli,
+      braid.vm;
   exports braid.tck.clause to
       braid.cli,
       braid.vm;

@@ -8,8 +8,10 @@ import braid.tck.report.Verdict;
 import braid.tck.rules.DeviceRules;
 import braid.tck.run.DeviceRun;
 import braid.tck.run.SingleCase;
+import braid.tck.session.GeneratedSessions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -22,6 +24,11 @@ public final class Conformance {
     return Stream.of(DeviceRules.all(), DeviceRules.ofGateways(), HostileCases.all())
         .flatMap(List::stream)
         .toList();
+  }
+
+  /// Returns the test of one generated session, if this is the name of such a failure.
+  public static Optional<Case> session(String name) {
+    return GeneratedSessions.named(name);
   }
 
   /// Runs cases until all are through or the back-end is gone.

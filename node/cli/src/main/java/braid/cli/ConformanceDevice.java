@@ -1,10 +1,12 @@
 package braid.cli;
 
+import braid.cli.conformance.EffortOptions;
 import braid.cli.conformance.JudgedDevice;
 import braid.cli.conformance.RunOptions;
 import braid.daemon.config.ConfigException;
 import braid.ssi.monitor.ArpTarget;
 import braid.tck.Conformance;
+import braid.tck.choice.Effort;
 import braid.tck.program.IsolatedNetwork;
 import braid.tck.report.Case;
 import braid.tck.report.Subject;
@@ -108,6 +110,8 @@ final class ConformanceDevice implements Callable<Integer> {
       description = "How long to wait for a reaction, 1 to 600; default ${DEFAULT-VALUE}.")
   private int patience = 5;
 
+  @Mixin private final EffortOptions effort = new EffortOptions();
+
   @Mixin private final RunOptions options = new RunOptions();
 
   /// Made by picocli.
@@ -116,12 +120,14 @@ final class ConformanceDevice implements Callable<Integer> {
   @Override
   public Integer call() {
     GuestCommand.range("--wait", wait, 1, 3600);
-    return options.run(Conformance.cases(), this::prepare);
+    return options.run(Conformance.cases(), Conformance::session, this::prepare);
   }
 
   private JudgedDevice prepare(List<Case> tests) {
     OptionalInt address = gatewayAddress();
+    Effort wanted = effort.effort();
     JudgedDevice device = new JudgedDevice(subject(), tests, server, start());
+    device.generate(wanted);
     address.ifPresent(device::judgeAsGateway);
     return device;
   }

@@ -1,10 +1,12 @@
 package braid.cli;
 
+import braid.cli.conformance.EffortOptions;
 import braid.cli.conformance.JudgedDriver;
 import braid.cli.conformance.QemuOptions;
 import braid.cli.conformance.RunOptions;
 import braid.daemon.config.ConfigException;
 import braid.ssi.monitor.ArpTarget;
+import braid.tck.choice.Effort;
 import braid.tck.device.DriverJudge;
 import braid.tck.program.BootPlan;
 import braid.tck.program.QemuCommand;
@@ -34,11 +36,8 @@ import picocli.CommandLine.Option;
           + " Otherwise it waits at --socket for a front-end that shares its memory, such as QEMU,"
           + " user-mode Linux or DPDK's virtio-user.",
       "",
-      "The guest is booted once for each of up to four offers of features, and again after a"
-          + " failure that stops it, at most "
-          + BootPlan.BOOTS_MAX
-          + " times in all. At --socket,"
-          + " the kit hangs up instead, and briefly awaits a new connection.",
+      "The guest is booted once for each offer of features, and again after a failure that stops it."
+          + " At --socket without --start, the kit hangs up instead, and briefly awaits a new connection.",
       "",
       "The guest need only answer ARP and ping. It gets the address --guest by DHCP, or has it"
           + " already. Behind the device is a host that answers ARP, ping and TCP for every other"
@@ -52,6 +51,7 @@ import picocli.CommandLine.Option;
       "Example:",
       "  braid conformance driver --kernel bzImage --initrd initrd",
       "  braid conformance driver --disk image.qcow2 --junit kit.xml -- -m 2G -smp 2",
+      "  braid conformance driver --socket /tmp/device --start './my-frontend /tmp/device'",
       "  braid conformance driver --socket /tmp/device --guest 10.9.9.2"
     })
 final class ConformanceDriver implements Callable<Integer> {
@@ -62,6 +62,13 @@ final class ConformanceDriver implements Callable<Integer> {
       paramLabel = "SOCKET",
       description = "Where to listen for a front-end that you start.")
   private @Nullable Path socket;
+
+  @Option(
+      names = "--start",
+      paramLabel = "COMMAND",
+      description =
+          "A shell command that runs that front-end in the foreground. It is started anew for each boot.")
+  private @Nullable String start;
 
   @Option(names = "--connect", description = "The front-end listens there.")
   private boolean connect;
@@ -113,6 +120,8 @@ final class ConformanceDriver implements Callable<Integer> {
           "How long to wait for an answer, 1 to 600. A guest has stopped after eight times as long; default ${DEFAULT-VALUE}.")
   private int patience = 2;
 
+  @Mixin private final EffortOptions effort = new EffortOptions();
+
   @Mixin private final RunOptions options = new RunOptions();
 
   /// Made by picocli.
@@ -130,7 +139,7 @@ final class ConformanceDriver implements Callable<Integer> {
   public Integer call() {
     GuestCommand.range("--wait", wait, 1, 3600);
     GuestCommand.range("--patience", patience, 1, 600);
-    return options.run(DriverJudge.cases(), this::prepare);
+    return options.run(DriverJudge.cases(), DriverJudge::session, this::prepare);
   }
 
   private JudgedDriver prepare(List<Case> tests) {
@@ -144,6 +153,10 @@ final class ConformanceDriver implements Callable<Integer> {
     if (command != null && connect) {
       throw new ConfigException("--connect", "the kit starts QEMU itself", "Omit this option");
     }
+    if (command != null && start != null) {
+      throw new ConfigException("--start", "the kit starts QEMU itself", "Choose one of them");
+    }
+    Effort wanted = effort.effort();
     Path path = socket != null ? socket : privateSocket();
     DriverJudge.Options judging =
         new DriverJudge.Options(
@@ -154,10 +167,17 @@ final class ConformanceDriver implements Callable<Integer> {
     if (command != null) {
       command.check(withdrawn, translated);
     }
+    JudgedDriver.Boot boot = null;
+    if (command != null) {
+      boot = new JudgedDriver.Qemu(command, options.newLog());
+    } else if (start != null) {
+      boot = new JudgedDriver.Shell(start, options.newLog());
+    }
     return new JudgedDriver(
         judging,
         tests,
-        command == null ? null : new JudgedDriver.Boot(command, options.newLog()),
+        wanted,
+        boot,
         machine ->
             new BootPlan(machine, Duration.ofSeconds(wait), broken, withdrawn, guest == null));
   }

@@ -62,6 +62,7 @@ final class Tidy {
         NicInterfaces LoopWatch: look for loops in real bridges
         GuestRehearsal VhostUserEndpoint: wait for another thread, not without end
         Sim: says how long it took
+        Search: goes on for the time that the user gives
         CanaryPair KitGuest GreedyCases: are the far end of a real socket
         Session Ends ProbeTraffic KickWatch RingPlaces: the same
       System.currentTimeMillis
@@ -85,6 +86,7 @@ final class Tidy {
         Cluster GuestUnit: are where the seed of a running node comes from
         Soak ConformanceFuzz: the same, and print it
         Fuzz Script RandomSession: each step has a seed of its own
+        Combinations: a seed gives the same sessions with every JDK
       reinterpret(Long.MAX_VALUE)
         Memory: is the place for it
         DescriptorWalk: reads a guest's descriptors, and virtio-spec does not know Memory

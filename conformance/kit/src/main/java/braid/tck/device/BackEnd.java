@@ -440,6 +440,10 @@ final class BackEnd implements AutoCloseable {
     Fd fd = none ? null : message.fds().getFirst();
     if (message.request() == Request.SET_VRING_KICK) {
       queue.kick(fd);
+      // A judged front-end first gets the time to kick, which StartWatch looks for.
+      if (!conduct.judges) {
+        queue.again();
+      }
     } else if (message.request() == Request.SET_VRING_CALL) {
       queue.call(fd);
     } else {

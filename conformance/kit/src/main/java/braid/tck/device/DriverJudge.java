@@ -1,10 +1,12 @@
 package braid.tck.device;
 
+import braid.tck.choice.Effort;
 import braid.tck.program.BootPlan;
 import braid.tck.report.Case;
 import braid.tck.report.Findings;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -60,6 +62,11 @@ public final class DriverJudge implements AutoCloseable {
         .toList();
   }
 
+  /// Returns the test of one generated session, if this is the name of such a failure.
+  public static Optional<Case> session(String name) {
+    return SessionResults.plan(name).map(SessionResults::test);
+  }
+
   /// Whether a test is about what the VMM does, and not the guest's driver.
   public static boolean concernsFrontEnd(Case test) {
     return Stream.of(DriverRule.values())
@@ -76,6 +83,15 @@ public final class DriverJudge implements AutoCloseable {
   /// was seen of the others.
   public void select(Predicate<Case> tests) {
     run.schedule.selected = tests;
+  }
+
+  /// Sets how many offers and sessions are generated. Each boot takes the extra time.
+  ///
+  /// @param tests those of them that are from [#session] also run
+  public void generate(Effort effort, List<Case> tests) {
+    SessionResults sessions = run.schedule.sessions;
+    sessions.effort = effort;
+    tests.forEach(test -> SessionResults.plan(test.name()).ifPresent(sessions::request));
   }
 
   /// One short line about what happens now.
@@ -136,7 +152,8 @@ public final class DriverJudge implements AutoCloseable {
     return run.refusals();
   }
 
-  /// What was seen so far, a verdict for each of [#cases].
+  /// What was seen so far, a verdict for each of [#cases], and then for each [#session] that has
+  /// failed or was asked for.
   public Findings findings() {
     return run.findings();
   }

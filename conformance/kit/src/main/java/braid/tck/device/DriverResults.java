@@ -56,6 +56,7 @@ final class DriverResults {
     for (DeviceFault misdeed : DeviceFault.values()) {
       verdicts.add(hostile.getOrDefault(misdeed, misdeed.verdict(Outcome.LEFT_OUT, unrun)));
     }
+    verdicts.addAll(schedule.sessions.verdicts());
     // A test that is left out holds for no ring format.
     verdicts.replaceAll(each -> each.leftOut() ? each.in(Coverage.NONE) : each);
     return verdicts;

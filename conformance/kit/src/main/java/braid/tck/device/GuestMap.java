@@ -170,6 +170,15 @@ final class GuestMap {
     return byUser(first + (iova & (PAGE - 1)), length);
   }
 
+  /// The bytes from a guest's address to the end of its region; any number if it has none.
+  long restOfRegion(long address) {
+    return regions.stream()
+        .filter(region -> address >= region.guest && address - region.guest < region.size)
+        .mapToLong(region -> region.guest + region.size - address)
+        .findFirst()
+        .orElse(Long.MAX_VALUE);
+  }
+
   /// Memory at a guest's address.
   MemorySegment byGuest(long address, long length) {
     for (Region region : regions) {

@@ -66,6 +66,10 @@ final class GuestRun implements AutoCloseable {
   private String stoppedAfter = "";
 
   private int boots = 1;
+
+  /// Their first boots do not count towards the limit, which is for failures.
+  private int generatedOffers;
+
   private long firstBootMillis;
 
   /// @param plan null if the guest gets one boot, whose steps the caller takes
@@ -127,6 +131,12 @@ final class GuestRun implements AutoCloseable {
     }
     for (Offer offer : offers) {
       if (obstacle.isEmpty() && !cancelled && isNew(offer)) {
+        judgeFurther(offer, told);
+      }
+    }
+    for (Offer offer : Offer.generated(offers, schedule.sessions.effort)) {
+      if (obstacle.isEmpty() && !cancelled && !lost && isNew(offer)) {
+        generatedOffers++;
         judgeFurther(offer, told);
       }
     }
@@ -222,7 +232,7 @@ final class GuestRun implements AutoCloseable {
       return false;
     }
     retire(true);
-    if (boots == BootPlan.BOOTS_MAX) {
+    if (boots - generatedOffers >= BootPlan.BOOTS_MAX) {
       obstacle = TOO_MANY_BOOTS;
       notes.add(obstacle);
       return false;
@@ -279,7 +289,7 @@ final class GuestRun implements AutoCloseable {
   /// Notes what the driver has accepted, and returns whether no earlier offer led to the same.
   private synchronized boolean noteAccepted() {
     // QEMU does not tell which of its own features the driver has accepted.
-    long hidden = machine == null ? 0 : QemuCommand.OWN_FEATURES;
+    long hidden = machine != null && machine.isQemu() ? QemuCommand.OWN_FEATURES : 0;
     long accepted = (boot.link.card.features() | hidden) & boot.offer.features();
     negotiated.add(boot.link.card.features());
     boolean known = judged.containsValue(accepted);
@@ -374,7 +384,7 @@ final class GuestRun implements AutoCloseable {
         refusals.addAll(boot.link.watch.refusals());
       }
     }
-    if (counts && machine != null) {
+    if (counts && machine != null && machine.isQemu()) {
       results.add(initialization(machine));
     }
   }

@@ -58,7 +58,12 @@ final class JudgedBoot {
     link = new JudgedLink(options, offer, plan);
     watch = link.watch;
     traffic = new ProbeTraffic(link, options.patienceMillis());
-    phases = Phase.all(link, traffic, this::onlyWrapIsSelected);
+    phases =
+        Phase.all(
+            link,
+            traffic,
+            this::onlyWrapIsSelected,
+            new SessionPhase(link, traffic, schedule, this::recovers));
     if (machine != null) {
       traffic.aborted = machine::end;
     }

@@ -1,8 +1,14 @@
 package braid.tck.device;
 
+import braid.tck.choice.Choice;
+import braid.tck.choice.Combinations;
+import braid.tck.choice.Effort;
+import braid.tck.choice.SessionPlan;
 import braid.tck.wire.Bits;
 import braid.tck.wire.ConstantNames;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /// The features that the device offers during one boot of the guest.
 ///
@@ -23,6 +29,10 @@ record Offer(String name, long features, boolean largestQueues) {
 
   /// What even the least offer keeps, if the first has it.
   private static final long REQUIRED = VHOST | Bits.VERSION_1 | Bits.ACCESS_PLATFORM | Bits.PACKED;
+
+  /// The features for which a driver has other code in its rings.
+  private static final long SHAPING =
+      Bits.PACKED | Bits.IN_ORDER | Bits.INDIRECT | Bits.EVENT_IDX | Bits.MRG_RXBUF;
 
   private static final long OFFLOADS =
       Bits.CSUM
@@ -62,6 +72,41 @@ record Offer(String name, long features, boolean largestQueues) {
         new Offer("without MRG_RXBUF", first & ~Bits.MRG_RXBUF),
         new Offer("the least that a device may offer", first & REQUIRED),
         new Offer("everything, with packed rings", most));
+  }
+
+  /// Returns the further offers with which each combination of the features that shape rings and
+  /// buffers occurs, with and without each.
+  ///
+  /// @param fixed what [#all] has returned
+  static List<Offer> generated(List<Offer> fixed, Effort effort) {
+    long most = fixed.getLast().features;
+    long varied = most & SHAPING & ~(fixed.getFirst().features & Bits.PACKED);
+    List<Choice> choices = bits(varied).mapToObj(Offer::choice).toList();
+    Combinations combinations = new Combinations(choices, effort.strength(), effort.seed());
+    for (Offer offer : fixed) {
+      combinations.cover(
+          new SessionPlan(
+              bits(varied & ~offer.features).mapToObj(bit -> choice(bit).pick("off")).toList()));
+    }
+    List<Offer> offers = new ArrayList<>();
+    for (SessionPlan plan = combinations.next(); plan != null; plan = combinations.next()) {
+      SessionPlan drawn = plan;
+      long without = bits(varied).filter(bit -> drawn.is(choice(bit), "off")).sum();
+      String rings = (most & ~without & Bits.PACKED) != 0 ? "packed" : "split";
+      String lacking = names(without & ~Bits.PACKED);
+      offers.add(new Offer(rings + " rings without " + lacking, most & ~without));
+      combinations.cover(plan);
+    }
+    return offers;
+  }
+
+  private static LongStream bits(long features) {
+    return LongStream.iterate(features, left -> left != 0, left -> left & (left - 1))
+        .map(Long::lowestOneBit);
+  }
+
+  private static Choice choice(long feature) {
+    return Choice.of(names(feature), "on", "off");
   }
 
   /// Whether a driver that accepted these features of this offer would accept the same of `other`.

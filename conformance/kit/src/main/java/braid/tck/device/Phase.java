@@ -34,13 +34,15 @@ record Phase(String title, String action, DriverRule rule, Runnable body) {
   /// All phases, in their order.
   ///
   /// @param unlimited whether the wrap of the indices may take any time
-  static List<Phase> all(JudgedLink link, ProbeTraffic traffic, BooleanSupplier unlimited) {
+  static List<Phase> all(
+      JudgedLink link, ProbeTraffic traffic, BooleanSupplier unlimited, SessionPhase sessions) {
     RingPhases rings = new RingPhases(link, traffic);
     FramePhases frames = new FramePhases(link, traffic);
     return Stream.of(
             ordinaryTraffic(rings, frames),
             headersAndOffloads(frames, traffic, link.conduct),
-            controlAndRingLimits(new ControlPhases(link, traffic), rings, unlimited))
+            controlAndRingLimits(new ControlPhases(link, traffic), rings, unlimited),
+            last(rings, sessions))
         .flatMap(List::stream)
         .toList();
   }
@@ -166,7 +168,16 @@ record Phase(String title, String action, DriverRule rule, Runnable body) {
             "transmit buffers out of order",
             "the device used transmit buffers out of order: it kept one, and returned later ones first",
             TRANSMIT_BUFFERS_RETURN_IN_ANY_ORDER,
-            rings::transmitOutOfOrder),
+            rings::transmitOutOfOrder));
+  }
+
+  private static List<Phase> last(RingPhases rings, SessionPhase sessions) {
+    return List.of(
+        new Phase(
+            "generated sessions",
+            "the device combined its choices",
+            DriverRule.GENERATED_SESSIONS,
+            sessions::run),
         // It comes last, because a driver that overruns its ring cannot go on.
         new Phase(
             "a full transmit ring",

@@ -33,6 +33,13 @@ final class PhaseSchedule {
   /// The test that has the finding of a basic phase with the current offer.
   private @Nullable DriverRule basicFinding;
 
+  final SessionResults sessions = new SessionResults();
+
+  /// Whether a phase of this test has failed, with any offer.
+  boolean hasFailed(DriverRule rule) {
+    return findings.containsKey(rule);
+  }
+
   boolean isSelected(DriverRule rule) {
     return selected.test(rule.shape());
   }
@@ -53,6 +60,7 @@ final class PhaseSchedule {
             .anyMatch(this::isSelected);
     boolean general = phase.rule() == DriverRule.THE_GUEST_KEEPS_ANSWERING;
     return isSelected(phase.rule())
+        || (phase.rule() == DriverRule.GENERATED_SESSIONS && !sessions.plans(false).isEmpty())
         || (watched
             && (general
                 || Stream.of(DriverRule.values())

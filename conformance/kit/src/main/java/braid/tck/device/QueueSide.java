@@ -164,7 +164,8 @@ final class QueueSide implements AutoCloseable {
     started = false;
     ring = null;
     base = at;
-    // A late kick shall not start it again.
+    // Neither a late kick nor a look that is still due shall start it again.
+    this.again = false;
     closeKick();
     polled = false;
     return at;

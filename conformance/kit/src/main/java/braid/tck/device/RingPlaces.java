@@ -15,6 +15,9 @@ final class RingPlaces {
   /// A miss is repeated no sooner, because a busy front-end does not read its channel.
   private static final long REPEAT_NANOS = 100_000_000;
 
+  /// How long a front-end that is not judged may take for a translation.
+  private static final long UNJUDGED_MILLIS = 10_000;
+
   private final BackEnd session;
 
   RingPlaces(BackEnd session) {
@@ -90,20 +93,35 @@ final class RingPlaces {
     void take(MemorySegment memory, int offset);
   }
 
-  /// Goes through a buffer, whose pages may be scattered behind an IOMMU.
+  /// How many bytes from this address on surely lie in one piece.
+  private long together(long address) {
+    return platform() ? PAGE - (address & (PAGE - 1)) : session.memory.restOfRegion(address);
+  }
+
+  /// An indirect table, which is copied if it lies in several pieces.
+  private MemorySegment table(long address, long length) {
+    if (length <= together(address)) {
+      return buffer(address, length);
+    }
+    MemorySegment copy = MemorySegment.ofArray(new long[(int) Math.ceilDiv(length, Long.BYTES)]);
+    pieces(address, (int) length, false, (from, offset) -> copy.asSlice(offset).copyFrom(from));
+    return copy;
+  }
+
+  /// Goes through a buffer, which may span regions, or pages that an IOMMU has scattered.
   void pieces(long address, int length, boolean writes, Piece piece) {
     int done = 0;
     do {
       long at = address + done;
-      long together = platform() ? PAGE - (at & (PAGE - 1)) : length;
-      int part = (int) Math.min(together, length - done);
+      int part = (int) Math.min(together(at), length - done);
       piece.take(buffer(at, part, writes), done);
       done += part;
     } while (done < length);
   }
 
   private MemorySegment translated(long address, long length, boolean writes) {
-    long deadline = System.nanoTime() + session.conduct.kickMillis * 1_000_000;
+    long millis = session.conduct.judges ? session.conduct.kickMillis : UNJUDGED_MILLIS;
+    long deadline = System.nanoTime() + millis * 1_000_000;
     long missing = session.memory.missing(address, length);
     while (missing >= 0) {
       Breach.unless(System.nanoTime() < deadline, "a translation that never comes");
@@ -143,7 +161,7 @@ final class RingPlaces {
               (session.features & Bits.IN_ORDER) != 0,
               session.watch,
               queue.events,
-              this::buffer);
+              this::table);
       ring =
           packed()
               ? new PackedDeviceRing(terms, parts.get(0), parts.get(1), parts.get(2), queue.base)

@@ -185,6 +185,8 @@ final class RingPump implements AutoCloseable {
       send(queue, each);
       batch.add(each);
     }
+    // With EVENT_IDX, the last request for a notification lies behind the batch.
+    ring.wantKicks(!conduct.quiet);
     queue.completed += batch.size();
     if (batch.size() > 1) {
       conduct.unusualCompletions.incrementAndGet();

@@ -38,7 +38,7 @@ final class ControlTraffic extends QueueTraffic {
 
   @Override
   int entries() {
-    return layout.entries(1);
+    return Math.max(layout.entries(1), driver.setup.style().entries(1));
   }
 
   @Override

@@ -34,6 +34,12 @@ public final class Ends implements AutoCloseable {
   private int seed;
   private int flow = -1;
 
+  /// How long the device took from its start to its first frame.
+  private long startNanos;
+
+  /// What went through a ring that had never been enabled.
+  private @Nullable Packet premature;
+
   private Ends(NetDriver near, TrafficEndpoint far) {
     this.near = near;
     this.far = far;
@@ -64,6 +70,14 @@ public final class Ends implements AutoCloseable {
 
   private static Ends attach(Subject subject, Setup setup, Setup farSetup, Consumer<Ends> await) {
     require(subject);
+    boolean disabled = setup.style().start() == DriverStyle.Start.DISABLED;
+    long startNanos = 0;
+    if (disabled) {
+      // This session also leaves enabled rings behind, which the next must not inherit.
+      try (Ends earlier = attach(subject, setup.style(setup.style().enabled()), farSetup, await)) {
+        startNanos = earlier.startNanos;
+      }
+    }
     Gateway gateway = Gateway.of(subject);
     NetDriver near = NetDriver.attach(subject, echoes(subject) ? both(setup, farSetup) : setup);
     TrafficEndpoint far;
@@ -84,13 +98,47 @@ public final class Ends implements AutoCloseable {
     }
     Ends ends = new Ends(near, far);
     try {
+      if (disabled) {
+        ends.enableLate(startNanos);
+      }
       await.accept(ends);
-      near.forgetReactions();
+      ends.startNanos = near.forgetReactions();
       return ends;
     } catch (RuntimeException e) {
       ends.close();
       throw e;
     }
+  }
+
+  /// Sends frames towards the ring that is not enabled yet, and then enables it.
+  private void enableLate(long reactionNanos) {
+    boolean inward = near.firstPairsRing().receives();
+    TrafficEndpoint from = inward ? far : near;
+    TrafficEndpoint to = inward ? near : far;
+    near.expectReaction(reactionNanos);
+    for (int i = 0; i < 2 && premature == null; i++) {
+      byte[] frame = frame(to, from, PROBE, PROBES.decrementAndGet());
+      from.send(Packet.of(frame));
+      near.settle();
+      // A device may still deliver frames of the last session to the far end.
+      for (int left = NetDriver.RECEIVE_BUFFERS_MAX; left > 0 && premature == null; left--) {
+        Arrival came = poll(to);
+        if (came == null) {
+          break;
+        }
+        premature = inward || Arrays.equals(frame, came.packet().frame()) ? came.packet() : null;
+      }
+    }
+    near.enable(near.firstPairsRing(), true);
+    near.firstPairsRing().signal();
+    if (far instanceof GatewayEndpoint gateway) {
+      near.send(Packet.of(gateway.frames().arpRequest()));
+    }
+  }
+
+  /// Returns a frame that went through a ring before it was first enabled, or null.
+  public @Nullable Packet premature() {
+    return premature;
   }
 
   /// Whether the frames that pass through the subject can be seen.

@@ -1,6 +1,7 @@
 package braid.tck.driver;
 
 import braid.kernel.EventFd;
+import braid.tck.driver.DriverStyle.Start;
 import braid.tck.driver.Virtqueue.Piece;
 import braid.tck.driver.Virtqueue.Used;
 import braid.tck.report.NotApplicable;
@@ -45,7 +46,12 @@ public final class NetDriver extends Session implements TrafficEndpoint {
   private final List<Ring> rings = new ArrayList<>();
   private @Nullable Ring control;
   private @Nullable WireMessage inflight;
-  private BufferLayout receiveLayout = BufferLayout.WHOLE;
+  private List<BufferLayout> receiveLayouts = List.of(BufferLayout.WHOLE);
+  private int receiveBuffers;
+
+  /// The next start leaves the ring under test disabled.
+  private boolean startsDisabled;
+
   private boolean refills = true;
   private boolean kicksAlways = true;
   private int sendingPair;
@@ -73,6 +79,10 @@ public final class NetDriver extends Session implements TrafficEndpoint {
 
   private NetDriver(Subject subject, Setup setup) {
     super(subject, setup);
+    startsDisabled = setup.style().start() == Start.DISABLED;
+    if (setup.style().queue().receives()) {
+      receiveLayouts = setup.style().layouts();
+    }
   }
 
   /// Connects and sends nothing.
@@ -118,9 +128,17 @@ public final class NetDriver extends Session implements TrafficEndpoint {
   public void start() {
     makeRings();
     keepInflight();
+    Start order = setup.style().start();
+    if (order == Start.ENABLE_FIRST) {
+      enableAll();
+    } else if (order == Start.BUFFERS_FIRST) {
+      fillAll();
+    }
     rings.forEach(this::tell);
-    rings.stream().filter(Ring::receives).forEach(ring -> fill(ring, RECEIVE_BUFFERS_MAX));
-    enableAll();
+    fillAll();
+    if (order != Start.ENABLE_FIRST) {
+      enableAll();
+    }
     status(ACKNOWLEDGE | DRIVER | FEATURES_OK | DRIVER_OK);
     rings.forEach(Ring::signal);
     if (setup.ordered() > 1 && control != null) {
@@ -129,9 +147,27 @@ public final class NetDriver extends Session implements TrafficEndpoint {
     }
   }
 
+  private void fillAll() {
+    rings.stream().filter(Ring::receives).forEach(ring -> fill(ring, RECEIVE_BUFFERS_MAX));
+  }
+
   private void enableAll() {
+    for (Ring ring : rings) {
+      if (!(startsDisabled && ring.equals(firstPairsRing()))) {
+        enableIfNeeded(ring);
+      }
+    }
+    startsDisabled = false;
+  }
+
+  /// The ring of the first pair that has the direction of the queue under test.
+  Ring firstPairsRing() {
+    return setup.style().queue().receives() ? rx(0) : tx(0);
+  }
+
+  void enableIfNeeded(Ring ring) {
     if (has(Bits.PROTOCOL)) {
-      rings.forEach(ring -> enable(ring, true));
+      enable(ring, true);
     }
   }
 
@@ -179,9 +215,7 @@ public final class NetDriver extends Session implements TrafficEndpoint {
   /// Starts a stopped ring again, from the position that the driver knows.
   public void resume(Ring ring) {
     tell(ring);
-    if (has(Bits.PROTOCOL)) {
-      enable(ring, true);
-    }
+    enableIfNeeded(ring);
     ring.signal();
   }
 
@@ -229,8 +263,9 @@ public final class NetDriver extends Session implements TrafficEndpoint {
         has(Bits.PACKED)
             ? new PackedVirtqueue(memory, at, size, events, order)
             : new SplitVirtqueue(memory, at, size, events, order);
-    if (queue instanceof SplitVirtqueue split) {
-      split.startAt(setup.base());
+    queue.startAt(setup.base());
+    if (setup.style().scattered()) {
+      queue.scatter();
     }
     return new Ring(index, orders, queue, EventFd.create(), EventFd.create());
   }
@@ -252,8 +287,15 @@ public final class NetDriver extends Session implements TrafficEndpoint {
     }
     must(Request.SET_VRING_BASE, new PayloadBytes().u32(i).u32(ring.queue.base()).done());
     must(Request.SET_VRING_ADDR, addresses(ring, 0));
-    must(Request.SET_VRING_CALL, new PayloadBytes().u64(i).done(), ring.call.fd());
-    must(Request.SET_VRING_KICK, new PayloadBytes().u64(i).done(), ring.kick.fd());
+    boolean callLast = setup.style().start() == Start.CALL_LAST;
+    byte[] index = new PayloadBytes().u64(i).done();
+    if (!callLast) {
+      must(Request.SET_VRING_CALL, index, ring.call.fd());
+    }
+    must(Request.SET_VRING_KICK, index, ring.kick.fd());
+    if (callLast) {
+      must(Request.SET_VRING_CALL, index, ring.call.fd());
+    }
   }
 
   /// Payload of SET_VRING_ADDR. The used ring's writes are logged where it lies.
@@ -283,12 +325,15 @@ public final class NetDriver extends Session implements TrafficEndpoint {
 
   /// Publishes up to `most` more receive buffers, and returns whether there was room for any.
   boolean fill(Ring ring, int most) {
-    int count =
-        Math.min(
-            ring.queue.free() / receiveLayout.entries(0),
-            Math.min(most, RECEIVE_BUFFERS_MAX - ring.queue.outstanding()));
-    for (int i = 0; i < count; i++) {
-      ring.queue.offer(receiveLayout.writable(memory, setup.buffer()), receiveLayout);
+    int count = 0;
+    while (count < most && ring.queue.outstanding() < RECEIVE_BUFFERS_MAX) {
+      BufferLayout layout = receiveLayouts.get(receiveBuffers % receiveLayouts.size());
+      if (ring.queue.free() < layout.entries(0)) {
+        break;
+      }
+      ring.queue.offer(layout.writable(memory, setup.buffer()), layout);
+      receiveBuffers++;
+      count++;
     }
     ring.queue.publish();
     return count > 0;
@@ -308,7 +353,7 @@ public final class NetDriver extends Session implements TrafficEndpoint {
 
   /// Sets the layout of the receive buffers that are offered from now on.
   public void receiveLayout(BufferLayout layout) {
-    receiveLayout = layout;
+    receiveLayouts = List.of(layout);
   }
 
   /// From now on, notifies the device of buffers only when it asks for that.

@@ -16,6 +16,11 @@ public enum QueueKind {
   /// receiveq2.
   SECOND_RECEIVE;
 
+  /// Whether frames come to the driver by it.
+  public boolean receives() {
+    return this == RECEIVE || this == SECOND_RECEIVE;
+  }
+
   /// What the name of a test on this queue ends with, such as ", receive queue".
   public String suffix() {
     return ", " + name().toLowerCase(Locale.ROOT).replace('_', ' ') + " queue";

@@ -1,13 +1,16 @@
 package braid.tck.driver;
 
+import braid.tck.driver.FrameMix.Transfer;
 import braid.tck.driver.NetDriver.Ring;
 import braid.tck.driver.Virtqueue.Used;
 import braid.tck.report.NotApplicable;
 import braid.tck.report.Subject;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Makes a device use the buffers of one queue, so that one test serves every kind of queue.
 ///
@@ -24,14 +27,15 @@ public abstract sealed class QueueTraffic implements AutoCloseable
   /// Gives a far socket as many pairs as the driver has, if it can have them. Some devices forward
   /// each queue only to the queue of the same number.
   static Ends join(Subject subject, Setup setup, Function<Setup, Ends> withFarSetup) {
+    Setup far = FAR.may(setup.style().farMay());
     if (subject.far() != null && setup.pairs() > 1) {
       try {
-        return withFarSetup.apply(FAR.pairs(setup.pairs()));
+        return withFarSetup.apply(far.pairs(setup.pairs()));
       } catch (NotApplicable _) {
         // If it is the near socket that lacks something, the next attempt says so.
       }
     }
-    return withFarSetup.apply(FAR);
+    return withFarSetup.apply(far);
   }
 
   /// A buffer that came back.
@@ -53,6 +57,8 @@ public abstract sealed class QueueTraffic implements AutoCloseable
   private Consumer<Returned> observer = _ -> {};
   private long completed;
   private int frames;
+  private int buffers;
+  private @Nullable FrameMix mix;
 
   QueueTraffic(NetDriver driver, Ring ring) {
     this.driver = driver;
@@ -77,7 +83,7 @@ public abstract sealed class QueueTraffic implements AutoCloseable
 
   /// Descriptors that a buffer takes in the ring.
   int entries() {
-    return layout.entries(0);
+    return Math.max(layout.entries(0), driver.setup.style().entries(0));
   }
 
   /// By how much a buffer advances the position of the ring.
@@ -119,6 +125,24 @@ public abstract sealed class QueueTraffic implements AutoCloseable
     return (layout.cuts().isEmpty() ? 60 : 1315) + frames * 37 % 200;
   }
 
+  /// Sends these frames from now on, or with null plain ones again.
+  public final void mix(@Nullable FrameMix next) {
+    mix = next;
+  }
+
+  /// Makes the next frame, which leaves the driver or comes to it.
+  final Transfer nextFrame(Ends ends, boolean outward) {
+    if (mix != null) {
+      return mix.frame(ends, outward, frames++);
+    }
+    return Transfer.unchanged(outward ? ends.outward(frameBytes()) : ends.inward(frameBytes()));
+  }
+
+  /// Returns both ends of the traffic, or null if its frames cannot be seen.
+  public @Nullable Ends ends() {
+    return null;
+  }
+
   final void returned(Used used, int writtenBytes) {
     byte[] before = offered.remove(used.id());
     completed++;
@@ -137,7 +161,9 @@ public abstract sealed class QueueTraffic implements AutoCloseable
 
   /// Gives the device work for `count` buffers at once.
   public final void start(int count) {
+    List<BufferLayout> layouts = driver.setup.style().layouts();
     for (int i = 0; i < count; i++) {
+      layout = layouts.isEmpty() ? layout : layouts.get(buffers++ % layouts.size());
       offer();
     }
     submit();
@@ -225,6 +251,24 @@ public abstract sealed class QueueTraffic implements AutoCloseable
   public final void resume() {
     driver.resume(ring);
     recover();
+  }
+
+  /// As [#resume], but the device gets its kick only after it has used a buffer that was waiting, or
+  /// has had the time to.
+  ///
+  /// @return whether it did not need the kick
+  public final boolean resumeWithoutKick() {
+    if (!ring.receives()) {
+      offer();
+      queue().publish();
+    }
+    ring.kick().drain();
+    driver.tell(ring);
+    driver.enableIfNeeded(ring);
+    boolean used = driver.happensAfter(ring.receives() ? this::offer : () -> {}, queue()::hasUsed);
+    ring.signal();
+    recover();
+    return used;
   }
 
   /// Replaces the stopped ring by one of `size` entries at another address.

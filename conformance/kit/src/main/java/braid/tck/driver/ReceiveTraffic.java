@@ -1,5 +1,6 @@
 package braid.tck.driver;
 
+import braid.tck.driver.FrameMix.Transfer;
 import braid.tck.driver.NetDriver.Ring;
 import braid.tck.report.NotApplicable;
 import braid.tck.report.RuleViolation;
@@ -17,12 +18,13 @@ public final class ReceiveTraffic extends QueueTraffic {
   private static final int FLOWS = 32;
 
   private final Ends ends;
-  private Consumer<Packet> packetObserver = _ -> {};
-  private final ArrayDeque<byte[]> expected = new ArrayDeque<>();
+  private Consumer<Arrival> arrivalObserver = _ -> {};
+  private final ArrayDeque<Transfer> expected = new ArrayDeque<>();
 
   private ReceiveTraffic(Ends ends, int pair) {
     super(ends.near(), ends.near().rx(pair));
     this.ends = ends;
+    layout = driver.setup.style().layouts().stream().findFirst().orElse(layout);
   }
 
   static ReceiveTraffic open(Subject subject, Setup setup, int pair) {
@@ -58,26 +60,35 @@ public final class ReceiveTraffic extends QueueTraffic {
 
   @Override
   public void offer() {
-    offer(frameBytes());
+    send(nextFrame(ends, false));
   }
 
   /// Sends a frame of so many bytes to the driver.
   public void offer(int bytes) {
-    expected.add(ends.inward(bytes));
-    ends.far().send(Packet.of(expected.getLast()));
+    send(Transfer.unchanged(ends.inward(bytes)));
+  }
+
+  private void send(Transfer frame) {
+    expected.add(frame);
+    ends.far().send(frame.packet());
+  }
+
+  @Override
+  public Ends ends() {
+    return ends;
   }
 
   @Override
   public void burst(int count) {
-    List<byte[]> frames = Stream.generate(() -> ends.inward(frameBytes())).limit(count).toList();
+    List<Transfer> frames = Stream.generate(() -> nextFrame(ends, false)).limit(count).toList();
     expected.addAll(frames);
-    ends.far().sendTogether(frames.stream().map(Packet::of).toList());
+    ends.far().sendTogether(frames.stream().map(Transfer::packet).toList());
     complete();
   }
 
   /// Shows each packet that arrives from now on to `check`.
-  public void observePackets(Consumer<Packet> check) {
-    packetObserver = check;
+  public void observeArrivals(Consumer<Arrival> check) {
+    arrivalObserver = check;
   }
 
   @Override
@@ -100,15 +111,16 @@ public final class ReceiveTraffic extends QueueTraffic {
       throw new NotApplicable("the device moved the flow to another queue");
     }
     RuleViolation.unless(!expected.isEmpty(), "each frame once", arrival.packet());
-    byte[] frame = expected.remove();
-    Ends.same(frame, arrival.packet().frame());
     Packet packet = arrival.packet();
     boolean unwritten =
         layout.fill() != 0
             && (packet.header()[0] == layout.fill() || packet.header()[1] == layout.fill());
     RuleViolation.unless(!unwritten, "a header whose flags and gso_type were written", packet);
-    packetObserver.accept(packet);
-    returned(arrival.parts().getFirst(), Packet.HEADER + frame.length);
+    if (expected.getFirst().completes().test(packet)) {
+      expected.remove();
+    }
+    arrivalObserver.accept(arrival);
+    returned(arrival.parts().getFirst(), Packet.HEADER + packet.frame().length);
     return true;
   }
 
@@ -149,7 +161,7 @@ public final class ReceiveTraffic extends QueueTraffic {
         .forEach(each -> driver.refill(each, NetDriver.RECEIVE_BUFFERS_MAX));
     for (Packet kept : ends.flushInward()) {
       RuleViolation.unless(
-          expected.removeIf(frame -> Arrays.equals(frame, kept.frame())),
+          expected.removeIf(frame -> Arrays.equals(frame.packet().frame(), kept.frame())),
           "a delayed frame once and unchanged, or not at all",
           kept);
     }

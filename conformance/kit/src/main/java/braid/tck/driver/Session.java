@@ -46,6 +46,9 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
   private long protocol;
   private long mac;
 
+  /// The connection has got its regions one by one, and keeps them across a reset.
+  private boolean regionsAdded;
+
   /// The longest wait for the device since [#forgetReactions].
   private long slowestNanos;
 
@@ -53,7 +56,7 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
     this.subject = subject;
     this.setup = setup;
     this.link = new FrontEnd(subject);
-    this.memory = new DriverMemory();
+    this.memory = new DriverMemory(setup.style().memory(), setup.style().unaligned());
     this.mac = subject.mac();
   }
 
@@ -93,7 +96,7 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
           "not offered: protocol feature " + ConstantNames.protocolFeatures(missing));
     }
     long useful = Bits.P_REPLY_ACK | Bits.P_MQ | Bits.P_CONFIG | Bits.P_STATUS | Bits.P_BACKEND_REQ;
-    protocol = protocolOffered & (setup.protocol() | useful);
+    protocol = protocolOffered & (setup.protocol() | useful) & ~setup.style().declined();
     if (negotiable) {
       link.acceptProtocol(protocol);
     }
@@ -123,7 +126,16 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
 
   /// Hands the memory over.
   public void share() {
-    must(Request.SET_MEM_TABLE, memory.table(), memory.files().toArray(new Fd[0]));
+    if (!setup.style().byRegion()) {
+      must(Request.SET_MEM_TABLE, memory.table(), memory.files().toArray(new Fd[0]));
+    } else if (!regionsAdded) {
+      if (link.get(Request.GET_MAX_MEM_SLOTS) < memory.files().size()) {
+        throw new NotApplicable(
+            "the back-end has no room for " + memory.files().size() + " regions");
+      }
+      memory.regions().forEach(each -> must(Request.ADD_MEM_REG, each, memory.files().getFirst()));
+      regionsAdded = true;
+    }
   }
 
   /// Connects anew and agrees on the same.
@@ -132,6 +144,7 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
     channel.close();
     link = new FrontEnd(subject);
     channel = new Channel(this);
+    regionsAdded = false;
     agree();
     share();
   }
@@ -180,8 +193,17 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
   }
 
   /// Keeps the time that a device needs to start out of [#settle].
-  void forgetReactions() {
+  ///
+  /// @return that time, in nanoseconds
+  long forgetReactions() {
+    long start = slowestNanos;
     slowestNanos = 0;
+    return start;
+  }
+
+  /// Has [#settle] allow for a reaction that another session has seen.
+  void expectReaction(long nanos) {
+    slowestNanos = nanos;
   }
 
   /// Sends a request that it may refuse.

@@ -44,6 +44,7 @@ public final class SplitVirtqueue extends Virtqueue {
     available = index;
     shown = index;
     used = index;
+    nextFree = index % size;
     u16(driverArea + 2, index);
     u16(deviceArea + 2, index);
     u16(deviceArea + 4 + 8L * size, index);

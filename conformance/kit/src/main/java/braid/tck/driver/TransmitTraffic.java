@@ -1,5 +1,6 @@
 package braid.tck.driver;
 
+import braid.tck.driver.FrameMix.Transfer;
 import braid.tck.driver.Virtqueue.Used;
 import braid.tck.report.NotApplicable;
 import braid.tck.report.RuleViolation;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class TransmitTraffic extends QueueTraffic {
   private final @Nullable Ends ends;
   private final long peer;
-  private final ArrayDeque<byte[]> expected = new ArrayDeque<>();
+  private final ArrayDeque<Transfer> expected = new ArrayDeque<>();
 
   /// A frame that was sent on the disabled ring, and must never arrive.
   private byte @Nullable [] discarded;
@@ -44,15 +45,17 @@ public final class TransmitTraffic extends QueueTraffic {
         throw e;
       }
     }
-    NetDriver driver = ends == null ? NetDriver.attach(subject, setup) : ends.near();
+    NetDriver driver =
+        ends == null
+            ? NetDriver.attach(subject, setup.style(setup.style().enabled()))
+            : ends.near();
     return new TransmitTraffic(driver, ends, subject.peer(), pair);
   }
 
   @Override
   public void offer() {
-    int length = frameBytes();
-    byte[] frame = frame(length);
-    byte[] bytes = Packet.of(frame).bytes();
+    Transfer frame = ends == null ? Transfer.unchanged(frame(frameBytes())) : nextFrame(ends, true);
+    byte[] bytes = frame.packet().bytes();
     offered.put(queue().offer(layout.readable(driver.memory, bytes), layout), bytes);
     if (ends != null && !lossy) {
       expected.add(frame);
@@ -70,6 +73,11 @@ public final class TransmitTraffic extends QueueTraffic {
   /// A frame that would reach the far end, if there is one.
   private byte[] frame(int bytes) {
     return ends == null ? TestFrames.plain(peer, driver.mac(), bytes, bytes) : ends.outward(bytes);
+  }
+
+  @Override
+  public @Nullable Ends ends() {
+    return ends;
   }
 
   @Override
@@ -99,7 +107,9 @@ public final class TransmitTraffic extends QueueTraffic {
       }
       if (!lossy) {
         RuleViolation.unless(!expected.isEmpty(), "each frame once", arrival.packet());
-        Ends.same(expected.remove(), arrival.packet().frame());
+        if (expected.getFirst().completes().test(arrival.packet())) {
+          expected.remove();
+        }
       }
     }
     return expected.size();

@@ -94,7 +94,7 @@ public abstract sealed class Virtqueue permits SplitVirtqueue, PackedVirtqueue {
   }
 
   /// Takes descriptors and ids in descending order from now on; not allowed with IN_ORDER.
-  public final void scatter() {
+  final void scatter() {
     scattered = true;
   }
 
@@ -104,7 +104,7 @@ public abstract sealed class Virtqueue permits SplitVirtqueue, PackedVirtqueue {
   final int offer(List<Piece> pieces, BufferLayout layout) {
     int direct = Math.min(layout.direct(), pieces.size());
     int indirect = pieces.size() - direct;
-    long table = indirect == 0 ? 0 : memory.take(16 * indirect);
+    long table = indirect == 0 ? 0 : memory.takeTable(indirect);
     table(table, pieces.subList(direct, pieces.size()));
     int id = place(pieces.subList(0, direct), table, indirect, layout.tableFlags());
     offered.put(
@@ -156,15 +156,14 @@ public abstract sealed class Virtqueue permits SplitVirtqueue, PackedVirtqueue {
   /// The value of SET_VRING_BASE from which the device goes on.
   public abstract long base();
 
-  /// Checks that the parts which only the driver writes hold what it wrote.
-  ///
-  /// @throws RuleViolation when they do not
-  public final void checkDriversPart() {
+  /// Describes a change in the parts that only the driver writes, or returns the empty string.
+  public final String changeInDriversPart() {
     long from = this instanceof PackedVirtqueue ? driverArea : at;
     byte[] wanted = written.asSlice(from - at).toArray(ValueLayout.JAVA_BYTE);
     byte[] now = memory.read(from, wanted.length);
-    RuleViolation.unless(
-        Arrays.equals(wanted, now), "the driver's part as it was", Hex.difference(wanted, now));
+    return Arrays.equals(wanted, now)
+        ? ""
+        : "the driver's part changed: " + Hex.difference(wanted, now);
   }
 
   /// Offsets of the three parts, in the order of SET_VRING_ADDR: descriptors, used ring or device
@@ -186,6 +185,11 @@ public abstract sealed class Virtqueue permits SplitVirtqueue, PackedVirtqueue {
   /// Buffers that the device has.
   public final int outstanding() {
     return offered.size() + back.size();
+  }
+
+  /// Whether [#take] would find a buffer.
+  final boolean hasUsed() {
+    return !back.isEmpty() || read() != null;
   }
 
   /// Takes the next buffer that came back.

@@ -1,6 +1,7 @@
 package braid.tck.hostile;
 
 import braid.kernel.LinuxException;
+import braid.tck.choice.Shrinker;
 import braid.tck.report.Subject;
 import java.util.ArrayList;
 import java.util.List;

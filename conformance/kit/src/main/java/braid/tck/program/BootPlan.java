@@ -21,7 +21,7 @@ public record BootPlan(
     boolean hostile,
     long withdrawn,
     boolean findsAddress) {
-  /// The most boots of one run.
+  /// The most boots of one run, beside the first with each generated offer.
   public static final int BOOTS_MAX = 16;
 
   private static final long OPTIONAL =

@@ -43,6 +43,12 @@ public interface JudgedMachine {
   /// @throws StartException if the machine cannot be started
   void start(long features);
 
+  /// Returns whether it is a QEMU with the kit's arguments, which serves some features itself and
+  /// traces the driver's initialization.
+  default boolean isQemu() {
+    return true;
+  }
+
   /// Returns whether [#startWithLargestQueues] gives other sizes than [#start].
   default boolean hasLargerQueues() {
     return false;
@@ -55,6 +61,11 @@ public interface JudgedMachine {
 
   /// Ends the machine if it runs, and waits for that and for its last output.
   void stop();
+
+  /// Ends the machine for good. Any thread may call it.
+  default void close() {
+    stop();
+  }
 
   /// Returns how the machine has ended, as a sentence, or null while it runs.
   @Nullable String end();

@@ -67,6 +67,11 @@ public record Subject(
     return new Subject(socket, patienceMillis, echo, far, mac, peer, other, farTap, observer);
   }
 
+  /// The same back-end, with another patience.
+  public Subject patient(int millis) {
+    return new Subject(socket, millis, echo, far, mac, peer, connector, farTap, observer);
+  }
+
   /// The same back-end, with another observer.
   public Subject observedBy(Consumer<Coverage> other) {
     return new Subject(socket, patienceMillis, echo, far, mac, peer, connector, farTap, other);

@@ -1,6 +1,7 @@
 package braid.tck.rules;
 
 import braid.tck.clause.Clause;
+import braid.tck.driver.Arrival;
 import braid.tck.driver.BufferLayout;
 import braid.tck.driver.QueueKind;
 import braid.tck.driver.QueueTraffic;
@@ -35,7 +36,7 @@ final class BurstTests {
   private static void bursts(QueueTraffic traffic) {
     traffic.layout(BufferLayout.WHOLE.poisoned());
     if (traffic instanceof ReceiveTraffic receive) {
-      receive.observePackets(headersLikeTheFirst(traffic.driver().has(Bits.MRG_RXBUF)));
+      receive.observeArrivals(headersLikeTheFirst(traffic.driver().has(Bits.MRG_RXBUF)));
     }
     for (int length = 1; length <= QueueTraffic.BURST; length++) {
       try {
@@ -47,9 +48,10 @@ final class BurstTests {
   }
 
   /// Other tests judge the header of a single frame. A fault there must not hide one in a batch.
-  private static Consumer<Packet> headersLikeTheFirst(boolean merges) {
+  private static Consumer<Arrival> headersLikeTheFirst(boolean merges) {
     List<Packet> first = new ArrayList<>();
-    return packet -> {
+    return arrival -> {
+      Packet packet = arrival.packet();
       if (first.isEmpty()) {
         first.add(packet);
       }

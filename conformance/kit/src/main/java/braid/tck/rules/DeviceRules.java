@@ -1,6 +1,7 @@
 package braid.tck.rules;
 
 import braid.tck.report.Case;
+import braid.tck.session.GeneratedSessions;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -10,24 +11,25 @@ public final class DeviceRules {
 
   /// All of them.
   public static List<Case> all() {
-    return Stream.of(
-            OfferTests.class,
-            StartTests.class,
-            RingTests.class,
-            CallTests.class,
-            StateTests.class,
-            RingStateTests.class,
-            MemoryTests.class,
-            TransmitTests.class,
-            ReceiveTests.class,
-            LimitTests.class,
-            BurstTests.class,
-            RestartTests.class,
-            FeatureTests.class,
-            ControlTests.class,
-            HashTests.class)
-        .flatMap(tests -> AnnotatedCases.of(tests).stream())
-        .toList();
+    Stream<Case> written =
+        Stream.of(
+                OfferTests.class,
+                StartTests.class,
+                RingTests.class,
+                CallTests.class,
+                StateTests.class,
+                RingStateTests.class,
+                MemoryTests.class,
+                TransmitTests.class,
+                ReceiveTests.class,
+                LimitTests.class,
+                BurstTests.class,
+                RestartTests.class,
+                FeatureTests.class,
+                ControlTests.class,
+                HashTests.class)
+            .flatMap(tests -> AnnotatedCases.of(tests).stream());
+    return Stream.concat(written, GeneratedSessions.all().stream()).toList();
   }
 
   /// The further tests of a device that is its guest's gateway.

@@ -3,6 +3,7 @@ package braid.tck.rules;
 import braid.tck.clause.Clause;
 import braid.tck.driver.BufferLayout;
 import braid.tck.driver.Gateway;
+import braid.tck.driver.LargeFrame;
 import braid.tck.driver.NetDriver;
 import braid.tck.driver.Setup;
 import braid.tck.report.NotApplicable;

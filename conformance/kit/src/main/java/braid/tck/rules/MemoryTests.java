@@ -138,11 +138,7 @@ final class MemoryTests {
   @Clause({"Memory region description-1", "Memory access-1"})
   @AlsoPacked
   static void buffersMayLieInASecondRegionAtHighAddresses(QueueUnderTest queue) {
-    queue.test(traffic -> {
-      traffic.driver().memory().useSecondRegion();
-      traffic.layout(BufferLayout.WHOLE);
-      traffic.run(8);
-    });
+    queue.session("batch=4 memory=high");
   }
 
   @Clause("IOMMU support-1")

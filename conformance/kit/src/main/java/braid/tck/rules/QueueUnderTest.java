@@ -5,6 +5,8 @@ import braid.tck.driver.QueueTraffic;
 import braid.tck.driver.Setup;
 import braid.tck.report.RuleViolation;
 import braid.tck.report.Subject;
+import braid.tck.session.Check;
+import braid.tck.session.LegalSession;
 import java.util.function.Consumer;
 
 /// One kind of queue of a device, in one ring format.
@@ -20,6 +22,16 @@ record QueueUnderTest(Subject subject, Setup setup, QueueKind kind) {
 
   QueueUnderTest with(Setup other) {
     return new QueueUnderTest(subject, other, kind);
+  }
+
+  /// Runs the generated session with these choices.
+  void session(String picks) {
+    session(Check.TRAFFIC_IS_INTACT, picks);
+  }
+
+  /// The same, with one more check of its oracle.
+  void session(Check check, String picks) {
+    LegalSession.require(subject, kind, setup.equals(Setup.PACKED), check, picks);
   }
 
   /// Runs a test in a session of its own, which must still be alive afterwards.

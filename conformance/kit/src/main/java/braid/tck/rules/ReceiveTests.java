@@ -4,6 +4,7 @@ import braid.tck.clause.Clause;
 import braid.tck.driver.Arrival;
 import braid.tck.driver.BufferLayout;
 import braid.tck.driver.Ends;
+import braid.tck.driver.LargeFrame;
 import braid.tck.driver.QueueKind;
 import braid.tck.driver.Setup;
 import braid.tck.driver.Virtqueue.Used;
@@ -137,8 +138,7 @@ final class ReceiveTests {
   static void withoutGuestCsumChecksumsAreComplete(Subject subject, Setup setup) {
     try (Ends ends = Ends.forReceiving(subject, setup, SENDER)) {
       for (byte[] whole : TransmitTests.checksummed(ends.near(), ends.far())) {
-        Packet sent =
-            ends.far().has(Bits.CSUM) ? TransmitTests.unfinished(whole) : Packet.of(whole);
+        Packet sent = ends.far().has(Bits.CSUM) ? LargeFrame.unfinished(whole) : Packet.of(whole);
         Packet came = ends.deliver(sent).packet();
         RuleViolation.unless(came.flags() == 0, "flags of 0", came);
         Ends.same(whole, came.frame());
@@ -152,7 +152,7 @@ final class ReceiveTests {
         Ends.forReceiving(subject, setup.must(Bits.GUEST_CSUM), SENDER.must(Bits.CSUM))) {
       int flags = 0;
       for (byte[] whole : TransmitTests.checksummed(ends.near(), ends.far())) {
-        Packet came = ends.deliver(TransmitTests.unfinished(whole)).packet();
+        Packet came = ends.deliver(LargeFrame.unfinished(whole)).packet();
         LargeFrame.sameOrPrepared(whole, came, true);
         flags |= came.flags();
       }

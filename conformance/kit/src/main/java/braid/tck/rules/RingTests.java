@@ -6,25 +6,17 @@ import braid.tck.driver.NetDriver;
 import braid.tck.driver.QueueKind;
 import braid.tck.driver.QueueTraffic;
 import braid.tck.report.RuleViolation;
+import braid.tck.session.Check;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Hex;
 import java.util.Arrays;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 
 /// What a device does with descriptors and buffers: both kinds of ring.
 final class RingTests {
   private static final int ROUNDS = 8;
 
-  private static final List<BufferLayout> CHAINS =
-      List.of(
-          BufferLayout.chain(12),
-          BufferLayout.chain(1, 11),
-          BufferLayout.chain(10, 1, 1),
-          BufferLayout.chain(5, 20, 1, 1, 100),
-          BufferLayout.chain(12, 14, 20, 8),
-          BufferLayout.chain(26, 300));
   private static final BufferLayout TABLE =
       BufferLayout.chain(12, 14, 100, 200, 300).indirectAfter(0);
 
@@ -48,7 +40,7 @@ final class RingTests {
       packed = {"2.8.5-1"})
   @OnQueues({QueueKind.TRANSMIT, QueueKind.CONTROL, QueueKind.SECOND_TRANSMIT})
   static void aSentFrameMayLieInAnyPieces(QueueUnderTest queue) {
-    queue.test(traffic -> CHAINS.forEach(layout -> inLayout(traffic, layout)));
+    queue.session("batch=4 layout=pieces");
   }
 
   @Clause(
@@ -56,20 +48,18 @@ final class RingTests {
       packed = {"2.8.5-1"})
   @OnQueues({QueueKind.RECEIVE, QueueKind.SECOND_RECEIVE})
   static void aReceiveBufferMayLieInAnyPieces(QueueUnderTest queue) {
-    queue.test(traffic -> CHAINS.forEach(layout -> inLayout(traffic, layout)));
+    queue.session("batch=4 layout=pieces");
   }
 
   /// The layout of most drivers has a test of its own, which a fault with unusual ones cannot hide.
   @Clause(split = "2.7.4.1-1", packed = "2.8.5-1")
   static void theHeaderMayHaveADescriptorOfItsOwn(QueueUnderTest queue) {
-    queue.test(traffic -> inLayout(traffic, BufferLayout.chain(12)));
+    queue.session("batch=4 layout=header");
   }
 
   @Clause(split = "2.7.5.3-1", packed = "2.8.7-2")
   static void aTableMayHoldAWholeFrameInOneDescriptor(QueueUnderTest queue) {
-    queue
-        .must(Bits.INDIRECT)
-        .test(traffic -> inLayout(traffic, BufferLayout.WHOLE.indirectAfter(0)));
+    queue.session("batch=4 layout=table-of-one");
   }
 
   @Clause(
@@ -77,24 +67,17 @@ final class RingTests {
       packed = {"2.8.15-1"})
   @OnQueues({QueueKind.TRANSMIT, QueueKind.CONTROL, QueueKind.SECOND_TRANSMIT})
   static void aBufferToReadIsNotWritten(QueueUnderTest queue) {
-    queue.test(traffic -> {
-      traffic.observe(buffer ->
-          RuleViolation.unless(
-              Arrays.equals(buffer.offered(), buffer.returned()),
-              "the buffer as it was",
-              Hex.difference(buffer.offered(), buffer.returned())));
-      traffic.run(ROUNDS);
-    });
+    queue.session(Check.BUFFERS_ARE_NOT_WRITTEN, "batch=4");
   }
 
   @Clause(split = {"2.7.5.1-3"})
   static void descriptorsAndAvailableRingAreNotWritten(QueueUnderTest queue) {
-    queue.test(RingTests::driversPartStays);
+    queue.session(Check.THE_RING_IS_NOT_WRITTEN, "batch=4");
   }
 
   @Clause(packed = {"2.8.10-1"})
   static void theDriverAreaIsNotWritten(QueueUnderTest queue) {
-    queue.test(RingTests::driversPartStays);
+    queue.session(Check.THE_RING_IS_NOT_WRITTEN, "batch=4");
   }
 
   @Clause(
@@ -156,14 +139,14 @@ final class RingTests {
 
   @Clause(split = {"2.7.5.3.2-2"})
   static void aTableMayFollowOrdinaryDescriptors(QueueUnderTest queue) {
-    queue.must(Bits.INDIRECT).test(traffic -> inLayout(traffic, TABLE.indirectAfter(2)));
+    queue.session("batch=4 layout=chain-and-table");
   }
 
   @Clause(
       split = {"2.7.5.3-1"},
       packed = {"2.8.7-2"})
   static void aFrameMayLieInATable(QueueUnderTest queue) {
-    queue.must(Bits.INDIRECT).test(traffic -> inLayout(traffic, TABLE));
+    queue.session("batch=4 layout=table");
   }
 
   @Clause(
@@ -197,51 +180,28 @@ final class RingTests {
       split = {"2.7.9-1"},
       packed = {"2.8.8-1"})
   static void withInOrderBuffersComeBackInOrder(QueueUnderTest queue) {
-    queue
-        .must(Bits.IN_ORDER)
-        .test(traffic -> {
-          // The queue takes a used buffer to stand for all before it, and rejects those if they
-          // follow.
-          for (int i = 0; i < ROUNDS; i++) {
-            traffic.run(20);
-          }
-          inLayout(traffic, BufferLayout.chain(12));
-        });
+    // The queue takes a used buffer to stand for all before it, and rejects those if they follow.
+    queue.session("batch=longest in-order=on layout=mixed");
   }
 
   @Clause(packed = {"2.8.12-1", "2.8.18-1"})
   @OnQueues({QueueKind.TRANSMIT, QueueKind.SECOND_TRANSMIT})
   static void framesLeaveInTheOrderOfTheRing(QueueUnderTest queue) {
-    inOrderOfTheRing(queue);
+    queue.session("batch=4 layout=header");
   }
 
   @Clause(split = {"2.7.6-1"})
   @OnQueues({QueueKind.TRANSMIT, QueueKind.SECOND_TRANSMIT})
   static void framesLeaveInTheOrderOfTheAvailableRing(QueueUnderTest queue) {
-    inOrderOfTheRing(queue);
-  }
-
-  private static void inOrderOfTheRing(QueueUnderTest queue) {
-    queue.test(traffic -> inLayout(traffic, BufferLayout.chain(12)));
-  }
-
-  private static void driversPartStays(QueueTraffic traffic) {
-    traffic.run(ROUNDS);
-    traffic.driver().settle();
-    traffic.queue().checkDriversPart();
+    queue.session("batch=4 layout=header");
   }
 
   /// A driver's free list is in order only until buffers come back out of order.
   @Clause(split = "2.7.8-1", packed = "2.8.5-1")
   static void descriptorsMayBeTakenInAnyOrder(QueueUnderTest queue) {
-    queue
-        .with(queue.setup().may(Bits.INDIRECT))
-        .test(traffic -> {
-          traffic.queue().scatter();
-          inLayout(traffic, BufferLayout.chain(12, 14));
-          if (traffic.driver().has(Bits.INDIRECT)) {
-            inLayout(traffic, TABLE);
-          }
-        });
+    queue.session("batch=4 ids=descending layout=header");
+    if ((OfferTests.offered(queue.subject()) & Bits.INDIRECT) != 0) {
+      queue.session("batch=4 ids=descending layout=table");
+    }
   }
 }

@@ -2,6 +2,7 @@ package braid.tck.rules;
 
 import braid.tck.clause.Clause;
 import braid.tck.driver.Ends;
+import braid.tck.driver.LargeFrame;
 import braid.tck.driver.QueueKind;
 import braid.tck.driver.Setup;
 import braid.tck.driver.TrafficEndpoint;
@@ -43,7 +44,7 @@ final class TransmitTests {
   static void anUnfinishedChecksumIsFinishedOrMarked(Subject subject, Setup setup) {
     try (Ends ends = Ends.forSending(subject, setup.must(Bits.CSUM), Setup.SPLIT)) {
       for (byte[] whole : checksummed(ends.far(), ends.near())) {
-        ends.near().send(unfinished(whole));
+        ends.near().send(LargeFrame.unfinished(whole));
         LargeFrame.sameOrPrepared(whole, ends.leaves(), ends.far().has(Bits.GUEST_CSUM));
       }
     }
@@ -61,11 +62,6 @@ final class TransmitTests {
         TestFrames.tcp6(to.mac(), from.mac(), 1439, 3),
         TestFrames.udp(to.mac(), from.mac(), 19, 4),
         zero);
-  }
-
-  static Packet unfinished(byte[] whole) {
-    return Packet.of(TestFrames.partial(whole))
-        .sum(Packet.NEEDS_CSUM, TestFrames.transport(whole), TestFrames.sumOffset(whole));
   }
 
   @Clause("5.1.6.2-3")

@@ -1,16 +1,23 @@
 package braid.tck.run;
 
+import braid.tck.choice.Effort;
+import braid.tck.choice.SessionPlan;
 import braid.tck.driver.Gateway;
 import braid.tck.driver.TapEndpoint;
 import braid.tck.program.Restartable;
 import braid.tck.program.StartException;
 import braid.tck.report.Case;
 import braid.tck.report.Findings;
+import braid.tck.report.NotApplicable;
 import braid.tck.report.Subject;
 import braid.tck.report.Verdict;
 import braid.tck.run.BackEndConnector.Death;
+import braid.tck.session.GeneratedSessions;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -36,8 +43,15 @@ public final class DeviceRun {
   private OptionalInt gatewayAddress = OptionalInt.empty();
   private final boolean restarts;
   private final List<Verdict> verdicts = new CopyOnWriteArrayList<>();
+
+  /// The failures of generated sessions, which are tests of their own.
+  private final List<Verdict> generated = new CopyOnWriteArrayList<>();
+
+  private final List<SessionPlan> suspects = new ArrayList<>();
+  private Effort effort = Effort.DEFAULT;
   private volatile @Nullable String stopped;
   private final AtomicInteger deaths = new AtomicInteger();
+  private final AtomicInteger sessionDeaths = new AtomicInteger();
 
   /// The index of the first test that the present process has served.
   private int firstOfProcess;
@@ -60,6 +74,13 @@ public final class DeviceRun {
   /// @param address the gateway's IPv4 address, or 0 to ask by DHCP
   public void judgeAsGateway(int address) {
     gatewayAddress = OptionalInt.of(address);
+  }
+
+  /// Before [#run], sets how many sessions it generates. The searches share the extra time equally.
+  public void generate(Effort whole) {
+    long searches = tests.stream().filter(test -> GeneratedSessions.of(test).isPresent()).count();
+    effort =
+        new Effort(whole.strength(), whole.seed(), whole.extra().dividedBy(Math.max(1, searches)));
   }
 
   /// Runs the tests until all are done or the back-end is gone for good.
@@ -85,7 +106,7 @@ public final class DeviceRun {
         verdicts.add(verdict);
         progress.accept(verdict);
         if (!verdict.passed()) {
-          recover(verdict, goodGuest.passed());
+          recover(verdict.shape(), goodGuest.passed());
         }
       }
     }
@@ -121,7 +142,10 @@ public final class DeviceRun {
           .map(cause -> Verdict.skipped(test, why + "; " + Prerequisites.after(cause)))
           .orElse(Verdict.failed(test, why));
     }
-    Verdict verdict = Prerequisites.withHint(SingleCase.run(test, subject));
+    Verdict verdict =
+        GeneratedSessions.of(test)
+            .map(sessions -> search(test, sessions, goodGuest.passed()))
+            .orElseGet(() -> Prerequisites.withHint(SingleCase.run(test, subject)));
     boolean last = verdicts.size() == tests.size() - 1;
     Death death = connector.probeAfter(last && restarts ? LATE_DEATH : Duration.ZERO);
     if (death == null || (death.endsSession() && test.hostile())) {
@@ -136,16 +160,48 @@ public final class DeviceRun {
     return verdict;
   }
 
+  private Verdict search(Case test, GeneratedSessions sessions, boolean servedAtFirst) {
+    GeneratedSessions.Supervisor supervisor =
+        new GeneratedSessions.Supervisor() {
+          @Override
+          public @Nullable String afterSession(boolean failed) {
+            Death death = connector.probe();
+            if (death != null) {
+              sessionDeaths.incrementAndGet();
+              firstOfProcess = verdicts.size();
+            }
+            if (failed || death != null) {
+              recover(test, servedAtFirst);
+            }
+            return death == null ? null : death.evidence();
+          }
+
+          @Override
+          public boolean goesOn() {
+            return stopped == null;
+          }
+        };
+    try {
+      List<Verdict> found = sessions.search(subject, effort, suspects, supervisor);
+      generated.addAll(found.subList(0, found.size() - 1));
+      return found.getLast();
+    } catch (NotApplicable e) {
+      return Verdict.skipped(test, String.valueOf(e.getMessage()));
+    } catch (RuntimeException e) {
+      return Verdict.failed(test, e.toString());
+    }
+  }
+
   /// Repeats the test that saw a death on a new process, and if that survives, the earlier ones.
   private Verdict findCause(Verdict sawDeath) {
     Verdict alone = SingleCase.run(sawDeath.shape(), subject);
     if (diesSoon() != null) {
       return sawDeath;
     }
-    int suspects = 0;
-    for (int i = verdicts.size() - 1; i >= firstOfProcess && suspects < SUSPECTS_MAX; i--) {
+    int repeated = 0;
+    for (int i = verdicts.size() - 1; i >= firstOfProcess && repeated < SUSPECTS_MAX; i--) {
       if (!verdicts.get(i).leftOut()) {
-        suspects++;
+        repeated++;
         Verdict earlier = SingleCase.run(tests.get(i), subject);
         Death death = diesSoon();
         if (death != null) {
@@ -171,8 +227,8 @@ public final class DeviceRun {
   }
 
   /// Keeps the fault that one test has found from failing the later ones.
-  private void recover(Verdict failed, boolean servedAtFirst) {
-    String after = "after the test '" + failed.shape().name() + "', ";
+  private void recover(Case failed, boolean servedAtFirst) {
+    String after = "after the test '" + failed.name() + "', ";
     if (connector.lost() != null) {
       stopped = after + connector.lost() + (restarts ? "" : USE_START);
     } else if (servedAtFirst && !SingleCase.goodGuest(subject).passed()) {
@@ -193,7 +249,11 @@ public final class DeviceRun {
     String reason = "not run: " + (why == null ? "the run ended early" : why);
     Stream<Verdict> rest =
         tests.stream().skip(done.size()).map(test -> Verdict.skipped(test, reason));
-    return new Findings(Stream.concat(done.stream(), rest).toList(), 0, why != null);
+    // A failure that the user has named is among the tests, and may not have failed there.
+    Map<String, Verdict> byName = new LinkedHashMap<>();
+    Stream.concat(Stream.concat(done.stream(), rest), generated.stream())
+        .forEach(verdict -> byName.put(verdict.shape().name(), verdict));
+    return new Findings(List.copyOf(byName.values()), 0, why != null);
   }
 
   /// Returns what a reader should know about the run as a whole, a sentence each.
@@ -207,11 +267,14 @@ public final class DeviceRun {
             .filter(Verdict::leftOut)
             .map(Verdict::detail)
             .filter(detail -> detail.startsWith("remark: "));
-    return Stream.concat(
-            remarks,
-            Stream.of("the back-end ended or hung in " + deaths + " of the tests")
-                .filter(_ -> deaths.get() > 0))
-        .toList();
+    List<String> notes = new ArrayList<>(remarks.toList());
+    if (deaths.get() > 0) {
+      notes.add("the back-end ended or hung in " + deaths + " of the tests");
+    }
+    if (sessionDeaths.get() > 0) {
+      notes.add("the back-end ended or hung in " + sessionDeaths + " generated sessions");
+    }
+    return List.copyOf(notes);
   }
 
   /// Returns one line that says how far the run is.

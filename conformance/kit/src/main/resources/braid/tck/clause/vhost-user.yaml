@@ -65,7 +65,8 @@ sections:
       - [must, enable all rings at SET_FEATURES without PROTOCOL_FEATURES]
       - [must, remember whether a stopped ring is enabled]
       - [must, take a new configuration of a ring that runs]
-      - [should not, rely on a kick after SET_VRING_KICK, the kit always sends that kick]
+      - [should not, rely on a kick after SET_VRING_KICK]
+      - [must, "with PROTOCOL_FEATURES, begin each session with disabled rings"]
   - section: Ring start
     side: front-end
     clauses:

@@ -3,6 +3,7 @@ package braid.tck.device;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import braid.tck.choice.Effort;
 import braid.tck.clause.Catalogue;
 import braid.tck.driver.NetDriver;
 import braid.tck.driver.Setup;
@@ -10,6 +11,7 @@ import braid.tck.program.BootPlan;
 import braid.tck.program.JudgedMachine.Step;
 import braid.tck.program.QemuComplaint;
 import braid.tck.program.QemuComplaint.Heard;
+import braid.tck.report.Case;
 import braid.tck.report.Column;
 import braid.tck.report.Findings;
 import braid.tck.report.Matrix;
@@ -24,6 +26,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +54,7 @@ class GuestRunTest {
   private long withdrawn;
   private boolean findsAddress = true;
   private boolean managed = true;
+  private List<Case> named = List.of();
   private Findings findings;
   private List<String> notes;
 
@@ -66,6 +71,7 @@ class GuestRunTest {
     BootPlan plan = new BootPlan(managed ? guest : null, bootTime, true, withdrawn, findsAddress);
     try (DriverJudge judge = new DriverJudge(options, plan)) {
       judge.select(test -> Stream.of(tests).anyMatch(test.name()::contains));
+      judge.generate(Effort.DEFAULT, named);
       if (!managed) {
         guest.start(0);
       }
@@ -97,7 +103,7 @@ class GuestRunTest {
     assertThat(failed()).containsExactly(FLAGS);
     assertThat(verdict(LENGTH).outcome()).isEqualTo(Outcome.KEPT);
     assertThat(findings.gone()).isFalse();
-    assertThat(guest.offers).as("four offers, and one repeated boot").hasSize(5);
+    assertThat(guest.offers.size() - Set.copyOf(guest.offers).size()).as("repeated boots").isOne();
     assertThat(verdict(FLAGS).detail())
         .containsSubsequence(
             "the machine has ended",
@@ -147,6 +153,47 @@ class GuestRunTest {
     assertThat(guest.offers.getFirst() & (withdrawn | Bits.MQ | Bits.GUEST_TSO4)).isZero();
     assertThatThrownBy(() -> BootPlan.features(List.of("VERSION_1")))
         .hasMessageContaining("EVENT_IDX");
+  }
+
+  @Test
+  void eachTwoFeaturesOfRingsAreOfferedWithAndWithoutEachOther() {
+    long[] bits = {Bits.PACKED, Bits.IN_ORDER, Bits.INDIRECT, Bits.EVENT_IDX, Bits.MRG_RXBUF};
+    guest.setup = Setup.SPLIT.may(LongStream.of(bits).sum());
+
+    run(ANSWERS);
+
+    assertThat(failed()).isEmpty();
+    assertThat(guest.offers).hasSizeLessThanOrEqualTo(8);
+    for (long one : bits) {
+      for (long other : bits) {
+        assertThat(guest.offers.stream().map(offer -> offer & (one | other)))
+            .contains(0L, one, other, one | other);
+      }
+    }
+  }
+
+  @Test
+  void aFaultThatNeedsTwoChoicesIsNamedByThemAndRepeatedByThatName() {
+    String name = "generated sessions: traffic is intact with fields=hdr-len flags=unknown";
+    guest.setup = Setup.SPLIT;
+    guest.starts =
+        driver -> {
+          driver.start();
+          driver.kickOnlyWhenAsked();
+        };
+    guest.damages = packet -> packet.flags() == 0xc0 && packet.headerLength() != 0;
+
+    run("generated sessions", FLAGS, LENGTH);
+
+    assertThat(failed()).containsExactly(name);
+    assertThat(verdict("generated sessions").leftOut()).isTrue();
+
+    String harmless = "generated sessions: traffic is intact with flags=unknown";
+    named = Stream.of(name, harmless).map(each -> DriverJudge.session(each).orElseThrow()).toList();
+    run(ANSWERS);
+
+    assertThat(failed()).containsExactly(name);
+    assertThat(verdict(harmless).outcome()).isEqualTo(Outcome.KEPT);
   }
 
   @Test

@@ -32,11 +32,14 @@ final class ScriptedGuest implements JudgedMachine {
   /// What the driver does with the largest queues, or null if the machine has only one size.
   Setup largeSetup;
 
-  /// What the driver does from the offer of packed rings on, or null for the same as before.
+  /// What the driver does if an offer allows it, or null.
   Setup packedSetup;
 
   /// The machine ends when it receives such a packet.
   Predicate<Packet> endsAt = _ -> false;
+
+  /// The reply to such a ping has a wrong byte.
+  Predicate<Packet> damages = _ -> false;
 
   /// In every boot, the machine ends when the kit begins its second step.
   boolean endsInSecondStep;
@@ -61,6 +64,7 @@ final class ScriptedGuest implements JudgedMachine {
   private volatile String crash;
   private Thread thread;
   private int marks;
+  private Setup booted;
 
   ScriptedGuest(Path socket) {
     this.socket = socket;
@@ -69,9 +73,7 @@ final class ScriptedGuest implements JudgedMachine {
   @Override
   public void start(long features) {
     offers.add(features);
-    if (packedSetup != null && (features & Bits.PACKED) != 0) {
-      setup = packedSetup;
-    }
+    booted = packedSetup != null && (packedSetup.must() & ~features) == 0 ? packedSetup : setup;
     marks = 0;
     stop = false;
     end = null;
@@ -95,7 +97,7 @@ final class ScriptedGuest implements JudgedMachine {
       end = "the machine has ended";
       return;
     }
-    try (NetDriver driver = NetDriver.connect(new Subject(socket, 60_000, false), setup)) {
+    try (NetDriver driver = NetDriver.connect(new Subject(socket, 60_000, false), booted)) {
       try {
         driver.agree();
         driver.share();
@@ -137,6 +139,7 @@ final class ScriptedGuest implements JudgedMachine {
       byte[] reply = Arrays.copyOf(frame, 14 + in.getChar(16));
       ByteBuffer out = ByteBuffer.wrap(reply).put(frame, 6, 6).put(frame, 0, 6);
       out.putInt(26, in.getInt(30)).putInt(30, in.getInt(26)).putInt(34, 0);
+      reply[reply.length - 1] ^= (byte) (damages.test(arrival.packet()) ? 1 : 0);
       out.putShort(36, (short) ~TestFrames.sum(reply, 34, reply.length, 0));
       driver.send(sends.apply(Packet.of(reply)));
     }

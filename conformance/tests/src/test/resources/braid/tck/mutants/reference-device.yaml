@@ -183,3 +183,8 @@ mutants:
   - {in: QueueSide, change: [["    started = false;\n    ring = null;", "    started = false; old = ring == null ? old : ring; ring = null;"], ["  private boolean again;", "  private boolean again; private DeviceRing old;"], ["    again = false;", "    again = false; if (old != null && ring != null && old.base() != base) { old.wantKicks(false); }"]], tests: [after each kind of restart the old ring is left alone]}
   - {in: QueueSide, change: [["  private boolean again;", "  private boolean again; private long signalled = -1;"], ["if (to != null && Libc.writable(to)) {", "long now = ring == null ? -1 : ring.base(); boolean stale = now == signalled; signalled = now; if (stale && call != null) { muted = true; } if (!muted && to != null && Libc.writable(to)) {"], ["  boolean polled;", "  boolean polled, muted;"]], tests: [after each kind of restart the first buffer is notified]}
   - {in: RingPump, change: [["        ring.wantKicks(true);", "        ring.wantKicks(conduct.starts.get() < 2 || (session.features & Bits.EVENT_IDX) == 0);"]], tests: [after each kind of restart the device asks for kicks]}
+  # No test was written for these. A ring waits for a kick, a session begins with enabled rings, and
+  # the second part of a table that spans two regions is copied to a wrong place.
+  - {in: BackEnd, change: [["        queue.again();", ""]], breaks: [Ring states-10], tests: [generated sessions]}
+  - {in: QueueSide, change: [["  boolean enabled;", "  boolean enabled = true;"]], breaks: [Ring states-11]}
+  - {in: RingPlaces, change: [["copy.asSlice(offset)", "copy.asSlice(platform() ? offset : 0)"]], tests: [generated sessions]}

@@ -13,7 +13,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// The tests that are known to fail. Their file has a test on each line, by its name or as `--list`
@@ -28,8 +30,10 @@ record ExpectedFailures(Set<String> names) {
 
   /// Reads a file.
   ///
+  /// @param session makes the test of a generated session from its name
   /// @throws ConfigException if it cannot be read, or a line names none of the tests
-  static ExpectedFailures read(Path file, List<Case> tests) {
+  static ExpectedFailures read(
+      Path file, List<Case> tests, Function<String, Optional<Case>> session) {
     Map<String, String> known = new HashMap<>();
     for (Case test : tests) {
       known.put(test.name(), test.name());
@@ -39,7 +43,7 @@ record ExpectedFailures(Set<String> names) {
     List<String> lines = text(file).lines().toList();
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i).replaceFirst("#.*", "").strip();
-      String name = known.get(line);
+      String name = session.apply(withoutRules(line)).map(Case::name).orElse(known.get(line));
       if (name != null) {
         names.add(name);
       } else if (!line.isEmpty()) {
@@ -50,6 +54,11 @@ record ExpectedFailures(Set<String> names) {
       }
     }
     return new ExpectedFailures(names);
+  }
+
+  /// Returns a line of `--list` without the rules at its end.
+  static String withoutRules(String line) {
+    return line.replaceFirst(" \\([^()]*\\)$", "");
   }
 
   private static String text(Path file) {

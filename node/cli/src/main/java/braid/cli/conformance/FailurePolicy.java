@@ -7,7 +7,9 @@ import braid.tck.report.Verdict;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -37,9 +39,9 @@ final class FailurePolicy {
   private ExpectedFailures expected = ExpectedFailures.NONE;
 
   /// Reads the file of expected failures, if there is one.
-  void load(List<Case> all) {
+  void load(List<Case> all, Function<String, Optional<Case>> session) {
     if (file != null) {
-      expected = ExpectedFailures.read(file, all);
+      expected = ExpectedFailures.read(file, all, session);
     }
   }
 

@@ -1,6 +1,7 @@
 package braid.cli.conformance;
 
 import braid.tck.Reception;
+import braid.tck.choice.Effort;
 import braid.tck.program.BackEndCommand;
 import braid.tck.report.Case;
 import braid.tck.report.Column;
@@ -50,6 +51,11 @@ public final class JudgedDevice implements JudgedSide {
             tests,
             program,
             start == null ? Duration.ZERO : start.limit());
+  }
+
+  /// See [DeviceRun#generate].
+  public void generate(Effort effort) {
+    run.generate(effort);
   }
 
   /// See [DeviceRun#judgeAsGateway].

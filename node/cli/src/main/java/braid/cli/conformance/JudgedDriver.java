@@ -1,7 +1,10 @@
 package braid.cli.conformance;
 
+import braid.tck.choice.Effort;
 import braid.tck.device.DriverJudge;
 import braid.tck.program.BootPlan;
+import braid.tck.program.FrontEndCommand;
+import braid.tck.program.JudgedMachine;
 import braid.tck.program.QemuCommand;
 import braid.tck.program.QemuMachine;
 import braid.tck.report.Case;
@@ -15,16 +18,23 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A driver under test, with its QEMU if the kit starts that.
+/// A driver under test, with its front-end if the kit starts that.
 public final class JudgedDriver implements JudgedSide {
-  /// How the kit starts QEMU.
-  ///
-  /// @param log the file for its output, which includes the guest's console
-  public record Boot(QemuCommand command, Path log) {}
+  /// How the kit starts the front-end.
+  public sealed interface Boot {
+    /// Returns the file for its output, which includes the guest's console.
+    Path log();
+  }
+
+  /// By QEMU's command line.
+  public record Qemu(QemuCommand command, Path log) implements Boot {}
+
+  /// By the user's command, for `sh -c`.
+  public record Shell(String command, Path log) implements Boot {}
 
   private final Path socket;
   private final @Nullable Boot boot;
-  private final @Nullable QemuMachine qemu;
+  private final @Nullable JudgedMachine machine;
   private final DriverJudge judge;
   private volatile Consumer<String> say = _ -> {};
 
@@ -38,29 +48,35 @@ public final class JudgedDriver implements JudgedSide {
   public JudgedDriver(
       DriverJudge.Options options,
       List<Case> tests,
+      Effort effort,
       @Nullable Boot boot,
-      Function<@Nullable QemuMachine, BootPlan> plan) {
+      Function<@Nullable JudgedMachine, BootPlan> plan) {
     this.socket = options.socket();
     this.boot = boot;
-    qemu =
-        boot == null
-            ? null
-            : new QemuMachine(
-                boot.command(),
-                socket,
-                boot.log(),
-                words -> {
-                  say.accept("starting " + ShellWords.join(words));
-                  say.accept("waiting for the guest; its console is in " + boot.log());
-                });
-    judge = new DriverJudge(options, plan.apply(qemu));
+    machine =
+        switch (boot) {
+          case null -> null;
+          case Qemu(QemuCommand command, Path log) ->
+              new QemuMachine(
+                  command,
+                  socket,
+                  log,
+                  words -> {
+                    say.accept("starting " + ShellWords.join(words));
+                    say.accept("waiting for the guest; its console is in " + log);
+                  });
+          case Shell(String command, Path log) ->
+              new FrontEndCommand(command, options.connect() ? List.of(socket) : List.of(), log);
+        };
+    judge = new DriverJudge(options, plan.apply(machine));
+    judge.generate(effort, tests);
     judge.select(tests::contains);
   }
 
   @Override
   public void run(Consumer<String> say, Consumer<String> steps) {
     this.say = say;
-    if (qemu == null) {
+    if (!(boot instanceof Qemu)) {
       say.accept("waiting for a front-end at " + socket + ", and for the guest behind it");
     }
     endNotes = judge.run(line -> (line.startsWith("next offer") ? say : steps).accept(line));
@@ -80,18 +96,18 @@ public final class JudgedDriver implements JudgedSide {
     Findings found = judge.findings();
     List<String> notes = new ArrayList<>(ofRun == null ? List.of() : ofRun);
     judge.refusals().forEach(why -> notes.add("the device refused something: " + why));
-    if (boot != null && qemu != null) {
+    if (boot != null && machine != null) {
       if (found.gone()) {
-        notes.add("the console's last lines: " + String.join(" | ", qemu.console()));
+        notes.add("the console's last lines: " + String.join(" | ", machine.console()));
       }
       notes.add("the guest's console is in " + boot.log());
-      qemu.close();
+      machine.close();
     }
     judge.close();
     return DriverColumn.of(
-        boot == null ? "the driver at " + socket : "the guest's driver",
+        boot instanceof Qemu ? "the guest's driver" : "the driver at " + socket,
         found,
         notes,
-        boot != null);
+        boot instanceof Qemu);
   }
 }

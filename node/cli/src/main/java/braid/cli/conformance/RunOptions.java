@@ -9,10 +9,15 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -46,18 +51,28 @@ public final class RunOptions {
 
   /// Checks the options, and lists or runs the chosen tests.
   ///
-  /// @param all     the tests of this side
+  /// @param listed  the tests of this side
+  /// @param session makes the test of a generated session from the name of its failure
   /// @param prepare gets the chosen tests
   /// @return the exit code
-  public int run(List<Case> all, Function<List<Case>, JudgedSide> prepare) {
+  public int run(
+      List<Case> listed,
+      Function<String, Optional<Case>> session,
+      Function<List<Case>, JudgedSide> prepare) {
     PrintWriter out = Objects.requireNonNull(command).commandLine().getOut();
+    policy.load(listed, session);
+    Map<String, Case> known = new LinkedHashMap<>();
+    listed.forEach(test -> known.put(test.name(), test));
+    Stream.concat(selection.texts(), policy.expected().names().stream().sorted())
+        .flatMap(name -> session.apply(ExpectedFailures.withoutRules(name)).stream())
+        .forEach(test -> known.putIfAbsent(test.name(), test));
+    List<Case> all = List.copyOf(known.values());
     List<Case> chosen = selection.choose(all);
     if (list) {
       chosen.forEach(out::println);
       out.flush();
       return 0;
     }
-    policy.load(all);
     files.check();
     NetworkIsolation isolation = isolation();
     TerminalReport terminal = new TerminalReport(out, isolation, verbose);
@@ -80,16 +95,20 @@ public final class RunOptions {
     return files.newLog();
   }
 
-  private Column apply(List<Case> all, Column found, NetworkIsolation isolation) {
+  private Column apply(List<Case> known, Column found, NetworkIsolation isolation) {
     boolean incomplete = found.findings().gone();
-    Map<String, Verdict> byName = new HashMap<>();
+    Map<String, Verdict> byName = new LinkedHashMap<>();
     found.findings().verdicts().forEach(verdict -> byName.put(verdict.shape().name(), verdict));
     List<String> notes = new ArrayList<>(found.notes());
     List<Verdict> verdicts = new ArrayList<>();
     Map<String, Remark> remarks = new HashMap<>();
+    Set<String> names = known.stream().map(Case::name).collect(Collectors.toSet());
+    Stream<Case> discovered =
+        byName.values().stream().map(Verdict::shape).filter(test -> !names.contains(test.name()));
+    List<Case> all = Stream.concat(known.stream(), discovered).toList();
     for (Case test : all) {
       Verdict verdict = byName.get(test.name());
-      String whySkipped = selection.whySkipped(test);
+      String whySkipped = names.contains(test.name()) ? selection.whySkipped(test) : "";
       if (verdict == null || !whySkipped.isEmpty()) {
         if (verdict != null && !verdict.passed() && incomplete) {
           notes.add("the run may have ended because of this: " + verdict.detail());
@@ -101,7 +120,7 @@ public final class RunOptions {
           test.name(),
           new Remark(
               found.remark(verdict).frontEnd(),
-              policy.whyTolerated(test),
+              policy.whyTolerated(verdict.shape()),
               repeat(isolation.prefix(), TestSelection.textFor(test, all))));
     }
     notes.addAll(selection.notes());
@@ -122,7 +141,7 @@ public final class RunOptions {
     ParseResult given = whole.commandLine().getParseResult();
     // The kit isolates a gateway itself, and a driver's frames end in the kit.
     boolean unneeded =
-        whole.findOption("--start") == null
+        whole.findOption("--gateway") == null
             || (given.hasMatchedOption("--gateway") && !given.hasMatchedOption("--isolated"));
     return unneeded
         ? NetworkIsolation.UNNEEDED

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /// The options that choose tests.
@@ -35,18 +36,32 @@ final class TestSelection {
   private final Set<Case> wanted = new HashSet<>();
   private final Set<Case> skipped = new LinkedHashSet<>();
 
+  /// Returns the texts of `--only` and `--skip`.
+  Stream<String> texts() {
+    return Stream.concat(only.stream(), skip.stream());
+  }
+
   /// Returns the chosen tests.
   ///
   /// @throws ConfigException if a text matches no test, or no test remains
   List<Case> choose(List<Case> all) {
-    only.forEach(text -> wanted.addAll(find("--only", text, all)));
-    skip.forEach(text -> skipped.addAll(keepWatching(text, find("--skip", text, all))));
+    only.forEach(text -> wanted.addAll(withFailures(find("--only", text, all), all)));
+    skip.forEach(
+        text -> skipped.addAll(withFailures(keepWatching(text, find("--skip", text, all)), all)));
     List<Case> chosen = all.stream().filter(test -> whySkipped(test).isEmpty()).toList();
     if (chosen.isEmpty()) {
       throw new ConfigException(
           "--only, --skip and --rules", "no test remains", "--list shows them");
     }
     return chosen;
+  }
+
+  /// Takes the named failures of generated sessions with their search, which finds them anyway.
+  private static List<Case> withFailures(List<Case> found, List<Case> all) {
+    List<String> prefixes = found.stream().map(test -> test.name() + ": ").toList();
+    Stream<Case> failures =
+        all.stream().filter(test -> prefixes.stream().anyMatch(test.name()::startsWith));
+    return Stream.concat(found.stream(), failures).toList();
   }
 
   /// After [#choose], returns the reason for the reports, which is empty for a chosen test.

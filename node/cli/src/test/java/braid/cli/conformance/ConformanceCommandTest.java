@@ -131,6 +131,23 @@ class ConformanceCommandTest {
     assertThat(count("failure")).isZero();
   }
 
+  @Test
+  void aGeneratedFailureIsRepeatedByItsCommandAndCanBeExpected() throws Exception {
+    String search = "generated sessions, packed ring, receive queue";
+    String failing = "braid" + FAILING.replaceFirst("--only .*", "--rules --only '" + search + "'");
+    run(1, failing + " --write-expected-failures known");
+    assertThat(read("known").lines().skip(1))
+        .containsExactly(search + ": traffic is intact with the usual choices");
+
+    String out =
+        run(
+            0,
+            repeat().replaceFirst("^.*?braid conformance", "braid conformance")
+                + " --expected-failures known");
+
+    assertThat(out).contains("[expected failure]", "failures tolerated: 1");
+  }
+
   private String repeat() throws IOException {
     return tests("failed").getFirst().get("repeat").asString();
   }
@@ -209,6 +226,10 @@ class ConformanceCommandTest {
         "device --socket out --gateway 10.0.2 --isolated|not an IPv4 address",
         "device --socket out --gateway --isolated --echo|Choose one of them",
         "driver --transport usb -- -m 1G|Choose from pci, mmio, mmio-legacy, ccw",
+        "driver --socket s --start 'echo no; exit 3'|the front-end ended with exit code 3 (its last output: no)",
+        "driver --start true -- -m 1G|Choose one of them",
+        "device --socket out --duration -1|out of range",
+        "device --socket out --only 'generated sessions, split ring: traffic is intact with size=71'|no test has that",
         "driver|there is no guest"
       })
   void wrongInputEndsWithItsCause(String arguments, String cause) throws Exception {

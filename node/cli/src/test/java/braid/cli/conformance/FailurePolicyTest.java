@@ -47,7 +47,7 @@ class FailurePolicyTest {
   private static List<Case> tolerated(String... arguments) {
     FailurePolicy policy = new FailurePolicy();
     new CommandLine(policy).setCaseInsensitiveEnumValuesAllowed(true).parseArgs(arguments);
-    policy.load(ALL);
+    policy.load(ALL, Conformance::session);
     return ALL.stream().filter(test -> !policy.whyTolerated(test).isEmpty()).toList();
   }
 
@@ -71,10 +71,10 @@ class FailurePolicyTest {
   @Test
   void aMalformedFileIsRefusedWithItsLine() throws IOException {
     Path file = file("must\nmus\0\n");
-    assertThatThrownBy(() -> ExpectedFailures.read(file, ALL))
+    assertThatThrownBy(() -> ExpectedFailures.read(file, ALL, Conformance::session))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("expected:2: there is no test 'mus?'");
-    assertThatThrownBy(() -> ExpectedFailures.read(Path.of("/dev/zero"), ALL))
+    assertThatThrownBy(() -> ExpectedFailures.read(Path.of("/dev/zero"), ALL, Conformance::session))
         .hasMessageContaining("1 MiB");
   }
 
@@ -98,7 +98,8 @@ class FailurePolicyTest {
           file(
               ExpectedFailures.NONE.updated(
                   side.stream().map(test -> Verdict.failed(test, "")).toList()));
-      assertThat(ExpectedFailures.read(file, side).names()).hasSameSizeAs(side);
+      assertThat(ExpectedFailures.read(file, side, Conformance::session).names())
+          .hasSameSizeAs(side);
     }
   }
 

@@ -1,4 +1,4 @@
-package braid.tck.hostile;
+package braid.tck.choice;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

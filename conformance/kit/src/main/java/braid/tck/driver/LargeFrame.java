@@ -1,7 +1,5 @@
-package braid.tck.rules;
+package braid.tck.driver;
 
-import braid.tck.driver.Ends;
-import braid.tck.driver.TrafficEndpoint;
 import braid.tck.report.RuleViolation;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Packet;
@@ -12,9 +10,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /// A frame for segmentation offload, and the check that what comes of it carries the same data.
-final class LargeFrame {
+public final class LargeFrame {
   /// A kind of segmentation, with its gso_type and the features for sending and receiving it.
-  enum Kind {
+  public enum Kind {
     TCP4(1, Bits.HOST_TSO4, Bits.GUEST_TSO4),
     TCP4_ECN(1 | Packet.ECN, Bits.HOST_TSO4 | Bits.HOST_ECN, Bits.GUEST_TSO4 | Bits.GUEST_ECN),
     TCP6(4, Bits.HOST_TSO6, Bits.GUEST_TSO6),
@@ -22,8 +20,8 @@ final class LargeFrame {
     UDP_SEGMENTS(5, Bits.HOST_USO, Bits.GUEST_USO4 | Bits.GUEST_USO6);
 
     final int gsoType;
-    final long toSend;
-    final long toReceive;
+    public final long toSend;
+    public final long toReceive;
 
     Kind(int gsoType, long toSend, long toReceive) {
       this.gsoType = gsoType;
@@ -35,7 +33,7 @@ final class LargeFrame {
   private static final int SEGMENT = 1400;
 
   /// Bytes of payload: whole segments, an odd rest, and nearly 64 KiB.
-  static final List<Integer> SIZES = List.of(3 * SEGMENT, 5001, 65_000);
+  public static final List<Integer> SIZES = List.of(3 * SEGMENT, 5001, 65_000);
 
   private static final int TCP_FLAGS = 13;
   private static final int PSH = 0x08;
@@ -50,7 +48,7 @@ final class LargeFrame {
   private int next;
 
   /// @param data bytes of payload
-  LargeFrame(Kind kind, TrafficEndpoint to, TrafficEndpoint from, int data) {
+  public LargeFrame(Kind kind, TrafficEndpoint to, TrafficEndpoint from, int data) {
     this.kind = kind;
     frame =
         switch (kind) {
@@ -76,7 +74,7 @@ final class LargeFrame {
   }
 
   /// The frame as a driver sends it.
-  Packet packet() {
+  public Packet packet() {
     return Packet.of(TestFrames.partial(frame))
         .set(
             Packet.NEEDS_CSUM,
@@ -88,12 +86,12 @@ final class LargeFrame {
   }
 
   /// Bytes of payload that have not come yet.
-  int missing() {
+  public int missing() {
     return frame.length - next;
   }
 
   /// Checks the next piece, which may still be large if the receiver has the features for that.
-  void accept(Packet piece, Predicate<Long> receiverHas) {
+  public void accept(Packet piece, Predicate<Long> receiverHas) {
     int payload = piece.frame().length - headers();
     RuleViolation.unless(
         payload > 0 && payload <= missing(), "1 to " + missing() + " bytes of payload", piece);
@@ -150,10 +148,16 @@ final class LargeFrame {
     return wanted;
   }
 
+  /// Returns a TCP or UDP frame as a driver sends it that leaves the checksum to its device.
+  public static Packet unfinished(byte[] whole) {
+    return Packet.of(TestFrames.partial(whole))
+        .sum(Packet.NEEDS_CSUM, TestFrames.transport(whole), TestFrames.sumOffset(whole));
+  }
+
   /// Checks that a TCP or UDP frame came whole, with its checksum complete or left to the receiver.
   ///
   /// @param partialAllowed the receiver can complete a checksum
-  static void sameOrPrepared(byte[] whole, Packet came, boolean partialAllowed) {
+  public static void sameOrPrepared(byte[] whole, Packet came, boolean partialAllowed) {
     if ((came.flags() & Packet.NEEDS_CSUM) == 0) {
       Ends.same(whole, came.frame());
       return;

@@ -1,4 +1,4 @@
-package braid.tck.hostile;
+package braid.tck.choice;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -10,14 +10,14 @@ import java.util.function.Predicate;
 /// still shows (delta debugging). Then it tries each element that is left on its own: a list may
 /// have shown the fault by luck, because several of its elements mostly end a session too early,
 /// and leaving out only one of those does not help.
-final class Shrinker {
+public final class Shrinker {
   private Shrinker() {}
 
   /// Searches.
   ///
   /// @param shows whether a list shows the fault; `all` does
   /// @return a list that showed the fault, and did not without any one of its elements
-  static <T> List<T> of(List<T> all, Predicate<List<T>> shows) {
+  public static <T> List<T> of(List<T> all, Predicate<List<T>> shows) {
     List<T> left = leaveOut(all, shows);
     if (left.size() > 1) {
       for (T each : left) {

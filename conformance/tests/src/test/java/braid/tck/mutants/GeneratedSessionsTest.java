@@ -1,0 +1,71 @@
+package braid.tck.mutants;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import braid.tck.Conformance;
+import braid.tck.report.Case;
+import braid.tck.report.Subject;
+import braid.tck.report.Verdict;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Generated sessions find faults that need two choices at once, and name each by those.
+@Tag("extended")
+class GeneratedSessionsTest {
+  private static final String SEARCH = "generated sessions, packed ring, receive queue";
+
+  @TempDir Path folder;
+
+  @Test
+  void eachOfThreeFaultsGetsItsOwnNameWhichRepeatsIt() throws Exception {
+    Mutant faulty =
+        Mutant.ofReference(
+            "RingPump",
+            "    odd(bytes);",
+            """
+            Chain first = done.getFirst().chain();
+            bytes[10] = merge ? bytes[10] : 0;
+            if (first.parts().getFirst().address() % 2 == 1 && done.size() > 1) { bytes[120] ^= 1; }
+            if ((session.features & Bits.IN_ORDER) != 0 && ring.size == 71 && bytes.length > 1000) {
+              bytes[900] ^= 1;
+            }
+            """);
+    Subject subject =
+        new Subject(folder.resolve("near"), 10_000, false).withFar(folder.resolve("far"));
+    List<Case> search =
+        Conformance.cases().stream().filter(test -> test.name().equals(SEARCH)).toList();
+    try (AutoCloseable _ =
+        faulty
+            .in(ReferenceTarget.class, "braid.tck.device")
+            .apply(subject.socket(), subject.far())) {
+      List<Verdict> failed =
+          Conformance.run(subject, search, _ -> {}).verdicts().stream()
+              .filter(verdict -> !verdict.passed())
+              .toList();
+
+      assertThat(failed)
+          .map(verdict -> verdict.shape().name())
+          .containsExactlyInAnyOrder(
+              SEARCH + ": num buffers is 1 with the usual choices",
+              SEARCH + ": traffic is intact with addresses=odd buffers=small",
+              SEARCH + ": traffic is intact with in-order=on size=71");
+      for (Verdict verdict : failed) {
+        Case again = Conformance.session(verdict.shape().name()).orElseThrow();
+        assertThat(again.clauses()).isEqualTo(verdict.shape().clauses());
+        assertThat(Conformance.run(again, subject).passed()).isFalse();
+      }
+      Case other = Conformance.session(SEARCH + ": traffic is intact with size=71").orElseThrow();
+      assertThat(Conformance.run(other, subject)).matches(each -> each.passed() && !each.leftOut());
+    }
+  }
+
+  @Test
+  void aNameOfNoLegalSessionIsRefused() {
+    assertThat(List.of("layout=chain-and-table", "ids=descending in-order=on", "size=63"))
+        .allMatch(
+            picks -> Conformance.session(SEARCH + ": traffic is intact with " + picks).isEmpty());
+  }
+}
