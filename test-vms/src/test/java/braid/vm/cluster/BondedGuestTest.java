@@ -250,12 +250,18 @@ class BondedGuestTest {
     Child server = cluster.testbed().start("http", null, alpha.commandLine(command));
     server.console().await(Pattern.compile("alpha/lan active"), PATIENCE);
     client.check("ping -q -c 1 -i 0.2 -w 60 " + ADDRESS);
-    File file = folder.resolve("download").toFile();
+    File file = cluster.results().resolve("download").toFile();
+    Files.deleteIfExists(file.toPath());
     Job curl = client.start("curl", "-sSf", "--noproxy", "*", "-o", "" + file, "http://" + ADDRESS);
     Runnable goesOn =
         () -> {
           long before = file.length();
-          cluster.await("the download to go on", () -> file.length() > before + 1_000_000);
+          cluster.await(
+              "the download to go on",
+              () -> {
+                assertThat(curl.console().lines()).as("curl's errors").isEmpty();
+                return file.length() > before + 1_000_000;
+              });
         };
 
     assertFailovers(server, goesOn);
@@ -271,6 +277,7 @@ class BondedGuestTest {
     byte[] sent = new byte[chunks * TapHttpServer.CHUNK_BYTES];
     new Random(1).nextBytes(sent);
     assertThat(Arrays.mismatch(Files.readAllBytes(file.toPath()), sent)).isEqualTo(-1);
+    Files.delete(file.toPath());
   }
 
   @Test
