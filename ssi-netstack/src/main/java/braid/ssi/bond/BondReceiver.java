@@ -242,7 +242,7 @@ final class BondReceiver {
   private boolean foreign(Frame frame, Member member, long now) {
     long source = frame.mac(Ethernet.SOURCE);
     long destination = frame.mac(Ethernet.DESTINATION);
-    if (hosts.contains(source) && stations.echo(frame, echoNanos(member, now), now)) {
+    if (hosts.presumes(source) && stations.echo(frame, echoNanos(member, now), now)) {
       return true;
     }
     for (int i = 0; i < members.size(); i++) {

@@ -66,6 +66,11 @@ public final class LearnedHosts implements LocalAddresses {
   }
 
   @Override
+  public boolean presumes(long mac) {
+    return contains(mac) || table.presumes(mac);
+  }
+
+  @Override
   public long first() {
     return first;
   }

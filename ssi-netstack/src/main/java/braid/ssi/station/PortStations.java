@@ -16,6 +16,10 @@ public final class PortStations {
   private static final long OVERFLOW_SHOWN_NANOS = 60_000_000_000L;
 
   final List<Station> stations = new ArrayList<>();
+
+  /// Its part of the [AgedStations], the oldest first.
+  final List<Station> aged = new ArrayList<>();
+
   final List<IpBindings.Binding> bindings = new ArrayList<>();
   final GroupListeners listeners = new GroupListeners();
 
@@ -98,7 +102,7 @@ public final class PortStations {
     return null;
   }
 
-  /// Its stations, the busiest first. A counting sort, because a failover waits for it.
+  /// Its stations, the busiest first and the aged ones last. A counting sort, because a failover waits for it.
   Station[] byActivity(long now) {
     int[] ends = new int[Station.ACTIVITY_LEVELS];
     for (int i = 0; i < stations.size(); i++) {
@@ -107,7 +111,10 @@ public final class PortStations {
     for (int level = ends.length - 2; level >= 0; level--) {
       ends[level] += ends[level + 1];
     }
-    Station[] sorted = new Station[stations.size()];
+    Station[] sorted = new Station[stations.size() + aged.size()];
+    for (int i = 0; i < aged.size(); i++) {
+      sorted[stations.size() + i] = aged.get(i);
+    }
     for (int i = stations.size() - 1; i >= 0; i--) {
       Station station = stations.get(i);
       sorted[--ends[station.activity(now)]] = station;

@@ -107,6 +107,7 @@ public final class StationAnnouncer {
   ///
   /// @param at when to begin
   public void announce(AnnounceTarget target, long at, long now) {
+    table.expire(now);
     cancel(target, null);
     for (PortStations port : table.ports) {
       begin(new Series(target, port, Long.MIN_VALUE, now), config.count(), at);
@@ -244,7 +245,7 @@ public final class StationAnnouncer {
 
   private boolean mayAnnounce(Station station, AnnounceTarget target, long now) {
     return table.present(station, now)
-        && hosts.contains(station.mac())
+        && hosts.presumes(station.mac())
         && target.source(station.mac()) != 0;
   }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|---|
 /// | comes from | the port's configuration | a frame that the port sent |
 /// | reachable in | every segment that the port carries | the segment of that frame |
-/// | after an age without a frame from it | stays | is forgotten |
+/// | after an age without a frame from it | stays | is only announced ([AgedStations]) |
 /// | when it shows up elsewhere | stays | moves to that port, or is forgotten for the LAN |
 /// | when the guest leaves ([#attached]) | stays reserved, but is not here | is forgotten |
 ///
@@ -36,6 +36,7 @@ public final class StationTable {
   private final int quota;
   private final int guaranteed;
   private final long ageNanos;
+  private final AgedStations aged;
   private final LongMap<Station> byKey;
   private final LongMap<Station> learnedByMac;
   private final LongMap<PortStations> guardedByMac;
@@ -66,6 +67,7 @@ public final class StationTable {
     this.quota = Math.clamp(PORT_QUOTA, capacity / 4, capacity - capacity / 4);
     this.guaranteed = capacity / 1024;
     this.ageNanos = ageNanos;
+    this.aged = new AgedStations(seed);
     this.byKey = new LongMap<>(seed);
     this.learnedByMac = new LongMap<>(seed);
     this.guardedByMac = new LongMap<>(seed);
@@ -110,6 +112,7 @@ public final class StationTable {
   /// Removes a port with its stations and its guarded addresses.
   public void remove(PortStations port) {
     clear(port);
+    aged.clear(port);
     guard(port, new long[0]);
     port.attached = false;
     ports.remove(port);
@@ -122,6 +125,9 @@ public final class StationTable {
   public void configure(PortStations port, long[] guarded, int untagged, long now) {
     byte[] saved = StationSnapshot.save(this, port, now);
     clear(port);
+    if (guarded.length > 0 || untagged != port.untagged) {
+      aged.clear(port);
+    }
     port.untagged = untagged;
     guard(port, guarded);
     // The guest's own address is announced in the port's segment even if it has sent nothing.
@@ -139,6 +145,7 @@ public final class StationTable {
   public boolean attached(PortStations port, boolean attached) {
     if (port.attached && !attached) {
       bindings.clear(port);
+      aged.clear(port);
       if (port.guarded.length == 0) {
         clear(port);
       }
@@ -166,6 +173,9 @@ public final class StationTable {
   public void forgetLearned(long mac) {
     for (Station each = learnedByMac.get(mac); each != null; each = learnedByMac.get(mac)) {
       forget(each);
+    }
+    for (Station each = aged.first(mac); each != null; each = aged.first(mac)) {
+      aged.remove(each.key);
     }
   }
 
@@ -227,6 +237,11 @@ public final class StationTable {
     return (port != null && port.attached) || learnedByMac.get(mac) != null;
   }
 
+  /// The same, or it has aged out and has not been seen elsewhere.
+  public boolean presumes(long mac) {
+    return contains(mac) || aged.first(mac) != null;
+  }
+
   /// The first address of the first guarded port that is attached, 0 when there is none.
   public long first() {
     for (int i = 0; i < ports.size(); i++) {
@@ -244,6 +259,7 @@ public final class StationTable {
   /// @param withinNanos how long after it was sent a frame can come back; 0 when none can
   public boolean echo(int segment, long mac, long withinNanos, long now) {
     Station station = station(Station.key(segment, mac), now);
+    station = station == null ? aged.get(Station.key(segment, mac)) : station;
     if (station == null || station.guarded) {
       return portOf(station, segment, mac) != null;
     }
@@ -258,7 +274,10 @@ public final class StationTable {
   /// Whether there is evidence that a station is behind its port now. No other is announced.
   boolean present(Station station, long now) {
     PortStations port = station.port;
-    return port != null && port.attached && !station.reservedOnly && !expired(station, now);
+    return port != null
+        && port.attached
+        && !station.reservedOnly
+        && (!expired(station, now) || station.equals(aged.get(station.key)));
   }
 
   boolean expired(Station station, long now) {
@@ -295,9 +314,10 @@ public final class StationTable {
 
   /// A frame from `mac` came from the LAN: a learned station with that address has moved there.
   public void seenOnLan(int segment, long mac, long now) {
-    Station station = learned == 0 ? null : station(Station.key(segment, mac), now);
+    aged.remove(Station.key(segment, mac));
+    Station station = learned == 0 ? null : byKey.get(Station.key(segment, mac));
     if (station != null && !station.guarded) {
-      moves.add(1);
+      moves.add(expired(station, now) ? 0 : 1);
       forget(station);
     }
   }
@@ -317,6 +337,7 @@ public final class StationTable {
 
   /// The station with this key, now behind `port`; null when there is no room for it.
   @Nullable Station learn(PortStations port, long key, long now) {
+    aged.remove(key);
     Station known = byKey.get(key);
     if (known != null) {
       boolean expired = expired(known, now);
@@ -403,6 +424,7 @@ public final class StationTable {
       for (int i = stations.size() - 1; i >= 0; i--) {
         Station station = stations.get(i);
         if (expired(station, now)) {
+          aged.add(ports.get(p), station);
           forget(station);
         } else if (!station.guarded) {
           next = Math.min(next, station.seenAt + ageNanos);

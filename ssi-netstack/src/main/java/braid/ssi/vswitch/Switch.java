@@ -306,6 +306,11 @@ public final class Switch implements LocalAddresses {
     return stations.contains(mac);
   }
 
+  @Override
+  public boolean presumes(long mac) {
+    return stations.presumes(mac);
+  }
+
   /// The first address of the first guarded port that is [#occupied], 0 when there is none.
   @Override
   public long first() {

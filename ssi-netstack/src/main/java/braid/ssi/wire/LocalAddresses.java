@@ -8,6 +8,11 @@ public interface LocalAddresses {
   /// `mac` belongs to a host on this side.
   boolean contains(long mac);
 
+  /// The same, or it did before a long silence and has not been seen elsewhere.
+  default boolean presumes(long mac) {
+    return contains(mac);
+  }
+
   /// One of them that stands for all, the same as long as it exists; 0 when none is known.
   long first();
 

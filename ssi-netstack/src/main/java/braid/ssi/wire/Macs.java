@@ -37,4 +37,9 @@ public final class Macs {
   public static String text(List<Long> macs) {
     return macs.stream().map(Macs::text).collect(Collectors.joining(", "));
   }
+
+  /// Whether it is an address of VRRP (RFC 5798, 7.3) or CARP, which several hosts share.
+  public static boolean virtualRouter(long mac) {
+    return mac >>> 8 == 0x5e_0001 || mac >>> 8 == 0x5e_0002;
+  }
 }

@@ -101,6 +101,35 @@ class StationFailoverTest {
   }
 
   @Test
+  void aStationThatHasAgedOutIsAnnouncedUntilItShowsUpElsewhere() {
+    long virtualRouter = 0x0000_5e00_0133L;
+    Port guest = lab.guest("tap");
+    for (long mac : new long[] {A, B, virtualRouter}) {
+      lab.send(guest, numbered(CLIENT, mac, 0));
+    }
+    lab.pass(400 * SECOND);
+    lab.lan(numbered(StationLab.ALL, B, 0));
+    assertThat(lab.hub.stations().learned()).isZero();
+
+    lab.failOver();
+    lab.pass(5 * SECOND);
+
+    assertThat(announced()).containsOnly(A);
+  }
+
+  @Test
+  void onlySomeAgedStationsOfAGuestAreKept() {
+    stations(lab.guest("tap"), 1000, 1);
+    lab.pass(400 * SECOND);
+    lab.lan(numbered(StationLab.ALL, CLIENT, 0));
+
+    lab.failOver();
+    lab.pass(5 * SECOND);
+
+    assertThat(announced().stream().distinct()).hasSize(AgedStations.PORT_MAX);
+  }
+
+  @Test
   void theBusiestStationsAreAnnouncedFirst() {
     lab.guest("quiet", A);
     Port guest = lab.guest("vm");
@@ -154,7 +183,9 @@ class StationFailoverTest {
     lab.send(lab.guest("open"), numbered(CLIENT, B, 0));
     lab.pass(3_600 * SECOND);
     lab.failOver();
-    assertThat(announced()).containsOnly(A);
+    assertThat(lab.hub.contains(A)).isTrue();
+    assertThat(lab.hub.contains(B)).isFalse();
+    assertThat(announced()).containsOnly(A, B);
     assertThat(lab.sent).extracting(s -> StationLab.vlan(s.bytes())).containsOnly(0, 7);
   }
 
@@ -259,7 +290,8 @@ class StationFailoverTest {
     assertThat(lab.bond.addresses()).extracting(Map.Entry::getValue).containsExactly(A);
     lab.pass(101 * SECOND);
     lab.failOver();
-    assertThat(announced()).containsExactly(B);
+    assertThat(lab.hub.contains(A)).isFalse();
+    assertThat(announced()).containsExactly(B, A);
     assertThatIllegalArgumentException()
         .isThrownBy(() -> lab.hub.restoreStations("vm", Arrays.copyOf(saved, 20)));
   }

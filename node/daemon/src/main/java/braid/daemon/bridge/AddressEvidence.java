@@ -1,6 +1,7 @@
 package braid.daemon.bridge;
 
 import braid.kernel.net.BridgeDatabase.FdbEntry;
+import braid.ssi.wire.Macs;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -65,12 +66,7 @@ final class AddressEvidence {
 
   private static boolean derived(InetAddress address, long mac) {
     long eui64 = 0x0200_5eff_fe00_0000L | (mac & 0xffff);
-    return virtualRouter(mac) && ByteBuffer.wrap(address.getAddress()).getLong(8) == eui64;
-  }
-
-  /// Whether it is an address of VRRP (RFC 5798, 7.3) or CARP, which several hosts share.
-  static boolean virtualRouter(long mac) {
-    return mac >>> 8 == 0x5e_0001 || mac >>> 8 == 0x5e_0002;
+    return Macs.virtualRouter(mac) && ByteBuffer.wrap(address.getAddress()).getLong(8) == eui64;
   }
 
   /// Notes whether the bridge is known to reach the LAN. Call it at least once a second, because a
@@ -87,10 +83,7 @@ final class AddressEvidence {
   /// leaves an entry there, which outlasts its role.
   void stations(List<FdbEntry> entries, long now) {
     Set<Long> present =
-        entries.stream()
-            .map(FdbEntry::mac)
-            .filter(AddressEvidence::virtualRouter)
-            .collect(Collectors.toSet());
+        entries.stream().map(FdbEntry::mac).filter(Macs::virtualRouter).collect(Collectors.toSet());
     promoted.keySet().retainAll(present);
     for (long mac : present) {
       if (now < electionUntil && routers != null && !routers.contains(mac)) {
@@ -104,6 +97,7 @@ final class AddressEvidence {
 
   /// Whether the evidence for an address may be a mere effect of an outage.
   boolean inDoubt(long mac, long now) {
-    return virtualRouter(mac) && (now < electionUntil || now < promoted.getOrDefault(mac, now));
+    return Macs.virtualRouter(mac)
+        && (now < electionUntil || now < promoted.getOrDefault(mac, now));
   }
 }

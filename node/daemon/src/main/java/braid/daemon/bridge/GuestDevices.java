@@ -8,6 +8,7 @@ import braid.kernel.link.StackedDevices.StackedDevice;
 import braid.kernel.net.BridgeDatabase;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
+import braid.ssi.wire.Macs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -33,8 +34,8 @@ final class GuestDevices implements AutoCloseable {
 
   /// The cause and the remedy for an [#unreadable] device.
   static final String UNREADABLE =
-      "it is a macvlan in a network namespace that the node cannot find, so the LAN reaches it only"
-          + " after its next frame. Connect that container by a veth, or give its namespace an"
+      "it is a macvlan in a network namespace that the node cannot find, and another host may use"
+          + " its address, so the LAN reaches it only after its next frame. Connect that container by a veth, or give its namespace an"
           + " ID as docs/addresses.md describes";
 
   /// The pause between two searches of all namespaces for the same address.
@@ -52,6 +53,10 @@ final class GuestDevices implements AutoCloseable {
 
   private Map<HostAddress, Activity> macvtaps = Map.of();
   private final Map<Long, Long> missingSince = new HashMap<>();
+
+  /// Those of the missing addresses that another host may use too.
+  private final Set<Long> shared = new HashSet<>();
+
   private long searchAt;
   private volatile List<Long> unreadable = List.of();
 
@@ -85,10 +90,43 @@ final class GuestDevices implements AutoCloseable {
       }
     }
     macvtaps = activities;
+    present.addAll(inUnknownNamespaces(at, host, stack, now));
     return present;
   }
 
-  /// The addresses whose devices are in no namespace that can be read. Any thread.
+  /// The bridge's list of addresses shows that such a device is up, and not whether it is in use. So
+  /// it counts unless its address is known to be shared with another host.
+  private List<HostAddress> inUnknownNamespaces(
+      BridgeLinks at, HostSnapshot host, BridgeStack stack, long now) {
+    List<HostAddress> found = missingSince.isEmpty() ? List.of() : withVlans(host, stack);
+    shared.retainAll(missingSince.keySet());
+    for (HostAddress address : found) {
+      if (Macs.virtualRouter(address.mac()) || onLan(at, host, address)) {
+        shared.add(address.mac());
+      }
+    }
+    unreadable = shared.stream().filter(mac -> settled(mac, now)).sorted().toList();
+    return found.stream().filter(address -> !shared.contains(address.mac())).toList();
+  }
+
+  /// A VLAN device passes the addresses of its macvlans down to its bridge, so it is asked last.
+  private List<HostAddress> withVlans(HostSnapshot host, BridgeStack stack) {
+    Map<Long, HostAddress> found = new HashMap<>();
+    for (String kind : List.of("bridge", "vlan")) {
+      for (Link lower : host.links()) {
+        int vlan = stack.vlanOf(lower.index());
+        if (lower.kind().equals(kind) && vlan != BridgeStack.FILTERED) {
+          kernel.secondaryMacs(lower.index()).stream()
+              .filter(missingSince::containsKey)
+              .forEach(mac -> found.put(mac, new HostAddress(mac, vlan)));
+        }
+      }
+    }
+    return List.copyOf(found.values());
+  }
+
+  /// The addresses whose devices are in no namespace that can be read, and which are therefore not
+  /// announced. Any thread.
   List<Long> unreadable() {
     return unreadable;
   }
@@ -129,7 +167,8 @@ final class GuestDevices implements AutoCloseable {
     namespaces.clear();
     List<StackedDevice> found = new ArrayList<>();
     Set<Long> missing = search(known, macs, found);
-    if (!missing.isEmpty() && (now >= searchAt || !unreadable.containsAll(missing))) {
+    if (!missing.isEmpty()
+        && (now >= searchAt || !missing.stream().allMatch(mac -> settled(mac, now)))) {
       searchAt = now + SEARCH_NANOS;
       missing = search(kernel.namespaces(), macs, found);
       if (!missing.isEmpty()) {
@@ -139,12 +178,11 @@ final class GuestDevices implements AutoCloseable {
     }
     missingSince.keySet().retainAll(missing);
     missing.forEach(mac -> missingSince.putIfAbsent(mac, now));
-    unreadable =
-        missing.stream()
-            .filter(mac -> now - missingSince.getOrDefault(mac, now) >= TRANSIENT_NANOS)
-            .sorted()
-            .toList();
     return found;
+  }
+
+  private boolean settled(long mac, long now) {
+    return now - missingSince.getOrDefault(mac, now) >= TRANSIENT_NANOS;
   }
 
   /// Adds to `found`, and returns the addresses that it still lacks.

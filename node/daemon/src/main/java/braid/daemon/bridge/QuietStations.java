@@ -1,6 +1,7 @@
 package braid.daemon.bridge;
 
 import braid.kernel.net.BridgeDatabase.FdbEntry;
+import braid.ssi.wire.Macs;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
@@ -27,7 +28,7 @@ final class QuietStations {
     quiet.removeAll(now);
     for (FdbEntry entry : before) {
       // A virtual router leaves its port without any other sign than its silence.
-      if (!now.contains(entry) && !AddressEvidence.virtualRouter(entry.mac())) {
+      if (!now.contains(entry) && !Macs.virtualRouter(entry.mac())) {
         quiet.add(entry);
         if (quiet.size() > STATIONS_MAX) {
           quiet.removeFirst();

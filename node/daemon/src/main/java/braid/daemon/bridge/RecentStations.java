@@ -1,6 +1,7 @@
 package braid.daemon.bridge;
 
 import braid.kernel.net.BridgeDatabase;
+import braid.ssi.wire.Macs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -67,8 +68,7 @@ final class RecentStations {
         seen.stream()
             .filter(old -> now - old.at < KEEP_NANOS && !keys.contains(key(old.entry)))
             .filter(old ->
-                unread.test(old.entry.port())
-                    || (echoes && !AddressEvidence.virtualRouter(old.entry.mac())))
+                unread.test(old.entry.port()) || (echoes && !Macs.virtualRouter(old.entry.mac())))
             .map(old -> unread.test(old.entry.port()) ? new Seen(old.entry, now) : old)
             .toList();
     seen =

@@ -74,12 +74,16 @@ class GuestDevicesTest {
   }
 
   @Test
-  void aMacvlanThatWasCreatedInAContainerIsUnreadableUntilItsNamespaceHasAName()
-      throws IOException {
+  void aMacvlanInAnUnknownNamespaceCountsUntilTheLanHasItsAddress() throws IOException {
     Files.createFile(named.resolve("no-namespace"));
     addMacvlan(host, container);
-    assertThat(read()).isEmpty();
+    assertThat(read()).containsExactly(MAC);
+    assertThat(read()).containsExactly(MAC);
     assertThat(devices.unreadable()).isEmpty();
+
+    host.exec("bridge fdb add 02:00:00:00:00:03 dev eth0 master dynamic");
+    assertThat(read()).isEmpty();
+    host.exec("ip link set vmbr0 type bridge fdb_flush");
     assertThat(read()).isEmpty();
     assertThat(devices.unreadable()).containsExactly(MAC);
 
