@@ -34,6 +34,21 @@ public record PortEvidence(
         PlanRule.NO_WITNESS, 0, mtu, List.of(), false, 0, List.of(), Loss.UNKNOWN, Loss.UNKNOWN, 0);
   }
 
+  /// The same with another [#gatewayMac].
+  public PortEvidence withGatewayMac(long mac) {
+    return new PortEvidence(
+        rule,
+        segment,
+        mtu,
+        missingVlans,
+        gatewayAnswers,
+        mac,
+        hosts,
+        peerLoss,
+        hostLoss,
+        lossPercent);
+  }
+
   public Reach reach() {
     return rule.reach();
   }

@@ -12,6 +12,7 @@ import braid.port.text.Failures;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -33,13 +34,23 @@ import org.slf4j.LoggerFactory;
 public final class AutoUplink {
   private static final Logger LOG = LoggerFactory.getLogger("braid.node");
 
+  private static final long GATEWAY_PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
+
   private final Function<Predicate<String>, Optional<String>> defaultRoute;
   private final Predicate<String> hasMetricZero;
   private final Clock clock;
   private @Nullable UplinkChoice choice;
 
-  /// The last choice that was read from the file or offered to it.
+  /// The last choice that was read from the file or written to it.
   private @Nullable UplinkChoice saved;
+
+  /// The choice that could not be written, so that this is logged once.
+  private @Nullable UplinkChoice unsaved;
+
+  private @Nullable LastGateway gateway;
+
+  /// When [#saveGateway] may write again, in nanoseconds; a guest can forge the gateway's replies.
+  private long gatewayWriteAt = Long.MIN_VALUE;
 
   private String inherited = "";
 
@@ -102,6 +113,7 @@ public final class AutoUplink {
     if (choice == null) {
       saved = UplinkChoice.read(UplinkChoice.file(config, nic)).orElse(null);
       choice = saved;
+      gateway = saved == null ? null : LastGateway.read(gatewayFile(nic, config)).orElse(null);
     }
     Link link =
         choice == null ? first(nic, config, host, where) : kept(choice, nic, config, host, where);
@@ -109,16 +121,22 @@ public final class AutoUplink {
     return isBridge(link) ? onBridge(nic, host, link) : nic.onInterface(link.name());
   }
 
-  /// Saves the choice of [#resolve] if it is new. A failure is logged.
+  /// Saves the choice of [#resolve] if it is new. A failure is logged, and the next call tries again.
   public void save(NicSpec nic, NodeConfig config) {
     if (choice == null || choice.equals(saved)) {
+      unsaved = null;
       return;
     }
-    saved = choice;
     Path file = UplinkChoice.file(config, nic);
     try {
       choice.write(file);
+      saved = choice;
+      unsaved = null;
     } catch (IOException e) {
+      if (choice.equals(unsaved)) {
+        return;
+      }
+      unsaved = choice;
       LOG.warn(
           "cannot write {}: {}. The next start may choose another interface than {} for {}",
           file,
@@ -128,9 +146,43 @@ public final class AutoUplink {
     }
   }
 
+  /// The gateway that last answered the chosen interface, perhaps before the host's boot.
+  public Optional<LastGateway> gateway() {
+    return Optional.ofNullable(gateway);
+  }
+
+  /// Saves the gateway that answers now, if the choice is saved. It writes at most once a minute.
+  public void saveGateway(LastGateway next, NicSpec nic, NodeConfig config) {
+    if (saved == null || next.equals(gateway) || clock.nanos() < gatewayWriteAt) {
+      return;
+    }
+    gatewayWriteAt = clock.nanos() + GATEWAY_PAUSE_NANOS;
+    Path file = gatewayFile(nic, config);
+    try {
+      next.write(file);
+      gateway = next;
+    } catch (IOException e) {
+      LOG.warn(
+          "cannot write {}: {}. If the node starts with a dead port, {} may borrow from another LAN",
+          file,
+          Failures.words(e),
+          nic);
+    }
+  }
+
+  private static Path gatewayFile(NicSpec nic, NodeConfig config) {
+    return LastGateway.file(UplinkChoice.file(config, nic));
+  }
+
+  /// Whether the last [#save] has failed.
+  public boolean unsaved() {
+    return unsaved != null;
+  }
+
   /// Removes the saved choice of a NIC that was removed, or that names its interface now.
   public static void forget(NicSpec nic, NodeConfig config) {
     Path file = UplinkChoice.file(config, nic);
+    gatewayFile(nic, config).toFile().delete();
     // The folder goes with the last file in it.
     if (file.toFile().delete()) {
       file.resolveSibling("").toFile().delete();

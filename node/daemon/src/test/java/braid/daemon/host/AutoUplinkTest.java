@@ -95,6 +95,22 @@ class AutoUplinkTest {
   }
 
   @Test
+  void aChoiceThatCouldNotBeWrittenIsWrittenLater() throws IOException {
+    card(2, "eth0", 0);
+    card(3, "eth1", 0);
+    Path inTheWay = Files.createFile(UplinkChoice.file(config(), lan).resolveSibling(""));
+    resolve("eth0");
+    assertThat(auto.unsaved()).isTrue();
+
+    Files.delete(inTheWay);
+    resolve("eth0");
+    assertThat(auto.unsaved()).isFalse();
+
+    restart();
+    assertThat(resolve("eth1", "eth0").interfaceName()).isEqualTo("eth0");
+  }
+
+  @Test
   void noGuestsPortStandsInForTheNicThatAProtectedBridgeLacksFromTheStart() {
     link(BRIDGE, "vmbr0", "bridge", 0, true);
     link(3, "enp5s0", "", 0, false);

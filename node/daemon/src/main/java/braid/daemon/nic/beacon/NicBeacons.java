@@ -1,5 +1,6 @@
 package braid.daemon.nic.beacon;
 
+import braid.daemon.host.LastGateway;
 import braid.daemon.nic.uplink.NicUnit;
 import braid.daemon.nic.uplink.ProtectedBridge;
 import braid.daemon.runtime.NodeThreads;
@@ -38,6 +39,11 @@ final class NicBeacons {
   private volatile @Nullable BeaconAddress address;
   private volatile @Nullable BeaconLink running;
   private List<Integer> vlans = List.of();
+
+  /// The gateway that an earlier process has saved; null once this one knows better.
+  private volatile @Nullable LastGateway savedGateway;
+
+  private boolean answered;
 
   /// The kernel has refused the socket on this interface.
   private boolean refused;
@@ -94,6 +100,16 @@ final class NicBeacons {
   void host(Host next) {
     if (nic.link().up() || next.gateway() != 0 || host.mac() != next.mac()) {
       host = next;
+    }
+  }
+
+  /// Saves the gateway that answers, or recalls it while nothing has answered this process.
+  void followGateway() {
+    PortEvidence port = report();
+    answered |= port.reach() == Reach.CONFIRMED;
+    savedGateway = answered ? null : nic.lastGateway().orElse(null);
+    if (port.gatewayAnswers() && host.gateway() != 0 && port.gatewayMac() != 0) {
+      nic.gatewayAnswers(new LastGateway(host.gateway(), port.gatewayMac()));
     }
   }
 
@@ -171,6 +187,13 @@ final class NicBeacons {
   /// What is known now.
   NicFacts facts(String node) {
     String name = nic.spec().name();
+    int gateway = host.gateway();
+    PortEvidence port = report();
+    LastGateway saved = savedGateway;
+    if (saved != null && port.gatewayMac() == 0 && (gateway == 0 || gateway == saved.address())) {
+      gateway = saved.address();
+      port = port.withGatewayMac(saved.mac());
+    }
     return new NicFacts(
         name,
         node + "/" + name,
@@ -179,8 +202,8 @@ final class NicBeacons {
         true,
         address,
         nic.spec().network(),
-        host.gateway(),
-        report(),
+        gateway,
+        port,
         stations,
         List.of(),
         List.of());

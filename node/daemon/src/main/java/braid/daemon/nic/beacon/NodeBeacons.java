@@ -96,6 +96,7 @@ public final class NodeBeacons {
     for (NicUnit nic : nics) {
       NicBeacons beacons = all.computeIfAbsent(nic, this::beaconsOf);
       moved |= beacons.wire(nic.incomplete() ? null : links.wire(nic.spec()).orElse(null));
+      beacons.followGateway();
       beacons.vlans(tested(beacons.report().segment(), remote));
     }
     if (moved || Clock.SYSTEM.nanos() - routesAt >= ROUTES_NANOS) {

@@ -6,6 +6,7 @@ import braid.daemon.config.NicSpec;
 import braid.daemon.config.NodeConfig;
 import braid.daemon.host.AutoUplink;
 import braid.daemon.host.HostView;
+import braid.daemon.host.LastGateway;
 import braid.daemon.host.Preflight;
 import braid.daemon.host.Speeds;
 import braid.daemon.host.snapshot.HostSnapshot;
@@ -54,6 +55,10 @@ public final class NicUnit {
   private final NicUsage usage = new NicUsage();
 
   private AutoUplink auto = new AutoUplink();
+
+  /// It may have been `auto` before this process started.
+  private boolean wasAuto = true;
+
   private NodeConfig config;
 
   /// As in [#config].
@@ -142,9 +147,27 @@ public final class NicUnit {
   private void saveChoice() {
     if (configured.auto()) {
       auto.save(configured, config);
-    } else {
+    } else if (wasAuto) {
       AutoUplink.forget(configured, config);
     }
+    wasAuto = configured.auto();
+  }
+
+  /// See [AutoUplink#gateway]; empty unless it is `auto`.
+  public Optional<LastGateway> lastGateway() {
+    return configured.auto() ? auto.gateway() : Optional.empty();
+  }
+
+  /// Notes the gateway that answers it now.
+  public void gatewayAnswers(LastGateway gateway) {
+    if (configured.auto()) {
+      auto.saveGateway(gateway, configured, config);
+    }
+  }
+
+  /// Whether the interface that `auto` has chosen could not be saved; [#restore] tries again.
+  public boolean choiceUnsaved() {
+    return configured.auto() && auto.unsaved();
   }
 
   private void resolve() {
