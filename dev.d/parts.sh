@@ -44,7 +44,7 @@ need_default_tests() {
   need_guests
   [ -z "$OBSTACLES" ] || return 0
   need_packages "the tests of captures" tshark
-  need_packages "the tests of protected bridges" nftables
+  need_packages "the tests of protected bridges" nftables iptables
   need_packages "the test of libvirt's XML" libvirt0 libxml2-utils
 }
 
@@ -55,6 +55,7 @@ need_long_tests() {
   need_bridge_users
   need_prometheus
   need_browser
+  need_packages "the test of who reaches whom" ebtables
   need_packages "the tests of completion" fish zsh
   need_packages "the tests of network boot" dnsmasq-base ipxe-qemu ovmf u-boot-qemu u-boot-tools
   need_packages "the tests with network daemons" keepalived dnsmasq-base radvd bind9-dnsutils curl

@@ -34,6 +34,8 @@ module braid.kernel {
       braid.host,
       braid.tck,
       braid.vm;
+  exports braid.kernel.rules to
+      braid.daemon;
   exports braid.kernel.socket to
       braid.control,
       braid.daemon,

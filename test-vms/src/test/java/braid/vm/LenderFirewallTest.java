@@ -247,21 +247,61 @@ class LenderFirewallTest {
   }
 
   @Test
-  void protectNamesTheRulesThatAreTiedToTheUplink() {
+  void protectRefusesRulesThatItCannotCarryOverUntilTheyAreAccepted() {
     beta.run("braid unprotect vmbr0");
     await().untilAsserted(() -> assertThat(filters()).doesNotContain("clsact", "braid."));
     beta.shell(
         """
-        nft 'table bridge t { chain a { iifname "eth*" counter; }; chain b { oif eth0 counter; }; }'
-        nft 'table bridge t { chain other { iifname eth counter; iifname eth1 counter; }; }'
+        nft 'table bridge t { chain a { iifname "eth*" accept; }; chain b { oif eth0 accept; }; }'
+        nft 'table bridge t { chain other { iifname eth accept; iifname eth0 counter; }; }'
         nft 'table netdev t { chain c { type filter hook ingress device eth0 priority 0; }; }'
         """);
+    String accept = "accept=nft/bridge/t/a,nft/bridge/t/b";
 
-    assertThat(beta.run("braid protect vmbr0 flap=0 hold=1s"))
-        .contains("rules for eth0 will not apply to tapb-vmbr0 in a failover")
-        .contains("a of table bridge t", "b of table bridge t", "c of table netdev t")
-        .doesNotContain("other", "tc filters");
+    assertThatThrownBy(() -> beta.run("braid protect vmbr0"))
+        .hasMessageContaining("chain a of table bridge t treats tapb-vmbr0 otherwise than eth0")
+        .hasMessageContaining("'braid protect vmbr0 " + accept + "'");
+    assertThat(beta.run("ip link")).doesNotContain("tapb-");
+
+    beta.run("braid protect vmbr0 flap=0 hold=1s " + accept);
+    assertThat(beta.run("braid status")).contains("vmbr0 fails over in spite of nft/bridge/t/a");
+    assertThat(beta.run("braid drill")).contains("passed");
+
+    beta.run("braid protect vmbr0 accept=nft/bridge/t/a");
+    assertThatThrownBy(() -> beta.run("braid drill"))
+        .hasMessageContaining("chain b of table bridge t");
+    beta.run("nft flush ruleset");
+    beta.run("braid protect vmbr0 accept=");
     awaitBypass(true);
+  }
+
+  @Test
+  void anUpgradeEndsNoFailoverAndTheNextOneIsForbidden() {
+    alpha.shell("nft 'table bridge t { chain a { iifname eth0 accept; }; }'");
+    alpha.run("braid protect vmbr0 accept=nft/bridge/t/a");
+    try {
+      alpha.network().ip("link", "set", "eth0", "down");
+      cluster.awaitLender(alpha);
+      // The next process finds the difference without its acceptance, as after the release.
+      alpha.shell("sed -i 's|nft/bridge/t/a|nft/bridge/t/z|' /var/lib/braid/state.json");
+
+      alpha.upgradeNode();
+
+      await()
+          .atMost(PATIENCE)
+          .until(() -> alpha.ask("status").toString().contains("cannot fail over again"));
+      cluster.awaitLender(alpha);
+      cluster.awaitPing(BORROWED);
+      alpha.network().ip("link", "set", "eth0", "up");
+      await()
+          .atMost(PATIENCE)
+          .until(() -> alpha.ask("status").toString().contains("vmbr0 does not fail over"));
+      cluster.awaitPing(BORROWED);
+    } finally {
+      alpha.network().ip("link", "set", "eth0", "up");
+      alpha.run("nft flush ruleset");
+      alpha.run("braid protect vmbr0 accept=");
+    }
   }
 
   @Test

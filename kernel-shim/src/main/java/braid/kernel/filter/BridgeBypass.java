@@ -91,14 +91,6 @@ public final class BridgeBypass {
     return new TrafficControl(netlink, link).qdisc();
   }
 
-  /// Whether an interface has tc filters that are not those of a bypass or a [Redirect].
-  public static boolean hasOtherFilters(Netlink netlink, Link link) {
-    TrafficControl control = new TrafficControl(netlink, link);
-    return List.of(Hook.values()).stream()
-        .flatMap(hook -> control.priorities(hook).stream())
-        .anyMatch(priority -> !FilterSlot.reserved(priority));
-  }
-
   /// Takes the TAP out of the bridge's forwarding and adds the filters.
   public void open(Collection<Station> stations) {
     stations(stations);

@@ -2,14 +2,8 @@ package braid.kernel.filter;
 
 import braid.kernel.bpf.Ebpf;
 import braid.kernel.filter.TrafficControl.Hook;
-import braid.kernel.jextract.Sys;
-import braid.kernel.jextract.ifinfomsg;
 import braid.kernel.net.Link;
 import braid.kernel.net.Netlink;
-import braid.kernel.netlink.NetlinkClient;
-import braid.kernel.netlink.NetlinkMessage;
-import java.lang.foreign.MemorySegment;
-import java.util.ArrayList;
 import java.util.Locale;
 
 /// Checks that no other program uses a kernel hook that a [LeasedRedirect] skips, adds or shares.
@@ -46,24 +40,12 @@ public final class RedirectObstacles {
         return describe(link, "a tcx program" + place);
       }
     }
-    return hasXdp(netlink, link) ? describe(link, "an XDP program") : "";
+    return PortPrograms.hasXdp(netlink, link.index(), link.name())
+        ? describe(link, "an XDP program")
+        : "";
   }
 
   private static String describe(Link link, String obstacle) {
     return link.name() + " has " + obstacle + ". Remove it to use Braid's driver";
-  }
-
-  private static boolean hasXdp(Netlink netlink, Link link) {
-    return NetlinkClient.of(netlink)
-        .list(
-            NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_ACK(), link.index()),
-            "look for an XDP program on " + link.name(),
-            ArrayList<Boolean>::new,
-            (found, body) -> {
-              MemorySegment xdp =
-                  NetlinkMessage.find(body.asSlice(ifinfomsg.sizeof()), Sys.IFLA_XDP());
-              found.add(NetlinkMessage.unsigned(xdp, Sys.IFLA_XDP_ATTACHED()) != 0);
-            })
-        .contains(true);
   }
 }

@@ -13,7 +13,9 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /// The `clsact` qdisc of one interface, and classic BPF filters with `mirred` actions in it. A
 /// filter is identified by its hook, its priority and its handle, which is 1 unless it is given.
@@ -36,6 +38,18 @@ record TrafficControl(Netlink netlink, int index, String name) {
 
   /// `TCA_OPTIONS`, `TCA_BPF_ACT`, the first action, `TCA_ACT_STATS` and `TCA_STATS_BASIC`.
   private static final List<Integer> PATH_TO_STATS = List.of(2, Sys.TCA_BPF_ACT(), 1, 4, 1);
+
+  /// The options by which each kind of filter has an action. A BPF program may act itself.
+  private static final Map<String, List<Integer>> ACTIONS =
+      Map.of(
+          "u32", List.of(Sys.TCA_U32_ACT(), Sys.TCA_U32_POLICE()),
+          "fw", List.of(Sys.TCA_FW_ACT(), Sys.TCA_FW_POLICE()),
+          "basic", List.of(Sys.TCA_BASIC_ACT(), Sys.TCA_BASIC_POLICE()),
+          "flower", List.of(Sys.TCA_FLOWER_ACT()),
+          "matchall", List.of(Sys.TCA_MATCHALL_ACT()),
+          "bpf",
+              List.of(
+                  Sys.TCA_BPF_ACT(), Sys.TCA_BPF_POLICE(), Sys.TCA_BPF_FLAGS(), Sys.TCA_BPF_FD()));
 
   /// Where a filter sees frames.
   enum Hook {
@@ -156,17 +170,41 @@ record TrafficControl(Netlink netlink, int index, String name) {
     return !filters(0).isEmpty();
   }
 
+  /// Whether another program has a filter that does more than choose a class, at either hook or at
+  /// the root qdisc.
+  boolean hasActingFilter() {
+    return IntStream.of(Hook.INGRESS.parent, Hook.EGRESS.parent, 0)
+        .anyMatch(parent -> filters(parent, TrafficControl::acts).contains(true));
+  }
+
+  private static boolean acts(MemorySegment body) {
+    MemorySegment attributes = body.asSlice(TCMSG_BYTES);
+    String kind = NetlinkMessage.string(NetlinkMessage.find(attributes, Sys.TCA_KIND()));
+    MemorySegment options = NetlinkMessage.find(attributes, TcMessages.TCA_OPTIONS);
+    if (kind.equals("bpf")
+        && FilterSlot.reserved(body.get(ValueLayout.JAVA_INT, TCM_INFO) >>> 16)) {
+      return false;
+    }
+    List<Integer> actions = ACTIONS.get(kind);
+    return actions == null
+        || actions.stream().anyMatch(type -> NetlinkMessage.find(options, type).byteSize() > 0);
+  }
+
   List<Filter> filters(Hook hook) {
     return filters(hook.parent);
   }
 
   private List<Filter> filters(int parent) {
+    return filters(parent, TrafficControl::parse);
+  }
+
+  private <T> List<T> filters(int parent, Function<MemorySegment, T> property) {
     return NetlinkClient.of(netlink)
         .list(
             message(Sys.RTM_GETTFILTER(), Sys.NLM_F_DUMP(), 0, parent, 0, 0),
             "list the tc filters of " + name,
-            ArrayList<Filter>::new,
-            (all, body) -> all.add(parse(body)));
+            ArrayList<T>::new,
+            (all, body) -> all.add(property.apply(body)));
   }
 
   private static Filter parse(MemorySegment body) {

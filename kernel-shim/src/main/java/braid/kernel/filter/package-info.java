@@ -2,7 +2,7 @@
 ///
 /// **Reading order**: [IngressDrop] and [FrameSink] (discarding), [FilterSlot] over
 /// [TrafficControl] (attaching and checking), [Redirect] (the offload), [BridgeBypass] (redirecting
-/// around a bridge), [BridgePortRules] (the filters that others have tied to a bridge port).
+/// around a bridge), [PortPrograms] (what others have attached to an interface).
 ///
 /// **Threads**: control threads only, because every call waits for the kernel.
 package braid.kernel.filter;

@@ -77,6 +77,15 @@ public class Sys extends Sys$shared {
     public static int ENXIO() {
         return ENXIO;
     }
+    private static final int E2BIG = (int)7L;
+    /**
+     * {@snippet lang=c :
+     * #define E2BIG 7
+     * }
+     */
+    public static int E2BIG() {
+        return E2BIG;
+    }
     private static final int EBADF = (int)9L;
     /**
      * {@snippet lang=c :
@@ -194,6 +203,15 @@ public class Sys extends Sys$shared {
     public static int EMSGSIZE() {
         return EMSGSIZE;
     }
+    private static final int ENOPROTOOPT = (int)92L;
+    /**
+     * {@snippet lang=c :
+     * #define ENOPROTOOPT 92
+     * }
+     */
+    public static int ENOPROTOOPT() {
+        return ENOPROTOOPT;
+    }
     private static final int EOPNOTSUPP = (int)95L;
     /**
      * {@snippet lang=c :
@@ -202,6 +220,15 @@ public class Sys extends Sys$shared {
      */
     public static int EOPNOTSUPP() {
         return EOPNOTSUPP;
+    }
+    private static final int EAFNOSUPPORT = (int)97L;
+    /**
+     * {@snippet lang=c :
+     * #define EAFNOSUPPORT 97
+     * }
+     */
+    public static int EAFNOSUPPORT() {
+        return EAFNOSUPPORT;
     }
     private static final int EADDRINUSE = (int)98L;
     /**
@@ -1616,6 +1643,51 @@ public class Sys extends Sys$shared {
     public static int NFNL_SUBSYS_NFTABLES() {
         return NFNL_SUBSYS_NFTABLES;
     }
+    private static final int XT_PHYSDEV_OP_IN = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * #define XT_PHYSDEV_OP_IN 1
+     * }
+     */
+    public static int XT_PHYSDEV_OP_IN() {
+        return XT_PHYSDEV_OP_IN;
+    }
+    private static final int XT_PHYSDEV_OP_OUT = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * #define XT_PHYSDEV_OP_OUT 2
+     * }
+     */
+    public static int XT_PHYSDEV_OP_OUT() {
+        return XT_PHYSDEV_OP_OUT;
+    }
+    private static final int NF_ARP_NUMHOOKS = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * #define NF_ARP_NUMHOOKS 3
+     * }
+     */
+    public static int NF_ARP_NUMHOOKS() {
+        return NF_ARP_NUMHOOKS;
+    }
+    private static final int ARPT_INV_VIA_IN = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * #define ARPT_INV_VIA_IN 1
+     * }
+     */
+    public static int ARPT_INV_VIA_IN() {
+        return ARPT_INV_VIA_IN;
+    }
+    private static final int ARPT_INV_VIA_OUT = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * #define ARPT_INV_VIA_OUT 2
+     * }
+     */
+    public static int ARPT_INV_VIA_OUT() {
+        return ARPT_INV_VIA_OUT;
+    }
     private static final int NF_BR_PRE_ROUTING = (int)0L;
     /**
      * {@snippet lang=c :
@@ -1642,6 +1714,24 @@ public class Sys extends Sys$shared {
      */
     public static int NF_BR_POST_ROUTING() {
         return NF_BR_POST_ROUTING;
+    }
+    private static final int EBT_IIN = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * #define EBT_IIN 2
+     * }
+     */
+    public static int EBT_IIN() {
+        return EBT_IIN;
+    }
+    private static final int EBT_IOUT = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * #define EBT_IOUT 4
+     * }
+     */
+    public static int EBT_IOUT() {
+        return EBT_IOUT;
     }
     private static final int PCI_COMMAND = (int)4L;
     /**
@@ -1750,6 +1840,24 @@ public class Sys extends Sys$shared {
      */
     public static int RTMGRP_LINK() {
         return RTMGRP_LINK;
+    }
+    private static final int RTMGRP_NEIGH = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * #define RTMGRP_NEIGH 4
+     * }
+     */
+    public static int RTMGRP_NEIGH() {
+        return RTMGRP_NEIGH;
+    }
+    private static final int RTMGRP_TC = (int)8L;
+    /**
+     * {@snippet lang=c :
+     * #define RTMGRP_TC 8
+     * }
+     */
+    public static int RTMGRP_TC() {
+        return RTMGRP_TC;
     }
     private static final int CLONE_FILES = (int)1024L;
     /**
@@ -2417,6 +2525,15 @@ public class Sys extends Sys$shared {
     public static int IFLA_AF_SPEC() {
         return IFLA_AF_SPEC;
     }
+    private static final int IFLA_GROUP = (int)27L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IFLA_GROUP = 27
+     * }
+     */
+    public static int IFLA_GROUP() {
+        return IFLA_GROUP;
+    }
     private static final int IFLA_EXT_MASK = (int)29L;
     /**
      * {@snippet lang=c :
@@ -2849,6 +2966,24 @@ public class Sys extends Sys$shared {
     public static int NETNSA_FD() {
         return NETNSA_FD;
     }
+    private static final int IPPROTO_IP = (int)0L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IPPROTO_IP = 0
+     * }
+     */
+    public static int IPPROTO_IP() {
+        return IPPROTO_IP;
+    }
+    private static final int IPPROTO_IPV6 = (int)41L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.IPPROTO_IPV6 = 41
+     * }
+     */
+    public static int IPPROTO_IPV6() {
+        return IPPROTO_IPV6;
+    }
     private static final int NF_INET_PRE_ROUTING = (int)0L;
     /**
      * {@snippet lang=c :
@@ -2875,6 +3010,15 @@ public class Sys extends Sys$shared {
      */
     public static int NF_INET_POST_ROUTING() {
         return NF_INET_POST_ROUTING;
+    }
+    private static final int NF_INET_NUMHOOKS = (int)5L;
+    /**
+     * {@snippet lang=c :
+     * enum nf_inet_hooks.NF_INET_NUMHOOKS = 5
+     * }
+     */
+    public static int NF_INET_NUMHOOKS() {
+        return NF_INET_NUMHOOKS;
     }
     private static final int NFPROTO_INET = (int)1L;
     /**
@@ -2948,6 +3092,15 @@ public class Sys extends Sys$shared {
     public static int NFT_REG_1() {
         return NFT_REG_1;
     }
+    private static final int NFT_REG32_00 = (int)8L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_registers.NFT_REG32_00 = 8
+     * }
+     */
+    public static int NFT_REG32_00() {
+        return NFT_REG32_00;
+    }
     private static final int NFT_JUMP = (int)-3L;
     /**
      * {@snippet lang=c :
@@ -2983,6 +3136,15 @@ public class Sys extends Sys$shared {
      */
     public static int NFT_MSG_NEWTABLE() {
         return NFT_MSG_NEWTABLE;
+    }
+    private static final int NFT_MSG_GETTABLE = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nf_tables_msg_types.NFT_MSG_GETTABLE = 1
+     * }
+     */
+    public static int NFT_MSG_GETTABLE() {
+        return NFT_MSG_GETTABLE;
     }
     private static final int NFT_MSG_DELTABLE = (int)2L;
     /**
@@ -3038,6 +3200,15 @@ public class Sys extends Sys$shared {
     public static int NFT_MSG_NEWSET() {
         return NFT_MSG_NEWSET;
     }
+    private static final int NFT_MSG_GETSET = (int)10L;
+    /**
+     * {@snippet lang=c :
+     * enum nf_tables_msg_types.NFT_MSG_GETSET = 10
+     * }
+     */
+    public static int NFT_MSG_GETSET() {
+        return NFT_MSG_GETSET;
+    }
     private static final int NFT_MSG_NEWSETELEM = (int)12L;
     /**
      * {@snippet lang=c :
@@ -3064,6 +3235,15 @@ public class Sys extends Sys$shared {
      */
     public static int NFT_MSG_DELSETELEM() {
         return NFT_MSG_DELSETELEM;
+    }
+    private static final int NFT_MSG_NEWGEN = (int)15L;
+    /**
+     * {@snippet lang=c :
+     * enum nf_tables_msg_types.NFT_MSG_NEWGEN = 15
+     * }
+     */
+    public static int NFT_MSG_NEWGEN() {
+        return NFT_MSG_NEWGEN;
     }
     private static final int NFTA_LIST_ELEM = (int)1L;
     /**
@@ -3110,6 +3290,15 @@ public class Sys extends Sys$shared {
     public static int NFTA_HOOK_DEVS() {
         return NFTA_HOOK_DEVS;
     }
+    private static final int NFT_TABLE_F_DORMANT = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_table_flags.NFT_TABLE_F_DORMANT = 1
+     * }
+     */
+    public static int NFT_TABLE_F_DORMANT() {
+        return NFT_TABLE_F_DORMANT;
+    }
     private static final int NFT_TABLE_F_OWNER = (int)2L;
     /**
      * {@snippet lang=c :
@@ -3155,6 +3344,15 @@ public class Sys extends Sys$shared {
     public static int NFTA_CHAIN_HOOK() {
         return NFTA_CHAIN_HOOK;
     }
+    private static final int NFTA_CHAIN_POLICY = (int)5L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_chain_attributes.NFTA_CHAIN_POLICY = 5
+     * }
+     */
+    public static int NFTA_CHAIN_POLICY() {
+        return NFTA_CHAIN_POLICY;
+    }
     private static final int NFTA_CHAIN_TYPE = (int)7L;
     /**
      * {@snippet lang=c :
@@ -3191,6 +3389,42 @@ public class Sys extends Sys$shared {
     public static int NFTA_RULE_EXPRESSIONS() {
         return NFTA_RULE_EXPRESSIONS;
     }
+    private static final int NFT_SET_ANONYMOUS = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_flags.NFT_SET_ANONYMOUS = 1
+     * }
+     */
+    public static int NFT_SET_ANONYMOUS() {
+        return NFT_SET_ANONYMOUS;
+    }
+    private static final int NFT_SET_CONSTANT = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_flags.NFT_SET_CONSTANT = 2
+     * }
+     */
+    public static int NFT_SET_CONSTANT() {
+        return NFT_SET_CONSTANT;
+    }
+    private static final int NFT_SET_INTERVAL = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_flags.NFT_SET_INTERVAL = 4
+     * }
+     */
+    public static int NFT_SET_INTERVAL() {
+        return NFT_SET_INTERVAL;
+    }
+    private static final int NFT_SET_MAP = (int)8L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_flags.NFT_SET_MAP = 8
+     * }
+     */
+    public static int NFT_SET_MAP() {
+        return NFT_SET_MAP;
+    }
     private static final int NFT_SET_TIMEOUT = (int)16L;
     /**
      * {@snippet lang=c :
@@ -3208,6 +3442,15 @@ public class Sys extends Sys$shared {
      */
     public static int NFT_SET_EVAL() {
         return NFT_SET_EVAL;
+    }
+    private static final int NFT_SET_CONCAT = (int)128L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_flags.NFT_SET_CONCAT = 128
+     * }
+     */
+    public static int NFT_SET_CONCAT() {
+        return NFT_SET_CONCAT;
     }
     private static final int NFTA_SET_NAME = (int)2L;
     /**
@@ -3245,6 +3488,15 @@ public class Sys extends Sys$shared {
     public static int NFTA_SET_KEY_LEN() {
         return NFTA_SET_KEY_LEN;
     }
+    private static final int NFTA_SET_DESC = (int)9L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_attributes.NFTA_SET_DESC = 9
+     * }
+     */
+    public static int NFTA_SET_DESC() {
+        return NFTA_SET_DESC;
+    }
     private static final int NFTA_SET_ID = (int)10L;
     /**
      * {@snippet lang=c :
@@ -3263,6 +3515,15 @@ public class Sys extends Sys$shared {
     public static int NFTA_SET_USERDATA() {
         return NFTA_SET_USERDATA;
     }
+    private static final int NFT_SET_ELEM_INTERVAL_END = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_elem_flags.NFT_SET_ELEM_INTERVAL_END = 1
+     * }
+     */
+    public static int NFT_SET_ELEM_INTERVAL_END() {
+        return NFT_SET_ELEM_INTERVAL_END;
+    }
     private static final int NFTA_SET_ELEM_KEY = (int)1L;
     /**
      * {@snippet lang=c :
@@ -3271,6 +3532,24 @@ public class Sys extends Sys$shared {
      */
     public static int NFTA_SET_ELEM_KEY() {
         return NFTA_SET_ELEM_KEY;
+    }
+    private static final int NFTA_SET_ELEM_DATA = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_elem_attributes.NFTA_SET_ELEM_DATA = 2
+     * }
+     */
+    public static int NFTA_SET_ELEM_DATA() {
+        return NFTA_SET_ELEM_DATA;
+    }
+    private static final int NFTA_SET_ELEM_FLAGS = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_elem_attributes.NFTA_SET_ELEM_FLAGS = 3
+     * }
+     */
+    public static int NFTA_SET_ELEM_FLAGS() {
+        return NFTA_SET_ELEM_FLAGS;
     }
     private static final int NFTA_SET_ELEM_TIMEOUT = (int)4L;
     /**
@@ -3289,6 +3568,24 @@ public class Sys extends Sys$shared {
      */
     public static int NFTA_SET_ELEM_EXPIRATION() {
         return NFTA_SET_ELEM_EXPIRATION;
+    }
+    private static final int NFTA_SET_ELEM_OBJREF = (int)9L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_elem_attributes.NFTA_SET_ELEM_OBJREF = 9
+     * }
+     */
+    public static int NFTA_SET_ELEM_OBJREF() {
+        return NFTA_SET_ELEM_OBJREF;
+    }
+    private static final int NFTA_SET_ELEM_KEY_END = (int)10L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_set_elem_attributes.NFTA_SET_ELEM_KEY_END = 10
+     * }
+     */
+    public static int NFTA_SET_ELEM_KEY_END() {
+        return NFTA_SET_ELEM_KEY_END;
     }
     private static final int NFTA_SET_ELEM_LIST_SET = (int)2L;
     /**
@@ -3443,6 +3740,42 @@ public class Sys extends Sys$shared {
     public static int NFT_CMP_NEQ() {
         return NFT_CMP_NEQ;
     }
+    private static final int NFT_CMP_LT = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_cmp_ops.NFT_CMP_LT = 2
+     * }
+     */
+    public static int NFT_CMP_LT() {
+        return NFT_CMP_LT;
+    }
+    private static final int NFT_CMP_LTE = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_cmp_ops.NFT_CMP_LTE = 3
+     * }
+     */
+    public static int NFT_CMP_LTE() {
+        return NFT_CMP_LTE;
+    }
+    private static final int NFT_CMP_GT = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_cmp_ops.NFT_CMP_GT = 4
+     * }
+     */
+    public static int NFT_CMP_GT() {
+        return NFT_CMP_GT;
+    }
+    private static final int NFT_CMP_GTE = (int)5L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_cmp_ops.NFT_CMP_GTE = 5
+     * }
+     */
+    public static int NFT_CMP_GTE() {
+        return NFT_CMP_GTE;
+    }
     private static final int NFTA_CMP_SREG = (int)1L;
     /**
      * {@snippet lang=c :
@@ -3496,6 +3829,15 @@ public class Sys extends Sys$shared {
      */
     public static int NFTA_LOOKUP_SREG() {
         return NFTA_LOOKUP_SREG;
+    }
+    private static final int NFTA_LOOKUP_DREG = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_lookup_attributes.NFTA_LOOKUP_DREG = 3
+     * }
+     */
+    public static int NFTA_LOOKUP_DREG() {
+        return NFTA_LOOKUP_DREG;
     }
     private static final int NFTA_LOOKUP_FLAGS = (int)5L;
     /**
@@ -3596,6 +3938,15 @@ public class Sys extends Sys$shared {
     public static int NFTA_PAYLOAD_LEN() {
         return NFTA_PAYLOAD_LEN;
     }
+    private static final int NFTA_EXTHDR_DREG = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_exthdr_attributes.NFTA_EXTHDR_DREG = 1
+     * }
+     */
+    public static int NFTA_EXTHDR_DREG() {
+        return NFTA_EXTHDR_DREG;
+    }
     private static final int NFT_META_MARK = (int)3L;
     /**
      * {@snippet lang=c :
@@ -3641,6 +3992,24 @@ public class Sys extends Sys$shared {
     public static int NFT_META_OIFNAME() {
         return NFT_META_OIFNAME;
     }
+    private static final int NFT_META_IIFGROUP = (int)21L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_meta_keys.NFT_META_IIFGROUP = 21
+     * }
+     */
+    public static int NFT_META_IIFGROUP() {
+        return NFT_META_IIFGROUP;
+    }
+    private static final int NFT_META_OIFGROUP = (int)22L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_meta_keys.NFT_META_OIFGROUP = 22
+     * }
+     */
+    public static int NFT_META_OIFGROUP() {
+        return NFT_META_OIFGROUP;
+    }
     private static final int NFT_META_IIFKIND = (int)26L;
     /**
      * {@snippet lang=c :
@@ -3677,6 +4046,33 @@ public class Sys extends Sys$shared {
     public static int NFTA_META_KEY() {
         return NFTA_META_KEY;
     }
+    private static final int NFTA_CT_DREG = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_ct_attributes.NFTA_CT_DREG = 1
+     * }
+     */
+    public static int NFTA_CT_DREG() {
+        return NFTA_CT_DREG;
+    }
+    private static final int NFTA_DEVICE_NAME = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_devices_attributes.NFTA_DEVICE_NAME = 1
+     * }
+     */
+    public static int NFTA_DEVICE_NAME() {
+        return NFTA_DEVICE_NAME;
+    }
+    private static final int NFTA_TARGET_NAME = (int)1L;
+    /**
+     * {@snippet lang=c :
+     * enum nft_target_attributes.NFTA_TARGET_NAME = 1
+     * }
+     */
+    public static int NFTA_TARGET_NAME() {
+        return NFTA_TARGET_NAME;
+    }
     private static final int NFTA_MATCH_NAME = (int)1L;
     /**
      * {@snippet lang=c :
@@ -3694,6 +4090,15 @@ public class Sys extends Sys$shared {
      */
     public static int NFTA_MATCH_INFO() {
         return NFTA_MATCH_INFO;
+    }
+    private static final int NFNLGRP_NFTABLES = (int)7L;
+    /**
+     * {@snippet lang=c :
+     * enum nfnetlink_groups.NFNLGRP_NFTABLES = 7
+     * }
+     */
+    public static int NFNLGRP_NFTABLES() {
+        return NFNLGRP_NFTABLES;
     }
     private static final int NHA_OIF = (int)5L;
     /**
@@ -3722,6 +4127,15 @@ public class Sys extends Sys$shared {
     public static int TCA_U32_SEL() {
         return TCA_U32_SEL;
     }
+    private static final int TCA_U32_POLICE = (int)6L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.TCA_U32_POLICE = 6
+     * }
+     */
+    public static int TCA_U32_POLICE() {
+        return TCA_U32_POLICE;
+    }
     private static final int TCA_U32_ACT = (int)7L;
     /**
      * {@snippet lang=c :
@@ -3731,6 +4145,42 @@ public class Sys extends Sys$shared {
     public static int TCA_U32_ACT() {
         return TCA_U32_ACT;
     }
+    private static final int TCA_FW_POLICE = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.TCA_FW_POLICE = 2
+     * }
+     */
+    public static int TCA_FW_POLICE() {
+        return TCA_FW_POLICE;
+    }
+    private static final int TCA_FW_ACT = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.TCA_FW_ACT = 4
+     * }
+     */
+    public static int TCA_FW_ACT() {
+        return TCA_FW_ACT;
+    }
+    private static final int TCA_BASIC_ACT = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.TCA_BASIC_ACT = 3
+     * }
+     */
+    public static int TCA_BASIC_ACT() {
+        return TCA_BASIC_ACT;
+    }
+    private static final int TCA_BASIC_POLICE = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.TCA_BASIC_POLICE = 4
+     * }
+     */
+    public static int TCA_BASIC_POLICE() {
+        return TCA_BASIC_POLICE;
+    }
     private static final int TCA_BPF_ACT = (int)1L;
     /**
      * {@snippet lang=c :
@@ -3739,6 +4189,15 @@ public class Sys extends Sys$shared {
      */
     public static int TCA_BPF_ACT() {
         return TCA_BPF_ACT;
+    }
+    private static final int TCA_BPF_POLICE = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.TCA_BPF_POLICE = 2
+     * }
+     */
+    public static int TCA_BPF_POLICE() {
+        return TCA_BPF_POLICE;
     }
     private static final int TCA_BPF_OPS_LEN = (int)4L;
     /**
@@ -3775,6 +4234,24 @@ public class Sys extends Sys$shared {
      */
     public static int TCA_BPF_FLAGS() {
         return TCA_BPF_FLAGS;
+    }
+    private static final int TCA_FLOWER_ACT = (int)3L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.TCA_FLOWER_ACT = 3
+     * }
+     */
+    public static int TCA_FLOWER_ACT() {
+        return TCA_FLOWER_ACT;
+    }
+    private static final int TCA_MATCHALL_ACT = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * enum <anonymous>.TCA_MATCHALL_ACT = 2
+     * }
+     */
+    public static int TCA_MATCHALL_ACT() {
+        return TCA_MATCHALL_ACT;
     }
     private static final int RTM_NEWLINK = (int)16L;
     /**
@@ -4991,6 +5468,105 @@ public class Sys extends Sys$shared {
     public static int NFNL_MSG_BATCH_END() {
         return NFNL_MSG_BATCH_END;
     }
+    private static final int ARPT_SO_GET_INFO = (int)96L;
+    /**
+     * {@snippet lang=c :
+     * #define ARPT_SO_GET_INFO 96
+     * }
+     */
+    public static int ARPT_SO_GET_INFO() {
+        return ARPT_SO_GET_INFO;
+    }
+    private static final int ARPT_SO_GET_ENTRIES = (int)97L;
+    /**
+     * {@snippet lang=c :
+     * #define ARPT_SO_GET_ENTRIES 97
+     * }
+     */
+    public static int ARPT_SO_GET_ENTRIES() {
+        return ARPT_SO_GET_ENTRIES;
+    }
+    private static final int EBT_ACCEPT = (int)-1L;
+    /**
+     * {@snippet lang=c :
+     * #define EBT_ACCEPT -1
+     * }
+     */
+    public static int EBT_ACCEPT() {
+        return EBT_ACCEPT;
+    }
+    private static final int EBT_DROP = (int)-2L;
+    /**
+     * {@snippet lang=c :
+     * #define EBT_DROP -2
+     * }
+     */
+    public static int EBT_DROP() {
+        return EBT_DROP;
+    }
+    private static final int EBT_CONTINUE = (int)-3L;
+    /**
+     * {@snippet lang=c :
+     * #define EBT_CONTINUE -3
+     * }
+     */
+    public static int EBT_CONTINUE() {
+        return EBT_CONTINUE;
+    }
+    private static final int EBT_SO_GET_INFO = (int)128L;
+    /**
+     * {@snippet lang=c :
+     * #define EBT_SO_GET_INFO 128
+     * }
+     */
+    public static int EBT_SO_GET_INFO() {
+        return EBT_SO_GET_INFO;
+    }
+    private static final int EBT_SO_GET_ENTRIES = (int)129L;
+    /**
+     * {@snippet lang=c :
+     * #define EBT_SO_GET_ENTRIES 129
+     * }
+     */
+    public static int EBT_SO_GET_ENTRIES() {
+        return EBT_SO_GET_ENTRIES;
+    }
+    private static final int IPT_SO_GET_INFO = (int)64L;
+    /**
+     * {@snippet lang=c :
+     * #define IPT_SO_GET_INFO 64
+     * }
+     */
+    public static int IPT_SO_GET_INFO() {
+        return IPT_SO_GET_INFO;
+    }
+    private static final int IPT_SO_GET_ENTRIES = (int)65L;
+    /**
+     * {@snippet lang=c :
+     * #define IPT_SO_GET_ENTRIES 65
+     * }
+     */
+    public static int IPT_SO_GET_ENTRIES() {
+        return IPT_SO_GET_ENTRIES;
+    }
+    private static final int IP6T_SO_GET_INFO = (int)64L;
+    /**
+     * {@snippet lang=c :
+     * #define IP6T_SO_GET_INFO 64
+     * }
+     */
+    public static int IP6T_SO_GET_INFO() {
+        return IP6T_SO_GET_INFO;
+    }
+    private static final int IP6T_SO_GET_ENTRIES = (int)65L;
+    /**
+     * {@snippet lang=c :
+     * #define IP6T_SO_GET_ENTRIES 65
+     * }
+     */
+    public static int IP6T_SO_GET_ENTRIES() {
+        return IP6T_SO_GET_ENTRIES;
+    }
     private static final int TC_H_MAJ_MASK = (int)4294901760L;
     /**
      * {@snippet lang=c :
@@ -5477,6 +6053,69 @@ public class Sys extends Sys$shared {
     public static int VFIO_IOMMU_UNMAP_DMA() {
         return VFIO_IOMMU_UNMAP_DMA;
     }
+    private static final int OFFSETOF_arpt_entry_iniface = (int)94L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_arpt_entry_iniface 94
+     * }
+     */
+    public static int OFFSETOF_arpt_entry_iniface() {
+        return OFFSETOF_arpt_entry_iniface;
+    }
+    private static final int OFFSETOF_arpt_entry_iniface_mask = (int)126L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_arpt_entry_iniface_mask 126
+     * }
+     */
+    public static int OFFSETOF_arpt_entry_iniface_mask() {
+        return OFFSETOF_arpt_entry_iniface_mask;
+    }
+    private static final int OFFSETOF_arpt_entry_invflags = (int)160L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_arpt_entry_invflags 160
+     * }
+     */
+    public static int OFFSETOF_arpt_entry_invflags() {
+        return OFFSETOF_arpt_entry_invflags;
+    }
+    private static final int OFFSETOF_arpt_entry_outiface = (int)110L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_arpt_entry_outiface 110
+     * }
+     */
+    public static int OFFSETOF_arpt_entry_outiface() {
+        return OFFSETOF_arpt_entry_outiface;
+    }
+    private static final int OFFSETOF_arpt_entry_outiface_mask = (int)142L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_arpt_entry_outiface_mask 142
+     * }
+     */
+    public static int OFFSETOF_arpt_entry_outiface_mask() {
+        return OFFSETOF_arpt_entry_outiface_mask;
+    }
+    private static final int OFFSETOF_arpt_entry_target_offset = (int)164L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_arpt_entry_target_offset 164
+     * }
+     */
+    public static int OFFSETOF_arpt_entry_target_offset() {
+        return OFFSETOF_arpt_entry_target_offset;
+    }
+    private static final int OFFSETOF_arpt_getinfo_size = (int)64L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_arpt_getinfo_size 64
+     * }
+     */
+    public static int OFFSETOF_arpt_getinfo_size() {
+        return OFFSETOF_arpt_getinfo_size;
+    }
     private static final int OFFSETOF_bpf_attr_query_prog_cnt = (int)24L;
     /**
      * {@snippet lang=c :
@@ -5522,6 +6161,96 @@ public class Sys extends Sys$shared {
     public static int OFFSETOF_br_port_msg_ifindex() {
         return OFFSETOF_br_port_msg_ifindex;
     }
+    private static final int OFFSETOF_ebt_entry_in = (int)10L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_ebt_entry_in 10
+     * }
+     */
+    public static int OFFSETOF_ebt_entry_in() {
+        return OFFSETOF_ebt_entry_in;
+    }
+    private static final int OFFSETOF_ebt_entry_invflags = (int)4L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_ebt_entry_invflags 4
+     * }
+     */
+    public static int OFFSETOF_ebt_entry_invflags() {
+        return OFFSETOF_ebt_entry_invflags;
+    }
+    private static final int OFFSETOF_ebt_entry_next_offset = (int)108L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_ebt_entry_next_offset 108
+     * }
+     */
+    public static int OFFSETOF_ebt_entry_next_offset() {
+        return OFFSETOF_ebt_entry_next_offset;
+    }
+    private static final int OFFSETOF_ebt_entry_out = (int)42L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_ebt_entry_out 42
+     * }
+     */
+    public static int OFFSETOF_ebt_entry_out() {
+        return OFFSETOF_ebt_entry_out;
+    }
+    private static final int OFFSETOF_ebt_entry_target_data = (int)40L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_ebt_entry_target_data 40
+     * }
+     */
+    public static int OFFSETOF_ebt_entry_target_data() {
+        return OFFSETOF_ebt_entry_target_data;
+    }
+    private static final int OFFSETOF_ebt_entry_target_offset = (int)104L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_ebt_entry_target_offset 104
+     * }
+     */
+    public static int OFFSETOF_ebt_entry_target_offset() {
+        return OFFSETOF_ebt_entry_target_offset;
+    }
+    private static final int OFFSETOF_ebt_replace_entries = (int)112L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_ebt_replace_entries 112
+     * }
+     */
+    public static int OFFSETOF_ebt_replace_entries() {
+        return OFFSETOF_ebt_replace_entries;
+    }
+    private static final int OFFSETOF_ebt_replace_entries_size = (int)40L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_ebt_replace_entries_size 40
+     * }
+     */
+    public static int OFFSETOF_ebt_replace_entries_size() {
+        return OFFSETOF_ebt_replace_entries_size;
+    }
+    private static final int OFFSETOF_ebt_replace_nentries = (int)36L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_ebt_replace_nentries 36
+     * }
+     */
+    public static int OFFSETOF_ebt_replace_nentries() {
+        return OFFSETOF_ebt_replace_nentries;
+    }
+    private static final int OFFSETOF_ebt_replace_num_counters = (int)96L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_ebt_replace_num_counters 96
+     * }
+     */
+    public static int OFFSETOF_ebt_replace_num_counters() {
+        return OFFSETOF_ebt_replace_num_counters;
+    }
     private static final int OFFSETOF_flock_l_len = (int)16L;
     /**
      * {@snippet lang=c :
@@ -5539,6 +6268,51 @@ public class Sys extends Sys$shared {
      */
     public static int OFFSETOF_flock_l_start() {
         return OFFSETOF_flock_l_start;
+    }
+    private static final int OFFSETOF_ip6t_entry_target_offset = (int)140L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_ip6t_entry_target_offset 140
+     * }
+     */
+    public static int OFFSETOF_ip6t_entry_target_offset() {
+        return OFFSETOF_ip6t_entry_target_offset;
+    }
+    private static final int OFFSETOF_ipt_entry_target_offset = (int)88L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_ipt_entry_target_offset 88
+     * }
+     */
+    public static int OFFSETOF_ipt_entry_target_offset() {
+        return OFFSETOF_ipt_entry_target_offset;
+    }
+    private static final int OFFSETOF_ipt_get_entries_size = (int)32L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_ipt_get_entries_size 32
+     * }
+     */
+    public static int OFFSETOF_ipt_get_entries_size() {
+        return OFFSETOF_ipt_get_entries_size;
+    }
+    private static final int OFFSETOF_ipt_getinfo_hook_entry = (int)36L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_ipt_getinfo_hook_entry 36
+     * }
+     */
+    public static int OFFSETOF_ipt_getinfo_hook_entry() {
+        return OFFSETOF_ipt_getinfo_hook_entry;
+    }
+    private static final int OFFSETOF_ipt_getinfo_size = (int)80L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_ipt_getinfo_size 80
+     * }
+     */
+    public static int OFFSETOF_ipt_getinfo_size() {
+        return OFFSETOF_ipt_getinfo_size;
     }
     private static final int OFFSETOF_ndmsg_ndm_flags = (int)10L;
     /**
@@ -5693,6 +6467,60 @@ public class Sys extends Sys$shared {
     public static int OFFSETOF_tcmsg_tcm_parent() {
         return OFFSETOF_tcmsg_tcm_parent;
     }
+    private static final int OFFSETOF_xt_entry_match_data = (int)32L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_xt_entry_match_data 32
+     * }
+     */
+    public static int OFFSETOF_xt_entry_match_data() {
+        return OFFSETOF_xt_entry_match_data;
+    }
+    private static final int OFFSETOF_xt_entry_match_name = (int)2L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_xt_entry_match_name 2
+     * }
+     */
+    public static int OFFSETOF_xt_entry_match_name() {
+        return OFFSETOF_xt_entry_match_name;
+    }
+    private static final int OFFSETOF_xt_physdev_info_bitmask = (int)65L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_xt_physdev_info_bitmask 65
+     * }
+     */
+    public static int OFFSETOF_xt_physdev_info_bitmask() {
+        return OFFSETOF_xt_physdev_info_bitmask;
+    }
+    private static final int OFFSETOF_xt_physdev_info_in_mask = (int)16L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_xt_physdev_info_in_mask 16
+     * }
+     */
+    public static int OFFSETOF_xt_physdev_info_in_mask() {
+        return OFFSETOF_xt_physdev_info_in_mask;
+    }
+    private static final int OFFSETOF_xt_physdev_info_invert = (int)64L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_xt_physdev_info_invert 64
+     * }
+     */
+    public static int OFFSETOF_xt_physdev_info_invert() {
+        return OFFSETOF_xt_physdev_info_invert;
+    }
+    private static final int OFFSETOF_xt_physdev_info_out_mask = (int)48L;
+    /**
+     * {@snippet lang=c :
+     * #define OFFSETOF_xt_physdev_info_out_mask 48
+     * }
+     */
+    public static int OFFSETOF_xt_physdev_info_out_mask() {
+        return OFFSETOF_xt_physdev_info_out_mask;
+    }
     private static final int OFFSETOF_xt_physdev_info_physoutdev = (int)32L;
     /**
      * {@snippet lang=c :
@@ -5701,6 +6529,24 @@ public class Sys extends Sys$shared {
      */
     public static int OFFSETOF_xt_physdev_info_physoutdev() {
         return OFFSETOF_xt_physdev_info_physoutdev;
+    }
+    private static final int SIZEOF_arpt_entry = (int)192L;
+    /**
+     * {@snippet lang=c :
+     * #define SIZEOF_arpt_entry 192
+     * }
+     */
+    public static int SIZEOF_arpt_entry() {
+        return SIZEOF_arpt_entry;
+    }
+    private static final int SIZEOF_arpt_getinfo = (int)68L;
+    /**
+     * {@snippet lang=c :
+     * #define SIZEOF_arpt_getinfo 68
+     * }
+     */
+    public static int SIZEOF_arpt_getinfo() {
+        return SIZEOF_arpt_getinfo;
     }
     private static final int SIZEOF_br_mdb_entry = (int)28L;
     /**
@@ -5720,6 +6566,24 @@ public class Sys extends Sys$shared {
     public static int SIZEOF_br_port_msg() {
         return SIZEOF_br_port_msg;
     }
+    private static final int SIZEOF_ebt_entries = (int)48L;
+    /**
+     * {@snippet lang=c :
+     * #define SIZEOF_ebt_entries 48
+     * }
+     */
+    public static int SIZEOF_ebt_entries() {
+        return SIZEOF_ebt_entries;
+    }
+    private static final int SIZEOF_ebt_replace = (int)120L;
+    /**
+     * {@snippet lang=c :
+     * #define SIZEOF_ebt_replace 120
+     * }
+     */
+    public static int SIZEOF_ebt_replace() {
+        return SIZEOF_ebt_replace;
+    }
     private static final int SIZEOF_ethtool_cmd = (int)44L;
     /**
      * {@snippet lang=c :
@@ -5737,6 +6601,42 @@ public class Sys extends Sys$shared {
      */
     public static int SIZEOF_flock() {
         return SIZEOF_flock;
+    }
+    private static final int SIZEOF_ip6t_entry = (int)168L;
+    /**
+     * {@snippet lang=c :
+     * #define SIZEOF_ip6t_entry 168
+     * }
+     */
+    public static int SIZEOF_ip6t_entry() {
+        return SIZEOF_ip6t_entry;
+    }
+    private static final int SIZEOF_ipt_entry = (int)112L;
+    /**
+     * {@snippet lang=c :
+     * #define SIZEOF_ipt_entry 112
+     * }
+     */
+    public static int SIZEOF_ipt_entry() {
+        return SIZEOF_ipt_entry;
+    }
+    private static final int SIZEOF_ipt_get_entries = (int)40L;
+    /**
+     * {@snippet lang=c :
+     * #define SIZEOF_ipt_get_entries 40
+     * }
+     */
+    public static int SIZEOF_ipt_get_entries() {
+        return SIZEOF_ipt_get_entries;
+    }
+    private static final int SIZEOF_ipt_getinfo = (int)84L;
+    /**
+     * {@snippet lang=c :
+     * #define SIZEOF_ipt_getinfo 84
+     * }
+     */
+    public static int SIZEOF_ipt_getinfo() {
+        return SIZEOF_ipt_getinfo;
     }
     private static final int SIZEOF_ndmsg = (int)12L;
     /**

@@ -78,12 +78,8 @@ public record BridgeDatabase(Netlink netlink, int bridge) {
   private boolean read(Netlink reader, int port, List<FdbEntry> all) {
     int most = all.size() < STATIONS_MAX ? PORT_STATIONS_MAX : PORT_STATIONS_LEAST;
     int end = all.size() + most;
-    // With this body the kernel leaves other ports out.
-    NetlinkMessage request =
-        NetlinkMessage.bridgePort(RTM_GETNEIGH, Sys.NLM_F_DUMP(), port)
-            .attribute(Sys.IFLA_MASTER(), bridge);
     return reader.read(
-        request,
+        dump(port),
         "read a bridge's FDB",
         most + OWN_ENTRIES_MAX,
         body -> {
@@ -91,6 +87,26 @@ public record BridgeDatabase(Netlink netlink, int bridge) {
             addStation(all, body);
           }
         });
+  }
+
+  /// With this body the kernel leaves other ports out.
+  private NetlinkMessage dump(int port) {
+    return NetlinkMessage.bridgePort(RTM_GETNEIGH, Sys.NLM_F_DUMP(), port)
+        .attribute(Sys.IFLA_MASTER(), bridge);
+  }
+
+  /// Whether a port has an entry that `bridge fdb add ... master static` makes.
+  public boolean hasStaticEntry(int port) {
+    boolean[] found = {false};
+    netlink.read(
+        dump(port),
+        "read a bridge's FDB",
+        Integer.MAX_VALUE,
+        body ->
+            found[0] |=
+                (body.get(ValueLayout.JAVA_SHORT, NDM_STATE_AT) & Sys.NUD_NOARP()) != 0
+                    && NetlinkMessage.unsigned(body.asSlice(NDMSG_BYTES), NDA_MASTER) == bridge);
+    return found[0];
   }
 
   private void addStation(List<FdbEntry> all, MemorySegment body) {

@@ -11,7 +11,6 @@ import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An expiring kernel object that lets a bridge forward through a standby port instead of its
@@ -49,7 +48,13 @@ public final class BridgeLease implements AutoCloseable {
   }
 
   private record Prepared(
-      Ports ports, Duration term, NetlinkBatch acquisition, MemorySegment renewal) {}
+      Ports ports,
+      Duration term,
+      CarriedRules carried,
+      NetlinkBatch acquisition,
+      MemorySegment renewal) {}
+
+  private static final String TABLE_PREFIX = "braid-";
 
   private final NetlinkSocket socket;
   private final LeaseRules rules;
@@ -72,26 +77,48 @@ public final class BridgeLease implements AutoCloseable {
 
   /// The name of a bridge's nftables table.
   public static String table(String bridge) {
-    return "braid-" + bridge;
+    return TABLE_PREFIX + bridge;
+  }
+
+  /// Whether an nftables table has the name of some lease's.
+  public static boolean isTable(String name) {
+    return name.startsWith(TABLE_PREFIX);
   }
 
   /// Throws unless the kernel would grant a lease. It sends a transaction without its commit.
   public static void checkSupport() {
+    require(tryOut(CarriedRules.NONE));
+  }
+
+  /// Whether the kernel would grant a lease with these rules, found out in the same way.
+  public static boolean wouldTake(CarriedRules carried) {
+    return tryOut(carried) == 0;
+  }
+
+  private static int tryOut(CarriedRules carried) {
     try (BridgeLease trial = open("check.of.support")) {
       Ports ports = new Ports(List.of("a"), "b", "c", 0);
-      Stream<NetlinkMessage> rules = trial.rules.create(ports, Duration.ofSeconds(1)).stream();
-      require(
-          trial.send(
-              new NetlinkBatch(Stream.concat(Stream.of(LeaseRules.begin()), rules).toList())));
+      List<NetlinkMessage> all = trial.rules.create(ports, Duration.ofSeconds(1), carried);
+      all.addFirst(LeaseRules.begin());
+      trial.makeRoom();
+      return trial.send(new NetlinkBatch(all));
     }
   }
 
-  /// Sets the ports and the term for [#acquire], so that a failover does not wait for the encoding.
-  public void prepare(Ports ports, Duration term) {
+  /// The kernel refuses a write that is larger than the socket's buffer.
+  private void makeRoom() {
+    SocketBuffer.SEND.resize(socket.fd(), 2 * CarriedRules.BYTES_MAX);
+  }
+
+  /// Sets the ports, term and rules for [#acquire], so that a failover does not wait for the encoding.
+  public void prepare(Ports ports, Duration term, CarriedRules carried) {
+    makeRoom();
     byte[] frame = LeaseRules.renewal(ports.standbyMac());
     MemorySegment renewal = Arena.ofAuto().allocate(FrameFile.HEADER_BYTES + frame.length);
     renewal.asSlice(FrameFile.HEADER_BYTES).copyFrom(MemorySegment.ofArray(frame));
-    prepared = new Prepared(ports, term, transaction(rules.create(ports, term)), renewal);
+    prepared =
+        new Prepared(
+            ports, term, carried, transaction(rules.create(ports, term, carried)), renewal);
   }
 
   private Prepared prepared() {
@@ -110,8 +137,8 @@ public final class BridgeLease implements AutoCloseable {
   /// term.
   public void replace() {
     Prepared next = prepared();
-    List<NetlinkMessage> changes = new ArrayList<>(rules.create(next.ports, next.term));
-    changes.addFirst(rules.delete());
+    List<NetlinkMessage> changes = deletion();
+    changes.addAll(rules.create(next.ports, next.term, next.carried));
     require(send(transaction(changes)));
   }
 
@@ -146,7 +173,16 @@ public final class BridgeLease implements AutoCloseable {
 
   /// Removes all rules, if there are any.
   public void release() {
-    found(send(transaction(List.of(rules.delete()))));
+    found(send(transaction(deletion())));
+  }
+
+  /// The kernel is asked, because the process that made the tables may have been another.
+  private List<NetlinkMessage> deletion() {
+    List<NetlinkMessage> changes = new ArrayList<>(List.of(rules.delete()));
+    if (send(new NetlinkBatch(List.of(rules.lookUpNetdev()))) == 0) {
+      changes.addFirst(rules.deleteNetdev());
+    }
+    return changes;
   }
 
   /// Whether any process holds the lease of this bridge.

@@ -32,12 +32,14 @@ import java.util.List;
 ///   chain to-port { ... }    # drops if the other port is one of the PhysicalLinks
 /// }
 /// ```
-/// The chain `forward` prevents a loop through an uplink that the node has not seen yet.
+/// The chain `forward` prevents a loop through an uplink that the node has not seen yet. The
+/// [CarriedRules] are in this table too, or in one of the same name in the family `netdev`.
 record LeaseRules(String table) {
   private static final int SUBSYSTEM = Sys.NFNL_SUBSYS_NFTABLES();
   private static final int BATCH_BEGIN = Sys.NFNL_MSG_BATCH_BEGIN();
   private static final int BATCH_END = Sys.NFNL_MSG_BATCH_END();
   private static final int FAMILY_BRIDGE = Sys.NFPROTO_BRIDGE();
+  private static final int FAMILY_NETDEV = Sys.NFPROTO_NETDEV();
 
   private static final int NEW_TABLE = Sys.NFT_MSG_NEWTABLE();
   private static final int DELETE_TABLE = Sys.NFT_MSG_DELTABLE();
@@ -83,7 +85,10 @@ record LeaseRules(String table) {
   }
 
   private static NetlinkMessage message(int type, int flags, int family, int resource) {
-    NetlinkMessage message = new NetlinkMessage(type, flags);
+    return withHeader(new NetlinkMessage(type, flags), family, resource);
+  }
+
+  private static NetlinkMessage withHeader(NetlinkMessage message, int family, int resource) {
     // struct nfgenmsg: family, version, and the resource in network order.
     message.body(Integer.BYTES).set(ValueLayout.JAVA_INT, 0, family | resource << 24);
     return message;
@@ -91,16 +96,21 @@ record LeaseRules(String table) {
 
   /// The first attribute of every object is its table.
   private NetlinkMessage request(int type, int flags) {
-    return message(SUBSYSTEM << 8 | type, flags, FAMILY_BRIDGE, 0)
-        .attribute(Sys.NFTA_TABLE_NAME(), table);
+    return request(type, flags, FAMILY_BRIDGE);
+  }
+
+  private NetlinkMessage request(int type, int flags, int family) {
+    return message(SUBSYSTEM << 8 | type, flags, family, 0).attribute(Sys.NFTA_TABLE_NAME(), table);
   }
 
   /// The whole table. Only errors and its last message, the lease's element, are answered.
-  List<NetlinkMessage> create(BridgeLease.Ports ports, Duration term) {
+  List<NetlinkMessage> create(BridgeLease.Ports ports, Duration term, CarriedRules carried) {
     List<NetlinkMessage> all = new ArrayList<>();
-    all.add(
-        request(NEW_TABLE, Sys.NLM_F_CREATE() | Sys.NLM_F_EXCL())
-            .bigEndian(Sys.NFTA_TABLE_FLAGS(), OWNER));
+    all.add(newTable(FAMILY_BRIDGE));
+    if (carried.hasNetdev()) {
+      all.add(newTable(FAMILY_NETDEV));
+    }
+    carried.copies().forEach(copy -> all.add(copy(copy)));
     all.add(set(1, LEASE, WITH_TIMEOUT | DYNAMIC, TYPE_MARK, Integer.BYTES));
     all.add(set(2, UPLINKS, 0, TYPE_IFNAME, Sys.IFNAMSIZ()));
     for (String uplink : ports.uplinks()) {
@@ -110,6 +120,9 @@ record LeaseRules(String table) {
     all.add(chain("prerouting", PREROUTING));
     all.add(renewalRule(ports, term));
     all.addAll(blockOneSide("prerouting", Side.INPUT, ports));
+    for (int tag : carried.tags()) {
+      all.add(rule("prerouting").name(Side.INPUT, ports.standby()).tag(tag).drop());
+    }
     all.add(chain("postrouting", POSTROUTING));
     all.addAll(blockOneSide("postrouting", Side.OUTPUT, ports));
     all.add(chain("forward", FORWARD));
@@ -117,6 +130,19 @@ record LeaseRules(String table) {
     all.addAll(keepFromNics("from-port", Side.OUTPUT, Side.INPUT, ports));
     all.add(leaseElement(NEW_ELEMENT, term));
     return all;
+  }
+
+  private NetlinkMessage newTable(int family) {
+    return request(NEW_TABLE, Sys.NLM_F_CREATE() | Sys.NLM_F_EXCL(), family)
+        .bigEndian(Sys.NFTA_TABLE_FLAGS(), OWNER);
+  }
+
+  private NetlinkMessage copy(CarriedRules.Copy copy) {
+    int flags = Sys.NLM_F_CREATE() | (copy.type() == NEW_RULE ? Sys.NLM_F_APPEND() : 0);
+    NetlinkMessage out = new NetlinkMessage(SUBSYSTEM << 8 | copy.type(), flags, copy.bytes());
+    return withHeader(out, copy.family(), 0)
+        .attribute(Sys.NFTA_TABLE_NAME(), table)
+        .append(MemorySegment.ofBuffer(copy.attributes()));
   }
 
   /// The frame that renews the lease when it enters by the standby port.
@@ -171,6 +197,14 @@ record LeaseRules(String table) {
 
   NetlinkMessage delete() {
     return request(DELETE_TABLE, Sys.NLM_F_ACK());
+  }
+
+  NetlinkMessage deleteNetdev() {
+    return request(DELETE_TABLE, 0, FAMILY_NETDEV);
+  }
+
+  NetlinkMessage lookUpNetdev() {
+    return request(Sys.NFT_MSG_GETTABLE(), Sys.NLM_F_ACK(), FAMILY_NETDEV);
   }
 
   NetlinkMessage lookUp() {

@@ -42,7 +42,28 @@ final class NetlinkEventFilter {
 
   /// Attaches the program, and enlarges the socket's queue as far as the process may.
   static void attach(Fd socket) {
-    long[] program = program();
+    attach(socket, program());
+  }
+
+  /// The same for [RuleEvents], which needs only the static ones of all neighbours and FDB entries.
+  static void attachForRules(Fd socket) {
+    attach(
+        socket,
+        new long[] {
+          instruction(LOAD_BYTE, TYPE_AT, 0, 0),
+          instruction(JUMP_IF_EQUAL, RTM_NEWNEIGH, 1, 0),
+          instruction(JUMP_IF_EQUAL, RTM_DELNEIGH, 0, 4),
+          instruction(LOAD_BYTE, FAMILY_AT, 0, 0),
+          instruction(JUMP_IF_EQUAL, NetlinkMessage.AF_BRIDGE, 0, 3),
+          instruction(LOAD_BYTE, NEIGHBOUR_STATE_AT, 0, 0),
+          instruction(JUMP_IF_SET, Sys.NUD_NOARP(), 0, 1),
+          // Accept, and drop.
+          instruction(RETURN, -1, 0, 0),
+          instruction(RETURN, 0, 0, 0)
+        });
+  }
+
+  private static void attach(Fd socket, long[] program) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment instructions = arena.allocateFrom(ValueLayout.JAVA_LONG, program);
       // struct sock_fprog

@@ -2,6 +2,7 @@ package braid.kernel.net;
 
 import braid.kernel.jextract.Sys;
 import braid.kernel.netlink.NetlinkMessage;
+import braid.port.Ethernet;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -28,8 +29,17 @@ final class NftRule {
 
   /// @param request for a new rule, with its table and chain
   NftRule(NetlinkMessage request) {
-    this.out = request;
-    this.expressions = request.open(Sys.NFTA_RULE_EXPRESSIONS() | NetlinkMessage.NESTED);
+    this(request, request.open(Sys.NFTA_RULE_EXPRESSIONS() | NetlinkMessage.NESTED));
+  }
+
+  private NftRule(NetlinkMessage out, int expressions) {
+    this.out = out;
+    this.expressions = expressions;
+  }
+
+  /// Writes matches into a list of expressions that the caller has opened, and closes itself.
+  static NftRule within(NetlinkMessage out) {
+    return new NftRule(out, 0);
   }
 
   /// An interface's name or kind as the kernel compares it.
@@ -64,14 +74,28 @@ final class NftRule {
 
   /// Matches bytes of the Ethernet header.
   NftRule header(int offset, byte[] bytes) {
-    expression(
+    return load(offset, bytes.length).compare(Sys.NFT_CMP_EQ(), bytes);
+  }
+
+  /// Matches the EtherType and the VLAN of the outer tag, 16 bits each, whatever its priority.
+  NftRule tag(int typeAndVlan) {
+    return load(Ethernet.TYPE, Integer.BYTES)
+        .mask(0xffff_0fff)
+        .compare(Sys.NFT_CMP_EQ(), bigEndian(typeAndVlan));
+  }
+
+  private static byte[] bigEndian(int number) {
+    return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
+  }
+
+  private NftRule load(int offset, int bytes) {
+    return expression(
         "payload",
         () ->
             out.bigEndian(Sys.NFTA_PAYLOAD_DREG(), Sys.NFT_REG_1())
                 .bigEndian(Sys.NFTA_PAYLOAD_BASE(), Sys.NFT_PAYLOAD_LL_HEADER())
                 .bigEndian(Sys.NFTA_PAYLOAD_OFFSET(), offset)
-                .bigEndian(Sys.NFTA_PAYLOAD_LEN(), bytes.length));
-    return compare(Sys.NFT_CMP_EQ(), bytes);
+                .bigEndian(Sys.NFTA_PAYLOAD_LEN(), bytes));
   }
 
   /// Matches while a set has the element 0, or while it has not.
@@ -117,16 +141,19 @@ final class NftRule {
 
   /// Loads a constant key, in a form that nft can print and read again.
   private NftRule zero() {
-    return meta(Sys.NFT_META_MARK())
-        .expression(
-            "bitwise",
-            () -> {
-              out.bigEndian(Sys.NFTA_BITWISE_SREG(), Sys.NFT_REG_1())
-                  .bigEndian(Sys.NFTA_BITWISE_DREG(), Sys.NFT_REG_1())
-                  .bigEndian(Sys.NFTA_BITWISE_LEN(), Integer.BYTES);
-              value(Sys.NFTA_BITWISE_MASK(), new byte[Integer.BYTES]);
-              value(Sys.NFTA_BITWISE_XOR(), new byte[Integer.BYTES]);
-            });
+    return meta(Sys.NFT_META_MARK()).mask(0);
+  }
+
+  private NftRule mask(int bits) {
+    return expression(
+        "bitwise",
+        () -> {
+          out.bigEndian(Sys.NFTA_BITWISE_SREG(), Sys.NFT_REG_1())
+              .bigEndian(Sys.NFTA_BITWISE_DREG(), Sys.NFT_REG_1())
+              .bigEndian(Sys.NFTA_BITWISE_LEN(), Integer.BYTES);
+          value(Sys.NFTA_BITWISE_MASK(), bigEndian(bits));
+          value(Sys.NFTA_BITWISE_XOR(), new byte[Integer.BYTES]);
+        });
   }
 
   private NftRule meta(int key) {

@@ -136,6 +136,17 @@ public final class NetlinkMessage {
     return this;
   }
 
+  /// Appends attributes that are encoded already.
+  public NetlinkMessage append(MemorySegment attributes) {
+    body(attributes.byteSize()).copyFrom(attributes);
+    return this;
+  }
+
+  /// What has been written behind the header.
+  public MemorySegment content() {
+    return memory.asSlice(nlmsghdr.sizeof(), length - nlmsghdr.sizeof());
+  }
+
   /// The finished message.
   public MemorySegment finish(int sequence) {
     nlmsghdr.nlmsg_seq(memory, sequence);

@@ -53,7 +53,10 @@ class BridgeLeaseTest {
   }
 
   private void prepare(Duration term, String... uplinks) {
-    lease.prepare(new BridgeLease.Ports(List.of(uplinks), "standby", "spare.", STANDBY_MAC), term);
+    lease.prepare(
+        new BridgeLease.Ports(List.of(uplinks), "standby", "spare.", STANDBY_MAC),
+        term,
+        CarriedRules.NONE);
   }
 
   private Tap standbyTap() throws Exception {

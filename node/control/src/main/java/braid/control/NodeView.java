@@ -168,8 +168,15 @@ public final class NodeView {
   /// @param standby   the interface of its standby port, and the port that counts its frames
   /// @param via       the uplink, or the member in use instead
   /// @param failovers how often it has left its uplink
+  /// @param accepted  the differences between uplink and standby port that its key `accept` allows
   public record Bridge(
-      String name, BridgeState state, String uplink, String standby, String via, long failovers) {}
+      String name,
+      BridgeState state,
+      String uplink,
+      String standby,
+      String via,
+      long failovers,
+      List<String> accepted) {}
 
   /// A file with certificates.
   ///

@@ -66,19 +66,12 @@ public final class ProtectCommand implements Runnable {
             .valueStream()
             .map(step -> "\n  " + PlainText.of(step.stringValue("")))
             .collect(Collectors.joining());
-    String notes =
-        steps
-            .lines()
-            .filter(step -> step.startsWith("  note: "))
-            .map(note -> "\n" + note)
-            .collect(Collectors.joining());
     String outcome;
     if (dryRun && !steps.isEmpty()) {
       outcome = "nothing was changed; the node would" + steps;
     } else {
       String done = steps.isEmpty() ? "protected already" : "protected. Test it with 'braid drill'";
-      outcome =
-          awaitStandby().map(why -> "configured, but unprotected: " + why).orElse(done) + notes;
+      outcome = awaitStandby().map(why -> "configured, but unprotected: " + why).orElse(done);
     }
     String warnings = UnprotectedInterfaces.warnings(operator, List.of(bridge));
     operator.done(result, warnings + "bridge " + bridge + ": " + outcome);

@@ -55,6 +55,7 @@ final class Screens {
       head.row().cell("certificate").cell("until " + LocalDate.ofInstant(expires, ZoneOffset.UTC));
     }
     health(head, node, now);
+    accepted(node).forEach(line -> head.row().cell("accepted").cell(line));
     out.append(head);
     section(out, node.bridges(), bridges(node.bridges()));
     section(out, node.guests(), guests(node.guests()));
@@ -123,6 +124,16 @@ final class Screens {
 
   private static String ago(Instant then, Instant now) {
     return Units.span(Duration.between(then, now));
+  }
+
+  /// A line for each bridge that may fail over although that changes whom its stations reach.
+  static List<String> accepted(NodeView.Status node) {
+    return node.bridges().stream()
+        .filter(bridge -> !bridge.accepted().isEmpty())
+        .map(bridge ->
+            "%s fails over in spite of %s"
+                .formatted(bridge.name(), String.join(", ", bridge.accepted())))
+        .toList();
   }
 
   private static Table bridges(List<NodeView.Bridge> bridges) {

@@ -115,6 +115,7 @@ final class StatusScreen {
     if (problemRows < problems.size()) {
       paragraph(head, "", "... and " + (problems.size() - problemRows) + " more", Mood.BAD);
     }
+    Screens.accepted(node).forEach(line -> paragraph(head, "accepted", line, Mood.PLAIN));
     node.notes().forEach(note -> paragraph(head, "note", note, Mood.PLAIN));
     if (!node.unsaved().isEmpty()) {
       paragraph(head, "unsaved", few(node.unsaved()) + ", until the next reload", Mood.PLAIN);

@@ -132,7 +132,9 @@ class StatusScreenTest {
         List.of(),
         List.of(),
         List.of(),
-        List.of(new NodeView.Bridge("vmbr0", state, "eth0", "", over ? "beta/lan" : "eth0", 0)),
+        List.of(
+            new NodeView.Bridge(
+                "vmbr0", state, "eth0", "", over ? "beta/lan" : "eth0", 0, List.of())),
         unsaved,
         NodeView.FrontEnd.NONE,
         List.of());

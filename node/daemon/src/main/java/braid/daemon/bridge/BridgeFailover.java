@@ -7,6 +7,7 @@ import braid.kernel.LinuxException;
 import braid.kernel.filter.FrameSink;
 import braid.kernel.net.BridgeLease;
 import braid.kernel.net.BridgePorts;
+import braid.kernel.net.CarriedRules;
 import braid.kernel.net.Netlink;
 import braid.port.Clock;
 import braid.ssi.announce.AnnounceConfig;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// | another NIC | arm the watchdog, stop lending, take the lease, flush, open the gate, announce |
 /// | the uplink | close the gate, release the lease, flush, lend again, announce |
 /// | no member | none |
+///
+/// It takes no lease, and keeps none, that its [RuleWatch] forbids.
 ///
 /// Each renewal of the lease waits for the worker, so it also expires when only the worker hangs.
 ///
@@ -53,6 +56,7 @@ final class BridgeFailover {
   private final BridgeLease lease;
   private final StandbyTap standby;
   private final Watchdog watchdog;
+  private final RuleWatch rules;
 
   private final Runnable changed;
   private final Netlink netlink = new Netlink();
@@ -82,10 +86,11 @@ final class BridgeFailover {
 
   // The thread's own.
   private @Nullable BridgeLinks links;
+  private @Nullable CarriedRules carried;
   private long renewAt;
   private long keepUntil = Long.MIN_VALUE;
 
-  /// @param lease     closed with this, as `watchdog` and `nicReset` are
+  /// @param lease     closed with this, as `watchdog`, `rules` and `nicReset` are
   /// @param confirmed whether the uplink is known to forward
   /// @param changed   called when [#borrowing] has changed
   BridgeFailover(
@@ -94,6 +99,7 @@ final class BridgeFailover {
       BridgeLease lease,
       StandbyTap standby,
       Watchdog watchdog,
+      RuleWatch rules,
       HungNicReset nicReset,
       BooleanSupplier confirmed,
       Runnable changed) {
@@ -101,6 +107,7 @@ final class BridgeFailover {
     this.lease = lease;
     this.standby = standby;
     this.watchdog = watchdog;
+    this.rules = rules;
     this.announcements = new AnnounceLoop(host, bridge, confirmed, watchdog.stations());
     this.nicReset = nicReset;
     this.changed = changed;
@@ -112,13 +119,12 @@ final class BridgeFailover {
     long now = Clock.SYSTEM.nanos();
     links = wanted;
     if (links != null) {
-      lease.prepare(links.leasePorts(standby.mac()), TERM);
+      lease.prepare(links.leasePorts(standby.mac()), TERM, CarriedRules.NONE);
     }
     held = links != null && lease.held();
     borrowing = held;
     if (held) {
-      // The rules may be those of another release.
-      lease.replace();
+      rules.failoverInherited();
       failovers.incrementAndGet();
       keepUntil = now + CONNECT_NANOS;
       standby.openUntil(now + TERM.toNanos());
@@ -134,6 +140,7 @@ final class BridgeFailover {
           portsChanged.set(true);
           loop.wake();
         });
+    rules.onChange(loop::wake);
     announcements.start();
     loop.start();
   }
@@ -196,19 +203,14 @@ final class BridgeFailover {
     if (borrowing
         && (!held
             || next == null
+            || rules.forbids()
             || links == null
             || !next.uplink().name().equals(links.uplink().name())
             || !renew(now))) {
       release();
     }
-    if (next != null && (links == null || !next.sameInterfaces(links))) {
-      lease.prepare(next.leasePorts(standby.mac()), TERM);
-      if (held) {
-        lease.replace();
-        next.leaveUplink(ports);
-      }
-      portsChanged.set(true);
-      moved.set(true);
+    if (next != null) {
+      followInterfaces(next);
     }
     links = next == null ? links : next;
     BridgeLinks at = links;
@@ -222,7 +224,8 @@ final class BridgeFailover {
     Choice elected = choice;
     if (elected == Choice.STANDBY) {
       keepUntil = Long.MIN_VALUE;
-      if (!held && next != null) {
+      if (!held && next != null && rules.allowsNow()) {
+        followRules(at, false);
         acquire(at);
       }
     } else if (held && elected == Choice.UPLINK && now >= keepUntil) {
@@ -233,6 +236,31 @@ final class BridgeFailover {
     boolean armed = held || announcements.unsettled();
     watched = watchdog.feed(armed ? at.exit(true).index() : 0);
     return held ? renewAt : now + (armed ? RENEW_NANOS : IDLE_NANOS);
+  }
+
+  private void followInterfaces(BridgeLinks next) {
+    boolean other = links == null || !next.sameInterfaces(links);
+    followRules(next, other);
+    if (other) {
+      if (held) {
+        next.leaveUplink(ports);
+      }
+      portsChanged.set(true);
+      moved.set(true);
+    }
+  }
+
+  /// An inherited lease keeps its rules, which may be another release's, until the host's are known.
+  private void followRules(BridgeLinks at, boolean otherInterfaces) {
+    CarriedRules next = rules.carried();
+    if (next != null && (otherInterfaces || !next.equals(carried))) {
+      carried = null;
+      lease.prepare(at.leasePorts(standby.mac()), TERM, next);
+      if (held) {
+        lease.replace();
+      }
+      carried = next;
+    }
   }
 
   private void tell(BridgeLinks at) {
@@ -251,6 +279,7 @@ final class BridgeFailover {
     at.leaveUplink(ports);
     standby.openUntil(now + TERM.toNanos());
     held = true;
+    rules.failedOver(true);
     renewAt = now + RENEW_NANOS;
     failovers.incrementAndGet();
     moved.set(true);
@@ -277,6 +306,7 @@ final class BridgeFailover {
     }
     held = false;
     borrowing = false;
+    rules.failedOver(false);
     moved.set(true);
     changed.run();
   }
@@ -309,6 +339,7 @@ final class BridgeFailover {
         beacons;
         nicReset;
         announcements;
+        rules;
         watchdog;
         lease) {
       BridgeLinks at = links;

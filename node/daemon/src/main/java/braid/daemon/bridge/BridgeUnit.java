@@ -46,12 +46,13 @@ import org.slf4j.LoggerFactory;
 ///
 /// **Thread**: the control thread; methods that only read any; the listener's the worker.
 public final class BridgeUnit implements ProtectedBridge, BondListener {
-  private record Parts(StandbyTap standby, BridgeFailover failover) {}
+  private record Parts(StandbyTap standby, RuleWatch rules, BridgeFailover failover) {}
 
   private final NodeThreads threads;
   private final String node;
   private final BondUnit bond;
   private final Runnable changed;
+  private final Runnable membersChanged;
   private final LastUplink lastUplink;
   private final VlanPorts vlanPorts = new VlanPorts();
   private final UplinkTraffic traffic = new UplinkTraffic();
@@ -62,7 +63,7 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
   private volatile String obstacle = "";
   private volatile boolean busy;
   private volatile boolean inherited;
-  private boolean started;
+  private volatile boolean started;
   private boolean copiesVlans;
   private boolean bypassed;
 
@@ -74,8 +75,15 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
   /// @param node    this node's name
   /// @param state   the node's file of saved changes
   /// @param changed called on any thread when a fact for the plan has changed
+  /// @param membersChanged called on any thread when [#withheld] may have changed
   public BridgeUnit(
-      NodeThreads threads, String node, BridgeSpec spec, Path state, Runnable changed) {
+      NodeThreads threads,
+      String node,
+      BridgeSpec spec,
+      Path state,
+      Runnable changed,
+      Runnable membersChanged) {
+    this.membersChanged = membersChanged;
     this.lastUplink = new LastUplink(state, spec.name());
     this.threads = threads;
     this.node = node;
@@ -102,6 +110,9 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
     Parts open = parts;
     if (open != null && next.rateMbps() != spec.rateMbps()) {
       open.standby.limit(next.rateMbps());
+    }
+    if (open != null) {
+      open.rules.accept(next.accepted());
     }
     spec = next;
     failover().ifPresent(failover -> failover.resetsNic(next.resetNic()));
@@ -218,15 +229,19 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
       StandbyTap standby = new StandbyTap(threads, tap, mac, bond);
       undo.own(standby::close);
       standby.limit(spec.rateMbps());
+      RuleWatch rules = undo.own(new RuleWatch(spec.name(), membersChanged));
+      rules.accept(spec.accepted());
       Parts made =
           new Parts(
               standby,
+              rules,
               new BridgeFailover(
                   threads.host(),
                   spec.name(),
                   lease,
                   standby,
                   watchdog,
+                  rules,
                   new HungNicReset(spec.name(), threads.background(), this::holdUplink),
                   this::confirmed,
                   changed));
@@ -242,6 +257,10 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
   private void configure(@Nullable BridgeLinks next, @Nullable NicUnit nic, String why) {
     links = next;
     obstacle = why;
+    Parts open = parts;
+    if (open != null && next != null) {
+      open.rules.watch(next, threads.host().current());
+    }
     failover()
         .ifPresent(failover -> failover.configure(next, spec.bond().settings().announce().rate()));
     if (Objects.equals(nic, nic())) {
@@ -266,6 +285,8 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
       open.failover.start();
       started = true;
       connectVlanBridges();
+      open.rules.started();
+      membersChanged.run();
       inherited = borrowing();
       changed.run();
     }
@@ -433,8 +454,28 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
 
   /// Why it cannot be protected, with the remedy; empty when it can.
   public String obstacle() {
+    String first = setupObstacle();
+    Parts open = parts;
+    return first.isEmpty() && open != null ? open.rules.refusal(failedOver()) : first;
+  }
+
+  /// The same as [#obstacle], without the host's rules. Only these are worth another [#follow].
+  public String setupObstacle() {
     String failure = failover().map(BridgeFailover::failure).orElse("");
     return obstacle.isEmpty() && !failure.isEmpty() ? spec + ": " + failure : obstacle;
+  }
+
+  /// Whether its bond must have no other member than the uplink, because a failover would change
+  /// whom its stations reach.
+  public boolean withheld() {
+    Parts open = parts;
+    return started && open != null && open.rules.forbids();
+  }
+
+  /// The names of the present differences of its standby port that the operator has accepted.
+  public List<String> acceptedDifferences() {
+    Parts open = parts;
+    return open == null ? List.of() : open.rules.accepted();
   }
 
   /// The interfaces that use its uplink and do not fail over with it.

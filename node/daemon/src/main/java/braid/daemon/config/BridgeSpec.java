@@ -13,7 +13,10 @@ import java.util.stream.Stream;
 /// @param resetNic whether a hung NIC of its uplink is set down and up during a failover
 /// @param rateMbps most that it sends, and most that it receives, during a failover, Mbit/s; 0 for
 ///     no limit
-public record BridgeSpec(BondSpec bond, boolean filterBorrowed, boolean resetNic, int rateMbps) {
+/// @param accepted the names of the differences between its uplink and its standby port with which
+///     it may fail over
+public record BridgeSpec(
+    BondSpec bond, boolean filterBorrowed, boolean resetNic, int rateMbps, List<String> accepted) {
   /// Most protected bridges of one node.
   static final int MAX = 64;
 
@@ -31,10 +34,12 @@ public record BridgeSpec(BondSpec bond, boolean filterBorrowed, boolean resetNic
           "rate",
           "announce-rate",
           "filter-borrowed",
-          "reset-nic");
+          "reset-nic",
+          "accept");
 
   /// The keys that are not those of its bond.
-  private static final List<String> OWN_KEYS = List.of("filter-borrowed", "rate", "reset-nic");
+  private static final List<String> OWN_KEYS =
+      List.of("filter-borrowed", "rate", "reset-nic", "accept");
 
   /// Proxmox VE's `ifreload` leaves ports in a bridge whose names begin with `tap`.
   private static final String STANDBY = "tapb-";
@@ -56,7 +61,8 @@ public record BridgeSpec(BondSpec bond, boolean filterBorrowed, boolean resetNic
             field.interfaceName("name", name), new Field(field.what(), field.where(), values)),
         field.flag("filter-borrowed", false),
         field.flag("reset-nic", true),
-        field.megabits("rate", RATE_MAX, 0));
+        field.megabits("rate", RATE_MAX, 0),
+        field.items("accept"));
   }
 
   /// The bridge's interface.

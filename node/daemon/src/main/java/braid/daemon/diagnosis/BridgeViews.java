@@ -28,7 +28,8 @@ final class BridgeViews {
         unit.uplink(),
         unit.spec().standby(),
         over ? unit.bond().bond().activeMember() : unit.uplink(),
-        unit.failovers());
+        unit.failovers(),
+        unit.acceptedDifferences());
   }
 
   /// A warning for each interface that uses the uplink and does not fail over; any thread.

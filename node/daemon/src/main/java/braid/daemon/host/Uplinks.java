@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Which ports of a bridge or kernel bond lead out of this host. Pure.
 public final class Uplinks {
@@ -65,14 +66,21 @@ public final class Uplinks {
         .toList();
   }
 
+  /// The interfaces that the frames of an uplink also pass: the one below a VLAN device, and the
+  /// ports of a kernel bond.
+  public static List<Link> below(Link uplink, List<Link> links) {
+    Link base = base(uplink, links);
+    return Stream.concat(Stream.of(base), of(base, links, false).stream())
+        .filter(link -> link.index() != uplink.index())
+        .toList();
+  }
+
   /// The indexes of a bridge's uplinks, and of the bonds and NICs below them.
   public static Set<Integer> layers(Link bridge, List<Link> links) {
     Set<Integer> all = new HashSet<>();
     for (Link uplink : of(bridge, links, true)) {
-      Link base = base(uplink, links);
       all.add(uplink.index());
-      all.add(base.index());
-      of(base, links, false).forEach(port -> all.add(port.index()));
+      below(uplink, links).forEach(lower -> all.add(lower.index()));
     }
     return all;
   }

@@ -7,6 +7,7 @@ import braid.control.Provisioning;
 import braid.control.RefusedException;
 import braid.control.RefusedException.Kind;
 import braid.daemon.bond.localpath.LocalPaths;
+import braid.daemon.bridge.RuleWatch;
 import braid.daemon.bridge.VlanBridges;
 import braid.daemon.config.BridgeSpec;
 import braid.daemon.config.Field;
@@ -24,7 +25,6 @@ import braid.daemon.state.SavedState.Section;
 import braid.daemon.wiring.Bonds;
 import braid.daemon.wiring.Nics;
 import braid.daemon.wiring.Wiring;
-import braid.kernel.filter.BridgePortRules;
 import braid.kernel.net.BridgeLease;
 import braid.kernel.net.Link;
 import braid.kernel.net.LinkDetails;
@@ -43,9 +43,6 @@ import java.util.function.UnaryOperator;
 /// Carries out the commands whose changes are saved. Any thread; they run on the control thread.
 public final class Provisioner implements Provisioning {
   private static final long POLL_NANOS = 100_000_000;
-
-  /// Most chains that `protect` names.
-  private static final int RULES_NAMED = 16;
 
   private final NodeThreads threads;
   private final Wiring wiring;
@@ -323,6 +320,7 @@ public final class Provisioner implements Provisioning {
           threads.onRequest(() ->
               new BridgeCheck(name, HostView.withoutRoutes().links(), "bridge " + name).all());
       awaitSecondPath(name, uplink);
+      refuseDifferences(name, given, uplink);
     }
     return threads.onRequest(() -> {
       Map<String, String> settings = merged(config.saved().settings(Section.BRIDGE, name), given);
@@ -362,13 +360,24 @@ public final class Provisioner implements Provisioning {
                     + BridgeLease.table(bridge.name())));
     steps.addAll(new VlanBridges(port, threads.host().current()).steps());
     steps.add("save that in " + config.path());
-    BridgePortRules.find(port).stream()
-        .limit(RULES_NAMED)
-        .map(rules ->
-            "note: rules for %s will not apply to %s in a failover: %s"
-                .formatted(uplink, bridge.standby(), rules))
-        .forEach(steps::add);
     return steps;
+  }
+
+  /// Reading a large rule set takes seconds, so the control thread does not do it.
+  private void refuseDifferences(String name, Map<String, String> given, Link uplink) {
+    BridgeSpec bridge =
+        threads.onRequest(() ->
+            Section.BRIDGE
+                .apply(
+                    config.running(),
+                    name,
+                    merged(config.saved().settings(Section.BRIDGE, name), given))
+                .bridge(name)
+                .orElseThrow());
+    String refusal = RuleWatch.refusalBeforeProtection(bridge, uplink, threads.host().current());
+    if (!refusal.isEmpty()) {
+      throw new RefusedException(Kind.CONFLICT, refusal);
+    }
   }
 
   private void awaitSecondPath(String bridge, Link uplink) {

@@ -93,6 +93,11 @@ public final class Planning {
     loop.wake();
   }
 
+  /// The members of a bond may have to change, so the control thread looks at them soon.
+  void followSoon() {
+    follow.run();
+  }
+
   /// The fact may be a silent port, here or on another node, so the plan waits for no other
   /// failover.
   private void wakeUrgently() {

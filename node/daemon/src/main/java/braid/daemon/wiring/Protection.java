@@ -69,7 +69,12 @@ public final class Protection {
       if (unit == null) {
         unit =
             new BridgeUnit(
-                threads, cluster.node(), spec, next.stateFile(), wiring.planning()::wake);
+                threads,
+                cluster.node(),
+                spec,
+                next.stateFile(),
+                wiring.planning()::wake,
+                wiring.planning()::followSoon);
         units.put(spec.name(), unit);
         added.add(unit);
       }
@@ -77,7 +82,7 @@ public final class Protection {
     }
     follow();
     listener.run();
-    return added.stream().map(BridgeUnit::obstacle).filter(why -> !why.isEmpty()).toList();
+    return added.stream().map(BridgeUnit::setupObstacle).filter(why -> !why.isEmpty()).toList();
   }
 
   void remove(String name) {
@@ -126,7 +131,8 @@ public final class Protection {
   /// Whether [#follow] should be repeated even if the host does not change.
   boolean unfinished() {
     return units.values().stream()
-        .anyMatch(unit -> !unit.obstacle().isEmpty() || unit.borrowing() || unit.bypassChanged());
+        .anyMatch(
+            unit -> !unit.setupObstacle().isEmpty() || unit.borrowing() || unit.bypassChanged());
   }
 
   /// Once a second: reads the counters of the uplinks.

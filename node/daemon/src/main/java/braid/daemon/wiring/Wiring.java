@@ -4,6 +4,7 @@ import braid.daemon.bond.BondUnit;
 import braid.daemon.bond.LocalMember;
 import braid.daemon.bond.MemberChanges;
 import braid.daemon.bond.MemberUnit;
+import braid.daemon.bond.UplinkMember;
 import braid.daemon.bond.localpath.LocalPaths;
 import braid.daemon.bond.offload.KernelOffload;
 import braid.daemon.bridge.BridgeUnit;
@@ -40,6 +41,7 @@ import braid.kernel.net.FrameFile;
 import braid.kernel.net.Link;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -663,6 +665,16 @@ public final class Wiring {
     if (bridge != null && bridge.nic() == null) {
       return;
     }
+    if (bridge != null && bridge.withheld()) {
+      // The member in use leaves last, so that the bond elects no other on the way.
+      String active = threads.call(() -> bond.bond().activeMember());
+      bond.members().stream()
+          .filter(member -> !(member instanceof UplinkMember))
+          .map(MemberUnit::name)
+          .sorted(Comparator.comparing(active::equals))
+          .forEach(bond::remove);
+      return;
+    }
     NicMap map = cluster.map();
     List<String> own =
         nics.values().stream()
@@ -755,7 +767,8 @@ public final class Wiring {
   }
 
   private boolean unfinished() {
-    return nics.values().stream().anyMatch(nic -> nic.incomplete() || !nic.obstacle().isEmpty())
+    return nics.values().stream()
+            .anyMatch(nic -> nic.incomplete() || !nic.obstacle().isEmpty() || nic.choiceUnsaved())
         || protection.unfinished()
         || taps().stream().anyMatch(KernelAttachment::unfinished);
   }
