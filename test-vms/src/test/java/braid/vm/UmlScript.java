@@ -43,6 +43,11 @@ final class UmlScript {
 
   /// The same in the given kernel.
   static String run(String name, UmlVm.Kernel kernel) throws IOException {
+    return run(name, Files.readString(Path.of("src", "test", "resources", name + ".sh")), kernel);
+  }
+
+  /// The same with the script's text.
+  static String run(String name, String script, UmlVm.Kernel kernel) throws IOException {
     try (Testbed testbed = Testbed.open(Path.of("target", "logs", name + "-" + kernel))) {
       UmlVm vm = UmlVm.start(testbed, new UmlVm.Options("host", 1536, List.of(), "", kernel));
       vm.awaitReady(Guest.BOOT);
@@ -51,7 +56,6 @@ final class UmlScript {
               System.getProperty("java.home"),
               BraidProgram.launcher().toRealPath().getParent().getParent(),
               kernel.modules().toRealPath());
-      String script = Files.readString(Path.of("src", "test", "resources", name + ".sh"));
       return vm.agent().check(setUp + script, Duration.ofMinutes(15));
     }
   }
