@@ -21,7 +21,10 @@ class ReachOnDebianTest {
       """
       modprobe -d /run/modules -a bridge br_netfilter veth tun macvlan 8021q crc32c_generic nf_tables \\
         nft_compat xt_physdev xt_tcpudp iptable_filter ebtable_filter ebt_ip sch_ingress cls_u32 cls_bpf act_mirred
-      cd '/run/host%s'
+      # Each host of the cluster has a /run of its own.
+      mkdir /tmp/host && mount --bind /run/host /tmp/host
+      app=/tmp/host${app#/run/host}
+      cd '/tmp/host%s'
       "$JAVA_HOME/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED \\
         -Dbraid.app="$app" -cp '%s' %s /run/logs %d %d 2>&1 || { tail -n 20 /run/logs/*; exit 1; }
       """;
@@ -30,7 +33,7 @@ class ReachOnDebianTest {
   void generatedHostsWithVlansDeliverWhatTheyDeliverWithoutBraid() throws IOException {
     String classPath =
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-            .map(entry -> "/run/host" + Path.of(entry).toAbsolutePath())
+            .map(entry -> "/tmp/host" + Path.of(entry).toAbsolutePath())
             .collect(Collectors.joining(File.pathSeparator));
     String script =
         SCRIPT.formatted(
