@@ -55,11 +55,19 @@ public final class Netlink extends NetlinkClient.Owner implements AutoCloseable 
 
   /// The interface with that name.
   public Optional<Link> link(String name) {
+    return link(Sys.IFLA_IFNAME(), name);
+  }
+
+  /// The interface that has this additional name, see [#addName].
+  public Optional<Link> linkByAltname(String name) {
+    return link(Sys.IFLA_ALT_IFNAME(), name);
+  }
+
+  private Optional<Link> link(int attribute, String name) {
     List<Link> links = new ArrayList<>();
     try {
       read(
-          NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_ACK(), 0)
-              .attribute(Sys.IFLA_IFNAME(), name),
+          NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_ACK(), 0).attribute(attribute, name),
           "look for interface " + name,
           Integer.MAX_VALUE,
           body -> links.add(Link.parse(body)));

@@ -44,6 +44,7 @@ public final class KernelAttachment implements Attachment {
 
   private final NodeThreads threads;
   private final GuestSpec spec;
+  private final String madeMark;
   private final long mac;
   private final InterfaceQueues queues;
   private final UplinkPort port;
@@ -65,6 +66,7 @@ public final class KernelAttachment implements Attachment {
       NodeThreads threads, GuestSpec spec, long mac, Function<String, Optional<Fd>> descriptors) {
     this.threads = threads;
     this.spec = spec;
+    this.madeMark = MADE + spec.tap();
     this.mac = mac;
     this.tap = open(descriptors, InterfaceQueues.wanted(threads));
     this.queues = new InterfaceQueues(threads, spec.name(), tap, false);
@@ -88,7 +90,7 @@ public final class KernelAttachment implements Attachment {
     Optional<Tap> inherited = QueueDescriptors.tap(key(spec), spec.tap(), descriptors);
     try (Netlink netlink = new Netlink()) {
       Optional<Link> before = findRestoringName(netlink);
-      made = before.map(link -> link.altnames().contains(MADE + spec.tap())).orElse(true);
+      made = before.map(link -> link.altnames().contains(madeMark)).orElse(true);
       if (inherited.isPresent()) {
         return inherited.get();
       }
@@ -105,7 +107,7 @@ public final class KernelAttachment implements Attachment {
         setMtu(netlink, index, before.map(Link::altnames).orElse(List.of()));
         netlink.setUp(index, true);
         if (before.isEmpty()) {
-          netlink.addName(index, MADE + spec.tap());
+          netlink.addName(index, madeMark);
           opened.persist(true);
         }
         return opened;
@@ -123,7 +125,7 @@ public final class KernelAttachment implements Attachment {
     if (named.isPresent()) {
       return named;
     }
-    Optional<Link> renamed = netlink.links().stream().filter(this::isRenamed).findFirst();
+    Optional<Link> renamed = netlink.linkByAltname(madeMark).filter(this::isRenamed);
     if (renamed.isEmpty()) {
       return renamed;
     }
@@ -136,7 +138,7 @@ public final class KernelAttachment implements Attachment {
   }
 
   private boolean isRenamed(Link link) {
-    return link.altnames().contains(MADE + spec.tap()) && !link.name().equals(spec.tap());
+    return link.altnames().contains(madeMark) && !link.name().equals(spec.tap());
   }
 
   /// A TAP that a node has made keeps an MTU that was set by other means, until the configured one

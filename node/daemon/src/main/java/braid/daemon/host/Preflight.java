@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -179,9 +180,10 @@ public final class Preflight {
 
   /// Checks the files and users that a guest of `config` needs.
   ///
-  /// @throws ConfigException with place and remedy
-  public static void checkGuest(NodeConfig config, GuestSpec guest, SourceLocations places) {
-    new Preflight(config, null, places).guest(guest);
+  /// @return throws a [ConfigException] with place and remedy. It reads the host's interfaces only
+  ///     once for all guests
+  public static Consumer<GuestSpec> guestCheck(NodeConfig config, SourceLocations places) {
+    return new Preflight(config, null, places)::guest;
   }
 
   private void all() {

@@ -13,6 +13,7 @@ import braid.kernel.LinuxException;
 import braid.kernel.net.Tap;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -42,9 +43,10 @@ public final class WaitingGuests {
   /// @param connected whether a guest has a session that is to be taken over
   /// @throws ConfigException when such a guest fails its check, since it must not be dropped
   public NodeConfig startable(LocatedConfig wanted, Predicate<GuestSpec> connected) {
+    Consumer<GuestSpec> check = Preflight.guestCheck(wanted.config(), wanted.places());
     for (GuestSpec guest : wanted.config().guests()) {
       try {
-        Preflight.checkGuest(wanted.config(), guest, wanted.places());
+        check.accept(guest);
         if (!guest.vhost() && !connected.test(guest) && !open.test(guest)) {
           Tap.open(guest.tap()).close(); // another process may hold it
         }
@@ -85,7 +87,7 @@ public final class WaitingGuests {
 
   private void admit(GuestSpec guest, SourceLocations places) {
     NodeConfig now = changes.config();
-    Preflight.checkGuest(now, guest, places);
+    Preflight.guestCheck(now, places).accept(guest);
     NodeConfig next = now.guests(Stream.concat(now.guests().stream(), Stream.of(guest)).toList());
     changes.apply(new LocatedConfig(NodeChecks.consistent(next, places), places), source);
     waiting.remove(guest);
