@@ -259,6 +259,7 @@ class StartCheckTest {
     "'', bond=all, origin=automatic bond=other, would lose 'bond=all'",
     "receive-offloads='off', receive-offloads=off, origin=automatic, would lose 'receive-offloads=off'",
     "per-nic='on', ssi per-nic=on, origin=automatic, would lose 'per-nic=on'",
+    "trunk='off', '', origin=automatic, would lose 'trunk=off'",
     "newer='1', '', origin=automatic, would lose 'newer=1'",
     "'', '', mac=52:54:00:00:00:02, would drop the frames"
   })
@@ -283,6 +284,14 @@ class StartCheckTest {
     nodeHas(node);
     check();
     assertThat(registration()).exists();
+  }
+
+  @Test
+  void anAutomaticGuestIsToldThatTheDomainHasNoAntiSpoofing() {
+    recordHas("anti-spoof='off'", "");
+    nodeHas("origin=automatic anti-spoof=on");
+    check();
+    assertThat(registration()).content().contains("\nunguarded /run/braid/web.sock\n");
   }
 
   @Test

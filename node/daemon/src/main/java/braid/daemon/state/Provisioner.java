@@ -148,6 +148,17 @@ public final class Provisioner implements Provisioning {
     return Section.GUEST.apply(config.running(), name, settings).guest(name).orElseThrow();
   }
 
+  private boolean losesHost(String nic, Link link, HostSnapshot host) {
+    return link.kind().equals("bridge")
+        && host.addresses().stream()
+            .anyMatch(address -> address.link() == link.index() && address.reachable())
+        && config
+            .running()
+            .nic(nic)
+            .filter(spec -> spec.kind() == NicSpec.Kind.PACKET && !spec.hostAccess())
+            .isPresent();
+  }
+
   private static int defaultPvid(Link bridge) {
     try (Netlink netlink = new Netlink()) {
       return LinkDetails.defaultPvid(netlink, bridge);
@@ -184,7 +195,10 @@ public final class Provisioner implements Provisioning {
           settings.remove("trunk");
         }
         settings.putIfAbsent("mtu", Integer.toString(link.orElseThrow().mtu()));
-        return "";
+        return losesHost(network.nic().name(), link.orElseThrow(), host)
+            ? "the guest would not reach this host there, because nic %s lacks 'host-access'"
+                .formatted(network.nic().name())
+            : "";
       }
     }
     List<String> entries = networks.stream().map(NicNetwork::entry).toList();
