@@ -35,6 +35,7 @@ module braid.kernel {
       braid.tck,
       braid.vm;
   exports braid.kernel.rules to
+      braid.cli,
       braid.daemon;
   exports braid.kernel.socket to
       braid.control,

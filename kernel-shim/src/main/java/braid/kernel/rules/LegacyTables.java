@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /// Compares uplinks and their standby ports in the tables of `iptables-legacy`, `ip6tables-legacy`,
@@ -112,6 +113,24 @@ final class LegacyTables {
       }
     }
     return found;
+  }
+
+  /// Gives `each` the name and the rules of every table that can be read.
+  void readAll(BiConsumer<String, List<PortRule>> each) {
+    alike.clear();
+    for (Filter filter : List.of(IP, IP6, ARP, BRIDGE)) {
+      for (String table : tablesOf(filter)) {
+        String name = filter.program + "-legacy/" + table;
+        try (Arena arena = Arena.ofConfined();
+            Fd socket = open(filter)) {
+          List<PortRule> rules = new ArrayList<>();
+          readOnce(arena, socket, filter, table, name, rules::add);
+          each.accept(name, rules);
+        } catch (LinuxException _) {
+          // A comparison tells a table that the kernel lacks from one that it refuses.
+        }
+      }
+    }
   }
 
   private static Difference difference(

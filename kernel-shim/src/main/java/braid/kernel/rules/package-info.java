@@ -1,5 +1,6 @@
 /// Finds where a host treats the standby port of a bridge otherwise than its uplink, and copies the
-/// nftables rules that can be applied to both. Exported only to the daemon.
+/// nftables rules that can be applied to both. [StationRules] finds those that `attach` would
+/// bypass.
 ///
 /// **Reading order**: [PortComparison], then [PortRule] and [ChainComparison] (what all packet
 /// filters share), [NftComparison] with [NftCopier], and [LegacyTables].

@@ -1,10 +1,13 @@
 package braid.cli.libvirt;
 
+import braid.daemon.host.Uplinks;
 import braid.kernel.LinuxException;
 import braid.kernel.net.BridgePorts;
 import braid.kernel.net.Link;
 import braid.kernel.net.LinkDetails;
 import braid.kernel.net.Netlink;
+import braid.kernel.rules.PortComparison.Port;
+import braid.kernel.rules.StationRules;
 import braid.port.text.Failures;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -41,6 +44,13 @@ final class HostRestrictions {
       if (bridge.isPresent()) {
         Optional<Link> tap = live.isEmpty() ? Optional.empty() : netlink.link(live);
         tap.ifPresent(it -> found.addAll(settings(netlink, bridge.get(), it, port)));
+        // libvirt numbers the ports that have no name, and a rule may match all of them.
+        String named = nic.text("target/@dev");
+        List<Port> ports = new ArrayList<>();
+        ports.add(new Port(named.isEmpty() ? "vnet999999" : named, 0, "tun"));
+        tap.map(Port::of).ifPresent(ports::add);
+        Uplinks.of(bridge.get(), netlink.links(), true).stream().map(Port::of).forEach(ports::add);
+        StationRules.find(bridge.get(), ports).forEach(name -> found.add("the filter " + name));
       }
     } catch (LinuxException e) {
       found.add("whatever its port has, which cannot be read (" + e.getMessage() + ")");
