@@ -420,6 +420,9 @@ public final class SsiStack implements AutoCloseable {
         if (!closed) {
           followPlugs();
           follow();
+          if (host != null && worker.worker().ended()) {
+            host.close(); // A server that waits for its channel's end must not wait for ever.
+          }
         }
       });
     }

@@ -200,8 +200,7 @@ public final class SsiDatagramChannel extends AbstractChannel implements Without
       if (eventLoop().inEventLoop()) {
         closeNow();
       } else {
-        // The worker has ended, so no handler can run any more.
-        doClose();
+        loop().runForEndedWorker(SsiDatagramChannel.this::closeNow);
       }
     }
   }

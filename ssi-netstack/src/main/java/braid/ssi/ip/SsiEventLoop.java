@@ -50,7 +50,7 @@ public final class SsiEventLoop extends AbstractScheduledEventExecutor implement
   /// The channels whose writes wait for room.
   final List<SsiDatagramChannel> blocked = new ArrayList<>();
 
-  private final Thread thread;
+  private volatile Thread thread;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final Promise<@Nullable Void> terminated =
       new DefaultPromise<>(GlobalEventExecutor.INSTANCE);
@@ -125,19 +125,37 @@ public final class SsiEventLoop extends AbstractScheduledEventExecutor implement
     cancelScheduledTasks();
     if (channels.isEmpty()) {
       shutDown = true;
-      for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-        safeExecute(task);
-      }
+      runRemainingTasks();
       worker.submit(() -> worker.remove(turn));
       terminated.trySuccess(null);
     }
     List.copyOf(channels).forEach(SsiDatagramChannel::closeNow);
   }
 
+  /// Runs an action and its events on the caller's thread, so that a program which waits for a
+  /// channel's end learns of its worker's.
+  synchronized void runForEndedWorker(Runnable action) {
+    Thread ended = thread;
+    thread = Thread.currentThread();
+    try {
+      action.run();
+      runRemainingTasks();
+    } finally {
+      thread = ended;
+    }
+    terminated.trySuccess(null);
+  }
+
+  private void runRemainingTasks() {
+    for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+      safeExecute(task);
+    }
+  }
+
   @Override
   public void execute(Runnable task) {
     tasks.add(task);
-    if (isShutdown() && tasks.remove(task)) {
+    if ((shutDown || (worker.ended() && !inEventLoop())) && tasks.remove(task)) {
       throw new RejectedExecutionException(
           "the event loop is shut down, or its worker has ended", worker.failure());
     }

@@ -249,6 +249,18 @@ class SsiDatagramChannelTest {
   }
 
   @Test
+  void aProgramThatWaitsForAChannelLearnsOfItsWorkersEnd() throws InterruptedException {
+    Channel channel = bound(server, new Echo(), 7);
+
+    worker.close();
+    server.host.close();
+
+    assertThat(channel.closeFuture().isSuccess()).isTrue();
+    assertThat(channel.isOpen()).isFalse();
+    assertThat(server.terminationFuture().isSuccess()).isTrue();
+  }
+
+  @Test
   void theEndOfItsLoopOrItsHostClosesAChannel() throws InterruptedException {
     Channel first = bound(server, new Echo(), 7);
     Channel second = bound(client, new Echo(), 7);
