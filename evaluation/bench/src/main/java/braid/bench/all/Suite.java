@@ -67,6 +67,7 @@ final class Suite {
               OutageTables::byContender),
           turns("ssi-ways", 400, "ssi --part ways --warm-up 45", "1"),
           turns("guest", 300, "guest", "1"),
+          entry("udp-echo", 60, "udp-echo --rounds 5 --seconds 2", Suite::medians),
           entry("node", 60, "node", NodeTables::footprint),
           turns("scale", 260, "scale", "1"));
 

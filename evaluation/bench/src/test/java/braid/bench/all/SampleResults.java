@@ -13,7 +13,7 @@ final class SampleResults {
   static String of(List<String> args) {
     String json =
         switch (args.getFirst()) {
-          case "path", "workers", "fairness" -> path();
+          case "path", "workers", "fairness", "udp-echo" -> path();
           case "gigabit" -> path().replace("vhost-user, remote NIC", "tap, remote NIC, io_uring");
           case "pooling" -> pooling();
           case "bridge" -> bridge();
