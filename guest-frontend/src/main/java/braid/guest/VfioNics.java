@@ -142,7 +142,8 @@ public final class VfioNics implements AutoCloseable {
               + " 82574L");
     }
     return opened(
-        new VirtioNetPort(name, new VirtioPciTransport(device, memory), memory, clock, MANY));
+        new VirtioNetPort(name, new VirtioPciTransport(device, memory), memory, clock, MANY)
+            .withOffloads());
   }
 
   /// Starts the driver for a virtio-net function, with its control queue and as many of its queue
@@ -158,7 +159,8 @@ public final class VfioNics implements AutoCloseable {
       int number, String name, Clock clock, VirtioNetPort.Options options, int pairsMax) {
     VirtioTransport transport = new VirtioPciTransport(devices.get(number), memory);
     try {
-      return opened(new VirtioNetPort(name, transport, memory, clock, options, pairsMax));
+      return opened(
+          new VirtioNetPort(name, transport, memory, clock, options, pairsMax).withOffloads());
     } catch (IllegalArgumentException | IllegalStateException noPort) {
       transport.close();
       throw noPort;

@@ -126,7 +126,10 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
   private boolean closed;
   private long retryAt;
   private long offered;
-  private long declined;
+
+  /// The other receive offloads depend on this one (VIRTIO 1.3, 5.1.3.1).
+  private long declined = Feature.GUEST_CSUM.mask();
+
   private Runnable announce = () -> {};
 
   /// The control queue while the device has a command, otherwise null.
@@ -267,11 +270,13 @@ public final class VirtioNetPort implements DriverPort, VirtioTransport.Events {
     return transmitter.reads(range);
   }
 
-  /// Makes the device finish each frame that the driver receives: it then has its checksums, and is
-  /// one packet. Call this before [#open].
-  public void declineReceiveOffloads() {
-    // The other receive offloads depend on this one (VIRTIO 1.3, 5.1.3.1).
-    declined = Feature.GUEST_CSUM.mask();
+  /// Lets received frames lack their checksums, and hold several packets. By default the device
+  /// finishes each. Call this before [#open].
+  ///
+  /// @return this port
+  public VirtioNetPort withOffloads() {
+    declined = 0;
+    return this;
   }
 
   /// From now on the release of a received frame throws [IllegalStateException] on other threads.

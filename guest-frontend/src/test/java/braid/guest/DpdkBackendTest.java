@@ -65,7 +65,8 @@ class DpdkBackendTest {
             Duration.ofSeconds(30));
     port =
         new VirtioNetPort(
-            "v", transport, memory, Clock.SYSTEM, new VirtioNetPort.Options(256, WINDOW, 0));
+                "v", transport, memory, Clock.SYSTEM, new VirtioNetPort.Options(256, WINDOW, 0))
+            .withOffloads();
     port.open();
     transport.listen(port);
   }
@@ -269,7 +270,8 @@ class DpdkBackendTest {
               folder.resolve("v.sock"), memory, 1, worker::submit, Duration.ofSeconds(30));
       port =
           new VirtioNetPort(
-              "v", transport, memory, worker.clock(), new VirtioNetPort.Options(256, WINDOW, 0));
+                  "v", transport, memory, worker.clock(), new VirtioNetPort.Options(256, WINDOW, 0))
+              .withOffloads();
       port.open();
       awaitLoop();
       long before = port.counters().rxFrames.get();

@@ -39,7 +39,7 @@ abstract class DriverFixture {
   }
 
   VirtioNetPort port(VirtioNetPort.Options options) {
-    return new VirtioNetPort("p", device, memory, () -> now, options);
+    return new VirtioNetPort("p", device, memory, () -> now, options).withOffloads();
   }
 
   @AfterEach

@@ -50,7 +50,17 @@ class VirtioNetPortControlTest extends DriverFixture {
   }
 
   private VirtioNetPort portWith(int pairsMax) {
-    return new VirtioNetPort("p", device, memory, () -> now, OPTIONS, pairsMax);
+    return new VirtioNetPort("p", device, memory, () -> now, OPTIONS, pairsMax).withOffloads();
+  }
+
+  @Test
+  void aPortGetsFinishedFramesUnlessItAsksForOffloads() {
+    device.offered |= Feature.GUEST_CSUM.mask() | Feature.GUEST_TSO4.mask();
+    port = new VirtioNetPort("q", device, memory, () -> now, OPTIONS);
+    port.open();
+
+    assertThat(port.negotiated() & (Feature.GUEST_CSUM.mask() | Feature.GUEST_TSO4.mask()))
+        .isZero();
   }
 
   /// Accepts commands until the driver has no more.

@@ -28,7 +28,8 @@ final class SocketInterface {
             Path.of(args[0]), memory, 0, worker::submit, Duration.ofMinutes(1));
     var device =
         new VirtioNetPort(
-            "device", transport, memory, worker.clock(), VirtioNetPort.Options.DEFAULT);
+                "device", transport, memory, worker.clock(), VirtioNetPort.Options.DEFAULT)
+            .withOffloads();
     device.open();
     Tap tap = Tap.open(args[1]);
     try (Netlink netlink = new Netlink()) {

@@ -74,7 +74,8 @@ class DriverControlsDeviceTest {
         VhostUserTransport.connect(
             folder.resolve("s"), memory, 1, guest::submit, Duration.ofSeconds(20));
     VirtioNetPort.Options options = new VirtioNetPort.Options(256, 128, 0);
-    driver = new VirtioNetPort("driver", transport, memory, guest.clock(), options, 4);
+    driver =
+        new VirtioNetPort("driver", transport, memory, guest.clock(), options, 4).withOffloads();
     driver.onAnnounce(announcements::release);
     driver.open();
     guest.submit(() -> driver.watch(guestRing));

@@ -64,7 +64,8 @@ class DriverMeetsDeviceTest {
             folder.resolve("s"), memory, 1, this::notifyDriver, Duration.ofSeconds(20));
     driver =
         new VirtioNetPort(
-            "driver", transport, memory, guest.clock(), new VirtioNetPort.Options(256, 128, 0));
+                "driver", transport, memory, guest.clock(), new VirtioNetPort.Options(256, 128, 0))
+            .withOffloads();
     driver.open();
     guest.submit(() -> driver.watch(guestRing));
     guest.add(new Cable(driver, guestPipe));
@@ -184,7 +185,8 @@ class DriverMeetsDeviceTest {
 
     try (VirtioNetPort late =
         new VirtioNetPort(
-            "late", transport, memory, Clock.SYSTEM, new VirtioNetPort.Options(256, 128, 0))) {
+                "late", transport, memory, Clock.SYSTEM, new VirtioNetPort.Options(256, 128, 0))
+            .withOffloads()) {
       late.open();
 
       assertThat(late.link().up()).isTrue();

@@ -186,8 +186,8 @@ class UsoPathTest {
     VhostUserTransport transport =
         VhostUserTransport.connect(path, memory, 0, guest::submit, Duration.ofSeconds(20));
     VirtioNetPort driver =
-        new VirtioNetPort(
-            "driver", transport, memory, guest.clock(), VirtioNetPort.Options.DEFAULT);
+        new VirtioNetPort("driver", transport, memory, guest.clock(), VirtioNetPort.Options.DEFAULT)
+            .withOffloads();
     driver.open();
     Offloads offloads = driver.offloads();
     assertThat(offloads.uso()).isEqualTo(uso);

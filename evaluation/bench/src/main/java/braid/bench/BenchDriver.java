@@ -19,11 +19,13 @@ final class BenchDriver {
       throws IOException {
     VirtioNetPort port =
         new VirtioNetPort(
-            "driver",
-            VhostUserTransport.connect(socket, memory, 0, worker::submit, Duration.ofSeconds(30)),
-            memory,
-            worker.clock(),
-            new VirtioNetPort.Options(ring, ring, 0));
+                "driver",
+                VhostUserTransport.connect(
+                    socket, memory, 0, worker::submit, Duration.ofSeconds(30)),
+                memory,
+                worker.clock(),
+                new VirtioNetPort.Options(ring, ring, 0))
+            .withOffloads();
     port.open();
     return port;
   }

@@ -39,12 +39,13 @@ final class IdleGuests {
       for (String socket = in.readLine(); socket != null; socket = in.readLine()) {
         VirtioNetPort port =
             new VirtioNetPort(
-                socket,
-                VhostUserTransport.connect(
-                    Path.of(socket), memory, 0, worker::submit, Duration.ofSeconds(30)),
-                memory,
-                worker.clock(),
-                new VirtioNetPort.Options(QUEUE, QUEUE, 0));
+                    socket,
+                    VhostUserTransport.connect(
+                        Path.of(socket), memory, 0, worker::submit, Duration.ofSeconds(30)),
+                    memory,
+                    worker.clock(),
+                    new VirtioNetPort.Options(QUEUE, QUEUE, 0))
+                .withOffloads();
         port.open();
         worker.submit(() -> {
           worker.add(new Circulation(port, none));

@@ -49,7 +49,8 @@ final class TapGuest {
               Path.of(args[0]), memory, 0, worker::submit, Duration.ofSeconds(30));
       VirtioNetPort driver =
           new VirtioNetPort(
-              "driver", transport, memory, worker.clock(), VirtioNetPort.Options.DEFAULT);
+                  "driver", transport, memory, worker.clock(), VirtioNetPort.Options.DEFAULT)
+              .withOffloads();
       driver.open();
       worker.add(new Cable(kernel, driver));
       worker.start();

@@ -40,7 +40,8 @@ public class DriverBenchmark {
   private final Device device = new Device();
   private final VirtioNetPort port =
       new VirtioNetPort(
-          "driver", device, memory, Clock.SYSTEM, new VirtioNetPort.Options(SIZE, SIZE, 0));
+              "driver", device, memory, Clock.SYSTEM, new VirtioNetPort.Options(SIZE, SIZE, 0))
+          .withOffloads();
   private final Burst burst = new Burst(BATCH);
   private final Frame[] batch = new Frame[BATCH];
 

@@ -94,8 +94,8 @@ public final class VirtioDriver implements DeviceDriver {
         pairsMax == 0
             ? new VirtioNetPort(setup.name, transport, setup.memory, clock, options)
             : new VirtioNetPort(setup.name, transport, setup.memory, clock, options, pairsMax);
-    if (!setup.limits.receiveOffloads) {
-      port.declineReceiveOffloads();
+    if (setup.limits.receiveOffloads) {
+      port.withOffloads();
     }
   }
 

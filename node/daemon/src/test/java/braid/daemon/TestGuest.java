@@ -35,11 +35,12 @@ public final class TestGuest implements AutoCloseable {
             socket, memory, 0x02L << 40, worker::submit, Duration.ofSeconds(10));
     driver =
         new VirtioNetPort(
-            "test-driver",
-            transport,
-            memory,
-            worker.clock(),
-            new VirtioNetPort.Options(QUEUE, QUEUE / 2, 0));
+                "test-driver",
+                transport,
+                memory,
+                worker.clock(),
+                new VirtioNetPort.Options(QUEUE, QUEUE / 2, 0))
+            .withOffloads();
     driver.open();
     worker.add(new Cable(host, driver));
     worker.start();

@@ -34,7 +34,13 @@ final class InProcessGuest implements Pump, AutoCloseable {
         VhostUserTransport.connect(socket, memory, 1, worker::submit, Duration.ofMinutes(1));
     driver =
         new VirtioNetPort(
-            "driver", transport, memory, worker.clock(), new VirtioNetPort.Options(256, 128, 0), 2);
+                "driver",
+                transport,
+                memory,
+                worker.clock(),
+                new VirtioNetPort.Options(256, 128, 0),
+                2)
+            .withOffloads();
     pool = new FramePool(memory.take(1 << 20, 64), FRAME_BYTES, 0);
   }
 

@@ -57,11 +57,12 @@ public final class DeviceRelay {
     var transport = VhostUserTransport.connect(socket, memory, 0, worker::submit, CONNECT);
     var driver =
         new VirtioNetPort(
-            name,
-            new WithoutLink(transport),
-            memory,
-            worker.clock(),
-            VirtioNetPort.Options.DEFAULT);
+                name,
+                new WithoutLink(transport),
+                memory,
+                worker.clock(),
+                VirtioNetPort.Options.DEFAULT)
+            .withOffloads();
     driver.open();
     Tap tap = Tap.open(name);
     tap.offload(false, false, false, false, false);

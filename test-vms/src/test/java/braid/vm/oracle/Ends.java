@@ -135,7 +135,8 @@ final class Ends implements AutoCloseable {
         VhostUserTransport.connect(
             socket, memory, 0x02L << 40, commands::add, Duration.ofSeconds(60));
     VirtioNetPort driver =
-        new VirtioNetPort("guest", transport, memory, Clock.SYSTEM, VirtioNetPort.Options.DEFAULT);
+        new VirtioNetPort("guest", transport, memory, Clock.SYSTEM, VirtioNetPort.Options.DEFAULT)
+            .withOffloads();
     driver.open();
     driver.watch(ring);
     return new End(

@@ -43,7 +43,13 @@ public final class OurDriver implements BiFunction<Path, Path, AutoCloseable> {
         VhostUserTransport.connect(socket, memory, 1, worker::submit, Duration.ofSeconds(20));
     VirtioNetPort driver =
         new VirtioNetPort(
-            "driver", transport, memory, worker.clock(), new VirtioNetPort.Options(256, 128, 0), 2);
+                "driver",
+                transport,
+                memory,
+                worker.clock(),
+                new VirtioNetPort.Options(256, 128, 0),
+                2)
+            .withOffloads();
     driver.filter(FILTER);
     try {
       driver.open();

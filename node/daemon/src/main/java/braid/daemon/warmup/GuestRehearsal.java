@@ -353,11 +353,12 @@ public final class GuestRehearsal implements AutoCloseable {
         VhostUserTransport.connect(socket, memory, GUEST_MAC, guest::submit, PATIENCE);
     VirtioNetPort driver =
         new VirtioNetPort(
-            "rehearsal-driver",
-            transport,
-            memory,
-            guest.clock(),
-            new VirtioNetPort.Options(QUEUE, QUEUE / 2, 0));
+                "rehearsal-driver",
+                transport,
+                memory,
+                guest.clock(),
+                new VirtioNetPort.Options(QUEUE, QUEUE / 2, 0))
+            .withOffloads();
     driver.open();
     guest.submit(() -> driver.watch(guestRing));
     return driver;

@@ -51,7 +51,8 @@ public final class VhostUserUplink extends DriverUplink {
           undo.own(
               VhostUserTransport.connect(socket, memory, MAC, threads.worker()::submit, CONNECT));
       VirtioNetPort driver =
-          undo.own(new VirtioNetPort(name, transport, memory, threads.clock(), OPTIONS));
+          undo.own(
+              new VirtioNetPort(name, transport, memory, threads.clock(), OPTIONS).withOffloads());
       driver.open();
       return new VhostUserUplink(threads, driver, memory, changed);
     } catch (TransportException e) {
