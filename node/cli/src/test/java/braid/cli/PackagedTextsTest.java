@@ -95,7 +95,7 @@ class PackagedTextsTest {
   @Test
   void theJournalGetsTheLevelOfEachLine() {
     LogRecord record = new LogRecord(Level.WARNING, "first\nsecond");
-    assertThat(new LogLine(true).format(record)).isEqualTo("<4>first\n<4>second\n");
-    assertThat(new LogLine(false).format(record)).matches("[0-9:.]{12} WARNING first\nsecond\n");
+    assertThat(new LogLine(true).format(record)).isEqualTo("<4>first\n<4>  second\n");
+    assertThat(new LogLine(false).format(record)).matches("[0-9:.]{12} WARNING first\n  second\n");
   }
 }

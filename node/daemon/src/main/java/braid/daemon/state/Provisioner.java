@@ -203,7 +203,7 @@ public final class Provisioner implements Provisioning {
     }
     List<String> entries = networks.stream().map(NicNetwork::entry).toList();
     if (entries.contains(interfaceName) && own != 0) {
-      return "the node's port there and the uplink do not both carry VLAN %d in the same way. 'braid protect' gives that port the uplink's VLANs"
+      return "the node's port there and the uplink do not both carry VLAN %d in the same way. Protecting the bridge gives that port the uplink's VLANs"
           .formatted(own);
     }
     return guest.behind()
