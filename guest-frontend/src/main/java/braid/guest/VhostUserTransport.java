@@ -213,7 +213,9 @@ public final class VhostUserTransport implements VirtioTransport {
             case "ENOENT", "ECONNREFUSED" ->
                 Files.isRegularFile(path) || Files.isDirectory(path)
                     ? "this file is no socket. Name the one at which the back-end listens"
-                    : "nothing listens there, so start it first";
+                    : Files.exists(path)
+                        ? "nothing listens there, so start it first"
+                        : "there is no such file. Check the path, or start it first";
             default -> String.valueOf(e.getMessage());
           });
       return null;

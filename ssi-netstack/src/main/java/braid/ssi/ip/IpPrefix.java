@@ -15,7 +15,9 @@ public record IpPrefix(InetAddress address, int bits) {
           "the prefix of %s is 1 to %d, not %d".formatted(address.getHostAddress(), most, bits));
     }
     Ip ip = new Ip().set(address);
-    if (!ip.station() || (ip.v4() && bits < 31 && ((int) ~ip.low << bits) == 0)) {
+    boolean networkOrBroadcast =
+        ip.v4() && bits < 31 && (((int) ip.low << bits) == 0 || ((int) ~ip.low << bits) == 0);
+    if (!ip.station() || networkOrBroadcast) {
       throw new IllegalArgumentException(
           address.getHostAddress() + " is no address of one station. Choose another");
     }

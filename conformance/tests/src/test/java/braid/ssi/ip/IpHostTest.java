@@ -196,6 +196,7 @@ class IpHostTest {
         "example.test/24 | Write it as",
         "10.77.0.50/33 | 1 to 32",
         "10.77.0.255/24 | one station",
+        "10.77.0.0/24 | one station",
         "ff02::1/64 | one station",
         "10.77.0.50/24 10.77.0.50/16 | twice",
         "10.77.0.50/24 10.78.0.1 | gateway 10.78.0.1",
