@@ -55,6 +55,11 @@ final class BondHealth {
     traffic = now;
   }
 
+  /// Whether [#carried] was called for this time, so that the turn's other frames need no look.
+  boolean carriedAt(long now) {
+    return traffic == now;
+  }
+
   /// Takes a received frame that belongs to a monitor or to LACP; the caller still holds it.
   ///
   /// @param lacp the bond is in mode 802.3ad

@@ -123,7 +123,8 @@ final class BondReceiver {
     for (int i = 0; i < got; i++) {
       Frame frame = batch[i];
       if (goesUp(member, frame, now)) {
-        if (!Ethernet.group(frame.mac(Ethernet.DESTINATION))) {
+        // A switch floods the frames for a failed port, which must not wake every bond of the LAN.
+        if (!health.carriedAt(now) && forHost(frame.mac(Ethernet.DESTINATION))) {
           health.carried(now);
         }
         into[count++] = frame;
@@ -135,6 +136,10 @@ final class BondReceiver {
       member.checks().data(now);
     }
     return count;
+  }
+
+  private boolean forHost(long destination) {
+    return !Ethernet.group(destination) && hosts.presumes(destination);
   }
 
   /// Data for the host; everything else is counted by reason.

@@ -94,7 +94,7 @@ class QuietTest {
             new MepPort(
                 pipes[nic].far(), Continuity.NODE, 0x0200_0000_0f00L + nic, pools.control, clock);
         far[nic].uplink(LinkState.UP);
-        heard[nic] = far[nic].counters().counter("control_rx");
+        heard[nic] = far[nic].counters().shared("control_rx");
         long mac = 0x0200_0000_c000L + node.index * 4096 + number * 256 + nic;
         bond.add(pipes[nic], new MemberConfig("n" + nic, mac, 0, near ? 0 : 1, !near));
       }
@@ -217,8 +217,25 @@ class QuietTest {
     int sessions = bonds * NODES * (NICS - NICS / NODES);
     assertThat(messages)
         .as("continuity messages of %s sessions", sessions)
-        .isLessThan(15 * sessions);
+        .isBetween(5 * sessions, 15 * sessions);
     assertThat(changes).as("changes of a member's state").isZero();
+  }
+
+  /// A switch floods the unicast for a station whose port has failed, so it reaches every bond.
+  @Test
+  void onlyUnicastForItsOwnHostsWakesABond() {
+    build(1);
+    assertThat(messagesWhileReceiving(Ethernet.BROADCAST)).isLessThan(40);
+    assertThat(messagesWhileReceiving(tenant().host + 1)).isLessThan(40);
+    assertThat(messagesWhileReceiving(tenant().host)).isGreaterThan(1000);
+  }
+
+  private int messagesWhileReceiving(long destination) {
+    forget();
+    MepPort active = tenant().far[Integer.parseInt(tenant().bond.activeMember().substring(1))];
+    byte[] bytes = Packets.numbered(destination, TARGET, 1);
+    run(SECOND, () -> active.send(new Frame[] {pools.frame(bytes)}, 1));
+    return messages;
   }
 
   @Test
