@@ -420,11 +420,21 @@ public final class SsiStack implements AutoCloseable {
         if (!closed) {
           followPlugs();
           follow();
-          if (host != null && worker.worker().ended()) {
-            host.close(); // A server that waits for its channel's end must not wait for ever.
-          }
         }
       });
+      if (worker.worker().ended()) {
+        closeHost();
+      }
+    }
+  }
+
+  /// A server that waits for its channel's end must not wait for ever. The channel's listeners run
+  /// here and may call [#close], so this takes only the lock that comes first.
+  private void closeHost() {
+    synchronized (changing) {
+      if (!closed && host != null) {
+        host.close();
+      }
     }
   }
 

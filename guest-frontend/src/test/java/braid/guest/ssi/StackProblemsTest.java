@@ -8,8 +8,13 @@ import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.Memory;
 import braid.port.Pump;
+import braid.ssi.ip.IpConfig;
+import braid.ssi.ip.SsiDatagramChannel;
+import braid.ssi.ip.SsiEventLoop;
 import braid.ssi.view.NicList;
 import braid.ssi.view.RefusalCause;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +48,30 @@ class StackProblemsTest extends StackFixture {
     await().until(() -> reported.getLast().matches(".alpha/lan down.*, beta/lan down.*a bug.*"));
     assertThat(stack.devices()).extracting(SsiDevice::state).containsOnly(NicUse.DOWN);
     assertThat(stack.awaitLink(Duration.ofDays(1))).isFalse();
+  }
+
+  /// A listener may close the stack, which another thread may be doing too.
+  @Test
+  void theWorkersEndClosesChannelsWithoutTheStacksLock() {
+    stack = over(nodeFor("alpha")).open(worker);
+    CompletableFuture<Boolean> locked = new CompletableFuture<>();
+    new Bootstrap()
+        .group(new SsiEventLoop(worker, stack.host(IpConfig.of("10.77.0.50/24"))))
+        .channel(SsiDatagramChannel.class)
+        .handler(new ChannelInboundHandlerAdapter())
+        .bind(7)
+        .syncUninterruptibly()
+        .channel()
+        .closeFuture()
+        .addListener(_ -> locked.complete(Thread.holdsLock(stack)));
+    var bug = new ArithmeticException("a bug");
+    expectedFailure = bug;
+
+    worker.submit(() -> {
+      throw bug;
+    });
+
+    assertThat(locked).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(false);
   }
 
   @Test
