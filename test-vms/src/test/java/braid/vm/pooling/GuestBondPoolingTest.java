@@ -54,6 +54,13 @@ class GuestBondPoolingTest {
     LanClient client = cluster.addClient();
     upload(beta, "braid guest --socket /run/braid/vm1.sock", "10.77.0.61", 1, client);
     awaitShare("beta's guest has its port to itself", () -> received(client), beta::sentBytes, 0.9);
+    // A bond without reports also leaves a port that slows its flows, but soon tries it again.
+    long own = received(client);
+    long all = beta.sentBytes();
+    cluster.await("five more windows", () -> beta.sentBytes() - all >= 5 * WINDOW_BYTES);
+    assertThat((double) (received(client) - own) / (beta.sentBytes() - all))
+        .as("the share that beta's guest keeps")
+        .isGreaterThan(0.85);
 
     awaitShown("alpha/lan", "gamma/lan");
 
