@@ -185,6 +185,8 @@ class StackDevicesTest extends StackFixture {
                   outcome.complete("added");
                 } catch (TransportException e) {
                   outcome.complete(e.getMessage() + ", " + Thread.interrupted());
+                } catch (RuntimeException e) {
+                  outcome.completeExceptionally(e);
                 }
               });
       soon(() ->
