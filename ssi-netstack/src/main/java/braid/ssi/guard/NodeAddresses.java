@@ -45,6 +45,16 @@ public final class NodeAddresses {
     guests.remove(guest);
   }
 
+  /// Whether the driver of any guest is ready.
+  public boolean anyGuestReady() {
+    for (int i = 0; i < guests.size(); i++) {
+      if (guests.get(i).guestReady()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /// Why `guest` may not learn `mac`; null when nothing on this node forbids it.
   @Nullable AddressConflict conflict(SourceAddresses guest, long mac) {
     if (!guest.offered(mac) && Arrays.binarySearch(host, mac) >= 0) {

@@ -44,6 +44,9 @@ public final class SourceAddresses {
 
   /// What only the guest's owner knows and does; called on the worker.
   public interface Guest {
+    /// Its driver is ready.
+    boolean ready();
+
     /// It runs the continuity check of a bond now.
     boolean bonds();
 
@@ -472,5 +475,9 @@ public final class SourceAddresses {
       // A port that has lost its last address is open, and would keep its stations as learned ones.
       lan.hub().stations().forgetLearned(mac);
     }
+  }
+
+  boolean guestReady() {
+    return guest.ready();
   }
 }

@@ -64,6 +64,11 @@ class GuardPortTest {
     }
 
     @Override
+    public boolean ready() {
+      return true;
+    }
+
+    @Override
     public boolean bonds() {
       return bonds;
     }

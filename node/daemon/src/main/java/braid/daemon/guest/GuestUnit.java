@@ -162,6 +162,11 @@ public final class GuestUnit {
 
   private final class AddressUser implements SourceAddresses.Guest {
     @Override
+    public boolean ready() {
+      return GuestUnit.this.ready();
+    }
+
+    @Override
     public boolean bonds() {
       return mep.speaking();
     }

@@ -282,6 +282,11 @@ public final class GuestRehearsal implements AutoCloseable {
 
   private final class AddressUser implements SourceAddresses.Guest {
     @Override
+    public boolean ready() {
+      return mep.link().up();
+    }
+
+    @Override
     public boolean bonds() {
       return mep.speaking();
     }

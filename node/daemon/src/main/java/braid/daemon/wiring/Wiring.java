@@ -88,6 +88,11 @@ public final class Wiring {
   private final DedicatedBonds dedicated;
   private final PerNicGuests perNic;
   private final CoalescedTask devicesSoon;
+  private final CoalescedTask nicsSoon;
+
+  /// As the NICs' bypasses were last told.
+  private boolean guestsRun;
+
   private final DeviceGroups groups = new DeviceGroups();
   private final PairPlacement placement;
   private final DmaMapper dma;
@@ -118,6 +123,7 @@ public final class Wiring {
     this.cluster = cluster;
     this.planning = new Planning(threads, this, cluster, neighbours);
     this.devicesSoon = new CoalescedTask(threads, this::followDevices);
+    this.nicsSoon = new CoalescedTask(threads, this::guestStarted);
     this.dedicated = new DedicatedBonds(threads, cluster, devicesSoon);
     this.perNic = new PerNicGuests(threads, cluster.node(), dedicated, name -> unit(bonds, name));
     this.protection = new Protection(threads, this, cluster);
@@ -548,6 +554,9 @@ public final class Wiring {
 
   private void attached(GuestUnit guest, boolean up) {
     cluster.attached(guest, up);
+    if (up) {
+      nicsSoon.run();
+    }
     if (!guest.dedicatedNic().isEmpty()) {
       devicesSoon.run();
     }
@@ -776,16 +785,27 @@ public final class Wiring {
   /// Once a second: tries again what has failed, and follows the rates of the NICs and uplinks.
   public void tick() {
     reconciler.tick();
-    HostView host = host();
-    boolean guestsRun =
-        !guests.isEmpty()
-            && !protection.all().isEmpty()
-            && threads.call(() -> guests.values().stream().anyMatch(GuestUnit::ready));
-    nics.values().forEach(nic -> nic.ports().bypass().guestsRun(guestsRun));
-    nics.values().forEach(nic -> nic.refresh(host));
+    followNics();
     localPaths.follow(guests.values(), bonds, nics);
     protection.measure();
     followOffload();
+  }
+
+  /// A bypass drops the frames of guests until it has given up its filters.
+  private void guestStarted() {
+    if (!guestsRun && !protection.all().isEmpty() && predecessor == null && state != State.ENDED) {
+      followNics();
+    }
+  }
+
+  private void followNics() {
+    HostView host = host();
+    guestsRun =
+        !guests.isEmpty()
+            && !protection.all().isEmpty()
+            && threads.call(threads.addresses()::anyGuestReady);
+    nics.values().forEach(nic -> nic.ports().bypass().guestsRun(guestsRun));
+    nics.values().forEach(nic -> nic.refresh(host));
   }
 
   /// Once a second: evens out the work of the guests' workers, and maps guests' memory for DMA.

@@ -44,6 +44,10 @@ public final class Bypass {
   private boolean starting = true;
   private String markFailure = "";
   private boolean guestsRun = true;
+
+  /// Guests of this node can use the NIC, because it is not a protected bridge's own.
+  private volatile boolean forGuests;
+
   private BypassFilters.@Nullable Links used;
   private boolean marked;
 
@@ -57,6 +61,7 @@ public final class Bypass {
     this.port =
         new BypassPort(
             new ZonePort(tap, tap::charge), tap.hub(), threads.clock(), blocked, this::changed);
+    port.guestsSend(() -> forGuests && threads.addresses().anyGuestReady());
   }
 
   private void changed() {
@@ -102,11 +107,10 @@ public final class Bypass {
       return;
     }
     enable(true);
-    boolean shared =
-        guestsRun && bridge.filter(spec -> nic.name().equals(spec.nic().name())).isEmpty();
+    forGuests = bridge.filter(spec -> nic.name().equals(spec.nic().name())).isEmpty();
     find(nic, links)
         .filter(_ -> watches || !isProtected)
-        .ifPresentOrElse(found -> open(found, isProtected, shared), this::restore);
+        .ifPresentOrElse(found -> open(found, isProtected, guestsRun && forGuests), this::restore);
   }
 
   private void enable(boolean on) {

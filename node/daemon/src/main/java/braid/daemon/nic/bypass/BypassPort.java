@@ -72,6 +72,7 @@ final class BypassPort extends ThroughPort {
   private int waitingCount;
   private long waitUntil;
   private Counter refused;
+  private BooleanSupplier guestsSend = () -> false;
   private State state = State.DISABLED;
   private int echoes;
   private long hostMac;
@@ -133,6 +134,12 @@ final class BypassPort extends ThroughPort {
   void limits(long bridgeMac, int uplinkMtu) {
     hostMac = bridgeMac;
     mtu = uplinkMtu;
+  }
+
+  /// Sets what tells whether frames of this node may be those of a guest. They are dropped while the
+  /// filters are in place, which would let them pass the host's packet filter.
+  void guestsSend(BooleanSupplier any) {
+    guestsSend = any;
   }
 
   /// The filters on the TAP are in place.
@@ -238,9 +245,14 @@ final class BypassPort extends ThroughPort {
 
   private boolean maySend(Frame frame, long now) {
     long source = frame.mac(Ethernet.SOURCE);
-    if (state != State.FILTERS && frame.zone() == Bypass.LOCAL_ZONE) {
-      forget(SeenStations.key(source, vlan(frame))); // it may have migrated to this node
-      return true;
+    if (frame.zone() == Bypass.LOCAL_ZONE) {
+      if (state != State.FILTERS) {
+        forget(SeenStations.key(source, vlan(frame))); // it may have migrated to this node
+        return true;
+      }
+      if (guestsSend.getAsBoolean()) {
+        return false;
+      }
     }
     int longest = mtu + Ethernet.HEADER_BYTES + Ethernet.TAG_BYTES;
     return state != State.CLOSED

@@ -99,6 +99,18 @@ class BypassPortTest {
   }
 
   @Test
+  void aGuestOfThisNodeNeverLeavesByTheFilters() {
+    assertThat(reached(local, OWN_GUEST, ROUTER)).as("a bond's probe").containsExactly(kernel);
+
+    port.guestsSend(() -> true);
+
+    assertThat(reached(local, OWN_GUEST, ROUTER)).isEmpty();
+    assertThat(reached(borrower, GUEST, ROUTER)).containsExactly(kernel);
+    port.useSocket(socket, 1);
+    assertThat(reached(local, OWN_GUEST, ROUTER)).containsExactly(kernel);
+  }
+
+  @Test
   void lostEchoesAreNotExpectedForEver() {
     leaves(GUEST, BROADCAST);
     now += 3_000_000_000L;
