@@ -297,7 +297,7 @@ public final class BeaconMonitor implements Pump {
             || host.overdueSince() - judge.confirmedAt() < WATCHED_NANOS;
     long transit =
         congestion.patience(
-            delay == Long.MAX_VALUE ? 0 : delay, busy(now) && watched, losing(), onlyPeers, now);
+            delay == Long.MAX_VALUE ? 0 : delay, busy(now), watched, losing(), onlyPeers, now);
     long earliest = resumedAt + Witness.RETRY_NANOS;
     boolean read = reading == ReceiveState.EMPTY && !parts.nic.blocked() && !traffic.awaited(now);
     for (int i = 0; i < witnesses.size(); i++) {

@@ -58,6 +58,9 @@ final class Congestion {
   /// Nobody waits for the failover of an idle port, and traffic may just be filling its queue.
   private static final long IDLE_NANOS = 200 * MS;
 
+  /// The same once light traffic waits. It fills no queue, but others' may have filled one unseen.
+  private static final long UNWATCHED_NANOS = 150 * MS;
+
   /// A port that answers again so soon after its traffic has left it was probably overloaded.
   private static final long FALSE_ALARM_NANOS = SECOND;
 
@@ -232,14 +235,23 @@ final class Congestion {
   /// How long replies may be missing because of a queue that the host cannot see.
   ///
   /// @param delay the least [Witness#unexplainedDelay] of the witnesses
+  /// @param watched a recent reply has shown the state of such queues
   /// @param lossy the port has lately lost probes
   /// @param onlyPeers all peers owe a reply, and no LAN host could vouch for the port
-  long patience(long delay, boolean busy, boolean lossy, boolean onlyPeers, long now) {
+  long patience(
+      long delay, boolean busy, boolean watched, boolean lossy, boolean onlyPeers, long now) {
     if (lossy || now < patientUntil || (now < droppingUntil && delay > QUEUED_NANOS)) {
       return PATIENCE_NANOS;
     }
     boolean light = busy && !traffic.bulk();
-    long least = onlyPeers && !light ? PEERS_QUEUED_NANOS : busy ? 0 : IDLE_NANOS;
+    long least;
+    if (onlyPeers && !(light && watched)) {
+      least = PEERS_QUEUED_NANOS;
+    } else if (busy && watched) {
+      least = 0;
+    } else {
+      least = light ? UNWATCHED_NANOS : IDLE_NANOS;
+    }
     return Math.clamp(8 * delay, least, PATIENCE_NANOS);
   }
 }

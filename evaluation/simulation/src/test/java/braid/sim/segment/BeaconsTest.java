@@ -165,6 +165,19 @@ class BeaconsTest {
     staysOn(b0, 100 * SECOND);
   }
 
+  /// The wait depends on how long ago the idle port's last probe was answered.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 50, 100, 150, 200})
+  void lightTrafficThatBeginsWithTheFaultWaitsLessThanAnIdlePort(int phaseMillis) {
+    BeaconNic b0 = remote(LAN);
+    gateway();
+    world.run(8 * SECOND + phaseMillis * MS);
+    a0.jack.silent(true);
+    world.busy = true;
+    world.changed();
+    movesTo(b0, 175 * MS);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {3, 7, 11, 15, 40})
   void lateArpRepliesDoNotDelayALaterFailover(int millis) {
