@@ -15,7 +15,12 @@ public record WholeGuest(String name, List<NodeView.Guest> devices) {
 
   /// The machines of a node, in the order of their first devices.
   public static List<WholeGuest> of(NodeView.Status status) {
-    return status.guests().stream()
+    return of(status.guests());
+  }
+
+  /// The machines that have these devices.
+  public static List<WholeGuest> of(List<NodeView.Guest> devices) {
+    return devices.stream()
         .collect(
             Collectors.groupingBy(
                 device -> nameOf(device.name()), LinkedHashMap::new, Collectors.toList()))

@@ -3,6 +3,7 @@ package braid.cli.operator;
 import braid.cli.operator.Table.Mood;
 import braid.control.NodeView;
 import braid.control.TraceResult;
+import braid.control.WholeGuest;
 import braid.control.health.Condition;
 import braid.control.health.Health;
 import braid.control.health.Level;
@@ -156,14 +157,17 @@ final class Screens {
     boolean taps = anyTap(guests);
     Table table =
         new Table("GUEST", "STATE", "MAC", ">MTU", "UPLINK", "SOCKET", taps ? "OFFLOAD" : "");
-    for (NodeView.Guest guest : guests) {
+    for (NodeView.Guest guest :
+        WholeGuest.of(guests).stream().flatMap(machine -> machine.devices().stream()).toList()) {
+      boolean first = WholeGuest.nameOf(guest.name()).equals(guest.name());
       table
           .row()
-          .cell(guest.name())
+          .cell(first ? guest.name() : "  " + guest.name())
           .cell(state(guest), mood(guest))
           .cell(guest.mac())
           .cell(guest.mtu())
-          .cell(guest.uplink())
+          .cell(
+              guest.uplink() + (guest.sendsThrough().isEmpty() ? "" : ": " + guest.sendsThrough()))
           .cell(guest.tap().isEmpty() ? guest.socket() : "tap " + guest.tap())
           .cell(taps ? offload(guest) : "");
     }

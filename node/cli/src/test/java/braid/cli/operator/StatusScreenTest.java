@@ -99,6 +99,16 @@ class StatusScreenTest {
         sendsThrough);
   }
 
+  @Test
+  void theWideFormHasAGuestsDevicesBelowItAndTheNicsThatTheyUse() {
+    List<NodeView.Guest> devices =
+        List.of(guest("vm1", ""), guest("vm2", ""), device("vm1:2", "", "beta/lan"));
+
+    assertThat(Screens.guests(devices).toString().lines().skip(1))
+        .map(line -> line.replaceAll(" +attached.*1500", ""))
+        .containsExactly("vm1  all", "  vm1:2  all: beta/lan", "vm2  all");
+  }
+
   private static NodeView.Status node(boolean ownNicWorks, Condition... conditions) {
     return node(
         List.of(bond("all", ownNicWorks), bond("vmbr0", ownNicWorks)),
