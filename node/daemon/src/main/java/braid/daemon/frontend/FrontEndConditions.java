@@ -7,6 +7,7 @@ import braid.control.health.Level;
 import braid.guest.member.ClusterNics;
 import braid.ssi.BondMode;
 import braid.ssi.view.NicList;
+import braid.ssi.view.NicList.Cause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,18 @@ final class FrontEndConditions {
               Level.FAULT,
               view.interfaceName() + " has no device: no node answers on any virtio NIC",
               "Start the node on the host, or attach a device of it; see 'braid guest-config --help'"));
+    }
+    List<NodeView.ClusterNic> active =
+        view.nics().stream().filter(nic -> nic.state().equals("active")).toList();
+    if (!active.isEmpty()
+        && active.stream().allMatch(nic -> nic.reason().equals(Cause.SILENT.text()))) {
+      found.add(
+          Condition.of(
+              Kind.LAN_UNREACHABLE,
+              view.bond(),
+              Level.FAULT,
+              view.interfaceName() + " does not reach the LAN through any NIC",
+              "'braid status' on the host says more"));
     }
     long dedicated = view.nics().stream().filter(nic -> isMember(view, nic)).count();
     if (dedicated > 1 && !ONE_DEVICE_PER_ADDRESS.contains(mode)) {

@@ -1,6 +1,7 @@
 package braid.daemon.frontend;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import braid.control.NodeView;
 import braid.control.health.Condition;
@@ -58,6 +59,29 @@ class FrontEndConditionsTest {
     assertThat(found)
         .extracting(Condition::text)
         .containsExactly("NIC b/lan is down: the LAN does not answer");
+  }
+
+  @Test
+  void itIsAFaultIfTheLanAnswersNoNicInUse() {
+    Nic silent = new Nic("gamma/lan", State.ACTIVE, Cause.SILENT, 1_000, 1500);
+
+    assertThat(using(silent))
+        .extracting(Condition::level, Condition::text)
+        .containsExactly(tuple(Level.FAULT, "ssi0 does not reach the LAN through any NIC"));
+    assertThat(using(silent, ALPHA)).isEmpty();
+    assertThat(using(BETA)).isEmpty();
+  }
+
+  private static List<Condition> using(Nic... nics) {
+    NodeView.FrontEnd view =
+        new NodeView.FrontEnd(
+            "ssi0",
+            "ssi",
+            "",
+            1500,
+            List.of(new NodeView.Device("n0", "", "", "vfio", "active", "alpha", "")),
+            GuestFrontEnd.viewOf(ClusterNics.of(List.of(device(State.ACTIVE, false, nics)))));
+    return FrontEndConditions.of(view, BondMode.ACTIVE_BACKUP, Map.of());
   }
 
   @Test

@@ -2,6 +2,8 @@ package braid.daemon.wiring.view;
 
 import braid.directory.NicRecord;
 import braid.ssi.bond.MemberStatus;
+import braid.ssi.plan.BondPlan;
+import braid.ssi.plan.PlanFinding;
 import braid.ssi.view.NicList;
 import braid.ssi.view.NicList.Cause;
 import braid.ssi.view.NicList.State;
@@ -36,6 +38,16 @@ final class MemberEntries {
   /// The entry of a NIC that does not work for a guest.
   static NicList.Nic down(NicList.Nic nic, Cause cause) {
     return new NicList.Nic(nic.name(), State.DOWN, cause, 0, nic.mtu());
+  }
+
+  /// Marks an entry in use if its bond reaches no LAN. A bond stays on its member when it has no
+  /// better one, so the member's own state does not show that.
+  static NicList.Nic judged(NicList.Nic nic, BondPlan plan) {
+    boolean unreachable =
+        plan.findings().stream().anyMatch(it -> it.kind() == PlanFinding.Kind.LAN_UNREACHABLE);
+    return unreachable && nic.state() == State.ACTIVE && nic.cause() == Cause.NONE
+        ? new NicList.Nic(nic.name(), nic.state(), Cause.SILENT, nic.speedMbps(), nic.mtu())
+        : nic;
   }
 
   /// The entry of a device that stands for one NIC. The bond of that NIC alone does not rank it,

@@ -130,6 +130,7 @@ public final class NicListPublisher {
         && nic.cause() == Cause.NONE) {
       nic = MemberEntries.down(nic, Cause.LIMITED);
     }
+    nic = MemberEntries.judged(nic, parent.plan());
     List<NicList.Nic> withoutDevice =
         Stream.concat(unlisted(device), guest.stream().flatMap(it -> it.withoutDevice().stream()))
             .distinct()
@@ -229,7 +230,7 @@ public final class NicListPublisher {
           boolean lossy = bond.plan().member(name).standing() == LanRank.LOSSY;
           return lossy && nic.state() == State.DOWN && nic.cause() == Cause.SILENT
               ? MemberEntries.down(nic, Cause.LOSSY)
-              : nic;
+              : MemberEntries.judged(nic, bond.plan());
         })
         .toList();
   }
