@@ -50,7 +50,6 @@ record RunElsewhere(String begin, String page, String test, String why) {
           by("target/app/bin/braid node ", "LibvirtTest", "has a libvirt domain as its guest"),
           by("braid attach ", "AttachTest", "needs libvirt"),
           by("braid detach ", "AttachTest", "needs libvirt"),
-          by("virsh ", "LibvirtTest", "needs libvirt"),
           by("qemu-system-x86_64 ", "MigrationTest", "needs a guest in QEMU"),
           by("(qemu) ", "MigrationTest", "needs a guest in QEMU"),
           by("braid relay ", "RelayedGuestTest", "needs a guest that boots"),
