@@ -10,8 +10,18 @@ import braid.control.RefusedException;
 import braid.daemon.config.MacAddresses;
 import braid.daemon.config.NodeYaml;
 import braid.daemon.guest.GuestUnit;
+import braid.port.Frame;
+import braid.port.FramePool;
 import braid.port.Port;
+import braid.ssi.monitor.Ccm;
+import braid.ssi.monitor.CcmInterval;
+import braid.ssi.monitor.Continuity;
+import braid.ssi.monitor.MaId;
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -156,6 +166,37 @@ class PerNicTest {
     awaitLink("vm1", true);
     node.undrainNic("a1");
     awaitLink("vm1", false);
+  }
+
+  @Test
+  void aDeviceThatWasHungUpMayReturnOnceItsGuestRunsAContinuityCheck() throws IOException {
+    Path socket = dir.resolve("vm1@2.sock");
+    awaitLink("vm1:2", true);
+    // Like QEMU, this front-end cannot be told of the link.
+    try (TestGuest first = connect("vm1.sock");
+        SocketChannel second = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+      await().until(() -> node.threads.call(unit("vm1:2")::use).connected());
+      node.drainNic("a1", Duration.ofSeconds(10));
+      assertThat(second.read(ByteBuffer.allocate(1))).isNegative();
+      await().until(() -> !Files.exists(socket));
+
+      await()
+          .until(() -> {
+            first.send(continuityMessage());
+            return Files.exists(socket);
+          });
+      awaitLink("vm1:2", false);
+    }
+  }
+
+  private static byte[] continuityMessage() {
+    Frame frame =
+        new FramePool(Arena.ofAuto().allocate(FramePool.bytesFor(1, 256), 64), 256, 0).take();
+    Ccm.write(frame, GUEST, Continuity.GUEST, new MaId(Continuity.GUEST.maid()));
+    Ccm.stamp(frame, 1, CcmInterval.MS_100, false, 1);
+    byte[] bytes = new byte[frame.length()];
+    frame.read(0, bytes, 0, bytes.length);
+    return bytes;
   }
 
   @Test

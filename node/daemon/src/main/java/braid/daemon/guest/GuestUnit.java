@@ -104,6 +104,7 @@ public final class GuestUnit {
 
   private volatile boolean withheld;
   private volatile boolean showsLink;
+  private volatile boolean checksElsewhere;
   private boolean keepsCarrier;
   private boolean closed;
   private SwitchUsers users;
@@ -185,7 +186,13 @@ public final class GuestUnit {
   /// A guest with a continuity check learns of the link from that, sooner than from a closed
   /// socket. A refused guest would reconnect at once and be refused again.
   private boolean hangsUpOnLinkDown() {
-    return !refused() && !threads.call(mep::speaking);
+    return !refused() && !checksElsewhere && !threads.call(mep::speaking);
+  }
+
+  /// Tells whether its guest runs a continuity check on any of its devices. A device that was hung
+  /// up before its own check began may then connect again, and is told of its link by that check.
+  public void guestChecks(boolean any) {
+    checksElsewhere = any;
   }
 
   /// On a worker: the guest's driver may change its address to that.
@@ -570,6 +577,7 @@ public final class GuestUnit {
         vhost().filter(vhost -> vhost.server().awaitsLink()).isPresent(),
         ready(),
         mep.speaking() || view.subscribed(),
+        mep.speaking(),
         role.vlans());
   }
 

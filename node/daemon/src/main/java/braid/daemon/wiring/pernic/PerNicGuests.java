@@ -154,6 +154,8 @@ public final class PerNicGuests {
     Map<String, DeviceChoice.Nic> nics = nics(parent, seen, vlans, missingVlans);
     boolean heard = units.stream().map(uses).anyMatch(DeviceUse::frontEnd);
     boolean started = frontEndStarted(guest, heard);
+    boolean checks = units.stream().map(uses).anyMatch(DeviceUse::checks);
+    units.forEach(unit -> unit.guestChecks(checks));
     List<DeviceChoice.Device> devices =
         units.stream().map(unit -> device(unit, uses.apply(unit), started)).toList();
     DeviceChoice choice = new DeviceChoice(devices, nics);
