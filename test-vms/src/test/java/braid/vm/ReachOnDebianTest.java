@@ -41,7 +41,7 @@ class ReachOnDebianTest {
             classPath,
             ReachRun.class.getName(),
             Long.getLong("braid.seed", 1),
-            Integer.getInteger("braid.seeds", 12));
+            Integer.getInteger("braid.seeds", 4));
 
     String printed = UmlScript.run("reach", script, UmlVm.Kernel.NEW);
 

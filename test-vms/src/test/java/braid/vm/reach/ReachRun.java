@@ -196,7 +196,11 @@ public final class ReachRun {
 
   private boolean protect(int host) {
     var request = Json.object().put("name", BridgeCluster.BRIDGE);
-    request.putObject("settings").put("flap", "0").put("hold", "100ms");
+    var settings = request.putObject("settings").put("flap", "0").put("hold", "100ms");
+    if (debian) {
+      // All nodes share the one processor of user-mode Linux, which stands still for far longer.
+      settings.put("ccm", "1s");
+    }
     try {
       machine(host).ask("bridge.protect", request);
       return true;

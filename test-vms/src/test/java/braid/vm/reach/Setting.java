@@ -205,7 +205,7 @@ record Setting(String name, String place, boolean closed, String apply, String u
     return new Setting(name, place, true, apply, undo);
   }
 
-  /// Whether it changes what a lender does for others; docs/bridges.md names both as limits.
+  /// Whether it changes what a lender does for others, as docs/bridges.md says.
   boolean concernsBorrowers() {
     return name.equals("tc egress") || name.equals("eth0 learning off");
   }

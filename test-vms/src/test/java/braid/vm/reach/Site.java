@@ -61,6 +61,7 @@ final class Site {
             name + "-stations",
             space,
             List.of(
+                "nice",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
