@@ -530,7 +530,7 @@ class PackageTest {
         .untilAsserted(() ->
             assertThat(box.run("journalctl", "--unit=braid", "--output=cat").lines())
                 .contains(
-                    "bpf: Operation not permitted",
+                    "bpf: Invalid argument",
                     "chown: Read-only file system",
                     "getppid:",
                     "init_module: Operation not permitted",

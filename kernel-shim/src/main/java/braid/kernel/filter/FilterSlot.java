@@ -56,7 +56,10 @@ record FilterSlot(TrafficControl control, Hook hook, int priority) {
             .map(filter ->
                 "%s has a tc filter with priority %d. Give it one above %d"
                     .formatted(control.name(), filter.priority(), BYPASS_OTHERS))
-            .orElse("");
+            .orElseGet(() ->
+                priority != LAST && PortPrograms.hasTcx(control.index())
+                    ? control.name() + " has a tcx program, which runs before all tc filters"
+                    : "");
     return new Check(
         obstacle,
         all.stream().filter(it -> it.priority() == priority && it.handle() != 0).toList());

@@ -59,11 +59,12 @@ public record PortPrograms(boolean tc, boolean xdp, int group) {
         .getFirst();
   }
 
-  private static boolean hasTcx(int index) {
+  static boolean hasTcx(int index) {
     try {
       return Ebpf.hasTcxProgram(index, true) || Ebpf.hasTcxProgram(index, false);
     } catch (LinuxException e) {
-      // The packaged service may not call bpf(2). If that counted, no host would be protected.
+      // A container's filter of system calls refuses bpf(2). If that counted, none would be
+      // protected.
       if (e.errno() == Sys.EPERM()) {
         return false;
       }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import braid.kernel.Fd;
 import braid.kernel.bpf.Ebpf;
+import braid.kernel.filter.BridgeBypass;
 import braid.kernel.filter.RedirectObstacles;
 import braid.kernel.jextract.Sys;
 import braid.kernel.sys.Linux;
@@ -70,6 +71,20 @@ class RedirectObstacleTest {
     assertThat(obstacle()).startsWith("tap has a tcx program at its ingress");
     assertThat(attachTcx("eth0", TCX_EGRESS)).isZero();
     assertThat(obstacle()).startsWith("eth0 has a tcx program at its egress");
+  }
+
+  @Test
+  void aTcxProgramAtTheUplinkRulesTheBypassOut() {
+    assertThat(bypassObstacle()).isEmpty();
+    int result = attachTcx("eth0", TCX_INGRESS);
+    assumeTrue(result != -Sys.EINVAL(), "tcx needs Linux 6.6");
+    assertThat(bypassObstacle()).startsWith("eth0 has a tcx program");
+  }
+
+  private String bypassObstacle() {
+    return inside(netlink ->
+        new BridgeBypass(netlink, netlink.requireLink("tap"), netlink.requireLink("eth0"))
+            .obstacle());
   }
 
   private int attachTcx(String name, int hook) {
