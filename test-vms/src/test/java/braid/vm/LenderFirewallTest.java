@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import braid.control.RefusedException;
 import braid.vm.wiring.BridgeCluster;
 import braid.vm.wiring.Machine;
 import braid.vm.wiring.Topology;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Alpha borrows the uplink of beta, which has a packet filter. Each test leaves the cluster
@@ -402,6 +404,33 @@ class LenderFirewallTest {
       beta.run("tc qdisc del dev eth0 ingress");
     }
     awaitBypass(true);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "bridge link set dev eth0 learning off, bridge link set dev eth0 learning on",
+    "ip link set vmbr0 type bridge ageing_time 0, ip link set vmbr0 type bridge ageing_time 30000"
+  })
+  void aBridgeThatWouldFloodBorrowedFramesDoesNotLendUnlessThatIsAccepted(String set, String undo) {
+    beta.run(set);
+    try {
+      await()
+          .atMost(PATIENCE)
+          .until(() -> alpha.ask("status").toString().contains("does not learn"));
+      assertThatThrownBy(() -> BridgeCluster.use(alpha, "beta/lan"))
+          .isInstanceOf(RefusedException.class);
+      assertThat(beta.ask("status").required("conditions").toString())
+          .contains("nic-not-lent", "learning/eth0");
+
+      beta.run("braid protect vmbr0 flap=0 hold=1s accept=learning/eth0");
+      cluster.awaitHealthy();
+      borrow();
+      cluster.awaitPing(BORROWED);
+      assertThat(BridgeCluster.bridge(beta).toString()).contains("learning/eth0");
+    } finally {
+      beta.run(undo);
+      beta.run("braid protect vmbr0 flap=0 hold=1s accept=");
+    }
   }
 
   @Test

@@ -19,6 +19,8 @@ import java.util.ArrayList;
 public record LinkDetails(
     boolean spanningTree, int vlanType, int vlanId, long packets, int tapQueues, int vlanProtocol) {
 
+  private static final int IFLA_BR_AGEING_TIME = 4;
+
   /// With the protocol 802.1Q if it is a VLAN device.
   public LinkDetails(boolean spanningTree, int vlanType, int vlanId, long packets, int tapQueues) {
     this(spanningTree, vlanType, vlanId, packets, tapQueues, vlanId == 0 ? 0 : Ethernet.TYPE_VLAN);
@@ -39,6 +41,15 @@ public record LinkDetails(
 
   /// The VLAN that a bridge gives to a new port; 0 for none. Any thread.
   public static int defaultPvid(Netlink netlink, Link bridge) {
+    return bridgeSetting(netlink, bridge, Sys.IFLA_BR_VLAN_DEFAULT_PVID());
+  }
+
+  /// Whether a bridge has no ageing time, and so floods all frames like a hub. Any thread.
+  public static boolean isHub(Netlink netlink, Link bridge) {
+    return bridgeSetting(netlink, bridge, IFLA_BR_AGEING_TIME) == 0;
+  }
+
+  private static int bridgeSetting(Netlink netlink, Link bridge, int attribute) {
     return netlink
         .list(
             NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_ACK(), bridge.index()),
@@ -46,8 +57,7 @@ public record LinkDetails(
             ArrayList<Integer>::new,
             (found, body) ->
                 found.add(
-                    NetlinkMessage.unsigned(
-                        data(body.asSlice(ifinfomsg.sizeof())), Sys.IFLA_BR_VLAN_DEFAULT_PVID())))
+                    NetlinkMessage.unsigned(data(body.asSlice(ifinfomsg.sizeof())), attribute)))
         .getFirst();
   }
 

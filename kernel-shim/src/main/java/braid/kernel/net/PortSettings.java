@@ -81,6 +81,11 @@ public record PortSettings(Map<Integer, Integer> values) {
     return new PortSettings(next);
   }
 
+  /// Whether the bridge forwards frames from this port without learning their senders.
+  public boolean forwardsWithoutLearning() {
+    return values.getOrDefault(LEARNING, 1) == 0 && values.getOrDefault(LOCKED, 0) == 0;
+  }
+
   /// Those that keep frames from a station which a new port would pass, in the words of `bridge link`.
   public List<String> restrictions() {
     Map<String, Boolean> all =

@@ -49,6 +49,7 @@ public enum PlanRule {
 
   DRAINED(Stage.LENDING, "the operator has drained it"),
   BORROWING(Stage.LENDING, "its own bridge borrows another NIC"),
+  FLOODING(Stage.LENDING, "its bridge would flood borrowed frames to the guests"),
   UNCONNECTED(Stage.LENDING, "its frames reach no other host"),
   LENT(Stage.LENDING, "other nodes may use it"),
 

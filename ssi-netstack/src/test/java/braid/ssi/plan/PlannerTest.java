@@ -90,6 +90,7 @@ class PlannerTest {
   private boolean failedOver;
   private boolean inherited;
   private boolean drained;
+  private boolean flooding;
   private boolean connected = true;
   private NodePlan plan = NodePlan.NONE;
   private long now;
@@ -109,7 +110,7 @@ class PlannerTest {
             failedOver ? other.name : own.name);
     var facts =
         new NodeFacts(
-            List.of(new OwnNic(own.nic(), drained, failedOver, connected)),
+            List.of(new OwnNic(own.nic(), drained, failedOver, flooding, connected)),
             List.of(other.nic()),
             List.of(bond));
     long end = now + Duration.ofSeconds(seconds).toNanos();
@@ -382,6 +383,7 @@ class PlannerTest {
   private PlanRule lending(PlanRule rule) {
     drained = rule == PlanRule.DRAINED;
     failedOver = rule == PlanRule.BORROWING;
+    flooding = rule == PlanRule.FLOODING;
     connected = rule != PlanRule.UNCONNECTED;
     after(0);
     return plan.lending().get(own.name);

@@ -244,7 +244,7 @@ final class BeaconNode implements BondListener {
     List<NicFacts> preferred = new ArrayList<>();
     for (BeaconNic nic : nics) {
       preferred.add(nic.facts());
-      own.add(new OwnNic(preferred.getLast(), false, nic.borrowing(), true));
+      own.add(new OwnNic(preferred.getLast(), false, nic.borrowing(), false, true));
     }
     List<NicFacts> others = new ArrayList<>();
     for (BeaconNic nic : world.nics) {

@@ -25,6 +25,8 @@ public enum Kind {
   NIC_DOWN,
   /// Subject: the NIC. Its TAP leads nowhere.
   NIC_UNCONNECTED,
+  /// Subject: the NIC. Its bridge would flood borrowed frames, so other nodes may not use it.
+  NIC_NOT_LENT,
   /// Subject: the NIC. Its uplink would make a loop, and is kept out of its bridge.
   NIC_LOOP,
   /// Subject: the NIC. Its uplink has addresses of this host, which cannot be reached there.

@@ -472,10 +472,15 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
     return started && open != null && open.rules.forbids();
   }
 
-  /// The names of the present differences of its standby port that the operator has accepted.
+  /// The names of the present differences of its failover and loans that the operator has accepted.
   public List<String> acceptedDifferences() {
     Parts open = parts;
-    return open == null ? List.of() : open.rules.accepted();
+    NicUnit nic = nic();
+    return open == null || nic == null
+        ? List.of()
+        : Stream.concat(
+                open.rules.accepted().stream(), nic.ports().bypass().acceptedDifferences().stream())
+            .toList();
   }
 
   /// The interfaces that use its uplink and do not fail over with it.

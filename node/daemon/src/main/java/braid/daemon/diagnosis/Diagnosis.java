@@ -18,6 +18,7 @@ import braid.daemon.config.MemberPattern;
 import braid.daemon.config.NicSpec;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.host.SocketReach;
+import braid.daemon.nic.bypass.Bypass;
 import braid.daemon.nic.uplink.NicInterfaces;
 import braid.daemon.nic.uplink.NicUnit;
 import braid.daemon.runtime.NodeThreads;
@@ -274,6 +275,9 @@ public final class Diagnosis {
               unit + ": guests do not reach this host through it: " + unreached,
               "The kernel needs tun, sch_ingress, cls_u32 and act_mirred; it is tried again every minute"));
     }
+    if (unit.ports().bypass().floods()) {
+      found.add(notLent(unit.spec()));
+    }
     String obstacle = unit.obstacle();
     if (!obstacle.isEmpty()) {
       found.add(Condition.of(Kind.NIC_MISSING, nic, level, obstacle));
@@ -310,6 +314,20 @@ public final class Diagnosis {
                   + unit.spec().interfaceName()
                   + " into a bridge with a network"));
     }
+  }
+
+  private static Condition notLent(NicSpec nic) {
+    String bridge = ShellWord.of(String.valueOf(nic.bridge()));
+    String uplink = ShellWord.of(String.valueOf(nic.uplink()));
+    return Condition.of(
+        Kind.NIC_NOT_LENT,
+        nic.name(),
+        Level.WARNING,
+        "%s is not lent: %s does not learn addresses at %s, so its guests would get other hosts' frames"
+            .formatted(nic, bridge, uplink),
+        ("Run 'bridge link set dev %s learning on' and give the bridge an ageing time;"
+                + " or allow that by adding %s to 'braid protect %s accept='")
+            .formatted(uplink, ShellWord.of(Bypass.difference(nic)), bridge));
   }
 
   private static Condition loop(NicSpec nic, NicInterfaces.Loop loop, Level level) {
@@ -450,7 +468,9 @@ public final class Diagnosis {
     boolean withheld =
         cluster.map().nics().stream()
             .anyMatch(nic -> member.equals(nic.name()) && nic.lan().withheld());
-    return withheld ? ": it is drained, or its bridge has failed over" : ": no carrier";
+    return withheld
+        ? ": it is drained, or its bridge has failed over or does not learn"
+        : ": no carrier";
   }
 
   private boolean nothingFits(MemberPattern pattern) {

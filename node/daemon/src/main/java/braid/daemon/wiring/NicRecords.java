@@ -51,7 +51,7 @@ public final class NicRecords {
 
   private static NicLan lan(Planning planning, NicUnit nic) {
     boolean withheld =
-        nic.usage().lending() == PlanRule.DRAINED || nic.usage().lending() == PlanRule.BORROWING;
+        nic.usage().lending() != PlanRule.LENT && nic.usage().lending() != PlanRule.UNCONNECTED;
     return NicEvidence.write(
         planning.beacons().facts(nic),
         planning.beacons().vlans(),

@@ -87,6 +87,7 @@ final class PlanFacts {
         beacons.facts(nic),
         nic.usage().draining(),
         nic.borrowing(),
+        nic.ports().bypass().floods(),
         nic.usage().unconnected().isEmpty());
   }
 

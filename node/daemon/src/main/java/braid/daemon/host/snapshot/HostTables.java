@@ -86,10 +86,10 @@ final class HostTables implements NetlinkEvents.Listener {
     Link before = present ? links.put(index, link) : links.remove(index);
     LinkDetails settingsBefore = present ? details.put(index, settings) : details.remove(index);
     vlansStale |= link.kind().equals("bridge");
+    portChanges += link.kind().equals("bridge") ? 1 : 0;
     if (present && link.equals(before) && settings.equals(settingsBefore)) {
       return;
     }
-    portChanges += link.kind().equals("bridge") ? 1 : 0;
     if (!present) {
       addresses.removeIf(address -> address.link() == index);
       stations.removeGroups(index);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// for that, because the guest's frames must pass the host's filter. Only the uplink of a protected
 /// bridge gets tc filters.
 ///
-/// **Thread**: the control thread; [#active] and [#failure] any.
+/// **Thread**: the control thread; the methods that only ask, any.
 public final class Bypass {
   /// The zone of other nodes' ports in the NIC's switch.
   public static final byte BORROWED_ZONE = PortHooks.FIRST_ZONE + 1;
@@ -40,6 +40,7 @@ public final class Bypass {
   private final Marks marks;
   private final BypassPort port;
   private volatile @Nullable BypassFilters filters;
+  private volatile List<String> accepted = List.of();
   private boolean enabled;
   private boolean starting = true;
   private String markFailure = "";
@@ -82,6 +83,27 @@ public final class Bypass {
     return open != null && open.filtered();
   }
 
+  /// Whether the bridge would flood borrowed frames to its guests, and the operator has not accepted
+  /// that. The NIC must not be lent then.
+  public boolean floods() {
+    return learnsNothing() && accepted.isEmpty();
+  }
+
+  /// The name by which the operator has accepted such flooding, while the bridge does it.
+  public List<String> acceptedDifferences() {
+    return learnsNothing() ? accepted : List.of();
+  }
+
+  private boolean learnsNothing() {
+    BypassFilters open = filters;
+    return open != null && open.floods();
+  }
+
+  /// The name for a bridge's key `accept` that lets this NIC be lent although it [#floods].
+  public static String difference(NicSpec nic) {
+    return "learning/" + nic.uplink();
+  }
+
   /// Why borrowed frames do not reach this host and its guests; empty when nothing is known.
   public String failure() {
     BypassFilters open = filters;
@@ -107,6 +129,11 @@ public final class Bypass {
       return;
     }
     enable(true);
+    accepted =
+        bridge.stream()
+            .flatMap(spec -> spec.accepted().stream())
+            .filter(difference(nic)::equals)
+            .toList();
     forGuests = bridge.filter(spec -> nic.name().equals(spec.nic().name())).isEmpty();
     find(nic, links)
         .filter(_ -> watches || !isProtected)

@@ -7,7 +7,9 @@ import braid.kernel.LinuxException;
 import braid.kernel.bpf.StationPrograms.Station;
 import braid.kernel.filter.BridgeBypass;
 import braid.kernel.net.BridgeDatabase;
+import braid.kernel.net.BridgePorts;
 import braid.kernel.net.Link;
+import braid.kernel.net.LinkDetails;
 import braid.kernel.net.Netlink;
 import braid.port.Clock;
 import java.time.Duration;
@@ -61,6 +63,7 @@ final class BypassFilters implements AutoCloseable {
   private volatile String ruledOut;
   private volatile boolean filtered;
   private volatile String failure = "";
+  private volatile boolean floods;
 
   // The thread's own.
   private @Nullable UplinkSocket socket;
@@ -122,6 +125,12 @@ final class BypassFilters implements AutoCloseable {
     return failure;
   }
 
+  /// Whether the bridge learns no address at its uplink. No filter then keeps borrowed frames from
+  /// it, and it floods them. Any thread.
+  boolean floods() {
+    return floods;
+  }
+
   private long turn(long time) {
     try {
       return time + follow().toNanos();
@@ -165,6 +174,9 @@ final class BypassFilters implements AutoCloseable {
       HostSnapshot host = threads.host().current();
       vlanAware = host.details(links.bridge).vlanType() != 0;
       nativeVlan = host.pvid(links.bridge, links.uplink);
+      floods =
+          new BridgePorts(netlink).settings(links.uplink.index()).forwardsWithoutLearning()
+              || LinkDetails.isHub(netlink, links.bridge);
     }
     if (!against.isEmpty()) {
       obstruct(against);
@@ -263,6 +275,10 @@ final class BypassFilters implements AutoCloseable {
       // An earlier process, or `filter-borrowed`, may have left them at the TAP.
       Set<Station> known = Set.copyOf(stations);
       move(next.stream().filter(it -> !known.contains(it)).toList(), links.tap, links.uplink);
+    }
+    if (stations.isEmpty()) {
+      // The kernel does not announce a tcx program, so each loan looks for one.
+      suspect.set(true);
     }
     stations = next;
     receivesAll = all;
