@@ -33,6 +33,8 @@ nav:
       - Proxmox VE: proxmox.md
       - Integrations: integrations.md
       - The driver pair as a library: library.md
+      - Test VMs: test-vms.md
+      - The conformance kit: conformance.md
       - Troubleshooting: troubleshooting.md
   - Reference:
       - Configuration: configuration.md
@@ -41,17 +43,18 @@ nav:
       - Metrics and health: metrics.md
       - Glossary: glossary.md
       - Security: security.md
-  - Evidence:
       - Performance: numbers.md
-      - Further results: appendix/results.md
-      - Benchmarking: benchmarking.md
-      - Conformance: conformance.md
-      - The paper's claims: claims.md
-  - Developers:
-      - Architecture: architecture.md
-      - Internals: internals.md
-      - Contributing: contributing.md
-      - Testing: testing.md
-      - Test VMs: test-vms.md
-      - Decisions: decisions/index.md
       - Changelog: changelog.md
+  - Contributors:
+      - Architecture: architecture.md
+      - Contributing: contributing.md
+      - Internals: internals.md
+      - How faults are detected: detection.md
+      - Evidence for announcements: announcements.md
+      - Queues and the runtime: forwarding.md
+      - Testing: testing.md
+      - Benchmarking: benchmarking.md
+      - Further benchmark results: appendix/results.md
+      - Conformance of known programs: appendix/conformance.md
+      - The paper's claims: claims.md
+      - Decisions: decisions/index.md

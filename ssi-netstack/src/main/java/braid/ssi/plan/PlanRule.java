@@ -3,7 +3,7 @@ package braid.ssi.plan;
 import java.util.Locale;
 
 /// Every rule of the failover plan, in the order in which they are tried. Within a [Stage], the
-/// first rule that applies decides. docs/beacons.md has the same table with the conditions.
+/// first rule that applies decides. docs/detection.md and docs/beacons.md have their conditions.
 ///
 /// Nodes publish the names of the rules of [Stage#PORT], so those are never renamed.
 public enum PlanRule {

@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The tables of docs/conformance.md. Every rule of the catalogue belongs to one row.
+/// The tables of docs/appendix/conformance.md. Every rule of the catalogue belongs to one row.
 final class SummaryTables {
   private SummaryTables() {}
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// What works for a guest on a Linux bridge works on Braid. Seeded scenarios run through both, and
 /// each receiver must get the same frames, byte for byte and in order. Braid's side also has
-/// failovers, reloads and takeovers. Intended differences: `docs/conformance.md`.
+/// failovers, reloads and takeovers. Intended differences: `docs/appendix/conformance.md`.
 ///
 /// `-Dbraid.seeds=N` and `-Dbraid.seed=FIRST` choose the scenarios; `-Dbraid.app=DIRECTORY` another
 /// build.

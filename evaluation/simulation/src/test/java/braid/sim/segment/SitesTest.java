@@ -431,15 +431,24 @@ class SitesTest {
 
   @Test
   void theManualListsEveryRuleInTheOrderOfTheCode() throws IOException {
-    String page = Files.readString(Path.of("../..", "docs", "beacons.md"));
-    List<String> listed =
-        Pattern.compile("(?m)^\\|[^|]*\\| `([a-z-]+)` \\|[^|]+\\|[^|]+\\|$")
-            .matcher(page)
-            .results()
-            .map(row -> row.group(1))
-            .toList();
+    assertThat(rulesIn("beacons.md", "")).isEqualTo(rules(true));
+    assertThat(rulesIn("detection.md", "\\|[^|]*")).isEqualTo(rules(false));
+  }
 
-    assertThat(listed).isEqualTo(Stream.of(PlanRule.values()).map(PlanRule::text).toList());
+  /// @param before matches the columns before that of the rule
+  private static List<String> rulesIn(String page, String before) throws IOException {
+    return Pattern.compile("(?m)^" + before + "\\| `([a-z-]+)` \\|[^|]+\\|[^|]+\\|$")
+        .matcher(Files.readString(Path.of("../..", "docs", page)))
+        .results()
+        .map(row -> row.group(1))
+        .toList();
+  }
+
+  private static List<String> rules(boolean ranking) {
+    return Stream.of(PlanRule.values())
+        .filter(rule -> (rule.stage() == PlanRule.Stage.RANK) == ranking)
+        .map(PlanRule::text)
+        .toList();
   }
 
   @Test

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether a MAC address is on this host now, so that a protected bridge may announce it.
-/// A wrong announcement takes the address from its owner. docs/addresses.md lists the rules.
+/// A wrong announcement takes the address from its owner. docs/announcements.md lists the rules.
 ///
 /// It makes no system call. One thread; times are nanoseconds.
 final class AddressEvidence {
