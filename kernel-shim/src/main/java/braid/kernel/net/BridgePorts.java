@@ -3,7 +3,6 @@ package braid.kernel.net;
 import braid.kernel.jextract.Sys;
 import braid.kernel.jextract.ifinfomsg;
 import braid.kernel.netlink.NetlinkMessage;
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -28,7 +27,6 @@ public record BridgePorts(Netlink netlink) {
   private static final byte TEMPORARY_ROUTER = (byte) Sys.MDB_RTR_TYPE_TEMP();
 
   /// Of linux/if_link.h.
-  private static final int IFLA_INFO_SLAVE_KIND = 4;
 
   /// A range of VLANs that a port is a member of.
   ///
@@ -56,15 +54,7 @@ public record BridgePorts(Netlink netlink) {
             NetlinkMessage.link(Sys.RTM_GETLINK(), Sys.NLM_F_ACK(), port),
             "look at bridge port " + port,
             ArrayList<PortSettings>::new,
-            (found, body) -> {
-              MemorySegment info =
-                  NetlinkMessage.find(body.asSlice(ifinfomsg.sizeof()), Sys.IFLA_LINKINFO());
-              found.add(
-                  NetlinkMessage.string(NetlinkMessage.find(info, IFLA_INFO_SLAVE_KIND))
-                          .equals("bridge")
-                      ? PortSettings.parse(NetlinkMessage.find(info, Sys.IFLA_INFO_SLAVE_DATA()))
-                      : PortSettings.UNKNOWN);
-            })
+            (found, body) -> found.add(PortSettings.ofLink(body.asSlice(ifinfomsg.sizeof()))))
         .getFirst();
   }
 

@@ -16,14 +16,33 @@ import java.util.ArrayList;
 /// @param packets      sent and received so far
 /// @param tapQueues    of a multi-queue TAP: those that a process reads; otherwise 0
 /// @param vlanProtocol of a VLAN device: the EtherType of its tags; otherwise 0
+/// @param isolated     of a bridge port: it exchanges no frame with another isolated port
 public record LinkDetails(
-    boolean spanningTree, int vlanType, int vlanId, long packets, int tapQueues, int vlanProtocol) {
+    boolean spanningTree,
+    int vlanType,
+    int vlanId,
+    long packets,
+    int tapQueues,
+    int vlanProtocol,
+    boolean isolated) {
 
   private static final int IFLA_BR_AGEING_TIME = 4;
 
   /// With the protocol 802.1Q if it is a VLAN device.
   public LinkDetails(boolean spanningTree, int vlanType, int vlanId, long packets, int tapQueues) {
-    this(spanningTree, vlanType, vlanId, packets, tapQueues, vlanId == 0 ? 0 : Ethernet.TYPE_VLAN);
+    this(
+        spanningTree,
+        vlanType,
+        vlanId,
+        packets,
+        tapQueues,
+        vlanId == 0 ? 0 : Ethernet.TYPE_VLAN,
+        false);
+  }
+
+  /// The same without its count of packets, and with this isolation.
+  public LinkDetails settings(boolean isolatedNow) {
+    return new LinkDetails(spanningTree, vlanType, vlanId, 0, tapQueues, vlanProtocol, isolatedNow);
   }
 
   /// Asks the kernel; any thread.
@@ -83,6 +102,7 @@ public record LinkDetails(
         kind.equals("tun") ? NetlinkMessage.unsigned(data, Sys.IFLA_TUN_NUM_QUEUES()) : 0,
         kind.equals("vlan")
             ? Integer.reverseBytes(NetlinkMessage.unsigned(data, Sys.IFLA_VLAN_PROTOCOL())) >>> 16
-            : 0);
+            : 0,
+        PortSettings.ofLink(attributes).isolated(false));
   }
 }

@@ -38,8 +38,10 @@ public final class NetlinkEvents implements AutoCloseable {
     /// An interface appeared, may have changed, or is gone.
     void link(Link link, LinkDetails details, boolean present);
 
-    /// A setting of some bridge port has changed, such as its VLANs.
-    void bridgePort();
+    /// A setting of a bridge port has changed, such as its VLANs.
+    ///
+    /// @param settings those that the kernel has told; a NIC's own switch tells only a few
+    void bridgePort(int index, PortSettings settings);
 
     /// Some qdisc was added or removed, or some tc filter was removed or added before a node's.
     void trafficControl();
@@ -136,7 +138,9 @@ public final class NetlinkEvents implements AutoCloseable {
     int type = nlmsghdr.nlmsg_type(header) & 0xffff;
     if (type == Sys.RTM_NEWLINK() || type == Sys.RTM_DELLINK()) {
       if (ifinfomsg.ifi_family(body) == NetlinkMessage.AF_BRIDGE) {
-        listener.bridgePort();
+        MemorySegment port =
+            NetlinkMessage.find(body.asSlice(ifinfomsg.sizeof()), Sys.IFLA_PROTINFO());
+        listener.bridgePort(ifinfomsg.ifi_index(body), PortSettings.parse(port));
       } else if (ifinfomsg.ifi_family(body) == 0) {
         Map.Entry<Link, LinkDetails> link = parseLink(body);
         listener.link(link.getKey(), link.getValue(), type == Sys.RTM_NEWLINK());

@@ -14,6 +14,8 @@ public record PortSettings(Map<Integer, Integer> values) {
   /// Of a port that could not be read.
   public static final PortSettings UNKNOWN = new PortSettings(Map.of());
 
+  private static final int IFLA_INFO_SLAVE_KIND = 4;
+
   // IFLA_BRPORT_* of linux/if_link.h
   private static final int HAIRPIN = 4;
   private static final int FAST_LEAVE = 7;
@@ -50,7 +52,15 @@ public record PortSettings(Map<Integer, Integer> values) {
     values = Map.copyOf(values);
   }
 
-  /// @param attributes IFLA_INFO_SLAVE_DATA of a bridge port
+  /// Those in the attributes of an interface; [#UNKNOWN] if it is in no bridge.
+  static PortSettings ofLink(MemorySegment attributes) {
+    MemorySegment info = NetlinkMessage.find(attributes, Sys.IFLA_LINKINFO());
+    return NetlinkMessage.string(NetlinkMessage.find(info, IFLA_INFO_SLAVE_KIND)).equals("bridge")
+        ? parse(NetlinkMessage.find(info, Sys.IFLA_INFO_SLAVE_DATA()))
+        : UNKNOWN;
+  }
+
+  /// @param attributes IFLA_INFO_SLAVE_DATA or IFLA_PROTINFO of a bridge port
   static PortSettings parse(MemorySegment attributes) {
     Map<Integer, Integer> values = new HashMap<>();
     for (int[] types : new int[][] {FLOODS, OTHERS}) {
@@ -81,6 +91,11 @@ public record PortSettings(Map<Integer, Integer> values) {
     return new PortSettings(next);
   }
 
+  /// Whether it is isolated, or `otherwise` if that is not known.
+  public boolean isolated(boolean otherwise) {
+    return values.getOrDefault(ISOLATED, otherwise ? 1 : 0) != 0;
+  }
+
   /// Whether the bridge forwards frames from this port without learning their senders.
   public boolean forwardsWithoutLearning() {
     return values.getOrDefault(LEARNING, 1) == 0 && values.getOrDefault(LOCKED, 0) == 0;
@@ -91,7 +106,7 @@ public record PortSettings(Map<Integer, Integer> values) {
     Map<String, Boolean> all =
         Map.of(
             "isolated on",
-            values.getOrDefault(ISOLATED, 0) != 0,
+            isolated(false),
             "locked on",
             values.getOrDefault(LOCKED, 0) != 0,
             "proxy_arp on",

@@ -57,12 +57,9 @@ final class BridgeStack {
                 Collectors.groupingBy(
                     IpAddress::link, Collectors.mapping(IpAddress::address, Collectors.toList())));
     this.ownMacs = Set.copyOf(List.of(at.bridge().mac(), at.uplink().mac()));
-    addBridge(at.bridge(), at.stationPorts(host.links()), vlan -> vlan);
+    addBridge(at.bridge(), stationPorts(at), vlan -> vlan);
     for (VlanBridge beside : at.vlanBridges()) {
-      addBridge(
-          beside.bridge(),
-          beside.links().stationPorts(host.links()),
-          _ -> ON_UPLINK | beside.vlan());
+      addBridge(beside.bridge(), stationPorts(beside.links()), _ -> ON_UPLINK | beside.vlan());
     }
   }
 
@@ -139,11 +136,26 @@ final class BridgeStack {
                 }));
   }
 
+  private Set<Integer> stationPorts(BridgeLinks at) {
+    // The standby port keeps the settings of an uplink that is gone.
+    Link outward = host.link(at.uplink().index()).orElse(at.exit(true));
+    return at.stationPorts(host.links()).stream()
+        .filter(port -> forwards(port, outward))
+        .collect(Collectors.toSet());
+  }
+
+  /// An announcement must not show the LAN a station whose own frames cannot get there.
+  private boolean forwards(int port, Link outward) {
+    return !host.details(outward).isolated()
+        || host.link(port).filter(link -> host.details(link).isolated()).isEmpty();
+  }
+
   private Set<Integer> stationPorts(Link bridge, Link lowerPort) {
     return host.links().stream()
         .filter(port -> port.master() == bridge.index() && port.index() != lowerPort.index())
         .filter(port -> !Uplinks.physical(port) && HostMark.of(port).isEmpty())
         .map(Link::index)
+        .filter(port -> forwards(port, lowerPort))
         .collect(Collectors.toSet());
   }
 

@@ -87,6 +87,17 @@ class BridgeStationsTest {
   }
 
   @Test
+  void aGuestThatIsolationKeepsFromTheUplinkIsNotAnnounced() {
+    LinkDetails isolated = new LinkDetails(false, 0, 0, 0, 0).settings(true);
+    guest(vmbr0, 0xa0, 0);
+    details.put(guest(vmbr0, 0xa1, 0), isolated);
+    assertThat(guests()).containsExactlyInAnyOrder("a0@0", "a1@0");
+
+    details.put(uplink.index(), isolated);
+    assertThat(guests()).containsExactly("a0@0");
+  }
+
+  @Test
   void aVnetsGuestsGroupsAndOwnAddressAreAnnouncedInItsVlan() {
     filterVlans(vmbr0, uplink);
     guest(vmbr0, 0xa0, 1);

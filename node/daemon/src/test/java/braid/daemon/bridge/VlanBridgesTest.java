@@ -57,7 +57,8 @@ class VlanBridgesTest {
               vlan,
               0,
               0,
-              vlan == SERVICE_TAG ? 0x88a8 : 0x8100));
+              vlan == SERVICE_TAG ? 0x88a8 : 0x8100,
+              false));
     }
     return new VlanBridges(
         uplink,

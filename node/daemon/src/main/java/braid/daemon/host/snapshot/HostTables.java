@@ -8,6 +8,7 @@ import braid.kernel.net.Link;
 import braid.kernel.net.LinkDetails;
 import braid.kernel.net.Netlink;
 import braid.kernel.net.NetlinkEvents;
+import braid.kernel.net.PortSettings;
 import java.net.Inet6Address;
 import java.util.Collection;
 import java.util.Comparator;
@@ -82,7 +83,7 @@ final class HostTables implements NetlinkEvents.Listener {
   @Override
   public void link(Link link, LinkDetails reported, boolean present) {
     int index = link.index();
-    LinkDetails settings = withoutCounts(reported);
+    LinkDetails settings = reported.settings(reported.isolated());
     Link before = present ? links.put(index, link) : links.remove(index);
     LinkDetails settingsBefore = present ? details.put(index, settings) : details.remove(index);
     vlansStale |= link.kind().equals("bridge");
@@ -101,15 +102,16 @@ final class HostTables implements NetlinkEvents.Listener {
     routesStale |= before != null && routedInterfaces.contains(before.name());
   }
 
-  private static LinkDetails withoutCounts(LinkDetails all) {
-    return new LinkDetails(
-        all.spanningTree(), all.vlanType(), all.vlanId(), 0, all.tapQueues(), all.vlanProtocol());
-  }
-
   @Override
-  public void bridgePort() {
+  public void bridgePort(int index, PortSettings settings) {
     vlansStale = true;
     portChanges++;
+    LinkDetails before = details.get(index);
+    if (before != null && settings.isolated(before.isolated()) != before.isolated()) {
+      details.put(index, before.settings(!before.isolated()));
+      changed = true;
+      selectionStale = true;
+    }
   }
 
   @Override

@@ -53,6 +53,22 @@ class HostMonitorTest {
     host.close();
   }
 
+  @Test
+  void itFollowsAPortsIsolationWhicheverToolSetsIt() {
+    assertThat(isolated()).isFalse();
+    host.exec("bridge link set dev guest0 isolated on");
+    assertThat(isolated()).isTrue();
+    host.exec("ip link set guest0 mtu 1400");
+    assertThat(isolated()).isTrue();
+    host.exec("ip link set guest0 type bridge_slave isolated off");
+    assertThat(isolated()).isFalse();
+  }
+
+  private boolean isolated() {
+    HostSnapshot now = current();
+    return now.details(now.link("guest0").orElseThrow()).isolated();
+  }
+
   private static Set<Integer> guestPorts(HostSnapshot now) {
     return now.links().stream()
         .filter(link -> link.name().startsWith("guest") && link.master() != 0)
