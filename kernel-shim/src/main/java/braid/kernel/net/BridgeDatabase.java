@@ -140,8 +140,11 @@ public record BridgeDatabase(Netlink netlink, int bridge) {
     return found.isEmpty() ? 0 : found.getFirst().port;
   }
 
-  /// Sets an entry as if it had just been learned.
+  /// Sets an entry as if it had just been learned, unless the bridge learns nothing at that port.
   public void learn(FdbEntry entry) {
+    if (!new BridgePorts(netlink).settings(entry.port).learns()) {
+      return;
+    }
     NetlinkMessage out =
         new NetlinkMessage(
             RTM_NEWNEIGH, Sys.NLM_F_ACK() | Sys.NLM_F_CREATE() | Sys.NLM_F_REPLACE());

@@ -26,8 +26,6 @@ public record BridgePorts(Netlink netlink) {
   private static final byte ROUTER_BY_QUERY = (byte) Sys.MDB_RTR_TYPE_TEMP_QUERY();
   private static final byte TEMPORARY_ROUTER = (byte) Sys.MDB_RTR_TYPE_TEMP();
 
-  /// Of linux/if_link.h.
-
   /// A range of VLANs that a port is a member of.
   ///
   /// @param pvid     untagged frames that arrive belong to it

@@ -14,6 +14,7 @@ public record PortSettings(Map<Integer, Integer> values) {
   /// Of a port that could not be read.
   public static final PortSettings UNKNOWN = new PortSettings(Map.of());
 
+  /// Of linux/if_link.h.
   private static final int IFLA_INFO_SLAVE_KIND = 4;
 
   // IFLA_BRPORT_* of linux/if_link.h
@@ -94,6 +95,11 @@ public record PortSettings(Map<Integer, Integer> values) {
   /// Whether it is isolated, or `otherwise` if that is not known.
   public boolean isolated(boolean otherwise) {
     return values.getOrDefault(ISOLATED, otherwise ? 1 : 0) != 0;
+  }
+
+  /// Whether the bridge learns the senders of this port's frames.
+  boolean learns() {
+    return values.getOrDefault(LEARNING, 1) != 0 && values.getOrDefault(LOCKED, 0) == 0;
   }
 
   /// Whether the bridge forwards frames from this port without learning their senders.

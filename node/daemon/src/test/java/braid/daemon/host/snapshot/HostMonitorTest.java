@@ -64,6 +64,26 @@ class HostMonitorTest {
     assertThat(isolated()).isFalse();
   }
 
+  @Test
+  void noEntryIsPutBackAtAPortThatDoesNotLearn() {
+    assertThat(putBack(0x0200_0000_0002L)).isPositive();
+    host.exec("bridge link set dev guest0 learning off");
+    assertThat(putBack(0x0200_0000_0003L)).isZero();
+  }
+
+  private int putBack(long mac) {
+    return host.run(
+            () -> {
+              try (Netlink netlink = new Netlink()) {
+                Link port = netlink.requireLink("guest0");
+                BridgeDatabase database = new BridgeDatabase(netlink, port.master());
+                database.learn(new BridgeDatabase.FdbEntry(mac, 0, port.index()));
+                return database.portOf(mac, 0);
+              }
+            })
+        .join();
+  }
+
   private boolean isolated() {
     HostSnapshot now = current();
     return now.details(now.link("guest0").orElseThrow()).isolated();
