@@ -28,6 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
 
@@ -373,9 +375,14 @@ class OperatorCommandsTest {
     assertThat(node.sweep()).isEqualTo(1);
   }
 
-  @Test
-  void captureIntoAFile() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void captureIntoAFile(boolean exists) throws Exception {
     Path file = directory.resolve("a.pcapng");
+    if (exists) {
+      Files.setPosixFilePermissions(
+          Files.writeString(file, "old"), PosixFilePermissions.fromString("rw-r--r--"));
+    }
     Thread capture =
         Thread.ofPlatform()
             .start(() -> braid("capture", "a0", "-w", file.toString(), "-c", "2", "-s", "32"));

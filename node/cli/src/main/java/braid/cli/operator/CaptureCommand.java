@@ -18,6 +18,7 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -159,9 +160,12 @@ public final class CaptureCommand implements Runnable {
     }
   }
 
-  /// Opens its file at the first byte, so that a capture that the node refuses leaves it alone. A new
+  /// Opens its file at the first byte, so that a capture that the node refuses leaves it alone. The
   /// file is for its owner only, because frames carry passwords.
   private static final class LateFile extends OutputStream {
+    private static final Set<PosixFilePermission> OWNER_ONLY =
+        PosixFilePermissions.fromString("rw-------");
+
     private final Path path;
     private @Nullable OutputStream open;
 
@@ -177,13 +181,15 @@ public final class CaptureCommand implements Runnable {
     @Override
     public void write(byte[] bytes, int from, int length) throws IOException {
       if (open == null) {
+        if (Files.isRegularFile(path)) {
+          Files.setPosixFilePermissions(path, OWNER_ONLY);
+        }
         open =
             Channels.newOutputStream(
                 Files.newByteChannel(
                     path,
                     Set.of(CREATE, TRUNCATE_EXISTING, WRITE),
-                    PosixFilePermissions.asFileAttribute(
-                        PosixFilePermissions.fromString("rw-------"))));
+                    PosixFilePermissions.asFileAttribute(OWNER_ONLY)));
       }
       open.write(bytes, from, length);
     }
