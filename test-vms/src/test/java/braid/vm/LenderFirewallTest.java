@@ -266,7 +266,8 @@ class LenderFirewallTest {
     assertThat(beta.run("ip link")).doesNotContain("tapb-");
 
     beta.run("braid protect vmbr0 flap=0 hold=1s " + accept);
-    assertThat(beta.run("braid status")).contains("vmbr0 fails over in spite of nft/bridge/t/a");
+    assertThat(beta.run("braid status"))
+        .contains("vmbr0 accepts these differences: nft/bridge/t/a");
     assertThat(beta.run("braid drill")).contains("passed");
 
     beta.run("braid protect vmbr0 accept=nft/bridge/t/a");
@@ -420,7 +421,7 @@ class LenderFirewallTest {
       assertThatThrownBy(() -> BridgeCluster.use(alpha, "beta/lan"))
           .isInstanceOf(RefusedException.class);
       assertThat(beta.ask("status").required("conditions").toString())
-          .contains("nic-not-lent", "learning/eth0");
+          .contains("nic-not-lent", "braid protect vmbr0 accept=learning/eth0");
 
       beta.run("braid protect vmbr0 flap=0 hold=1s accept=learning/eth0");
       cluster.awaitHealthy();

@@ -132,7 +132,7 @@ final class Screens {
     return node.bridges().stream()
         .filter(bridge -> !bridge.accepted().isEmpty())
         .map(bridge ->
-            "%s fails over in spite of %s"
+            "%s accepts these differences: %s"
                 .formatted(bridge.name(), String.join(", ", bridge.accepted())))
         .toList();
   }

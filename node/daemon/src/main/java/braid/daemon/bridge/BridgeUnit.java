@@ -472,17 +472,6 @@ public final class BridgeUnit implements ProtectedBridge, BondListener {
     return started && open != null && open.rules.forbids();
   }
 
-  /// The names of the present differences of its failover and loans that the operator has accepted.
-  public List<String> acceptedDifferences() {
-    Parts open = parts;
-    NicUnit nic = nic();
-    return open == null || nic == null
-        ? List.of()
-        : Stream.concat(
-                open.rules.accepted().stream(), nic.ports().bypass().acceptedDifferences().stream())
-            .toList();
-  }
-
   /// The interfaces that use its uplink and do not fail over with it.
   public List<VlanBridges.Unprotected> unprotectedInterfaces() {
     Stream<VlanBridges.Unprotected> unreadable =

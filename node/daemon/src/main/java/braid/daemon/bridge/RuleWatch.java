@@ -184,11 +184,6 @@ public final class RuleWatch implements AutoCloseable {
     return result != null && !forbids();
   }
 
-  /// The present differences that are accepted.
-  List<String> accepted() {
-    return names().filter(accepted::contains).toList();
-  }
-
   /// Why the bridge is not protected, with the remedy; empty if no difference is in the way.
   String refusal(boolean inFailover) {
     String what = inFailover ? " cannot fail over again" : " does not fail over";

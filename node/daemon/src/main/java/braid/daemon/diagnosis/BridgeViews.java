@@ -29,7 +29,7 @@ final class BridgeViews {
         unit.spec().standby(),
         over ? unit.bond().bond().activeMember() : unit.uplink(),
         unit.failovers(),
-        unit.acceptedDifferences());
+        unit.spec().accepted());
   }
 
   /// A warning for each interface that uses the uplink and does not fail over; any thread.

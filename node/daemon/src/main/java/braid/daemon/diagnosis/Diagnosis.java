@@ -18,7 +18,6 @@ import braid.daemon.config.MemberPattern;
 import braid.daemon.config.NicSpec;
 import braid.daemon.guest.GuestUnit;
 import braid.daemon.host.SocketReach;
-import braid.daemon.nic.bypass.Bypass;
 import braid.daemon.nic.uplink.NicInterfaces;
 import braid.daemon.nic.uplink.NicUnit;
 import braid.daemon.runtime.NodeThreads;
@@ -276,7 +275,7 @@ public final class Diagnosis {
               "The kernel needs tun, sch_ingress, cls_u32 and act_mirred; it is tried again every minute"));
     }
     if (unit.ports().bypass().floods()) {
-      found.add(notLent(unit.spec()));
+      found.add(notLent(unit.spec(), unit.ports().bypass().toAccept()));
     }
     String obstacle = unit.obstacle();
     if (!obstacle.isEmpty()) {
@@ -316,7 +315,7 @@ public final class Diagnosis {
     }
   }
 
-  private static Condition notLent(NicSpec nic) {
+  private static Condition notLent(NicSpec nic, List<String> toAccept) {
     String bridge = ShellWord.of(String.valueOf(nic.bridge()));
     String uplink = ShellWord.of(String.valueOf(nic.uplink()));
     return Condition.of(
@@ -326,8 +325,8 @@ public final class Diagnosis {
         "%s is not lent: %s does not learn addresses at %s, so its guests would get other hosts' frames"
             .formatted(nic, bridge, uplink),
         ("Run 'bridge link set dev %s learning on' and give the bridge an ageing time;"
-                + " or allow that by adding %s to 'braid protect %s accept='")
-            .formatted(uplink, ShellWord.of(Bypass.difference(nic)), bridge));
+                + " or allow the difference with 'braid protect %s accept=%s'")
+            .formatted(uplink, bridge, String.join(",", toAccept)));
   }
 
   private static Condition loop(NicSpec nic, NicInterfaces.Loop loop, Level level) {

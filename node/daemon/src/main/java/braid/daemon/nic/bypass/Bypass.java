@@ -12,6 +12,7 @@ import braid.ssi.vswitch.PortHooks;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether the borrowed frames of one NIC pass around its bridge. They do if the NIC
@@ -40,7 +41,7 @@ public final class Bypass {
   private final Marks marks;
   private final BypassPort port;
   private volatile @Nullable BypassFilters filters;
-  private volatile List<String> accepted = List.of();
+  private volatile List<String> toAccept = List.of();
   private boolean enabled;
   private boolean starting = true;
   private String markFailure = "";
@@ -86,22 +87,14 @@ public final class Bypass {
   /// Whether the bridge would flood borrowed frames to its guests, and the operator has not accepted
   /// that. The NIC must not be lent then.
   public boolean floods() {
-    return learnsNothing() && accepted.isEmpty();
-  }
-
-  /// The name by which the operator has accepted such flooding, while the bridge does it.
-  public List<String> acceptedDifferences() {
-    return learnsNothing() ? accepted : List.of();
-  }
-
-  private boolean learnsNothing() {
     BypassFilters open = filters;
-    return open != null && open.floods();
+    return open != null && open.floods() && !toAccept.isEmpty();
   }
 
-  /// The name for a bridge's key `accept` that lets this NIC be lent although it [#floods].
-  public static String difference(NicSpec nic) {
-    return "learning/" + nic.uplink();
+  /// The value of the bridge's key `accept` with which the NIC is lent although it [#floods]; empty
+  /// if the key allows that already.
+  public List<String> toAccept() {
+    return toAccept;
   }
 
   /// Why borrowed frames do not reach this host and its guests; empty when nothing is known.
@@ -129,11 +122,12 @@ public final class Bypass {
       return;
     }
     enable(true);
-    accepted =
-        bridge.stream()
-            .flatMap(spec -> spec.accepted().stream())
-            .filter(difference(nic)::equals)
-            .toList();
+    List<String> accepted = bridge.map(BridgeSpec::accepted).orElse(List.of());
+    String difference = "learning/" + nic.uplink();
+    toAccept =
+        accepted.contains(difference)
+            ? List.of()
+            : Stream.concat(accepted.stream(), Stream.of(difference)).toList();
     forGuests = bridge.filter(spec -> nic.name().equals(spec.nic().name())).isEmpty();
     find(nic, links)
         .filter(_ -> watches || !isProtected)
