@@ -64,7 +64,7 @@ final class DebianBox implements AutoCloseable {
             "--network-namespace-path=/run/netns/" + network.name(),
             "--capability=CAP_NET_ADMIN,CAP_NET_RAW",
             // The container's own filter would hide what a unit allows.
-            "--system-call-filter=futex_wake",
+            "--system-call-filter=futex_wake bpf",
             "--bind=/dev/net/tun",
             "--bind-ro=" + shared.toAbsolutePath().normalize() + ":/mnt",
             "--console=pipe",
