@@ -14,7 +14,8 @@ record Setting(String name, String place, boolean closed, String apply, String u
 
   /// All settings, with random ports and directions.
   ///
-  /// @param debian the kernel has VLANs and the legacy ebtables
+  /// @param debian the kernel is Debian's user-mode Linux, which has VLANs and the legacy ebtables,
+  ///               but of nftables only the family `bridge`
   static List<Setting> all(RandomGenerator random, boolean debian) {
     String port = Integer.toString(random.nextInt(7001, 7003));
     boolean in = random.nextBoolean();
@@ -29,6 +30,7 @@ record Setting(String name, String place, boolean closed, String apply, String u
     if (debian) {
       all.addAll(ebtables("ebtables-legacy", in, port));
       all.addAll(vlans());
+      all.removeIf(one -> one.place.matches("(netdev|inet) .*|iptables-nft"));
     }
     return all;
   }
