@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A [ReachRun] in Debian's kernel, which has VLANs and the legacy ebtables. `-Dbraid.seed=N` and
-/// `-Dbraid.seeds=COUNT` choose other hosts.
+/// A [ReachRun] in Debian's kernel, which has VLANs and the legacy ebtables. One seed takes minutes
+/// there; `-Dbraid.seed=N` chooses other hosts.
 @Tag("real")
 @Tag("long")
 @Tag("clusters")
@@ -41,7 +41,7 @@ class ReachOnDebianTest {
             classPath,
             ReachRun.class.getName(),
             Long.getLong("braid.seed", 1),
-            Integer.getInteger("braid.seeds", 4));
+            Integer.getInteger("braid.seeds", 1));
 
     String printed = UmlScript.run("reach", script, UmlVm.Kernel.NEW);
 

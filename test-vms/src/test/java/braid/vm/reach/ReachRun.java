@@ -57,6 +57,10 @@ public final class ReachRun {
             machines.stream().map(Machine::network).toList(),
             machines.stream().map(Topology::port).toList());
     plain = Site.plain(testbed);
+    if (debian) {
+      braid.trunkPorts();
+      plain.trunkPorts();
+    }
     HOSTS.forEach(this::protect);
     cluster.awaitHealthy();
   }

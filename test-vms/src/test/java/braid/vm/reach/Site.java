@@ -98,6 +98,17 @@ final class Site {
     }
   }
 
+  /// Makes the switch learn addresses for each VLAN, as one that is configured for VLANs does.
+  void trunkPorts() {
+    run(
+        SWITCH,
+        """
+        for port in to-pc0 to-pc1 %s; do bridge vlan add dev $port vid 20; done
+        ip link set br0 type bridge vlan_filtering 1
+        """
+            .formatted(String.join(" ", ports)));
+  }
+
   void cable(int host, boolean plugged) {
     if (plugged) {
       lan.plug(ports.get(host));
