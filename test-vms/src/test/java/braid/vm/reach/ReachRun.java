@@ -267,14 +267,16 @@ public final class ReachRun {
 
   private void settle(String phase, boolean strict, BitSet expected, boolean all) {
     long end = System.nanoTime() + PATIENCE.toNanos() / (debian ? 1 : 3);
-    while (true) {
+    for (int round = 1; ; round++) {
       BitSet got = all ? braid.exchange(true) : addressed(braid.exchange(false));
       List<Reception> surplus = without(got, expected);
       List<Reception> missing = without(addressed(expected), got);
       if (surplus.isEmpty() && missing.isEmpty()) {
         return;
       }
-      if ((strict && !surplus.isEmpty()) || System.nanoTime() > end) {
+      // A macvlan without an IP address is not announced, and is reached from the second round on.
+      // In user-mode Linux the first can take all of the time.
+      if ((strict && !surplus.isEmpty()) || (round > 1 && System.nanoTime() > end)) {
         throw new AssertionError(
             "%s%n%s, only with Braid: %s%nonly without it: %s"
                 .formatted(story, phase, few(surplus), few(missing)));
