@@ -59,13 +59,16 @@ public record PortPrograms(boolean tc, boolean xdp, int group) {
         .getFirst();
   }
 
-  static boolean hasTcx(int index) {
+  /// Whether an interface has a tcx program; false if it is gone. Any thread.
+  ///
+  /// @throws LinuxException when the kernel refuses
+  public static boolean hasTcx(int index) {
     try {
       return Ebpf.hasTcxProgram(index, true) || Ebpf.hasTcxProgram(index, false);
     } catch (LinuxException e) {
       // A container's filter of system calls refuses bpf(2). If that counted, none would be
       // protected.
-      if (e.errno() == Sys.EPERM()) {
+      if (e.errno() == Sys.EPERM() || e.errno() == Sys.ENODEV()) {
         return false;
       }
       throw e;

@@ -67,6 +67,7 @@ public final class PortComparison {
   private final Set<Change> due = EnumSet.allOf(Change.class);
   private Subject subject = new Subject(List.of(), List.of(), List.of());
   private List<PortIdentity.Pair> identities = List.of();
+  private List<Port> withTcx = List.of();
   private NftComparison.Result nft = new NftComparison.Result(List.of(), List.of(), Set.of());
 
   /// Whether the last result depends on the elements of an nftables set of this name.
@@ -113,6 +114,13 @@ public final class PortComparison {
   }
 
   private void readInterfaces() {
+    // The kernel announces no tcx program, so it is asked each time.
+    List<Port> tcx =
+        subject.ports().filter(port -> port.index > 0 && PortPrograms.hasTcx(port.index)).toList();
+    if (!tcx.equals(withTcx)) {
+      withTcx = tcx;
+      due.add(Change.INTERFACES);
+    }
     if (!due.contains(Change.INTERFACES) && !due.contains(Change.STATIC_ENTRIES)) {
       return;
     }

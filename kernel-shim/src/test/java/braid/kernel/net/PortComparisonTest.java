@@ -2,7 +2,9 @@ package braid.kernel.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import braid.kernel.jextract.Sys;
 import braid.kernel.net.RuleEvents.Change;
 import braid.kernel.rules.Difference;
 import braid.kernel.rules.PortComparison;
@@ -87,6 +89,20 @@ class PortComparisonTest {
       return result.carried().copies().isEmpty() ? "alike" : "copied";
     }
     return result.differences().stream().map(Difference::name).collect(Collectors.joining(" "));
+  }
+
+  @Test
+  void aTcxProgramThatComesLaterIsFoundWithoutANotification() {
+    PortComparison kept = new PortComparison();
+    assertThat(inside(() -> kept.update(subject, Set.of(), false)).differences()).isEmpty();
+    int uplink = subject.pairs().getFirst().uplink().index();
+    int result =
+        inside(() -> RedirectObstacleTest.attachTcx(uplink, RedirectObstacleTest.TCX_INGRESS));
+    assumeTrue(result != -Sys.EINVAL(), "tcx needs Linux 6.6");
+
+    assertThat(inside(() -> kept.update(subject, Set.of(), false)).differences())
+        .extracting(Difference::name)
+        .containsExactly("tc/eth0");
   }
 
   @ParameterizedTest

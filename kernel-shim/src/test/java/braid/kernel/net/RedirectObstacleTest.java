@@ -26,7 +26,7 @@ class RedirectObstacleTest {
   // linux/bpf.h
   private static final int PROG_ATTACH = 8;
   private static final int CLASSIFIER = 3;
-  private static final int TCX_INGRESS = 46;
+  static final int TCX_INGRESS = 46;
   private static final int TCX_EGRESS = 47;
   private static final long[] RETURN_ZERO = {0xb7, 0x95};
 
@@ -88,15 +88,16 @@ class RedirectObstacleTest {
   }
 
   private int attachTcx(String name, int hook) {
-    return inside(netlink -> {
-      try (Arena arena = Arena.ofConfined();
-          Fd program = Ebpf.load(CLASSIFIER, RETURN_ZERO, "load a program")) {
-        int index = netlink.requireLink(name).index();
-        MemorySegment request =
-            arena.allocateFrom(ValueLayout.JAVA_INT, index, program.number(), hook);
-        return Linux.bpf(PROG_ATTACH, request.address(), (int) request.byteSize());
-      }
-    });
+    return inside(netlink -> attachTcx(netlink.requireLink(name).index(), hook));
+  }
+
+  static int attachTcx(int index, int hook) {
+    try (Arena arena = Arena.ofConfined();
+        Fd program = Ebpf.load(CLASSIFIER, RETURN_ZERO, "load a program")) {
+      MemorySegment request =
+          arena.allocateFrom(ValueLayout.JAVA_INT, index, program.number(), hook);
+      return Linux.bpf(PROG_ATTACH, request.address(), (int) request.byteSize());
+    }
   }
 
   private String obstacle() {
