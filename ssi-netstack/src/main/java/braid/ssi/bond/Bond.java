@@ -46,6 +46,9 @@ import org.jspecify.annotations.Nullable;
 /// **Idle.** A bond that carried nothing for a second checks its members less often
 /// ([BondConfig.Health#idleNanos]), until the next frame or a check without an answer.
 ///
+/// **Busy.** The rules are applied once to each run of data frames ([braid.ssi.wire.FrameRuns]),
+/// and a busy bond visits its idle members only now and then ([PolledMembers]).
+///
 /// **Addresses.** The hosts behind the bond use their own MACs on every member. Probes go out from
 /// an address of the member's own, never a host's.
 ///
@@ -60,6 +63,7 @@ public final class Bond implements Port, AutoCloseable {
   private final BondCounters counters = new BondCounters();
   private final List<Member> members = new ArrayList<>();
   private final MembersInUse inUse = new MembersInUse();
+  private final PolledMembers polled = new PolledMembers(members, inUse);
   private final Aggregation aggregation = new Aggregation();
   private final Election election = new Election(members, inUse, aggregation);
   private final BondHealth health;
@@ -115,11 +119,11 @@ public final class Bond implements Port, AutoCloseable {
     this.pooler = new Pooler(members, inUse, balance, clock);
     this.health = new BondHealth(members, election, aggregation, counters, listener, now);
     BondSender sender =
-        new BondSender(members, inUse, stations, balance, pooler, control, counters);
+        new BondSender(members, inUse, polled, stations, balance, pooler, control, counters);
     BondReceiver receiver =
         new BondReceiver(
-            members, inUse, aggregation, health, hosts, stations, balance, control, counters);
-    this.forwarder = new Forwarder(members, sender, receiver);
+            new ProbeMacs(members), polled, inUse, aggregation, health, hosts, stations, balance, control, counters);
+    this.forwarder = new Forwarder(members, polled, sender, receiver);
     this.changeover =
         new Changeover(members, inUse, election, forwarder, stations, counters.switches, listener);
     forwarder.configure(config, now);
@@ -161,6 +165,7 @@ public final class Bond implements Port, AutoCloseable {
             counters,
             control,
             targets));
+    forwarder.membersChanged();
     aggregation.configure(config, members, clock.nanos());
     balance.changed(clock.nanos());
     health.membersChanged();
@@ -176,6 +181,7 @@ public final class Bond implements Port, AutoCloseable {
     }
     boolean carried = member.inUse();
     members.remove(member);
+    forwarder.membersChanged();
     member.close(clock.nanos());
     election.unpin(member);
     aggregation.removed(member);
@@ -395,12 +401,15 @@ public final class Bond implements Port, AutoCloseable {
   @Override
   public int receive(Frame[] into, int max) {
     long now = clock.nanos();
-    health.beginTurn(now);
+    if (polled.beginTurn(now)) {
+      health.beginTurn(now);
+    }
     int count = forwarder.receive(into, max, now);
     if (count > 0) {
       pooler.wake(now);
     }
-    if (health.due(now)) {
+    if (health.due(polled.list(), now)) {
+      polled.wakeAll();
       if (health.judge(now)) {
         changeover.choose(config, now, Reason.FAIL_BACK);
       }

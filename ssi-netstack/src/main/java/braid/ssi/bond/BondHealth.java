@@ -97,10 +97,12 @@ final class BondHealth {
   }
 
   /// Whether [#judge] and [#probe] have something to do.
-  boolean due(long now) {
-    for (int i = 0; i < members.size(); i++) {
-      choiceDue |= members.get(i).linkChanged();
-      news |= members.get(i).targetChanged();
+  ///
+  /// @param polled the members whose carrier and target are looked at
+  boolean due(List<Member> polled, long now) {
+    for (int i = 0; i < polled.size(); i++) {
+      choiceDue |= polled.get(i).linkChanged();
+      news |= polled.get(i).targetChanged();
     }
     return news || choiceDue || now >= wakeAt;
   }

@@ -7,6 +7,7 @@ import braid.port.FramePool;
 import braid.ssi.BondMode;
 import braid.ssi.vswitch.PortHooks;
 import braid.ssi.vswitch.Switch;
+import braid.ssi.wire.FrameRuns;
 import braid.ssi.wire.LocalAddresses;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,11 +25,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A frame from a learned station's address is taken if it cannot be one of our own: the station
 /// has moved to the LAN, and the switch above forgets it.
+///
+/// Data frames for one destination follow the first that was taken, as long as their sources are
+/// none of ours.
 final class BondReceiver {
   /// How long after it was sent a frame may still come back from the LAN.
   private static final long ECHO_NANOS = 1_000_000_000;
 
-  private final List<Member> members;
+  private final ProbeMacs probeMacs;
+  private final PolledMembers polled;
   private final MembersInUse inUse;
   private final Aggregation aggregation;
   private final BondHealth health;
@@ -48,7 +53,8 @@ final class BondReceiver {
   private int first;
 
   BondReceiver(
-      List<Member> members,
+      ProbeMacs probeMacs,
+      PolledMembers polled,
       MembersInUse inUse,
       Aggregation aggregation,
       BondHealth health,
@@ -57,7 +63,8 @@ final class BondReceiver {
       ReceiveBalance balance,
       FramePool control,
       BondCounters counters) {
-    this.members = members;
+    this.probeMacs = probeMacs;
+    this.polled = polled;
     this.inUse = inUse;
     this.aggregation = aggregation;
     this.health = health;
@@ -84,9 +91,15 @@ final class BondReceiver {
     changedAt = now;
   }
 
+  /// A member was added or removed.
+  void membersChanged() {
+    probeMacs.membersChanged();
+  }
+
   /// Takes up to `max` frames for the host.
   int receive(Frame[] into, int max, long now) {
     int count = 0;
+    List<Member> members = polled.list();
     int size = members.size();
     int share = Math.max(BondLimits.BACKUP_BATCH, max / Math.max(1, inUse.size()));
     first = first + 1 < size ? first + 1 : 0;
@@ -101,7 +114,9 @@ final class BondReceiver {
     if (active != null) {
       count = take(active, into, count, Math.min(BondLimits.BATCH, max - count), now);
     }
-    count(into, count);
+    if (count > 0) {
+      count(into, count);
+    }
     return count;
   }
 
@@ -112,6 +127,7 @@ final class BondReceiver {
     }
     counters.port.rxFrames.add(count);
     counters.port.rxBytes.add(bytes);
+    polled.carried(count);
   }
 
   private int take(Member member, Frame[] into, int count, int most, long now) {
@@ -119,23 +135,70 @@ final class BondReceiver {
     // completed.
     int got = member.port().receive(batch, Math.min(batch.length, Math.max(0, most)));
     member.received(got, most, now);
-    int before = count;
-    for (int i = 0; i < got; i++) {
-      Frame frame = batch[i];
-      if (goesUp(member, frame, now)) {
-        // A switch floods the frames for a failed port, which must not wake every bond of the LAN.
-        if (!health.carriedAt(now) && forHost(frame.mac(Ethernet.DESTINATION))) {
-          health.carried(now);
-        }
-        into[count++] = frame;
-      } else {
-        frame.release();
-      }
+    if (got == 0) {
+      return count;
     }
-    if (count > before) {
+    int kept = 0;
+    for (int from = 0, end; from < got; from = end) {
+      end = FrameRuns.endOfDestination(batch, from, got);
+      kept = keep(member, kept, from, end, now);
+    }
+    if (kept > 0) {
       member.checks().data(now);
+      System.arraycopy(batch, 0, into, count, kept);
     }
-    return count;
+    return count + kept;
+  }
+
+  /// Moves those frames of a run that go up behind the `before` that the batch begins with, and
+  /// releases the others.
+  ///
+  /// @return how many the batch begins with then
+  private int keep(Member member, int before, int from, int end, long now) {
+    int kept = before;
+    int i = from;
+    while (i < end) {
+      Frame frame = batch[i];
+      // Asked first, because the frame may take its source away from our hosts.
+      int followersEnd = i + 1 < end && mayBeOurs(frame.mac(Ethernet.SOURCE), member) ? i + 1 : end;
+      if (!goesUp(member, frame, now)) {
+        frame.release();
+        i++;
+        continue;
+      }
+      // A switch floods the frames for a failed port, which must not wake every bond of the LAN.
+      if (!health.carriedAt(now) && forHost(frame.mac(Ethernet.DESTINATION))) {
+        health.carried(now);
+      }
+      int next = i + 1 < followersEnd ? endOfStrangers(member, i, followersEnd) : i + 1;
+      balance.cameAlike(batch, i, next, member, now);
+      if (kept < i) {
+        System.arraycopy(batch, i, batch, kept, next - i);
+      }
+      kept += next - i;
+      i = next;
+    }
+    return kept;
+  }
+
+  /// The index of the first frame behind `first` whose source [#mayBeOurs], or `end`.
+  private int endOfStrangers(Member member, int first, int end) {
+    long stranger = batch[first].mac(Ethernet.SOURCE);
+    for (int i = first + 1; i < end; i++) {
+      long source = batch[i].mac(Ethernet.SOURCE);
+      if (source != stranger && mayBeOurs(source, member)) {
+        return i;
+      }
+      stranger = source;
+    }
+    return end;
+  }
+
+  /// Whether any rule concerns frames from this address. All other sources are treated alike.
+  private boolean mayBeOurs(long source, Member member) {
+    return hosts.presumes(source)
+        || probeMacs.contains(source)
+        || (balance.on() && balance.own(source, member));
   }
 
   private boolean forHost(long destination) {
@@ -200,7 +263,7 @@ final class BondReceiver {
     }
     boolean restored = balance.restore(frame, member);
     if (balance.on()) {
-      if (!restored && balance.own(frame, member)) {
+      if (!restored && balance.own(frame.mac(Ethernet.SOURCE), member)) {
         return counters.dropOwn;
       }
       boolean due = restored ? balance.inPlace(member) || graced(now) : takesAll(member);
@@ -246,16 +309,8 @@ final class BondReceiver {
   /// From an address of ours, or for one that only probes use: flooded back, never for the host.
   private boolean foreign(Frame frame, Member member, long now) {
     long source = frame.mac(Ethernet.SOURCE);
-    long destination = frame.mac(Ethernet.DESTINATION);
-    if (hosts.presumes(source) && stations.echo(frame, echoNanos(member, now), now)) {
-      return true;
-    }
-    for (int i = 0; i < members.size(); i++) {
-      long probe = members.get(i).probeMac();
-      if (source == probe || destination == probe) {
-        return true;
-      }
-    }
-    return false;
+    return (hosts.presumes(source) && stations.echo(frame, echoNanos(member, now), now))
+        || probeMacs.contains(source)
+        || probeMacs.contains(frame.mac(Ethernet.DESTINATION));
   }
 }

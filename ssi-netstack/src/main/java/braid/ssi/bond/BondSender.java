@@ -5,6 +5,7 @@ import braid.port.Frame;
 import braid.port.FramePool;
 import braid.ssi.BondMode;
 import braid.ssi.monitor.ProbeFrames;
+import braid.ssi.wire.FrameRuns;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class BondSender {
   private final List<Member> members;
   private final MembersInUse inUse;
+  private final PolledMembers polled;
   private final BondCounters counters;
   private final FramePool control;
   private final BondStations stations;
@@ -28,6 +30,7 @@ final class BondSender {
   BondSender(
       List<Member> members,
       MembersInUse inUse,
+      PolledMembers polled,
       BondStations stations,
       ReceiveBalance balance,
       Pooler pooler,
@@ -35,6 +38,7 @@ final class BondSender {
       BondCounters counters) {
     this.members = members;
     this.inUse = inUse;
+    this.polled = polled;
     this.stations = stations;
     this.balance = balance;
     this.pooler = pooler;
@@ -102,38 +106,59 @@ final class BondSender {
     if (mode == BondMode.BALANCE_ALB && inUse.size() > 1) {
       inUse.active().out().noteWaiting(now);
     }
+    if (copies != null) {
+      polled.wakeAll();
+    }
     begin();
-    int sent = 0;
-    long bytes = 0;
-    for (int i = 0; i < count; i++) {
-      Frame frame = frames[i];
-      int type = Ethernet.type(frame);
-      if (control(frame, type)) {
-        counters.dropControl.add(1);
-        frame.release();
-        continue;
-      }
-      if (type != 0) {
-        stations.sent(frame, now);
-        balance.sent(frame, type);
-      }
-      if (inUse.size() == 0) {
-        counters.dropNoMember.add(1);
-        frame.release();
-        continue;
-      }
-      sent++;
-      bytes += frame.length();
-      if (resends.size() == 0) {
-        route(frame, now);
-      } else if (!resends.append(frame)) {
-        counters.dropResend.add(1);
-        frame.release();
+    for (int from = 0, end; from < count; from = end) {
+      end = FrameRuns.endOfSource(frames, from, count);
+      if (admits(frames[from], end - from, now)) {
+        sendRun(frames, from, end, now);
+      } else {
+        Frame.release(frames, from, end);
       }
     }
     post();
-    counters.port.txFrames.add(sent);
+    polled.carried(count);
+  }
+
+  /// Reads the first of a run of `count` frames, and counts them if they are to be dropped.
+  private boolean admits(Frame first, int count, long now) {
+    int type = Ethernet.type(first);
+    if (control(first, type)) {
+      counters.dropControl.add(count);
+      return false;
+    }
+    if (type != 0) {
+      stations.sent(first, count, now);
+      balance.sent(first, type);
+    }
+    if (inUse.size() == 0) {
+      counters.dropNoMember.add(count);
+      return false;
+    }
+    return true;
+  }
+
+  private void sendRun(Frame[] frames, int from, int to, long now) {
+    long bytes = 0;
+    for (int i = from; i < to; i++) {
+      bytes += frames[i].length();
+    }
+    counters.port.txFrames.add(to - from);
     counters.port.txBytes.add(bytes);
+    if (mode == BondMode.ACTIVE_BACKUP && resends.size() == 0) {
+      pick(frames[from], now).out().queue(frames, from, to, bytes, now);
+      return;
+    }
+    for (int i = from; i < to; i++) {
+      if (resends.size() == 0) {
+        route(frames[i], now);
+      } else if (!resends.append(frames[i])) {
+        counters.dropResend.add(1);
+        frames[i].release();
+      }
+    }
   }
 
   /// A frame of a protocol that the bond itself speaks to the node or the switch; the host must
@@ -172,18 +197,29 @@ final class BondSender {
       }
       counters.dropNoCopy.add(inUse.size() - 1);
     }
-    steering.pick(frame, inUse, now).out().queue(frame, now);
+    pick(frame, now).out().queue(frame, now);
+  }
+
+  /// The member for a frame, ready to queue it.
+  private Member pick(Frame frame, long now) {
+    Member member = steering.pick(frame, inUse, now);
+    if (polled.wake(member)) {
+      member.out().begin();
+    }
+    return member;
   }
 
   private void begin() {
-    for (int i = 0; i < members.size(); i++) {
-      members.get(i).out().begin();
+    List<Member> visited = polled.list();
+    for (int i = 0; i < visited.size(); i++) {
+      visited.get(i).out().begin();
     }
   }
 
   private void post() {
-    for (int i = 0; i < members.size(); i++) {
-      members.get(i).out().post();
+    List<Member> visited = polled.list();
+    for (int i = 0; i < visited.size(); i++) {
+      visited.get(i).out().post();
     }
   }
 
@@ -228,6 +264,7 @@ final class BondSender {
 
   /// The members, those in use or the active one have changed.
   void changed(long now) {
+    polled.wakeAll();
     balance.changed(now);
     pooler.changed(now);
   }
@@ -243,7 +280,7 @@ final class BondSender {
     begin();
     while (resends.size() > 0 && inUse.size() > 0) {
       Frame frame = resends.first();
-      Member member = steering.pick(frame, inUse, now);
+      Member member = pick(frame, now);
       if (member.out().spare() <= ProbeFrames.CONTROL_ROOM) {
         balance.unsign(frame, member);
         break;
@@ -257,10 +294,12 @@ final class BondSender {
     }
   }
 
+  /// A member that rests holds none.
   private int held() {
+    List<Member> visited = polled.list();
     int sum = 0;
-    for (int i = 0; i < members.size(); i++) {
-      sum += members.get(i).out().held();
+    for (int i = 0; i < visited.size(); i++) {
+      sum += visited.get(i).out().held();
     }
     return sum;
   }

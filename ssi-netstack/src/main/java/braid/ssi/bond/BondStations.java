@@ -98,12 +98,12 @@ final class BondStations implements AnnounceTarget, StationPort {
     refreshes = config.mode() == BondMode.BALANCE_TLB;
   }
 
-  /// Reads a frame of a host, before its source address is changed.
-  void sent(Frame frame, long now) {
+  /// Reads the first of a run of `count` frames of a host, before its source address is changed.
+  void sent(Frame frame, int count, long now) {
     if (own != null && hosts.contains(frame.mac(Ethernet.SOURCE))) {
-      table.seen(own, Segments.of(frame), frame.mac(Ethernet.SOURCE), now);
+      table.seen(own, Segments.of(frame), frame.mac(Ethernet.SOURCE), count, now);
     } else if (hosts instanceof LearnedHosts learned) {
-      learned.sent(frame, now);
+      learned.sent(frame, count, now);
     }
     snooper.sent(frame, now);
     if (refreshes && inUse.size() > 1) {

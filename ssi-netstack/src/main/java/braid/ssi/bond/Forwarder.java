@@ -7,7 +7,8 @@ import java.util.List;
 /// it sees of their health it reports to [BondHealth].
 ///
 /// **Thread**: the bond's.
-record Forwarder(List<Member> members, BondSender sender, BondReceiver receiver) {
+record Forwarder(
+    List<Member> members, PolledMembers polled, BondSender sender, BondReceiver receiver) {
   /// @throws IllegalArgumentException when the control pool is too small; nothing has changed then
   void configure(BondConfig config, long now) {
     sender.configure(config, now);
@@ -24,6 +25,12 @@ record Forwarder(List<Member> members, BondSender sender, BondReceiver receiver)
     sender.turn(now);
   }
 
+  /// A member was added to the list, or taken out of it.
+  void membersChanged() {
+    polled.wakeAll();
+    receiver.membersChanged();
+  }
+
   /// A member has left the bond: its frames go through the others.
   void removed(Member member, long now) {
     sender.resend(member, now);
@@ -31,12 +38,16 @@ record Forwarder(List<Member> members, BondSender sender, BondReceiver receiver)
   }
 
   void flush() {
-    for (int i = 0; i < members.size(); i++) {
-      members.get(i).port().flush();
+    List<Member> visited = polled.list();
+    for (int i = 0; i < visited.size(); i++) {
+      visited.get(i).port().flush();
     }
   }
 
   boolean arm() {
+    if (polled.wakeAll()) {
+      flush(); // a resting member may have been given a control frame
+    }
     boolean waiting = false;
     for (int i = 0; i < members.size(); i++) {
       waiting |= members.get(i).port().arm();

@@ -43,12 +43,12 @@ public final class LearnedHosts implements LocalAddresses {
     table.configure(Objects.requireNonNull(fixed), new long[] {mac}, 0, now);
   }
 
-  /// Reads a frame that goes to the LAN.
-  void sent(Frame frame, long now) {
+  /// Reads the first of `count` frames from one source that go to the LAN.
+  void sent(Frame frame, int count, long now) {
     long source = frame.mac(Ethernet.SOURCE);
     PortStations port = source == first ? fixed : learned;
     if (port != null && Macs.station(source)) {
-      table.seen(port, Segments.of(frame), source, now);
+      table.seen(port, Segments.of(frame), source, count, now);
     }
   }
 
@@ -67,7 +67,7 @@ public final class LearnedHosts implements LocalAddresses {
 
   @Override
   public boolean presumes(long mac) {
-    return contains(mac) || table.presumes(mac);
+    return contains(mac) || table.agedOut(mac);
   }
 
   @Override

@@ -51,8 +51,8 @@ final class Load {
     periodEnd = (next + 1) * PERIOD_NANOS;
   }
 
-  /// A frame goes out.
-  void sent(int frameBytes, long now) {
+  /// Frames go out.
+  void sent(long frameBytes, long now) {
     roll(now);
     bytes += frameBytes;
   }

@@ -52,6 +52,7 @@ final class Member {
   private long failures;
   private Reason lastReason = Reason.CARRIER;
   private long lastSilence;
+  private long receivedAt = Long.MIN_VALUE;
 
   Member(
       int slot,
@@ -255,11 +256,17 @@ final class Member {
 
   /// Its port gave `got` frames, with room for `room`.
   void received(int got, int room, long now) {
+    receivedAt = got > 0 ? now : receivedAt;
     checks.received(got, room, now);
     LacpPort end = lacp;
     if (end != null) {
       end.drained(got < room);
     }
+  }
+
+  /// No frame has passed it since `time`, and it holds none.
+  boolean idleSince(long time) {
+    return receivedAt < time && out.lastSent() < time && out.held() == 0 && port.pending() == 0;
   }
 
   /// Carrier or speed have changed since it was last judged: a field read and a compare.

@@ -95,6 +95,23 @@ final class MemberQueue {
     }
   }
 
+  /// Takes the frames from `from` to before `to`, which have so many bytes.
+  void queue(Frame[] run, int from, int to, long bytes, long now) {
+    int count = to - from;
+    if (count > spare || count > frames.length - queued) {
+      for (int i = from; i < to; i++) {
+        queue(run[i], now);
+      }
+      return;
+    }
+    load.sent(bytes, now);
+    lastSent = now;
+    sent += count;
+    spare -= count;
+    System.arraycopy(run, from, frames, queued, count);
+    queued += count;
+  }
+
   private void push(Frame frame) {
     if (queued == frames.length) {
       post();

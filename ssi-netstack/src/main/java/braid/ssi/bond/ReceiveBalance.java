@@ -217,10 +217,10 @@ final class ReceiveBalance {
     return reached != null && reached.at(member);
   }
 
-  /// The frame is one that we sent from an alias, flooded back.
-  boolean own(Frame frame, Member member) {
-    Aliases.Alias source = aliases.find(frame.mac(Ethernet.SOURCE), member);
-    return source != null && !source.own();
+  /// The address is an alias, so a frame from it is one of ours that was flooded back.
+  boolean own(long source, Member member) {
+    Aliases.Alias alias = aliases.find(source, member);
+    return alias != null && !alias.own();
   }
 
   /// The frame that was restored last came in by `member`. If that is the wrong place, the right
@@ -244,6 +244,22 @@ final class ReceiveBalance {
     }
     if (!alias.at(member)) {
       stations.strayed(alias, frame, now);
+    }
+  }
+
+  /// The data frames behind `frames[first]`, up to `end`, came for the same address and are taken
+  /// too. That frame was restored last.
+  void cameAlike(Frame[] frames, int first, int end, Member member, long now) {
+    Aliases.Alias alias = reached;
+    if (alias == null || (alias.own() && !on)) {
+      return;
+    }
+    long host = frames[first].mac(Ethernet.DESTINATION);
+    for (int i = first + 1; i < end; i++) {
+      if (!alias.own()) {
+        frames[i].putMac(Ethernet.DESTINATION, host);
+      }
+      came(frames[i], member, true, now);
     }
   }
 

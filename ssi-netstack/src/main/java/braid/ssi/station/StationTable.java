@@ -239,7 +239,12 @@ public final class StationTable {
 
   /// The same, or it has aged out and has not been seen elsewhere.
   public boolean presumes(long mac) {
-    return contains(mac) || aged.first(mac) != null;
+    return contains(mac) || agedOut(mac);
+  }
+
+  /// Whether `mac` has aged out, and has not been seen elsewhere.
+  public boolean agedOut(long mac) {
+    return aged.first(mac) != null;
   }
 
   /// The first address of the first guarded port that is attached, 0 when there is none.
@@ -288,6 +293,11 @@ public final class StationTable {
 
   /// A frame from `mac` came in by `port`, which may use that address.
   public void seen(PortStations port, int segment, long mac, long now) {
+    seen(port, segment, mac, 1, now);
+  }
+
+  /// The same for several frames.
+  public void seen(PortStations port, int segment, long mac, int frames, long now) {
     long key = Station.key(segment, mac);
     Station station = port.last;
     if (station == null || station.key != key || expired(station, now)) {
@@ -297,7 +307,7 @@ public final class StationTable {
     if (station != null) {
       station.seenAt = now;
       station.reservedOnly = false;
-      station.count(now);
+      station.count(frames, now);
     }
   }
 

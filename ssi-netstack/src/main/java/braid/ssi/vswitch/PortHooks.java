@@ -60,7 +60,7 @@ public final class PortHooks {
   }
 
   /// Shows `observer` each frame that enters by the uplink or an open port, before it is forwarded.
-  /// Of consecutive IP packets with the same Ethernet header it may see only the first. The
+  /// Of consecutive IP packets between the same two stations it may see only the first. The
   /// observer may configure ports, and must not keep the frame.
   public static void observe(Switch hub, Consumer<Frame> observer) {
     hub.top().observer = observer;

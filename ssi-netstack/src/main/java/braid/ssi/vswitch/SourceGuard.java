@@ -32,9 +32,9 @@ final class SourceGuard {
   private static final int SNAP_SAPS = 0xaaaa;
   private static final int SNAP_BYTES = 8;
 
-  static final int IPV6_BYTES = 40;
+  private static final int IPV6_BYTES = 40;
   private static final int IPV6_LENGTH = 4;
-  static final int IPV6_NEXT = 6;
+  private static final int IPV6_NEXT = 6;
   private static final int HOP_BY_HOP = 0;
   private static final int ROUTING = 43;
   private static final int FRAGMENT = 44;

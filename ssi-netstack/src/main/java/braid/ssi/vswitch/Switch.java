@@ -439,8 +439,8 @@ public final class Switch implements LocalAddresses {
     return refused == null ? route(from, frame, now) : drop(frame, refused);
   }
 
-  /// Returns the port to [#deliver] the rest of a run to ([FrameRuns]), after [#forward] has
-  /// accepted its first frame. It is null if that frame was flooded.
+  /// Returns the port to [#deliver] the rest of a run to ([braid.ssi.wire.FrameRuns]), after
+  /// [#forward] has accepted its first frame. It is null if that frame was flooded.
   ///
   /// @param frames how many are left, which count as activity of the two stations
   @Nullable SwitchPort routeRest(SwitchPort from, int frames, long now) {

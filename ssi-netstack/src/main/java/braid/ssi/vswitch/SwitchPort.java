@@ -12,6 +12,7 @@ import braid.port.offload.WireLength;
 import braid.port.wake.WakeSource;
 import braid.ssi.station.PortStations;
 import braid.ssi.station.StationPort;
+import braid.ssi.wire.FrameRuns;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
@@ -260,7 +261,7 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
     long bytes = 0;
     int i = 0;
     while (i < count) {
-      int end = i + 1 == count || sending.limits() ? i + 1 : FrameRuns.end(frames, i, count);
+      int end = sending.limits() ? i + 1 : FrameRuns.endOfPair(frames, i, count);
       while (i < end) {
         Frame frame = frames[i++];
         int length = frame.length();

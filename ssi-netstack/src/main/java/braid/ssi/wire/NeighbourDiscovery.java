@@ -51,7 +51,7 @@ public final class NeighbourDiscovery {
   public static final long LINK_LOCAL_HIGH = 0xfe80_0000_0000_0000L;
   public static final long MULTICAST_HIGH = 0xff02_0000_0000_0000L;
 
-  private static final int NEXT_HEADER = 6;
+  static final int NEXT_HEADER = 6;
   private static final int ICMPV6 = 58;
   private static final int OPTION = 64;
   private static final int ICMP_BYTES = BYTES - TYPE;

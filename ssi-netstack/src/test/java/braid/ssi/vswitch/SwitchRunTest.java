@@ -14,6 +14,7 @@ import braid.port.Memory;
 import braid.port.Port;
 import braid.port.wire.VlanTag;
 import braid.ssi.bond.Pools;
+import braid.ssi.wire.FrameRuns;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -102,13 +103,13 @@ class SwitchRunTest {
 
   /// Otherwise a guest that alternates two VLANs would cause quadratic work.
   @ParameterizedTest
-  @CsvSource({"9, 6", "7, 17"})
+  @CsvSource({"9, 6", "7, 58"})
   void theSearchReadsNothingBehindTheFirstFrameThatDiffers(int tag, int protocol) {
     Frame first = pools.frame(bytes(new Flow(A, FAR, 7, Ethernet.TYPE_IPV6, 6), new Random(1)));
     Frame other =
         pools.frame(bytes(new Flow(A, FAR, tag, Ethernet.TYPE_IPV6, protocol), new Random(1)));
 
-    assertThat(FrameRuns.end(new Frame[] {first, other, null}, 0, 3)).isEqualTo(1);
+    assertThat(FrameRuns.endOfPair(new Frame[] {first, other, null}, 0, 3)).isEqualTo(1);
     first.release();
     other.release();
   }
