@@ -620,16 +620,21 @@ public final class Switch implements LocalAddresses {
 
   /// Puts the tag in or takes it out, as `to` wants it.
   VlanTag.Edit edit(Frame frame, SwitchPort to) {
+    if (keepsForm(to)) {
+      return VlanTag.Edit.DONE;
+    }
+    return filter.tagged() ? VlanTag.strip(frame) : VlanTag.insert(frame, filter.vlan());
+  }
+
+  /// Whether the frame that the filter has accepted last is tagged as `to` wants it.
+  boolean keepsForm(SwitchPort to) {
     SwitchPortConfig settings = to.config();
     int vlan = filter.vlan();
     boolean bare = !settings.trunk() || vlan == settings.vlan();
-    if (filter.tagged()) {
-      // In VLAN 0 of a trunk, a tag with only a priority stays as it is.
-      return bare && (vlan != 0 || !settings.trunk()) ? VlanTag.strip(frame) : VlanTag.Edit.DONE;
-    }
-    return bare || vlan == IngressFilter.VLAN_SERVICE
-        ? VlanTag.Edit.DONE
-        : VlanTag.insert(frame, vlan);
+    // In VLAN 0 of a trunk, a tag with only a priority stays as it is.
+    return filter.tagged()
+        ? !bare || (vlan == 0 && settings.trunk())
+        : bare || vlan == IngressFilter.VLAN_SERVICE;
   }
 
   @Override

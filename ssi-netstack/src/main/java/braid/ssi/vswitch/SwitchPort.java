@@ -13,6 +13,7 @@ import braid.port.wake.WakeSource;
 import braid.ssi.station.PortStations;
 import braid.ssi.station.StationPort;
 import braid.ssi.wire.FrameRuns;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
@@ -286,7 +287,11 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
     }
     int kept = 0;
     long bytes = 0;
-    for (int i = from; i < end; i++) {
+    if (to != hub.top() && hub.keepsForm(to) && to.free() >= end - from) {
+      kept = end - from;
+      bytes = to.put(frames, from, end, this, now);
+    }
+    for (int i = from + kept; i < end; i++) {
       int length = frames[i].length();
       if (hub.deliver(to, this, frames[i], now)) {
         kept++;
@@ -398,6 +403,30 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
     copies += hub.isCopy(frame) ? 1 : 0;
   }
 
+  /// The same for the frames from `from` to before `end`. Returns their bytes.
+  private long put(Frame[] frames, int from, int end, SwitchPort sender, long now) {
+    for (int i = from; i < end; ) {
+      int at = place(waiting + i - from);
+      int some = Math.min(end - i, queue.length - at);
+      System.arraycopy(frames, i, queue, at, some);
+      Arrays.fill(fromUplink, at, at + some, sender == hub.top());
+      Arrays.fill(since, at, at + some, now);
+      i += some;
+    }
+    long bytes = 0;
+    int own = 0;
+    for (int i = from; i < end; i++) {
+      bytes += frames[i].length();
+      own += hub.isCopy(frames[i]) ? 1 : 0;
+    }
+    copies += own;
+    waiting += end - from;
+    if (waiting == end - from) {
+      onWork.run();
+    }
+    return bytes;
+  }
+
   /// Queues a copy, so that a guest that takes no frames holds none of the bond's.
   @Override
   public void deliver(Frame frame, long now) {
@@ -415,14 +444,26 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
 
   private Frame pull() {
     Frame frame = Objects.requireNonNull(queue[head]);
-
-    queue[head] = null;
-    head = place(1);
-    waiting--;
-    copies -= copies > 0 && hub.isCopy(frame) ? 1 : 0;
-    settled = Math.max(0, settled - 1);
-    unshared = Math.max(0, unshared - 1);
+    remove(1);
     return frame;
+  }
+
+  /// Takes the oldest frames out, which end before the end of the array. Returns their bytes.
+  private long remove(int count) {
+    long bytes = 0;
+    int own = 0;
+    for (int at = head; at < head + count; at++) {
+      Frame frame = Objects.requireNonNull(queue[at]);
+      queue[at] = null;
+      bytes += frame.length();
+      own += hub.isCopy(frame) ? 1 : 0;
+    }
+    head = place(count);
+    waiting -= count;
+    copies = Math.max(0, copies - own);
+    settled = Math.max(0, settled - count);
+    unshared = Math.max(0, unshared - count);
+    return bytes;
   }
 
   @Override
@@ -443,12 +484,14 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
     int count = 0;
     long bytes = 0;
     while (count < max && waiting > 0 && receiving.open(now)) {
-      Frame frame = pull();
+      int some = Math.min(Math.min(max - count, waiting), queue.length - head);
       if (receiving.limits()) {
-        receiving.take(wire.of(frame), now);
+        some = 1;
+        receiving.take(wire.of(Objects.requireNonNull(queue[head])), now);
       }
-      bytes += frame.length();
-      into[count++] = frame;
+      System.arraycopy(queue, head, into, count, some);
+      bytes += remove(some);
+      count += some;
     }
     if (count > 0 || waiting > 0) {
       enforceLimits(count > 0, now);
