@@ -56,7 +56,7 @@ final class UmlScript {
               System.getProperty("java.home"),
               BraidProgram.launcher().toRealPath().getParent().getParent(),
               kernel.modules().toRealPath());
-      return vm.agent().check(setUp + script, Duration.ofMinutes(25));
+      return vm.agent().check(setUp + script, Duration.ofMinutes(15));
     }
   }
 }
